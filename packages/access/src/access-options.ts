@@ -94,7 +94,7 @@ export interface ResolvedAccess {
   readonly isOpenedByUrl: boolean;
 }
 
-function webUrl(text: string): URL | undefined {
+function parseWebUrl(text: string): URL | undefined {
   // JavaScript callers can pass anything.
   if (typeof text !== 'string' || !URL.canParse(text)) return undefined;
   const url = new URL(text);
@@ -103,12 +103,12 @@ function webUrl(text: string): URL | undefined {
     : undefined;
 }
 
-function publicUrl(
+function parsePublicUrl(
   text: string,
   index: number,
   hasTokens: boolean,
 ): { host: string; origin: string; isRemote: boolean } {
-  const url = webUrl(text);
+  const url = parseWebUrl(text);
   const host = parseHost(url?.host ?? '');
   const origin = originKey(url?.origin ?? '');
   if (url === undefined || host === undefined || origin === undefined) {
@@ -134,9 +134,9 @@ function publicUrl(
   return { host: host.name, origin, isRemote };
 }
 
-function allowedOrigin(text: string, index: number): string {
+function parseAllowedOrigin(text: string, index: number): string {
   // Going through URL converts international host names to Punycode.
-  const url = webUrl(text);
+  const url = parseWebUrl(text);
   const isOrigin = url?.pathname === '/' && url.search === '' && url.hash === '';
   const key = typeof text === 'string' ? originKey(isOrigin ? url.origin : text) : undefined;
   if (key === undefined) {
@@ -152,7 +152,7 @@ export function listTokens(tokens: AccessOptions['tokens'] = []): readonly Token
   return [tokens].flat();
 }
 
-function anonymousScopes({ anonymous, tokens }: AccessOptions): readonly Scope[] {
+function resolveAnonymousScopes({ anonymous, tokens }: AccessOptions): readonly Scope[] {
   if (anonymous === undefined) return listTokens(tokens).length > 0 ? [] : ANONYMOUS_SCOPES;
   if (!isScopeList(anonymous, ANONYMOUS_SCOPES)) {
     throw new AccessConfigError(
@@ -203,14 +203,14 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
     );
   }
 
-  const anonymous = anonymousScopes(options);
+  const anonymous = resolveAnonymousScopes(options);
   // Anonymous access is only safe if other machines can't reach the endpoint (AEP-0003 §8.1).
   const allowsRemote = listTokens(options.tokens).length > 0 && anonymous.length === 0;
   const hasTlsProxy = options.tlsTerminatedByProxy === true;
   if (!isLoopback(bound)) checkExposure(options, allowsRemote);
 
   const urls = toList(options.publicUrls).map((text, index) =>
-    publicUrl(text, index, allowsRemote || options.ownerToken !== undefined),
+    parsePublicUrl(text, index, allowsRemote || options.ownerToken !== undefined),
   );
   // A tunnel can make remote requests look local, so it rules out anonymous access.
   const hasTunnel = urls.some(({ isRemote }) => isRemote);
@@ -220,7 +220,7 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
     hasTlsProxy,
     publicHosts: new Set(urls.map((url) => url.host)),
     publicOrigins: new Set(urls.map((url) => url.origin)),
-    allowedOrigins: new Set(toList(options.allowedOrigins).map(allowedOrigin)),
+    allowedOrigins: new Set(toList(options.allowedOrigins).map(parseAllowedOrigin)),
     queryTokens: options.queryTokens ?? true,
     publicDiscovery: options.publicDiscovery ?? true,
     anonymous: hasTunnel ? [] : anonymous,

@@ -1,7 +1,7 @@
 import { OWNER, type Principal, senderOf } from './principal.js';
 
 /** The fraction of the remaining capacity that one caller can take. */
-const SHARE = 0.75;
+const MAX_SHARE = 0.75;
 
 export interface FairBudgetOptions {
   /**
@@ -26,9 +26,9 @@ export class FairBudget {
   readonly #limit: number;
   readonly #minShare: number;
   /** Usage by sender. Entries are removed when they reach zero. */
-  readonly #taken = new Map<string, number>();
+  readonly #usageBySender = new Map<string, number>();
   /** Total usage, excluding the owner's. */
-  #shared = 0;
+  #sharedUsage = 0;
 
   constructor(limit: number, { minShare = 1 }: FairBudgetOptions = {}) {
     this.#limit = limit;
@@ -48,8 +48,8 @@ export class FairBudget {
   /** Returns whether {@link take} would succeed now. */
   hasRoom(caller: Principal, amount = 1): boolean {
     const sender = senderOf(caller);
-    const own = this.#taken.get(sender) ?? 0;
-    return own + amount <= this.#findShare(sender, own);
+    const usage = this.#usageBySender.get(sender) ?? 0;
+    return usage + amount <= this.#shareOf(sender, usage);
   }
 
   /** Releases an amount reserved with {@link take}. */
@@ -57,16 +57,16 @@ export class FairBudget {
     this.#add(senderOf(caller), -amount);
   }
 
-  #findShare(sender: string, own: number): number {
+  #shareOf(sender: string, usage: number): number {
     if (sender === OWNER) return this.#limit;
-    const room = this.#limit - (this.#shared - own);
-    return Math.min(room, Math.max(this.#minShare, Math.ceil(room * SHARE)));
+    const capacity = this.#limit - (this.#sharedUsage - usage);
+    return Math.min(capacity, Math.max(this.#minShare, Math.ceil(capacity * MAX_SHARE)));
   }
 
   #add(sender: string, amount: number): void {
-    const own = (this.#taken.get(sender) ?? 0) + amount;
-    if (own === 0) this.#taken.delete(sender);
-    else this.#taken.set(sender, own);
-    if (sender !== OWNER) this.#shared += amount;
+    const usage = (this.#usageBySender.get(sender) ?? 0) + amount;
+    if (usage === 0) this.#usageBySender.delete(sender);
+    else this.#usageBySender.set(sender, usage);
+    if (sender !== OWNER) this.#sharedUsage += amount;
   }
 }

@@ -9,9 +9,9 @@ import { OWNER, type Principal, senderOf } from './principal.js';
 /** Concurrent tasks per caller. With two, a single slow task doesn't block the rest. */
 const MAX_RUNNING = 2;
 /** Queued tasks per caller. */
-const MAX_WAITING = 256;
+const MAX_QUEUED = 256;
 /** Tasks that block the thread for less than this aren't followed by a pause. */
-const QUICK_MS = 10;
+const PAUSE_THRESHOLD_MS = 10;
 const MAX_PAUSE_MS = 200;
 
 interface CallerTasks {
@@ -50,12 +50,13 @@ export class FairQueue {
     this.#callers.set(sender, tasks);
     await acquireSlot(tasks);
 
-    const before = performance.eventLoopUtilization();
+    const baseline = performance.eventLoopUtilization();
     try {
       return await task();
     } finally {
-      const busyMs = performance.eventLoopUtilization(before).active;
-      if (busyMs >= QUICK_MS) tasks.notBefore = performance.now() + Math.min(busyMs, MAX_PAUSE_MS);
+      const busyMs = performance.eventLoopUtilization(baseline).active;
+      if (busyMs >= PAUSE_THRESHOLD_MS)
+        tasks.notBefore = performance.now() + Math.min(busyMs, MAX_PAUSE_MS);
       releaseSlot(tasks);
       if (tasks.running === 0) this.#callers.delete(sender);
     }
@@ -65,7 +66,7 @@ export class FairQueue {
 async function acquireSlot(tasks: CallerTasks): Promise<void> {
   if (tasks.running < MAX_RUNNING) {
     tasks.running += 1;
-  } else if (tasks.queue.length < MAX_WAITING) {
+  } else if (tasks.queue.length < MAX_QUEUED) {
     await new Promise<void>((start) => tasks.queue.push(start));
   } else {
     const detail = 'too many requests from this caller are queued. Send fewer at a time';

@@ -18,7 +18,7 @@ const NAME = /^[a-z0-9_-]+(?:\.[a-z0-9_-]+)*$/;
 const ENDS_IN_NUMBER = /(?:^|\.)(?:[0-9]+|0x[0-9a-f]*)$/;
 
 /** Returns the shortest form of an IPv6 address (RFC 5952). */
-function shortest(address: string): string {
+function canonicalIpv6(address: string): string {
   return new URL(`http://[${address}]`).hostname.slice(1, -1);
 }
 
@@ -33,7 +33,7 @@ export function parseHost(text: string): ParsedHost | undefined {
   const port = digits === undefined ? undefined : Number(digits);
   if (port !== undefined && (port === 0 || port > 65_535)) return undefined;
   if (address !== undefined) {
-    return isIPv6(address) ? { name: shortest(address), kind: 'ipv6', port } : undefined;
+    return isIPv6(address) ? { name: canonicalIpv6(address), kind: 'ipv6', port } : undefined;
   }
   if (isIPv4(name)) return { name, kind: 'ipv4', port };
   return NAME.test(name) && !ENDS_IN_NUMBER.test(name) ? { name, kind: 'name', port } : undefined;

@@ -49,9 +49,9 @@ export function localUrl(url: string): string {
 export async function writeOwnerToken(file: string, owner: OwnerToken): Promise<void> {
   // A relay takes the path from a setting, and a wrong one must not destroy an unrelated file.
   if (basename(file) !== FILE_NAME) {
-    const old = (await orMissing(readPrivateFile(file, MAX_BYTES))) ?? '';
+    const existingText = (await orMissing(readPrivateFile(file, MAX_BYTES))) ?? '';
     // A power cut can leave a file empty, or full of zeros.
-    if (/[^\0]/.test(old) && parse(old) === undefined) {
+    if (/[^\0]/.test(existingText) && parseOwnerToken(existingText) === undefined) {
       throw new Error('an unrelated file already has this name. Move it, or choose another path');
     }
   }
@@ -63,7 +63,7 @@ export async function writeOwnerToken(file: string, owner: OwnerToken): Promise<
  * without its endpoint.
  */
 export async function removeOwnerToken(file: string, token: string): Promise<void> {
-  const owner = parse(await readPrivateFile(file, MAX_BYTES).catch(() => ''));
+  const owner = parseOwnerToken(await readPrivateFile(file, MAX_BYTES).catch(() => ''));
   if (owner?.token === token) await rm(file, { force: true }).catch(() => undefined);
 }
 
@@ -86,7 +86,7 @@ export async function readOwnerToken(
   file: string,
   { url, isRunning = false }: { readonly url?: string | URL; readonly isRunning?: boolean } = {},
 ): Promise<OwnerToken | undefined> {
-  const owner = parse(await readPrivateFile(file, MAX_BYTES).catch(() => ''));
+  const owner = parseOwnerToken(await readPrivateFile(file, MAX_BYTES).catch(() => ''));
   if (owner === undefined) return undefined;
   // Signal 0 fails if the process has exited, or if its pid now belongs to another user.
   if (!isRunning && !ignoreErrors(() => process.kill(owner.pid, 0))) return undefined;
@@ -116,7 +116,7 @@ export interface ProveOwnerOptions {
  */
 export async function proveOwner(
   file: string,
-  { url, fetch = fetchDirectly }: ProveOwnerOptions = {},
+  { url, fetch = fetchWithoutRedirects }: ProveOwnerOptions = {},
 ): Promise<OwnerToken | undefined> {
   const owner = await readOwnerToken(file, url === undefined ? {} : { url });
   if (owner === undefined) return undefined;
@@ -140,7 +140,7 @@ export async function proveOwner(
   }
 }
 
-const fetchDirectly: NonNullable<ProveOwnerOptions['fetch']> = (address, init) =>
+const fetchWithoutRedirects: NonNullable<ProveOwnerOptions['fetch']> = (address, init) =>
   fetch(address, { ...init, redirect: 'error' });
 
 /**
@@ -164,7 +164,7 @@ function proofFile(file: string, secret: string): string {
   return `${file}.${hash('sha256', secret)}`;
 }
 
-function parse(text: string): OwnerToken | undefined {
+function parseOwnerToken(text: string): OwnerToken | undefined {
   const { url, token, pid } =
     ignoreErrors(() => JSON.parse(text) as Record<string, unknown> | null) ?? {};
   if (typeof url !== 'string' || !URL.canParse(url) || !/^https?:$/.test(new URL(url).protocol)) {
@@ -176,15 +176,15 @@ function parse(text: string): OwnerToken | undefined {
   return { url, token, pid };
 }
 
-function isSameEndpoint(wanted: string | URL, actual: string): boolean {
+function isSameEndpoint(expected: string | URL, actual: string): boolean {
   const actualUrl = new URL(actual);
-  if (!URL.canParse(String(wanted))) return false;
-  const wantedUrl = new URL(wanted);
+  if (!URL.canParse(String(expected))) return false;
+  const expectedUrl = new URL(expected);
   if (
-    wantedUrl.hostname === 'localhost' &&
+    expectedUrl.hostname === 'localhost' &&
     /^(?:127(?:\.\d+){3}|\[::1\])$/.test(actualUrl.hostname)
   ) {
-    wantedUrl.hostname = actualUrl.hostname;
+    expectedUrl.hostname = actualUrl.hostname;
   }
-  return wantedUrl.origin === actualUrl.origin;
+  return expectedUrl.origin === actualUrl.origin;
 }

@@ -119,8 +119,8 @@ export function toStranger(sender: string | undefined): string | undefined {
 /**
  * Returns the sender of untrusted Events that another sender forwards, such as `anonymous@laptop`.
  */
-export function toKeylessSender(passedOnBy: string): string {
-  return `${ANONYMOUS}@${passedOnBy}`;
+export function toKeylessSender(forwarder: string): string {
+  return `${ANONYMOUS}@${forwarder}`;
 }
 
 /** Returns who delivered a sender's Events: `laptop` for `anonymous@laptop`. */

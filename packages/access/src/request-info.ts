@@ -52,11 +52,11 @@ export function requestInfo(request: NodeRequest | Request, queryToken?: string)
     if (headers[name] === undefined) return undefined;
     // Scan the raw headers, because `headers` drops a repeated `Host` or `Authorization`.
     let value: string | undefined;
-    for (let at = 0; at < rawHeaders.length; at += 2) {
-      const raw = rawHeaders[at];
-      if (raw?.length !== name.length || raw.toLowerCase() !== name) continue;
-      const more = rawHeaders[at + 1] ?? '';
-      value = value === undefined ? more : `${value}, ${more}`;
+    for (let index = 0; index < rawHeaders.length; index += 2) {
+      const rawName = rawHeaders[index];
+      if (rawName?.length !== name.length || rawName.toLowerCase() !== name) continue;
+      const rawValue = rawHeaders[index + 1] ?? '';
+      value = value === undefined ? rawValue : `${value}, ${rawValue}`;
     }
     return value;
   };

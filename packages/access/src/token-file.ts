@@ -4,7 +4,7 @@ import { isRfc3339 } from '@aepkit/envelope/internal';
 
 import { AccessConfigError } from './errors.js';
 import { type Scope, SCOPES } from './principal.js';
-import { checkEntry, checkUnique, type TokenEntry } from './tokens.js';
+import { normalizeEntry, checkUnique, type TokenEntry } from './tokens.js';
 
 /**
  * The line that marks a token file as empty on purpose. Without it, an endpoint that has had tokens
@@ -72,7 +72,7 @@ function parseLine(content: string, line: number): TokenEntry {
     seen.add(limit);
     entry = withLimit(entry, limit, value);
   }
-  return checkEntry(entry, location, line);
+  return normalizeEntry(entry, location, line);
 }
 
 /** An invalid time or rate becomes NaN, which `normalizeEntry` rejects. */
@@ -83,7 +83,7 @@ function withLimit(entry: TokenEntry, limit: string, value: string): TokenEntry 
   if (limit === 'person') return { ...entry, person: value };
   if (limit === 'only') return { ...entry, ownSessions: true };
   if (limit === 'rate') return { ...entry, rate: Number(value) };
-  const values = value.split(',').map((each) => unescape(each));
+  const values = value.split(',').map((encoded) => unescape(encoded));
   return { ...entry, only: { ...entry.only, [limit]: values } };
 }
 
@@ -93,7 +93,7 @@ function withLimit(entry: TokenEntry, limit: string, value: string): TokenEntry 
  * @throws {@link AccessConfigError} if the entry is invalid
  */
 export function tokenLine(entry: TokenEntry): string {
-  const checked = checkEntry(entry, 'invalid token');
+  const checked = normalizeEntry(entry, 'invalid token');
   const { name, scopes, token, person, ownSessions, only, expiresAt, rate } = checked;
   const limits = {
     person,

@@ -53,8 +53,8 @@ export async function addToken(file: string, entry: TokenEntry): Promise<number>
     if (entries.some(({ name }) => name === entry.name)) {
       throw new TokenStoreError('name-taken', `a token named ${entry.name} already exists`);
     }
-    const others = text.split('\n').filter((other) => other !== NO_TOKENS_LINE);
-    return withLine(others, line);
+    const otherLines = text.split('\n').filter((other) => other !== NO_TOKENS_LINE);
+    return withLine(otherLines, line);
   });
 }
 
@@ -68,8 +68,8 @@ export function removeToken(file: string, name: string): Promise<number> {
     if (!entries.some((entry) => entry.name === name)) {
       throw new TokenStoreError('unknown-name', 'no token has this name');
     }
-    const others = text.split('\n').filter((line) => parseTokenFile(line)[0]?.name !== name);
-    return entries.length === 1 ? withLine(others, NO_TOKENS_LINE) : others.join('\n');
+    const otherLines = text.split('\n').filter((line) => parseTokenFile(line)[0]?.name !== name);
+    return entries.length === 1 ? withLine(otherLines, NO_TOKENS_LINE) : otherLines.join('\n');
   });
 }
 
@@ -77,12 +77,12 @@ function withLine(lines: readonly string[], line: string): string {
   return `${lines.join('\n').trimEnd()}\n${line}\n`.trimStart();
 }
 
-interface Content {
+interface TokenFile {
   readonly text: string;
   readonly entries: readonly TokenEntry[];
 }
 
-async function readTokenFile(file: string): Promise<Content> {
+async function readTokenFile(file: string): Promise<TokenFile> {
   try {
     const text = await readPrivateFile(file);
     return { text, entries: parseTokenFile(text) };
@@ -96,7 +96,7 @@ async function readTokenFile(file: string): Promise<Content> {
 /** Without the lock, a process could write back a token that another one has just removed. */
 async function changeTokenFile(
   file: string,
-  change: (content: Content) => string,
+  change: (content: TokenFile) => string,
 ): Promise<number> {
   const lock = `${file}.lock`;
   await acquireLock(lock);
@@ -111,7 +111,7 @@ async function changeTokenFile(
 }
 
 async function acquireLock(lock: string): Promise<void> {
-  for (let waited = 0; waited <= LOCK_TIMEOUT_MS; waited += LOCK_RETRY_MS) {
+  for (let waitedMs = 0; waitedMs <= LOCK_TIMEOUT_MS; waitedMs += LOCK_RETRY_MS) {
     try {
       await writeFile(lock, '', { flag: 'wx', mode: 0o600 });
       return;

@@ -70,7 +70,7 @@ export function parseBearer(header: string): string | undefined {
  * @throws {@link AccessConfigError} if the token is too short, too long or malformed
  */
 export function singleToken(token: string): TokenEntry {
-  return checkEntry({ name: 'default', token, scopes: SCOPES }, 'token');
+  return normalizeEntry({ name: 'default', token, scopes: SCOPES }, 'token');
 }
 
 const TOKEN_SCOPES: readonly Scope[] = [...SCOPES, 'metrics'];
@@ -92,7 +92,7 @@ function hashToken(token: string, location: string, line?: number): string {
  * Validates and normalizes an entry. Errors name its location but never quote a value, since a typo
  * in a token file could put the token in any field.
  */
-export function checkEntry(entry: TokenEntry, location: string, line?: number): TokenEntry {
+export function normalizeEntry(entry: TokenEntry, location: string, line?: number): TokenEntry {
   const { name, person = name, token, scopes, only, expiresAt, rate } = entry;
   const invalid = (code: AccessConfigErrorCode, rule: string): AccessConfigError =>
     new AccessConfigError(code, `${location}: ${rule}`, line);
@@ -213,9 +213,9 @@ function storedOwnerTokens({ ownerToken, limitedOwnerToken }: OwnerTokens): Stor
 }
 
 /** Returns the names of all tokens that belong to the same person, including this one. */
-function findOwnSenders({ name, person }: TokenEntry, all: readonly TokenEntry[]): string[] {
+function sendersOfPerson({ name, person }: TokenEntry, entries: readonly TokenEntry[]): string[] {
   if (person === undefined) return [name];
-  return all.filter((other) => other.person === person).map((other) => other.name);
+  return entries.filter((other) => other.person === person).map((other) => other.name);
 }
 
 /** An endpoint's tokens, stored as hashes. */
@@ -226,18 +226,18 @@ export class TokenTable {
   readonly people: ReadonlyMap<string, string | undefined>;
   readonly #byId = new Map<string, Grant>();
   readonly #peers = new Map<string, Grant>();
-  readonly #all: StoredToken[] = [];
+  readonly #bearerTokens: StoredToken[] = [];
 
   constructor(entries: readonly TokenEntry[], owner: OwnerTokens = {}) {
-    const checked = entries.map((entry, index) => checkEntry(entry, `tokens[${index}]`));
-    checkUnique(checked, (index) => `tokens[${index}]`);
-    this.hashes = checked.map(({ token }) => token).filter((token) => !isPeerToken(token));
-    this.people = new Map(checked.map(({ name, person }) => [name, person]));
-    for (const entry of checked) {
+    const normalized = entries.map((entry, index) => normalizeEntry(entry, `tokens[${index}]`));
+    checkUnique(normalized, (index) => `tokens[${index}]`);
+    this.hashes = normalized.map(({ token }) => token).filter((token) => !isPeerToken(token));
+    this.people = new Map(normalized.map(({ name, person }) => [name, person]));
+    for (const entry of normalized) {
       const { name, token, scopes, rate, expiresAt = Infinity } = entry;
       const only =
         entry.ownSessions === true
-          ? { ...entry.only, sender: findOwnSenders(entry, checked) }
+          ? { ...entry.only, sender: sendersOfPerson(entry, normalized) }
           : entry.only;
       // The token's hash is itself secret (see `Access.tokenHashes`), so hash it again for the id.
       const tokenId = `${name}#${hash('sha256', token).slice(0, 16)}`;
@@ -245,13 +245,13 @@ export class TokenTable {
       const grant = { principal: Object.freeze(principal), expiresAt };
       this.#byId.set(tokenId, grant);
       if (isPeerToken(token)) this.#peers.set(token, grant);
-      else this.#all.push(storedToken(token, principal, expiresAt));
+      else this.#bearerTokens.push(storedToken(token, principal, expiresAt));
     }
-    this.#all.push(...storedOwnerTokens(owner));
+    this.#bearerTokens.push(...storedOwnerTokens(owner));
   }
 
   get size(): number {
-    return this.#all.length + this.#peers.size;
+    return this.#bearerTokens.length + this.#peers.size;
   }
 
   byId(tokenId: string): Principal | undefined {
@@ -269,15 +269,15 @@ export class TokenTable {
    * @throws {@link AccessError} if the token has expired
    */
   find(token: string): Principal | undefined {
-    const presented = hash('sha256', token, 'buffer');
+    const candidateDigest = hash('sha256', token, 'buffer');
     // At most one token matches, so summing yields its one-based index without branching.
-    let found = 0;
-    let number = 0;
-    for (const { digest } of this.#all) {
-      number += 1;
-      found += number * Number(timingSafeEqual(presented, digest));
+    let matchOrdinal = 0;
+    let ordinal = 0;
+    for (const { digest } of this.#bearerTokens) {
+      ordinal += 1;
+      matchOrdinal += ordinal * Number(timingSafeEqual(candidateDigest, digest));
     }
-    const stored = this.#all[found - 1];
+    const stored = this.#bearerTokens[matchOrdinal - 1];
     if (stored !== undefined && Date.now() >= stored.expiresAt) {
       throw new AccessError(
         'invalid-token',

@@ -1,7 +1,7 @@
 import type { Access } from '@aepkit/access';
 import { isSupportedVersion } from '@aepkit/envelope/internal';
 import { type Hub, HubError } from '@aepkit/hub';
-import { EVENT_LIMITS, type EventBounds, readEvents, toRejection } from '@aepkit/hub/batch';
+import { EVENT_LIMITS, type EventLimits, readEvents, toRejection } from '@aepkit/hub/batch';
 import { defined, ignoreErrors, resolveLimits } from '@aepkit/utils';
 import { type RouteError } from '@aepkit/utils/http';
 import { Hono } from 'hono';
@@ -13,7 +13,7 @@ import {
   resolveBodyOptions,
   sharedBodyReader,
 } from './read-body.js';
-import { bodyShape, type RequestView, requestView } from './request.js';
+import { parseContentType, type RequestView, requestView } from './request.js';
 import { corsHeaders, errorResponse, preflightHeaders } from './response.js';
 
 /**
@@ -34,7 +34,7 @@ export interface HttpEndpoints {
 }
 
 /** Set a limit to `Infinity` to disable it. */
-export interface HttpBindingOptions extends BodyReaderOptions, Partial<EventBounds> {
+export interface HttpBindingOptions extends BodyReaderOptions, Partial<EventLimits> {
   /** Receives the Events, and describes the endpoint in the discovery document. */
   readonly hub: Pick<Hub, 'ingest' | 'info'>;
   /** Decides who may emit, whether discovery is public, and which origins get CORS headers. */
@@ -154,7 +154,7 @@ function ingest(request: RequestView, settings: Settings): Promise<number> {
   const principal = access.admit(request.info, 'emit', { queryToken: false });
   const version = request.header('aep-version');
   if (!isSupportedVersion(version)) throw unsupportedVersion(version, hub.info().versions);
-  const shape = bodyShape(request.header('content-type'));
+  const shape = parseContentType(request.header('content-type'));
   const maxBytes = shape === 'single' ? Math.min(maxEventBytes, maxBodyBytes) : maxBodyBytes;
 
   return readBody(request, { caller: principal, maxBytes }, async (body) => {
@@ -170,11 +170,11 @@ function ingest(request: RequestView, settings: Settings): Promise<number> {
   });
 }
 
-function unsupportedVersion(given: string | undefined, versions: readonly string[]): RouteError {
+function unsupportedVersion(version: string | undefined, versions: readonly string[]): RouteError {
   // A 426 normally has an Upgrade header, but HTTP/2 forbids it, so a client behind a proxy would
   // never see the response.
   const detail =
-    given === undefined
+    version === undefined
       ? 'the AEP-Version header is missing'
       : 'AEP-Version is not a supported version';
   return rejection('unsupported-version', `${detail}; send AEP-Version: ${versions.join(' or ')}`, {

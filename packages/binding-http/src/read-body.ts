@@ -11,7 +11,7 @@ import { type RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
 
 import { bodyConsumed, rejection } from './http-statuses.js';
-import { type Coding, contentCoding, type RequestView, requestView } from './request.js';
+import { type Coding, parseContentEncoding, type RequestView, requestView } from './request.js';
 
 /** Maximum number of per-caller decompression queues. */
 const MAX_CALLERS = 10_000;
@@ -104,7 +104,7 @@ export function sharedBodyReader({
   const enqueue = createRoundRobin();
   return async (request, { caller, maxBytes }, use) => {
     const { header, incoming } = request;
-    const coding = contentCoding(header('content-encoding'));
+    const coding = parseContentEncoding(header('content-encoding'));
     if (Number(header('content-length') ?? 0) > maxBytes) throw tooLarge(maxBytes, 'sent');
 
     let reservedBytes = 0;
@@ -113,18 +113,20 @@ export function sharedBodyReader({
       reservedBytes += bytes;
       return true;
     };
-    const bounds = { maxBytes, timeoutMs, reserve };
+    const limits = { maxBytes, timeoutMs, reserve };
 
     try {
       // If middleware has read from the Node request, only the web body can still be complete.
-      const sent =
+      const rawBody =
         incoming === undefined || incoming.readableDidRead
-          ? await readStream(request.body(), bounds)
-          : await readIncoming(incoming, bounds);
+          ? await readStream(request.body(), limits)
+          : await readIncoming(incoming, limits);
       // Express leaves a body that looks unused, but is empty.
-      if (sent.length === 0 && incoming?.readableDidRead === true) throw bodyConsumed();
+      if (rawBody.length === 0 && incoming?.readableDidRead === true) throw bodyConsumed();
       const body =
-        coding === undefined ? sent : await enqueue(caller, () => inflate(sent, coding, bounds));
+        coding === undefined
+          ? rawBody
+          : await enqueue(caller, () => inflate(rawBody, coding, limits));
       return await use(body);
     } finally {
       pendingBytes.release(caller, reservedBytes);
@@ -144,7 +146,7 @@ function createRoundRobin(): (caller: Principal, task: () => Promise<Buffer>) =>
   };
 }
 
-export interface BodyBounds {
+export interface BodyLimits {
   readonly maxBytes: number;
   readonly timeoutMs: number;
   /** Reserves bytes until the request ends. Returns false if the budget is exhausted. */
@@ -153,33 +155,33 @@ export interface BodyBounds {
 
 export function readIncoming(
   incoming: Readable,
-  { maxBytes, timeoutMs, reserve }: BodyBounds,
+  { maxBytes, timeoutMs, reserve }: BodyLimits,
 ): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let size = 0;
-    const stop = (error?: RouteError): void => {
-      cancel();
-      incoming.off('data', onData).off('close', onClose).off('end', stop);
+    const finish = (error?: RouteError): void => {
+      cancelTimeout();
+      incoming.off('data', onData).off('close', onClose).off('end', finish);
       if (error === undefined) resolve(joinChunks(chunks));
       else reject(error);
     };
     const onData = (chunk: Buffer): void => {
       size += chunk.length;
-      if (size > maxBytes) stop(tooLarge(maxBytes, 'sent'));
+      if (size > maxBytes) finish(tooLarge(maxBytes, 'sent'));
       else if (reserve(chunk.length)) chunks.push(chunk);
-      else stop(overloaded());
+      else finish(overloaded());
     };
     const onClose = (): void =>
-      stop(rejection('invalid-event', 'the body is incomplete', { code: 'body-aborted' }));
+      finish(rejection('invalid-event', 'the body is incomplete', { code: 'body-aborted' }));
     const onTimeout = (): void =>
-      stop(
+      finish(
         rejection('timeout', `the body took longer than ${timeoutMs} ms`, { code: 'body-timeout' }),
       );
 
-    const cancel = after(systemTimers, timeoutMs, onTimeout);
+    const cancelTimeout = after(systemTimers, timeoutMs, onTimeout);
     // `stop` leaves the error listener attached, or a later connection reset would go uncaught.
-    incoming.on('data', onData).on('end', stop).on('close', onClose).on('error', onClose);
+    incoming.on('data', onData).on('end', finish).on('close', onClose).on('error', onClose);
     if (incoming.destroyed) onClose();
   });
 }
@@ -193,10 +195,10 @@ function joinChunks(chunks: Buffer[]): Buffer {
 /** Like {@link readIncoming}, for a web stream. Cancels whatever is left unread. */
 export function readStream(
   body: ReadableStream<Uint8Array> | null,
-  bounds: BodyBounds,
+  limits: BodyLimits,
 ): Promise<Buffer> {
   const stream = body === null ? Readable.from([]) : Readable.fromWeb(body);
-  return readIncoming(stream, bounds).finally(() => stream.destroy());
+  return readIncoming(stream, limits).finally(() => stream.destroy());
 }
 
 const DECOMPRESSORS = {
@@ -212,7 +214,7 @@ const DECOMPRESSORS = {
 export async function inflate(
   bytes: Uint8Array,
   coding: Coding,
-  { maxBytes, reserve }: Pick<BodyBounds, 'maxBytes' | 'reserve'>,
+  { maxBytes, reserve }: Pick<BodyLimits, 'maxBytes' | 'reserve'>,
 ): Promise<Buffer> {
   // With `info`, zlib also returns its engine, whose `bytesWritten` is the input it consumed.
   const options = {
@@ -234,9 +236,9 @@ export async function inflate(
   return result.buffer;
 }
 
-function tooLarge(maxBytes: number, what: 'sent' | 'inflated'): RouteError {
-  const when = what === 'inflated' ? ' when inflated' : '';
-  return rejection('too-large', `the body is larger than ${maxBytes} bytes${when}`, {
+function tooLarge(maxBytes: number, stage: 'sent' | 'inflated'): RouteError {
+  const suffix = stage === 'inflated' ? ' when inflated' : '';
+  return rejection('too-large', `the body is larger than ${maxBytes} bytes${suffix}`, {
     code: 'body-too-large',
   });
 }

@@ -50,9 +50,9 @@ const SHAPES: ReadonlyMap<string, BodyShape> = new Map([
  * Parses a `Content-Type` header, case-insensitively (AEP-0003 §3.2). Parameters are allowed, but
  * the charset must be UTF-8.
  */
-export function bodyShape(header: string | null | undefined): BodyShape {
+export function parseContentType(header: string | null | undefined): BodyShape {
   if (header === null || header === undefined) {
-    throw unsupported(
+    throw unsupportedMediaType(
       'Content-Type is missing; use application/json for one Event, application/x-ndjson for a batch',
     );
   }
@@ -65,10 +65,11 @@ export function bodyShape(header: string | null | undefined): BodyShape {
   );
   const shape = SHAPES.get(type);
   if (shape === undefined) {
-    throw unsupported('Content-Type is neither application/json nor application/x-ndjson');
+    throw unsupportedMediaType('Content-Type is neither application/json nor application/x-ndjson');
   }
   const charsets = parameters.filter((parameter) => parameter.startsWith('charset='));
-  if (!charsets.every(isUtf8Parameter)) throw unsupported('the only supported charset is utf-8');
+  if (!charsets.every(isUtf8Parameter))
+    throw unsupportedMediaType('the only supported charset is utf-8');
   return shape;
 }
 
@@ -77,7 +78,7 @@ function isUtf8Parameter(parameter: string): boolean {
   return parameter === 'charset=utf-8' || parameter.replace(/\\(.)/g, '$1') === 'charset="utf-8"';
 }
 
-function unsupported(detail: string): RouteError {
+function unsupportedMediaType(detail: string): RouteError {
   const accept = [...SHAPES.keys()].join(', ');
   return rejection('unsupported-media-type', detail, { headers: { accept } });
 }
@@ -90,7 +91,7 @@ const CODINGS = 'gzip, deflate, br';
  * Parses a `Content-Encoding` header. Stacked codings are rejected, because they would multiply the
  * cost of decompressing a small body.
  */
-export function contentCoding(header: string | null | undefined): Coding | undefined {
+export function parseContentEncoding(header: string | null | undefined): Coding | undefined {
   const coding = header?.trim().toLowerCase() ?? '';
   if (coding === '' || coding === 'identity') return undefined;
   if (coding === 'gzip' || coding === 'deflate' || coding === 'br') return coding;

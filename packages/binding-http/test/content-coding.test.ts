@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 
-import { contentCoding } from '../src/request.js';
+import { parseContentEncoding } from '../src/request.js';
 
-describe('contentCoding', () => {
+describe('parseContentEncoding', () => {
   it.each([
     [undefined, undefined],
     [null, undefined],
@@ -13,8 +13,8 @@ describe('contentCoding', () => {
     [' x-gzip ', 'gzip'],
     ['deflate', 'deflate'],
     ['br', 'br'],
-  ])('contentCoding reads %j as %s', (header, coding) => {
-    expect(contentCoding(header)).toBe(coding);
+  ])('parseContentEncoding reads %j as %s', (header, coding) => {
+    expect(parseContentEncoding(header)).toBe(coding);
   });
 
   it.each([
@@ -25,12 +25,12 @@ describe('contentCoding', () => {
     ['identity, gzip'],
     ['__proto__'],
     ['constructor'],
-  ])('contentCoding rejects %j with 415 and lists the supported codings', (header) => {
+  ])('parseContentEncoding rejects %j with 415 and lists the supported codings', (header) => {
     const error = {
       status: 415,
       code: 'unsupported-content-encoding',
       headers: { 'accept-encoding': 'gzip, deflate, br' },
     };
-    expect(() => contentCoding(header)).toThrow(expect.objectContaining(error) as Error);
+    expect(() => parseContentEncoding(header)).toThrow(expect.objectContaining(error) as Error);
   });
 });

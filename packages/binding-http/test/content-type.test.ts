@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 
-import { bodyShape } from '../src/request.js';
+import { parseContentType } from '../src/request.js';
 
-describe('bodyShape', () => {
+describe('parseContentType', () => {
   it.each([
     ['application/json', 'single'],
     ['application/x-ndjson', 'batch'],
@@ -16,8 +16,8 @@ describe('bodyShape', () => {
     ['application/json; q', 'single'],
     ['application/json;', 'single'],
     [' application/x-ndjson\t; v=1', 'batch'],
-  ])('bodyShape reads %j as %s', (header, shape) => {
-    expect(bodyShape(header)).toBe(shape);
+  ])('parseContentType reads %j as %s', (header, shape) => {
+    expect(parseContentType(header)).toBe(shape);
   });
 
   it.each([
@@ -37,12 +37,12 @@ describe('bodyShape', () => {
     ['application/json; charset='],
     ['"application/json"'],
     ['multipart/form-data; boundary=x'],
-  ])('bodyShape rejects %j with 415 and lists the supported types [B-029]', (header) => {
+  ])('parseContentType rejects %j with 415 and lists the supported types [B-029]', (header) => {
     const error = {
       status: 415,
       code: 'unsupported-media-type',
       headers: { accept: 'application/json, application/x-ndjson' },
     };
-    expect(() => bodyShape(header)).toThrow(expect.objectContaining(error) as Error);
+    expect(() => parseContentType(header)).toThrow(expect.objectContaining(error) as Error);
   });
 });

@@ -15,7 +15,7 @@ const readStream = (...given: Parameters<typeof body.readStream>): Promise<unkno
 
 const text = Buffer.from('{"a":"zwölf 漢字 👍 \u2028"}\n');
 
-function bounds(overrides: Partial<body.BodyBounds> = {}): body.BodyBounds {
+function bounds(overrides: Partial<body.BodyLimits> = {}): body.BodyLimits {
   return {
     maxBytes: Infinity,
     timeoutMs: Infinity,

@@ -1,15 +1,15 @@
-import { type BodyShape, type EventBounds, readEvents } from '@aepkit/hub/batch';
+import { type BodyShape, type EventLimits, readEvents } from '@aepkit/hub/batch';
 import { buildEvent, buildWire, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { outcome } from './support.js';
 
-const BOUNDS: EventBounds = { maxEventBytes: 1_048_576, maxLines: 10_000, maxSessions: 500 };
+const BOUNDS: EventLimits = { maxEventBytes: 1_048_576, maxLines: 10_000, maxSessions: 500 };
 
 async function read(
   body: string | Uint8Array | readonly Uint8Array[],
   shape: BodyShape,
-  bounds: Partial<EventBounds> = {},
+  bounds: Partial<EventLimits> = {},
 ): Promise<unknown> {
   const chunks = [body].flat().map((chunk) => Buffer.from(chunk));
   return await outcome(async () =>

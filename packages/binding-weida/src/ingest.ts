@@ -1,6 +1,6 @@
 import type { Principal } from '@aepkit/access';
 import { type Hub, HubError } from '@aepkit/hub';
-import { type EventBounds, readEvents, toRejection } from '@aepkit/hub/batch';
+import { type EventLimits, readEvents, toRejection } from '@aepkit/hub/batch';
 import type { IncomingRequest } from '@aepkit/weida';
 
 import type { ReadBody } from './read-body.js';
@@ -8,7 +8,7 @@ import type { ReadBody } from './read-body.js';
 interface IngestDeps {
   readonly hub: Pick<Hub, 'ingest'>;
   readonly readBody: ReadBody;
-  readonly limits: EventBounds & { readonly maxBodyBytes: number };
+  readonly limits: EventLimits & { readonly maxBodyBytes: number };
 }
 
 /**

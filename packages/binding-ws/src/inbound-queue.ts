@@ -58,13 +58,13 @@ export class InboundQueue {
   readonly #host: InboundHost;
   readonly #messages = new Fifo<Message>();
   /** The next messages, already decoded. */
-  #next: InboundMessage[] = [];
+  #decoded: InboundMessage[] = [];
   /** Events from a rejected batch, to be retried individually. */
   readonly #isolated = new WeakSet<WireEvent>();
   /** Batches in flight, starting with the oldest uncommitted one. */
   readonly #batches: Batch[] = [];
   /** The last batch, until the hub has accepted it. */
-  #offered: Batch | undefined;
+  #offeredBatch: Batch | undefined;
   #cancelRetry: (() => void) | undefined;
   #isScheduled = false;
   #isStopped = false;
@@ -95,9 +95,9 @@ export class InboundQueue {
     this.#isStopped = true;
     this.#batches.length = 0;
     // The socket may linger, and parsed Events take far more memory than their text.
-    this.#next = [];
-    this.#offered = undefined;
-    while (this.#messages.length > 0) this.#take();
+    this.#decoded = [];
+    this.#offeredBatch = undefined;
+    while (this.#messages.length > 0) this.#dequeue();
     this.#cancelRetry?.();
   }
 
@@ -105,10 +105,10 @@ export class InboundQueue {
     this.#isScheduled = false;
     this.#host.wire.cork();
     try {
-      while (!this.#isStopped && this.#offered === undefined) {
+      while (!this.#isStopped && this.#offeredBatch === undefined) {
         const next = this.#peek();
         if (next === undefined || this.#mustWait(next)) break;
-        this.#next.shift();
+        this.#decoded.shift();
         this.#dispatch(next);
       }
     } catch (error) {
@@ -138,20 +138,20 @@ export class InboundQueue {
     return !isPing && this.#batches.some(({ pongs }) => pongs.length > 0);
   }
 
-  #take(): Message | undefined {
+  #dequeue(): Message | undefined {
     const message = this.#messages.shift();
     if (message !== undefined) this.pendingBytes -= countBytes(message);
     return message;
   }
 
   #peek(): InboundMessage | undefined {
-    if (this.#next.length > 0) return this.#next[0];
-    const message = this.#take();
+    if (this.#decoded.length > 0) return this.#decoded[0];
+    const message = this.#dequeue();
     if (message === undefined) return undefined;
-    this.#next.push(
+    this.#decoded.push(
       typeof message === 'string' ? { type: message } : decodeMessage(message, this.#host.options),
     );
-    return this.#next[0];
+    return this.#decoded[0];
   }
 
   #sendPong(pong: PingFrame): void {
@@ -167,7 +167,7 @@ export class InboundQueue {
     while (batch.events.length < maxEvents && batch.bytes < MAX_BATCH_LENGTH) {
       const next = this.#peek();
       if (next?.type !== 'event' || isCommand(next.wire.event.type)) break;
-      this.#next.shift();
+      this.#decoded.shift();
       batch.events.push(next.wire);
       batch.bytes += next.wire.json.length;
     }
@@ -181,9 +181,9 @@ export class InboundQueue {
    * could overtake one that has to be retried. If `ingest` never calls `accepted`, the queue waits
    * for the commit.
    */
-  async #offer(batch: Batch, since: number): Promise<void> {
+  async #offer(batch: Batch, firstOfferedAt: number): Promise<void> {
     const { options, ingress } = this.#host;
-    this.#offered = batch;
+    this.#offeredBatch = batch;
     try {
       await options.hub.ingest(batch.events, {
         ...ingress,
@@ -191,18 +191,18 @@ export class InboundQueue {
       });
       this.#settle(batch);
     } catch (error) {
-      if (!this.#isStopped) this.#handleRejection(batch, since, error);
+      if (!this.#isStopped) this.#handleRejection(batch, firstOfferedAt, error);
     }
   }
 
-  #handleRejection(batch: Batch, since: number, error: unknown): void {
+  #handleRejection(batch: Batch, firstOfferedAt: number, error: unknown): void {
     if (!(error instanceof HubError)) {
       this.#host.fail('internal-error', error);
-    } else if (error.code === 'overloaded' && this.#mayWait(batch, since)) {
+    } else if (error.code === 'overloaded' && this.#canRetry(batch, firstOfferedAt)) {
       this.#cancelRetry = after(
         backgroundTimers,
         OVERLOAD_RETRY_MS,
-        () => void this.#offer(batch, since),
+        () => void this.#offer(batch, firstOfferedAt),
       );
     } else if (error.code === 'overloaded' || error.code === 'unavailable') {
       this.#host.fail('unavailable', error);
@@ -210,7 +210,7 @@ export class InboundQueue {
       // The hub ends the connection itself. Just make sure that no pong acknowledges these Events.
       this.stop();
     } else {
-      const rejected = batch.events.length === 1 ? batch.events : this.#split(batch);
+      const rejected = batch.events.length === 1 ? batch.events : this.#requeueIndividually(batch);
       for (const { event } of rejected) {
         this.#host.send({ type: 'error', ...toErrorFrame(error), cause: event.id });
       }
@@ -222,14 +222,15 @@ export class InboundQueue {
    * Events that expand a lot when parsed aren't retried, since many connections holding them could
    * exhaust the heap.
    */
-  #mayWait({ events }: Batch, since: number): boolean {
-    if (performance.now() - since >= this.#host.options.overloadTimeoutMs) return false;
-    const held = [
+  #canRetry({ events }: Batch, firstOfferedAt: number): boolean {
+    if (performance.now() - firstOfferedAt >= this.#host.options.overloadTimeoutMs) return false;
+    const parsedEvents = [
       ...events,
-      ...this.#next.flatMap((next) => (next.type === 'event' ? next.wire : [])),
+      ...this.#decoded.flatMap((next) => (next.type === 'event' ? next.wire : [])),
     ];
     return (
-      held.reduce((sum, { json }) => sum + jsonWeight(json) - json.length, 0) < MAX_BATCH_LENGTH
+      parsedEvents.reduce((sum, { json }) => sum + jsonWeight(json) - json.length, 0) <
+      MAX_BATCH_LENGTH
     );
   }
 
@@ -238,16 +239,18 @@ export class InboundQueue {
    * shouldn't fail the rest. Requeues each Event, followed by the pending pings. Returns those that
    * can't be retried, because later Events from their session are already in flight.
    */
-  #split(batch: Batch): WireEvent[] {
-    const later = this.#batches.slice(this.#batches.indexOf(batch) + 1);
-    const ahead = new Set(later.flatMap(({ events }) => events.map(({ event }) => event.session)));
-    const retried = batch.events.filter(({ event }) => !ahead.has(event.session));
-    const pings = [batch, ...later].flatMap(({ pongs }) => pongs.splice(0));
+  #requeueIndividually(batch: Batch): WireEvent[] {
+    const laterBatches = this.#batches.slice(this.#batches.indexOf(batch) + 1);
+    const sessionsInFlight = new Set(
+      laterBatches.flatMap(({ events }) => events.map(({ event }) => event.session)),
+    );
+    const retried = batch.events.filter(({ event }) => !sessionsInFlight.has(event.session));
+    const pings = [batch, ...laterBatches].flatMap(({ pongs }) => pongs.splice(0));
     for (const wire of retried) this.#isolated.add(wire);
-    this.#next = [
+    this.#decoded = [
       ...retried.map((wire) => ({ type: 'event', wire }) as const),
       ...pings.map((pong) => ({ type: 'frame', frame: { ...pong, type: 'ping' } }) as const),
-      ...this.#next,
+      ...this.#decoded,
     ];
     return batch.events.filter((wire) => !this.#isolated.has(wire));
   }
@@ -263,7 +266,7 @@ export class InboundQueue {
   }
 
   #continueAfter(batch: Batch): void {
-    if (this.#offered === batch) this.#offered = undefined;
+    if (this.#offeredBatch === batch) this.#offeredBatch = undefined;
     this.wake();
   }
 }

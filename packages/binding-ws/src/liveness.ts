@@ -20,26 +20,26 @@ interface LivenessHost {
  */
 export class Liveness {
   readonly #host: LivenessHost;
-  #aliveAt: number;
+  #lastActivityAt: number;
   /** Probes compare this counter rather than `#aliveAt`, since two clock readings can be equal. */
   #arrivals = 0;
-  #pingAt: number;
+  #nextPingAt: number;
   #stopTimer = (): void => undefined;
   #stopProbe: (() => void) | undefined;
   /** Whether the previous check found no sign of life. */
-  #isSuspected = false;
+  #failedLastCheck = false;
 
   constructor(host: LivenessHost) {
     this.#host = host;
-    this.#aliveAt = performance.now();
-    this.#pingAt = this.#aliveAt + host.options.pingIntervalMs;
+    this.#lastActivityAt = performance.now();
+    this.#nextPingAt = this.#lastActivityAt + host.options.pingIntervalMs;
     this.#scheduleCheck();
   }
 
   /** Called when data has arrived. */
   alive(): void {
     this.#arrivals += 1;
-    this.#aliveAt = performance.now();
+    this.#lastActivityAt = performance.now();
   }
 
   stop(): void {
@@ -77,20 +77,20 @@ export class Liveness {
     if (this.#host.paused() && isPeerReading) this.alive();
 
     const { unfinished } = wire;
-    const isIdle = performance.now() - this.#aliveAt >= idleTimeoutMs;
+    const isIdle = performance.now() - this.#lastActivityAt >= idleTimeoutMs;
     const isLate =
       unfinished !== undefined &&
       !this.#host.paused() &&
       performance.now() - unfinished.since >= messageTimeoutMs;
-    if ((isIdle || isLate) && this.#isSuspected) {
+    if ((isIdle || isLate) && this.#failedLastCheck) {
       this.#host.end(isIdle ? 'idle-timeout' : 'message-timeout');
       return;
     }
 
     // Check twice, because data may be waiting unread after the event loop was blocked.
-    this.#isSuspected = isIdle || isLate;
-    if (!this.#isSuspected && performance.now() >= this.#pingAt) {
-      this.#pingAt = performance.now() + pingIntervalMs;
+    this.#failedLastCheck = isIdle || isLate;
+    if (!this.#failedLastCheck && performance.now() >= this.#nextPingAt) {
+      this.#nextPingAt = performance.now() + pingIntervalMs;
       this.#ping();
     }
     this.#scheduleCheck();
@@ -101,12 +101,12 @@ export class Liveness {
     // A message can't time out while we're paused, and its expired deadline would cause a busy
     // loop.
     const unfinished = this.#host.paused() ? undefined : this.#host.wire.unfinished;
-    const due = Math.min(
-      this.#pingAt,
-      this.#aliveAt + idleTimeoutMs,
+    const dueAt = Math.min(
+      this.#nextPingAt,
+      this.#lastActivityAt + idleTimeoutMs,
       (unfinished?.since ?? performance.now()) + messageTimeoutMs,
     );
-    this.#stopTimer = after(backgroundTimers, Math.max(1, due - performance.now()), () =>
+    this.#stopTimer = after(backgroundTimers, Math.max(1, dueAt - performance.now()), () =>
       this.#check(),
     );
   }

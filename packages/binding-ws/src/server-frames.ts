@@ -63,15 +63,15 @@ const MAX_DELIVERED_LENGTH = 64 * 1024;
 
 /** Encodes a `closing` frame with as many positions as fit. The latest sessions come first. */
 export function closingText(reason: string, delivered: readonly DeliveredPosition[]): string {
-  const listed: DeliveredPosition[] = [];
+  const positions: DeliveredPosition[] = [];
   let length = 0;
   for (const { sub, session, epoch, seq } of delivered) {
     const position = { sub, session, epoch, seq };
     length += JSON.stringify(position).length + 1;
     if (length > MAX_DELIVERED_LENGTH) break;
-    listed.push(position);
+    positions.push(position);
   }
-  return encodeFrame({ type: 'closing', reason, delivered: listed });
+  return encodeFrame({ type: 'closing', reason, delivered: positions });
 }
 
 /**

@@ -17,7 +17,7 @@ import { ServerConnection } from './server-connection.js';
 import { nodeWire, type Wire } from './wire.js';
 
 const RETRY_AFTER = { 'Retry-After': '1' };
-const NO_WS =
+const WS_MISSING_MESSAGE =
   "WebSocket is unavailable, because ws can't be loaded. Mark it as external in the bundler";
 
 /** Each fragment costs an object, so many tiny ones would use far more memory than their size. */
@@ -54,9 +54,9 @@ export class WebSocketBinding {
   readonly #options: ResolvedBindingOptions;
   #server: Promise<WebSocketServer> | undefined;
   readonly #peers = new Map<string, Peer>();
-  readonly #empty = new Wakeup();
+  readonly #allClosed = new Wakeup();
   /** Number of connections that have not sent `hello` yet. */
-  #opening = 0;
+  #openingCount = 0;
   /** Partially received messages, summed over all connections. */
   #unfinishedBytes = 0;
   #isClosed = false;
@@ -105,7 +105,7 @@ export class WebSocketBinding {
     this.#server ??= import('ws')
       .then((ws) => new ws.WebSocketServer(toServerOptions(this.#options)))
       .catch(() => {
-        throw new RouteError(501, 'unavailable', NO_WS);
+        throw new RouteError(501, 'unavailable', WS_MISSING_MESSAGE);
       });
     return this.#server;
   }
@@ -117,7 +117,7 @@ export class WebSocketBinding {
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const { connection } of this.#peers.values()) connection.end('shutdown');
-    if (this.#peers.size > 0) await this.#empty.wait();
+    if (this.#peers.size > 0) await this.#allClosed.wait();
   }
 
   /** Authenticates an upgrade request, or throws to reject it. */
@@ -127,7 +127,7 @@ export class WebSocketBinding {
     if (this.#isClosed) {
       throw new RouteError(503, 'unavailable', 'The endpoint is shutting down.', RETRY_AFTER);
     }
-    if (this.#opening >= maxOpening) {
+    if (this.#openingCount >= maxOpening) {
       const message = 'too many connections are being opened. Try again later';
       throw new RouteError(503, 'unavailable', message, RETRY_AFTER);
     }
@@ -145,7 +145,7 @@ export class WebSocketBinding {
     const id = `ws${lastId}`;
     const closed = (): void => {
       this.#peers.delete(id);
-      if (this.#peers.size === 0) this.#empty.wake();
+      if (this.#peers.size === 0) this.#allClosed.wake();
     };
     const wire: Wire = nodeWire(ws, socket, {
       listener: () => connection,
@@ -158,11 +158,11 @@ export class WebSocketBinding {
       wire,
       options: this.#options,
       opened: () => {
-        this.#opening -= 1;
+        this.#openingCount -= 1;
       },
       closed,
     });
-    this.#opening += 1;
+    this.#openingCount += 1;
     this.#peers.set(id, { connection, wire });
   }
 

@@ -3,18 +3,18 @@ import { endpointUrl } from '@aepkit/utils/http';
 import type { Endpoints } from './client.js';
 
 /** People often paste the URL of a route instead of the base URL. */
-const LAST_ROUTE = /\/(?:events|stream|socket)$/;
+const TRAILING_ROUTE = /\/(?:events|stream|socket)$/;
 const SCHEMES = ['http', 'https', 'ws', 'wss'];
 
 /** Returns a route's HTTP(S) URL, keeping the base URL's path and query. Errors never quote it. */
 export function routeUrl(base: string | URL, route: keyof Endpoints, endpoints?: Endpoints): URL {
-  const folder = endpointUrl(base, SCHEMES);
-  folder.pathname = `${folder.pathname.replace(LAST_ROUTE, '').replace(/\/$/, '')}/`;
+  const baseUrl = endpointUrl(base, SCHEMES);
+  baseUrl.pathname = `${baseUrl.pathname.replace(TRAILING_ROUTE, '').replace(/\/$/, '')}/`;
 
-  const reference = endpoints?.[route] ?? route + folder.search;
-  if (!URL.canParse(reference, folder.href)) {
+  const reference = endpoints?.[route] ?? route + baseUrl.search;
+  if (!URL.canParse(reference, baseUrl.href)) {
     throw new TypeError(`endpoints.${route} must be a URL`);
   }
-  const url = endpointUrl(new URL(reference, folder), SCHEMES);
+  const url = endpointUrl(new URL(reference, baseUrl), SCHEMES);
   return new URL(url.href.replace(/^ws/, 'http'));
 }

@@ -116,7 +116,7 @@ export class Router implements Commands {
 
   /** Adds a connection. It doesn't claim any session yet. */
   hello(connection: PeerConnection): void {
-    this.#add(connection);
+    this.#addPeer(connection);
   }
 
   /** Returns a connection's claims, for {@link Router.mirror} in another process. */
@@ -128,14 +128,14 @@ export class Router implements Commands {
   /** Adds or replaces a connection that lives in another process. Remove it with `closed`. */
   mirror(connection: PeerConnection, { sessions, handed }: Claims): void {
     this.closed(connection);
-    const peer = this.#add(connection);
+    const peer = this.#addPeer(connection);
     for (const session of sessions) this.#claim(peer, session, emitsAs(connection.principal));
     // Rank remote deliveries last, so that a local connection with the same command wins the retry.
     // Otherwise, two processes could bounce it back and forth.
     for (const key of handed) peer.handed.set(key, Number.MAX_SAFE_INTEGER, key.length);
   }
 
-  #add(connection: PeerConnection): Peer {
+  #addPeer(connection: PeerConnection): Peer {
     const peer: Peer = {
       connection,
       accepts: parseAccepts(connection.capabilities),
@@ -218,7 +218,7 @@ export class Router implements Commands {
   roster(senders?: readonly string[]): readonly RosterEntry[] {
     return [...this.#peers.values()].flatMap(({ connection, claims }) => {
       const { agent, instance, capabilities } = connection;
-      const declared = defined({
+      const declaration = defined({
         agent,
         instance,
         control: own(capabilities, 'control'),
@@ -226,19 +226,19 @@ export class Router implements Commands {
       });
       return [...claims.keys()]
         .filter((session) => senders?.includes(claims.get(session) ?? '') ?? true)
-        .map((session) => ({ session, ...declared }));
+        .map((session) => ({ session, ...declaration }));
     });
   }
 
   #startClaim(peer: Peer, session: string, sender: string): void {
     if (peer.claims.get(session) === sender) return;
-    const others = [...(this.#claimants.get(session) ?? [])].filter((other) => other !== peer);
+    const rivals = [...(this.#claimants.get(session) ?? [])].filter((other) => other !== peer);
     if (!this.#claim(peer, session, sender)) return;
 
     this.#options.onChange?.(peer.connection);
     // The older connections may be half-open leftovers from the same emitter, but the router isn't
     // allowed to merge claims or pick one (AEP-0004 §4.5).
-    this.#probe(others);
+    this.#probe(rivals);
   }
 
   #endClaim(peer: Peer, session: string, position: SeqPosition): void {
@@ -264,7 +264,7 @@ export class Router implements Commands {
    * Routes a retry after its session has ended: the connection that received the original still has
    * the ack (AEP-0004 §2.3).
    */
-  #handedTo(key: string): Peer[] {
+  #findPreviousRecipient(key: string): Peer[] {
     const order = ({ handed }: Peer): number => handed.get(key) ?? 0;
     const receivers = [...this.#peers.values()].filter(({ handed }) => handed.has(key));
     return receivers.sort((a, b) => order(a) - order(b)).slice(0, 1);
@@ -276,10 +276,10 @@ export class Router implements Commands {
    */
   #findOwners(command: AepEvent, sender: string | undefined): Peer[] {
     const { session = '' } = command;
-    const live = [...(this.#claimants.get(session) ?? [])].filter(
+    const claimants = [...(this.#claimants.get(session) ?? [])].filter(
       ({ claims }) => sender === undefined || claims.get(session) === sender,
     );
-    return live.length > 0 ? live : this.#handedTo(handedKey(command));
+    return claimants.length > 0 ? claimants : this.#findPreviousRecipient(handedKey(command));
   }
 
   #probe(peers: Iterable<Peer>): void {
@@ -346,8 +346,8 @@ export class Router implements Commands {
   #send(command: WireEvent, { connection, handed }: Peer, from: PeerConnection): Handed | Refused {
     // Remember the command first, because a peer may answer within the call.
     const key = handedKey(command.event);
-    const known = handed.has(key);
-    if (!known) {
+    const isRetry = handed.has(key);
+    if (!isRetry) {
       handed.set(key, this.#deliveryCount, key.length);
       this.#deliveryCount += 1;
       this.#options.onChange?.(connection);
@@ -357,7 +357,7 @@ export class Router implements Commands {
     if (ignoreErrors(() => connection.send(command, from)) !== false) {
       return { type: 'handed', connection: connection.id };
     }
-    if (!known) handed.delete(key);
+    if (!isRetry) handed.delete(key);
     return rejection('no-route', 'the target connection no longer accepts commands');
   }
 }

@@ -6,7 +6,7 @@ import { ignoreErrors } from '@aepkit/utils';
 /**
  * What plugins add to the discovery document (AEP-0003 §3.4). {@link Host} documents the methods.
  */
-export class Advertised {
+export class DiscoveryRegistry {
   readonly #endpoints = new Map<string, string>();
   readonly #experimental = new Map<string, () => JsonValue>();
   readonly #publicUrls: () => readonly string[];
@@ -27,8 +27,8 @@ export class Advertised {
 
   readonly endpoints: Host['endpoints'] = (requestPath) => {
     const endpoints = Object.fromEntries(this.#endpoints);
-    const isBelowPath = this.#publicUrls().some((url) => new URL(url).pathname !== '/');
-    return isBelowPath ? relativeEndpoints(endpoints, requestPath) : endpoints;
+    const hasPathPrefix = this.#publicUrls().some((url) => new URL(url).pathname !== '/');
+    return hasPathPrefix ? relativeEndpoints(endpoints, requestPath) : endpoints;
   };
 
   readonly announce: Host['announce'] = (name, read) => {

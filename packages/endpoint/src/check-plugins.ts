@@ -58,11 +58,13 @@ export function checkLifecycle(value: unknown): void {
 /** Checks that names are unique, and that each required service has one earlier provider. */
 export function checkComposition({ role, store, plugins }: EndpointDefinition): void {
   const names = new Set<string>();
-  const given = [SETTINGS, SERVICE_WORKERS, ROUTE_REJECTIONS, ...(store.provides ?? [])];
-  const services = new Set(given.map(({ name }) => name));
+  const builtInServices = [SETTINGS, SERVICE_WORKERS, ROUTE_REJECTIONS, ...(store.provides ?? [])];
+  const services = new Set(builtInServices.map(({ name }) => name));
   for (const { name, needs = {}, provides = [] } of plugins) {
     if (names.has(name)) {
-      throw unusable(`two plugins have the name ${name}. Remove one of them from plugins`);
+      throw unusablePluginError(
+        `two plugins have the name ${name}. Remove one of them from plugins`,
+      );
     }
     names.add(name);
 
@@ -70,13 +72,13 @@ export function checkComposition({ role, store, plugins }: EndpointDefinition): 
       (service) => service.isOptional !== true && !services.has(service.name),
     );
     if (missing !== undefined) {
-      throw unusable(
+      throw unusablePluginError(
         `the plugin ${name} needs the service ${missing.name}, which this ${role} lacks. List a plugin that provides it first, or remove ${name}`,
       );
     }
     for (const service of provides) {
       if (services.has(service.name)) {
-        throw unusable(
+        throw unusablePluginError(
           `the plugin ${name} provides the service ${service.name}, which already exists`,
         );
       }
@@ -85,7 +87,7 @@ export function checkComposition({ role, store, plugins }: EndpointDefinition): 
   }
 }
 
-function unusable(message: string): EndpointError {
+function unusablePluginError(message: string): EndpointError {
   return new EndpointError('plugin-unusable', message);
 }
 

@@ -52,24 +52,24 @@ const RESERVED_KEYS = ['config', 'help', 'version'];
  * @throws {@link EndpointError} `plugin-unusable` if two share a key or variable
  */
 export function collectSettings({ store, plugins }: EndpointDefinition): Settings {
-  const all: Record<string, Setting> = { ...store.settings, ...endpointSettings };
+  const merged: Record<string, Setting> = { ...store.settings, ...endpointSettings };
   const variables = new Set(
-    Object.entries(all).map(([key, setting]) => variableName(key, setting)),
+    Object.entries(merged).map(([key, setting]) => variableName(key, setting)),
   );
   for (const { name, settings = {} } of plugins) {
     for (const [key, setting] of Object.entries(settings)) {
       const variable = variableName(key, setting);
-      if (Object.hasOwn(all, key) || RESERVED_KEYS.includes(key) || variables.has(variable)) {
+      if (Object.hasOwn(merged, key) || RESERVED_KEYS.includes(key) || variables.has(variable)) {
         throw new EndpointError(
           'plugin-unusable',
           `the plugin ${name} has the setting ${key}, but that name is taken`,
         );
       }
-      all[key] = setting;
+      merged[key] = setting;
       variables.add(variable);
     }
   }
-  return all;
+  return merged;
 }
 
 /**
@@ -110,7 +110,7 @@ function withPluginNames(sources: SettingSources): SettingSources {
 }
 
 /** What validation read and built. Startup reuses it, so it runs with exactly what was checked. */
-export interface Prepared {
+export interface PreparedEndpoint {
   /** The effective settings. This object is shared, and updated in place on reload. */
   readonly values: AllValues;
   readonly tls: TlsPair | undefined;
@@ -121,7 +121,10 @@ export interface Prepared {
 }
 
 /** Runs all checks, without side effects. */
-export async function prepare(configuration: Configuration, log: Log): Promise<Prepared> {
+export async function prepareEndpoint(
+  configuration: Configuration,
+  log: Log,
+): Promise<PreparedEndpoint> {
   const { store, plugins } = configuration;
   const values = { ...configuration.values };
   checkTokenSetting(configuration);
@@ -162,7 +165,7 @@ export async function checkValues(
  */
 export async function checkConfiguration(options: EndpointOptions): Promise<Configuration> {
   const configuration = await loadConfiguration(options);
-  const { owner } = await prepare(configuration, SILENT_LOG);
+  const { owner } = await prepareEndpoint(configuration, SILENT_LOG);
   if (owner !== undefined && configuration.values.data === undefined) {
     await checkOwnerFolder(owner.file);
   }

@@ -30,7 +30,7 @@ export function enabledPlugins(
     const reason = isBuiltIn ? `a ${role} can't run without it` : `no such plugin is built in`;
     const advice =
       optional.length === 0 ? `Remove ${KEY}` : `You can disable ${optional.join(', ')}`;
-    throw refusal(name, `${reason}. ${advice}`);
+    throw cannotDisableError(name, `${reason}. ${advice}`);
   }
 
   const enabled = plugins.filter(({ name }) => !names.includes(name));
@@ -38,7 +38,7 @@ export function enabledPlugins(
     const dependent = enabled.find((plugin) => dependsOn(plugin, disabled));
     if (dependent === undefined) continue;
     const advice = optional.includes(dependent.name) ? `. Disable ${dependent.name}, too` : '';
-    throw refusal(disabled.name, `the plugin ${dependent.name} needs it${advice}`);
+    throw cannotDisableError(disabled.name, `the plugin ${dependent.name} needs it${advice}`);
   }
   return enabled;
 }
@@ -50,12 +50,12 @@ export function enabledPlugins(
 export function lockedSettings(disabled: readonly Plugin[]): Settings {
   return Object.fromEntries(
     disabled.flatMap(({ name, settings = {} }) =>
-      Object.entries(settings).map(([key, setting]) => [key, lock(setting, name)]),
+      Object.entries(settings).map(([key, setting]) => [key, lockToDefault(setting, name)]),
     ),
   );
 }
 
-function lock({ editable: _editable, ...setting }: Setting, plugin: string): Setting {
+function lockToDefault({ editable: _editable, ...setting }: Setting, plugin: string): Setting {
   return {
     ...setting,
     expected: `unset, because ${KEY} turns off ${plugin}`,
@@ -65,10 +65,11 @@ function lock({ editable: _editable, ...setting }: Setting, plugin: string): Set
 
 function dependsOn({ needs = {} }: Plugin, { provides = [] }: Plugin): boolean {
   return Object.values(needs).some(
-    ({ name, isOptional }) => isOptional !== true && provides.some((each) => each.name === name),
+    ({ name, isOptional }) =>
+      isOptional !== true && provides.some((service) => service.name === name),
   );
 }
 
-function refusal(name: string, reason: string): EndpointError {
+function cannotDisableError(name: string, reason: string): EndpointError {
   return new EndpointError('plugin-unusable', `${KEY} cannot turn off ${name}: ${reason}`);
 }

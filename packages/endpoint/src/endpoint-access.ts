@@ -17,13 +17,13 @@ import { httpError } from './http-statuses.js';
 import { RateLimits, type Watermarks } from './limits.js';
 import type { Owner } from './owner.js';
 
-const ADMITTED = Symbol('principal');
-const NEEDED = Symbol('requiredScope');
+const PRINCIPAL = Symbol('principal');
+const REQUIRED_SCOPE = Symbol('requiredScope');
 
 /** Stored on the Node request itself, because a WeakMap would slow down garbage collection. */
-interface Incoming {
-  [ADMITTED]?: Principal;
-  [NEEDED]?: Scope;
+interface TaggedRequest {
+  [PRINCIPAL]?: Principal;
+  [REQUIRED_SCOPE]?: Scope;
 }
 
 /** Returns a request's caller and required scope, if it got far enough to have them. */
@@ -31,7 +31,7 @@ export function admissionOf(incoming: object): {
   principal: Principal | undefined;
   scope: Scope | undefined;
 } {
-  const { [ADMITTED]: principal, [NEEDED]: scope } = incoming as Incoming;
+  const { [PRINCIPAL]: principal, [REQUIRED_SCOPE]: scope } = incoming as TaggedRequest;
   return { principal, scope };
 }
 
@@ -75,33 +75,33 @@ export class EndpointAccess extends Access {
     const principal = super.authenticate(request, options);
     this.rates.countRequest(principal);
     if (request.incoming !== undefined) {
-      (request.incoming as Incoming)[ADMITTED] = principal;
+      (request.incoming as TaggedRequest)[PRINCIPAL] = principal;
     }
     return principal;
   }
 
   /** Sheds load early: the hub would reject the Events too, but only after they're in memory. */
   override admit(request: RequestInfo, scope: Scope, options?: AdmitOptions): Principal {
-    if (request.incoming !== undefined) (request.incoming as Incoming)[NEEDED] = scope;
+    if (request.incoming !== undefined) (request.incoming as TaggedRequest)[REQUIRED_SCOPE] = scope;
     const principal = super.admit(request, scope, options);
-    this.#checkRoom(scope);
+    this.#checkCapacity(scope);
     return principal;
   }
 
   override admitPeer(peer: ProvedPeer, scope: Scope): Principal {
     const principal = super.admitPeer(peer, scope);
     this.rates.countRequest(principal);
-    this.#checkRoom(scope);
+    this.#checkCapacity(scope);
     return principal;
   }
 
   /** Whether an in-flight request's caller has lost any rights since it was admitted. */
   isRequestRevoked(incoming: object): boolean {
-    const principal = (incoming as Incoming)[ADMITTED];
+    const principal = (incoming as TaggedRequest)[PRINCIPAL];
     return principal !== undefined && this.isRevoked(principal);
   }
 
-  #checkRoom(scope: Scope): void {
+  #checkCapacity(scope: Scope): void {
     const { problem } = this.#watermarks;
     if (scope === 'emit' && problem !== undefined) {
       throw httpError('overloaded', problem, { 'retry-after': '1' });

@@ -96,15 +96,15 @@ export class EndpointHub extends Hub {
 
   override async ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     try {
-      this.#checkRoom();
+      this.#checkCapacity();
       this.#deps.access.rates.countEvents(events.length, from);
-      const started = performance.now();
+      const startedAt = performance.now();
       const receipt = await super.ingest(events, from);
-      this.onStored?.((performance.now() - started) / 1000);
+      this.onStored?.((performance.now() - startedAt) / 1000);
       return receipt;
     } catch (error) {
       this.rejectedEvents += events.length;
-      if (error instanceof HubError && error.code === 'unavailable') this.#noteFailure(error);
+      if (error instanceof HubError && error.code === 'unavailable') this.#recordFailure(error);
       throw error;
     }
   }
@@ -113,11 +113,11 @@ export class EndpointHub extends Hub {
     events: readonly WireEvent[],
     caller: Principal,
   ): Promise<readonly WireEvent[]> {
-    this.#checkRoom();
+    this.#checkCapacity();
     return await super.prepare(events, caller);
   }
 
-  #checkRoom(): void {
+  #checkCapacity(): void {
     const { problem } = this.#deps.watermarks;
     // Upstream links retry on `overloaded`, so during shutdown they need `closing` to stop.
     if (problem !== undefined) {
@@ -125,7 +125,7 @@ export class EndpointHub extends Hub {
     }
   }
 
-  #noteFailure(error: HubError): void {
+  #recordFailure(error: HubError): void {
     // Log only the first in a run of failures.
     if (this.problem === undefined) this.#deps.log.error({ err: error }, 'cannot store Events');
     this.#failedAt = performance.now();

@@ -86,9 +86,9 @@ export async function callPlugin<T>(
   try {
     // The timer also keeps the process alive. Without it, a step that never settles would end the
     // program silently, with exit code 0.
-    const finished = await within(systemTimers, timeoutMs, run());
-    if (finished === undefined) throw new Error(`it took more than ${timeoutMs / 1000} seconds`);
-    return finished.result;
+    const outcome = await within(systemTimers, timeoutMs, run());
+    if (outcome === undefined) throw new Error(`it took more than ${timeoutMs / 1000} seconds`);
+    return outcome.result;
   } catch (error) {
     if (error instanceof Error && READABLE_ERRORS.has(error.name)) throw error;
     const [firstLine = ''] = errorMessage(error).trim().split('\n', 1);
@@ -100,7 +100,7 @@ export async function callPlugin<T>(
  * Describes a store error to anonymous callers, using only its `advice`, because its message can
  * name files and hosts.
  */
-export function describeStoreError(what: string, error: unknown): string {
+export function describeStoreError(summary: string, error: unknown): string {
   const advice = ownString(error, 'advice');
-  return advice === undefined ? `${what}. Check the disk and the log` : `${what}: ${advice}`;
+  return advice === undefined ? `${summary}. Check the disk and the log` : `${summary}: ${advice}`;
 }

@@ -3,7 +3,7 @@ import { coalesced } from '@aepkit/utils';
 import { parseTokens, readTokenFile } from './endpoint-access.js';
 import type { EndpointDeps, EndpointHub } from './endpoint-hub.js';
 import { errorMessage } from './errors.js';
-import type { Listening } from './listen.js';
+import type { HttpListener } from './listen.js';
 import { loadTls, type TlsPair } from './tls.js';
 import { checkTokenFile, type TokenFile } from './token-file.js';
 
@@ -14,7 +14,7 @@ export interface HousekeepingOptions extends EndpointDeps {
   /** The TLS files as read at startup. */
   readonly tls: TlsPair | undefined;
   /** Returns the server once it's listening. */
-  readonly listening: () => Listening | undefined;
+  readonly listening: () => HttpListener | undefined;
   readonly hub: EndpointHub;
 }
 
@@ -39,7 +39,7 @@ export function createHousekeeping({
 }: HousekeepingOptions): () => Promise<readonly string[]> {
   // Copy the token for comparison, since a reload mutates `values`.
   const loaded = { tokenText: tokenFile?.text ?? '', token: values.token, tls };
-  let problems: readonly string[] = [];
+  let previousProblems: readonly string[] = [];
 
   async function reloadTokens(): Promise<void> {
     // If the file was deleted, its tokens are revoked.
@@ -62,9 +62,9 @@ export function createHousekeeping({
   }
 
   return coalesced(async () => {
-    const found: string[] = [];
+    const problems: string[] = [];
     const report = (subject: string) => (error: unknown) =>
-      found.push(
+      problems.push(
         `cannot load the new ${subject}, so the old ones are still in effect: ${errorMessage(error)}`,
       );
     await reloadTokens().catch(report('tokens'));
@@ -75,8 +75,8 @@ export function createHousekeeping({
     await reloadTls().catch(report('TLS files'));
     await watermarks.measure();
     // Log each problem once, however long it lasts.
-    for (const problem of found) if (!problems.includes(problem)) log.error({}, problem);
-    problems = found;
-    return problems;
+    for (const problem of problems) if (!previousProblems.includes(problem)) log.error({}, problem);
+    previousProblems = problems;
+    return previousProblems;
   });
 }

@@ -37,10 +37,10 @@ export function httpError(
 
 /** Returns the error for a request that Node cannot parse. */
 export function parserError({ code = '' }: NodeJS.ErrnoException): RouteError {
-  const known = PARSER_ERRORS[code];
-  return known === undefined
+  const response = PARSER_ERRORS[code];
+  return response === undefined
     ? httpError('invalid-request', 'the request is not well-formed HTTP')
-    : new RouteError(...known);
+    : new RouteError(...response);
 }
 
 /** Maps a plugin's error to a response, or returns `undefined` if it doesn't recognize it. */

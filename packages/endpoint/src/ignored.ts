@@ -34,20 +34,20 @@ export class IgnoredList implements Ignored {
     if (count === 0) return;
     const totals = this.#senders.get(sender) ?? new Map<string, IgnoredTotal>();
     this.#senders.set(sender, totals);
-    let input = shorten(details);
+    let input = truncateDetails(details);
     if (totals.size >= MAX_TOTALS_PER_SENDER && !totals.has(toKey(input))) {
-      forgetExpired(totals);
+      deleteExpired(totals);
       if (totals.size >= MAX_TOTALS_PER_SENDER) input = OVERFLOW;
     }
     const key = toKey(input);
-    const before = totals.get(key);
-    const earlier = before === undefined || isExpired(before) ? 0 : before.count;
-    totals.set(key, { ...input, sender, count: earlier + count, at: Date.now() });
+    const previous = totals.get(key);
+    const previousCount = previous === undefined || isExpired(previous) ? 0 : previous.count;
+    totals.set(key, { ...input, sender, count: previousCount + count, at: Date.now() });
   }
 
   list(): IgnoredTotal[] {
-    const all = [...this.#senders.values()].flatMap((totals) => [...totals.values()]);
-    return all.filter((total) => !isExpired(total)).sort((a, b) => b.at - a.at);
+    const entries = [...this.#senders.values()].flatMap((totals) => [...totals.values()]);
+    return entries.filter((total) => !isExpired(total)).sort((a, b) => b.at - a.at);
   }
 
   /** Counts a message that a binding has rejected. */
@@ -61,7 +61,7 @@ export class IgnoredList implements Ignored {
       origin: binding,
       unit: 'message',
       reason: `rejected: ${code ?? error}`,
-      remedy: findRemedy(status),
+      remedy: remedyFor(status),
     });
   }
 
@@ -81,7 +81,7 @@ export class IgnoredList implements Ignored {
       reason: `rejected: ${status} ${STATUS_CODES[status]}`,
       // A long segment may be a secret.
       example: `POST ${path.replace(/[^/]{16,}/g, '…')}`,
-      remedy: findRemedy(status),
+      remedy: remedyFor(status),
     });
   }
 
@@ -105,7 +105,7 @@ const OVERFLOW: Details = {
   remedy: 'Fix the other findings about this sender first.',
 };
 
-function findRemedy(status: number): string {
+function remedyFor(status: number): string {
   return REMEDIES[status] ?? 'The response to the sender says why.';
 }
 
@@ -113,14 +113,14 @@ function toKey({ origin, unit, reason }: Details): string {
   return JSON.stringify([origin, unit, reason]);
 }
 
-function shorten({ origin, unit, reason, example, remedy }: Details): Details {
-  const cut = (text: string): string => text.slice(0, MAX_CHARS).toWellFormed();
+function truncateDetails({ origin, unit, reason, example, remedy }: Details): Details {
+  const truncate = (text: string): string => text.slice(0, MAX_CHARS).toWellFormed();
   return {
-    origin: origin && cut(origin),
-    unit: cut(unit),
-    reason: cut(reason),
-    example: example && cut(example),
-    remedy: remedy && cut(remedy),
+    origin: origin && truncate(origin),
+    unit: truncate(unit),
+    reason: truncate(reason),
+    example: example && truncate(example),
+    remedy: remedy && truncate(remedy),
   };
 }
 
@@ -128,6 +128,6 @@ function isExpired({ at }: IgnoredTotal): boolean {
   return Date.now() - at >= LIFETIME_MS;
 }
 
-function forgetExpired(totals: Map<string, IgnoredTotal>): void {
+function deleteExpired(totals: Map<string, IgnoredTotal>): void {
   for (const [key, total] of totals) if (isExpired(total)) totals.delete(key);
 }

@@ -34,8 +34,8 @@ export class RateLimits {
 
   /** @throws RouteError `rate-limited` if the bucket is empty */
   countRequest(principal: Principal): void {
-    const seconds = this.#take(principal, { cost: 1, minBalance: 1 });
-    if (seconds > 0) throw rateLimited(seconds);
+    const retryAfterSeconds = this.#charge(principal, { cost: 1, minBalance: 1 });
+    if (retryAfterSeconds > 0) throw rateLimited(retryAfterSeconds);
   }
 
   /** @throws RouteError `rate-limited`, or HubError `overloaded` to pause a duplex connection */
@@ -43,19 +43,19 @@ export class RateLimits {
     // `countRequest` has already charged for a request's first Event.
     const isRequest = via !== 'connection';
     // `minBalance: 0` admits a batch of any size, unless the bucket is already overdrawn.
-    const seconds = this.#take(principal, {
+    const retryAfterSeconds = this.#charge(principal, {
       cost: isRequest ? Math.max(0, count - 1) : count,
       minBalance: 0,
     });
-    if (seconds > 0) {
+    if (retryAfterSeconds > 0) {
       throw isRequest
-        ? rateLimited(seconds)
+        ? rateLimited(retryAfterSeconds)
         : new HubError('overloaded', 'this token has exceeded its rate limit');
     }
   }
 
   /** Charges `cost` and returns 0 if at least `minBalance` is left, or else the seconds to wait. */
-  #take(
+  #charge(
     { tokenId }: Principal,
     { cost, minBalance }: { readonly cost: number; readonly minBalance: number },
   ): number {
@@ -63,10 +63,10 @@ export class RateLimits {
     const rate = this.#readRate(tokenId);
     if (rate === 0) return 0;
     const now = performance.now();
-    const before = this.#buckets.get(tokenId) ?? { balance: Infinity, updatedAt: now };
+    const bucket = this.#buckets.get(tokenId) ?? { balance: Infinity, updatedAt: now };
     const balance = Math.min(
       rate * BURST_SECONDS,
-      before.balance + (rate * (now - before.updatedAt)) / 1000,
+      bucket.balance + (rate * (now - bucket.updatedAt)) / 1000,
     );
     if (balance < minBalance) return Math.ceil((1 - balance) / rate);
     this.#buckets.set(tokenId, { balance: balance - cost, updatedAt: now });
@@ -74,11 +74,11 @@ export class RateLimits {
   }
 }
 
-function rateLimited(seconds: number): RouteError {
+function rateLimited(retryAfterSeconds: number): RouteError {
   return httpError(
     'rate-limited',
-    `this token has exceeded its rate limit. Try again in ${seconds} s`,
-    { 'retry-after': String(seconds) },
+    `this token has exceeded its rate limit. Try again in ${retryAfterSeconds} s`,
+    { 'retry-after': String(retryAfterSeconds) },
   );
 }
 
@@ -104,7 +104,7 @@ export class Watermarks {
   readonly #log: Log;
   readonly #defaultMemoryBytes =
     MEMORY_SHARE * Math.min(totalmem(), process.constrainedMemory() || Infinity);
-  #collectedAt = -Infinity;
+  #lastGcAt = -Infinity;
 
   constructor(values: WatermarkValues, log: Log) {
     this.#values = values;
@@ -139,12 +139,12 @@ export class Watermarks {
 
   async #exceedsMemory(): Promise<boolean> {
     // Reading `/proc` fails if no file descriptor is left.
-    this.memoryBytes = await ownMemoryBytes().catch(() => this.memoryBytes);
+    this.memoryBytes = await readMemoryBytes().catch(() => this.memoryBytes);
     if (this.memoryBytes <= (this.#values['max-memory-mb'] * MB || this.#defaultMemoryBytes)) {
       return false;
     }
-    if (performance.now() - this.#collectedAt >= GC_INTERVAL_MS) {
-      this.#collectedAt = performance.now();
+    if (performance.now() - this.#lastGcAt >= GC_INTERVAL_MS) {
+      this.#lastGcAt = performance.now();
       // Node can be built without the inspector.
       collectGarbage().catch(() => undefined);
     }
@@ -166,7 +166,7 @@ async function collectGarbage(): Promise<void> {
 }
 
 /** RSS can include gigabytes of memory-mapped history, which Linux reclaims on demand. */
-async function ownMemoryBytes(): Promise<number> {
+async function readMemoryBytes(): Promise<number> {
   const status = process.platform === 'linux' ? await readFile('/proc/self/status', 'utf8') : '';
   const kilobytes = /^RssAnon:\s+(\d+)/m.exec(status)?.[1];
   return kilobytes === undefined ? process.memoryUsage.rss() : Number(kilobytes) * 1024;

@@ -50,7 +50,7 @@ export interface ListenOptions {
   readonly onForeignWorker: (request: IncomingMessage) => Promise<void>;
 }
 
-export interface Listening {
+export interface HttpListener {
   readonly port: number;
   readonly url: string;
   /** Returns the requests in flight, including open WebSockets. */
@@ -76,7 +76,7 @@ export async function listen({
   onHttp2,
   isOwnWorker,
   onForeignWorker,
-}: ListenOptions): Promise<Listening> {
+}: ListenOptions): Promise<HttpListener> {
   const respond = getRequestListener(app.fetch, {
     overrideGlobalObjects: ownsProcess,
     errorHandler: (error) => toErrorResponse(error, onError),
@@ -88,8 +88,8 @@ export async function listen({
     // Node ignores this option before 24.9. `handleUpgrades` covers those versions.
     shouldUpgradeCallback: (request) => findUpgrade(upgrades, request) !== undefined,
   };
-  const secure = tls && createTlsServer({ ...options, ...tls });
-  const server = secure ?? createServer(options);
+  const tlsServer = tls && createTlsServer({ ...options, ...tls });
+  const server = tlsServer ?? createServer(options);
   const pending = trackResponses(server, onRejected);
   server.on('request', (request, response) => {
     const isWorker = request.headers['service-worker'] === 'script';
@@ -97,13 +97,13 @@ export async function listen({
       void respond(request, response);
     } else {
       onForeignWorker(request).then(
-        () => removeWorker(response),
+        () => sendUnregisterScript(response),
         () => response.writeHead(403).end(),
       );
     }
   });
-  rejectBrokenRequests(server, pending, onHttp2);
-  const upgraded = handleUpgrades(server, upgrades, onError);
+  rejectMalformedRequests(server, pending, onHttp2);
+  const upgradedRequests = handleUpgrades(server, upgrades, onError);
   await wrapErrors(
     'address-unusable',
     `cannot listen on ${host} port ${port}`,
@@ -118,10 +118,10 @@ export async function listen({
     port: address.port,
     url: `${tls === undefined ? 'http' : 'https'}://${hostname}:${address.port}`,
     requests: () => [
-      ...upgraded,
+      ...upgradedRequests,
       ...[...pending.values()].flatMap((responses) => [...responses].map(({ req }) => req)),
     ],
-    setTls: (pair) => secure?.setSecureContext(pair),
+    setTls: (pair) => tlsServer?.setSecureContext(pair),
     async drain() {
       // A response that ends now leaves its connection idle, and Node would keep it for seconds.
       const timer = setInterval(() => server.closeIdleConnections(), IDLE_CHECK_MS);
@@ -130,7 +130,7 @@ export async function listen({
     },
     destroy: () => {
       server.closeAllConnections();
-      for (const { socket } of upgraded) socket.destroy();
+      for (const { socket } of upgradedRequests) socket.destroy();
     },
   };
 }
@@ -167,7 +167,7 @@ function handleUpgrades(
   upgrades: ListenOptions['upgrades'],
   onError: ListenOptions['onError'],
 ): ReadonlySet<IncomingMessage> {
-  const open = new Set<IncomingMessage>();
+  const openRequests = new Set<IncomingMessage>();
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     // Node has removed its own `error` listener, so an error would crash the process.
     socket.on('error', () => socket.destroy());
@@ -184,8 +184,8 @@ function handleUpgrades(
       return;
     }
     const bytesBefore = request.socket.bytesWritten;
-    open.add(request);
-    socket.once('close', () => open.delete(request));
+    openRequests.add(request);
+    socket.once('close', () => openRequests.delete(request));
     const handle = async (): Promise<void> => upgrade.handle(request, socket, head);
     handle().catch((error: unknown) => {
       const response = toRouteError(error);
@@ -195,7 +195,7 @@ function handleUpgrades(
       else rejectUpgrade(socket, response);
     });
   });
-  return open;
+  return openRequests;
 }
 
 type PendingResponses = ReadonlyMap<Duplex, ReadonlySet<ServerResponse>>;
@@ -216,7 +216,7 @@ function trackResponses(server: Server, onRejected: ListenOptions['onRejected'])
 }
 
 /** Gives requests that never reach the app the same error format. */
-function rejectBrokenRequests(
+function rejectMalformedRequests(
   server: Server,
   pending: PendingResponses,
   onHttp2: ListenOptions['onHttp2'],
@@ -255,18 +255,18 @@ function rejectBrokenRequests(
  * A service worker that unregisters itself and reloads its pages. It replaces one left by another
  * program that used this address, which would otherwise keep intercepting our requests.
  */
-const WORKER_SCRIPT = `self.addEventListener('install', () => self.skipWaiting());
+const UNREGISTER_SCRIPT = `self.addEventListener('install', () => self.skipWaiting());
 self.addEventListener('activate', (event) => event.waitUntil((async () => {
   await self.registration.unregister();
   for (const client of await self.clients.matchAll({ type: 'window' })) await client.navigate(client.url).catch(() => undefined);
 })()));
 `;
 
-function removeWorker(response: ServerResponse): void {
+function sendUnregisterScript(response: ServerResponse): void {
   response.writeHead(200, {
     'content-type': 'text/javascript',
     'cache-control': 'no-store',
     'service-worker-allowed': '/',
   });
-  response.end(WORKER_SCRIPT);
+  response.end(UNREGISTER_SCRIPT);
 }

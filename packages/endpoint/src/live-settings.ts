@@ -27,7 +27,7 @@ export class LiveSettings implements SettingsControl {
   readonly #plugins: PluginRunner;
   readonly #access: Access;
   readonly #log: Log;
-  readonly #keys: readonly string[];
+  readonly #liveKeys: readonly string[];
   readonly #enqueue = serial();
   #values: AllValues;
   #origins: Resolved<Settings>['origins'];
@@ -38,7 +38,7 @@ export class LiveSettings implements SettingsControl {
     this.#plugins = plugins;
     this.#access = access;
     this.#log = log;
-    this.#keys = Object.keys(settings).filter((key) => settings[key]?.live === true);
+    this.#liveKeys = Object.keys(settings).filter((key) => settings[key]?.live === true);
     this.#values = values;
     this.#origins = origins;
   }
@@ -72,8 +72,8 @@ export class LiveSettings implements SettingsControl {
   change(changes: SettingChanges): Promise<void> {
     return this.#enqueue(async () => {
       const { settings, sources } = this.#configuration;
-      const undo = Object.fromEntries(
-        Object.keys(changes).map((key) => [key, this.#findSaved(key)]),
+      const previousValues = Object.fromEntries(
+        Object.keys(changes).map((key) => [key, this.#savedValueOf(key)]),
       );
       const name = configPath(sources);
       if (name === undefined) {
@@ -83,14 +83,14 @@ export class LiveSettings implements SettingsControl {
       // Validate before saving, or a rejected value would break the next startup.
       await saveSettings(settings, name, changes, async (text) => {
         const loaded = resolveSettings(settings, { ...sources, file: { text, name } });
-        const next = this.#withLive(loaded);
+        const next = this.#mergeLiveValues(loaded);
         await this.#plugins.check(next);
         this.#checkSecretDestinations(changes, next);
       });
       try {
         await this.#reload();
       } catch (error) {
-        await saveSettings(settings, name, undo);
+        await saveSettings(settings, name, previousValues);
         throw error;
       }
     });
@@ -99,7 +99,7 @@ export class LiveSettings implements SettingsControl {
   /** Reloads whenever the settings file changes. Returns a function that stops watching. */
   watch(): () => void {
     const file = configPath(this.#configuration.sources);
-    if (file === undefined || this.#keys.length === 0) return () => undefined;
+    if (file === undefined || this.#liveKeys.length === 0) return () => undefined;
     const onChange = (): void => {
       this.reload().catch((error: unknown) => {
         this.#log.warn(
@@ -115,7 +115,7 @@ export class LiveSettings implements SettingsControl {
   async #reload(): Promise<AllValues> {
     const { settings, sources } = this.#configuration;
     const loaded = loadSettings(settings, sources);
-    const next = this.#withLive(loaded);
+    const next = this.#mergeLiveValues(loaded);
     await this.#plugins.reload(this.#values, next);
     this.#access.setPublicUrls(next['public-url']);
     this.#values = next;
@@ -124,9 +124,9 @@ export class LiveSettings implements SettingsControl {
   }
 
   /** Overlays the live settings from `loaded` on the current values. */
-  #withLive(loaded: Resolved<Settings>): AllValues {
+  #mergeLiveValues(loaded: Resolved<Settings>): AllValues {
     checkTokenSetting(loaded);
-    const live = Object.fromEntries(this.#keys.map((key) => [key, loaded.values[key]]));
+    const live = Object.fromEntries(this.#liveKeys.map((key) => [key, loaded.values[key]]));
     const next = { ...this.#values, ...live };
     this.#checkPublicUrls(next['public-url']);
     return next;
@@ -150,8 +150,8 @@ export class LiveSettings implements SettingsControl {
   #checkSecretDestinations(changes: SettingChanges, next: AllValues): void {
     for (const [key, { sentTo }] of Object.entries(this.#configuration.settings)) {
       if (sentTo === undefined || !Object.hasOwn(changes, sentTo)) continue;
-      const isKept = next[key] !== undefined && !Object.hasOwn(changes, key);
-      if (!isKept || next[sentTo] === undefined) continue;
+      const keepsSecret = next[key] !== undefined && !Object.hasOwn(changes, key);
+      if (!keepsSecret || next[sentTo] === undefined) continue;
       if (isSameOrigin(this.#values[sentTo], next[sentTo])) continue;
       const message = `${sentTo} names a new server, which would get the stored ${key}. Set or remove ${key} in the same change`;
       throw new ConfigError('invalid-value', sentTo, undefined, message);
@@ -159,13 +159,13 @@ export class LiveSettings implements SettingsControl {
   }
 
   /** Returns the value in the file, or null. Throws if the setting isn't editable. */
-  #findSaved(key: string): SettingChanges[string] {
-    const found = this.editable().find((each) => each.key === key);
-    if (found === undefined) {
+  #savedValueOf(key: string): SettingChanges[string] {
+    const entry = this.editable().find((candidate) => candidate.key === key);
+    if (entry === undefined) {
       const message = `${key} cannot be changed here. Edit the settings file`;
       throw new ConfigError('unknown-key', key, undefined, message);
     }
-    const { setting, origin, value } = found;
+    const { setting, origin, value } = entry;
     if (origin === 'default') return null;
     if (origin === 'file') return value ?? null;
     const name = origin === 'flag' ? `--${key}` : variableName(key, setting);

@@ -66,8 +66,8 @@ async function importPlugin(
   settingsFolder: string,
 ): Promise<unknown> {
   const url = PACKAGE.test(item)
-    ? await findPackage(item, settingsFolder)
-    : await findFile(toAbsolute(item, folder));
+    ? await resolvePackage(item, settingsFolder)
+    : await resolveFile(toAbsolute(item, folder));
   const exported = (await import(url)) as { readonly default?: unknown };
   if (exported.default === undefined) throw new Error('it has no default export');
   return exported.default;
@@ -84,7 +84,7 @@ function toAbsolute(path: string, folder: string | undefined): string {
 }
 
 /** Resolves a package next to the settings file, falling back to aepkit's own installation. */
-async function findPackage(specifier: string, folder: string): Promise<string> {
+async function resolvePackage(specifier: string, folder: string): Promise<string> {
   const name = PACKAGE.exec(specifier)?.[1] ?? specifier;
   // Check first, or Node would also search parent folders, such as the home folder.
   const isInFolder = existsSync(join(folder, 'node_modules', name));
@@ -101,7 +101,7 @@ async function findPackage(specifier: string, folder: string): Promise<string> {
 }
 
 /** Resolves a file, or a package folder's entry point, to a URL. */
-async function findFile(path: string): Promise<string> {
+async function resolveFile(path: string): Promise<string> {
   if (!existsSync(path)) throw new Error(`${path} does not exist`);
   if (!statSync(path).isDirectory()) return pathToFileURL(path).href;
 

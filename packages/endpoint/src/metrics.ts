@@ -10,7 +10,7 @@ export interface MetricSources {
   readonly storeBytes: (() => Promise<number>) | undefined;
 }
 
-const STORE_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5];
+const LATENCY_BUCKETS_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5];
 /** Prometheus's syntax for metric and label names. */
 const NAME = /^[a-z_]\w*$/i;
 
@@ -30,7 +30,7 @@ export class Metrics {
     if (!NAME.test(name) || !NAME.test(label)) {
       throw new TypeError(`the metric ${name} has an invalid name or label`);
     }
-    if (this.#metrics.some((each) => each.name === name)) {
+    if (this.#metrics.some((existing) => existing.name === name)) {
       throw new TypeError(`the metric ${name} already exists`);
     }
     this.#metrics.push(metric);
@@ -42,7 +42,7 @@ export class Metrics {
     this.#latency ??= new Histogram({
       name: 'aep_store_duration_seconds',
       help: 'Time from accepting a batch to its commit.',
-      buckets: STORE_SECONDS,
+      buckets: LATENCY_BUCKETS_SECONDS,
       registers: [],
     });
     this.#hub.onStored = (seconds) => this.#latency?.observe(seconds);

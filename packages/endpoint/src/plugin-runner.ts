@@ -10,7 +10,7 @@ import { callPlugin } from './errors.js';
 /** A slower `start` is logged, and a slower `ready`, `stop` or `close` is abandoned. */
 const SLOW_STEP_MS = 30_000;
 
-interface SetUpPlugin {
+interface PluginInstance {
   readonly plugin: Plugin;
   readonly lifecycle: Lifecycle;
 }
@@ -19,7 +19,7 @@ interface SetUpPlugin {
 export class PluginRunner {
   readonly #log: Log;
   readonly #services: Map<string, unknown>;
-  readonly #plugins: SetUpPlugin[] = [];
+  readonly #plugins: PluginInstance[] = [];
 
   /** @param services the store's services, by name */
   constructor(services: Readonly<Record<string, unknown>>, log: Log) {
@@ -37,9 +37,9 @@ export class PluginRunner {
   }
 
   async setUp(plugin: Plugin, host: Omit<Host, 'provide'>, values: AllValues): Promise<void> {
-    const pending = new Set(plugin.provides?.map(({ name }) => name));
+    const pendingServices = new Set(plugin.provides?.map(({ name }) => name));
     const provide: Host['provide'] = ({ name }, value) => {
-      if (!pending.delete(name)) {
+      if (!pendingServices.delete(name)) {
         throw new TypeError(`list the service ${name} in provides, and provide it once`);
       }
       this.#services.set(name, value);
@@ -51,7 +51,8 @@ export class PluginRunner {
       const lifecycle = await plugin.setup({ ...host, provide }, values, services);
       checkLifecycle(lifecycle);
       this.#plugins.push({ plugin, lifecycle: lifecycle ?? {} });
-      if (pending.size > 0) throw new TypeError(`it did not provide ${[...pending].join(', ')}`);
+      if (pendingServices.size > 0)
+        throw new TypeError(`it did not provide ${[...pendingServices].join(', ')}`);
     });
   }
 
@@ -89,8 +90,8 @@ export class PluginRunner {
   }
 
   /** Reloads the plugins whose settings changed, once all of them have accepted the values. */
-  async reload(before: AllValues, values: AllValues): Promise<void> {
-    const hasChanged = (key: string): boolean => !isDeepStrictEqual(before[key], values[key]);
+  async reload(previous: AllValues, values: AllValues): Promise<void> {
+    const hasChanged = (key: string): boolean => !isDeepStrictEqual(previous[key], values[key]);
     const affected = this.#plugins.filter(({ plugin }) =>
       Object.keys({ ...endpointSettings, ...plugin.settings }).some(hasChanged),
     );
@@ -110,7 +111,10 @@ export class PluginRunner {
     await this.#runEach(this.#plugins.toReversed(), 'close');
   }
 
-  async #runEach(plugins: readonly SetUpPlugin[], step: 'ready' | 'stop' | 'close'): Promise<void> {
+  async #runEach(
+    plugins: readonly PluginInstance[],
+    step: 'ready' | 'stop' | 'close',
+  ): Promise<void> {
     for (const { plugin, lifecycle } of plugins) {
       try {
         await runStep(plugin, `run its ${step} step`, () => lifecycle[step]?.(), SLOW_STEP_MS);

@@ -12,7 +12,7 @@ import { type Endpoint, RELOADED_SETTINGS, startConfigured } from './start-endpo
 import { formatForTerminal } from './terminal-log.js';
 
 /** The conventional exit code after Ctrl-C. */
-const INTERRUPTED = 130;
+const EXIT_INTERRUPTED = 130;
 
 export interface RunOptions extends Omit<EndpointOptions, 'log'> {
   /** Extra text for the startup message, after the URL. */
@@ -55,7 +55,7 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
   const stopped = Promise.race([stopSignal(), stopRequest.promise]).then(() => {
     report('stopping');
     stop.abort();
-    void stopSignal().then(() => process.exit(INTERRUPTED));
+    void stopSignal().then(() => process.exit(EXIT_INTERRUPTED));
   });
 
   const starting = startConfigured(configuration, log, { signal: stop.signal });
@@ -65,7 +65,7 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
       const next = loadSettings(settings, sources);
       await (await starting).reload();
       log.level = chooseLevel(next);
-      report(describeReload(configuration, next));
+      report(formatReloadMessage(configuration, next));
     } catch (error) {
       report(`keeps its old settings: ${errorMessage(error)}`);
     }
@@ -117,13 +117,16 @@ function createStopPlugin(stop: () => void): Plugin {
 }
 
 /** Describes a reload, including any changes that need a restart. */
-function describeReload({ settings, values }: Configuration, next: Resolved<Settings>): string {
-  const reloaded: readonly string[] = ['log-level', ...RELOADED_SETTINGS];
-  const waiting = Object.keys(settings)
-    .filter((key) => settings[key]?.live !== true && !reloaded.includes(key))
+function formatReloadMessage(
+  { settings, values }: Configuration,
+  next: Resolved<Settings>,
+): string {
+  const reloadedKeys: readonly string[] = ['log-level', ...RELOADED_SETTINGS];
+  const restartKeys = Object.keys(settings)
+    .filter((key) => settings[key]?.live !== true && !reloadedKeys.includes(key))
     .filter((key) => !isDeepStrictEqual(next.values[key], values[key]));
-  if (waiting.length === 0) return 'reloaded its settings';
-  return `reloaded its settings. Restart it to apply: ${waiting.join(', ')}`;
+  if (restartKeys.length === 0) return 'reloaded its settings';
+  return `reloaded its settings. Restart it to apply: ${restartKeys.join(', ')}`;
 }
 
 /** Calls `reload` on SIGHUP, unless the terminal has closed, which should still end the process. */

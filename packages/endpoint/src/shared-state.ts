@@ -36,15 +36,19 @@ export class SharedState<T> implements State<T> {
   readonly name: string;
   readonly forgetListeners: ((session: SessionRef) => void)[] = [];
   readonly #syncListeners: (() => void)[] = [];
-  readonly #all: SharedStates;
+  readonly #registry: SharedStates;
   readonly #parse: (json: string) => Promise<T | undefined>;
   readonly #enqueue = serial();
 
-  constructor(all: SharedStates, name: string, parse: (json: string) => Promise<T | undefined>) {
+  constructor(
+    registry: SharedStates,
+    name: string,
+    parse: (json: string) => Promise<T | undefined>,
+  ) {
     this.name = name;
-    this.#all = all;
+    this.#registry = registry;
     this.#parse = parse;
-    all.states.push(this);
+    registry.states.push(this);
   }
 
   async receive(json: string, version: string | undefined): Promise<void> {
@@ -69,7 +73,7 @@ export class SharedState<T> implements State<T> {
         if (Buffer.byteLength(json) > MAX_BYTES) {
           throw new RangeError(`the state ${name} is over 64 MiB`);
         }
-        const isWritten = await this.#all.table.write(name, json, version);
+        const isWritten = await this.#registry.table.write(name, json, version);
         await this.sync();
         if (isWritten) return value;
       }
@@ -78,7 +82,7 @@ export class SharedState<T> implements State<T> {
   }
 
   sync(): Promise<void> {
-    return this.#all.sync();
+    return this.#registry.sync();
   }
 
   onSync(listener: () => void): void {

@@ -47,16 +47,16 @@ function isNotice(value: unknown): boolean {
   return hasTexts && isCount(own(value, 'at'));
 }
 
-function recent(notices: readonly SavedNotice[] = []): SavedNotice[] {
+function unexpiredNotices(notices: readonly SavedNotice[] = []): SavedNotice[] {
   return notices.filter(({ at }) => Date.now() - at < NOTICE_LIFETIME_MS);
 }
 
 /** Returns the notices in a data folder, whether or not its endpoint is running. */
 export async function readNotices(data: string): Promise<readonly Notice[]> {
-  return recent((await readState(data, NOTICES)).value);
+  return unexpiredNotices((await readState(data, NOTICES)).value);
 }
 
-class OpenState<T> implements State<T> {
+class LocalState<T> implements State<T> {
   value: T | undefined;
   readonly forgetListeners: ((session: SessionRef) => void)[] = [];
   readonly #flush: () => Promise<void>;
@@ -95,11 +95,11 @@ export class EndpointState implements StateStore {
   readonly #data: string | undefined;
   readonly #log: Log;
   readonly #shared: SharedStates | undefined;
-  readonly #open = new Map<string, OpenState<unknown> | SharedState<unknown>>();
+  readonly #states = new Map<string, LocalState<unknown> | SharedState<unknown>>();
   /** Serializes file access, so a sweep never deletes the temporary file of a write in flight. */
   readonly #enqueue = serial();
   /** States whose last write failed. They're retried, or a restart could undo a revocation. */
-  readonly #unsaved = new Map<string, OpenState<unknown>>();
+  readonly #unsaved = new Map<string, LocalState<unknown>>();
   #cancelRetry: (() => void) | undefined;
   #isClosed = false;
   readonly #notices = this.#register(NOTICES);
@@ -118,11 +118,11 @@ export class EndpointState implements StateStore {
       await this.#saveNotices([...others, { ...notice, at: Date.now() }].slice(-MAX_NOTICES));
     },
     remove: async (id) => {
-      const all = this.notices.list();
-      const others = all.filter((notice) => notice.id !== id);
-      if (others.length < all.length) await this.#saveNotices(others);
+      const notices = this.notices.list();
+      const others = notices.filter((notice) => notice.id !== id);
+      if (others.length < notices.length) await this.#saveNotices(others);
     },
-    list: () => recent(this.#notices.value),
+    list: () => unexpiredNotices(this.#notices.value),
   };
 
   async load(): Promise<void> {
@@ -133,8 +133,9 @@ export class EndpointState implements StateStore {
     const { name, shared = false } = definition;
     // Throws for an invalid name.
     stateFile('', name);
-    if (this.#open.has(name)) throw new TypeError(`the state ${name} is already open`);
-    if (shared && this.#shared !== undefined) return await this.#share(definition, this.#shared);
+    if (this.#states.has(name)) throw new TypeError(`the state ${name} is already open`);
+    if (shared && this.#shared !== undefined)
+      return await this.#openShared(definition, this.#shared);
     const state = this.#register(definition);
     await this.#read(definition, state);
     return state;
@@ -147,8 +148,8 @@ export class EndpointState implements StateStore {
 
   async forgetSessions(exists: (session: SessionRef) => Promise<boolean>): Promise<void> {
     const data = this.#data;
-    for (const state of this.#open.values()) {
-      const deleted = await findDeleted(state.value, exists);
+    for (const state of this.#states.values()) {
+      const deleted = await findDeletedSessions(state.value, exists);
       if (deleted.length === 0) continue;
       const saved = state.update((value) => withoutSessions(value, deleted));
       for (const session of deleted)
@@ -160,11 +161,14 @@ export class EndpointState implements StateStore {
     // Also sweep the files of disabled or removed plugins.
     await this.#enqueue(async () => {
       for (const name of await sweepStates(data)) {
-        if (this.#open.has(name)) continue;
-        const stored = { name, schema: (value: unknown): value is unknown => value !== undefined };
-        const { value } = await readState(data, stored);
-        const deleted = await findDeleted(value, exists);
-        if (deleted.length > 0) await writeState(data, stored, withoutSessions(value, deleted));
+        if (this.#states.has(name)) continue;
+        const definition = {
+          name,
+          schema: (value: unknown): value is unknown => value !== undefined,
+        };
+        const { value } = await readState(data, definition);
+        const deleted = await findDeletedSessions(value, exists);
+        if (deleted.length > 0) await writeState(data, definition, withoutSessions(value, deleted));
       }
     });
   }
@@ -176,11 +180,11 @@ export class EndpointState implements StateStore {
     await this.#enqueue(() => undefined);
   }
 
-  async #share<T>(
+  async #openShared<T>(
     { name, schema, ifLost }: StateDefinition<T>,
-    all: SharedStates,
+    registry: SharedStates,
   ): Promise<State<T>> {
-    const state = new SharedState(all, name, async (json) => {
+    const state = new SharedState(registry, name, async (json) => {
       const { value, damage } = await validateState(
         schema,
         ignoreErrors((): unknown => JSON.parse(json)),
@@ -191,14 +195,14 @@ export class EndpointState implements StateStore {
       }
       return value;
     });
-    this.#open.set(name, state);
+    this.#states.set(name, state);
     await state.sync();
     return state;
   }
 
-  #register<T>(definition: StateDefinition<T>): OpenState<T> {
+  #register<T>(definition: StateDefinition<T>): LocalState<T> {
     const { name, ephemeral = false } = definition;
-    const state: OpenState<T> = new OpenState<T>(async (value) => {
+    const state: LocalState<T> = new LocalState<T>(async (value) => {
       if (this.#data === undefined || ephemeral) return;
       try {
         await writeState(this.#data, definition, value);
@@ -209,11 +213,11 @@ export class EndpointState implements StateStore {
       }
       if (this.#unsaved.delete(name)) void this.notices.remove(`unsaved-${name}`);
     }, this.#enqueue);
-    this.#open.set(name, state);
+    this.#states.set(name, state);
     return state;
   }
 
-  #retryLater(name: string, state: OpenState<unknown>): void {
+  #retryLater(name: string, state: LocalState<unknown>): void {
     if (this.#isClosed) return;
     if (!this.#unsaved.has(name) && name !== NOTICES.name) {
       void this.notices.add({
@@ -233,7 +237,7 @@ export class EndpointState implements StateStore {
     await Promise.allSettled([...this.#unsaved.values()].map((state) => state.save(state.value)));
   }
 
-  async #read<T>(definition: StateDefinition<T>, state: OpenState<T>): Promise<void> {
+  async #read<T>(definition: StateDefinition<T>, state: LocalState<T>): Promise<void> {
     const data = this.#data;
     if (data === undefined || definition.ephemeral === true) return;
     const file = stateFile(data, definition.name);
@@ -265,7 +269,7 @@ function toSession(entry: unknown): SessionRef | undefined {
   return agent === undefined || session === undefined ? undefined : { agent, session };
 }
 
-async function findDeleted(
+async function findDeletedSessions(
   value: unknown,
   exists: (session: SessionRef) => Promise<boolean>,
 ): Promise<SessionRef[]> {

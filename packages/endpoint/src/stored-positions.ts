@@ -4,14 +4,14 @@ import type { StoredSession } from '@aepkit/plugin';
 
 /** Finds each session's last position by replaying the whole log. */
 export async function replayPositions(log: EventLog): Promise<StoredSession[]> {
-  const last = new Map<string, StoredSession>();
+  const lastPositions = new Map<string, StoredSession>();
   for await (const chunk of log.replay({ type: 'all' }, log.offset())) {
     for (const { event } of chunk.flatMap((step) => (step.type === 'event' ? step.wire : []))) {
       const position = positionOf(event);
       if (position === undefined) continue;
       const stored = { source: event.source, ...position };
-      last.set(sessionKey(stored), stored);
+      lastPositions.set(sessionKey(stored), stored);
     }
   }
-  return [...last.values()];
+  return [...lastPositions.values()];
 }

@@ -134,10 +134,10 @@ export async function startPlugins(
   plugins: readonly Plugin[],
   { settings = {}, sources, store = MEMORY_STORE, log }: TestOptions = {},
 ): Promise<TestEndpoint> {
-  const given = typeof settings.data === 'string' ? settings.data : undefined;
-  const data = given ?? (await mkdtemp(join(tmpdir(), 'aep-test-')));
+  const customData = typeof settings.data === 'string' ? settings.data : undefined;
+  const data = customData ?? (await mkdtemp(join(tmpdir(), 'aep-test-')));
   const removeData = async (): Promise<void> => {
-    if (given === undefined) await rm(data, { recursive: true, force: true });
+    if (customData === undefined) await rm(data, { recursive: true, force: true });
   };
   const files = { tokens: join(data, 'tokens'), ownerToken: ownerTokenFile(data) };
   const options: Record<string, unknown> = { port: 0, 'shutdown-ms': 0, ...settings, data };
@@ -156,8 +156,8 @@ export async function startPlugins(
   let host!: Host;
   const probe = definePlugin({
     name: 'test',
-    setup(own) {
-      host = own;
+    setup(pluginHost) {
+      host = pluginHost;
     },
   });
   const endpoint = await startEndpoint({
@@ -181,8 +181,8 @@ export async function startPlugins(
     authorize,
     async call<Body>(route: string, { as = 'owner', headers, ...rest }: CallOptions = {}) {
       const [method = '', path = ''] = route.split(/ (.*)/);
-      const all = { ...(await authorize(as)), ...headers };
-      return await send<Body>(method, `${endpoint.url}${path}`, { ...rest, headers: all });
+      const allHeaders = { ...(await authorize(as)), ...headers };
+      return await send<Body>(method, `${endpoint.url}${path}`, { ...rest, headers: allHeaders });
     },
     async emit(batch, sender = OWNER) {
       const scopes = new Set(['emit'] as const);
@@ -197,18 +197,18 @@ export async function startPlugins(
       await host.hub.ingest(wires, { principal, via: 'adapter' });
     },
     async waitForEvent(match) {
-      const test = typeof match === 'string' ? ({ type }: AepEvent) => type === match : match;
+      const predicate = typeof match === 'string' ? ({ type }: AepEvent) => type === match : match;
       for (;;) {
-        const found = events.find(test);
-        if (found !== undefined) return found;
+        const event = events.find(predicate);
+        if (event !== undefined) return event;
         await commits.wait();
       }
     },
     async configure(changes) {
-      const before = Object.fromEntries(Object.keys(changes).map((key) => [key, options[key]]));
+      const previous = Object.fromEntries(Object.keys(changes).map((key) => [key, options[key]]));
       Object.assign(options, changes);
       await endpoint.reload().catch((error: unknown) => {
-        Object.assign(options, before);
+        Object.assign(options, previous);
         throw error;
       });
     },
@@ -221,7 +221,7 @@ function createAuthorizer(
   endpoint: Endpoint,
   files: { readonly tokens: string; readonly ownerToken: string },
 ): TestEndpoint['authorize'] {
-  const known = new Map<string, string | undefined>();
+  const tokensByCaller = new Map<string, string | undefined>();
   const lines: string[] = [];
   const enqueue = serial();
 
@@ -229,13 +229,13 @@ function createAuthorizer(
     if (caller === 'anonymous') return undefined;
     if (caller === 'owner-file') return (await readOwnerToken(files.ownerToken))?.token;
     if (caller === 'owner') {
-      const proved = await proveOwner(files.ownerToken, {
+      const owner = await proveOwner(files.ownerToken, {
         async fetch(url, { method, headers }) {
           const { body } = await send(method, url, { headers });
           return { json: () => Promise.resolve(body) };
         },
       });
-      return proved?.token;
+      return owner?.token;
     }
     const token = createSecret();
     lines.push(`${tokenLine({ name: `token-${lines.length + 1}`, ...caller, token })}\n`);
@@ -247,8 +247,8 @@ function createAuthorizer(
   return (caller) =>
     enqueue(async () => {
       const key = JSON.stringify(caller);
-      if (!known.has(key)) known.set(key, await createToken(caller));
-      const token = known.get(key);
+      if (!tokensByCaller.has(key)) tokensByCaller.set(key, await createToken(caller));
+      const token = tokensByCaller.get(key);
       return token === undefined ? {} : { authorization: `Bearer ${token}` };
     });
 }

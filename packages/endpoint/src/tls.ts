@@ -18,17 +18,17 @@ export interface TlsPair {
 export async function loadTls(
   cert: string | undefined,
   key: string | undefined,
-  known?: TlsPair,
+  current?: TlsPair,
 ): Promise<TlsPair | undefined> {
   if (cert === undefined && key === undefined) return undefined;
   if (cert === undefined || key === undefined) {
     throw new EndpointError('tls-unusable', 'set both tls-cert and tls-key');
   }
   const pair = { cert: await readPem('tls-cert', cert), key: await readPem('tls-key', key) };
-  if (pair.cert === known?.cert && pair.key === known.key) return known;
+  if (pair.cert === current?.cert && pair.key === current.key) return current;
   const leaf = parsePem('tls-cert', cert, () => new X509Certificate(pair.cert));
-  const secret = parsePem('tls-key', key, () => createPrivateKey(pair.key));
-  if (!leaf.checkPrivateKey(secret)) {
+  const privateKey = parsePem('tls-key', key, () => createPrivateKey(pair.key));
+  if (!leaf.checkPrivateKey(privateKey)) {
     throw new EndpointError(
       'tls-unusable',
       `the key in ${key} does not match the certificate in ${cert}`,
@@ -44,6 +44,6 @@ function readPem(setting: string, path: string): Promise<string> {
 }
 
 /** OpenSSL's messages don't name the file. */
-function parsePem<T>(setting: string, path: string, use: () => T): T {
-  return wrapErrors('tls-unusable', `${setting} ${path} is not usable as PEM`, use);
+function parsePem<T>(setting: string, path: string, parse: () => T): T {
+  return wrapErrors('tls-unusable', `${setting} ${path} is not usable as PEM`, parse);
 }

@@ -38,23 +38,23 @@ export interface TokenFile {
 export async function checkTokenFile(
   path: string,
   text: string,
-  { data, 'token-file': chosen }: EndpointValues,
+  { data, 'token-file': customPath }: EndpointValues,
 ): Promise<TokenFile> {
   const hasTokens = countTokens(path, text) > 0;
   if (data === undefined) return { path, text, hasTokens, isLost: false };
   const { value: length, damage } = await readState(data, TOKEN_FILE_LENGTH);
   // Only `aep access` is known to terminate every line and never leave the file empty.
-  const isOwnFile = chosen === undefined;
+  const isManagedFile = customPath === undefined;
 
   // Restrictions come last on a line, so a truncated one would grant more rights.
-  if (hasTokens && isOwnFile && text.length < (length ?? 0) - 1 && !text.endsWith('\n')) {
+  if (hasTokens && isManagedFile && text.length < (length ?? 0) - 1 && !text.endsWith('\n')) {
     throw new EndpointError(
       'token-file-unusable',
       `${path} seems to be cut short. Delete its last line, or end it with a line break if it is complete`,
     );
   }
   const hadTokens =
-    (length ?? damage) !== undefined || (isOwnFile && text === '' && existsSync(path));
+    (length ?? damage) !== undefined || (isManagedFile && text === '' && existsSync(path));
   const isEmptyOnPurpose = text.split('\n').some((line) => line.trim() === NO_TOKENS_LINE);
   return { path, text, hasTokens, isLost: hadTokens && !hasTokens && !isEmptyOnPurpose };
 }
@@ -74,10 +74,10 @@ export function createTokenRecorder(
   state: EndpointState,
   log: Log,
 ): (file: TokenFile) => Promise<void> {
-  let opened: Promise<State<number>> | undefined;
+  let opening: Promise<State<number>> | undefined;
   return async ({ path, text, hasTokens, isLost }) => {
-    opened ??= state.open(TOKEN_FILE_LENGTH);
-    const length = await opened;
+    opening ??= state.open(TOKEN_FILE_LENGTH);
+    const lengthState = await opening;
     if (isLost) {
       await state.notices.add({
         id: NOTICE_ID,
@@ -88,10 +88,10 @@ export function createTokenRecorder(
       await state.notices.remove(NOTICE_ID);
     }
 
-    const found = hasTokens ? text.length : undefined;
-    const remembered = isLost ? (length.value ?? 0) : found;
-    if (remembered === length.value) return;
-    await length.save(remembered).catch((err: unknown) => {
+    const currentLength = hasTokens ? text.length : undefined;
+    const lengthToSave = isLost ? (lengthState.value ?? 0) : currentLength;
+    if (lengthToSave === lengthState.value) return;
+    await lengthState.save(lengthToSave).catch((err: unknown) => {
       log.error({ err }, 'cannot record that the token file has changed');
     });
   };

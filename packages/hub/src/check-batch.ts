@@ -33,7 +33,7 @@ export function checkBatch(hub: HubState, events: readonly WireEvent[], from: In
   }
 
   for (const policy of hub.policies) policy.check(events, from);
-  checkRoom(hub, from.principal, bytes);
+  checkCapacity(hub, from.principal, bytes);
   return bytes;
 }
 
@@ -84,7 +84,7 @@ function checkMayEmit(principal: Principal, { event }: WireEvent, index: number)
   }
 }
 
-function checkRoom({ uncommitted }: HubState, caller: Principal, bytes: number): void {
+function checkCapacity({ uncommitted }: HubState, caller: Principal, bytes: number): void {
   if (uncommitted.hasRoom(caller, bytes)) return;
   throw new HubError('overloaded', 'too much data is waiting to be committed. Try again later');
 }

@@ -21,7 +21,7 @@ export class Cursors {
   readonly #log: EventLog;
   #ticks = 0;
   /** The timer stops at this tick, unless there's another commit. */
-  #lastTick = 0;
+  #stopAtTick = 0;
   #cancelTick: (() => void) | undefined;
   #cached: { readonly offset: LogOffset; readonly cursor: string | undefined } | undefined;
 
@@ -46,15 +46,15 @@ export class Cursors {
   /** Also accepts a mid-replay checkpoint, `CURSOR~OFFSET`, which is valid as long as CURSOR is. */
   async resolve(cursor: string): Promise<LogOffset | undefined> {
     if (!isCursor(cursor)) return undefined;
-    const [logCursor = '', reached = Infinity] = cursor.split('~');
+    const [logCursor = '', checkpoint = Infinity] = cursor.split('~');
     const offset = await this.#log.resolveCursor?.(logCursor);
-    return offset === undefined ? undefined : Math.min(offset, Number(reached));
+    return offset === undefined ? undefined : Math.min(offset, Number(checkpoint));
   }
 
   committed(): void {
     if (this.consumers.size === 0) return;
     this.#cancelTick ??= after(backgroundTimers, TICK_MS, this.#tick);
-    this.#lastTick = this.#ticks + QUIET_TICKS;
+    this.#stopAtTick = this.#ticks + QUIET_TICKS;
   }
 
   /** Invalidates all cursors. Used when Events were lost from unknown sessions. */
@@ -76,7 +76,7 @@ export class Cursors {
   readonly #tick = (): void => {
     this.#ticks += 1;
     this.#cancelTick =
-      this.#ticks < this.#lastTick ? after(backgroundTimers, TICK_MS, this.#tick) : undefined;
+      this.#ticks < this.#stopAtTick ? after(backgroundTimers, TICK_MS, this.#tick) : undefined;
     this.offer({ evenIfQuiet: this.#ticks % QUIET_TICKS === 0 });
   };
 }

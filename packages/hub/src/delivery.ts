@@ -114,13 +114,13 @@ export class SharedBatch implements DeliveryBatch {
 
   /** The subset that a slow consumer must not lose. */
   get essential(): SharedBatch {
-    this.#essential ??= this.#part((delivery) => !delivery.isDroppable);
+    this.#essential ??= this.#subset((delivery) => !delivery.isDroppable);
     return this.#essential;
   }
 
   /** The subset that the log can't replay. */
   get notInLog(): SharedBatch {
-    this.#notInLog ??= this.#part((delivery) => !delivery.isInLog);
+    this.#notInLog ??= this.#subset((delivery) => !delivery.isInLog);
     return this.#notInLog;
   }
 
@@ -141,10 +141,10 @@ export class SharedBatch implements DeliveryBatch {
     if (text !== undefined && this.deliveries.every(({ shares }) => shares === 1)) {
       return Buffer.from(this.deliveries.map(({ wire }) => text(wire)).join(''));
     }
-    return Buffer.concat(this.deliveries.map((each) => each.frame(encoder)));
+    return Buffer.concat(this.deliveries.map((delivery) => delivery.frame(encoder)));
   }
 
-  #part(keep: (delivery: SharedDelivery) => boolean): SharedBatch {
+  #subset(keep: (delivery: SharedDelivery) => boolean): SharedBatch {
     const part = this.deliveries.filter(keep);
     return part.length === this.deliveries.length ? this : new SharedBatch(part);
   }
@@ -171,8 +171,9 @@ function findLatestPositions(deliveries: readonly SharedDelivery[]): readonly So
     const position = sourcePositionOf(wire);
     if (position === undefined) continue;
     const key = sessionKey(position);
-    const known = latest.get(key);
-    if (known === undefined || comparePositions(position, known) >= 0) latest.set(key, position);
+    const previous = latest.get(key);
+    if (previous === undefined || comparePositions(position, previous) >= 0)
+      latest.set(key, position);
   }
   return [...latest.values()];
 }

@@ -10,7 +10,7 @@ import type { Hub } from './hub.js';
 /** Limits on one batch. The Event that crosses `MAX_BATCH_CHARS` is still included. */
 const MAX_BATCH_EVENTS = 512;
 const MAX_BATCH_CHARS = 256 * 1024;
-const OVERLOAD_WAIT_MS = 50;
+const RETRY_DELAY_MS = 50;
 
 export interface IngestQueueOptions {
   /** Who the Events are attributed to. */
@@ -54,8 +54,8 @@ export class IngestQueue {
   async add(event: WireEvent): Promise<void> {
     this.#batch.push(event);
     this.#chars += event.json.length;
-    const stored = this.flush();
-    if (this.#batch.length >= MAX_BATCH_EVENTS || this.#chars >= MAX_BATCH_CHARS) await stored;
+    const flushing = this.flush();
+    if (this.#batch.length >= MAX_BATCH_EVENTS || this.#chars >= MAX_BATCH_CHARS) await flushing;
   }
 
   async #ingest(events: readonly WireEvent[]): Promise<void> {
@@ -67,17 +67,17 @@ export class IngestQueue {
       } catch (error) {
         const isTemporary = error instanceof HubError && error.status === 503;
         if (!isTemporary) {
-          await this.#isolate(events, error);
+          await this.#retryIndividually(events, error);
           return;
         }
         this.#hasGivenUp =
-          error.code === 'closing' || !(await delay(systemTimers, OVERLOAD_WAIT_MS, signal));
+          error.code === 'closing' || !(await delay(systemTimers, RETRY_DELAY_MS, signal));
       }
     }
   }
 
   /** Retries a rejected batch one Event at a time, so a bad one doesn't fail the rest. */
-  async #isolate(events: readonly WireEvent[], error: unknown): Promise<void> {
+  async #retryIndividually(events: readonly WireEvent[], error: unknown): Promise<void> {
     for (const event of events) {
       if (events.length === 1) this.#options.onRejected(error, event);
       else await this.#ingest([event]);

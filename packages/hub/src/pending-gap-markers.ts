@@ -35,7 +35,7 @@ export class PendingGapMarkers {
   });
   readonly #maxUncertain: number;
   /** Number of uncertain markers, which are those with `after`. */
-  #uncertain = 0;
+  #uncertainCount = 0;
 
   /** @param maxUncertain caps uncertain markers, since a consumer can name any unknown session */
   constructor(maxUncertain: number) {
@@ -51,20 +51,21 @@ export class PendingGapMarkers {
    * upstream has reported losses in very many sessions.
    */
   add(session: string, subscription: LiveSubscription, condition: GapCondition = {}): boolean {
-    const waiting = this.#bySession.get(session) ?? new Map<LiveSubscription, GapCondition>();
-    const known = waiting.get(subscription);
+    const conditions = this.#bySession.get(session) ?? new Map<LiveSubscription, GapCondition>();
+    const existing = conditions.get(subscription);
     const isUncertain = condition.after !== undefined;
-    if (isUncertain && (known !== undefined || this.#uncertain >= this.#maxUncertain)) return true;
+    if (isUncertain && (existing !== undefined || this.#uncertainCount >= this.#maxUncertain))
+      return true;
     // If a certain marker is due no later than the new one, it covers both losses.
-    const isKnownCertain = known !== undefined && known.after === undefined;
-    if (isKnownCertain && isDueFirst(known.from, condition.from)) return true;
+    const hasCertainMarker = existing !== undefined && existing.after === undefined;
+    if (hasCertainMarker && isDueFirst(existing.from, condition.from)) return true;
 
-    const fits = this.#bySession.set(session, waiting, session.length);
+    const fits = this.#bySession.set(session, conditions, session.length);
     // Without room, only an uncertain marker may be left out.
     if (!fits) return isUncertain;
-    if (isUncertain) this.#uncertain++;
-    else if (known?.after !== undefined) this.#uncertain--;
-    waiting.set(subscription, condition);
+    if (isUncertain) this.#uncertainCount++;
+    else if (existing?.after !== undefined) this.#uncertainCount--;
+    conditions.set(subscription, condition);
     return true;
   }
 
@@ -79,7 +80,7 @@ export class PendingGapMarkers {
       for (const [subscription, { from, after }] of this.#bySession.get(position.session) ?? []) {
         if (from !== undefined && comparePositions(position, from) < 0) continue;
         this.#delete(position.session, subscription);
-        if (after === undefined || isMissing(event, position, after)) {
+        if (after === undefined || hasGapBefore(event, position, after)) {
           yield { marker: position, subscription };
         }
       }
@@ -91,20 +92,24 @@ export class PendingGapMarkers {
   }
 
   #delete(session: string, subscription: LiveSubscription): void {
-    const waiting = this.#bySession.get(session);
-    if (waiting?.get(subscription)?.after !== undefined) this.#uncertain--;
-    waiting?.delete(subscription);
-    if (waiting?.size === 0) this.#bySession.delete(session);
+    const conditions = this.#bySession.get(session);
+    if (conditions?.get(subscription)?.after !== undefined) this.#uncertainCount--;
+    conditions?.delete(subscription);
+    if (conditions?.size === 0) this.#bySession.delete(session);
   }
 }
 
 /** Whether `existing` is due no later than `other`. No position means immediately. */
-function isDueFirst(known: SeqPosition | undefined, other: SeqPosition | undefined): boolean {
-  return known === undefined || (other !== undefined && comparePositions(known, other) <= 0);
+function isDueFirst(existing: SeqPosition | undefined, other: SeqPosition | undefined): boolean {
+  return existing === undefined || (other !== undefined && comparePositions(existing, other) <= 0);
 }
 
 /** Whether Events are missing between a position and the first known Event after it. */
-function isMissing({ type }: AepEvent, { epoch, seq }: SeqPosition, after: SeqPosition): boolean {
+function hasGapBefore(
+  { type }: AepEvent,
+  { epoch, seq }: SeqPosition,
+  after: SeqPosition,
+): boolean {
   // Nothing can precede the start of a session.
   if (type === 'session.started' || (epoch === 0 && seq === 0)) return false;
   if (comparePositions({ epoch, seq }, after) <= 0) return false;

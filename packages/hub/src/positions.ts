@@ -9,7 +9,7 @@ export const MAX_DELIVERED_POSITIONS = 300;
 /** Maximum additional sources per session name. Beyond that, the oldest is evicted. */
 const MAX_SOURCES = 64;
 /** Sessions are evicted this many at a time, because a true LRU would slow every delivery. */
-const SLACK = 64;
+const EVICTION_BATCH_SIZE = 64;
 
 const latestFirst = (a: SessionEntry, b: SessionEntry): number => b.stamp - a.stamp;
 
@@ -34,9 +34,9 @@ interface SessionEntry {
 export class DeliveredPositions {
   readonly #maxSessions: number;
   readonly #bySubscription = new Map<string, Map<string, SessionEntry>>();
-  #stamp = 0;
+  #clock = 0;
   // The next Event usually belongs to the same session and subscription.
-  #entry: SessionEntry | undefined;
+  #lastEntry: SessionEntry | undefined;
 
   constructor(maxSessions: number) {
     this.#maxSessions = maxSessions;
@@ -45,20 +45,20 @@ export class DeliveredPositions {
   /**
    * Records the highest position of each `(source, session)` that was written for a subscription.
    */
-  record(sub: string, latest: readonly SourcePosition[]): void {
-    for (const position of latest) {
-      if (this.#entry?.sub !== sub || this.#entry.session !== position.session) {
-        this.#entry = this.#findOrAddEntry(sub, position);
+  record(sub: string, positions: readonly SourcePosition[]): void {
+    for (const position of positions) {
+      if (this.#lastEntry?.sub !== sub || this.#lastEntry.session !== position.session) {
+        this.#lastEntry = this.#findOrAddEntry(sub, position);
       }
-      this.#stamp += 1;
-      this.#entry.stamp = this.#stamp;
-      advancePosition(this.#entry, position);
+      this.#clock += 1;
+      this.#lastEntry.stamp = this.#clock;
+      advancePosition(this.#lastEntry, position);
     }
   }
 
   remove(subscription: string): void {
     this.#bySubscription.delete(subscription);
-    this.#entry = undefined;
+    this.#lastEntry = undefined;
   }
 
   /**
@@ -82,12 +82,12 @@ export class DeliveredPositions {
       sessions = new Map();
       this.#bySubscription.set(sub, sessions);
     }
-    const known = sessions.get(session);
-    if (known !== undefined) return known;
+    const existing = sessions.get(session);
+    if (existing !== undefined) return existing;
 
-    if (sessions.size >= this.#maxSessions + SLACK) {
+    if (sessions.size >= this.#maxSessions + EVICTION_BATCH_SIZE) {
       const sorted = [...sessions.values()].sort(latestFirst);
-      for (const silent of sorted.slice(this.#maxSessions)) sessions.delete(silent.session);
+      for (const stale of sorted.slice(this.#maxSessions)) sessions.delete(stale.session);
     }
     const entry = { sub, session, source, epoch, seq, stamp: 0, others: undefined };
     sessions.set(session, entry);
@@ -106,8 +106,8 @@ function advancePosition(entry: SessionEntry, position: SourcePosition): void {
 
   entry.others ??= new BoundedMap(MAX_SOURCES);
   const { others } = entry;
-  const known = others.get(position.source);
-  if (known === undefined || comparePositions(position, known) > 0) {
+  const existing = others.get(position.source);
+  if (existing === undefined || comparePositions(position, existing) > 0) {
     others.set(position.source, position);
   }
 }

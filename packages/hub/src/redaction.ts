@@ -38,7 +38,7 @@ export class Redaction {
   readonly isAtIngest: boolean;
   readonly #redact: RedactionOptions['redact'];
   /** By sender: resolves when its latest batch has reached the log. */
-  readonly #latest = new Map<string, Promise<unknown>>();
+  readonly #tailBySender = new Map<string, Promise<unknown>>();
 
   constructor({ at, redact }: RedactionOptions) {
     this.isAtIngest = at === 'ingest';
@@ -56,19 +56,19 @@ export class Redaction {
     // Content above an Event's declared level would otherwise bypass the pipeline.
     const gated = events.map((wire) => gate(wire, captureOf(wire.event)));
     const sender = senderOf(caller);
-    const earlier = this.#latest.get(sender);
-    if (earlier === undefined && !gated.some((wire) => needsPipeline(wire, 'redacted'))) {
+    const previousAppend = this.#tailBySender.get(sender);
+    if (previousAppend === undefined && !gated.some((wire) => needsPipeline(wire, 'redacted'))) {
       return await append(gated);
     }
 
     const { promise: appended, resolve } = withResolvers<undefined>();
-    this.#latest.set(sender, appended);
+    this.#tailBySender.set(sender, appended);
     let commit: Promise<T>;
     try {
-      await earlier;
+      await previousAppend;
       commit = append(await this.redactAll(gated, caller));
     } finally {
-      if (this.#latest.get(sender) === appended) this.#latest.delete(sender);
+      if (this.#tailBySender.get(sender) === appended) this.#tailBySender.delete(sender);
       resolve(undefined);
     }
     return await commit;
@@ -76,9 +76,9 @@ export class Redaction {
 
   /** Lowers Events to `redacted`. Rejects if the pipeline does. */
   async redactAll(events: readonly WireEvent[], caller: Principal): Promise<WireEvent[]> {
-    const full = events.filter((wire) => needsPipeline(wire, 'redacted'));
-    const copies = full.length === 0 ? [] : await this.#redact(full, caller);
-    const copyOf = new Map(full.map((wire, index) => [wire, copies[index]]));
+    const fullEvents = events.filter((wire) => needsPipeline(wire, 'redacted'));
+    const copies = fullEvents.length === 0 ? [] : await this.#redact(fullEvents, caller);
+    const copyOf = new Map(fullEvents.map((wire, index) => [wire, copies[index]]));
     // Gate again, in case a faulty pipeline left something at `full`.
     return events.map((wire) => gate(copyOf.get(wire) ?? wire, 'redacted'));
   }
@@ -88,15 +88,15 @@ export class Redaction {
    * consumers share it. Never rejects.
    */
   async prepare({ deliveries }: SharedBatch, caller: Principal): Promise<void> {
-    const fresh = deliveries.filter(
+    const unstarted = deliveries.filter(
       ({ original, redacting }) => original !== undefined && redacting === undefined,
     );
-    const redacting = this.#replace(fresh, caller);
-    for (const delivery of fresh) delivery.redacting = redacting;
-    for (const each of new Set(deliveries.map((delivery) => delivery.redacting))) await each;
+    const redacting = this.#redactDeliveries(unstarted, caller);
+    for (const delivery of unstarted) delivery.redacting = redacting;
+    for (const task of new Set(deliveries.map((delivery) => delivery.redacting))) await task;
   }
 
-  async #replace(deliveries: readonly SharedDelivery[], caller: Principal): Promise<void> {
+  async #redactDeliveries(deliveries: readonly SharedDelivery[], caller: Principal): Promise<void> {
     const originals = deliveries.map(({ original, wire }) => original ?? wire);
     const copies = await this.redactAll(originals, caller).catch(() => undefined);
     for (const [index, delivery] of deliveries.entries()) delivery.finish(copies?.[index]);

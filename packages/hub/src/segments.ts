@@ -5,7 +5,7 @@ import { defined, Fifo } from '@aepkit/utils';
 
 import { SharedBatch, SharedDelivery } from './delivery.js';
 import type { EventLog, LogOffset, Replayed, ReplayFrom, ReplayHint } from './event-log.js';
-import { CEILINGS, type LiveSubscription, lower, type QueuedBatch, widest } from './fanout.js';
+import { CEILINGS, type LiveSubscription, lower, type QueuedBatch, widestRank } from './fanout.js';
 import type { HubState } from './hub-state.js';
 import { needsPipeline } from './redaction.js';
 
@@ -52,36 +52,36 @@ export class LiveSegment {
   }
 
   push(queued: QueuedBatch): void {
-    const kept = this.needsCatchUp ? withBatch(queued, queued.batch.notInLog) : queued;
-    if (kept === undefined) return;
-    this.#batches.push(kept);
-    this.bytes += kept.batch.bytes;
+    const entry = this.needsCatchUp ? withBatch(queued, queued.batch.notInLog) : queued;
+    if (entry === undefined) return;
+    this.#batches.push(entry);
+    this.bytes += entry.batch.bytes;
   }
 
   /** Dequeues up to `maxBytes`, but at least one batch. Stops at any that `accepts` rejects. */
   take(maxBytes: number, accepts?: (batch: SharedBatch) => boolean): readonly QueuedBatch[] {
-    const taken: QueuedBatch[] = [];
-    const before = this.bytes;
+    const result: QueuedBatch[] = [];
+    const initialBytes = this.bytes;
     for (const batches of [this.#thinned, this.#batches]) {
       for (let queued = batches.first; queued !== undefined; queued = batches.first) {
-        const takenBytes = before - this.bytes;
-        if (taken.length > 0 && takenBytes + queued.batch.bytes > maxBytes) return taken;
-        if (accepts?.(queued.batch) === false) return taken;
+        const takenBytes = initialBytes - this.bytes;
+        if (result.length > 0 && takenBytes + queued.batch.bytes > maxBytes) return result;
+        if (accepts?.(queued.batch) === false) return result;
         batches.shift();
-        taken.push(queued);
+        result.push(queued);
         this.bytes -= queued.batch.bytes;
       }
     }
-    return taken;
+    return result;
   }
 
   /**
    * Drops `debug` and `info`, oldest first, until at most `targetBytes` bytes are left. Returns the
    * number of dropped Events.
    */
-  thin(target: number): number {
+  thin(targetBytes: number): number {
     let dropped = 0;
-    while (this.bytes > target) {
+    while (this.bytes > targetBytes) {
       const queued = this.#batches.shift();
       if (queued === undefined) break;
       const { essential } = queued.batch;
@@ -110,17 +110,17 @@ export class LiveSegment {
 }
 
 /** Returns a queued batch with only the Events of `subset`, or `undefined` if nothing is left. */
-function withBatch(queued: QueuedBatch, part: SharedBatch): QueuedBatch | undefined {
-  if (part === queued.batch) return queued;
-  if (part.deliveries.length === 0) return undefined;
-  if (queued.sole !== undefined) return { ...queued, batch: part };
-  const kept = new Set(part.deliveries);
+function withBatch(queued: QueuedBatch, subset: SharedBatch): QueuedBatch | undefined {
+  if (subset === queued.batch) return queued;
+  if (subset.deliveries.length === 0) return undefined;
+  if (queued.sole !== undefined) return { ...queued, batch: subset };
+  const retained = new Set(subset.deliveries);
   const { deliveries } = queued.batch;
   return {
     ...queued,
-    batch: part,
+    batch: subset,
     matched: queued.matched.filter(
-      (_, i) => deliveries[i] !== undefined && kept.has(deliveries[i]),
+      (_, i) => deliveries[i] !== undefined && retained.has(deliveries[i]),
     ),
   };
 }
@@ -135,13 +135,14 @@ function withoutSubscription(
 ): QueuedBatch | undefined {
   const { batch, sole, matched } = queued;
   if (sole !== undefined) return sole === subscription ? undefined : queued;
-  const others = matched.map((subscriptions) =>
-    subscriptions.filter((each) => each !== subscription),
+  const remainingMatches = matched.map((subscriptions) =>
+    subscriptions.filter((other) => other !== subscription),
   );
-  const deliveries = batch.deliveries.filter((_, i) => others[i]?.length !== 0);
+  const deliveries = batch.deliveries.filter((_, i) => remainingMatches[i]?.length !== 0);
   if (deliveries.length === 0) return undefined;
-  const part = deliveries.length === batch.deliveries.length ? batch : new SharedBatch(deliveries);
-  return { batch: part, sole, matched: others.filter(({ length }) => length > 0) };
+  const subset =
+    deliveries.length === batch.deliveries.length ? batch : new SharedBatch(deliveries);
+  return { batch: subset, sole, matched: remainingMatches.filter(({ length }) => length > 0) };
 }
 
 /** Events for one write, or a marker from the log. `offset` tracks an offset replay's progress. */
@@ -165,7 +166,7 @@ export async function* readReplay(
   const deliveries: SharedDelivery[] = [];
   const matched: (readonly LiveSubscription[])[] = [];
   let offset: LogOffset | undefined;
-  const take = (): ReplayStep => ({
+  const takeStep = (): ReplayStep => ({
     type: 'events',
     offset,
     batch: new SharedBatch(deliveries.splice(0)),
@@ -174,14 +175,14 @@ export async function* readReplay(
   });
 
   let scannedChars = 0;
-  const hint = subscriptions.some(isLimited)
+  const hint = subscriptions.some(isLimitedToSenders)
     ? await limitToSenders(options.log, subscriptions)
     : toReplayHint(subscriptions);
   for await (const chunk of options.log.replay(from, upTo, hint)) {
     for (const step of chunk) {
       if (step.type !== 'event') {
         // A gap marker goes between the previous session's Events and its own (AEP-0003 §5).
-        if (step.type === 'exhausted') yield take();
+        if (step.type === 'exhausted') yield takeStep();
         if (step.type === 'exhausted' || step.gap === true) yield step;
         continue;
       }
@@ -189,7 +190,7 @@ export async function* readReplay(
         ? subscriptions
         : subscriptions.filter(({ closed, filter }) => !closed && filter.matches(step.wire.event));
       if (matching.length > 0) {
-        deliveries.push(toDelivery(step.wire, widest(matching), fanout.redacts));
+        deliveries.push(toDelivery(step.wire, widestRank(matching), fanout.redacts));
         if (sole === undefined) matched.push(matching);
       }
       offset = step.offset;
@@ -197,11 +198,11 @@ export async function* readReplay(
       scannedChars += step.wire.json.length;
       if (scannedChars < options.replayWriteBytes) continue;
       scannedChars = 0;
-      yield take();
+      yield takeStep();
       await setImmediate();
     }
   }
-  yield take();
+  yield takeStep();
 }
 
 function toDelivery(stored: WireEvent, rank: number, redacts: boolean): SharedDelivery {
@@ -227,7 +228,7 @@ function toTypePrefixes({ source }: LiveSubscription['filter']): string[] | unde
   return types.map((type) => type.replace('*', ''));
 }
 
-function isLimited({ senders }: LiveSubscription): boolean {
+function isLimitedToSenders({ senders }: LiveSubscription): boolean {
   return senders !== undefined;
 }
 
@@ -240,6 +241,9 @@ async function limitToSenders(
   subscriptions: readonly LiveSubscription[],
 ): Promise<ReplayHint> {
   const { sessions, ...rest } = toReplayHint(subscriptions);
-  const own = (await log.findSessions?.(subscriptions[0]?.senders ?? [])) ?? [];
-  return { ...rest, sessions: new Set(own.filter((session) => sessions?.has(session) !== false)) };
+  const ownSessions = (await log.findSessions?.(subscriptions[0]?.senders ?? [])) ?? [];
+  return {
+    ...rest,
+    sessions: new Set(ownSessions.filter((session) => sessions?.has(session) !== false)),
+  };
 }

@@ -34,12 +34,12 @@ export function toSender(events: readonly WireEvent[], { principal, via }: Ingre
 /** Returns the sessions that a batch adds to. None of them may belong to another sender. */
 export function findWrittenSessions(events: readonly WireEvent[], sender: Sender): string[] {
   const sessions = new Set<string>();
-  let last: string | undefined;
+  let lastSession: string | undefined;
   for (const { event } of events) {
-    if (event.session === undefined || event.session === last) continue;
+    if (event.session === undefined || event.session === lastSession) continue;
     if (event.seq === undefined && sender.isExempt(event)) continue;
-    last = event.session;
-    sessions.add(last);
+    lastSession = event.session;
+    sessions.add(lastSession);
   }
   return [...sessions];
 }
@@ -52,8 +52,8 @@ export function sessionTakenError(
   sessions: readonly string[],
   events: readonly WireEvent[] = [],
 ): HubError {
-  const taken = new Set<string | undefined>(sessions);
-  const index = events.findIndex(({ event }) => taken.has(event.session));
+  const takenSessions = new Set<string | undefined>(sessions);
+  const index = events.findIndex(({ event }) => takenSessions.has(event.session));
   return new HubError(
     'session-taken',
     "the session belongs to another sender. Use the token that started it, or a new session. A collector's owner can move it with: aep access move",

@@ -22,18 +22,20 @@ const MAX_KEY_LENGTH = 63;
  * claim.
  */
 export class SessionOwners {
-  readonly #open: OwnerTable;
-  readonly #ended: OwnerTable;
+  readonly #openSessions: OwnerTable;
+  readonly #endedSessions: OwnerTable;
 
   constructor(maxOpen: number = MAX_OPEN_SESSIONS, maxEnded: number = MAX_ENDED_SESSIONS) {
-    this.#open = new OwnerTable(maxOpen);
-    this.#ended = new OwnerTable(maxEnded);
+    this.#openSessions = new OwnerTable(maxOpen);
+    this.#endedSessions = new OwnerTable(maxEnded);
   }
 
   /** Returns the owner of a session, if it has one. */
   find(session: string, claims?: Claims): string | undefined {
     const key = toKey(session);
-    return this.#open.get(key) ?? this.#ended.get(key) ?? claims?.findClaimant?.(session);
+    return (
+      this.#openSessions.get(key) ?? this.#endedSessions.get(key) ?? claims?.findClaimant?.(session)
+    );
   }
 
   /**
@@ -43,10 +45,10 @@ export class SessionOwners {
    */
   admit(events: readonly WireEvent[], sender: Sender, claims?: Claims): void {
     const { name } = sender;
-    const taken = findWrittenSessions(events, sender).filter(
-      (each) => (this.find(each, claims) ?? name) !== name,
+    const conflicts = findWrittenSessions(events, sender).filter(
+      (session) => (this.find(session, claims) ?? name) !== name,
     );
-    if (taken.length > 0) throw sessionTakenError(taken, events);
+    if (conflicts.length > 0) throw sessionTakenError(conflicts, events);
     this.record(events, name);
   }
 
@@ -62,10 +64,10 @@ export class SessionOwners {
       const key = toKey(event.session);
       // A late Event counts as a sign of life, since keeping an owner for too long is harmless.
       if (hasEnded) {
-        this.#open.delete(key);
-        this.#ended.set(key, name);
+        this.#openSessions.delete(key);
+        this.#endedSessions.set(key, name);
       } else {
-        this.#open.set(key, name);
+        this.#openSessions.set(key, name);
       }
     }
   }

@@ -16,7 +16,7 @@ import type { ReplayFrom } from './event-log.js';
 import { CEILINGS, type LiveSubscription } from './fanout.js';
 import type { ResolvedOptions } from './hub-state.js';
 
-interface CheckedRequest extends Pick<
+interface ParsedRequest extends Pick<
   LiveSubscription,
   'id' | 'filter' | 'senders' | 'rank' | 'live'
 > {
@@ -27,21 +27,21 @@ interface CheckedRequest extends Pick<
 const MAX_ID_LENGTH = 256;
 const MATCH_ALL: Filter = compileFilter({});
 /** Valid positions nest two levels deep. Allowing more gives a better error message. */
-const FROM_DEPTH = 8;
+const MAX_FROM_DEPTH = 8;
 
 /**
  * Validates and normalizes a subscription request (AEP-0003 §6.5).
  *
  * @throws {@link HubError} if any part of it is invalid or not allowed
  */
-export function checkRequest(
+export function parseRequest(
   request: SubscribeRequest,
   options: ResolvedOptions,
   principal: Principal,
-): CheckedRequest {
-  const id = checkId(request.id);
-  const wanted = request.filter === undefined ? MATCH_ALL : checkFilter(request.filter);
-  const filter = restrict(wanted, principal.only);
+): ParsedRequest {
+  const id = parseId(request.id);
+  const requestedFilter = request.filter === undefined ? MATCH_ALL : toFilter(request.filter);
+  const filter = applyRestriction(requestedFilter, principal.only);
   const senders = principal.only?.sender;
   if (senders !== undefined && options.log.findSessions === undefined) {
     throw new HubError(
@@ -52,7 +52,7 @@ export function checkRequest(
 
   // The stricter of the two ceilings wins.
   const rank = Math.min(
-    CEILINGS.indexOf(checkCapture(request.capture)),
+    CEILINGS.indexOf(parseCapture(request.capture)),
     CEILINGS.indexOf(principal.ceiling),
   );
   // Fail closed: `lower` would treat rank -1 as no ceiling at all.
@@ -64,12 +64,13 @@ export function checkRequest(
   }
   const live = request.live !== false;
   // As in the reference relay, a replay without `from` covers the sessions in the filter.
-  const implied = live || wanted.sessions === undefined ? undefined : ({ type: 'all' } as const);
-  const from = withinFilter(checkFrom(request.from, options) ?? implied, filter);
+  const impliedFrom =
+    live || requestedFilter.sessions === undefined ? undefined : ({ type: 'all' } as const);
+  const from = limitToFilter(parseFrom(request.from, options) ?? impliedFrom, filter);
   return { id, filter, senders, rank, from, live };
 }
 
-function checkId(id: unknown): string {
+function parseId(id: unknown): string {
   if (typeof id !== 'string' || id === '') {
     throw new HubError('invalid-filter', 'id: expected a non-empty string');
   }
@@ -82,7 +83,7 @@ function checkId(id: unknown): string {
   return id;
 }
 
-function checkFilter(request: FilterRequest): Filter {
+function toFilter(request: FilterRequest): Filter {
   try {
     return 'text' in request
       ? parseFilter(request.text)
@@ -94,12 +95,12 @@ function checkFilter(request: FilterRequest): Filter {
 }
 
 /** Folds a token's restriction into the filter, so it covers live Events, replays and gaps. */
-function restrict(filter: Filter, only: Restriction | undefined): Filter {
+function applyRestriction(filter: Filter, only: Restriction | undefined): Filter {
   if (only === undefined) return filter;
   const value: Record<string, unknown> = { ...filter.source };
   for (const attribute of ['agent', 'session'] as const) {
     const allowed = only[attribute]?.filter(
-      (each) => value[attribute] === undefined || [value[attribute]].flat().includes(each),
+      (name) => value[attribute] === undefined || [value[attribute]].flat().includes(name),
     );
     if (allowed?.length === 0) {
       throw new HubError(
@@ -109,16 +110,16 @@ function restrict(filter: Filter, only: Restriction | undefined): Filter {
     }
     if (allowed !== undefined) value[attribute] = allowed;
   }
-  return checkFilter({ value });
+  return toFilter({ value });
 }
 
-function checkCapture(capture: unknown): Ceiling {
+function parseCapture(capture: unknown): Ceiling {
   if (capture === undefined || isCapture(capture)) return capture;
   // If an unknown ceiling were ignored, the consumer would get more than it asked for.
   throw new HubError('invalid-filter', `capture: expected one of ${CAPTURES.join(', ')}`);
 }
 
-function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefined {
+function parseFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefined {
   if (from === undefined) return undefined;
   const value = unwrapFrom(from);
   if (value === 'all') {
@@ -139,14 +140,14 @@ function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefi
       `from: ${value.length} positions exceed the limit of ${options.maxPositions}. Split them over several subscriptions`,
     );
   }
-  const lowest = lowestPositions(value.map(checkPosition));
-  return { type: 'positions', positions: [...lowest.values()] };
+  const bySession = lowestPositions(value.map(parsePosition));
+  return { type: 'positions', positions: [...bySession.values()] };
 }
 
 /** Unwraps any form of `FromRequest`, without validating it. */
 function unwrapFrom(from: unknown): unknown {
   if (!isObject(from)) return from;
-  if (typeof from.text === 'string') return from.text === 'all' ? 'all' : parsePositions(from.text);
+  if (typeof from.text === 'string') return from.text === 'all' ? 'all' : parseFromText(from.text);
   return Object.hasOwn(from, 'value') ? from.value : from;
 }
 
@@ -154,9 +155,9 @@ function unwrapFrom(from: unknown): unknown {
  * Parses `from` in a URL, where `all` must be unquoted. The JSON string `"all"` becomes undefined,
  * which `parseFrom` rejects.
  */
-function parsePositions(text: string): unknown {
+function parseFromText(text: string): unknown {
   try {
-    const value = parseJson(text, { maxDepth: FROM_DEPTH });
+    const value = parseJson(text, { maxDepth: MAX_FROM_DEPTH });
     return value === 'all' ? undefined : value;
   } catch (error) {
     throw new HubError(
@@ -167,7 +168,7 @@ function parsePositions(text: string): unknown {
   }
 }
 
-function checkPosition(position: unknown, i: number): Position {
+function parsePosition(position: unknown, i: number): Position {
   const path = `from[${i}]`;
   if (!isObject(position)) throw new HubError('invalid-filter', `${path}: expected an object`);
   const session = own(position, 'session');
@@ -176,17 +177,13 @@ function checkPosition(position: unknown, i: number): Position {
   }
   return {
     session,
-    epoch: checkCount(position, 'epoch', path),
+    epoch: readCount(position, 'epoch', path),
     // The reference clients use -1 for the position before seq 0.
-    seq: own(position, 'seq') === -1 ? -1 : checkCount(position, 'seq', path),
+    seq: own(position, 'seq') === -1 ? -1 : readCount(position, 'seq', path),
   };
 }
 
-function checkCount(
-  position: Record<string, unknown>,
-  name: 'epoch' | 'seq',
-  path: string,
-): number {
+function readCount(position: Record<string, unknown>, name: 'epoch' | 'seq', path: string): number {
   const value = own(position, name);
   if (!isCount(value)) {
     throw new HubError('invalid-filter', `${path}.${name}: expected an integer of at least 0`);
@@ -199,7 +196,7 @@ function checkCount(
  * Sessions that the filter excludes are not replayed. They get no gap markers either, since a
  * marker would reveal that the session exists.
  */
-function withinFilter(from: ReplayFrom | undefined, filter: Filter): ReplayFrom | undefined {
+function limitToFilter(from: ReplayFrom | undefined, filter: Filter): ReplayFrom | undefined {
   if (from?.type !== 'positions') return from;
   const { sessions } = filter;
   const positions =

@@ -115,7 +115,7 @@ describe('a subscription request', () => {
       'positions',
       3,
       (n) => ({ from: Array.from({ length: n }, (_, i) => ({ ...position, session: `s${i}` })) }),
-      'from: 4 positions, at most 3',
+      'from: 4 positions exceed the limit of 3',
       { maxPositions: 3 },
     ],
     ['the id', 256, (n) => ({ id: 'x'.repeat(n) }), 'id: longer than 256', {}],

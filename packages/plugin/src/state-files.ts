@@ -20,7 +20,7 @@ const NAME = /^[a-z\d][a-z\d-]{0,63}$/;
 /** These don't mean that the file is damaged, so they must not cause it to be discarded. */
 const TRANSIENT_ERRORS = ['EMFILE', 'ENFILE', 'ENOMEM', 'EBUSY', 'EAGAIN', 'EIO'];
 
-type Stored<T> = Pick<StateDefinition<T>, 'name' | 'schema'>;
+type StateFileDefinition<T> = Pick<StateDefinition<T>, 'name' | 'schema'>;
 
 /** A stored value, or why it can't be used. Both are missing if nothing is stored. */
 export interface LoadedState<T> {
@@ -53,12 +53,12 @@ export function stateFile(data: string, name: string): string {
  */
 export async function readState<T>(
   data: string,
-  { name, schema }: Stored<T>,
+  { name, schema }: StateFileDefinition<T>,
 ): Promise<LoadedState<T>> {
   const file = stateFile(data, name);
   let parsed: unknown;
   try {
-    const text = await orMissing(readOwnFile(file));
+    const text = await orMissing(readAndRepairMode(file));
     if (text === undefined) return {};
     if (text === '') return { damage: 'was empty' };
     parsed = JSON.parse(text);
@@ -72,7 +72,7 @@ export async function readState<T>(
 
 /** Validates a stored value against its schema. */
 export async function validateState<T>(
-  schema: Stored<T>['schema'],
+  schema: StateFileDefinition<T>['schema'],
   parsed: unknown,
 ): Promise<LoadedState<T>> {
   const invalid = { damage: 'had unexpected content' };
@@ -82,7 +82,7 @@ export async function validateState<T>(
 }
 
 /** Repairs the mode of a copied file, unless other users could have written to it. */
-async function readOwnFile(file: string): Promise<string> {
+async function readAndRepairMode(file: string): Promise<string> {
   try {
     return await readPrivateFile(file, MAX_BYTES);
   } catch (error) {
@@ -101,7 +101,7 @@ async function readOwnFile(file: string): Promise<string> {
  */
 export async function writeState<T>(
   data: string,
-  { name }: Stored<T>,
+  { name }: StateFileDefinition<T>,
   value: T | undefined,
 ): Promise<void> {
   const file = stateFile(data, name);
@@ -120,8 +120,8 @@ export async function writeState<T>(
 export async function sweepStates(data: string): Promise<string[]> {
   const folder = pluginStateFolder(data);
   const files = (await orMissing(readdir(folder))) ?? [];
-  for (const draft of files.filter((file) => file.endsWith('.tmp'))) {
-    await rm(join(folder, draft), { force: true });
+  for (const tempFile of files.filter((file) => file.endsWith('.tmp'))) {
+    await rm(join(folder, tempFile), { force: true });
   }
   const names = files
     .filter((file) => file.endsWith('.json'))

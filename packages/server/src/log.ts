@@ -8,14 +8,14 @@ export interface Log {
   debug(info: object, message: string): void;
 }
 
-const ignore = (): void => undefined;
+const noop = (): void => undefined;
 
 /** A log that drops everything. */
 export const SILENT_LOG: Readonly<Record<keyof Log | 'info', Log['warn']>> = {
-  info: ignore,
-  warn: ignore,
-  error: ignore,
-  debug: ignore,
+  info: noop,
+  warn: noop,
+  error: noop,
+  debug: noop,
 };
 
 const WARN_INTERVAL_MS = 60_000;
@@ -35,13 +35,13 @@ export function rejectionLogger(log: Log): (binding: string, rejection: Rejected
     }
     const key = Object.values(info).join(' ');
     const now = performance.now();
-    const last = kinds.get(key);
-    if (last !== undefined && now - last.warnedAt < WARN_INTERVAL_MS) {
-      last.repeats += 1;
+    const lastWarning = kinds.get(key);
+    if (lastWarning !== undefined && now - lastWarning.warnedAt < WARN_INTERVAL_MS) {
+      lastWarning.repeats += 1;
       log.debug(info, 'a request was rejected');
       return;
     }
     kinds.set(key, { warnedAt: now, repeats: 0 });
-    log.warn(defined({ ...info, repeats: last?.repeats }), 'a request was rejected');
+    log.warn(defined({ ...info, repeats: lastWarning?.repeats }), 'a request was rejected');
   };
 }

@@ -75,9 +75,9 @@ function checkText(
   text: string,
   refusing: string | undefined,
 ): AnswerVerdict {
-  const matched = matchOption(elementsOf(own(request.data, 'options')), text);
+  const optionId = matchOption(elementsOf(own(request.data, 'options')), text);
   // The text was the decision, so it is not repeated as a reason.
-  if (matched !== undefined) return valid({ option: matched });
+  if (optionId !== undefined) return valid({ option: optionId });
 
   const kind = own(request.data, 'kind');
   if (kind === 'form') return invalid('answer.values: required for a form');
@@ -109,7 +109,7 @@ function checkForm(
   text: string | undefined,
 ): AnswerVerdict {
   if (!isObject(values)) return invalid('answer.values: expected an object');
-  const kept: [id: string, value: JsonValue][] = [];
+  const entries: [id: string, value: JsonValue][] = [];
   for (const [index, [id, field]] of [...form].entries()) {
     const value = own(values, id);
     const issue = fieldIssue(field, value);
@@ -117,10 +117,10 @@ function checkForm(
     if (issue !== undefined) {
       return invalid(`answer.values: field ${index + 1} of the form ${issue}`);
     }
-    if (value !== undefined) kept.push([id, value]);
+    if (value !== undefined) entries.push([id, value]);
   }
   // Use fromEntries, because assigning a key such as `__proto__` would set the prototype.
-  return valid(defined({ values: Object.fromEntries(kept), text }));
+  return valid(defined({ values: Object.fromEntries(entries), text }));
 }
 
 function fieldIssue(field: FormField, value: JsonValue | undefined): string | undefined {
@@ -161,15 +161,15 @@ function choiceIssue(field: FormField, value: JsonValue): string | undefined {
  * whitespace (AEP-0008). Ids that differ only by case are ambiguous.
  */
 function matchOption(options: readonly JsonValue[], text: string): string | undefined {
-  const word = text.trim().toLowerCase();
-  if (word === '') return undefined;
+  const normalized = text.trim().toLowerCase();
+  if (normalized === '') return undefined;
   const idsBy = (member: 'id' | 'label'): string[] => {
     const matching = options.filter(
-      (option) => ownString(option, member)?.trim().toLowerCase() === word,
+      (option) => ownString(option, member)?.trim().toLowerCase() === normalized,
     );
     return matching.flatMap((option) => ownString(option, 'id') ?? []);
   };
   const byId = idsBy('id');
-  const found = byId.length > 0 ? byId : idsBy('label');
-  return found.length === 1 ? found[0] : undefined;
+  const ids = byId.length > 0 ? byId : idsBy('label');
+  return ids.length === 1 ? ids[0] : undefined;
 }

@@ -70,7 +70,7 @@ export function draftCommand(
   }
 
   const capture = chooseCapture(type, request, author);
-  const data = dataAt(capture, type, request, author);
+  const data = dataAtCapture(capture, type, request, author);
   const nextId = author.createId ?? createId;
   const wire = serialize(
     defined({
@@ -93,7 +93,7 @@ export function draftCommand(
 
   const [issue] = validatePayload(wire.event);
   const problem =
-    issue === undefined ? missingMember(wire.event) : `${issue.path}: ${issue.message}`;
+    issue === undefined ? findMissingMember(wire.event) : `${issue.path}: ${issue.message}`;
   if (problem !== undefined) throw new ControlError('invalid-command', problem);
   return wire;
 }
@@ -134,7 +134,7 @@ function chooseCapture(
  * Returns the payload at a capture level. `redacted` applies to a cancel's reason and an answer's
  * text and values, but not to ids or vendor payloads.
  */
-function dataAt(
+function dataAtCapture(
   capture: Capture,
   type: string,
   { data, fields = [] }: CommandRequest,
@@ -182,11 +182,11 @@ export function checkCommand(command: AepEvent): string | undefined {
   if (command.type === 'control.attention.respond' && !hasAnswer) {
     return 'answer: expected option, text or values';
   }
-  return missingMember(command);
+  return findMissingMember(command);
 }
 
 /** Checks the rules that the payload schema can't express. Only targets reject an empty answer. */
-function missingMember({ type, subject = '', run, data }: AepEvent): string | undefined {
+function findMissingMember({ type, subject = '', run, data }: AepEvent): string | undefined {
   if (type === 'control.attention.respond') {
     if (subject === '') return 'subject: expected the id of the request';
     if (data === undefined) return 'data: missing';

@@ -54,14 +54,14 @@ export function createCorrelation(): Correlation {
 
       const key = dedupeKey({ source: session, id: cause });
       // An ack has to name the command itself.
-      const found = commands.get(key) ?? (isAck(type) ? undefined : steps.get(key));
-      if (found === undefined) return undefined;
+      const parent = commands.get(key) ?? (isAck(type) ? undefined : steps.get(key));
+      if (parent === undefined) return undefined;
       // Only `attention.resolved` may belong to a command through its `attention.answered`.
-      if (found.via === 'answered' && type !== 'attention.resolved') return undefined;
+      if (parent.via === 'answered' && type !== 'attention.resolved') return undefined;
 
-      if (isAck(type)) remember(steps, found.command, 'ack');
-      if (type === 'attention.answered') remember(steps, found.command, 'answered');
-      return { ...found, role: isAck(type) ? 'ack' : 'outcome' };
+      if (isAck(type)) remember(steps, parent.command, 'ack');
+      if (type === 'attention.answered') remember(steps, parent.command, 'answered');
+      return { ...parent, role: isAck(type) ? 'ack' : 'outcome' };
     },
   };
 }

@@ -259,14 +259,14 @@ export class Dispatcher {
     const command = this.#commands.get(ack.cause ?? '');
     if (command === undefined) return undefined;
     const { id, session } = command.wire.event;
-    const before = command.state;
+    const previousOutcome = command.state;
     const isFromTarget = command.target === undefined || ack.source === command.target;
     if (ack.session !== session || !isFromTarget) {
       return { type: 'misrouted', command: id };
     }
-    if (hasAck(before)) {
+    if (hasAck(previousOutcome)) {
       return {
-        type: dedupeKey(before.ack) === dedupeKey(ack) ? 'duplicate' : 'misrouted',
+        type: dedupeKey(previousOutcome.ack) === dedupeKey(ack) ? 'duplicate' : 'misrouted',
         command: id,
       };
     }
@@ -274,7 +274,7 @@ export class Dispatcher {
     this.#settle(command, outcome);
     // Only correlate valid acks, so that the effects of a misrouted one don't count as the outcome.
     this.#correlation.push(ack);
-    return { type: 'ack', command: id, outcome, late: before !== undefined };
+    return { type: 'ack', command: id, outcome, late: previousOutcome !== undefined };
   }
 }
 
@@ -286,6 +286,6 @@ function hasAck(
 
 function toOutcome(ack: AepEvent): CommandOutcome {
   if (ack.type === 'control.accepted') return { type: 'accepted', ack };
-  const reason = REJECT_REASONS.find((known) => known === own(ack.data, 'reason'));
+  const reason = REJECT_REASONS.find((candidate) => candidate === own(ack.data, 'reason'));
   return { type: 'rejected', reason, ...defined({ detail: ownString(ack.data, 'detail') }), ack };
 }

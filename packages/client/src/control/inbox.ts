@@ -17,7 +17,7 @@ export const MAX_DECISIONS = 10_000;
 export const MAX_DECISION_LENGTH: number = 16 * 1024 * 1024;
 export const MAX_PENDING = 100;
 /** Decisions are remembered for at least this many ack windows. */
-const KEPT_WINDOWS = 6;
+const RETENTION_WINDOWS = 6;
 /** The fraction of the ack window available for deciding. The rest is for delivering the ack. */
 const DECISION_SHARE = 0.8;
 
@@ -170,7 +170,7 @@ export class Inbox {
       throw new TypeError('accepts: must contain only command types');
     }
     const canEvict = (entry: Entry): boolean =>
-      entry !== 'pending' && performance.now() - entry.at >= KEPT_WINDOWS * windowMs;
+      entry !== 'pending' && performance.now() - entry.at >= RETENTION_WINDOWS * windowMs;
     this.control = { accepts: [...new Set(options.accepts)], ack_window_ms: windowMs };
     this.#options = options;
     this.#entries = new BoundedMap(MAX_DECISIONS, { maxSize: MAX_DECISION_LENGTH, canEvict });
@@ -185,11 +185,11 @@ export class Inbox {
     if (this.#closed) return 'closed';
     if (session === undefined || !isControl(type)) return 'not-a-command';
     const key = dedupeKey(event);
-    const known = this.#entries.get(key);
+    const entry = this.#entries.get(key);
     // Check known commands first, because a retry may arrive after the session has ended.
-    if (known === 'pending') return 'pending';
-    if (known !== undefined) {
-      this.#emit(event, known.ack);
+    if (entry === 'pending') return 'pending';
+    if (entry !== undefined) {
+      this.#emit(event, entry.ack);
       return 'duplicate';
     }
     if (!this.#options.owns(session)) return 'not-owned';
@@ -213,7 +213,7 @@ export class Inbox {
   }
 
   /** Runs a user callback, reporting any failure as an incident. Returns undefined if it throws. */
-  #attempt<T>(type: InboxIncident['type'], { id }: AepEvent, call: () => T): T | undefined {
+  #runCallback<T>(type: InboxIncident['type'], { id }: AepEvent, call: () => T): T | undefined {
     const report = (error: unknown): void =>
       this.#options.onIncident?.({ type, command: id, error });
     try {
@@ -227,18 +227,20 @@ export class Inbox {
   }
 
   #emit(command: AepEvent, ack: WireEvent): void {
-    void this.#attempt('emit-failed', command, () => this.#options.emit(ack));
+    void this.#runCallback('emit-failed', command, () => this.#options.emit(ack));
   }
 
   /** Gives the target a last chance to withdraw its acceptance. An exception counts as `busy`. */
   #confirm(command: AepEvent, decision: AnyDecision): AnyDecision {
     if (decision.type !== 'accepted') return decision;
-    return this.#attempt('decide-failed', command, () => decision.confirm?.() ?? decision) ?? BUSY;
+    return (
+      this.#runCallback('decide-failed', command, () => decision.confirm?.() ?? decision) ?? BUSY
+    );
   }
 
-  #settle(key: string, command: AepEvent, made: AnyDecision): void {
-    const decision = this.#confirm(command, made);
-    const ack = this.#attempt('ack-failed', command, () =>
+  #settle(key: string, command: AepEvent, proposal: AnyDecision): void {
+    const decision = this.#confirm(command, proposal);
+    const ack = this.#runCallback('ack-failed', command, () =>
       this.#options.createAck(this.#draftAck(command, decision)),
     );
     if (ack === undefined) {
@@ -250,7 +252,7 @@ export class Inbox {
     this.#entries.set(key, { ack, at: performance.now() }, key.length + ack.json.length);
     this.#emit(command, ack);
     if (decision.type === 'accepted') {
-      void this.#attempt('execute-failed', command, () => decision.execute?.(ack));
+      void this.#runCallback('execute-failed', command, () => decision.execute?.(ack));
     }
   }
 
@@ -283,7 +285,7 @@ export class Inbox {
       return { type: 'rejected', reason: 'unsupported' };
     }
     const { authorize = () => true } = this.#options;
-    if (!this.#attempt('decide-failed', command, () => authorize(command))) {
+    if (!this.#runCallback('decide-failed', command, () => authorize(command))) {
       return { type: 'rejected', reason: 'unauthorized' };
     }
     const issue = checkCommand(command);
@@ -294,16 +296,16 @@ export class Inbox {
   #decide(key: string, command: AepEvent): Received {
     const decision =
       this.#precheck(command) ??
-      this.#attempt('decide-failed', command, () => this.#options.decide(command)) ??
+      this.#runCallback('decide-failed', command, () => this.#options.decide(command)) ??
       BUSY;
     if (!(decision instanceof Promise)) {
       this.#settle(key, command, decision);
       return 'decided';
     }
 
-    const finish = (found: Decision): void => {
+    const finish = (result: Decision): void => {
       cancelTimeout();
-      if (this.#pending.delete(cancelTimeout) && !this.#closed) this.#settle(key, command, found);
+      if (this.#pending.delete(cancelTimeout) && !this.#closed) this.#settle(key, command, result);
     };
     const timeoutMs = Math.floor(this.control.ack_window_ms * DECISION_SHARE);
     const cancelTimeout = after(systemTimers, timeoutMs, () => finish(BUSY));

@@ -33,7 +33,7 @@ const MAX_REQUESTS = 10_000;
  */
 export class OpenRequests {
   readonly #open = new BoundedMap<WireEvent>(MAX_REQUESTS);
-  readonly #ended = new BoundedMap<AepEvent>(MAX_REQUESTS);
+  readonly #endEvents = new BoundedMap<AepEvent>(MAX_REQUESTS);
   /** The latest `source` for each request id, used to detect collisions. */
   readonly #sources = new BoundedMap<string>(MAX_REQUESTS);
   readonly #disputedIds = new BoundedMap<true>(MAX_REQUESTS);
@@ -55,7 +55,7 @@ export class OpenRequests {
   list(): readonly WireEvent[] {
     return [...this.#open.values()]
       .filter(({ event }) => !hasExpired(event))
-      .sort((one, other) => Date.parse(one.event.time) - Date.parse(other.event.time));
+      .sort((a, b) => Date.parse(a.event.time) - Date.parse(b.event.time));
   }
 
   /** Returns whether the request is open. */
@@ -65,7 +65,7 @@ export class OpenRequests {
 
   /** Returns the latest Event that ended the request. An expired one may have none. */
   endOf(request: AepEvent): AepEvent | undefined {
-    return this.#ended.get(dedupeKey(request));
+    return this.#endEvents.get(dedupeKey(request));
   }
 
   /**
@@ -79,16 +79,17 @@ export class OpenRequests {
   #add(wire: WireEvent): void {
     const { event } = wire;
     const key = dedupeKey(event);
-    const known = this.#open.get(key);
+    const existing = this.#open.get(key);
     const hasOtherSource = (this.#sources.get(event.id) ?? event.source) !== event.source;
-    if (hasOtherSource || (known !== undefined && !isSameRequest(known, wire))) {
+    if (hasOtherSource || (existing !== undefined && !isSameRequest(existing, wire))) {
       this.#disputedIds.set(event.id, true);
     }
     this.#sources.set(event.id, event.source);
 
     const hasMoreContent =
-      known === undefined || captureRank(captureOf(event)) > captureRank(captureOf(known.event));
-    if (hasMoreContent && !this.#ended.has(key)) this.#open.set(key, wire);
+      existing === undefined ||
+      captureRank(captureOf(event)) > captureRank(captureOf(existing.event));
+    if (hasMoreContent && !this.#endEvents.has(key)) this.#open.set(key, wire);
   }
 
   #endSession(end: AepEvent): void {
@@ -97,9 +98,9 @@ export class OpenRequests {
     }
   }
 
-  #end(key: string, by: AepEvent): void {
+  #end(key: string, endEvent: AepEvent): void {
     this.#open.delete(key);
-    this.#ended.set(key, by);
+    this.#endEvents.set(key, endEvent);
   }
 }
 
@@ -121,12 +122,12 @@ function isBefore(request: AepEvent, end: AepEvent): boolean {
  * Returns whether two Events with the same source and id are really the same request, allowing for
  * content that a relay removed. This detects an attacker who reuses an id with different text.
  */
-export function isSameRequest(one: WireEvent, other: WireEvent): boolean {
-  if (one.json === other.json) return true;
-  const oneLevel = captureOf(one.event);
-  const otherLevel = captureOf(other.event);
-  const level = captureRank(oneLevel) < captureRank(otherLevel) ? oneLevel : otherLevel;
-  return serializeContent(gate(one, level).event) === serializeContent(gate(other, level).event);
+export function isSameRequest(a: WireEvent, b: WireEvent): boolean {
+  if (a.json === b.json) return true;
+  const levelA = captureOf(a.event);
+  const levelB = captureOf(b.event);
+  const level = captureRank(levelA) < captureRank(levelB) ? levelA : levelB;
+  return serializeContent(gate(a, level).event) === serializeContent(gate(b, level).event);
 }
 
 /** Returns everything that the user sees of a request. */

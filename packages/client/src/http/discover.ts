@@ -76,8 +76,9 @@ export async function discover(
 ): Promise<Discovery> {
   const { fetch = globalThis.fetch, signal } = options;
   const { requestTimeoutMs, maxMessageBytes } = resolveLimits(options, LIMITS);
-  const given = endpointUrl(url);
-  const target = (given.pathname.endsWith(WELL_KNOWN) ? given : routeUrl(given, 'events')).href;
+  const baseUrl = endpointUrl(url);
+  const target = (baseUrl.pathname.endsWith(WELL_KNOWN) ? baseUrl : routeUrl(baseUrl, 'events'))
+    .href;
   const headers = { ...requestHeaders(options), accept: 'application/json' };
 
   async function request(deadline: AbortSignal): Promise<Discovery> {
@@ -93,8 +94,8 @@ export async function discover(
       throw new ClientError(toDiscoveryErrorCode(status), describeStatus(status), { status });
     }
     const text = await responseText(response, maxMessageBytes);
-    if (text === undefined) throw invalid('it is too large');
-    return readDocument(text, response.url || target);
+    if (text === undefined) throw invalidDocument('it is too large');
+    return parseDocument(text, response.url || target);
   }
 
   try {
@@ -112,10 +113,10 @@ function toDiscoveryErrorCode(status: number): ClientErrorCode {
   return isTemporaryStatus(status) ? 'unavailable' : 'not-found';
 }
 
-function readDocument(text: string, url: string): Discovery {
+function parseDocument(text: string, url: string): Discovery {
   // The size was limited while the response was read.
   const document = ignoreErrors(() => parseJson(text, { maxBytes: Infinity }));
-  if (!isObject(document)) throw invalid('it is not a JSON object');
+  if (!isObject(document)) throw invalidDocument('it is not a JSON object');
   const { aep, endpoints } = document;
   // Many serializers write an absent member as null.
   const role = document.role ?? undefined;
@@ -124,17 +125,18 @@ function readDocument(text: string, url: string): Discovery {
     !Array.isArray(aep) ||
     !aep.every((version): version is string => typeof version === 'string')
   ) {
-    throw invalid('aep must be an array of strings');
+    throw invalidDocument('aep must be an array of strings');
   }
-  if (!isObject(endpoints)) throw invalid('endpoints must be an object');
-  if (role !== undefined && typeof role !== 'string') throw invalid('role must be a string');
+  if (!isObject(endpoints)) throw invalidDocument('endpoints must be an object');
+  if (role !== undefined && typeof role !== 'string')
+    throw invalidDocument('role must be a string');
   if (capabilities !== undefined && !isObject(capabilities)) {
-    throw invalid('capabilities must be an object');
+    throw invalidDocument('capabilities must be an object');
   }
 
-  const events = resolve(endpoints, 'events', url);
-  const stream = resolve(endpoints, 'stream', url);
-  const socket = resolve(endpoints, 'socket', url)?.replace(/^http/, 'ws');
+  const events = resolveEndpoint(endpoints, 'events', url);
+  const stream = resolveEndpoint(endpoints, 'stream', url);
+  const socket = resolveEndpoint(endpoints, 'socket', url)?.replace(/^http/, 'ws');
   return defined({
     url,
     versions: aep,
@@ -145,7 +147,7 @@ function readDocument(text: string, url: string): Discovery {
   });
 }
 
-function resolve(
+function resolveEndpoint(
   endpoints: JsonObject,
   name: 'events' | 'stream' | 'socket',
   url: string,
@@ -153,11 +155,11 @@ function resolve(
   const reference = own(endpoints, name);
   if (reference === undefined || reference === null) return undefined;
   if (typeof reference !== 'string' || !URL.canParse(reference, url)) {
-    throw invalid(`endpoints.${name} must be a URL reference`);
+    throw invalidDocument(`endpoints.${name} must be a URL reference`);
   }
   const { href, protocol } = new URL(withPrefix(reference, endpoints, url), url);
   const allowed = name === 'socket' ? /^(?:https?|wss?):$/ : /^https?:$/;
-  if (!allowed.test(protocol)) throw invalid(`endpoints.${name} has an unsupported scheme`);
+  if (!allowed.test(protocol)) throw invalidDocument(`endpoints.${name} has an unsupported scheme`);
   return href;
 }
 
@@ -167,12 +169,12 @@ function resolve(
  */
 function withPrefix(reference: string, { events }: JsonObject, url: string): string {
   const { pathname } = new URL(url);
-  const isUnaware = events === '/events' && pathname.endsWith(events);
+  const omitsPrefix = events === '/events' && pathname.endsWith(events);
   const isFromRoot = /^\/(?!\/)/.test(reference);
-  return isUnaware && isFromRoot ? pathname.slice(0, -events.length) + reference : reference;
+  return omitsPrefix && isFromRoot ? pathname.slice(0, -events.length) + reference : reference;
 }
 
-function invalid(problem: string): ClientError {
+function invalidDocument(problem: string): ClientError {
   return new ClientError('invalid-document', `invalid discovery document: ${problem}`, {
     status: 200,
   });

@@ -25,8 +25,8 @@ export function httpTarget(
   }));
   if (typeof target !== 'function') return target;
   return async (signal) => {
-    const found = await abortable(target(), signal);
-    if (found === undefined) throw new ClientError('network', 'the address lookup timed out');
-    return found;
+    const resolved = await abortable(target(), signal);
+    if (resolved === undefined) throw new ClientError('network', 'the address lookup timed out');
+    return resolved;
   };
 }

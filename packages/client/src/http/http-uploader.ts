@@ -34,14 +34,14 @@ function createPost(options: HttpUploaderOptions): PostBatch {
   const target = httpTarget(options, 'events');
   const diagnosis = new Diagnosis(options.fetch);
   return async (lines, signal) => {
-    const found = typeof target === 'function' ? await target(signal) : target;
+    const resolvedTarget = typeof target === 'function' ? await target(signal) : target;
     try {
-      const response = await post(options, found, lines, signal);
+      const response = await post(options, resolvedTarget, lines, signal);
       diagnosis.connected();
       return response;
     } catch (cause) {
       if (signal.aborted || cause instanceof ClientError) throw cause;
-      const { detail, rejection: reason } = await diagnosis.explain(cause, found.url);
+      const { detail, rejection: reason } = await diagnosis.explain(cause, resolvedTarget.url);
       throw new ClientError(reason === undefined ? 'network' : 'rejected', detail, {
         cause,
         reason,

@@ -1,14 +1,14 @@
 import { decodeUtf8 } from '@aepkit/envelope/internal';
 import { type BufferedLine, ignoreErrors, LineBuffer } from '@aepkit/utils';
 
-type Damage = 'invalid-utf8' | 'too-large';
+type DamageCode = 'invalid-utf8' | 'too-large';
 
 interface SseCallbacks {
   onComment(text: string): void;
   onRetry(ms: number): void;
   onMessage(data: string): void;
   /** Called instead of `onMessage` if the data is truncated or corrupt. */
-  onDamage(code: Damage): void;
+  onDamage(code: DamageCode): void;
 }
 
 const CR = 13;
@@ -32,7 +32,7 @@ export function sseReader(
     const text = isTooLong ? undefined : ignoreErrors(() => decodeUtf8(bytes));
     if (text !== undefined) message.addLine(text);
     // Only `data` lines contain Events, so damage to another line is not reported.
-    else if (isData(bytes)) message.damage ??= isTooLong ? 'too-large' : 'invalid-utf8';
+    else if (isDataLine(bytes)) message.damage ??= isTooLong ? 'too-large' : 'invalid-utf8';
     else message.addLine(isTooLong ? ':' : new TextDecoder().decode(bytes));
   };
 
@@ -57,7 +57,8 @@ export function sseReader(
       end - start > maxMessageBytes
         ? undefined
         : ignoreErrors(() => decodeUtf8(chunk.subarray(start, end)));
-    for (const each of text?.split(/\r\n?|\n/).slice(0, -1) ?? []) message.addLine(each);
+    for (const completeLine of text?.split(/\r\n?|\n/).slice(0, -1) ?? [])
+      message.addLine(completeLine);
     readLines(chunk.subarray(text === undefined ? start : end));
   };
 }
@@ -65,7 +66,7 @@ export function sseReader(
 /** Assembles lines into messages. `event` and `id` are ignored, since the Event repeats both. */
 class MessageParser {
   /** Set if a `data` line of the current message is lost. */
-  damage: Damage | undefined;
+  damage: DamageCode | undefined;
   readonly #maxLength: number;
   readonly #callbacks: SseCallbacks;
   #data: string | undefined;
@@ -109,6 +110,6 @@ class MessageParser {
 }
 
 /** Whether a line starts with `data:`, after an optional byte-order mark. */
-function isData(line: Uint8Array): boolean {
+function isDataLine(line: Uint8Array): boolean {
   return /^(?:\u00ef\u00bb\u00bf)?data:/.test(String.fromCharCode(...line.subarray(0, 8)));
 }

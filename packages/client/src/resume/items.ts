@@ -98,9 +98,9 @@ export function eventItem(wire: WireEvent, verdict: Exclude<Verdict, 'duplicate'
 /** Expands a gap marker (AEP-0003 §5) into two items. `asked` holds the requested positions. */
 export function exhaustedItems(
   { session, epoch, seq }: Position,
-  asked: readonly Position[],
+  requested: readonly Position[],
 ): [marker: ExhaustedItem, gap: GapItem] {
-  const from = asked.find((position) => position.session === session);
+  const from = requested.find((position) => position.session === session);
   const after = from === undefined ? {} : { after: { epoch: from.epoch, seq: from.seq } };
   return [
     { type: 'exhausted', session, epoch, seq },

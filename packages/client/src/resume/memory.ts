@@ -108,13 +108,13 @@ export class Memory {
   readonly #seen: BoundedMap<SeenEvent>;
   readonly #seenWithoutPosition: BoundedMap<SeenEvent>;
   /** Positions from {@link Memory.startAfter}, by session. Their sources are unknown. */
-  #given = new Map<string, Position>();
+  #startPositions = new Map<string, Position>();
   /** The kind of replay that this connection requested. */
   #resume: ResumeMode = 'live';
   /** Start of this connection's replay, for each session that it named. */
-  #asked: ReadonlyMap<string, SeqPosition> = new Map();
+  #replayStarts: ReadonlyMap<string, SeqPosition> = new Map();
   /** Incremented for each connection. */
-  #connection = 0;
+  #connectionNumber = 0;
   #beganLive = false;
   /** Whether the connection is replaying from a cursor, and so in arrival order. */
   #isAtCursor = false;
@@ -126,7 +126,7 @@ export class Memory {
    */
   #repeatsUntil: string | undefined;
   /** Whether Events were dropped as repeats before the replay reached `#repeatsUntil`. */
-  #isInDoubt = false;
+  #hasUnverifiedRepeats = false;
 
   /** @throws RangeError if a limit is invalid */
   constructor(options: MemoryOptions = {}) {
@@ -144,8 +144,8 @@ export class Memory {
     this.#lastKey = lastKey;
     for (const { source, session, epoch, seq } of saved) {
       const reached = { epoch, seq };
-      const known = this.#sessions.get(sessionKey({ source, session }));
-      if (known === undefined || comparePositions(known.high, reached) < 0) {
+      const existing = this.#sessions.get(sessionKey({ source, session }));
+      if (existing === undefined || comparePositions(existing.high, reached) < 0) {
         this.#addSession(source, session, reached).forgotten = reached;
       }
     }
@@ -157,7 +157,7 @@ export class Memory {
    */
   startAfter(positions: readonly Position[]): void {
     this.#beganLive = true;
-    this.#given = lowestPositions([...this.#given.values(), ...positions]);
+    this.#startPositions = lowestPositions([...this.#startPositions.values(), ...positions]);
   }
 
   /** Key of the last Event handled since the latest cursor. Save it along with the cursor. */
@@ -170,8 +170,8 @@ export class Memory {
     this.#resume = resume;
     this.#isAtCursor = false;
     this.#repeatsUntil = undefined;
-    this.#asked = new Map(positions.map((position) => [position.session, position]));
-    this.#connection += 1;
+    this.#replayStarts = new Map(positions.map((position) => [position.session, position]));
+    this.#connectionNumber += 1;
     for (const progress of this.#sessions.values()) {
       progress.replay = 'nothing';
       progress.resumed = progress.high;
@@ -200,8 +200,8 @@ export class Memory {
       this.#repeatsUntil = undefined;
     }
     this.#lastKey = this.#repeatsUntil;
-    if (!this.#isInDoubt || this.#repeatsUntil !== undefined) return true;
-    this.#isInDoubt = false;
+    if (!this.#hasUnverifiedRepeats || this.#repeatsUntil !== undefined) return true;
+    this.#hasUnverifiedRepeats = false;
     return false;
   }
 
@@ -211,12 +211,12 @@ export class Memory {
    */
   judge(wire: WireEvent): { readonly verdict: Verdict; readonly missing?: Missing } {
     const position = positionOf(wire.event);
-    if (position === undefined) return { verdict: this.#verdict(wire, undefined, undefined) };
+    if (position === undefined) return { verdict: this.#classify(wire, undefined, undefined) };
 
     const key = sessionKey({ source: wire.event.source, session: position.session });
     const progress = this.#sessions.get(key);
     const missing = progress === undefined ? undefined : this.#checkForGap(progress, position);
-    const verdict = this.#verdict(wire, position, progress);
+    const verdict = this.#classify(wire, position, progress);
     return missing === undefined ? { verdict } : { verdict, missing };
   }
 
@@ -226,7 +226,7 @@ export class Memory {
     const seen = this.#seenEvents(position);
     const key = dedupeKey(event);
     const rank = Math.max(captureRank(captureOf(event)), seen.get(key)?.rank ?? 0);
-    const connection = this.#connection;
+    const connection = this.#connectionNumber;
     if (event.session !== undefined && seen.get(key) === undefined) {
       this.#lastKey = key;
       this.#repeatsUntil = undefined;
@@ -257,34 +257,35 @@ export class Memory {
    * source (AEP-0003 §5).
    */
   resumePositions(): Position[] {
-    const lowest = lowestPositions(this.positions().reverse());
-    for (const [session, given] of this.#given) {
-      if (!lowest.has(session)) lowest.set(session, given);
+    const bySession = lowestPositions(this.positions().reverse());
+    for (const [session, start] of this.#startPositions) {
+      if (!bySession.has(session)) bySession.set(session, start);
     }
-    return Array.from(lowest.values(), ({ session, epoch, seq }) => ({ session, epoch, seq }));
+    return Array.from(bySession.values(), ({ session, epoch, seq }) => ({ session, epoch, seq }));
   }
 
   #seenEvents(position: Position | undefined): BoundedMap<SeenEvent> {
     return position === undefined ? this.#seenWithoutPosition : this.#seen;
   }
 
-  #verdict(
+  #classify(
     wire: WireEvent,
     position: Position | undefined,
     progress: SessionProgress | undefined,
   ): Verdict {
     const { event } = wire;
     const key = dedupeKey(event);
-    const isRepeat = this.#passRepeat(key);
+    const isRepeat = this.#consumeRepeat(key);
     const seen = this.#seenEvents(position).get(key);
     if (seen !== undefined) {
       if (captureRank(captureOf(event)) > seen.rank) return 'replaces';
-      const isRedelivery = seen.connection === this.#connection || this.#isLive(position, progress);
-      seen.connection = this.#connection;
+      const isRedelivery =
+        seen.connection === this.#connectionNumber || this.#isLive(position, progress);
+      seen.connection = this.#connectionNumber;
       return isRedelivery ? 'redelivered' : 'duplicate';
     }
     if (isRepeat && (position === undefined || isForgotten(position, progress))) {
-      this.#isInDoubt = this.#repeatsUntil !== undefined;
+      this.#hasUnverifiedRepeats = this.#repeatsUntil !== undefined;
       return 'duplicate';
     }
     if (position === undefined || this.#resume !== 'all') return 'new';
@@ -292,18 +293,18 @@ export class Memory {
   }
 
   /** Returns whether the replay is still among the Events that were handled after its cursor. */
-  #passRepeat(key: string): boolean {
+  #consumeRepeat(key: string): boolean {
     if (key !== this.#repeatsUntil) return this.#repeatsUntil !== undefined;
     this.#repeatsUntil = undefined;
-    this.#isInDoubt = false;
+    this.#hasUnverifiedRepeats = false;
     return true;
   }
 
   /** Whether an unrecognized Event in a full replay was received before, or was never wanted. */
   #isBeforeStart(position: Position, progress: SessionProgress | undefined): boolean {
     if (progress === undefined) {
-      const given = this.#given.get(position.session);
-      return given !== undefined && comparePositions(position, given) <= 0;
+      const start = this.#startPositions.get(position.session);
+      return start !== undefined && comparePositions(position, start) <= 0;
     }
 
     const { replay, low } = progress;
@@ -317,8 +318,8 @@ export class Memory {
     if (this.#isAtCursor) return false;
     if (this.#resume === 'live' || progress?.replay === 'over') return true;
     if (this.#resume === 'all' || position === undefined) return false;
-    const asked = this.#asked.get(position.session);
-    return asked === undefined || comparePositions(position, asked) <= 0;
+    const replayStart = this.#replayStarts.get(position.session);
+    return replayStart === undefined || comparePositions(position, replayStart) <= 0;
   }
 
   /** A full replay has no gap markers (AEP-0003 §5), so check how far back it reaches. */
@@ -345,7 +346,7 @@ export class Memory {
       session,
       high,
       low: undefined,
-      forgotten: this.#given.get(session),
+      forgotten: this.#startPositions.get(session),
       replay: 'nothing',
       resumed: undefined,
     };
@@ -356,9 +357,10 @@ export class Memory {
   /** Advances a session's position, and marks it as recently used. */
   #advance(source: string, { session, epoch, seq }: Position): SessionProgress {
     const reached = { epoch, seq };
-    const known = this.#sessions.touch(sessionKey({ source, session }));
-    const progress = known ?? this.#addSession(source, session, reached);
-    if (known === undefined && this.#beganLive && !this.#given.has(session)) progress.low = reached;
+    const existing = this.#sessions.touch(sessionKey({ source, session }));
+    const progress = existing ?? this.#addSession(source, session, reached);
+    if (existing === undefined && this.#beganLive && !this.#startPositions.has(session))
+      progress.low = reached;
     if (progress.low !== undefined && comparePositions(reached, progress.low) < 0) {
       progress.low = reached;
     }

@@ -62,7 +62,7 @@ export class ProcessedPositions {
     try {
       // The store may be empty, or hold another program's data.
       const saved: unknown = (await this.#store?.load()) ?? [];
-      if (!Array.isArray(saved) || !saved.every(isSaved)) {
+      if (!Array.isArray(saved) || !saved.every(isSavedPosition)) {
         throw new TypeError('load must return a list of saved positions');
       }
       for (const position of saved) this.#positions.set(sessionKey(position), position);
@@ -89,9 +89,9 @@ export class ProcessedPositions {
     const { session, epoch, seq } = position;
     const saved = { source: event.source, session, epoch, seq };
     const key = sessionKey(saved);
-    const known = this.#positions.get(key);
+    const previous = this.#positions.get(key);
     // An older Event that arrives late does not move a position back (AEP-0003 §7).
-    if (known !== undefined && comparePositions(known, position) >= 0) return;
+    if (previous !== undefined && comparePositions(previous, position) >= 0) return;
     this.#changed.set(key, saved);
     this.#positions.set(key, saved);
     if (this.#store !== undefined) this.#saving ??= this.#save(this.#store);
@@ -140,7 +140,7 @@ export class ProcessedPositions {
   }
 }
 
-function isSaved(value: unknown): value is SavedPosition {
+function isSavedPosition(value: unknown): value is SavedPosition {
   if (!isObject(value)) return false;
   const { source, session, epoch, seq } = value;
   return (

@@ -55,47 +55,53 @@ export interface ResumeOptions {
  * ```
  */
 export function resumePlan(options: ResumeOptions): ResumeRequest[] {
-  const { positions, isComplete } = wantedPositions(options);
+  const { positions, isComplete } = positionsToRequest(options);
   if (isComplete && positions.length === 0) {
     return [{ resume: 'live', positions: [], unlisted: false }];
   }
 
-  const fitting = positions.slice(0, options.fit?.(positions));
-  const isExact = isComplete && fitting.length === positions.length;
+  const includedPositions = positions.slice(0, options.fit?.(positions));
+  const isExact = isComplete && includedPositions.length === positions.length;
   const prefersPositions = options.resuming && options.prefer === 'positions';
 
-  const listed: ResumeRequest[] =
-    fitting.length === 0 ? [] : [{ resume: 'positions', positions: fitting, unlisted: !isExact }];
-  const all: ResumeRequest[] =
+  const positionRequests: ResumeRequest[] =
+    includedPositions.length === 0
+      ? []
+      : [{ resume: 'positions', positions: includedPositions, unlisted: !isExact }];
+  const allRequests: ResumeRequest[] =
     options.all === false || prefersPositions
       ? []
       : [{ resume: 'all', positions: [], unlisted: false }];
-  const live: ResumeRequest[] =
+  const liveRequests: ResumeRequest[] =
     options.live === false ? [] : [{ resume: 'live', positions: [], unlisted: true }];
-  return isExact ? [...listed, ...all, ...live] : [...all, ...listed, ...live];
+  return isExact
+    ? [...positionRequests, ...allRequests, ...liveRequests]
+    : [...allRequests, ...positionRequests, ...liveRequests];
 }
 
 /**
  * Returns the positions to ask for, and whether they name every session whose earlier Events are
  * wanted.
  */
-function wantedPositions({ resuming, positions, from = [], sessions }: ResumeOptions): {
+function positionsToRequest({ resuming, positions, from = [], sessions }: ResumeOptions): {
   positions: Position[];
   isComplete: boolean;
 } {
   // A saved position also has a source, which must not be sent.
-  const bare = ({ session, epoch, seq }: Position): Position => ({ session, epoch, seq });
+  const withoutSource = ({ session, epoch, seq }: Position): Position => ({ session, epoch, seq });
   if (!resuming) {
     // A fallback for endpoints without `all`. No position precedes 0:0, so that Event is missed.
     const starts = Array.from(sessions ?? [], (session) => ({ session, epoch: 0, seq: 0 }));
     return from === 'all'
       ? { positions: starts, isComplete: false }
-      : { positions: from.map(bare), isComplete: true };
+      : { positions: from.map(withoutSource), isComplete: true };
   }
-  if (sessions === undefined) return { positions: positions.map(bare), isComplete: false };
-  const bySession = new Map(positions.map((position) => [position.session, bare(position)]));
-  const known = [...sessions].flatMap((session) => bySession.get(session) ?? []);
-  return { positions: known, isComplete: known.length === sessions.size };
+  if (sessions === undefined) return { positions: positions.map(withoutSource), isComplete: false };
+  const bySession = new Map(
+    positions.map((position) => [position.session, withoutSource(position)]),
+  );
+  const sessionPositions = [...sessions].flatMap((session) => bySession.get(session) ?? []);
+  return { positions: sessionPositions, isComplete: sessionPositions.length === sessions.size };
 }
 
 /** Returns the sessions that an attr-match filter is limited to, if any (AEP-0003 §6). */
@@ -104,8 +110,8 @@ export function namedSessions(
 ): ReadonlySet<string> | undefined {
   const value =
     typeof filter === 'string' ? ignoreErrors((): unknown => JSON.parse(filter)) : filter;
-  const named: unknown[] = [own(value, 'session')].flat();
-  const sessions = named.filter((session) => typeof session === 'string');
+  const values: unknown[] = [own(value, 'session')].flat();
+  const sessions = values.filter((session) => typeof session === 'string');
   // Non-string values may mean something in a future version of the filter language.
-  return sessions.length === named.length && sessions.length > 0 ? new Set(sessions) : undefined;
+  return sessions.length === values.length && sessions.length > 0 ? new Set(sessions) : undefined;
 }

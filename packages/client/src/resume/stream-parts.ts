@@ -61,7 +61,7 @@ export interface StreamOptions extends SubscribeOptions {
 }
 
 /** How an attempt ended, with the endpoint's `Retry-After`. */
-export type Ending = Closed<ClosedReason> & { readonly retryAfterMs?: number | undefined };
+export type StreamEnd = Closed<ClosedReason> & { readonly retryAfterMs?: number | undefined };
 
 /** A response, in chunks: bytes by default, or whole messages if the transport has those. */
 export interface ChunkStream<Chunk = Uint8Array> {
@@ -72,14 +72,14 @@ export interface ChunkStream<Chunk = Uint8Array> {
   cancel?(): Promise<void>;
 }
 
-export type OpenedStream<Chunk = Uint8Array> = ChunkStream<Chunk> | Rejected | Ending;
+export type OpenedStream<Chunk = Uint8Array> = ChunkStream<Chunk> | Rejected | StreamEnd;
 
 /** Classifies an error response as either permanent or worth retrying. */
 export function toStreamFailure({
   status,
   body,
   retryAfterMs,
-}: EndpointResponse): Rejected | Ending {
+}: EndpointResponse): Rejected | StreamEnd {
   if (isTemporaryStatus(status)) {
     return { type: 'closed', reason: 'unavailable', status, retryAfterMs };
   }
@@ -87,11 +87,11 @@ export function toStreamFailure({
   return {
     type: 'rejected',
     status,
-    code: shorten(body.error) ?? 'rejected',
-    detail: (isWrongPath ? undefined : shorten(body.detail)) ?? describeStatus(status),
+    code: readText(body.error) ?? 'rejected',
+    detail: (isWrongPath ? undefined : readText(body.detail)) ?? describeStatus(status),
   };
 }
 
-function shorten(value: unknown): string | undefined {
+function readText(value: unknown): string | undefined {
   return typeof value === 'string' ? value.slice(0, MAX_DETAIL_LENGTH) : undefined;
 }

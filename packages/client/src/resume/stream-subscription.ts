@@ -9,7 +9,7 @@ import type { ResumeRequest } from './resume-plan.js';
 import {
   type ChunkStream,
   type ClosedReason,
-  type Ending,
+  type StreamEnd,
   type OpenedStream,
   STREAM_LIMITS,
   type StreamLimits,
@@ -31,9 +31,9 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
   protected readonly reconnector: Reconnector;
   readonly #limits: typeof STREAM_LIMITS;
   readonly #isLive: boolean;
-  readonly #idle = new Wakeup();
+  readonly #readerIdle = new Wakeup();
   /** Ends the current request and its stream. */
-  #request = new AbortController();
+  #requestController = new AbortController();
   #closingReason: string | undefined;
 
   /** @throws RangeError or TypeError if an option is invalid */
@@ -44,8 +44,8 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
     this.reconnector = new Reconnector(options, () => this.connect());
     this.ended.addEventListener('abort', () => {
       this.reconnector.cancel();
-      this.#request.abort();
-      this.#idle.wake();
+      this.#requestController.abort();
+      this.#readerIdle.wake();
     });
   }
 
@@ -66,7 +66,7 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
   protected abstract createParser(maxMessageBytes: number): (chunk: Chunk) => void;
 
   protected override onIdle(): void {
-    this.#idle.wake();
+    this.#readerIdle.wake();
   }
 
   protected connect(): void {
@@ -80,8 +80,8 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
    * Tries each way to resume, best first, and reads the first stream that opens. If the endpoint
    * rejects all of them, it returns the first rejection.
    */
-  async #attempt(): Promise<Rejected | Ending> {
-    this.#request = new AbortController();
+  async #attempt(): Promise<Rejected | StreamEnd> {
+    this.#requestController = new AbortController();
     // A program may await `opened` before it reads anything.
     await this.#waitForReader(this.counts.opened === 0 ? MAX_UNREAD_STATUS_BYTES : 0);
     if (this.ended.aborted) return { type: 'closed', reason: 'ended' };
@@ -108,12 +108,14 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
   }
 
   async #openWithTimeout(request: ResumeRequest): Promise<OpenedStream<Chunk>> {
-    const abort = this.#request;
-    const cancelTimer = after(systemTimers, this.#limits.connectTimeoutMs, () => abort.abort());
-    const result = await this.open(request, abort.signal).finally(cancelTimer);
-    const isLate =
-      abort.signal.aborted && result.type === 'closed' && result.reason === 'no-response';
-    if (!isLate) return result;
+    const controller = this.#requestController;
+    const cancelTimer = after(systemTimers, this.#limits.connectTimeoutMs, () =>
+      controller.abort(),
+    );
+    const result = await this.open(request, controller.signal).finally(cancelTimer);
+    const hasTimedOut =
+      controller.signal.aborted && result.type === 'closed' && result.reason === 'no-response';
+    if (!hasTimedOut) return result;
     // The endpoint may have accepted the stream and had nothing to send, as heartbeats are
     // optional.
     this.markStarted();
@@ -121,8 +123,8 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
   }
 
   /** Reports how an attempt ended, and schedules the next one. */
-  #finish(result: Rejected | Ending): void {
-    this.#request.abort();
+  #finish(result: Rejected | StreamEnd): void {
+    this.#requestController.abort();
     if (this.ended.aborted) return;
     if (
       result.type === 'rejected' ||
@@ -137,7 +139,7 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
     this.push({ ...closed, retryInMs: this.reconnector.schedule(retryAfterMs) });
   }
 
-  async #readStream(request: ResumeRequest, source: ChunkStream<Chunk>): Promise<Ending> {
+  async #readStream(request: ResumeRequest, source: ChunkStream<Chunk>): Promise<StreamEnd> {
     this.counts.opened += 1;
     this.accept(request);
     const reason = await this.#readChunks(source);
@@ -160,10 +162,10 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
       for (;;) {
         // Only time the read, since a slow consumer doesn't mean that the endpoint is dead.
         await this.#waitForReader();
-        const read = await within(systemTimers, idleTimeoutMs, source.read(), this.ended);
-        if (read === undefined) return 'silent';
-        if (read.done === true) return 'ended';
-        parse(read.value);
+        const chunk = await within(systemTimers, idleTimeoutMs, source.read(), this.ended);
+        if (chunk === undefined) return 'silent';
+        if (chunk.done === true) return 'ended';
+        parse(chunk.value);
       }
     } catch (error) {
       // `parse` throws `RangeError` for a message that is too large.
@@ -173,7 +175,7 @@ export abstract class StreamSubscription<Chunk = Uint8Array> extends Subscriptio
 
   /** Waits for the reader to drain the queue, which therefore holds at most one chunk's items. */
   async #waitForReader(allowedBytes = 0): Promise<void> {
-    if (this.queuedBytes > allowedBytes && !this.ended.aborted) await this.#idle.wait();
+    if (this.queuedBytes > allowedBytes && !this.ended.aborted) await this.#readerIdle.wait();
   }
 
   /** Queues the Event in a message. */

@@ -172,13 +172,16 @@ export function resolveClientOptions(
     throw new RangeError('pingIntervalMs must not exceed idleTimeoutMs');
   }
 
-  const given = resolveTarget(base, options, (address) => toTarget(address, options));
+  const baseTarget = resolveTarget(base, options, (address) => toTarget(address, options));
   const target =
     loadWebSocket === undefined || options.webSocket !== undefined
-      ? given
+      ? baseTarget
       : async () => {
           const webSocket = await loadWebSocket();
-          return { ...(typeof given === 'function' ? await given() : given), webSocket };
+          return {
+            ...(typeof baseTarget === 'function' ? await baseTarget() : baseTarget),
+            webSocket,
+          };
         };
   const timers = options.unref === true ? backgroundTimers : systemTimers;
   return { ...options, ...limits, target, role, versions, timers };

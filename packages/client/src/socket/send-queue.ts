@@ -33,7 +33,7 @@ export interface SocketSendOptions extends SendOptions {
 }
 
 /** A `send` call, which settles once all of its Events have. */
-interface Call {
+interface SendCall {
   /** Whether to send the Events only on the current or next connection. */
   readonly once: boolean;
   readonly settle: Resolvers<undefined>;
@@ -53,7 +53,7 @@ interface Entry {
   readonly id: string;
   readonly bytes: number;
   readonly index: number;
-  readonly call: Call;
+  readonly call: SendCall;
   /** The number of the ping that follows it, or 0 if it has never been written. */
   ping: number;
 }
@@ -66,10 +66,10 @@ interface Entry {
 export class SendQueue {
   readonly #settings: SocketClientSettings;
   readonly #connection: ClientConnection;
-  #waiting: Entry[] = [];
+  #unsent: Entry[] = [];
   /** Events in flight on this connection. */
-  #written: Entry[] = [];
-  #writtenBytes = 0;
+  #inFlight: Entry[] = [];
+  #inFlightBytes = 0;
   /** Total size of all Events in bytes, including those in flight. */
   bytes = 0;
   #lastPing = 0;
@@ -90,8 +90,12 @@ export class SendQueue {
     { resend = true, signal }: SocketSendOptions,
   ): Promise<void> {
     if (events.length === 0) return;
-    const call: Call = { once: !resend, settle: withResolvers(), unsettledCount: events.length };
-    const entries = events.map((event, index) => this.#entry(event, index, call));
+    const call: SendCall = {
+      once: !resend,
+      settle: withResolvers(),
+      unsettledCount: events.length,
+    };
+    const entries = events.map((event, index) => this.#createEntry(event, index, call));
     const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0);
     if (this.bytes + bytes > this.#settings.maxQueuedBytes) {
       throw new ClientError(
@@ -101,7 +105,7 @@ export class SendQueue {
     }
 
     this.bytes += bytes;
-    for (const entry of entries) this.#waiting.push(entry);
+    for (const entry of entries) this.#unsent.push(entry);
     const abort = (): void => this.#abandon(entries, abortedError(signal));
     signal?.addEventListener('abort', abort);
     this.flush();
@@ -111,19 +115,19 @@ export class SendQueue {
   /** Called after the connection has ended. */
   closed(end: Closed): void {
     if (end.code === CLOSE_CODES.tooLarge) this.#handleTooLarge();
-    const written = this.#written.splice(0);
-    this.#writtenBytes = 0;
-    this.#waiting = [...written, ...this.#waiting];
+    const unconfirmed = this.#inFlight.splice(0);
+    this.#inFlightBytes = 0;
+    this.#unsent = [...unconfirmed, ...this.#unsent];
     this.#abandon(
-      written.filter(({ call }) => call.once),
+      unconfirmed.filter(({ call }) => call.once),
       disconnectedError('written'),
     );
     this.#abandon(
-      this.#waiting.filter(({ call }) => call.once),
+      this.#unsent.filter(({ call }) => call.once),
       disconnectedError('not-written'),
     );
     // The Events of a call are adjacent, and settled in order.
-    for (const [first] of groupAdjacent(this.#waiting, (a, b) => a.call === b.call)) {
+    for (const [first] of groupAdjacent(this.#unsent, (a, b) => a.call === b.call)) {
       this.#countFailure(first, end);
     }
   }
@@ -140,10 +144,10 @@ export class SendQueue {
       ignoreErrors(() => onRetry?.(defined({ attempt: attempts, status, delayMs })));
       return;
     }
-    const reach = ping > 0 ? 'written' : 'not-written';
+    const reason = ping > 0 ? 'written' : 'not-written';
     this.#abandon(
       [first],
-      call.rejection ?? disconnectedError(reach, { status, accepted, attempts }),
+      call.rejection ?? disconnectedError(reason, { status, accepted, attempts }),
     );
   }
 
@@ -152,7 +156,7 @@ export class SendQueue {
    * gets the reason `written`.
    */
   end(error: ClientError): void {
-    const entries = [...this.#written, ...this.#waiting];
+    const entries = [...this.#inFlight, ...this.#unsent];
     if (error.code === 'closed') {
       this.#abandon(
         entries.filter(({ ping }) => ping > 0),
@@ -164,15 +168,15 @@ export class SendQueue {
 
   /** Confirms the Events before the ping with this `t`. */
   pong(t: unknown): void {
-    const number = typeof t === 'string' ? /^kept-(\d+)$/.exec(t)?.[1] : undefined;
-    if (number === undefined) return;
-    const ping = Number(number);
+    const digits = typeof t === 'string' ? /^kept-(\d+)$/.exec(t)?.[1] : undefined;
+    if (digits === undefined) return;
+    const ping = Number(digits);
     // A pong for a ping that we have not sent confirms nothing.
     if (ping > this.#lastPing) return;
 
-    const count = this.#written.findLastIndex((entry) => entry.ping <= ping) + 1;
+    const count = this.#inFlight.findLastIndex((entry) => entry.ping <= ping) + 1;
     if (count === 0) return;
-    if (this.#isSuspect(this.#written[0])) this.#suspectBytes = Infinity;
+    if (this.#isSuspect(this.#inFlight[0])) this.#suspectBytes = Infinity;
     this.#connection.reconnector.reset();
     this.#settle(0, count);
   }
@@ -180,13 +184,13 @@ export class SendQueue {
   /** Handles an `error` frame about an Event. */
   reject(frame: ErrorFrame): void {
     // Take the oldest Event with this id, because responses arrive in order.
-    const index = this.#written.findIndex(({ id }) => id === frame.cause);
+    const index = this.#inFlight.findIndex(({ id }) => id === frame.cause);
     if (index >= 0) this.#settle(index, 1, rejectedItem(frame));
   }
 
   /** Suspects the largest Event in flight. If it was the only one, it is rejected. */
   #handleTooLarge(): void {
-    const [largest, ...others] = this.#written.toSorted((a, b) => b.bytes - a.bytes);
+    const [largest, ...others] = this.#inFlight.toSorted((a, b) => b.bytes - a.bytes);
     if (largest === undefined) return;
     this.#suspectBytes = Math.min(this.#suspectBytes, largest.bytes);
     if (others.length > 0) return;
@@ -203,7 +207,7 @@ export class SendQueue {
     return entry !== undefined && entry.bytes >= this.#suspectBytes;
   }
 
-  #entry(event: WireEvent | AepEvent, index: number, call: Call): Entry {
+  #createEntry(event: WireEvent | AepEvent, index: number, call: SendCall): Entry {
     const wire = isWireEvent(event) ? event : wireEvent(event);
     const size = utf8Length(wire.json);
     if (size > this.#settings.maxEventBytes) {
@@ -227,17 +231,17 @@ export class SendQueue {
   flush(): void {
     // `endpoint` is only set while the connection is open.
     if (this.#connection.endpoint === undefined) return;
-    const before = this.#written.length;
-    for (const entry of this.#waiting) {
+    const previousCount = this.#inFlight.length;
+    for (const entry of this.#unsent) {
       if (!this.#hasRoomFor(entry)) break;
       const isSent = this.#connection.send(entry.text);
       if (!isSent) break;
       entry.ping = this.#lastPing + 1;
-      this.#written.push(entry);
-      this.#writtenBytes += entry.bytes;
+      this.#inFlight.push(entry);
+      this.#inFlightBytes += entry.bytes;
     }
-    this.#waiting.splice(0, this.#written.length - before);
-    if (this.#written.length === before) return;
+    this.#unsent.splice(0, this.#inFlight.length - previousCount);
+    if (this.#inFlight.length === previousCount) return;
 
     // If the ping fails, the socket is closing, and the next connection will resend the Events.
     this.#lastPing += 1;
@@ -246,10 +250,10 @@ export class SendQueue {
 
   /** One Event may always be in flight, but one that may be too large has to be sent alone. */
   #hasRoomFor(entry: Entry): boolean {
-    const [first] = this.#written;
+    const [first] = this.#inFlight;
     if (first === undefined) return true;
     if (this.#isSuspect(entry) || this.#isSuspect(first)) return false;
-    return this.#writtenBytes + entry.bytes <= this.#settings.maxUnconfirmedBytes;
+    return this.#inFlightBytes + entry.bytes <= this.#settings.maxUnconfirmedBytes;
   }
 
   /** Removes written Events that the endpoint has stored or rejected. */
@@ -258,9 +262,9 @@ export class SendQueue {
     count: number,
     rejection?: { readonly code: string; readonly detail: string },
   ): void {
-    for (const { call, bytes, index } of this.#written.splice(start, count)) {
+    for (const { call, bytes, index } of this.#inFlight.splice(start, count)) {
       this.bytes -= bytes;
-      this.#writtenBytes -= bytes;
+      this.#inFlightBytes -= bytes;
       if (rejection !== undefined && index < (call.rejection?.index ?? Infinity)) {
         call.rejection = rejectionError(rejection, index);
       }
@@ -278,20 +282,20 @@ export class SendQueue {
       call.isAbandoned = true;
       call.settle.reject(reason);
     }
-    for (const { call, bytes } of this.#waiting) {
+    for (const { call, bytes } of this.#unsent) {
       if (call.isAbandoned) this.bytes -= bytes;
     }
-    this.#waiting = this.#waiting.filter(({ call }) => !call.isAbandoned);
+    this.#unsent = this.#unsent.filter(({ call }) => !call.isAbandoned);
   }
 }
 
 function disconnectedError(
-  reach: 'written' | 'not-written',
+  reason: 'written' | 'not-written',
   details?: ClientErrorDetails,
 ): ClientError {
   return new ClientError(
     'disconnected',
     'the connection ended before the endpoint confirmed the Events. Send them again',
-    { ...details, reason: reach },
+    { ...details, reason },
   );
 }

@@ -31,9 +31,9 @@ export const EVENT_LIMITS = {
 };
 
 /** Limits on the Events in one request. */
-export type EventBounds = Readonly<typeof EVENT_LIMITS>;
+export type EventLimits = Readonly<typeof EVENT_LIMITS>;
 
-interface Line {
+interface LineSpan {
   readonly start: number;
   readonly end: number;
   readonly line: number;
@@ -62,58 +62,58 @@ const TAB = 0x09;
 export async function readEvents(
   bytes: Buffer,
   shape: BodyShape,
-  bounds: EventBounds,
+  limits: EventLimits,
 ): Promise<{ events: WireEvent[]; lines: number[] }> {
-  if (shape === 'single' && bytes.length > bounds.maxEventBytes) {
-    throw lineTooLong({ index: 0, line: 1 }, bounds);
+  if (shape === 'single' && bytes.length > limits.maxEventBytes) {
+    throw lineTooLong({ index: 0, line: 1 }, limits);
   }
-  const found =
-    shape === 'single' ? [{ start: 0, end: bytes.length, line: 1 }] : findLines(bytes, bounds);
-  const read = () => parseLines(bytes, found, bounds);
-  const willYield = (found.at(-1)?.start ?? 0) >= YIELD_BYTES;
+  const spans =
+    shape === 'single' ? [{ start: 0, end: bytes.length, line: 1 }] : splitLines(bytes, limits);
+  const read = () => parseLines(bytes, spans, limits);
+  const willYield = (spans.at(-1)?.start ?? 0) >= YIELD_BYTES;
   const isDense = willYield && jsonWeight(bytes.toString('latin1')) > bytes.length;
   const events = await (isDense ? denseBodyQueue(read) : read());
-  return { events, lines: found.map(({ line }) => line) };
+  return { events, lines: spans.map(({ line }) => line) };
 }
 
 async function parseLines(
   bytes: Buffer,
-  found: readonly Line[],
-  bounds: EventBounds,
+  spans: readonly LineSpan[],
+  limits: EventLimits,
 ): Promise<WireEvent[]> {
-  const parse = lineParser(bytes, bounds);
+  const parse = lineParser(bytes, limits);
   const events: WireEvent[] = [];
   const sessions = new Set<string | undefined>();
   // A value takes at least two bytes, so most batches are too short to need a count.
-  const isCounted = bytes.length > 2 * MAX_BATCH_VALUES;
-  let values = 0;
-  let tickStart = 0;
-  for (const next of found) {
-    if (next.start - tickStart >= YIELD_BYTES) {
-      tickStart = next.start;
+  const shouldCountValues = bytes.length > 2 * MAX_BATCH_VALUES;
+  let valueCount = 0;
+  let lastYieldOffset = 0;
+  for (const span of spans) {
+    if (span.start - lastYieldOffset >= YIELD_BYTES) {
+      lastYieldOffset = span.start;
       await setImmediate();
     }
     let wire: WireEvent;
     try {
-      wire = parse(next);
+      wire = parse(span);
     } catch (error) {
-      throw toRejection(error, { index: events.length, line: next.line });
+      throw toRejection(error, { index: events.length, line: span.line });
     }
     events.push(wire);
-    if (isCounted) values += countJsonValues(wire.json);
-    if (values > MAX_BATCH_VALUES) {
+    if (shouldCountValues) valueCount += countJsonValues(wire.json);
+    if (valueCount > MAX_BATCH_VALUES) {
       throw tooLarge(`the batch has more than ${MAX_BATCH_VALUES} JSON values`, {
         code: 'too-many-values',
       });
     }
     sessions.add(wire.event.session);
-    if (sessions.size > bounds.maxSessions) throw tooManySessions(bounds);
+    if (sessions.size > limits.maxSessions) throw tooManySessions(limits);
   }
   return events;
 }
 
 /** Decodes each line separately, so that a stored Event doesn't retain its whole batch. */
-function lineParser(bytes: Buffer, { maxEventBytes }: EventBounds): (line: Line) => WireEvent {
+function lineParser(bytes: Buffer, { maxEventBytes }: EventLimits): (line: LineSpan) => WireEvent {
   // Sizes are already checked, and `parseEvent` is faster without options, so only pass them if its
   // default limit is too low.
   const options = maxEventBytes <= DEFAULT_MAX_BYTES ? undefined : { maxBytes: Infinity };
@@ -127,45 +127,45 @@ function lineParser(bytes: Buffer, { maxEventBytes }: EventBounds): (line: Line)
 }
 
 /** Lines end only at LF. U+2028, U+2029 and U+0085 are content. */
-function findLines(bytes: Buffer, bounds: EventBounds): Line[] {
-  const found: Line[] = [];
+function splitLines(bytes: Buffer, limits: EventLimits): LineSpan[] {
+  const spans: LineSpan[] = [];
   for (let start = 0, line = 1; start < bytes.length; line += 1) {
     const newline = bytes.indexOf(LF, start);
     const end = newline < 0 ? bytes.length : newline;
-    if (end - start > bounds.maxEventBytes) {
-      throw lineTooLong({ index: found.length, line }, bounds);
+    if (end - start > limits.maxEventBytes) {
+      throw lineTooLong({ index: spans.length, line }, limits);
     }
-    if (!isBlank(bytes, start, end)) found.push({ start, end, line });
-    const blankLines = line - found.length;
-    if (found.length > bounds.maxLines || blankLines > bounds.maxLines) {
-      throw tooLarge(`the batch has more than ${bounds.maxLines} lines`, {
+    if (!isBlank(bytes, start, end)) spans.push({ start, end, line });
+    const blankLines = line - spans.length;
+    if (spans.length > limits.maxLines || blankLines > limits.maxLines) {
+      throw tooLarge(`the batch has more than ${limits.maxLines} lines`, {
         code: 'too-many-lines',
       });
     }
     start = end + 1;
   }
-  if (found.length === 0) {
+  if (spans.length === 0) {
     const members = { code: 'empty-batch' };
     throw new RouteError(400, 'invalid-event', 'the batch is empty', {}, members);
   }
-  return found;
+  return spans;
 }
 
 function isBlank(bytes: Uint8Array, start: number, end: number): boolean {
-  for (let at = start; at < end; at += 1) {
-    const byte = bytes[at];
+  for (let offset = start; offset < end; offset += 1) {
+    const byte = bytes[offset];
     if (byte !== SPACE && byte !== CR && byte !== TAB) return false;
   }
   return true;
 }
 
-function tooManySessions({ maxSessions }: EventBounds): RouteError {
+function tooManySessions({ maxSessions }: EventLimits): RouteError {
   const detail = `the batch spans more than ${maxSessions} sessions. Send it in parts`;
   return tooLarge(detail, { code: 'too-many-sessions' });
 }
 
-function lineTooLong(location: EventLocation, bounds: EventBounds): RouteError {
-  return tooLarge(`the line is longer than ${bounds.maxEventBytes} bytes`, {
+function lineTooLong(location: EventLocation, limits: EventLimits): RouteError {
+  return tooLarge(`the line is longer than ${limits.maxEventBytes} bytes`, {
     code: 'too-large',
     ...location,
   });

@@ -5,8 +5,8 @@ import { Fifo } from '@aepkit/utils';
 import type { Admission, Sender } from '../event-log.js';
 
 /** Limits on one commit. A single larger batch still goes through. */
-const GROUP_EVENTS = 1000;
-const GROUP_CHARS = 4 * 1024 ** 2;
+const MAX_GROUP_EVENTS = 1000;
+const MAX_GROUP_CHARS = 4 * 1024 ** 2;
 
 /** Used when `append` is called without a sender. */
 export const DEFAULT_SENDER: Sender = { name: OWNER, mayAdopt: true, isExempt: () => true };
@@ -30,7 +30,7 @@ export class BatchQueue {
   events = 0;
   /** In round-robin order. */
   readonly #bySender = new Map<string, Fifo<Waiting>>();
-  #added = 0;
+  #batchCount = 0;
 
   /** Adds a batch. The caller of {@link takeGroup} settles the promise. */
   add(
@@ -41,8 +41,8 @@ export class BatchQueue {
     this.events += events.length;
     const batches = this.#bySender.get(sender.name) ?? new Fifo();
     this.#bySender.set(sender.name, batches);
-    this.#added += 1;
-    const number = this.#added;
+    this.#batchCount += 1;
+    const number = this.#batchCount;
     return new Promise((resolve, reject) =>
       batches.push({ events, sender, number, resolve, reject }),
     );
@@ -72,5 +72,5 @@ export class BatchQueue {
 /** Returns the fraction of a commit that a batch fills. */
 function estimateLoad(events: readonly WireEvent[]): number {
   const chars = events.reduce((sum, { json }) => sum + json.length, 0);
-  return Math.max(events.length / GROUP_EVENTS, chars / GROUP_CHARS);
+  return Math.max(events.length / MAX_GROUP_EVENTS, chars / MAX_GROUP_CHARS);
 }

@@ -41,19 +41,19 @@ export interface ReplayBounds {
 }
 
 /** An Event's position and offset, if the session has such an Event. */
-type Landmark = StoredPosition | null | undefined;
+type OptionalPosition = StoredPosition | null | undefined;
 
 /** The part of one `(source, session)` that can be replayed. */
 export interface ReplayWindow {
   /** The session's row id. */
   readonly session: number;
   /** The earliest Event, unless it is known to be the start of the session. */
-  readonly unknownBefore: Landmark;
+  readonly unknownBefore: OptionalPosition;
   /** The first Event within the replay depth, and the last evicted one. */
-  readonly first: Landmark;
-  readonly evicted: Landmark;
+  readonly first: OptionalPosition;
+  readonly evicted: OptionalPosition;
   /** The last evicted foreign-emitter Event. These have their own window, of the same depth. */
-  readonly evictedForeign: Landmark;
+  readonly evictedForeign: OptionalPosition;
 }
 
 /** A range scan: a session's Events of one kind, after the given row. */
@@ -97,7 +97,7 @@ export function isExhausted(
 }
 
 /** Returns the highest of the given positions. Missing ones sort first. */
-export function highest(...rows: readonly Landmark[]): StoredPosition {
+export function highest(...rows: readonly OptionalPosition[]): StoredPosition {
   const sorted = rows.map((row) => row ?? START).sort(compareStored);
   const { epoch, seq, offset } = sorted.at(-1) ?? START;
   return { epoch, seq, offset };

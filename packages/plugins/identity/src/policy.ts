@@ -31,13 +31,13 @@ export class IdentityPolicy implements Policy {
   /** Documents seen, by result. */
   readonly counts: Record<string, number> = { verified: 0 };
   readonly #verifier: Verifier;
-  readonly #required: ReadonlySet<string>;
+  readonly #requiredAgents: ReadonlySet<string>;
   readonly #verdicts = new Map<PeerConnection, Verdict>();
 
   /** @param required agent names that need a valid document */
   constructor(verifier: Verifier, required: ReadonlySet<string>) {
     this.#verifier = verifier;
-    this.#required = required;
+    this.#requiredAgents = required;
   }
 
   hello(peer: PeerConnection): void {
@@ -68,8 +68,8 @@ export class IdentityPolicy implements Policy {
   }
 
   async #verify({ card, agent, capabilities }: PeerConnection): Promise<Verdict> {
-    const declared = elementsOf(own(own(capabilities, 'control'), 'accepts'));
-    const accepts = declared.filter((type) => typeof type === 'string');
+    const declaredTypes = elementsOf(own(own(capabilities, 'control'), 'accepts'));
+    const accepts = declaredTypes.filter((type) => typeof type === 'string');
     try {
       return { result: 'verified', claims: await this.#verifier.verify(card, { agent, accepts }) };
     } catch (error) {
@@ -79,7 +79,7 @@ export class IdentityPolicy implements Policy {
   }
 
   #checkAgent(agent: string | undefined, peer: PeerConnection | undefined, index: number): void {
-    if (agent === undefined || !this.#required.has(agent)) return;
+    if (agent === undefined || !this.#requiredAgents.has(agent)) return;
     const problem = findProblem(agent, peer && this.#verdicts.get(peer));
     if (problem === undefined) return;
     const detail = `the agent ${agent} needs a valid identity document here: ${problem}`;
@@ -88,9 +88,9 @@ export class IdentityPolicy implements Policy {
 }
 
 /** Returns why a peer may not speak for an agent. Throws `overloaded` if that is not known yet. */
-function findProblem(agent: string, stored: Verdict | undefined): string | undefined {
-  if (stored === undefined) return NO_CARD;
-  const verdict = withExpiry(stored);
+function findProblem(agent: string, storedVerdict: Verdict | undefined): string | undefined {
+  if (storedVerdict === undefined) return NO_CARD;
+  const verdict = withExpiry(storedVerdict);
   // Bindings retry after `overloaded`, preserving order.
   if (verdict.result === 'pending') {
     throw new HubError('overloaded', 'the identity document is being verified. Try again');

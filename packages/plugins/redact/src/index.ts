@@ -41,20 +41,20 @@ export const redactPlugin = definePlugin({
     const { hub, log } = host;
     const { 'redact-at': at, 'max-event-bytes': maxBytes } = values;
     const listeners: Parameters<Redaction['onChange']>[0][] = [];
-    let current = pickRedactionValues(values);
-    let options = loadOptions(current);
+    let currentValues = pickRedactionValues(values);
+    let options = loadOptions(currentValues);
     let redactor = createRedactor(options);
     const secrets = new SessionSecrets();
     host.provide(REDACTION, {
-      values: () => current,
+      values: () => currentValues,
       onChange: (apply) => void listeners.push(apply),
       secrets,
       hideSecrets(text, from) {
         // The text is untrusted, so work on a copy rather than let it add to the known secrets.
-        const session = redactor.remembering();
-        const known = secrets.of(from.session, toStranger(from.sender));
-        for (const secret of known.values()) session.memory.add(secret);
-        return replaceSecrets(text, session);
+        const sessionRedactor = redactor.remembering();
+        const knownSecrets = secrets.of(from.session, toStranger(from.sender));
+        for (const secret of knownSecrets.values()) sessionRedactor.memory.add(secret);
+        return replaceSecrets(text, sessionRedactor);
       },
     });
 
@@ -71,17 +71,17 @@ export const redactPlugin = definePlugin({
 
     return {
       start() {
-        warnOfUnsetVariables(current, log);
-        if (at === 'off' && listeners.length === 0 && namesSecrets(current)) {
+        warnOfUnsetVariables(currentValues, log);
+        if (at === 'off' && listeners.length === 0 && hasCustomSecrets(currentValues)) {
           log.warn({}, 'your redact-* settings have no effect while redact-at is off');
         }
       },
       describe: () => (at === 'off' ? undefined : `redacting at ${at}`),
-      async reload(changed) {
-        const next = pickRedactionValues(changed);
+      async reload(newValues) {
+        const next = pickRedactionValues(newValues);
         const nextOptions = loadOptions(next);
         for (const apply of listeners) await apply(next);
-        current = next;
+        currentValues = next;
         options = nextOptions;
         redactor = createRedactor(options);
       },
@@ -111,7 +111,7 @@ function loadOptions(values: RedactionValues): RedactorOptions {
   }
 }
 
-function namesSecrets(values: RedactionValues): boolean {
+function hasCustomSecrets(values: RedactionValues): boolean {
   const { 'redact-env': variables, 'redact-file': file, 'redact-prefix': prefixes } = values;
   return file !== undefined || variables.length > 0 || prefixes.length > 0;
 }

@@ -31,7 +31,7 @@ export class Pipeline {
   });
   #isClosed = false;
   /** The options last sent to the thread. */
-  #sent: RedactorOptions | undefined;
+  #sentOptions: RedactorOptions | undefined;
 
   constructor(options: PipelineOptions) {
     this.#options = options;
@@ -47,11 +47,11 @@ export class Pipeline {
     // Session ownership isn't checked yet, so keep one sender from censoring another's text.
     const stranger = isAtIngest ? toStranger(emitsAs(caller)) : undefined;
     const copies: WireEvent[] = [];
-    for (const part of splitTasks(events)) {
+    for (const chunk of splitTasks(events)) {
       // A reader may have skipped the Event that revealed a secret, so pass known ones along.
-      const sessions = [...new Set(part.map(({ event }) => event.session ?? ''))];
+      const sessions = [...new Set(chunk.map(({ event }) => event.session ?? ''))];
       const knownSecrets = sessions.map((id) => [id, secrets.of(id, stranger).values()] as const);
-      const task = { texts: part.map(({ json }) => json), maxBytes, stranger, knownSecrets };
+      const task = { texts: chunk.map(({ json }) => json), maxBytes, stranger, knownSecrets };
       const results = await callerQueue(() => this.#threadQueue(() => this.#run(task)));
       for (const json of results) copies.push({ json, event: parseStored(json) });
     }
@@ -67,11 +67,15 @@ export class Pipeline {
   async #run(task: RedactTask): Promise<readonly string[]> {
     const { readOptions, onError } = this.#options;
     const options = readOptions();
-    const isKnown = this.#thread.isRunning && options === this.#sent;
-    this.#sent = undefined;
+    const threadHasOptions = this.#thread.isRunning && options === this.#sentOptions;
+    this.#sentOptions = undefined;
     try {
-      const copies = await this.#thread.call('redact', task, isKnown ? undefined : options);
-      this.#sent = options;
+      const copies = await this.#thread.call(
+        'redact',
+        task,
+        threadHasOptions ? undefined : options,
+      );
+      this.#sentOptions = options;
       return copies;
     } catch (error) {
       if (!this.#isClosed) onError(error);
@@ -81,14 +85,14 @@ export class Pipeline {
 }
 
 function* splitTasks(events: readonly WireEvent[]): Generator<WireEvent[]> {
-  const part: WireEvent[] = [];
+  const chunk: WireEvent[] = [];
   let chars = 0;
   for (const wire of events) {
-    part.push(wire);
+    chunk.push(wire);
     chars += wire.json.length;
     if (chars < TASK_CHARS) continue;
-    yield part.splice(0);
+    yield chunk.splice(0);
     chars = 0;
   }
-  if (part.length > 0) yield part;
+  if (chunk.length > 0) yield chunk;
 }

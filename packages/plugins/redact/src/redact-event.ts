@@ -15,7 +15,7 @@ const RESERVED_BYTES = 64;
 const HIDDEN = /\[REDACTED:|…/;
 
 /** JSON source text access, which Node has had since version 21. */
-const exactJson = JSON as unknown as {
+const sourceJson = JSON as unknown as {
   parse(
     text: string,
     revive: (name: string, value: unknown, context: { source: string }) => unknown,
@@ -34,8 +34,8 @@ const exactJson = JSON as unknown as {
 export function redactEvent(wire: WireEvent, redactor: Redactor, maxBytes: number): string {
   const { type, agent, subject, data } = wire.event;
   // Without a schema there's no telling which members are content, so the gate drops the payload.
-  const mechanical = gate(wire, 'redacted');
-  if (data === undefined || mechanical.event.data === undefined) return mechanical.json;
+  const gated = gate(wire, 'redacted');
+  if (data === undefined || gated.event.data === undefined) return gated.json;
 
   const lowered = lowerData(type, data, 'redacted', {
     agent,
@@ -43,49 +43,53 @@ export function redactEvent(wire: WireEvent, redactor: Redactor, maxBytes: numbe
     redactor,
     maxBytes: maxBytes - utf8Length(gate(wire, 'none').json) - RESERVED_BYTES,
   });
-  const payload = withShownIn(wire.event, lowered);
+  const payload = flagHiddenPrompt(wire.event, lowered);
   const editor = new JsonEditor(wire.json);
   editor.filter('{', (name) => {
     if (name === 'capture') editor.replace(JSON.stringify(lowered.capture));
-    if (name === 'data') editor.replace(JSON.stringify(withDigits(payload, readDigits(wire))));
+    if (name === 'data')
+      editor.replace(JSON.stringify(restoreNumbers(payload, parseRawNumbers(wire))));
     return true;
   });
   return editor.result();
 }
 
 /** Flags a request that redaction has partly hidden, so nobody allows what they can't see. */
-function withShownIn(
+function flagHiddenPrompt(
   { type, data }: AepEvent,
   { capture, data: redacted = {} }: LoweredData,
 ): JsonObject {
   if (type !== 'attention.requested' || shownIn(data) === 'preview') return redacted;
-  const before = ownString(data, 'prompt') ?? '';
-  const after = ownString(redacted, 'prompt') ?? '';
-  const isHidden = after !== before && (capture !== 'redacted' || HIDDEN.test(after));
+  const originalPrompt = ownString(data, 'prompt') ?? '';
+  const redactedPrompt = ownString(redacted, 'prompt') ?? '';
+  const isHidden =
+    redactedPrompt !== originalPrompt && (capture !== 'redacted' || HIDDEN.test(redactedPrompt));
   return isHidden ? { ...redacted, [SHOWN_IN]: 'terminal' } : redacted;
 }
 
 /** Returns the payload with each number as its original text. */
-function readDigits({ json }: WireEvent): unknown {
-  const event = exactJson.parse(json, (_, value, { source }) =>
-    typeof value === 'number' ? exactJson.rawJSON(source) : value,
+function parseRawNumbers({ json }: WireEvent): unknown {
+  const event = sourceJson.parse(json, (_, value, { source }) =>
+    typeof value === 'number' ? sourceJson.rawJSON(source) : value,
   );
   return own(event, 'data');
 }
 
 /** Restores each number's original text, which parsing rounds beyond 2^53. */
-function withDigits(value: JsonValue, original: unknown): unknown {
+function restoreNumbers(value: JsonValue, original: unknown): unknown {
   if (typeof value === 'number') {
-    const isSame = exactJson.isRawJSON(original) && Number(original.rawJSON) === value;
+    const isSame = sourceJson.isRawJSON(original) && Number(original.rawJSON) === value;
     return isSame ? original : value;
   }
   if (Array.isArray(value)) {
-    return elementsOf(value).map((item, index) => withDigits(item, elementsOf(original)[index]));
+    return elementsOf(value).map((item, index) =>
+      restoreNumbers(item, elementsOf(original)[index]),
+    );
   }
   if (!isObject(value)) return value;
   const members = Object.entries(value).map(([name, member]) => {
-    const twin = own(original, name) ?? own(original, name.replace(/_redacted$/, ''));
-    return [name, withDigits(member, twin)];
+    const originalMember = own(original, name) ?? own(original, name.replace(/_redacted$/, ''));
+    return [name, restoreNumbers(member, originalMember)];
   });
   return Object.fromEntries(members);
 }

@@ -14,7 +14,7 @@ export interface Chain {
 }
 
 /** This endpoint's chain, derived from those of its upstreams. */
-export class OwnChain implements Chain {
+export class LocalChain implements Chain {
   readonly id: string;
   /** By URL. */
   readonly upstreams: Map<string, Chain> = new Map<string, Chain>();
@@ -29,7 +29,7 @@ export class OwnChain implements Chain {
   }
 }
 
-export function describeChain({ id, from }: Chain): JsonObject {
+export function chainToJson({ id, from }: Chain): JsonObject {
   return { id, from: [...from] };
 }
 

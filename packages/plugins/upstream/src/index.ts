@@ -1,6 +1,6 @@
 import { definePlugin, defineService, type StoredSession } from '@aepkit/plugin';
 
-import { CHAIN_MEMBER, describeChain, OwnChain } from './chain.js';
+import { CHAIN_MEMBER, chainToJson, LocalChain } from './chain.js';
 import { Link, type LinkState } from './link.js';
 import { loadUpstreams } from './load-upstreams.js';
 import { settings } from './settings.js';
@@ -25,12 +25,12 @@ export const upstreamPlugin = definePlugin({
   async setup(host, values) {
     const { hub, log, ignored, store } = host;
     const upstreams = await loadUpstreams(values);
-    const chain = new OwnChain(host.id);
+    const chain = new LocalChain(host.id);
     const maxSessions = Math.max(MIN_SESSIONS, store.sessions);
     let positions: readonly StoredSession[] = [];
     let links: readonly Link[] = [];
 
-    host.announce(CHAIN_MEMBER, () => describeChain(chain));
+    host.announce(CHAIN_MEMBER, () => chainToJson(chain));
     host.provide(UPSTREAMS, () => new Map(links.map((link) => [link.url, link.state])));
     host.metric({
       name: 'aep_upstreams',

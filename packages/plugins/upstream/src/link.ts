@@ -10,8 +10,8 @@ import { delay, systemTimers } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import { backoffMs } from '@aepkit/utils/http';
 
-import type { OwnChain } from './chain.js';
-import { unusable, type Upstream, withOwnerToken } from './load-upstreams.js';
+import type { LocalChain } from './chain.js';
+import { upstreamError, type Upstream, withOwnerToken } from './load-upstreams.js';
 import {
   inspectUpstream,
   openUpstream,
@@ -24,14 +24,14 @@ const MAX_LOGGED_GAPS = 20;
 /** Upstream-controlled strings are truncated in the log. */
 const MAX_LOGGED_CHARS = 300;
 /** Minimum and maximum interval between loop checks. */
-const RECHECK_SOON_MS = 500;
-const RECHECK_MS = 10_000;
+const MIN_RECHECK_MS = 500;
+const MAX_RECHECK_MS = 10_000;
 /** This many redelivered Events are a sign of a loop. */
-const SUSPICIOUS_EVENTS = 64;
+const LOOP_THRESHOLD_EVENTS = 64;
 const BACKOFF = { minMs: RETRY_MS.minBackoffMs, maxMs: RETRY_MS.maxBackoffMs };
 
 /** The upstream has already authorized its Events. Commands are stored, but never routed. */
-const LINK: Principal = {
+const LINK_PRINCIPAL: Principal = {
   name: 'upstream',
   // No token can have this name.
   sender: 'plugin:upstream',
@@ -52,7 +52,7 @@ export interface LinkOptions extends Pick<OpenUpstreamOptions, 'maxSessions'> {
    */
   readonly asOwner?: boolean;
   readonly hub: Pick<Hub, 'ingest' | 'missed'>;
-  readonly chain: OwnChain;
+  readonly chain: LocalChain;
   readonly log: Log;
   readonly ignored: Pick<Ignored, 'add'>;
 }
@@ -65,13 +65,13 @@ export class Link {
   readonly url: string;
   state: LinkState = 'connecting';
   readonly #options: LinkOptions;
-  readonly #ingest: IngestQueue;
+  readonly #queue: IngestQueue;
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
   #positions: readonly SavedPosition[];
   #cursor: string | undefined;
   /** The last problem logged, so that retries don't repeat it. */
-  #reported: string | undefined;
+  #lastProblem: string | undefined;
   /** Since the stream last opened. Each loop check also resets `redelivered`. */
   #counts = { attempts: 0, gaps: 0, invalid: 0, redelivered: 0 };
 
@@ -79,8 +79,8 @@ export class Link {
     this.url = options.upstream.url;
     this.#options = options;
     this.#positions = options.positions;
-    this.#ingest = new IngestQueue(options.hub, {
-      from: { principal: LINK, via: 'link' },
+    this.#queue = new IngestQueue(options.hub, {
+      from: { principal: LINK_PRINCIPAL, via: 'link' },
       onRejected: (error) => {
         this.#countLoss('Event', `rejected: ${errorCode(error) ?? 'internal-error'}`);
         this.#log('error', 'cannot store an Event from the upstream', { err: error });
@@ -100,7 +100,7 @@ export class Link {
       await this.#connect().catch((error: unknown) => this.#reportFailure(error));
     } while (await this.#waitForNextAttempt());
     this.#options.chain.upstreams.delete(this.url);
-    await this.#ingest.flush();
+    await this.#queue.flush();
   }
 
   /** Returns false if the link was closed meanwhile. */
@@ -112,8 +112,8 @@ export class Link {
 
   /** Reads until the stream ends, or until a check rejects the upstream. */
   async #connect(): Promise<void> {
-    const { chain, maxSessions, upstream: named, asOwner = true } = this.#options;
-    const upstream = asOwner ? await withOwnerToken(named) : named;
+    const { chain, maxSessions, upstream: configuredUpstream, asOwner = true } = this.#options;
+    const upstream = asOwner ? await withOwnerToken(configuredUpstream) : configuredUpstream;
     const inspect = (): Promise<Discovery> => inspectUpstream(upstream, chain, this.#stop.signal);
     const check = (): Promise<unknown> =>
       inspect().catch((error: unknown) => {
@@ -160,17 +160,20 @@ export class Link {
     const { upstreams } = this.#options.chain;
     let pauseMs = 0;
     let checkedAt = 0;
-    while (await delay(systemTimers, RECHECK_SOON_MS, signal)) {
-      if (performance.now() < checkedAt + pauseMs && this.#counts.redelivered < SUSPICIOUS_EVENTS) {
+    while (await delay(systemTimers, MIN_RECHECK_MS, signal)) {
+      if (
+        performance.now() < checkedAt + pauseMs &&
+        this.#counts.redelivered < LOOP_THRESHOLD_EVENTS
+      ) {
         continue;
       }
       this.#counts.redelivered = 0;
       checkedAt = performance.now();
-      const before = upstreams.get(this.url);
+      const previousChain = upstreams.get(this.url);
       await check();
       // Changes ripple through the chain, so check again soon after one.
-      pauseMs = isDeepStrictEqual(before, upstreams.get(this.url))
-        ? Math.min(2 * pauseMs + RECHECK_SOON_MS, RECHECK_MS)
+      pauseMs = isDeepStrictEqual(previousChain, upstreams.get(this.url))
+        ? Math.min(2 * pauseMs + MIN_RECHECK_MS, MAX_RECHECK_MS)
         : 0;
     }
   }
@@ -183,11 +186,11 @@ export class Link {
     for await (const item of items) {
       if (item.type === 'event') {
         if (item.redelivered === true) this.#counts.redelivered += 1;
-        await this.#ingest.add(item);
+        await this.#queue.add(item);
       } else if (item.type === 'open') {
         // A different endpoint may have taken over the address since the last check.
         await check();
-        this.#opened(upstream);
+        this.#handleOpen(upstream);
       } else if (item.type === 'gap') {
         await this.#reportGap(item);
       } else if (item.type === 'closed') {
@@ -196,7 +199,7 @@ export class Link {
           reason: [item.reason, item.detail].filter(Boolean).join(': '),
         });
       } else if (item.type === 'rejected') {
-        throw unusable(
+        throw upstreamError(
           `it rejects the connection: ${item.code}: ${item.detail}`.slice(0, MAX_LOGGED_CHARS),
         );
       } else if (item.type === 'invalid') {
@@ -208,9 +211,9 @@ export class Link {
     }
   }
 
-  #opened({ token }: Upstream): void {
+  #handleOpen({ token }: Upstream): void {
     this.state = 'open';
-    this.#reported = undefined;
+    this.#lastProblem = undefined;
     this.#counts = { attempts: 0, gaps: 0, invalid: 0, redelivered: 0 };
     this.#log('info', 'reading from upstream');
     if (token !== undefined) return;
@@ -242,10 +245,10 @@ export class Link {
     if (count === MAX_LOGGED_GAPS) {
       this.#log('warn', 'further gaps on this connection are not logged');
     }
-    await this.#ingest.flush();
-    const isNamed = session !== undefined && earliest !== undefined;
+    await this.#queue.flush();
+    const hasPosition = session !== undefined && earliest !== undefined;
     await this.#recordLoss(
-      isNamed ? { session, epoch: earliest.epoch, seq: earliest.seq } : undefined,
+      hasPosition ? { session, epoch: earliest.epoch, seq: earliest.seq } : undefined,
     );
   }
 
@@ -263,20 +266,28 @@ export class Link {
 
   #reportFailure(error: unknown): void {
     this.state = error instanceof EndpointError ? 'rejected' : 'connecting';
-    if (this.#stop.signal.aborted || this.#reported === errorMessage(error)) return;
-    this.#reported = errorMessage(error);
+    if (this.#stop.signal.aborted || this.#lastProblem === errorMessage(error)) return;
+    this.#lastProblem = errorMessage(error);
     if (this.state === 'rejected') {
       this.#log('error', 'cannot read from this upstream; trying again', {
-        reason: this.#reported,
+        reason: this.#lastProblem,
       });
     } else {
-      this.#log('warn', 'the upstream is not responding; trying again', { reason: this.#reported });
+      this.#log('warn', 'the upstream is not responding; trying again', {
+        reason: this.#lastProblem,
+      });
     }
   }
 
   #countLoss(unit: string, reason: string): void {
     const remedy = 'See the endpoint log for details.';
-    this.#options.ignored.add({ sender: senderOf(LINK), origin: this.url, unit, reason, remedy });
+    this.#options.ignored.add({
+      sender: senderOf(LINK_PRINCIPAL),
+      origin: this.url,
+      unit,
+      reason,
+      remedy,
+    });
   }
 
   #log(level: keyof Log, message: string, info: object = {}): void {

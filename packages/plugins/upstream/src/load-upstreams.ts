@@ -23,25 +23,27 @@ const TOKEN = /^[A-Za-z0-9._~+/-]+=*$/;
 export async function loadUpstreams(
   values: Omit<Values<typeof settings>, 'upstream-as-owner'>,
 ): Promise<readonly Upstream[]> {
-  const urls = values.upstream.map(baseUrl);
+  const urls = values.upstream.map(parseBaseUrl);
   const duplicate = urls.find((url, index) => urls.indexOf(url) !== index);
-  if (duplicate !== undefined) throw unusable(`the upstream ${duplicate} is given twice`);
+  if (duplicate !== undefined) throw upstreamError(`the upstream ${duplicate} is given twice`);
 
   const tokens = new Map<string, string>();
   // Errors never quote `token` or `url`, since even the URL may be a misplaced token.
-  const assign = (location: string, token: string, url?: string): void => {
+  const assignToken = (location: string, token: string, url?: string): void => {
     if (!TOKEN.test(token)) {
-      throw unusable(`the token in ${location} has characters that a header cannot contain`);
+      throw upstreamError(`the token in ${location} has characters that a header cannot contain`);
     }
     if (url === undefined && urls.length !== 1) {
-      throw unusable(
+      throw upstreamError(
         `the token in ${location} needs exactly one upstream; for several, add a "URL token" line for each to upstream-token-file`,
       );
     }
     const upstream =
-      url === undefined ? urls[0] : urls.find((each) => URL.canParse(url) && baseUrl(url) === each);
+      url === undefined
+        ? urls[0]
+        : urls.find((candidate) => URL.canParse(url) && parseBaseUrl(url) === candidate);
     if (upstream === undefined) {
-      throw unusable(`the URL in ${location} is not one of the upstreams`);
+      throw upstreamError(`the URL in ${location} is not one of the upstreams`);
     }
     tokens.set(upstream, token);
   };
@@ -49,14 +51,15 @@ export async function loadUpstreams(
   const file = values['upstream-token-file'];
   const lines = (await readTokenFile(file)).split(/\r?\n/);
   for (const [index, line] of lines.entries()) {
-    const [first = '', second, ...others] = line.trim().split(/[ \t]+/);
+    const [first = '', second, ...extraFields] = line.trim().split(/[ \t]+/);
     const location = `line ${index + 1} of ${file}`;
     if (first === '' || first.startsWith('#')) continue;
-    if (others.length > 0) throw unusable(`${location} must be a token, or "URL token"`);
-    if (second === undefined) assign(location, first);
-    else assign(location, second, first);
+    if (extraFields.length > 0) throw upstreamError(`${location} must be a token, or "URL token"`);
+    if (second === undefined) assignToken(location, first);
+    else assignToken(location, second, first);
   }
-  if (values['upstream-token'] !== undefined) assign('upstream-token', values['upstream-token']);
+  if (values['upstream-token'] !== undefined)
+    assignToken('upstream-token', values['upstream-token']);
   return urls.map((url) => ({ url, token: tokens.get(url) }));
 }
 
@@ -77,7 +80,7 @@ export async function withOwnerToken(upstream: Upstream): Promise<Upstream> {
     : upstream;
 }
 
-function baseUrl(text: string): string {
+function parseBaseUrl(text: string): string {
   const url = URL.parse(text);
   if (url === null || !/^https?:$/.test(url.protocol)) {
     // `localhost:8787` parses as a scheme and a path. Only echo input of that form, since anything
@@ -85,19 +88,19 @@ function baseUrl(text: string): string {
     const suggestion = /^[\w.-]+:\d{1,5}\/?$/.test(text)
       ? `; did you mean http://${text}?`
       : ', such as http://127.0.0.1:8787';
-    throw unusable(`an upstream must be an http or https URL${suggestion}`);
+    throw upstreamError(`an upstream must be an http or https URL${suggestion}`);
   }
   if (url.username !== '' || url.password !== '') {
-    throw unusable('put the upstream token in upstream-token-file, not in the URL');
+    throw upstreamError('put the upstream token in upstream-token-file, not in the URL');
   }
   // AEP-0003 §8.1 requires TLS between machines. Plain HTTP is allowed for loopback, which includes
   // the local end of a tunnel.
   if (url.protocol === 'http:' && !isLoopbackHost(url.hostname)) {
-    throw unusable(`${url.host} is another machine: use https`);
+    throw upstreamError(`${url.host} is another machine: use https`);
   }
   return url.origin + url.pathname.replace(/\/?$/, '/');
 }
 
-export function unusable(message: string): EndpointError {
+export function upstreamError(message: string): EndpointError {
   return new EndpointError('upstream-unusable', message);
 }

@@ -9,8 +9,8 @@ import {
 import { SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import { defined } from '@aepkit/utils';
 
-import { type Chain, type OwnChain, readChain } from './chain.js';
-import { unusable, type Upstream } from './load-upstreams.js';
+import { type Chain, type LocalChain, readChain } from './chain.js';
+import { upstreamError, type Upstream } from './load-upstreams.js';
 
 /**
  * Fetches an upstream's discovery document, checks that it's usable, and adds it to `chain`.
@@ -23,54 +23,55 @@ import { unusable, type Upstream } from './load-upstreams.js';
  */
 export async function inspectUpstream(
   { url, token }: Upstream,
-  chain: OwnChain,
+  chain: LocalChain,
   signal: AbortSignal,
 ): Promise<Discovery> {
-  const found = await discover(url, defined({ signal, token })).catch((error: unknown) => {
+  const discovery = await discover(url, defined({ signal, token })).catch((error: unknown) => {
     throw error instanceof ClientError && error.code === 'unauthorized'
-      ? unusable(`it does not accept the token (${error.message})`)
+      ? upstreamError(`it does not accept the token (${error.message})`)
       : error;
   });
-  const theirs = checkChain(url, found, chain);
-  checkVersionAndAddresses(url, found);
-  if (theirs !== undefined) chain.upstreams.set(url, theirs);
-  return found;
+  const upstreamChain = checkChain(url, discovery, chain);
+  checkVersionAndAddresses(url, discovery);
+  if (upstreamChain !== undefined) chain.upstreams.set(url, upstreamChain);
+  return discovery;
 }
 
 /** Returns the upstream's chain, or throws if linking to it could create a loop. */
-function checkChain(url: string, found: Discovery, chain: OwnChain): Chain | undefined {
-  const theirs = readChain(found.capabilities);
-  if (theirs === 'invalid') {
-    throw unusable('its list of upstreams is malformed, so the link could create a loop');
+function checkChain(url: string, discovery: Discovery, chain: LocalChain): Chain | undefined {
+  const upstreamChain = readChain(discovery.capabilities);
+  if (upstreamChain === 'invalid') {
+    throw upstreamError('its list of upstreams is malformed, so the link could create a loop');
   }
-  if (theirs !== undefined && [theirs.id, ...theirs.from].includes(chain.id)) {
+  if (upstreamChain !== undefined && [upstreamChain.id, ...upstreamChain.from].includes(chain.id)) {
     // An earlier check may have added it.
     chain.upstreams.delete(url);
-    throw unusable(
-      theirs.id === chain.id
+    throw upstreamError(
+      upstreamChain.id === chain.id
         ? 'it is this program itself'
         : 'the link would create a loop: that endpoint already reads from this one',
     );
   }
-  return theirs;
+  return upstreamChain;
 }
 
-function checkVersionAndAddresses(url: string, found: Discovery): void {
-  if (!found.versions.some((version) => SUPPORTED_VERSIONS.includes(version))) {
-    throw unusable(
-      `it speaks AEP ${found.versions.join(', ')}, but this endpoint supports ${SUPPORTED_VERSIONS.join(', ')}`,
+function checkVersionAndAddresses(url: string, discovery: Discovery): void {
+  if (!discovery.versions.some((version) => SUPPORTED_VERSIONS.includes(version))) {
+    throw upstreamError(
+      `it speaks AEP ${discovery.versions.join(', ')}, but this endpoint supports ${SUPPORTED_VERSIONS.join(', ')}`,
     );
   }
 
-  const { socket, stream } = found.endpoints;
-  const elsewhere = [socket, stream].find(
-    (each) =>
-      each !== undefined && new URL(each.replace(/^ws/, 'http')).origin !== new URL(url).origin,
+  const { socket, stream } = discovery.endpoints;
+  const crossOriginUrl = [socket, stream].find(
+    (endpoint) =>
+      endpoint !== undefined &&
+      new URL(endpoint.replace(/^ws/, 'http')).origin !== new URL(url).origin,
   );
   // Never send the token to a host that the user didn't name.
-  if (elsewhere !== undefined) {
-    throw unusable(
-      `it sends clients to another address, ${new URL(elsewhere).origin}; use that as the upstream`,
+  if (crossOriginUrl !== undefined) {
+    throw upstreamError(
+      `it sends clients to another address, ${new URL(crossOriginUrl).origin}; use that as the upstream`,
     );
   }
 }
@@ -101,17 +102,17 @@ export function openUpstream(
   { url, endpoints }: Discovery,
   { token, id, positions, maxSessions }: OpenUpstreamOptions,
 ): UpstreamStream {
-  const common = defined({ ...RETRY_MS, maxSessions, token, endpoints });
-  const wanted = { from: 'all', redeliveries: true, positions } as const;
+  const clientOptions = defined({ ...RETRY_MS, maxSessions, token, endpoints });
+  const subscribeOptions = { from: 'all', redeliveries: true, positions } as const;
   if (endpoints.socket !== undefined) {
     const client = connect(url, {
-      ...common,
+      ...clientOptions,
       role: 'consumer',
       identity: { agent: 'aepkit', instance: id },
     });
-    return { subscription: client.subscribe(wanted), close: () => client.close() };
+    return { subscription: client.subscribe(subscribeOptions), close: () => client.close() };
   }
   if (endpoints.stream === undefined) throw new Error('it offers neither a WebSocket nor a stream');
-  const client = connectHttp(url, common);
-  return { subscription: client.subscribe(wanted), close: () => client.close() };
+  const client = connectHttp(url, clientOptions);
+  return { subscription: client.subscribe(subscribeOptions), close: () => client.close() };
 }

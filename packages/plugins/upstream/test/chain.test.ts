@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 
-import { CHAIN_MEMBER, describeChain, MAX_CHAIN, readChain } from '../src/chain.js';
+import { CHAIN_MEMBER, chainToJson, MAX_CHAIN, readChain } from '../src/chain.js';
 
 describe('what an endpoint states of its place in a chain', () => {
-  it('readChain returns what describeChain wrote', () => {
+  it('readChain returns what chainToJson wrote', () => {
     const chain = { id: 'me', from: ['a', 'b'] };
-    expect(readChain({ experimental: { [CHAIN_MEMBER]: describeChain(chain) } })).toEqual(chain);
+    expect(readChain({ experimental: { [CHAIN_MEMBER]: chainToJson(chain) } })).toEqual(chain);
     expect(
       readChain(
-        JSON.parse(JSON.stringify({ experimental: { [CHAIN_MEMBER]: describeChain(chain) } })),
+        JSON.parse(JSON.stringify({ experimental: { [CHAIN_MEMBER]: chainToJson(chain) } })),
       ),
     ).toEqual(chain);
   });
@@ -21,7 +21,7 @@ describe('what an endpoint states of its place in a chain', () => {
     {},
     { experimental: {} },
     { experimental: null },
-    Object.create({ experimental: { [CHAIN_MEMBER]: describeChain({ id: 'x', from: [] }) } }),
+    Object.create({ experimental: { [CHAIN_MEMBER]: chainToJson({ id: 'x', from: [] }) } }),
   ])('readChain returns undefined if there is no chain (%#)', (capabilities: unknown) => {
     expect(readChain(capabilities)).toBeUndefined();
   });

@@ -4,7 +4,7 @@ import type { ResumeItem } from '@aepkit/client/resume';
 import { buildSession, tick, watchLog } from '@aepkit/testkit';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 
-import { CHAIN_MEMBER, describeChain, OwnChain } from '../src/chain.js';
+import { CHAIN_MEMBER, chainToJson, LocalChain } from '../src/chain.js';
 import { Link } from '../src/link.js';
 import * as upstreams from '../src/open-upstream.js';
 
@@ -13,7 +13,7 @@ afterEach(() => void vi.restoreAllMocks());
 /** Lets the upstream state that it reads from this endpoint. */
 function upstreamReadsFrom(id: string): void {
   const capabilities = {
-    experimental: { [CHAIN_MEMBER]: describeChain({ id: 'up', from: [id] }) },
+    experimental: { [CHAIN_MEMBER]: chainToJson({ id: 'up', from: [id] }) },
   };
   vi.spyOn(globalThis, 'fetch').mockImplementation(() =>
     Promise.resolve(Response.json({ aep: ['0.1'], endpoints: {}, capabilities })),
@@ -31,7 +31,7 @@ async function openLink() {
   });
   upstreamReadsFrom('other');
   const watch = watchLog();
-  const chain = new OwnChain('me');
+  const chain = new LocalChain('me');
   const hub = { ingest: vi.fn(), missed: vi.fn() };
   const ignored = { add: vi.fn() };
   const link = new Link({
