@@ -1,8 +1,9 @@
 export { callbackSink } from './callback-sink.js';
 export { HubError } from './errors.js';
-export { followLog, memoryLog, splitCursor } from './event-log.js';
+export { followLog, splitCursor } from './event-log.js';
 export { createHub, Hub } from './hub.js';
 export { IngestQueue, type IngestQueueOptions } from './ingest-queue.js';
+export { memoryLog } from './memory-log.js';
 export { findWrittenSessions, sessionTakenError } from './sender.js';
 export { SessionOwners } from './session-owners.js';
 export { withoutAnswerText } from './stored-command.js';

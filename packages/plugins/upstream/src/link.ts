@@ -203,10 +203,7 @@ export class Link {
           `it rejects the connection: ${item.code}: ${item.detail}`.slice(0, MAX_LOGGED_CHARS),
         );
       } else if (item.type === 'invalid') {
-        this.#countLoss('message', `skipped: not an Event (${item.code})`);
-        this.#counts.invalid += 1;
-        if (this.#counts.invalid > 1) continue;
-        this.#log('warn', 'the upstream sent something that is not an Event', { code: item.code });
+this.#reportInvalid(item.code);
       }
     }
   }
@@ -222,6 +219,13 @@ export class Link {
       'there is no token for this upstream, so it may send names and numbers only. For content, set upstream-token-file to a file with one of its tokens',
     );
   }
+
+  #reportInvalid(code: string): void {
+        this.#countLoss('message', `skipped: not an Event (${code})`);
+        this.#counts.invalid += 1;
+        if (this.#counts.invalid > 1) return;
+        this.#log('warn', 'the upstream sent something that is not an Event', { code });
+}
 
   async #reportGap({
     reason,

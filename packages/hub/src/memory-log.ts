@@ -1,0 +1,74 @@
+import { createId, type WireEvent } from '@aepkit/envelope';
+import { type Admission, ReplayBuffer } from '@aepkit/replay-buffer';
+import { addListener } from '@aepkit/utils';
+
+import { type CommittedBatch, type EventLog, splitCursor } from './event-log.js';
+
+interface PendingAppend {
+  readonly events: readonly WireEvent[];
+  readonly resolve: (admissions: readonly Admission[]) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/**
+ * Creates an in-memory {@link EventLog}. Batches appended in the same tick are committed together.
+ *
+ * @example
+ * ```ts
+ * const hub = createHub({ log: memoryLog(new ReplayBuffer({ perSession: 1_000 })) });
+ * ```
+ */
+export function memoryLog(buffer: ReplayBuffer = new ReplayBuffer()): EventLog {
+  const listeners = new Set<(batch: CommittedBatch) => void>();
+  const pendingAppends: PendingAppend[] = [];
+  let id: string | undefined;
+
+  const commit = (): void => {
+    const events: WireEvent[] = [];
+    const admissions: Admission[] = [];
+    for (const batch of pendingAppends.splice(0)) {
+      try {
+        // `admit` only throws for non-Events, which the hub has already rejected.
+        const batchAdmissions = batch.events.map((wire) => buffer.admit(wire));
+        for (const wire of batch.events) events.push(wire);
+        for (const admission of batchAdmissions) admissions.push(admission);
+        batch.resolve(batchAdmissions);
+      } catch (error) {
+        batch.reject(error);
+      }
+    }
+    // The promises above resolve asynchronously, so listeners still run first.
+    if (events.length > 0) {
+      for (const listener of [...listeners]) {
+        listener({ events, admissions, offset: buffer.offset });
+      }
+    }
+  };
+
+  return {
+    buffer: buffer.perSession,
+    append(events) {
+      return new Promise((resolve, reject) => {
+        if (pendingAppends.length === 0) setImmediate(commit);
+        pendingAppends.push({ events, resolve, reject });
+      });
+    },
+    onCommit: (listener) => addListener(listeners, listener),
+    offset: () => buffer.offset,
+    cursor() {
+      id ??= createId();
+      return `${id}:${buffer.offset}`;
+    },
+    resolveCursor(cursor) {
+      const { tag, offset } = splitCursor(cursor);
+      return Promise.resolve(tag === id && buffer.isResumable(offset) ? offset : undefined);
+    },
+    missed: (earliest) => (earliest === undefined ? buffer.markLoss() : buffer.missed(earliest)),
+    replay: (from, upTo, hint) => toAsync(buffer.replay(from, upTo, hint)),
+  };
+}
+
+/** Errors that the iterator throws become rejections. */
+async function* toAsync<T>(chunks: Iterable<T>): AsyncIterable<T> {
+  for (const chunk of chunks) yield await Promise.resolve(chunk);
+}
