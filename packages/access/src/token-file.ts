@@ -4,7 +4,7 @@ import { isRfc3339 } from '@aepkit/envelope/internal';
 
 import { AccessConfigError } from './errors.js';
 import { type Scope, SCOPES } from './principal.js';
-import { normalizeEntry, checkUnique, type TokenEntry } from './tokens.js';
+import { checkUnique, normalizeEntry, type TokenEntry } from './tokens.js';
 
 /**
  * The line that marks a token file as empty on purpose. Without it, an endpoint that has had tokens

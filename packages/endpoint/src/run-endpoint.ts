@@ -1,9 +1,9 @@
-import type { Logger } from 'pino';
 import { isatty } from 'node:tty';
 import { isDeepStrictEqual } from 'node:util';
 
 import { describeSettings, loadSettings, type Resolved, type Settings } from '@aepkit/config';
 import { definePlugin, json, type Plugin } from '@aepkit/plugin';
+import type { Logger } from 'pino';
 
 import { type Configuration, loadConfiguration } from './configuration.js';
 import type { EndpointOptions } from './definition.js';

@@ -9,9 +9,9 @@ import type { ResumeRequest } from './resume-plan.js';
 import {
   type ChunkStream,
   type ClosedReason,
-  type StreamEnd,
   type OpenedStream,
   STREAM_LIMITS,
+  type StreamEnd,
   type StreamLimits,
   type StreamOptions,
 } from './stream-parts.js';

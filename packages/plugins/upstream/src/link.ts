@@ -11,7 +11,7 @@ import { errorCode } from '@aepkit/utils/files';
 import { backoffMs } from '@aepkit/utils/http';
 
 import type { LocalChain } from './chain.js';
-import { upstreamError, type Upstream, withOwnerToken } from './load-upstreams.js';
+import { type Upstream, upstreamError, withOwnerToken } from './load-upstreams.js';
 import {
   inspectUpstream,
   openUpstream,
@@ -203,7 +203,7 @@ export class Link {
           `it rejects the connection: ${item.code}: ${item.detail}`.slice(0, MAX_LOGGED_CHARS),
         );
       } else if (item.type === 'invalid') {
-this.#reportInvalid(item.code);
+        this.#reportInvalid(item.code);
       }
     }
   }
@@ -221,11 +221,11 @@ this.#reportInvalid(item.code);
   }
 
   #reportInvalid(code: string): void {
-        this.#countLoss('message', `skipped: not an Event (${code})`);
-        this.#counts.invalid += 1;
-        if (this.#counts.invalid > 1) return;
-        this.#log('warn', 'the upstream sent something that is not an Event', { code });
-}
+    this.#countLoss('message', `skipped: not an Event (${code})`);
+    this.#counts.invalid += 1;
+    if (this.#counts.invalid > 1) return;
+    this.#log('warn', 'the upstream sent something that is not an Event', { code });
+  }
 
   async #reportGap({
     reason,

@@ -10,7 +10,7 @@ import { SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import { defined } from '@aepkit/utils';
 
 import { type Chain, type LocalChain, readChain } from './chain.js';
-import { upstreamError, type Upstream } from './load-upstreams.js';
+import { type Upstream, upstreamError } from './load-upstreams.js';
 
 /**
  * Fetches an upstream's discovery document, checks that it's usable, and adds it to `chain`.
