@@ -177,7 +177,7 @@ it.each<[ServerOptions, string]>([
 });
 
 it('listen refuses to serve plain HTTP where TLS was promised', async () => {
-  await expect(create({ token, tls: true }).listen(0)).rejects.toThrow('no TLS');
+  await expect(create({ token, tls: true }).listen(0)).rejects.toThrow('support TLS');
 });
 
 it('a mount without basePath says what to set', async () => {

@@ -373,7 +373,7 @@ describe('relay with an unusable upstream', () => {
     const { url, server } = await stub(document);
     const watch = watchLog();
     const relay = await startRelay({ port: 0, upstream: [url] }, { log: watch.log });
-    const said = await watch.until(/trying again$/);
+    const said = await watch.until(/^cannot read from this upstream/);
     expect(said).toMatchObject({
       upstream: `${url}/`,
       reason: expect.stringMatching(reason) as string,

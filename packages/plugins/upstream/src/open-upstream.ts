@@ -112,7 +112,9 @@ export function openUpstream(
     });
     return { subscription: client.subscribe(subscribeOptions), close: () => client.close() };
   }
-  if (endpoints.stream === undefined) throw new Error('it offers neither a WebSocket nor a stream');
+  if (endpoints.stream === undefined) {
+    throw upstreamError('it offers neither a WebSocket nor a stream');
+  }
   const client = connectHttp(url, clientOptions);
   return { subscription: client.subscribe(subscribeOptions), close: () => client.close() };
 }
