@@ -14,18 +14,18 @@ import {
 import { endTask } from './background.js';
 import { correctCall, endCall, startCall } from './calls.js';
 import { clampTime, rewindClock } from './clock.js';
-import { noteLastCommand } from './commands.js';
+import { updateLastCommand } from './commands.js';
 import { readEventsSync } from './diff-reader.js';
 import { correctEdits } from './edits.js';
 import { addAgentMessage, addAnswer, addCompaction, addPrompt } from './messages.js';
-import { ChangeCounter, noteChangedFiles, outdateCounts } from './net-changes.js';
+import { ChangeCounter, invalidateCountsForRow, invalidateCounts } from './net-changes.js';
 import { classifyError, endedInError, toSessionOutcome } from './outcome.js';
 import { setPhase } from './phase.js';
 import { setBranch, setFolder, setProject } from './project.js';
-import { endRequest, sendAnswer, settleRequest, startRequest } from './requests.js';
+import { endRequest, markAnswerSent, settleRequest, startRequest } from './requests.js';
 import { addRewind } from './rewinds.js';
 import type { Call, Edit, Turn } from './rows.js';
-import { noteWork, renewTitle, setLabel } from './title.js';
+import { promoteSlashCommand, renewTitle, setLabel } from './title.js';
 import {
   continueTurn,
   endOpenTurns,
@@ -78,8 +78,8 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
   // An Event can change a row several times, but each row should be returned once.
   const changes = new Map<Change['row'], Change>();
   const type = plainType(event.type);
-  const handle = HANDLERS.get(type);
-  handle?.({
+  const handler = HANDLERS.get(type);
+  handler?.({
     activity,
     event,
     data: event.data ?? {},
@@ -88,12 +88,12 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
   });
   activity.outcome = toSessionOutcome(activity, activity.recentTurns.at(-1));
   for (const change of changes.values()) {
-    noteLastCommand(activity, change);
-    noteChangedFiles(activity, change);
-    noteWork(activity, change);
+    updateLastCommand(activity, change);
+    invalidateCountsForRow(activity, change);
+    promoteSlashCommand(activity, change);
   }
   // Which files count as scratch files depends on the session's folders.
-  if (type === 'session.started' || type === 'session.project') outdateCounts(activity, null);
+  if (type === 'session.started' || type === 'session.project') invalidateCounts(activity, null);
   return [...changes.values()];
 }
 
@@ -112,7 +112,7 @@ export function buildActivity(
   const turns: Turn[] = [];
   const calls: Call[] = [];
   const edits: Edit[] = [];
-  const keep = ({ kind, row }: Change): void => {
+  const storeRow = ({ kind, row }: Change): void => {
     const index = row.number - 1;
     if (kind === 'turn') turns[index] = row;
     if (kind === 'edit') edits[index] = row;
@@ -123,10 +123,10 @@ export function buildActivity(
     // Skip duplicates.
     if (!isNext(activity, event)) continue;
     const run = findForgottenRun(activity, event);
-    const forgotten = run === undefined ? run : turns.findLast((turn) => turn.run === run);
-    if (forgotten !== undefined) recallTurn(activity, forgotten);
+    const evictedTurn = run === undefined ? run : turns.findLast((turn) => turn.run === run);
+    if (evictedTurn !== undefined) recallTurn(activity, evictedTurn);
     for (const change of addEvent(activity, event)) {
-      keep(change);
+      storeRow(change);
       onChange(change);
     }
   }
@@ -182,7 +182,7 @@ const HANDLERS = new Map<string, (step: Step) => void>([
   ['message.replied', addAgentMessage],
   ['message.agent.replied', addAgentMessage],
   ['message.submitted', addPrompt],
-  ['tool.requested', useTool],
+  ['tool.requested', handleToolUse],
   ['tool.completed', (step) => endCall(step, 'completed')],
   ['tool.failed', (step) => endCall(step, 'failed')],
   ['tool.denied', (step) => endCall(step, 'denied')],
@@ -191,8 +191,8 @@ const HANDLERS = new Map<string, (step: Step) => void>([
   ['tool.exited', endTask],
   ['tool.diffs', correctEdits],
   ['progress.status', setPhase],
-  ['attention.requested', ask],
-  ['control.accepted', sendAnswer],
+  ['attention.requested', handleRequest],
+  ['control.accepted', markAnswerSent],
   ['attention.answered', endRequest],
   ['attention.resolved', endRequest],
   ['attention.timeout', endRequest],
@@ -231,7 +231,7 @@ function endSession(step: Step): void {
 }
 
 function startRun(step: Step): void {
-  resume(step);
+  reopenSession(step);
   step.activity.busyAt = 0;
   // Stop waiting for `unfinished` calls to end. The exceptions are calls that started after this
   // turn, which an import may be backfilling, and subagents' calls, which can continue in the
@@ -261,21 +261,21 @@ function cancelRun(step: Step): void {
   endTurn(step, step.event.subject === UNREPORTED ? 'unfinished' : 'cancelled');
 }
 
-function useTool(step: Step): void {
-  resume(step);
+function handleToolUse(step: Step): void {
+  reopenSession(step);
   continueTurn(step);
   startCall(step);
 }
 
-function ask(step: Step): void {
-  resume(step);
+function handleRequest(step: Step): void {
+  reopenSession(step);
   // `idle_prompt` looks like a request, but only means that Claude Code awaits the next prompt.
   if (step.event.subject === 'idle_prompt') endOpenTurns(step);
   else startRequest(step);
 }
 
 /** Reopens an ended session, unless the Event predates its end. */
-function resume({ activity, time }: Step): void {
+function reopenSession({ activity, time }: Step): void {
   if (activity.endedAt === null || time < activity.endedAt) return;
   activity.endedAt = null;
   activity.readyAt = time;
@@ -307,7 +307,7 @@ function correctAnswer(step: Step): void {
 /** An ended session can be resumed under the same id. */
 function startSession(step: Step): void {
   const { activity, data } = step;
-  resume(step);
+  reopenSession(step);
   // After a quick restart, no `session.ended` separates the crash from this start.
   if (activity.outcome === 'crashed') activity.readyAt = Math.max(activity.readyAt, step.time);
   setFolder(step);

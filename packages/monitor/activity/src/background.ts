@@ -10,9 +10,9 @@ import {
 } from './command-reports.js';
 import { continueCommand, toExit } from './commands.js';
 import { addCommits } from './commits.js';
-import { isCut } from './cut-output.js';
+import { isTruncated } from './cut-output.js';
 import { findErrorLine } from './error-line.js';
-import { noteChangedFiles } from './net-changes.js';
+import { invalidateCountsForRow } from './net-changes.js';
 import { findInput, findString } from './payloads.js';
 import type { Call } from './rows.js';
 import { findToolAction } from './tools.js';
@@ -25,29 +25,33 @@ const MAX_OUTPUT_EVENTS = 100;
 const MIN_POLLED_MS = 250;
 
 /** Keeps tracking a closed or unfinished call if its command may still report output. */
-export function followCommand({ activity, data, event }: Step, call: Call): void {
+export function trackCommand({ activity, data, event }: Step, call: Call): void {
   if (findToolAction(call.tool) !== 'command') return;
-  forgetCommand(activity, call.number);
+  untrackCommand(activity, call.number);
   const task = call.outcome === 'completed' ? findLaunchedTask(data) : undefined;
   // If Codex polled a command, its hook only reports the last part of the output.
-  const mayBePart = stringAt(data, 'status') === 'unknown' && (call.ms ?? 0) >= MIN_POLLED_MS;
-  if (task === undefined && !mayBePart && call.outcome !== 'unfinished') return;
+  const mayBePartial = stringAt(data, 'status') === 'unknown' && (call.ms ?? 0) >= MIN_POLLED_MS;
+  if (task === undefined && !mayBePartial && call.outcome !== 'unfinished') return;
 
-  const command = remember(activity, call, task);
+  const command = addBackgroundCommand(activity, call, task);
   const { has, text } = task === undefined ? {} : readReport(data);
   if (has === undefined) return;
   call.outputEvents = JSON.stringify([event.id]);
   command.errorLine = findErrorLine(readOutput({ result: text ?? '' }));
 }
 
-export function forgetCommand(activity: SessionActivity, number: number): void {
+export function untrackCommand(activity: SessionActivity, number: number): void {
   activity.background = activity.background.filter(({ call }) => call.number !== number);
 }
 
-function remember({ background }: SessionActivity, call: Call, task?: string): BackgroundCommand {
+function addBackgroundCommand(
+  { background }: SessionActivity,
+  call: Call,
+  task?: string,
+): BackgroundCommand {
   if (background.length >= MAX_COMMANDS) {
-    const spare = background.findIndex((each) => each.task === null || each.exitCode !== null);
-    background.splice(Math.max(0, spare), 1);
+    const evictIndex = background.findIndex((each) => each.task === null || each.exitCode !== null);
+    background.splice(Math.max(0, evictIndex), 1);
   }
   const command = { call, task: task ?? null, exitCode: null, errorLine: null, isComplete: false };
   background.push(command);
@@ -74,10 +78,10 @@ export function startPoll({ activity, data, event }: Step): boolean {
 export function endPoll(step: Step): boolean {
   const { activity, data, event } = step;
   const id = stringAt(data, 'tool', 'call_id');
-  const isEnded = ({ startEvent, callId }: Pick<Call, 'startEvent' | 'callId'>): boolean =>
+  const matchesEvent = ({ startEvent, callId }: Pick<Call, 'startEvent' | 'callId'>): boolean =>
     startEvent === event.cause || (id !== null && callId === id);
-  const poll = activity.polls.findLast(isEnded);
-  if (poll === undefined) return activity.background.some(({ call }) => isEnded(call));
+  const poll = activity.polls.findLast(matchesEvent);
+  if (poll === undefined) return activity.background.some(({ call }) => matchesEvent(call));
   // After `x.*.tool.unfinished`, the real end may still come.
   if (!event.type.startsWith('tool.')) return true;
 
@@ -92,15 +96,15 @@ export function endTask(step: Step): void {
   const { activity, data, event } = step;
   const task = stringAt(data, 'task');
   if (task === null || readReport(data).exitCode === undefined) return;
-  const open = activity.openCalls.findLast(
+  const openCall = activity.openCalls.findLast(
     ({ callId, outcome }) => callId === task && outcome !== 'denied',
   );
-  if (open !== undefined) {
-    activity.openCalls = activity.openCalls.filter((call) => call !== open);
-    forgetCommand(activity, open.number);
-    remember(activity, open);
-    open.endEvent = event.id;
-    step.changed({ kind: 'call', row: open });
+  if (openCall !== undefined) {
+    activity.openCalls = activity.openCalls.filter((call) => call !== openCall);
+    untrackCommand(activity, openCall.number);
+    addBackgroundCommand(activity, openCall);
+    openCall.endEvent = event.id;
+    step.changed({ kind: 'call', row: openCall });
   }
   const command = activity.background.findLast((each) =>
     [each.task, each.call.callId].includes(task),
@@ -120,7 +124,7 @@ function addReport(step: Step, command: BackgroundCommand): void {
 
   const verdict = continueCommand(step, command, output, report.has);
   Object.assign(call, verdict);
-  noteChangedFiles(step.activity, { kind: 'call', row: call });
+  invalidateCountsForRow(step.activity, { kind: 'call', row: call });
   if (call.outcome === 'failed' || call.tests === 'failed') call.errorLine = command.errorLine;
   const { number, outcome, endedAt, ms, exitCode, errorLine, outputEvents } = call;
   const row = { number, outcome, endedAt, ms, exitCode, errorLine, outputEvents, ...verdict };
@@ -150,7 +154,7 @@ function addOutput(
   output: readonly string[],
 ): void {
   const { call, errorLine, exitCode } = command;
-  command.isComplete = exitCode !== null && has !== undefined && !isCut(output);
+  command.isComplete = exitCode !== null && has !== undefined && !isTruncated(output);
   if (text === '') return;
 
   const ids = has === 'all' ? [] : (JSON.parse(call.outputEvents ?? '[]') as string[]);

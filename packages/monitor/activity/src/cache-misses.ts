@@ -18,9 +18,9 @@ export function findCacheMiss(
 ): Pick<Usage, 'expiredTokens' | 'idleMs'> | undefined {
   if (last?.model !== model || requests !== 1) return undefined;
   const idleMs = time - last.time;
-  const reusable = Math.min(last.inputTokens, inputTokens);
-  const expiredTokens = reusable - cacheReadTokens;
-  const hasExpired = idleMs > last.cacheMs && expiredTokens > reusable * MIN_MISSED_SHARE;
+  const reusableTokens = Math.min(last.inputTokens, inputTokens);
+  const expiredTokens = reusableTokens - cacheReadTokens;
+  const hasExpired = idleMs > last.cacheMs && expiredTokens > reusableTokens * MIN_MISSED_SHARE;
   return hasExpired ? { expiredTokens, idleMs } : undefined;
 }
 
@@ -37,7 +37,7 @@ export function rememberResponse(activity: SessionActivity, response: Usage): vo
     delete activity.lastResponse;
     return;
   }
-  const writtenMs = response.cacheWrite1hTokens > 0 ? LONG_CACHE_MS : CACHE_MS;
-  const cacheMs = cacheWriteTokens > 0 ? writtenMs : (last?.cacheMs ?? CACHE_MS);
+  const writeTtlMs = response.cacheWrite1hTokens > 0 ? LONG_CACHE_MS : CACHE_MS;
+  const cacheMs = cacheWriteTokens > 0 ? writeTtlMs : (last?.cacheMs ?? CACHE_MS);
   activity.lastResponse = { time, model, inputTokens, cacheMs };
 }

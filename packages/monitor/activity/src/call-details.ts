@@ -33,7 +33,7 @@ const MAX_ARGUMENTS = 3;
 const MAX_ARGUMENT_CHARS = 100;
 
 /** Returns the most descriptive part of an input, such as a command, a file or a query. */
-export function describeInput(input: JsonValue | undefined): string | null {
+export function summarizeInput(input: JsonValue | undefined): string | null {
   // Without a path, `stringAt` just truncates the string.
   if (typeof input === 'string') return stringAt(input);
   for (const name of DESCRIPTIVE_MEMBERS) {
@@ -46,16 +46,16 @@ export function describeInput(input: JsonValue | undefined): string | null {
     );
     if (parts.length > 0) return stringAt(parts.join(separator));
   }
-  return describeStatusChange(input) ?? listArguments(input);
+  return describeStatusChange(input) ?? formatArguments(input);
 }
 
 /** Returns the first short arguments of an unknown tool, such as `id: 7, status: closed`. */
-function listArguments(input: JsonValue | undefined): string | null {
-  const listed = Object.entries(isObject(input) ? input : {})
+function formatArguments(input: JsonValue | undefined): string | null {
+  const pairs = Object.entries(isObject(input) ? input : {})
     .flatMap(([name, value]) => {
       const text = typeof value === 'object' ? '' : String(value);
       return text === '' || text.length > MAX_ARGUMENT_CHARS ? [] : `${name}: ${text}`;
     })
     .slice(0, MAX_ARGUMENTS);
-  return listed.length === 0 ? null : stringAt(listed.join(', '));
+  return pairs.length === 0 ? null : stringAt(pairs.join(', '));
 }

@@ -23,32 +23,32 @@ function moveStart({ activity, time, changed }: Step, call: Call, waitedFrom: nu
   call.startedAt += ms;
   changed({ kind: 'call', row: call });
 
-  const ofOtherCalls = activity.callWaits.filter((wait) =>
+  const otherWaits = activity.callWaits.filter((wait) =>
     activity.openCalls.some((open) => open !== call && open.number === wait.call),
   );
   const earlierMs = activity.callWaits.find((wait) => wait.call === call.number)?.ms ?? 0;
-  activity.callWaits = [...ofOtherCalls, { call: call.number, ms: earlierMs + ms }];
+  activity.callWaits = [...otherWaits, { call: call.number, ms: earlierMs + ms }];
 }
 
 /**
  * Sets the duration of a call that has just ended.
  *
- * @param statedMs the duration that the agent reported, which for some agents includes waiting
+ * @param reportedMs the duration that the agent reported, which for some agents includes waiting
  */
-export function setDuration({ activity, time }: Step, call: Call, statedMs: number | null): void {
+export function setDuration({ activity, time }: Step, call: Call, reportedMs: number | null): void {
   const measuredMs = Math.max(0, time - call.startedAt);
   const waitedMs = activity.callWaits.find((wait) => wait.call === call.number)?.ms;
 
   if (call.outcome === 'denied') {
     call.ms = null;
   } else if (waitedMs === undefined) {
-    call.ms = statedMs ?? measuredMs;
+    call.ms = reportedMs ?? measuredMs;
   } else if (measuredMs === 0) {
     // We only learned from the call's end that it was allowed, so we don't know when.
-    call.ms = statedMs;
-    call.startedAt -= Math.min(statedMs ?? 0, waitedMs);
+    call.ms = reportedMs;
+    call.startedAt -= Math.min(reportedMs ?? 0, waitedMs);
   } else {
-    const isStatedWithoutWait = statedMs !== null && statedMs < measuredMs + waitedMs / 2;
-    call.ms = isStatedWithoutWait ? statedMs : measuredMs;
+    const excludesWait = reportedMs !== null && reportedMs < measuredMs + waitedMs / 2;
+    call.ms = excludesWait ? reportedMs : measuredMs;
   }
 }

@@ -1,16 +1,16 @@
 // Tracks tool calls from start to end.
 import { numberAt, type Step, stringAt } from './activity.js';
-import { endPoll, followCommand, forgetCommand, startPoll } from './background.js';
-import { describeInput } from './call-details.js';
+import { endPoll, trackCommand, untrackCommand, startPoll } from './background.js';
+import { summarizeInput } from './call-details.js';
 import { setDuration } from './call-time.js';
 import { findExitCode, readOutput } from './command-output.js';
-import { endCommand, judgeCommand, startCommand } from './commands.js';
+import { endCommand, applyCommandResult, startCommand } from './commands.js';
 import { addCommits } from './commits.js';
 import { addEdits, endEdits } from './edits.js';
 import { findErrorLine, findFirstLine } from './error-line.js';
 import { findFileDiffs, findPatch } from './file-diffs.js';
 import { addDelegation } from './messages.js';
-import { outdateCounts } from './net-changes.js';
+import { invalidateCounts } from './net-changes.js';
 import { findInput, findResult } from './payloads.js';
 import { holdCalls } from './phase.js';
 import { countInput, setLastDuration } from './recent-inputs.js';
@@ -46,50 +46,53 @@ export function endCall(
   step: Step,
   outcome: 'completed' | 'failed' | 'denied' | 'unfinished',
 ): void {
-  const open = findOpenCall(step) ?? findUnfinishedCommand(step);
-  if (endPoll(step) && open === undefined) return;
-  followCommand(step, closeCall(step, open, outcome));
+  const openCall = findOpenCall(step) ?? findUnfinishedCommand(step);
+  if (endPoll(step) && openCall === undefined) return;
+  trackCommand(step, closeCall(step, openCall, outcome));
 }
 
-function closeCall(step: Step, open: Call | undefined, outcome: Call['outcome']): Call {
+function closeCall(step: Step, openCall: Call | undefined, outcome: Call['outcome']): Call {
   const { activity, event, data, time } = step;
-  const statedMs = numberAt(data, 'duration_ms');
+  const reportedMs = numberAt(data, 'duration_ms');
   // If a call's start is missing, its end creates the row.
-  const call = open ?? addCall(step, time - (statedMs ?? 0));
+  const call = openCall ?? addCall(step, time - (reportedMs ?? 0));
   step.changed({ kind: 'call', row: call });
 
   const status = stringAt(data, 'status') ?? '';
   const isFailure = outcome === 'completed' && /^(?:error|fail)/.test(status);
   const reported = isFailure ? 'failed' : outcome;
-  const before = call.outcome;
-  call.outcome = chooseOutcome(before, reported);
+  const previousOutcome = call.outcome;
+  call.outcome = reconcileOutcome(previousOutcome, reported);
   // The call stays open, because its real end may still come.
   if (outcome === 'unfinished') return call;
 
   activity.openCalls = activity.openCalls.filter((other) => other !== call);
   call.endedAt = time;
   call.endEvent = event.id;
-  if (open === undefined) call.ms = statedMs;
-  else setDuration(step, call, statedMs);
-  const errorLine = readResult(step, call);
+  if (openCall === undefined) call.ms = reportedMs;
+  else setDuration(step, call, reportedMs);
+  const errorLine = applyResult(step, call);
 
   // A denied call never ran.
   if (call.outcome !== 'denied') setLastDuration(activity.recentInputs, call.inputDigest, call.ms);
   addToTotal(step, call.turn, 'toolMs', call.ms ?? 0);
   // `x.*.tool.status` has already counted this failure.
-  if (before === 'failed') return call;
+  if (previousOutcome === 'failed') return call;
   if (status === 'unknown') rememberUnclear(step, call, errorLine);
   if (call.outcome === 'failed') addToTotal(step, call.turn, 'failedCalls', 1);
   return call;
 }
 
 /** Reconciles a call's reported outcome with one that a denial or a status set earlier. */
-function chooseOutcome(before: Call['outcome'], reported: Call['outcome']): Call['outcome'] {
+function reconcileOutcome(
+  previousOutcome: Call['outcome'],
+  reported: Call['outcome'],
+): Call['outcome'] {
   // Agents report a user's denial as a failure, or not at all.
-  if (before === 'denied') return reported === 'completed' ? reported : before;
-  if (before === 'held' && reported === 'unfinished') return 'denied';
-  if (before === 'failed') return before;
-  return before === 'completed' && reported === 'unfinished' ? before : reported;
+  if (previousOutcome === 'denied') return reported === 'completed' ? reported : previousOutcome;
+  if (previousOutcome === 'held' && reported === 'unfinished') return 'denied';
+  if (previousOutcome === 'failed') return previousOutcome;
+  return previousOutcome === 'completed' && reported === 'unfinished' ? previousOutcome : reported;
 }
 
 /**
@@ -97,7 +100,7 @@ function chooseOutcome(before: Call['outcome'], reported: Call['outcome']): Call
  * reserved for rules (AEP-0002 §4.1). It stays open in case the agent still reports its end.
  */
 export function denyCall(step: Step, number: number | null, reason: string | null): void {
-  const call = step.activity.openCalls.find((open) => open.number === number);
+  const call = step.activity.openCalls.find((openCall) => openCall.number === number);
   if (call === undefined) return;
   if (call.outcome !== 'denied') call.endedAt = step.time;
   call.outcome = 'denied';
@@ -107,9 +110,9 @@ export function denyCall(step: Step, number: number | null, reason: string | nul
 
 /** Finds the call that an Event ends, by its cause or else by the agent's call id. */
 function findOpenCall({ activity: { openCalls }, event, data }: Step): Call | undefined {
-  const caused = openCalls.findLast(({ startEvent }) => startEvent === event.cause);
+  const callByCause = openCalls.findLast(({ startEvent }) => startEvent === event.cause);
   const id = stringAt(data, 'tool', 'call_id');
-  if (caused !== undefined || id === null) return caused;
+  if (callByCause !== undefined || id === null) return callByCause;
   return openCalls.findLast(({ callId }) => callId === id);
 }
 
@@ -121,7 +124,7 @@ function findUnfinishedCommand({ activity, data }: Step): Call | undefined {
 }
 
 /** Applies a call's result. Returns its error line if it failed, or may turn out to have. */
-function readResult(step: Step, call: Call): string | null {
+function applyResult(step: Step, call: Call): string | null {
   const { data } = step;
   const result = findResult(data);
   call.resultDigest = stringAt(data, 'result_digest');
@@ -174,9 +177,9 @@ function rememberUnclear(
 /** Handles `x.*.tool.status`, a transcript's report of an outcome that hooks left out. */
 export function correctCall(step: Step): void {
   const status = stringAt(step.data, 'status');
-  const open = findOpenCall(step);
-  if (status === 'denied') denyCall(step, open?.number ?? null, stringAt(step.data, 'reason'));
-  else if (open !== undefined) settleCall(step, open, status);
+  const openCall = findOpenCall(step);
+  if (status === 'denied') denyCall(step, openCall?.number ?? null, stringAt(step.data, 'reason'));
+  else if (openCall !== undefined) settleCall(step, openCall, status);
   else if (status === 'error' || status === 'success') clarifyCall(step, status);
 }
 
@@ -186,7 +189,7 @@ function settleCall(step: Step, call: Call, status: string | null): void {
   if (status !== 'success' && status !== 'error') return;
   call.outcome = status === 'error' ? 'failed' : 'completed';
   call.endedAt = step.time;
-  forgetCommand(step.activity, call.number);
+  untrackCommand(step.activity, call.number);
   endCommand(step, call, () => []);
   step.changed({ kind: 'call', row: call });
   if (status === 'error') addToTotal(step, call.turn, 'failedCalls', 1);
@@ -195,13 +198,13 @@ function settleCall(step: Step, call: Call, status: string | null): void {
 function clarifyCall(step: Step, status: 'success' | 'error'): void {
   const { activity, data } = step;
   const id = stringAt(data, 'tool', 'call_id');
-  const found = activity.unclearCalls.find(([callId]) => callId === id);
-  if (found === undefined) return;
-  activity.unclearCalls = activity.unclearCalls.filter((call) => call !== found);
-  const [_callId, number, turn, errorLine] = found;
-  forgetCommand(activity, number);
-  const verdict = judgeCommand(step, number, status === 'error' ? 'failure' : status);
-  if (status === 'error' || verdict?.removed !== undefined) outdateCounts(activity, turn);
+  const entry = activity.unclearCalls.find(([callId]) => callId === id);
+  if (entry === undefined) return;
+  activity.unclearCalls = activity.unclearCalls.filter((call) => call !== entry);
+  const [_callId, number, turn, errorLine] = entry;
+  untrackCommand(activity, number);
+  const verdict = applyCommandResult(step, number, status === 'error' ? 'failure' : status);
+  if (status === 'error' || verdict?.removed !== undefined) invalidateCounts(activity, turn);
   if (status === 'success') {
     if (verdict !== undefined) step.changed({ kind: 'correction', row: { number, ...verdict } });
     return;
@@ -229,7 +232,7 @@ function addCall(step: Step, startedAt: number): Call {
     number,
     turn,
     tool,
-    text: describeInput(isPatch ? diffs.map(({ path }) => path).join(', ') : input),
+    text: summarizeInput(isPatch ? diffs.map(({ path }) => path).join(', ') : input),
     command: null,
     subagent: stringAt(data, 'subagent'),
     callId: stringAt(data, 'tool', 'call_id'),

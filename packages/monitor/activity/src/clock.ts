@@ -5,7 +5,7 @@ import type { SessionActivity } from './activity.js';
 /** The tolerated difference between two machines' clocks. */
 export const MAX_CLOCK_SKEW_MS = 60_000;
 
-const TIMES = ['lastAt', 'startedAt', 'modelAt', 'busyAt', 'readyAt'] as const;
+const TIMESTAMP_FIELDS = ['lastAt', 'startedAt', 'modelAt', 'busyAt', 'readyAt'] as const;
 
 /** Returns an Event's time, or its arrival time if it claims to be from the future. */
 export function clampTime(time: number, arrivedAt: number): number {
@@ -19,13 +19,13 @@ export function clampTime(time: number, arrivedAt: number): number {
 export function rewindClock(activity: SessionActivity, arrivedAt: number): void {
   if (activity.lastAt <= arrivedAt + MAX_CLOCK_SKEW_MS) return;
   // The Event may have happened a little before its arrival, and still has to count as later.
-  const limit = (time: number): number => Math.min(time, arrivedAt - MAX_CLOCK_SKEW_MS);
+  const clamp = (time: number): number => Math.min(time, arrivedAt - MAX_CLOCK_SKEW_MS);
 
-  for (const name of TIMES) activity[name] = limit(activity[name]);
-  activity.branches = activity.branches.map(({ name, since }) => ({ name, since: limit(since) }));
-  if (activity.endedAt !== null) activity.endedAt = limit(activity.endedAt);
+  for (const name of TIMESTAMP_FIELDS) activity[name] = clamp(activity[name]);
+  activity.branches = activity.branches.map(({ name, since }) => ({ name, since: clamp(since) }));
+  if (activity.endedAt !== null) activity.endedAt = clamp(activity.endedAt);
   for (const row of [...activity.recentTurns, ...activity.openCalls]) {
-    row.startedAt = limit(row.startedAt);
-    if (row.endedAt !== null) row.endedAt = limit(row.endedAt);
+    row.startedAt = clamp(row.startedAt);
+    if (row.endedAt !== null) row.endedAt = clamp(row.endedAt);
   }
 }

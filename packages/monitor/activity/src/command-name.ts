@@ -52,15 +52,19 @@ const SYNONYMS: readonly (readonly [spelling: RegExp, usual: string])[] = [
  * runs nothing. If several commands take time, each is named: `npm ci && npm test`.
  */
 export function nameCommand(commands: readonly ShellCommand[]): string | null {
-  const named = commands
+  const namedCommands = commands
     .filter(({ words: [program = ''] }) => !SYNTAX.test(program))
     .map((command) => ({ ...command, name: nameWords(command.words) }));
-  const real = named.filter((command) => !isIncidental(command) || isLongSleep(command));
-  const slow = real.filter(({ name }) => !QUICK.test(name));
-  const unpiped = slow.filter(({ isPiped }) => !isPiped);
-  const names = new Set((unpiped.length > 0 ? unpiped : slow.slice(0, 1)).map(({ name }) => name));
+  const mainCommands = namedCommands.filter(
+    (command) => !isIncidental(command) || isLongSleep(command),
+  );
+  const slowCommands = mainCommands.filter(({ name }) => !QUICK.test(name));
+  const unpiped = slowCommands.filter(({ isPiped }) => !isPiped);
+  const names = new Set(
+    (unpiped.length > 0 ? unpiped : slowCommands.slice(0, 1)).map(({ name }) => name),
+  );
   if (names.size > 0) return [...names].slice(0, MAX_PARTS).join(' && ');
-  return (real[0] ?? named[0])?.name ?? null;
+  return (mainCommands[0] ?? namedCommands[0])?.name ?? null;
 }
 
 /** Returns whether a line only failed because it found nothing, as `grep` does. */
@@ -69,8 +73,10 @@ export function isNegativeAnswer(
   { exitCode, errorLine }: { readonly exitCode: number | null; readonly errorLine: string | null },
 ): boolean {
   if ((exitCode ?? 1) !== 1) return false;
-  const real = parseShell(line).filter((command) => command.setsStatus && !isIncidental(command));
-  const names = real.map(({ words }) => nameWords(words));
+  const mainCommands = parseShell(line).filter(
+    (command) => command.setsStatus && !isIncidental(command),
+  );
+  const names = mainCommands.map(({ words }) => nameWords(words));
   if (!names.some((name) => PREDICATE.test(name))) return false;
   // An error message may come from another command in the same chain.
   return errorLine === null || names.every((name) => PREDICATE.test(name) || QUICK.test(name));
@@ -83,7 +89,7 @@ function isLongSleep({ words: [program, time = ''] }: ShellCommand): boolean {
 function nameWords([program = '', ...rest]: readonly string[]): string {
   const words = INTERPRETER.test(program) ? findScript(rest) : findSubcommands(program, rest);
   const name = [program, ...words].map((word) => word.slice(0, MAX_WORD_CHARS)).join(' ');
-  return SYNONYMS.reduce((text, [spelling, usual]) => text.replace(spelling, usual), name);
+  return SYNONYMS.reduce((text, [spelling, canonical]) => text.replace(spelling, canonical), name);
 }
 
 function findScript(args: readonly string[]): string[] {

@@ -3,7 +3,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
 
 import { memberAt, numberAt } from './activity.js';
-import { CUT_MARK } from './cut-output.js';
+import { TRUNCATION_MARKER } from './cut-output.js';
 import { findResult, findResultText } from './payloads.js';
 
 /** Longer output loses its middle, since summaries come at the end. */
@@ -24,15 +24,15 @@ export function readOutput(data: JsonValue | undefined): string[] {
     ownString(result, 'output') ?? findResultText(result),
     ownString(result, 'stderr'),
     // Claude Code has moved the rest to a file.
-    ownString(result, 'persistedOutputPath') && CUT_MARK,
+    ownString(result, 'persistedOutputPath') && TRUNCATION_MARKER,
   ]
     .filter((part) => part !== undefined && part !== '')
     .join('\n');
-  const read =
+  const boundedText =
     text.length > MAX_CHARS
-      ? `${text.slice(0, MAX_CHARS / 2)}\n${CUT_MARK}\n${text.slice(-MAX_CHARS / 2)}`
+      ? `${text.slice(0, MAX_CHARS / 2)}\n${TRUNCATION_MARKER}\n${text.slice(-MAX_CHARS / 2)}`
       : text;
-  return read
+  return boundedText
     .replace(COLOR, '')
     .split(/\r?\n|\r/)
     .map((line) => line.slice(0, MAX_LINE_CHARS).replace(LABEL, '').replace(ORIGIN, '').trimEnd());

@@ -14,7 +14,7 @@ export interface CommandReport {
 }
 
 /** Each pattern captures the task, which is the agent's id for the running command. */
-const LAUNCHES = [
+const LAUNCH_PATTERNS = [
   // Codex; Copilot CLI; Kimi Code and Qwen Code.
   /^(?:.*\n){0,3}Process running with session ID (\d{1,20})\n/,
   /<command (?:started in [\w ]{1,30})?with (?:shell|session)Id: ([\w-]{1,100})[^<>]*>\s*$/,
@@ -28,7 +28,7 @@ const TASK_MEMBERS = ['session_id', 'task_id', 'bash_id', 'shellId', 'sessionId'
 /** Newer versions of Claude Code have no tool for polling, and read this file instead. */
 const OUTPUT_FILE = /[\\/]tasks[\\/](b\w{1,20})\.output$/;
 
-const FORMS: readonly (readonly [has: CommandReport['has'], form: RegExp])[] = [
+const REPORT_PATTERNS: readonly (readonly [has: CommandReport['has'], form: RegExp])[] = [
   // Codex.
   [
     'new',
@@ -55,7 +55,7 @@ const END_OF_FILE = /\n\[exited with code (\d+)\]\s*$/;
 export function findLaunchedTask(data: JsonValue): string | undefined {
   const task = ownString(findResult(data), 'backgroundTaskId')?.slice(0, 100);
   const text = findText(data);
-  return task ?? LAUNCHES.map((launch) => launch.exec(text)?.[1]).find(Boolean);
+  return task ?? LAUNCH_PATTERNS.map((launch) => launch.exec(text)?.[1]).find(Boolean);
 }
 
 /** Returns the task whose output a call asks for. */
@@ -73,15 +73,19 @@ export function findPolledTask(tool: string, input: JsonValue | undefined): stri
 /** Parses the data of `x.*.tool.exited`, or the result of a launch or poll. */
 export function readReport(data: JsonValue | undefined): CommandReport {
   const result = findResult(data);
-  const stated = toCode(memberAt(data, 'exit_code'));
-  if (stated !== undefined) {
-    return { exitCode: stated, has: 'all', text: typeof result === 'string' ? result : undefined };
+  const reportedCode = parseExitCode(memberAt(data, 'exit_code'));
+  if (reportedCode !== undefined) {
+    return {
+      exitCode: reportedCode,
+      has: 'all',
+      text: typeof result === 'string' ? result : undefined,
+    };
   }
-  return readMembers(result) ?? readText(findText(data));
+  return readStructuredReport(result) ?? parseTextReport(findText(data));
 }
 
 /** Claude Code's `Read`, `TaskOutput` and `BashOutput`. */
-function readMembers(result: JsonValue | undefined): CommandReport | undefined {
+function readStructuredReport(result: JsonValue | undefined): CommandReport | undefined {
   const file = memberAt(result, 'file');
   const content = ownString(file, 'content');
   if (content !== undefined) {
@@ -89,11 +93,11 @@ function readMembers(result: JsonValue | undefined): CommandReport | undefined {
     return {
       has,
       text: content.replace(END_OF_FILE, ''),
-      exitCode: toCode(END_OF_FILE.exec(content)?.[1]),
+      exitCode: parseExitCode(END_OF_FILE.exec(content)?.[1]),
     };
   }
   const task = memberAt(result, 'task');
-  const exitCode = toCode(memberAt(task ?? result, 'exitCode'));
+  const exitCode = parseExitCode(memberAt(task ?? result, 'exitCode'));
   if (task !== undefined) return { exitCode, has: 'all', text: ownString(task, 'output') };
   if (memberAt(result, 'shellId') === undefined) return undefined;
   const parts = ['stdout', 'stderr'].map((name) => ownString(result, name)).filter(Boolean);
@@ -101,10 +105,11 @@ function readMembers(result: JsonValue | undefined): CommandReport | undefined {
   return { exitCode, has, text: parts.map((part) => `${part}\n`).join('') };
 }
 
-function readText(text: string): CommandReport {
-  for (const [has, form] of FORMS) {
-    const groups = form.exec(text)?.groups;
-    if (groups !== undefined) return { has, text: groups.text, exitCode: toCode(groups.code) };
+function parseTextReport(text: string): CommandReport {
+  for (const [has, pattern] of REPORT_PATTERNS) {
+    const groups = pattern.exec(text)?.groups;
+    if (groups !== undefined)
+      return { has, text: groups.text, exitCode: parseExitCode(groups.code) };
   }
   return text === '' || text.startsWith('[OMITTED:') ? {} : { text: `${text}\n` };
 }
@@ -118,7 +123,7 @@ function findText(data: JsonValue | undefined): string {
   );
 }
 
-function toCode(value: JsonValue | undefined): number | undefined {
+function parseExitCode(value: JsonValue | undefined): number | undefined {
   const code = typeof value === 'string' ? Number.parseInt(value, 10) : value;
   return typeof code === 'number' && Number.isSafeInteger(code) ? code : undefined;
 }

@@ -16,20 +16,31 @@ import {
 import { nameCommand } from './command-name.js';
 import { isDetached, readOutput } from './command-output.js';
 import type { CommandReport } from './command-reports.js';
-import { listCommits } from './commits.js';
+import { addCommitRows } from './commits.js';
 import { type GitAction, planGit } from './git-commands.js';
-import { findQuietCommits, joinGitOutputs, judgeGit, readGitOutput } from './git-results.js';
+import {
+  findQuietCommits,
+  mergeGitOutputs,
+  confirmGitActions,
+  readGitOutput,
+} from './git-results.js';
 import { resolvePath } from './paths.js';
 import { findResult, findString } from './payloads.js';
 import { type Call, NO_TESTS } from './rows.js';
 import { parseShell, type ShellCommand } from './shell.js';
-import { type Exit, joinTestOutputs, judgeTests, planTests, readTestOutput } from './test-runs.js';
+import {
+  type Exit,
+  mergeTestOutputs,
+  toTestResult,
+  planTests,
+  readTestOutput,
+} from './test-runs.js';
 import { findToolAction } from './tools.js';
-import { addVerdict } from './work.js';
+import { recordCommandEffects } from './work.js';
 
 const MAX_OPEN_COMMANDS = 10;
 /** The shell couldn't start the program, or it was stopped by `timeout` or a signal. */
-const CUT_SHORT = new Set([-1, 124, 126, 127, 129, 130, 137, 141, 143, 144]);
+const INCONCLUSIVE_EXIT_CODES = new Set([-1, 124, 126, 127, 129, 130, 137, 141, 143, 144]);
 
 /** Returns the command line in a shell call's input. */
 export function findCommandLine(input: JsonValue | undefined): string | undefined {
@@ -45,10 +56,10 @@ export function findCommandLine(input: JsonValue | undefined): string | undefine
 /** Returns the commands in a call's input, and the folder they start in. */
 function readCommandCall(
   input: JsonValue | undefined,
-  current: string | null,
+  currentFolder: string | null,
 ): { commands: ShellCommand[]; start: string | null } {
   const folder = stringAt(findString(input, 'workdir', 'cwd', 'dir_path', 'directory'));
-  const start = folder === null ? current : resolvePath(folder, current);
+  const start = folder === null ? currentFolder : resolvePath(folder, currentFolder);
   return { commands: parseShell(findCommandLine(input) ?? ''), start };
 }
 
@@ -65,7 +76,11 @@ export function findGitActions(input: JsonValue, folder: string, end?: JsonValue
   const output = readOutput(end);
   const isStillRunning = isDetached(input) || isDetached(findResult(end), output);
   const isSuccess = !isStillRunning && (stringAt(end, 'status') ?? 'success') === 'success';
-  return judgeGit(actions, readGitOutput(actions, output), isSuccess ? 'success' : 'unknown');
+  return confirmGitActions(
+    actions,
+    readGitOutput(actions, output),
+    isSuccess ? 'success' : 'unknown',
+  );
 }
 
 export function startCommand({ activity }: Step, call: Call, input: JsonValue | undefined): void {
@@ -102,8 +117,8 @@ export function endCommand(step: Step, call: Call, getOutput: () => readonly str
     git: readGitOutput(command.git, output),
   };
   const isStillRunning = command.isDetached || isDetached(findResult(step.data), output);
-  const exit = isStillRunning ? 'unknown' : findExit(step, call);
-  Object.assign(call, judgeCommand(step, call.number, exit));
+  const exit = isStillRunning ? 'unknown' : classifyExit(step, call);
+  Object.assign(call, applyCommandResult(step, call.number, exit));
   // A call stays open after a transcript's status, since a hook may still deliver its output.
   const isOpen = isStillRunning || activity.openCalls.includes(call);
   if (!isOpen && stringAt(step.data, 'status') !== 'unknown') {
@@ -122,27 +137,27 @@ export function continueCommand(
   if (command === undefined) return undefined;
   const { ended } = command;
   const earlier = has === 'all' && output !== undefined ? undefined : ended;
-  const read = readTestOutput(output ?? []);
+  const testOutput = readTestOutput(output ?? []);
   const tests = {
-    ...read,
-    isPartial: read.isPartial || has === undefined || (exitCode !== null && !isComplete),
+    ...testOutput,
+    isPartial: testOutput.isPartial || has === undefined || (exitCode !== null && !isComplete),
   };
   const git = readGitOutput(command.git, output ?? []);
   command.ended = {
     ...(ended ?? { time: step.time, call: call.number, turn: call.turn }),
     startedAt: ended === undefined || task === null ? call.startedAt : ended.startedAt,
-    tests: earlier?.tests ? joinTestOutputs(earlier.tests, tests) : tests,
-    git: earlier ? joinGitOutputs(earlier.git, git) : git,
+    tests: earlier?.tests ? mergeTestOutputs(earlier.tests, tests) : tests,
+    git: earlier ? mergeGitOutputs(earlier.git, git) : git,
   };
-  return judgeCommand(step, call.number, toExit(exitCode));
+  return applyCommandResult(step, call.number, toExit(exitCode));
 }
 
 export function toExit(code: number | null): Exit {
-  if (code === null || CUT_SHORT.has(code)) return 'unknown';
+  if (code === null || INCONCLUSIVE_EXIT_CODES.has(code)) return 'unknown';
   return code === 0 ? 'success' : 'failure';
 }
 
-function findExit({ data, event }: Step, { outcome, exitCode, tool }: Call): Exit {
+function classifyExit({ data, event }: Step, { outcome, exitCode, tool }: Call): Exit {
   const status = stringAt(data, 'status');
   if (outcome === 'failed') {
     // Without a code, the tool itself has failed, as with a timeout.
@@ -158,36 +173,41 @@ function findExit({ data, event }: Step, { outcome, exitCode, tool }: Call): Exi
  * Records a command's effects and returns the changes to its call's row. This runs again if a
  * transcript supplies an exit status that the hook left out.
  */
-export function judgeCommand(step: Step, call: number, exit: Exit): Partial<Call> | undefined {
+export function applyCommandResult(
+  step: Step,
+  call: number,
+  exit: Exit,
+): Partial<Call> | undefined {
   const command = step.activity.ledger.commands.find((open) => open.call === call);
   if (command?.ended === undefined) return undefined;
 
   if (exit !== 'unknown') command.exit = exit;
   const { tests: testOutput, git: gitOutput, ...moment } = command.ended;
-  const tests = command.tests && testOutput && judgeTests(command.tests, testOutput, command.exit);
-  const git = judgeGit(command.git, gitOutput, command.exit);
+  const tests =
+    command.tests && testOutput && toTestResult(command.tests, testOutput, command.exit);
+  const git = confirmGitActions(command.git, gitOutput, command.exit);
   // Agents stash their work to see how the tests do without it.
   const isBaseline = tests !== undefined && command.git.some(({ effect }) => effect === 'stash');
-  addVerdict(step, moment, { tests: isBaseline ? NO_TESTS : tests, git });
+  recordCommandEffects(step, moment, { tests: isBaseline ? NO_TESTS : tests, git });
   // While the call is open, a hook may still bring the output that announces its commits.
   if (!command.hasListedCommits && !step.activity.openCalls.some(({ number }) => number === call)) {
     const commits = findQuietCommits(git, gitOutput);
-    listCommits(step, moment, commits);
+    addCommitRows(step, moment, commits);
     command.hasListedCommits = commits.length > 0;
   }
-  const paths = listRemoved(git, step.activity.folder);
+  const paths = listRemovedPaths(git, step.activity.folder);
   return paths.length === 0 ? tests : { ...tests, removed: paths.join('\n') };
 }
 
 /** An `rm *` that seems to empty the session's folder likely follows a `cd` in another call. */
-function listRemoved(actions: readonly GitAction[], folder: string | null): string[] {
+function listRemovedPaths(actions: readonly GitAction[], folder: string | null): string[] {
   return actions
     .flatMap(({ effect, isVague, paths }) => (effect === 'remove' && !isVague ? paths : []))
     .filter((path) => path !== resolvePath('*', folder));
 }
 
 /** Updates `lastCommand` after a row has changed. */
-export function noteLastCommand(activity: SessionActivity, { kind, row }: Change): void {
+export function updateLastCommand(activity: SessionActivity, { kind, row }: Change): void {
   const last = activity.lastCommand;
   if (kind === 'correction' && row.number === last?.number) {
     activity.lastCommand = toLastCommand({ ...last, ...row });

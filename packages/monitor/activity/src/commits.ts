@@ -1,7 +1,7 @@
 // Records the commits and pull requests that calls create.
 import { type Step, stringAt } from './activity.js';
 import type { Moment } from './changed-files.js';
-import { findCommits, type SeenCommit } from './git-results.js';
+import { parseCommits, type ParsedCommit } from './git-results.js';
 import type { Call, Commit } from './rows.js';
 import { findToolAction } from './tools.js';
 
@@ -9,43 +9,45 @@ import { findToolAction } from './tools.js';
 const MAX_PER_CALL = 100;
 const MAX_CALLS = 10;
 
-const COMMITS = /\bgit\b.*\b(?:commit|cherry-pick|revert)\b/;
-const CREATES_REQUEST = /\b(?:gh\s+pr|glab\s+mr)\s+create\b/;
-const REQUEST_TOOL = /create_(?:pull|merge)_request$/;
-const REQUEST_URL = /https:\/\/[\w.:/-]{1,300}\/(?:pull|merge_requests)\/\d{1,10}\b/g;
+const COMMIT_COMMAND = /\bgit\b.*\b(?:commit|cherry-pick|revert)\b/;
+const PULL_REQUEST_COMMAND = /\b(?:gh\s+pr|glab\s+mr)\s+create\b/;
+const PULL_REQUEST_TOOL = /create_(?:pull|merge)_request$/;
+const PULL_REQUEST_URL = /https:\/\/[\w.:/-]{1,300}\/(?:pull|merge_requests)\/\d{1,10}\b/g;
 /** `gh` also prints a URL if the branch already has a pull request. */
-const EXISTING_REQUEST = /already exists:\s*https:\S+/g;
+const EXISTING_PULL_REQUEST = /already exists:\s*https:\S+/g;
 const TITLE_FLAG = /\s(?:--title[\s=]|-t\s)\s*(?:"(?<double>[^"\n]*)"|'(?<single>[^'\n]*)')/;
 
-type Found = SeenCommit & Partial<Pick<Commit, 'kind'>>;
+type NewCommit = ParsedCommit & Partial<Pick<Commit, 'kind'>>;
 
 /** Adds the commits and pull requests in a call's output, even if the call failed afterwards. */
 export function addCommits(step: Step, call: Call, readOutput: () => readonly string[]): void {
   const command = findToolAction(call.tool) === 'command' ? (call.text ?? '') : '';
   // The row has only the beginning of a long command.
-  const planned = step.activity.ledger.commands.find((open) => open.call === call.number);
-  const commits = COMMITS.test(command) || planned?.git.some(({ effect }) => effect === 'commit');
+  const openCommand = step.activity.ledger.commands.find((open) => open.call === call.number);
+  const mayCommit =
+    COMMIT_COMMAND.test(command) || openCommand?.git.some(({ effect }) => effect === 'commit');
 
-  const found: Found[] = [];
-  if (commits === true) found.push(...findCommits(readOutput()));
-  if (CREATES_REQUEST.test(command)) found.push(...findPullRequests(readOutput(), command));
-  if (REQUEST_TOOL.test(call.tool) && call.outcome === 'completed') {
-    found.push(...findPullRequests(readOutput(), '').slice(0, 1));
+  const newCommits: NewCommit[] = [];
+  if (mayCommit === true) newCommits.push(...parseCommits(readOutput()));
+  if (PULL_REQUEST_COMMAND.test(command))
+    newCommits.push(...findPullRequests(readOutput(), command));
+  if (PULL_REQUEST_TOOL.test(call.tool) && call.outcome === 'completed') {
+    newCommits.push(...findPullRequests(readOutput(), '').slice(0, 1));
   }
 
-  listCommits(step, { call: call.number, time: step.time }, found);
+  addCommitRows(step, { call: call.number, time: step.time }, newCommits);
 }
 
-export function listCommits(
+export function addCommitRows(
   { activity, changed }: Step,
   { call, time }: Omit<Moment, 'turn'>,
-  found: readonly Found[],
+  newCommits: readonly NewCommit[],
 ): void {
   const { ledger } = activity;
-  if (found.length > 0) {
+  if (newCommits.length > 0) {
     ledger.committingCalls = [...ledger.committingCalls, call].slice(-MAX_CALLS);
   }
-  for (const commit of found) {
+  for (const commit of newCommits) {
     activity.commits += 1;
     changed({
       kind: 'commit',
@@ -54,8 +56,10 @@ export function listCommits(
   }
 }
 
-function findPullRequests(output: readonly string[], command: string): Found[] {
-  const urls = [...new Set(output.join('\n').replace(EXISTING_REQUEST, '').match(REQUEST_URL))];
+function findPullRequests(output: readonly string[], command: string): NewCommit[] {
+  const urls = [
+    ...new Set(output.join('\n').replace(EXISTING_PULL_REQUEST, '').match(PULL_REQUEST_URL)),
+  ];
   const flag = urls.length === 1 ? TITLE_FLAG.exec(command)?.groups : undefined;
   const title = stringAt(flag?.double ?? flag?.single);
   return urls

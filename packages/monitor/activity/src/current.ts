@@ -35,13 +35,13 @@ type CodingAgents = Pick<ReadonlySet<string>, 'has'>;
  * has had no turn, and doesn't come from a coding agent.
  */
 export function isPlainSession(
-  { agent, turn }: Pick<Grouped, 'agent' | 'turn'>,
+  { agent, turn }: Pick<GroupableSession, 'agent' | 'turn'>,
   codingAgents: CodingAgents,
 ): boolean {
   return turn === null && !codingAgents.has(agent);
 }
 
-type Grouped = Pick<SessionOverview, 'agent' | 'state' | 'outcome' | 'lastAt'> & {
+type GroupableSession = Pick<SessionOverview, 'agent' | 'state' | 'outcome' | 'lastAt'> & {
   readonly seenAt: number;
   readonly turn: { readonly endedAt: number | null } | null;
 };
@@ -54,7 +54,7 @@ type Grouped = Pick<SessionOverview, 'agent' | 'state' | 'outcome' | 'lastAt'> &
  * @param codingAgents decides which group a session without turns is in, not whether it's listed
  */
 export function findGroup(
-  session: Grouped,
+  session: GroupableSession,
   now: number,
   codingAgents: CodingAgents = new Set(),
 ): Group | undefined {

@@ -63,7 +63,7 @@ export class DiffReader {
   effort = 0;
   /** One call can edit a thousand files, so its Events are read only once. */
   readonly #calls = new Map<number, CallDiffs>();
-  #keptChars = 0;
+  #cachedChars = 0;
 
   /** Returns the diff of an edit. It is `unlisted` if its Events are missing. */
   *read(edit: DoneEdit): Reading<EditDiff> {
@@ -79,11 +79,11 @@ export class DiffReader {
     let chars = 0;
     let lines = 0;
     for (const edit of edits) {
-      const diff = chars > MAX_FILE_CHARS ? toCut(edit) : yield* this.read(edit);
+      const diff = chars > MAX_FILE_CHARS ? toTruncatedDiff(edit) : yield* this.read(edit);
       diffs.push(diff);
       chars += diff.chars;
       lines = diff.hunks.reduce(
-        (most, hunk) => Math.max(most, (hunk.oldStart ?? 0) + hunk.lines.length),
+        (max, hunk) => Math.max(max, (hunk.oldStart ?? 0) + hunk.lines.length),
         Math.max(lines, diff.linesBefore ?? 0),
       );
       this.effort += lines * CHARS_PER_LINE;
@@ -108,7 +108,7 @@ export class DiffReader {
     const [first, second] = texts.map((json) => (JSON.parse(json) as Partial<AepEvent>).data);
     const chars = texts.reduce((sum, { length }) => sum + length, 0);
     const input = findInput(first);
-    const read =
+    const callDiffs =
       diffEvent === null
         ? {
             diffs: findFileDiffs(tool, input, findResult(second)),
@@ -117,17 +117,17 @@ export class DiffReader {
           }
         : { diffs: readSharedDiffs(first), byCommand: false, chars };
 
-    if (this.#keptChars > MAX_FILE_CHARS) {
+    if (this.#cachedChars > MAX_FILE_CHARS) {
       this.#calls.clear();
-      this.#keptChars = 0;
+      this.#cachedChars = 0;
     }
-    this.#calls.set(call, read);
-    this.#keptChars += chars;
+    this.#calls.set(call, callDiffs);
+    this.#cachedChars += chars;
     this.effort += chars;
-    return read;
+    return callDiffs;
   }
 }
 
-function toCut({ path, change }: Edit): EditDiff {
+function toTruncatedDiff({ path, change }: Edit): EditDiff {
   return { path, change, form: 'cut', hunks: [], byCommand: false, chars: 0 };
 }

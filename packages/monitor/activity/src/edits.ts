@@ -3,7 +3,7 @@ import type { JsonValue } from '@aepkit/envelope';
 
 import { type Step, stringAt } from './activity.js';
 import { type CountedDiff, findFileDiffs, readSharedDiffs } from './file-diffs.js';
-import { outdateCounts } from './net-changes.js';
+import { invalidateCounts } from './net-changes.js';
 import { type DiffForm, sumLines } from './patches.js';
 import { resolvePath } from './paths.js';
 import type { Call, Edit } from './rows.js';
@@ -13,7 +13,7 @@ const MAX_OPEN_EDITS = 1000;
 const MAX_AWAITED_DIFFS = 50;
 
 /** A transcript may still improve on diffs of these forms: see {@link correctEdits}. */
-const PROVISIONAL = new Set<DiffForm>(['patch', 'write', 'unlisted']);
+const PROVISIONAL_FORMS = new Set<DiffForm>(['patch', 'write', 'unlisted']);
 
 /** Adds a row for each file that a new call edits, and sets the call's line counts. */
 export function addEdits(step: Step, call: Call, diffs: readonly CountedDiff[]): void {
@@ -27,11 +27,11 @@ export function endEdits(step: Step, call: Call, result: JsonValue | undefined):
   const { activity } = step;
   const edits = activity.openEdits.filter((open) => open.call === call.number);
   const isCorrected = edits.some(({ diffEvent }) => diffEvent !== null);
-  const diffs = isCorrected ? [] : readResult(call, edits, result);
+  const diffs = isCorrected ? [] : readResultDiffs(call, edits, result);
   for (const [part, diff] of diffs.entries()) {
     const edit = edits[part];
     if (edit === undefined) edits.push(addEdit(step, call, diff, part));
-    else Object.assign(edit, describeDiff(step, diff));
+    else Object.assign(edit, toEditFields(step, diff));
   }
   if (edits.length === 0) return edits;
 
@@ -51,25 +51,25 @@ export function endEdits(step: Step, call: Call, result: JsonValue | undefined):
 }
 
 /** The input is gone by now, so a result that says nothing leaves the rows as they are. */
-function readResult(
+function readResultDiffs(
   { tool }: Call,
   edits: readonly Edit[],
   result: JsonValue | undefined,
 ): readonly CountedDiff[] {
-  const [only] = edits.length === 1 ? edits : [];
-  const diffs = findFileDiffs(tool, only && { path: only.path }, result);
+  const [singleEdit] = edits.length === 1 ? edits : [];
+  const diffs = findFileDiffs(tool, singleEdit && { path: singleEdit.path }, result);
   const [diff] = diffs;
-  if (only === undefined || diff?.form !== 'unlisted' || readSharedDiffs(result).length > 0) {
+  if (singleEdit === undefined || diff?.form !== 'unlisted' || readSharedDiffs(result).length > 0) {
     return diffs;
   }
-  const { change, linesAdded, linesRemoved } = only;
+  const { change, linesAdded, linesRemoved } = singleEdit;
   return [
     { ...diff, change: diff.change === 'added' ? 'added' : change, linesAdded, linesRemoved },
   ];
 }
 
 function isProvisional({ form }: CountedDiff): boolean {
-  return PROVISIONAL.has(form);
+  return PROVISIONAL_FORMS.has(form);
 }
 
 /**
@@ -89,10 +89,10 @@ export function correctEdits(step: Step): void {
   for (const [part, diff] of diffs.entries()) {
     const edit = edits[part];
     if (edit === undefined) continue;
-    Object.assign(edit, describeDiff(step, diff), { diffEvent: event.id });
+    Object.assign(edit, toEditFields(step, diff), { diffEvent: event.id });
     step.changed({ kind: 'edit', row: edit });
   }
-  outdateCounts(activity, call.turn);
+  invalidateCounts(activity, call.turn);
   if (!activity.awaitedDiffs.includes(call)) return;
   activity.awaitedDiffs = activity.awaitedDiffs.filter((awaited) => awaited !== call);
   forgetClosedEdits(step);
@@ -108,7 +108,7 @@ function addEdit(step: Step, call: Call, diff: CountedDiff, part: number): Edit 
     time: step.time,
     event: call.startEvent ?? event.id,
     diffEvent: null,
-    ...describeDiff(step, diff),
+    ...toEditFields(step, diff),
   };
   step.changed({ kind: 'edit', row: edit });
   activity.openEdits.push(edit);
@@ -116,16 +116,17 @@ function addEdit(step: Step, call: Call, diff: CountedDiff, part: number): Edit 
   return edit;
 }
 
-function describeDiff({ activity }: Step, diff: CountedDiff) {
+function toEditFields({ activity }: Step, diff: CountedDiff) {
   const { path, from, change, linesAdded, linesRemoved } = diff;
-  const resolve = (given: string): string => stringAt(resolvePath(given, activity.folder)) ?? '';
+  const resolve = (rawPath: string): string =>
+    stringAt(resolvePath(rawPath, activity.folder)) ?? '';
   const movedFrom = from === undefined ? null : resolve(from);
   return { path: resolve(path), movedFrom, change, linesAdded, linesRemoved };
 }
 
 function forgetClosedEdits({ activity }: Step): void {
-  const open = new Set(
+  const pendingCalls = new Set(
     [...activity.openCalls, ...activity.awaitedDiffs].map(({ number }) => number),
   );
-  activity.openEdits = activity.openEdits.filter(({ call }) => open.has(call));
+  activity.openEdits = activity.openEdits.filter(({ call }) => pendingCalls.has(call));
 }

@@ -18,7 +18,7 @@ const NOISE = [
 ];
 
 /** Signs of an error, strongest first. The first line with the strongest sign wins. */
-const SIGNS = [
+const ERROR_PATTERNS = [
   // A problem with the environment explains any failed assertions that follow.
   /\bE(?:CONN[A-Z]+|ADDRINUSE|ACCES|NOSPC|NOTFOUND|TIMEDOUT)\b|(?:command|\d: \S+:) not found|[Cc]onnection refused|Cannot find (?:module|package)|No module named|No space left/,
   /^(?:E {2,}\S|(?:[\w.$:]{0,80}(?:Error|Exception)(?: \[\w+\])?|error(?:\[\w+\])?|ERROR|fatal|FATAL|panic): \S)|\berror (?:TS|CS)\d+|\d: (?:fatal )?error\b|^\d+:\d+ +error /,
@@ -38,20 +38,20 @@ const INTRODUCTION = /^\S+ \S+ .+:$/;
  */
 export function findErrorLine(output: readonly string[]): string | null {
   const candidates = cleanLines(output).filter((line) => !NOISE.some((noise) => noise.test(line)));
-  for (const sign of SIGNS) {
-    const at = candidates.findIndex((line) => sign.test(line));
-    const line = candidates[at];
+  for (const pattern of ERROR_PATTERNS) {
+    const index = candidates.findIndex((line) => pattern.test(line));
+    const line = candidates[index];
     if (line === undefined) continue;
-    return shorten(CONTINUES.test(line) ? `${line} ${candidates[at + 1] ?? ''}` : line);
+    return toExcerpt(CONTINUES.test(line) ? `${line} ${candidates[index + 1] ?? ''}` : line);
   }
   const isQuotable = (line: string): boolean =>
     candidates.length === 1 ? line.includes(' ') : INTRODUCTION.test(line);
-  return shorten(candidates.find(isQuotable));
+  return toExcerpt(candidates.find(isQuotable));
 }
 
 /** For tools other than commands, whose errors begin with what matters. */
 export function findFirstLine(output: readonly string[]): string | null {
-  return shorten(cleanLines(output)[0]);
+  return toExcerpt(cleanLines(output)[0]);
 }
 
 function cleanLines(output: readonly string[]): string[] {
@@ -66,7 +66,7 @@ export function isFrame(line: string): boolean {
   return FRAME.test(line);
 }
 
-function shorten(line: string | undefined): string | null {
+function toExcerpt(line: string | undefined): string | null {
   if (line === undefined) return null;
   const text = line
     .replace(/^E {2,}/, '')

@@ -22,12 +22,17 @@ import { findResultDiff, findShellDiffs, MAX_PARTS } from './result-diffs.js';
 import { FILE_MEMBERS } from './texts.js';
 import { findToolAction } from './tools.js';
 
-const BEFORE = ['old_string', 'oldString', 'old_str', 'old_text', 'oldText'];
-const AFTER = ['new_string', 'newString', 'new_str', 'new_text', 'newText', 'new_source'];
-const CONTENT = ['content', 'contents', 'file_text'];
-const EVERY_MATCH = ['replace_all', 'replaceAll', 'allow_multiple'];
+const OLD_TEXT_FIELDS = ['old_string', 'oldString', 'old_str', 'old_text', 'oldText'];
+const NEW_TEXT_FIELDS = ['new_string', 'newString', 'new_str', 'new_text', 'newText', 'new_source'];
+const CONTENT_FIELDS = ['content', 'contents', 'file_text'];
+const REPLACE_ALL_FIELDS = ['replace_all', 'replaceAll', 'allow_multiple'];
 /** The input fields that hold an edit's text. */
-export const EDIT_MEMBERS: readonly string[] = [...BEFORE, ...AFTER, ...CONTENT, 'edits'];
+export const EDIT_MEMBERS: readonly string[] = [
+  ...OLD_TEXT_FIELDS,
+  ...NEW_TEXT_FIELDS,
+  ...CONTENT_FIELDS,
+  'edits',
+];
 const CHANGES = ['added', 'modified', 'deleted'] as const;
 /**
  * A patch is either a tool's whole input or part of an `apply_patch` command. Without the
@@ -54,12 +59,12 @@ export function findFileDiffs(
   const action = findToolAction(tool);
   if (action !== 'edit' && action !== 'command') return [];
   const shared = readSharedDiffs(result);
-  if (shared.length === 0) return readOwnDiffs(tool, input, result).map(withCounts);
+  if (shared.length === 0) return readNativeDiffs(tool, input, result).map(withCounts);
   // A single-file edit's result doesn't have to repeat the path.
   return shared.map((diff) => (diff.path === '' ? { ...diff, path: findPath(input) ?? '' } : diff));
 }
 
-function readOwnDiffs(
+function readNativeDiffs(
   tool: string,
   input: JsonValue | undefined,
   result: JsonValue | undefined,
@@ -76,7 +81,7 @@ function readOwnDiffs(
   const path = findPath(input);
   if (path === undefined || path === '') return [];
   if (/^delete/i.test(tool)) return [{ path, change: 'deleted', form: 'unlisted', hunks: [] }];
-  const isNew = saysCreated(result);
+  const isNew = isCreationResult(result);
   const text = findResultDiff(result) ?? readInput(input, isNew);
   return [{ path, change: isNew ? 'added' : 'modified', ...text }];
 }
@@ -85,7 +90,7 @@ function withCounts(diff: FileDiff): CountedDiff {
   return { ...diff, ...countLines(diff.hunks) };
 }
 
-function saysCreated(result: JsonValue | undefined): boolean {
+function isCreationResult(result: JsonValue | undefined): boolean {
   return (
     memberAt(result, 'type') === 'create' ||
     memberAt(result, 'returnDisplay', 'isNewFile') === true ||
@@ -111,7 +116,7 @@ export function isShellEdit(tool: string, input: JsonValue | undefined): boolean
 }
 
 function readInput(input: JsonValue | undefined, isNew: boolean): DiffText {
-  const content = findString(input, ...CONTENT, ...(isNew ? AFTER : []));
+  const content = findString(input, ...CONTENT_FIELDS, ...(isNew ? NEW_TEXT_FIELDS : []));
   if (content !== undefined) {
     const hunks = compareFiles('', content);
     if (isNew) return { form: 'exact', hunks };
@@ -119,18 +124,23 @@ function readInput(input: JsonValue | undefined, isNew: boolean): DiffText {
     return { form: 'excerpt', hunks: hunks.map((hunk) => ({ ...hunk, newStart: null })) };
   }
 
-  const listed = elementsOf(memberAt(input, 'edits')).slice(0, MAX_PARTS);
-  const edits = [input, ...listed].filter((edit) => findString(edit, ...AFTER) !== undefined);
+  const nestedEdits = elementsOf(memberAt(input, 'edits')).slice(0, MAX_PARTS);
+  const edits = [input, ...nestedEdits].filter(
+    (edit) => findString(edit, ...NEW_TEXT_FIELDS) !== undefined,
+  );
   if (edits.length === 0) return { form: 'unlisted', hunks: [] };
   const hunks = edits.map((edit) =>
-    compareTexts(findString(edit, ...BEFORE) ?? '', findString(edit, ...AFTER) ?? ''),
+    compareTexts(
+      findString(edit, ...OLD_TEXT_FIELDS) ?? '',
+      findString(edit, ...NEW_TEXT_FIELDS) ?? '',
+    ),
   );
   return { form: edits.some(replacesAll) ? 'replace-all' : 'replace', hunks };
 }
 
 function replacesAll(edit: JsonValue | undefined): boolean {
   const expected = numberAt(edit, 'expected_replacements') ?? 1;
-  return expected > 1 || EVERY_MATCH.some((name) => memberAt(edit, name) === true);
+  return expected > 1 || REPLACE_ALL_FIELDS.some((name) => memberAt(edit, name) === true);
 }
 
 /** Reads the `diffs` field of a result or of `x.*.tool.diffs`. */
@@ -142,8 +152,8 @@ export function readSharedDiffs(result: JsonValue | undefined): CountedDiff[] {
 
 function readSharedDiff(diff: JsonValue, previous: JsonValue | undefined): CountedDiff {
   const text = ownString(diff, 'diff');
-  const { form: checked, hunks } = parseUnifiedDiff(text ?? '');
-  const read = {
+  const { form: parsedForm, hunks } = parseUnifiedDiff(text ?? '');
+  const fields = {
     path: ownString(diff, 'path') ?? '',
     change: CHANGES.find((change) => change === memberAt(diff, 'change')) ?? 'modified',
     from: ownString(diff, 'from'),
@@ -152,15 +162,15 @@ function readSharedDiff(diff: JsonValue, previous: JsonValue | undefined): Count
     linesAdded: numberAt(diff, 'added') ?? 0,
     linesRemoved: numberAt(diff, 'removed') ?? 0,
   };
-  if (text === undefined) return { ...read, form: 'secret' };
-  const stated = DIFF_FORMS.find((form) => form === memberAt(diff, 'form'));
-  if (stated === undefined) return readOlderDiff(read, previous);
-  const isWhole = checked === 'exact' && (text === '' || text.endsWith('\n'));
-  return { ...read, form: isWhole ? stated : 'cut' };
+  if (text === undefined) return { ...fields, form: 'secret' };
+  const declaredForm = DIFF_FORMS.find((form) => form === memberAt(diff, 'form'));
+  if (declaredForm === undefined) return readLegacyDiff(fields, previous);
+  const isWhole = parsedForm === 'exact' && (text === '' || text.endsWith('\n'));
+  return { ...fields, form: isWhole ? declaredForm : 'cut' };
 }
 
 /** Stored Events are never rewritten, and older ones have neither `form` nor `from`. */
-function readOlderDiff(
+function readLegacyDiff(
   diff: Omit<CountedDiff, 'form'>,
   previous: JsonValue | undefined,
 ): CountedDiff {

@@ -33,19 +33,19 @@ interface Track<Row> {
  * @param edits in chronological order
  */
 export function groupByFile<Row extends FileEdit>(edits: readonly Row[]): FileHistory<Row>[] {
-  const histories = follow(edits).flatMap(toHistory);
+  const histories = trackFiles(edits).flatMap(toHistory);
   const order = new Map(edits.map((edit, index) => [edit, index]));
-  return [...groupBy(histories, ({ path }) => path)].flatMap(([path, same]) => {
-    if (same.length === 1) return same;
-    const all = same.flatMap((history) => history.edits);
-    all.sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0));
-    const oldPath = same.find((history) => history.oldPath !== null)?.oldPath ?? null;
+  return [...groupBy(histories, ({ path }) => path)].flatMap(([path, group]) => {
+    if (group.length === 1) return group;
+    const mergedEdits = group.flatMap((history) => history.edits);
+    mergedEdits.sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0));
+    const oldPath = group.find((history) => history.oldPath !== null)?.oldPath ?? null;
     const change = oldPath === null ? 'modified' : 'renamed';
-    return { path, oldPath, change, edits: all, isMixed: true };
+    return { path, oldPath, change, edits: mergedEdits, isMixed: true };
   });
 }
 
-function follow<Row extends FileEdit>(edits: readonly Row[]): Track<Row>[] {
+function trackFiles<Row extends FileEdit>(edits: readonly Row[]): Track<Row>[] {
   const tracks: Track<Row>[] = [];
   const byPath = new Map<string, Track<Row>>();
 
@@ -63,8 +63,9 @@ function follow<Row extends FileEdit>(edits: readonly Row[]): Track<Row>[] {
     if (overwritten !== undefined) overwritten.path = null;
     track.path = edit.change === 'deleted' ? null : edit.path;
     // Keep a deleted file at its original path, where a new file would be its next version.
-    const place = track.path ?? track.first;
-    if (place !== null && (track.path !== null || !byPath.has(place))) byPath.set(place, track);
+    const lookupPath = track.path ?? track.first;
+    if (lookupPath !== null && (track.path !== null || !byPath.has(lookupPath)))
+      byPath.set(lookupPath, track);
   }
   return tracks;
 }

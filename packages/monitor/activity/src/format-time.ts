@@ -51,12 +51,12 @@ const UNITS = [
 
 /** Returns a duration in its two largest units: `4m 10s`, `2h`, `3d 4h`. */
 export function formatDuration(ms: number, units = 2): string {
-  const whole = Math.round(ms / 1000) * 1000;
-  const first = UNITS.findIndex(([, size]) => whole >= size);
+  const roundedMs = Math.round(ms / 1000) * 1000;
+  const first = UNITS.findIndex(([, size]) => roundedMs >= size);
   if (first < 0) return '0s';
   const parts = UNITS.slice(first, first + units).map(([unit, size], index) => {
-    const larger = UNITS[first + index - 1]?.[1] ?? Infinity;
-    const count = Math.floor((whole % larger) / size);
+    const largerUnitMs = UNITS[first + index - 1]?.[1] ?? Infinity;
+    const count = Math.floor((roundedMs % largerUnitMs) / size);
     return count === 0 ? '' : `${count}${unit}`;
   });
   return parts.join(' ').trim();

@@ -29,7 +29,7 @@ export interface GitAction extends Pick<ShellCommand, 'setsStatus'> {
 type Effect = Pick<GitAction, 'effect' | 'takes' | 'paths'> & Partial<Pick<GitAction, 'isVague'>>;
 
 /** A working folder. After `cd "$DIR"`, the one before is our best guess. */
-interface Place {
+interface WorkingFolder {
   readonly folder: string | null;
   readonly isGuessed: boolean;
 }
@@ -70,21 +70,24 @@ const ANY_PATH = ':/';
 /** Only the shell or Git could say which files such a path stands for. */
 const UNRESOLVED = /[$`?[{\n]|^:|\*.*\*/;
 
-const SUBCOMMANDS = new Map<string, (given: Arguments) => Effect[]>([
-  ['add', add],
-  ['stage', add],
-  ['commit', commit],
-  ['reset', reset],
-  ['restore', restore],
-  ['checkout', checkout],
-  ['switch', ({ has }) => when(has('-f', '--force', '--discard-changes'), discard(TRACKED, []))],
-  ['stash', stash],
-  ['clean', clean],
-  ['rm', removeTracked],
+const SUBCOMMANDS = new Map<string, (parsedArgs: Arguments) => Effect[]>([
+  ['add', planAdd],
+  ['stage', planAdd],
+  ['commit', planCommit],
+  ['reset', planReset],
+  ['restore', planRestore],
+  ['checkout', planCheckout],
+  [
+    'switch',
+    ({ has }) => includeIf(has('-f', '--force', '--discard-changes'), discard(TRACKED, [])),
+  ],
+  ['stash', planStash],
+  ['clean', planClean],
+  ['rm', planGitRemove],
   ['status', ({ paths }) => [{ effect: 'status', takes: ANY_CHANGE, paths }]],
 ]);
 
-function when<T>(condition: boolean, value: T): T[] {
+function includeIf<T>(condition: boolean, value: T): T[] {
   return condition ? [value] : [];
 }
 
@@ -92,15 +95,15 @@ function discard(takes: readonly GitChange[], paths: readonly string[]): Effect 
   return { effect: 'discard', takes, paths };
 }
 
-function add({ has, paths }: Arguments): Effect[] {
+function planAdd({ has, paths }: Arguments): Effect[] {
   if (has('-n', '-N', '--intent-to-add')) return [];
   const isTrackedOnly = has('-u', '--update', '-p', '--patch');
   const takes: GitChange[] = isTrackedOnly ? ['unstaged'] : ['unstaged', 'untracked'];
   const takesAny = paths.length > 0 || isTrackedOnly || has('-A', '--all');
-  return when(takesAny, { effect: 'stage', takes, paths });
+  return includeIf(takesAny, { effect: 'stage', takes, paths });
 }
 
-function commit({ has, paths }: Arguments): Effect[] {
+function planCommit({ has, paths }: Arguments): Effect[] {
   const takes = paths.length > 0 || has('-a', '--all') ? TRACKED : (['staged'] as const);
   if (has('-i', '--include')) {
     return [
@@ -113,14 +116,18 @@ function commit({ has, paths }: Arguments): Effect[] {
   ];
 }
 
-function reset({ has, paths }: Arguments): Effect[] {
+function planReset({ has, paths }: Arguments): Effect[] {
   if (has('--hard')) return [discard(TRACKED, [])];
   if (has('--merge')) return [discard(['staged'], [])];
   const files = paths.filter((path) => path !== 'HEAD');
-  return when(!has('--soft', '--keep'), { effect: 'unstage', takes: ['staged'], paths: files });
+  return includeIf(!has('--soft', '--keep'), {
+    effect: 'unstage',
+    takes: ['staged'],
+    paths: files,
+  });
 }
 
-function restore({ has, paths }: Arguments): Effect[] {
+function planRestore({ has, paths }: Arguments): Effect[] {
   if (paths.length === 0) return [];
   const isStaged = has('-S', '--staged');
   if (isStaged && !has('-W', '--worktree')) {
@@ -130,7 +137,7 @@ function restore({ has, paths }: Arguments): Effect[] {
 }
 
 /** Without `--`, the first word is either a revision or a path. */
-function checkout({ has, before, after }: Arguments): Effect[] {
+function planCheckout({ has, before, after }: Arguments): Effect[] {
   if (after.length > 0) return [discard(before.length > 0 ? TRACKED : ['unstaged'], after)];
   if (before.length > 1) return [discard(TRACKED, before)];
   if (has('-f', '--force')) return [discard(TRACKED, [])];
@@ -139,74 +146,75 @@ function checkout({ has, before, after }: Arguments): Effect[] {
   return [{ ...discard(['unstaged'], before), isVague: !before[0]?.startsWith('.') }];
 }
 
-function stash({ has, before: [action = 'push', ...rest], after }: Arguments): Effect[] {
+function planStash({ has, before: [action = 'push', ...rest], after }: Arguments): Effect[] {
   if (action !== 'push' && action !== 'save') return [];
   const takes: GitChange[] = [
-    ...when(!has('-k', '--keep-index'), 'staged' as const),
-    ...when(!has('-S', '--staged'), 'unstaged' as const),
-    ...when(has('-u', '--include-untracked', '-a', '--all'), 'untracked' as const),
+    ...includeIf(!has('-k', '--keep-index'), 'staged' as const),
+    ...includeIf(!has('-S', '--staged'), 'unstaged' as const),
+    ...includeIf(has('-u', '--include-untracked', '-a', '--all'), 'untracked' as const),
   ];
   // The words after `save` are its message.
   return [{ effect: 'stash', takes, paths: action === 'save' ? [] : [...rest, ...after] }];
 }
 
 /** With `-X` it takes only ignored files, and we can't tell which those are. */
-function clean({ has, paths }: Arguments): Effect[] {
+function planClean({ has, paths }: Arguments): Effect[] {
   const effect = discard(['untracked'], paths.length === 0 ? ['.'] : paths);
-  return when(!has('-n'), { ...effect, isVague: has('-X', '-e', '--exclude') });
+  return includeIf(!has('-n'), { ...effect, isVague: has('-X', '-e', '--exclude') });
 }
 
-function remove({ has, paths }: Arguments): Effect[] {
+function planRemove({ has, paths }: Arguments): Effect[] {
   // One unknown path says nothing about the others.
-  const known = paths.flatMap(expand).filter((path) => path !== '' && isResolved(path));
-  return when(known.length > 0 && !has('-i'), {
+  const resolvedPaths = paths
+    .flatMap(expandBraces)
+    .filter((path) => path !== '' && isResolved(path));
+  return includeIf(resolvedPaths.length > 0 && !has('-i'), {
     effect: 'remove',
     takes: ['untracked'],
-    paths: known,
+    paths: resolvedPaths,
   });
 }
 
 /** Without `--force`, Git refuses to remove a file that has changes. */
-function removeTracked(given: Arguments): Effect[] {
-  const { has, paths } = given;
+function planGitRemove(parsedArgs: Arguments): Effect[] {
+  const { has, paths } = parsedArgs;
   if (has('-n', '--cached') || paths.length === 0) return [];
-  return [...when(has('-f', '--force'), discard(TRACKED, paths)), ...remove(given)];
+  return [...includeIf(has('-f', '--force'), discard(TRACKED, paths)), ...planRemove(parsedArgs)];
 }
 
 /** Returns what a command line would do, in order, when run in the folder `start`. */
 export function planGit(commands: readonly ShellCommand[], start: string | null): GitAction[] {
   const actions: GitAction[] = [];
   let canHaveFailed = false;
-  for (const [command, place] of followFolders(commands, start)) {
+  for (const [command, cwd] of followFolders(commands, start)) {
     const { isConditional, setsStatus } = command;
     const alwaysRuns = !isConditional || !canHaveFailed;
-    actions.push(
-      ...readCommand(command, place).map((each) => ({ ...each, setsStatus, alwaysRuns })),
-    );
+    actions.push(...readCommand(command, cwd).map((each) => ({ ...each, setsStatus, alwaysRuns })));
     canHaveFailed ||= !isIncidental(command);
   }
   return actions.slice(0, MAX_ACTIONS);
 }
 
-function readCommand({ words, document }: ShellCommand, current: Place) {
+function readCommand({ words, document }: ShellCommand, current: WorkingFolder) {
   const [program, ...rest] =
     words[0] === 'xargs' ? [...skipFlags(words.slice(1), XARGS_VALUE_FLAG), ANY_PATH] : words;
-  if (program === 'rm') return remove(readArguments(rest)).map((each) => locate(each, current));
+  if (program === 'rm')
+    return planRemove(readArguments(rest)).map((each) => resolveEffectPaths(each, current));
   if (program !== 'git') return [];
 
   const [name = '', ...args] = skipFlags(rest, GIT_FLAGS);
-  const place = followGitFlags(rest.slice(0, -args.length - 1), current);
-  const given = readArguments(args, VALUE_LETTERS.get(name));
-  if (given.has('--dry-run', '--help', '-h')) return [];
-  return (SUBCOMMANDS.get(name)?.(given) ?? []).map((each) => ({
-    ...locate(each, place),
-    ...(given.has('-p', '--patch', '--interactive') && { isVague: true }),
-    ...(each.effect === 'commit' && { title: findSubject(given, document?.firstLine) }),
+  const cwd = followGitFlags(rest.slice(0, -args.length - 1), current);
+  const parsedArgs = readArguments(args, VALUE_LETTERS.get(name));
+  if (parsedArgs.has('--dry-run', '--help', '-h')) return [];
+  return (SUBCOMMANDS.get(name)?.(parsedArgs) ?? []).map((each) => ({
+    ...resolveEffectPaths(each, cwd),
+    ...(parsedArgs.has('-p', '--patch', '--interactive') && { isVague: true }),
+    ...(each.effect === 'commit' && { title: findSubject(parsedArgs, document?.firstLine) }),
   }));
 }
 
-function locate(effect: Effect, { folder, isGuessed }: Place) {
-  const paths = effect.paths.slice(0, MAX_PATHS + 1).flatMap(expand);
+function resolveEffectPaths(effect: Effect, { folder, isGuessed }: WorkingFolder) {
+  const paths = effect.paths.slice(0, MAX_PATHS + 1).flatMap(expandBraces);
   if (paths.length > MAX_PATHS || !paths.every(isResolved)) {
     return { ...effect, folder, paths: [], isVague: true };
   }
@@ -230,33 +238,36 @@ function findSubject({ get }: Arguments, documentLine: string | undefined): stri
 function followFolders(
   commands: readonly ShellCommand[],
   folder: string | null,
-): [command: ShellCommand, place: Place][] {
+): [command: ShellCommand, cwd: WorkingFolder][] {
   const start = { folder, isGuessed: false };
-  const moves: { readonly subshell: string; readonly place: Place }[] = [];
+  const moves: { readonly subshell: string; readonly cwd: WorkingFolder }[] = [];
   return commands.map((command) => {
     const { words, subshell = '' } = command;
     const [program, ...args] = words;
     const earlier = moves.filter((move) => subshell.startsWith(move.subshell));
-    const [place = start, previous = start] = earlier.map((move) => move.place).reverse();
+    const [cwd = start, previous = start] = earlier.map((move) => move.cwd).reverse();
     if (program === 'popd' || (program === 'cd' && args[0] === '-')) {
-      moves.push({ subshell, place: previous });
+      moves.push({ subshell, cwd: previous });
     } else if (program === 'cd' || program === 'pushd') {
-      moves.push({ subshell, place: moveTo(skipFlags(args)[0], place) });
+      moves.push({ subshell, cwd: changeFolder(skipFlags(args)[0], cwd) });
     }
-    return [command, place];
+    return [command, cwd];
   });
 }
 
-function followGitFlags(flags: readonly string[], start: Place): Place {
-  return flags.reduce((place, word, index) => {
-    if (word === '-C' || word === '--work-tree') return moveTo(flags[index + 1], place);
+function followGitFlags(flags: readonly string[], start: WorkingFolder): WorkingFolder {
+  return flags.reduce((cwd, word, index) => {
+    if (word === '-C' || word === '--work-tree') return changeFolder(flags[index + 1], cwd);
     return word.startsWith('--work-tree=')
-      ? moveTo(word.slice(word.indexOf('=') + 1), place)
-      : place;
+      ? changeFolder(word.slice(word.indexOf('=') + 1), cwd)
+      : cwd;
   }, start);
 }
 
-function moveTo(path: string | undefined, { folder, isGuessed }: Place): Place {
+function changeFolder(
+  path: string | undefined,
+  { folder, isGuessed }: WorkingFolder,
+): WorkingFolder {
   if (path === undefined || !isResolved(path)) return { folder, isGuessed: true };
   return {
     folder: resolvePath(path, folder).slice(0, MAX_TEXT_CHARS),
@@ -276,11 +287,14 @@ function readArguments(words: readonly string[], valueLetters = ''): Arguments {
   for (const word of rest) {
     if (!word.startsWith('-')) before.push(word);
     else {
-      const found = readFlags(word, valueLetters, () => rest.next().value);
-      for (const [name, value] of found) flags.set(name, flags.get(name) ?? value);
+      const wordFlags = readFlags(word, valueLetters, () => rest.next().value);
+      for (const [name, value] of wordFlags) flags.set(name, flags.get(name) ?? value);
     }
   }
-  const after = [...words.slice(end + 1), ...when(flags.has('--pathspec-from-file'), ANY_PATH)];
+  const after = [
+    ...words.slice(end + 1),
+    ...includeIf(flags.has('--pathspec-from-file'), ANY_PATH),
+  ];
   return {
     has: (...names) => names.some((name) => flags.has(name)),
     get: (...names) => names.map((name) => flags.get(name)).find(Boolean),
@@ -310,7 +324,7 @@ function readFlags(word: string, valueLetters: string, next: () => string | unde
 }
 
 /** Expands one pair of braces, as in `src/{a,b}.ts`. */
-function expand(path: string): string[] {
+function expandBraces(path: string): string[] {
   const [, start = '', list = '', end = ''] = /^([^{$]*)\{([^{}]*)\}([^{]*)$/.exec(path) ?? [];
   if (!list.includes(',') || path.length > MAX_PATH_CHARS) return [path];
   return list.split(',').map((part) => start + part + end);

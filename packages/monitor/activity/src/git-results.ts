@@ -3,14 +3,14 @@ import { type GitAction, toSubject } from './git-commands.js';
 import type { Commit } from './rows.js';
 import type { Exit } from './test-runs.js';
 
-export type SeenCommit = Pick<Commit, 'ref' | 'branch' | 'title'>;
+export type ParsedCommit = Pick<Commit, 'ref' | 'branch' | 'title'>;
 
 /** What the output of a command line says about its actions. */
 export interface GitOutput {
   /** The subjects of the commits that Git has announced. */
   readonly announced: readonly (string | null)[];
   /** The line's own commits, as `git log --oneline` shows them. */
-  readonly logged: readonly SeenCommit[];
+  readonly logged: readonly ParsedCommit[];
   readonly hasError: boolean;
   readonly isClean: boolean;
 }
@@ -25,14 +25,14 @@ const ERROR =
   /^(?:fatal|error|rm): (?!failed to push)|\bcd:|no matches found|^nothing (?:added )?to commit|^no changes added to commit/;
 
 /** Returns the commits that Git has announced. */
-export function findCommits(
+export function parseCommits(
   output: readonly string[],
   pattern: RegExp = COMMIT_LINE,
-): SeenCommit[] {
-  const found = output
+): ParsedCommit[] {
+  const matches = output
     .map((line) => pattern.exec(line)?.groups)
     .filter((each) => each !== undefined);
-  return found.slice(0, MAX_COMMITS).map(({ hash, branch, title }) => ({
+  return matches.slice(0, MAX_COMMITS).map(({ hash, branch, title }) => ({
     ref: hash ?? null,
     branch: branch ?? null,
     title: toSubject(title),
@@ -42,9 +42,9 @@ export function findCommits(
 export function readGitOutput(actions: readonly GitAction[], output: readonly string[]): GitOutput {
   // Further down the log, the same subject would belong to an older commit.
   const commits = actions.filter(({ effect }) => effect === 'commit');
-  const log = findCommits(output, LOG_LINE).slice(0, commits.length);
+  const log = parseCommits(output, LOG_LINE).slice(0, commits.length);
   return {
-    announced: findCommits(output).map(({ title }) => title),
+    announced: parseCommits(output).map(({ title }) => title),
     logged: commits.flatMap(({ title }) => log.find((commit) => commit.title === title) ?? []),
     hasError: output.some((line) => ERROR.test(line)),
     isClean: output.includes('nothing to commit, working tree clean'),
@@ -52,7 +52,7 @@ export function readGitOutput(actions: readonly GitAction[], output: readonly st
 }
 
 /** Merges the findings from two consecutive parts of the output. */
-export function joinGitOutputs(a: GitOutput, b: GitOutput): GitOutput {
+export function mergeGitOutputs(a: GitOutput, b: GitOutput): GitOutput {
   return {
     announced: [...a.announced, ...b.announced].slice(0, MAX_COMMITS),
     logged: b.logged.length > 0 ? b.logged : a.logged,
@@ -62,7 +62,7 @@ export function joinGitOutputs(a: GitOutput, b: GitOutput): GitOutput {
 }
 
 /** Returns the actions that have taken effect. */
-export function judgeGit(
+export function confirmGitActions(
   actions: readonly GitAction[],
   output: GitOutput,
   exit: Exit,
@@ -81,12 +81,14 @@ export function judgeGit(
   });
 }
 
-/** Returns the commits that {@link judgeGit} confirmed but Git didn't announce. */
+/** Returns the commits that {@link confirmGitActions} confirmed but Git didn't announce. */
 export function findQuietCommits(
-  done: readonly GitAction[],
+  confirmedActions: readonly GitAction[],
   { announced, logged }: GitOutput,
-): SeenCommit[] {
-  const titles = done.filter(({ effect }) => effect === 'commit').map(({ title }) => title ?? null);
+): ParsedCommit[] {
+  const titles = confirmedActions
+    .filter(({ effect }) => effect === 'commit')
+    .map(({ title }) => title ?? null);
   return titles
     .filter((title) => !announced.includes(title))
     .slice(0, Math.max(0, titles.length - announced.length))

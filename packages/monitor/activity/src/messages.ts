@@ -6,7 +6,7 @@ import { type Step, stringAt } from './activity.js';
 import { findString } from './payloads.js';
 import type { Call, Message } from './rows.js';
 import { findSubagentId } from './subagents.js';
-import { notePrompt } from './title.js';
+import { updateFirstPrompt } from './title.js';
 import { findToolAction } from './tools.js';
 import { findTurn } from './turns.js';
 
@@ -32,7 +32,7 @@ export function addAgentMessage(step: Step): void {
 /** Handles `x.*.message.submitted`, a prompt that the user typed during a turn. */
 export function addPrompt(step: Step): void {
   addText(step, 'prompt');
-  notePrompt(step, findMessageText(step.data));
+  updateFirstPrompt(step, findMessageText(step.data));
 }
 
 /** Handles Events whose `summary` is an answer. Several of them can repeat the same answer. */

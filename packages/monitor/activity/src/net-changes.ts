@@ -11,7 +11,7 @@ import { type LineCounts, sumLines } from './patches.js';
 import { isWithin } from './paths.js';
 import type { Call, Edit, Work } from './rows.js';
 
-const MAX_KNOWN_FILES = 20_000;
+const MAX_CACHED_FILES = 20_000;
 const MAX_REMOVED_PATHS = 1000;
 /** A session with more edits is recounted only between turns. */
 const MAX_LIVE_EDITS = 2000;
@@ -51,24 +51,27 @@ export function isScratch(activity: SessionActivity, path: string): boolean {
   if (folder === null || name.includes('/../')) return false;
   if (!TEMPORARY.test(name) && !AGENT_NOTES.test(name)) return false;
   const roots = [project, worktree, folder, ...earlierFolders];
-  return !roots.some((root) => root && !HOME.test(root) && isWithin(unalias(path), unalias(root)));
+  return !roots.some(
+    (root) =>
+      root && !HOME.test(root) && isWithin(stripPrivatePrefix(path), stripPrivatePrefix(root)),
+  );
 }
 
 /** On macOS, `/tmp` and `/var` are links into `/private`. */
-function unalias(path: string): string {
+function stripPrivatePrefix(path: string): string {
   return path.replace(/^\/private(?=\/)/, '');
 }
 
 /** Returns the completed edits, in the order that their calls ended. */
 export function listEdits({ edits, calls }: ChangeRows): DoneEdit[] {
   const byNumber = new Map(calls.map((call) => [call.number, call]));
-  const done = edits.flatMap((edit) => {
+  const completedEdits = edits.flatMap((edit) => {
     const call = byNumber.get(edit.call);
     if (call?.outcome !== 'completed') return [];
     const { turn, tool, startEvent, endEvent } = call;
     return { ...edit, turn, tool, startEvent, endEvent };
   });
-  return done.sort((a, b) => compareMoments(a, b) || a.number - b.number);
+  return completedEdits.sort((a, b) => compareMoments(a, b) || a.number - b.number);
 }
 
 /** Groups edits by file, without scratch files, or new ones that one of the calls removed again. */
@@ -89,9 +92,9 @@ export function listChangedFiles(
     .sort((a, b) => a.call - b.call)
     .slice(0, MAX_REMOVED_PATHS);
 
-  return groupByFile(edits).filter(({ path, oldPath, change, edits: own }) => {
+  return groupByFile(edits).filter(({ path, oldPath, change, edits: fileEdits }) => {
     if (isScratch(activity, path) && isScratch(activity, oldPath ?? path)) return false;
-    const last = own.at(-1);
+    const last = fileEdits.at(-1);
     if (change !== 'added' || last === undefined) return true;
     return !removals.some(
       (removal) => compareMoments(removal, last) > 0 && coversFile(removal, path),
@@ -100,14 +103,14 @@ export function listChangedFiles(
 }
 
 /** Marks the counts as outdated for the session, and for this turn and later ones. */
-export function outdateCounts({ ledger, edits }: SessionActivity, turn: number | null): void {
+export function invalidateCounts({ ledger, edits }: SessionActivity, turn: number | null): void {
   if (edits > 0) ledger.uncountedFrom = Math.min(ledger.uncountedFrom ?? Infinity, turn ?? 0);
 }
 
-/** Calls {@link outdateCounts} if the row is a call that edited or removed files. */
-export function noteChangedFiles(activity: SessionActivity, { kind, row }: Change): void {
+/** Calls {@link invalidateCounts} if the row is a call that edited or removed files. */
+export function invalidateCountsForRow(activity: SessionActivity, { kind, row }: Change): void {
   if (kind !== 'call' || row.outcome === 'running') return;
-  if ((row.linesAdded ?? row.removed) !== null) outdateCounts(activity, row.turn);
+  if ((row.linesAdded ?? row.removed) !== null) invalidateCounts(activity, row.turn);
 }
 
 /** Whether it's time for {@link ChangeCounter.count}. */
@@ -119,15 +122,15 @@ export function needsCount({ ledger, edits, recentTurns }: SessionActivity): boo
 /** Counts the net changes of one store's sessions. It rereads only the files with new edits. */
 export class ChangeCounter {
   /** Null for a file whose edits cancel out. */
-  readonly #known = new BoundedMap<LineCounts | null>(MAX_KNOWN_FILES);
+  readonly #cache = new BoundedMap<LineCounts | null>(MAX_CACHED_FILES);
 
   /** Updates an activity's counts, and returns the new counts for its turns by `number`. */
   *count(activity: SessionActivity, rows: ChangeRows): Reading<Map<number, ChangeCounts>> {
     const { ledger, recentTurns } = activity;
     const reader = new DiffReader();
     const edits = listEdits(rows);
-    const all = listChangedFiles(activity, edits, rows.calls);
-    Object.assign(activity, yield* this.#sum(activity, all, reader));
+    const sessionFiles = listChangedFiles(activity, edits, rows.calls);
+    Object.assign(activity, yield* this.#sum(activity, sessionFiles, reader));
 
     const turns = new Map<number, ChangeCounts>();
     const editsByTurn = groupBy(edits, ({ turn }) => turn);
@@ -146,12 +149,12 @@ export class ChangeCounter {
     files: readonly FileHistory<DoneEdit>[],
     reader: DiffReader,
   ): Reading<ChangeCounts> {
-    const counted: LineCounts[] = [];
+    const fileCounts: LineCounts[] = [];
     for (const file of files) {
       const counts = yield* this.#countFile(source, file, reader);
-      if (counts !== null) counted.push(counts);
+      if (counts !== null) fileCounts.push(counts);
     }
-    return { changedFiles: counted.length, ...sumLines(counted) };
+    return { changedFiles: fileCounts.length, ...sumLines(fileCounts) };
   }
 
   *#countFile(
@@ -168,11 +171,11 @@ export class ChangeCounter {
       .flatMap(({ endEvent, diffEvent }) => [endEvent, diffEvent])
       .filter(Boolean);
     const key = JSON.stringify([source, ends, events.length, sums, file.change, file.isMixed]);
-    if (!this.#known.has(key)) {
+    if (!this.#cache.has(key)) {
       if (reader.effort > MAX_EFFORT) return sums;
       const net = yield* reader.combine(file);
-      this.#known.set(key, net && sumLines([net]));
+      this.#cache.set(key, net && sumLines([net]));
     }
-    return this.#known.get(key) ?? null;
+    return this.#cache.get(key) ?? null;
   }
 }

@@ -46,9 +46,9 @@ function isCreation({ change, from }: FileDiff): boolean {
 
 class Replay {
   /** The original file, up to the last line that an edit has touched. */
-  readonly #before: Line[] = [];
+  readonly #original: Line[] = [];
   /** The current file, up to the same point. Undefined after an edit that couldn't be placed. */
-  #now: Line[] | undefined = [];
+  #current: Line[] | undefined = [];
   /** Whether these lists reach the end of their file. */
   #hasOldEnd: boolean;
   #hasEnd: boolean;
@@ -57,7 +57,7 @@ class Replay {
   #isDedented = false;
   #replayedLines = 0;
   /** The lines that edits have added. */
-  readonly #added = new Set<string>();
+  readonly #addedLines = new Set<string>();
 
   constructor(isNew: boolean) {
     this.#hasOldEnd = isNew;
@@ -65,20 +65,23 @@ class Replay {
   }
 
   apply(diff: FileDiff): void {
-    this.#replayedLines += this.#now?.length ?? 0;
+    this.#replayedLines += this.#current?.length ?? 0;
     if (diff.change === 'deleted') this.#delete(diff);
     else if (diff.form === 'write' || isCreation(diff)) this.#write(diff);
-    else this.#now = this.#edit(diff);
+    else this.#current = this.#edit(diff);
   }
 
   compare(): DiffText | undefined {
-    const now = this.#now;
-    if (now === undefined) return undefined;
-    const before = this.#before;
+    const current = this.#current;
+    if (current === undefined) return undefined;
+    const before = this.#original;
     if (this.#isReplaced && !(this.#hasOldEnd && before.every(isKnown))) {
-      return { form: 'write', hunks: compareVersions([], now) };
+      return { form: 'write', hunks: compareVersions([], current) };
     }
-    return { form: this.#isDedented ? 'dedented' : 'exact', hunks: compareVersions(before, now) };
+    return {
+      form: this.#isDedented ? 'dedented' : 'exact',
+      hunks: compareVersions(before, current),
+    };
   }
 
   /** A deletion that lists the content also reveals the rest of the old file. */
@@ -96,107 +99,110 @@ class Replay {
   }
 
   #replace(lines: Line[] | undefined): void {
-    this.#now = lines;
+    this.#current = lines;
     this.#hasEnd = true;
     this.#isReplaced = true;
   }
 
   /** Returns the file after an edit, or undefined if the edit doesn't fit. */
   #edit({ form, hunks, linesBefore }: FileDiff): Line[] | undefined {
-    const now = this.#now;
-    if (now === undefined || this.#replayedLines > MAX_REPLAYED_LINES) return undefined;
-    if (linesBefore !== undefined && !this.#setLength(now, linesBefore)) return undefined;
-    if (form === 'exact') return this.#applyHunks(now, hunks);
-    if (form === 'dedented') return this.#applyHunks(now, this.#indent(now, hunks));
+    const current = this.#current;
+    if (current === undefined || this.#replayedLines > MAX_REPLAYED_LINES) return undefined;
+    if (linesBefore !== undefined && !this.#setLength(current, linesBefore)) return undefined;
+    if (form === 'exact') return this.#applyHunks(current, hunks);
+    if (form === 'dedented') return this.#applyHunks(current, this.#restoreIndent(current, hunks));
     if (form !== 'patch' && form !== 'replace' && form !== 'replace-all') return undefined;
 
     // Without line numbers, an edit can only be placed in a fully known file.
-    if (!this.#hasEnd || !now.every(isKnown)) return undefined;
-    this.#replayedLines += now.length * hunks.length;
+    if (!this.#hasEnd || !current.every(isKnown)) return undefined;
+    this.#replayedLines += current.length * hunks.length;
     if (this.#replayedLines > MAX_REPLAYED_LINES) return undefined;
-    const lines = now.map(textOf);
+    const lines = current.map(textOf);
     const text = hunks.reduce<string | undefined>(
       (file, hunk) => (file === undefined ? undefined : replaceText(file, hunk, form)),
       joinFile(lines),
     );
     if (text === undefined) return undefined;
-    return this.#applyHunks(now, toHunks(compareLines(lines, splitFile(text), String)));
+    return this.#applyHunks(current, toHunks(compareLines(lines, splitFile(text), String)));
   }
 
-  #setLength(now: Line[], length: number): boolean {
-    if (!this.#reach(now, length) || now.length !== length) return false;
+  #setLength(current: Line[], length: number): boolean {
+    if (!this.#extendTo(current, length) || current.length !== length) return false;
     this.#hasOldEnd ||= !this.#hasEnd;
     this.#hasEnd = true;
     return true;
   }
 
   /** Adds unknown lines to both versions. Returns false if the file can't be that long. */
-  #reach(now: Line[], length: number): boolean {
-    if (length > now.length && (this.#hasEnd || length > MAX_LINES)) return false;
-    while (now.length < length) {
+  #extendTo(current: Line[], length: number): boolean {
+    if (length > current.length && (this.#hasEnd || length > MAX_LINES)) return false;
+    while (current.length < length) {
       const line = {};
-      now.push(line);
-      this.#before.push(line);
+      current.push(line);
+      this.#original.push(line);
     }
     return true;
   }
 
   /** Restores the indentation that an agent has removed, from a line that is known. */
-  #indent(now: readonly Line[], hunks: readonly Hunk[]): readonly Hunk[] {
+  #restoreIndent(current: readonly Line[], hunks: readonly Hunk[]): readonly Hunk[] {
     const [indent] = hunks.flatMap((hunk) =>
       sideOf(readLines(hunk), '-').flatMap((text, index) => {
-        const known = now[(hunk.oldStart ?? 1) - 1 + index]?.text ?? '';
-        return text.trim() !== '' && known.endsWith(text) ? known.slice(0, -text.length) : [];
+        const knownText = current[(hunk.oldStart ?? 1) - 1 + index]?.text ?? '';
+        return text.trim() !== '' && knownText.endsWith(text)
+          ? knownText.slice(0, -text.length)
+          : [];
       }),
     );
     if (indent?.trim() !== '') this.#isDedented = true;
     return indent === undefined || this.#isDedented ? hunks : indentHunks(hunks, indent);
   }
 
-  #applyHunks(now: Line[], hunks: readonly Hunk[]): Line[] | undefined {
+  #applyHunks(current: Line[], hunks: readonly Hunk[]): Line[] | undefined {
     const parts: Line[][] = [];
-    let done = 0;
+    let cursor = 0;
     let growth = 0;
     for (const hunk of hunks) {
       const lines = readLines(hunk);
       const start = (hunk.oldStart ?? 1) - 1;
       const end = start + sideOf(lines, '-').length;
       // Agents show context, so a hunk without old lines belongs to an empty file.
-      const fits = end === start ? this.#setLength(now, 0) : this.#reach(now, end);
-      const isInStep = hunk.newStart === null || hunk.newStart - 1 === start + growth;
-      if (!fits || start < done || !(isInStep || sideOf(lines, '+').length === 0)) return undefined;
+      const fits = end === start ? this.#setLength(current, 0) : this.#extendTo(current, end);
+      const isAligned = hunk.newStart === null || hunk.newStart - 1 === start + growth;
+      if (!fits || start < cursor || !(isAligned || sideOf(lines, '+').length === 0))
+        return undefined;
 
-      const changed = this.#applyLines(now.slice(start, end), lines);
+      const changed = this.#applyLines(current.slice(start, end), lines);
       if (changed === undefined) return undefined;
-      parts.push(now.slice(done, start), changed);
+      parts.push(current.slice(cursor, start), changed);
       growth += changed.length - (end - start);
-      done = end;
+      cursor = end;
     }
     for (const { lines } of hunks) {
-      for (const line of lines) if (/^\+.*\w/.test(line)) this.#added.add(line.slice(1));
+      for (const line of lines) if (/^\+.*\w/.test(line)) this.#addedLines.add(line.slice(1));
     }
-    return [...parts, now.slice(done)].flat();
+    return [...parts, current.slice(cursor)].flat();
   }
 
-  #applyLines(old: readonly Line[], lines: readonly string[]): Line[] | undefined {
+  #applyLines(oldLines: readonly Line[], lines: readonly string[]): Line[] | undefined {
     const result: Line[] = [];
     const removed = new Set<string>();
     let next = 0;
-    for (const signed of lines) {
-      const text = signed.slice(1);
-      if (signed.startsWith('+')) {
+    for (const diffLine of lines) {
+      const text = diffLine.slice(1);
+      if (diffLine.startsWith('+')) {
         result.push({ text, isUnique: removed.has(text) });
         continue;
       }
-      const line = old[next] ?? {};
+      const line = oldLines[next] ?? {};
       next += 1;
       if ((line.text ?? text) !== text) return undefined;
       // An edit added this text elsewhere, so something we didn't see has probably moved the line.
-      if (line.text === undefined && signed.startsWith('-') && this.#added.has(text)) {
+      if (line.text === undefined && diffLine.startsWith('-') && this.#addedLines.has(text)) {
         return undefined;
       }
       line.text = text;
-      if (signed.startsWith('-')) {
+      if (diffLine.startsWith('-')) {
         removed.add(text);
       } else {
         removed.clear();
@@ -250,7 +256,7 @@ function replaceText(
 }
 
 /** Compares each stretch of known lines. Both versions have the same unknown lines between them. */
-function compareVersions(before: readonly Line[], now: readonly Line[]): Hunk[] {
+function compareVersions(before: readonly Line[], current: readonly Line[]): Hunk[] {
   // What redaction hides may differ, so such a line only equals itself.
   const toKey = (line: Line): Line | string =>
     line.isUnique === true || textOf(line).includes(REDACTED) ? line : textOf(line);
@@ -259,20 +265,20 @@ function compareVersions(before: readonly Line[], now: readonly Line[]): Hunk[] 
   const hunks: Hunk[][] = [];
   let oldAt = 0;
   let newAt = 0;
-  while (oldAt < before.length || newAt < now.length) {
-    const old = takeKnown(before, oldAt);
-    const current = takeKnown(now, newAt);
-    if (old.length + current.length > 0) {
-      const lines = compareLines(old.map(toKey), current.map(toKey), toText);
+  while (oldAt < before.length || newAt < current.length) {
+    const oldLines = sliceKnownLines(before, oldAt);
+    const newLines = sliceKnownLines(current, newAt);
+    if (oldLines.length + newLines.length > 0) {
+      const lines = compareLines(oldLines.map(toKey), newLines.map(toKey), toText);
       hunks.push(toHunks(lines, oldAt + 1, newAt + 1));
     }
-    oldAt += old.length + 1;
-    newAt += current.length + 1;
+    oldAt += oldLines.length + 1;
+    newAt += newLines.length + 1;
   }
   return hunks.flat();
 }
 
-function takeKnown(lines: readonly Line[], start: number): Line[] {
+function sliceKnownLines(lines: readonly Line[], start: number): Line[] {
   let end = start;
   while (lines[end]?.text !== undefined) end += 1;
   return lines.slice(start, end);

@@ -14,7 +14,7 @@ export const OUTCOME_NAMES: Readonly<Record<Outcome, string>> = {
   interrupted: 'Interrupted',
 };
 
-const BY_TURN: Readonly<Record<Turn['outcome'], Outcome | null>> = {
+const TURN_OUTCOMES: Readonly<Record<Turn['outcome'], Outcome | null>> = {
   working: null,
   finished: 'done',
   cancelled: 'stopped',
@@ -26,7 +26,7 @@ const BY_TURN: Readonly<Record<Turn['outcome'], Outcome | null>> = {
 
 /** Returns how a turn ended, or null if it's still open or there is none. */
 export function toOutcome(outcome: Turn['outcome'] | undefined): Outcome | null {
-  return outcome === undefined ? null : BY_TURN[outcome];
+  return outcome === undefined ? null : TURN_OUTCOMES[outcome];
 }
 
 /** A session's outcome is its latest turn's, except that resuming it clears a crash. */
@@ -61,7 +61,7 @@ const USAGE_LIMIT = [
   /^(?:\W*(?:API )?Error:? )?429\b|\b(?:status|code|HTTP)\W{1,3}429\b/i,
 ];
 /** What Claude Code says when the server is throttling everyone. */
-const NOT_YOURS = /not your usage limit/i;
+const SERVER_THROTTLING = /not your usage limit/i;
 
 /** Tells a usage limit from other errors, given the data of `run.failed`. */
 export function classifyError(data: JsonObject): 'failed' | 'limited' {
@@ -70,6 +70,6 @@ export function classifyError(data: JsonObject): 'failed' | 'limited' {
     stringAt(data, 'error', 'type'),
     stringAt(data, 'error', 'message'),
   ].filter((text) => text !== null);
-  const says = (pattern: RegExp): boolean => texts.some((text) => pattern.test(text));
-  return USAGE_LIMIT.some(says) && !says(NOT_YOURS) ? 'limited' : 'failed';
+  const matches = (pattern: RegExp): boolean => texts.some((text) => pattern.test(text));
+  return USAGE_LIMIT.some(matches) && !matches(SERVER_THROTTLING) ? 'limited' : 'failed';
 }

@@ -143,8 +143,8 @@ export function toHunks(lines: readonly string[], oldStart = 1, newStart = 1): H
   let newNumber = newStart;
   let previous = -Infinity;
   for (const [index, line] of lines.entries()) {
-    const near = lines.slice(Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1);
-    if (near.some((other) => !other.startsWith(' '))) {
+    const context = lines.slice(Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1);
+    if (context.some((other) => !other.startsWith(' '))) {
       if (index > previous + 1) hunks.push({ oldStart: oldNumber, newStart: newNumber, lines: [] });
       hunks.at(-1)?.lines.push(line);
       previous = index;
@@ -218,7 +218,7 @@ export function parseFilePatch(patch: string): FileDiff[] {
  */
 export function formatHunks(hunks: readonly Hunk[]): string[] {
   return hunks.flatMap((hunk) => {
-    const [oldLines, newLines] = measure(hunk);
+    const [oldLines, newLines] = measureHunk(hunk);
     const heading = `@@ -${hunk.oldStart ?? 0},${oldLines} +${hunk.newStart ?? 0},${newLines} @@`;
     return [heading, ...hunk.lines];
   });
@@ -229,15 +229,18 @@ export function parseUnifiedDiff(diff: string): DiffText {
   const lines = diff.replace(/\r?\n$/, '').split(/\r?\n/);
   const first = lines.findIndex((line) => HUNK_HEADING.test(line));
   const hunks = first < 0 ? [] : parseHunks(lines.slice(first));
-  const stated = lines.flatMap((line) => {
+  const declaredLengths = lines.flatMap((line) => {
     const [heading, , oldLines = 1, , newLines = 1] = HUNK_HEADING.exec(line) ?? [];
     return heading === undefined ? [] : [oldLines, newLines];
   });
-  return { form: stated.join() === hunks.flatMap(measure).join() ? 'exact' : 'cut', hunks };
+  return {
+    form: declaredLengths.join() === hunks.flatMap(measureHunk).join() ? 'exact' : 'cut',
+    hunks,
+  };
 }
 
 /** Returns how many lines a hunk covers in the old file, and in the new one. */
-function measure({ lines }: Hunk): [oldLines: number, newLines: number] {
+function measureHunk({ lines }: Hunk): [oldLines: number, newLines: number] {
   const count = (sign: RegExp): number => lines.filter((line) => sign.test(line)).length;
   return [count(/^[- ]/), count(/^[+ ]/)];
 }

@@ -8,16 +8,16 @@ import { findTurn } from './turns.js';
 /** Handles `progress.status`, ignoring phases other than `working` and {@link PHASE_NAMES}. */
 export function setPhase(step: Step): void {
   const { activity, data, time } = step;
-  const given = stringAt(data, 'phase');
-  const name = PHASE_NAMES.find((each) => each === given);
-  const before = findPhase(activity);
-  const endsPause = given === 'working' || name === 'cancelling';
-  if (before?.name === 'paused' && endsPause) {
-    skipPause(step, before.since);
-    releaseCalls(step, given === 'working' ? 'running' : 'denied');
+  const reportedPhase = stringAt(data, 'phase');
+  const name = PHASE_NAMES.find((each) => each === reportedPhase);
+  const previousPhase = findPhase(activity);
+  const endsPause = reportedPhase === 'working' || name === 'cancelling';
+  if (previousPhase?.name === 'paused' && endsPause) {
+    skipPause(step, previousPhase.since);
+    releaseCalls(step, reportedPhase === 'working' ? 'running' : 'denied');
   }
-  if (before === undefined && name !== undefined) activity.callsBeforePause = activity.calls;
-  if (given === 'working') delete activity.phase;
+  if (previousPhase === undefined && name !== undefined) activity.callsBeforePause = activity.calls;
+  if (reportedPhase === 'working') delete activity.phase;
   const turn = findTurn(step)?.number;
   if (name === undefined || turn === undefined) return;
   if (activity.phase?.name === name && activity.phase.turn === turn) return;

@@ -35,12 +35,12 @@ export function guessProject(folder: string): Checkout {
   if (match !== null && project !== undefined && !HOME.test(project)) {
     return { project, worktree: match[0] };
   }
-  for (const place of SHARED_WORKTREES) {
-    const [worktree, parent, name] = place.exec(folder) ?? [];
+  for (const pattern of SHARED_WORKTREES) {
+    const [worktree, parent, name] = pattern.exec(folder) ?? [];
     if (worktree !== undefined) return { project: `${parent}${name}`, worktree };
   }
-  const plain = folder.replace(/(?<=[^:])[\\/]$/, '');
-  return { project: plain, worktree: plain };
+  const root = folder.replace(/(?<=[^:])[\\/]$/, '');
+  return { project: root, worktree: root };
 }
 
 /** Handles the `cwd` of `session.started`. A session stays in the project where it began. */
@@ -49,8 +49,8 @@ export function setFolder({ activity, data }: Step): void {
   if (folder === null || folder === activity.folder) return;
   if (activity.folder !== null) {
     const earlier = activity.earlierFolders ?? [];
-    const left = earlier.length < MAX_FOLDERS ? activity.folder : '';
-    activity.earlierFolders = [...new Set([...earlier, left])];
+    const previousFolder = earlier.length < MAX_FOLDERS ? activity.folder : '';
+    activity.earlierFolders = [...new Set([...earlier, previousFolder])];
   }
   activity.folder = folder;
   if (activity.project === null) Object.assign(activity, guessProject(folder));
@@ -93,13 +93,13 @@ export function findBranchAt({ branches }: SessionActivity, time: number): strin
  * nameProjects(['~/acme/web', '~/globex/web', '~/shop']).values(); // acme/web, globex/web, shop
  */
 export function nameProjects(projects: Iterable<string>): ReadonlyMap<string, string> {
-  const endings = new Map(Array.from(projects, (project) => [project, listEndings(project)]));
+  const suffixes = new Map(Array.from(projects, (project) => [project, listSuffixes(project)]));
   const counts = new Map<string, number>();
-  for (const ending of [...endings.values()].flat()) {
-    counts.set(ending, (counts.get(ending) ?? 0) + 1);
+  for (const suffix of [...suffixes.values()].flat()) {
+    counts.set(suffix, (counts.get(suffix) ?? 0) + 1);
   }
   return new Map(
-    Array.from(endings, ([project, names]) => [
+    Array.from(suffixes, ([project, names]) => [
       project,
       names.find((name) => counts.get(name) === 1) ?? project,
     ]),
@@ -108,12 +108,12 @@ export function nameProjects(projects: Iterable<string>): ReadonlyMap<string, st
 
 /** Returns whether a typed name, such as `web` or `acme/web`, matches a project. */
 export function isProjectNamed(project: string, name: string): boolean {
-  const wanted = name.toLowerCase();
-  return listEndings(project).some((ending) => ending.toLowerCase() === wanted);
+  const lowerName = name.toLowerCase();
+  return listSuffixes(project).some((suffix) => suffix.toLowerCase() === lowerName);
 }
 
 /** Returns `web`, `acme/web`, `~/acme/web`. A bare repository loses its `.git`. */
-function listEndings(project: string): string[] {
+function listSuffixes(project: string): string[] {
   const parts = project
     .replace(/(?<=[^\\/])\.git$/, '')
     .split(/[\\/]/)

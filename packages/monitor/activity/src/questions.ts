@@ -20,8 +20,8 @@ export function findQuestions(
   result: JsonValue | undefined,
 ): readonly AnsweredQuestion[] {
   const text = findResultText(result);
-  const listed = elementsOf(memberAt(input, 'questions')).slice(0, MAX_QUESTIONS);
-  if (listed.length === 0) {
+  const questions = elementsOf(memberAt(input, 'questions')).slice(0, MAX_QUESTIONS);
+  if (questions.length === 0) {
     const question = stringAt(findString(input, 'question', 'message'));
     const answer = stringAt(text.replace(/^User (?:responded|selected): /, ''));
     return question === null ? [] : [{ question, answer }];
@@ -30,7 +30,7 @@ export function findQuestions(
   // Codex and Gemini CLI return JSON inside a string.
   const parsed = tryParseJson(text);
   const answers = memberAt(result, 'answers') ?? memberAt(parsed, 'answers');
-  return listed.map((entry, index) => ({
+  return questions.map((entry, index) => ({
     question: stringAt(findString(entry, 'question')),
     answer: stringAt(findInAnswers(answers, entry, index) ?? findInText(text, entry)),
   }));
@@ -51,9 +51,9 @@ function findInAnswers(
 
 /** OpenCode writes `"{question}"="{answer}"`, and Qwen Code `**{header}**: {answer}`. */
 function findInText(text: string, entry: unknown): string | undefined {
-  const after = (start: string): string | undefined => text.split(start, 2)[1];
+  const textAfter = (start: string): string | undefined => text.split(start, 2)[1];
   return (
-    after(`"${findString(entry, 'question')}"="`)?.split(/"(?:, "|\. |\.?$)/, 1)[0] ??
-    after(`**${findString(entry, 'header')}**: `)?.split('\n', 1)[0]
+    textAfter(`"${findString(entry, 'question')}"="`)?.split(/"(?:, "|\. |\.?$)/, 1)[0] ??
+    textAfter(`**${findString(entry, 'header')}**: `)?.split('\n', 1)[0]
   );
 }

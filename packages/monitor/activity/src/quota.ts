@@ -21,17 +21,17 @@ export interface Quota {
  */
 export function rankByQuota(
   agents: readonly string[],
-  reported: readonly ReportedLimits[],
+  reports: readonly ReportedLimits[],
   now: number,
 ): Quota[] {
   const quotas = agents.map((agent): Quota => {
-    const all = reported.find((each) => each.agent === agent)?.limits ?? [];
-    const running = all.filter(({ resetsAt }) => resetsAt > now);
-    const full = running.filter(({ usedPercent }) => usedPercent >= 100);
+    const limits = reports.find((each) => each.agent === agent)?.limits ?? [];
+    const activeLimits = limits.filter(({ resetsAt }) => resetsAt > now);
+    const exhaustedLimits = activeLimits.filter(({ usedPercent }) => usedPercent >= 100);
     return {
       agent,
-      usedPercent: findMax(running.map(({ usedPercent }) => roundPercent(usedPercent))),
-      blockedUntil: findMax(full.map(({ resetsAt }) => resetsAt)),
+      usedPercent: findMax(activeLimits.map(({ usedPercent }) => roundPercent(usedPercent))),
+      blockedUntil: findMax(exhaustedLimits.map(({ resetsAt }) => resetsAt)),
     };
   });
   const rank = ({ usedPercent }: Quota): number => usedPercent ?? NEARLY_FULL_PERCENT - 0.5;

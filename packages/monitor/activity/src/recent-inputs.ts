@@ -17,10 +17,10 @@ export function countInput(
   digest: string,
   call: number,
 ): { readonly firstCall: number; readonly timesSeen: number } {
-  const known = findInput(inputs, digest);
-  if (known !== undefined) inputs.splice(inputs.indexOf(known), 1);
+  const entry = findEntry(inputs, digest);
+  if (entry !== undefined) inputs.splice(inputs.indexOf(entry), 1);
 
-  const [_digest, firstCall, timesBefore, lastMs] = known ?? [digest, call, 0, null];
+  const [_digest, firstCall, timesBefore, lastMs] = entry ?? [digest, call, 0, null];
   const timesSeen = timesBefore + 1;
   inputs.push([digest, firstCall, timesSeen, lastMs]);
   if (inputs.length > MAX_RECENT_INPUTS) inputs.shift();
@@ -33,10 +33,10 @@ export function setLastDuration(
   digest: string | null,
   ms: number | null,
 ): void {
-  const known = findInput(inputs, digest);
-  if (known === undefined) return;
-  const [knownDigest, firstCall, timesSeen] = known;
-  inputs[inputs.indexOf(known)] = [knownDigest, firstCall, timesSeen, ms];
+  const entry = findEntry(inputs, digest);
+  if (entry === undefined) return;
+  const [entryDigest, firstCall, timesSeen] = entry;
+  inputs[inputs.indexOf(entry)] = [entryDigest, firstCall, timesSeen, ms];
 }
 
 /** Returns how many milliseconds the last call with this input took, or null if unknown. */
@@ -44,10 +44,10 @@ export function findLastDuration(
   inputs: readonly RecentInput[],
   digest: string | null,
 ): number | null {
-  const [_digest, _firstCall, _timesSeen, lastMs = null] = findInput(inputs, digest) ?? [];
+  const [_digest, _firstCall, _timesSeen, lastMs = null] = findEntry(inputs, digest) ?? [];
   return lastMs;
 }
 
-function findInput(inputs: readonly RecentInput[], digest: string | null): RecentInput | undefined {
-  return inputs.find(([known]) => known === digest);
+function findEntry(inputs: readonly RecentInput[], digest: string | null): RecentInput | undefined {
+  return inputs.find(([entryDigest]) => entryDigest === digest);
 }

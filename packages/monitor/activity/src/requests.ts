@@ -98,7 +98,7 @@ export function readPermission(prompt: string): {
  * Handles `control.accepted` for a request. The answer only counts as sent, because an ack never
  * means that a command has taken effect (AEP-0004 §1).
  */
-export function sendAnswer(step: Step): void {
+export function markAnswerSent(step: Step): void {
   const { activity, event, data } = step;
   const request = activity.openRequests.find((open) => open.event === event.subject);
   if (request?.outcome !== 'open') return;
@@ -122,11 +122,11 @@ export function endRequest(step: Step): void {
     request.answeredVia = stringAt(data, 'via');
     settleRequest(step, request, 'answered');
     if (stringAt(data, 'answer', 'option') === 'deny') {
-      deny(step, request, stringAt(data, 'answer', 'text'));
+      denyRequestedCalls(step, request, stringAt(data, 'answer', 'text'));
     }
   } else if (event.type === 'attention.timeout') {
     settleRequest(step, request, 'expired');
-    if (request.tool === GUARDRAIL_SUBJECT) deny(step, request, null);
+    if (request.tool === GUARDRAIL_SUBJECT) denyRequestedCalls(step, request, null);
   } else {
     const resolution = stringAt(data, 'resolution');
     const outcome = resolution === 'answered' || resolution === 'auto' ? resolution : 'dismissed';
@@ -134,7 +134,7 @@ export function endRequest(step: Step): void {
   }
 }
 
-function deny(step: Step, { tool, call }: Request, note: string | null): void {
+function denyRequestedCalls(step: Step, { tool, call }: Request, note: string | null): void {
   if (tool === GUARDRAIL_SUBJECT) releaseCalls(step, 'denied', note);
   else denyCall(step, call, note);
 }
@@ -164,6 +164,6 @@ function endWait(step: Step, request: Request): void {
   const others = step.activity.openRequests.filter(
     ({ turn, settledAt }) => turn === request.turn && settledAt === null,
   );
-  const aloneUntil = Math.min(step.time, ...others.map(({ askedAt }) => askedAt));
-  addToTotal(step, request.turn, 'waitedMs', Math.max(0, aloneUntil - request.askedAt));
+  const overlapStart = Math.min(step.time, ...others.map(({ askedAt }) => askedAt));
+  addToTotal(step, request.turn, 'waitedMs', Math.max(0, overlapStart - request.askedAt));
 }

@@ -33,21 +33,21 @@ export function findResultDiff(result: JsonValue | undefined): ResultDiff | unde
     // Qwen Code shortens a large diff for its transcript, or puts a notice in its place.
     if (memberAt(display, 'truncatedForSession') === true) return undefined;
     // Some versions omit whitespace changes from their diff, so prefer the file contents.
-    const before = readFile(display, 'originalContent');
-    return preferFiles(parseUnifiedDiff(fileDiff), before, readFile(display, 'newContent'));
+    const before = readFileContent(display, 'originalContent');
+    return preferFiles(parseUnifiedDiff(fileDiff), before, readFileContent(display, 'newContent'));
   }
 
-  const before = readFile(result, 'originalFile');
+  const before = readFileContent(result, 'originalFile');
   const patch = readHunks(memberAt(result, 'structuredPatch'));
   if (before === undefined) return patch.hunks.length === 0 ? undefined : patch;
   // Claude Code's diff has spaces in place of leading tabs.
-  const after = readFile(result, 'content') ?? replaceIn(before, result);
+  const after = readFileContent(result, 'content') ?? applyReplacement(before, result);
   const isConfirmed = after !== undefined && agreesWith(patch.hunks, before, after);
   return preferFiles(patch, before, isConfirmed ? after : undefined);
 }
 
 /** Returns a file's contents from a result, unless they were truncated or redacted. */
-function readFile(result: JsonValue | undefined, name: string): string | undefined {
+function readFileContent(result: JsonValue | undefined, name: string): string | undefined {
   const text = ownString(result, name);
   return text === undefined || text.endsWith('…') || text.includes(REDACTED) ? undefined : text;
 }
@@ -63,7 +63,7 @@ function preferFiles(reported: DiffText, before?: string, after?: string): Resul
   return isCoarse ? { ...reported, linesBefore } : { form: 'exact', hunks, linesBefore };
 }
 
-function replaceIn(file: string, result: JsonValue | undefined): string | undefined {
+function applyReplacement(file: string, result: JsonValue | undefined): string | undefined {
   const from = ownString(result, 'oldString');
   const to = ownString(result, 'newString');
   if (from === undefined || from === '' || to === undefined) return undefined;
@@ -105,11 +105,11 @@ export function findShellDiffs(result: JsonValue | undefined): readonly FileDiff
     const isNew = created.has(path) || memberAt(file, 'created') === true;
     return [{ path, change: isNew ? 'added' : 'modified', ...text }];
   });
-  return joinMoves(diffs);
+  return detectMoves(diffs);
 }
 
 /** As in Git, a file counts as moved if a new file has the content of a deleted one. */
-function joinMoves(diffs: readonly FileDiff[]): FileDiff[] {
+function detectMoves(diffs: readonly FileDiff[]): FileDiff[] {
   const contentOf = ({ hunks }: FileDiff): string =>
     hunks.flatMap(({ lines }) => lines.map((line) => line.slice(1))).join('\n');
   const deleted = diffs.filter(({ change, form }) => change === 'deleted' && form === 'exact');
@@ -130,8 +130,8 @@ function joinMoves(diffs: readonly FileDiff[]): FileDiff[] {
 function readHunks(list: JsonValue | undefined): DiffText {
   const isLine = (line: unknown): line is string =>
     typeof line === 'string' && (/^[+\- ][^\n]*$/.test(line) || line === NO_NEWLINE);
-  const given = elementsOf(list).filter((hunk) => memberAt(hunk, 'lines') !== undefined);
-  const hunks = given.map((hunk) => ({
+  const rawHunks = elementsOf(list).filter((hunk) => memberAt(hunk, 'lines') !== undefined);
+  const hunks = rawHunks.map((hunk) => ({
     oldStart: readStart(hunk, 'oldStart'),
     newStart: readStart(hunk, 'newStart'),
     lines: elementsOf(memberAt(hunk, 'lines'))
@@ -139,7 +139,7 @@ function readHunks(list: JsonValue | undefined): DiffText {
       .map((line) => line.replace(/\r$/, '')),
   }));
   if (hunks.length === 0) return { form: 'unlisted', hunks };
-  const isCut = given.some((hunk, index) => {
+  const isCut = rawHunks.some((hunk, index) => {
     const lines = hunks[index]?.lines.filter((line) => /^[+ ]/.test(line)).length;
     return (numberAt(hunk, 'newLines') ?? lines) !== lines;
   });

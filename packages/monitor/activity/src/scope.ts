@@ -14,7 +14,7 @@ interface ProjectScope {
   readonly scopeAlone?: boolean | undefined;
 }
 
-interface Place extends Pick<
+interface SessionLocation extends Pick<
   SessionActivity,
   'project' | 'worktree' | 'isProjectRecorded' | 'folder'
 > {
@@ -28,25 +28,27 @@ interface Place extends Pick<
  * @param isInFolder tests whether a path is at or below a folder, by this platform's rules
  */
 export function isInScope(
-  { project, worktree, isProjectRecorded, folder, earlierFolders = [] }: Place,
+  { project, worktree, isProjectRecorded, folder, earlierFolders = [] }: SessionLocation,
   { scope, scopeWorktree = [], scopeAlone = false }: ProjectScope,
   isInFolder: (path: string, folder: string) => boolean,
 ): boolean {
   const isInAny = (path: string | null, folders: readonly string[]): boolean =>
     path !== null && folders.some((each) => isInFolder(path, each));
-  const isTop = (path: string | null): boolean =>
-    path !== null && scope.some((top) => isInFolder(path, top) && isInFolder(top, path));
+  const isRoot = (path: string | null): boolean =>
+    path !== null && scope.some((root) => isInFolder(path, root) && isInFolder(root, path));
   const isInside = (path: string | null): boolean =>
-    scopeAlone ? isTop(path) : isInAny(path, scope);
+    scopeAlone ? isRoot(path) : isInAny(path, scope);
 
-  const first = earlierFolders[0] ?? folder;
+  const startFolder = earlierFolders[0] ?? folder;
   // An agent can create a worktree at a path that another project used before.
-  const hasBegunHere = isProjectRecorded
+  const startedInScope = isProjectRecorded
     ? isInside(project)
-    : isInside(first) || (isTop(project) && isInAny(first, scopeWorktree));
+    : isInside(startFolder) || (isRoot(project) && isInAny(startFolder, scopeWorktree));
 
-  const recorded = isProjectRecorded && worktree !== null ? [worktree] : [];
-  const isHere = (path: string | null): boolean =>
-    path === first || isInside(path) || isInAny(path, [...scopeWorktree, ...recorded]);
-  return hasBegunHere && [...earlierFolders, folder].every(isHere);
+  const recordedWorktrees = isProjectRecorded && worktree !== null ? [worktree] : [];
+  const isAllowed = (path: string | null): boolean =>
+    path === startFolder ||
+    isInside(path) ||
+    isInAny(path, [...scopeWorktree, ...recordedWorktrees]);
+  return startedInScope && [...earlierFolders, folder].every(isAllowed);
 }

@@ -38,19 +38,19 @@ export function unwrap(words: readonly string[]): readonly string[] {
 
 /** Drops leading flags, along with the values of `valueFlags`. */
 export function skipFlags(words: readonly string[], valueFlags?: RegExp): readonly string[] {
-  let at = 0;
-  while (words[at]?.startsWith('-') === true) {
-    at += valueFlags?.test(words[at] ?? '') === true ? 2 : 1;
+  let index = 0;
+  while (words[index]?.startsWith('-') === true) {
+    index += valueFlags?.test(words[index] ?? '') === true ? 2 : 1;
   }
-  return words.slice(at);
+  return words.slice(index);
 }
 
 function findWrapped(words: readonly string[]): readonly string[] {
-  const beginning = `${words.slice(0, 3).join(' ')} `;
+  const prefix = `${words.slice(0, 3).join(' ')} `;
   for (const [name, valueFlags] of WRAPPERS) {
-    const own = name.exec(beginning)?.[0];
-    if (own === undefined) continue;
-    const rest = skipFlags(words.slice(own.split(' ').length - 1), valueFlags);
+    const wrapper = name.exec(prefix)?.[0];
+    if (wrapper === undefined) continue;
+    const rest = skipFlags(words.slice(wrapper.split(' ').length - 1), valueFlags);
     return DURATION.test(rest[0] ?? '') ? rest.slice(1) : rest;
   }
   return [];

@@ -66,12 +66,12 @@ export function parseShell(line: string): ShellCommand[] {
   const commands = new Parser(line.slice(0, MAX_CHARS), 0).readList();
   // What we haven't read may decide the status.
   const isWhole = line.length <= MAX_CHARS && commands.length < MAX_COMMANDS;
-  return isWhole ? commands : commands.slice(0, MAX_COMMANDS).map(hide);
+  return isWhole ? commands : commands.slice(0, MAX_COMMANDS).map(maskStatus);
 }
 
-const hide = (command: ShellCommand): ShellCommand => ({ ...command, setsStatus: false });
-const detach = (command: ShellCommand): ShellCommand => ({
-  ...hide(command),
+const maskStatus = (command: ShellCommand): ShellCommand => ({ ...command, setsStatus: false });
+const toBackground = (command: ShellCommand): ShellCommand => ({
+  ...maskStatus(command),
   isInBackground: true,
 });
 
@@ -88,7 +88,7 @@ const SUBSTITUTION = /[$<>]\(/y;
 class Parser {
   readonly #text: string;
   #depth: number;
-  #at = 0;
+  #offset = 0;
   #hasPipefail = false;
   readonly #documents: HereDocument[] = [];
   /** The index of the first here-document whose body starts after the current line. */
@@ -104,22 +104,24 @@ class Parser {
     let commands: ShellCommand[] = [];
     /** The operator before the next command, and the index where the current pipeline starts. */
     let operator = ';';
-    let pipeline = 0;
-    while (this.#at < this.#text.length && commands.length < MAX_COMMANDS) {
-      this.#take(SPACE);
-      if (this.#take(CLOSING) !== null) break;
-      const next = this.#take(OPERATOR)?.[0];
+    let pipelineStart = 0;
+    while (this.#offset < this.#text.length && commands.length < MAX_COMMANDS) {
+      this.#consume(SPACE);
+      if (this.#consume(CLOSING) !== null) break;
+      const next = this.#consume(OPERATOR)?.[0];
       if (next === '\n') this.#skipHereDocuments();
-      if (next === '&') commands = commands.map(detach);
+      if (next === '&') commands = commands.map(toBackground);
       // A line can break after an operator.
       if (next !== undefined && (next !== '\n' || operator === '')) operator = next;
-      if (next !== undefined || this.#at >= this.#text.length) continue;
+      if (next !== undefined || this.#offset >= this.#text.length) continue;
 
       const isPiped = operator === '|' || operator === '|&';
-      if (!isPiped) pipeline = commands.length;
-      const hiddenFrom = this.#findHidden(operator, isPiped ? pipeline : 0);
-      commands = commands.map((command, index) => (index < hiddenFrom ? command : hide(command)));
-      commands.push(...join(this.#readCommand(), operator, isPiped));
+      if (!isPiped) pipelineStart = commands.length;
+      const hiddenFrom = this.#findHidden(operator, isPiped ? pipelineStart : 0);
+      commands = commands.map((command, index) =>
+        index < hiddenFrom ? command : maskStatus(command),
+      );
+      commands.push(...applyOperator(this.#readCommand(), operator, isPiped));
       operator = '';
     }
     return commands;
@@ -132,32 +134,39 @@ class Parser {
   }
 
   #readCommand(): ShellCommand[] {
-    const place = this.#at;
-    const opening = this.#take(OPENING)?.[0];
+    const offset = this.#offset;
+    const opening = this.#consume(OPENING)?.[0];
     const group = opening === undefined ? undefined : this.#readGroup();
     const documentsBefore = this.#documents.length;
-    const all = this.#readWords();
+    const rawWords = this.#readWords();
     const document = this.#documents[documentsBefore];
-    if (group !== undefined) return opening === '(' ? inSubshell(group, place) : group;
+    if (group !== undefined) return opening === '(' ? inSubshell(group, offset) : group;
 
-    const start = all.findIndex((word) => !KEYWORDS.has(word));
-    const words = unwrap(all.slice(Math.max(0, start)));
+    const start = rawWords.findIndex((word) => !KEYWORDS.has(word));
+    const words = unwrap(rawWords.slice(Math.max(0, start)));
     const [program] = words;
     if (program === undefined) return [];
     if (program === 'set' && words.includes('pipefail')) this.#hasPipefail = !words.includes('+o');
 
-    const flag = SHELLS.test(program) ? words.findIndex((word) => SCRIPT_FLAG.test(word)) : -1;
+    const scriptFlagIndex = SHELLS.test(program)
+      ? words.findIndex((word) => SCRIPT_FLAG.test(word))
+      : -1;
     const commands =
-      flag < 0 || this.#depth >= MAX_DEPTH
+      scriptFlagIndex < 0 || this.#depth >= MAX_DEPTH
         ? [{ words, document, isPiped: false, isConditional: false, setsStatus: true }]
-        : inSubshell(new Parser(words[flag + 1] ?? '', this.#depth + 1).readList(), place);
-    const hasTimeLimit = all.slice(0, -words.length).some((word) => /^g?timeout$/.test(word));
+        : inSubshell(
+            new Parser(words[scriptFlagIndex + 1] ?? '', this.#depth + 1).readList(),
+            offset,
+          );
+    const hasTimeLimit = rawWords.slice(0, -words.length).some((word) => /^g?timeout$/.test(word));
     const timed = hasTimeLimit ? commands.map((each) => ({ ...each, hasTimeLimit })) : commands;
-    return start === 0 ? timed : timed.map((each) => ({ ...hide(each), isConditional: true }));
+    return start === 0
+      ? timed
+      : timed.map((each) => ({ ...maskStatus(each), isConditional: true }));
   }
 
   #readGroup(): ShellCommand[] {
-    if (this.#depth >= MAX_DEPTH) this.#at = this.#text.length;
+    if (this.#depth >= MAX_DEPTH) this.#offset = this.#text.length;
     this.#depth += 1;
     const commands = this.readList();
     this.#depth -= 1;
@@ -167,16 +176,16 @@ class Parser {
   #readWords(): string[] {
     const words: string[] = [];
     for (;;) {
-      this.#take(SPACE);
-      const redirection = this.#take(REDIRECTION)?.[0];
-      const start = this.#at;
+      this.#consume(SPACE);
+      const redirection = this.#consume(REDIRECTION)?.[0];
+      const start = this.#offset;
       const word = this.#readWord();
-      if (redirection === undefined && this.#at === start) break;
+      if (redirection === undefined && this.#offset === start) break;
       if (redirection === undefined) words.push(word);
       else if (/^\d?<<(?!<)/.test(redirection)) this.#documents.push({ delimiter: word });
     }
     // Skip unusual whitespace such as a form feed, or the parser would never advance.
-    this.#take(/[^\S\n]/y);
+    this.#consume(/[^\S\n]/y);
     return words;
   }
 
@@ -184,10 +193,10 @@ class Parser {
     let word = '';
     let isQuoted = false;
     for (;;) {
-      const part = this.#take(isQuoted ? QUOTED_PART : PART);
+      const part = this.#consume(isQuoted ? QUOTED_PART : PART);
       if (part !== null) word += part[1] ?? part[2] ?? part[3] ?? '';
-      else if (this.#take(/"/y) !== null) isQuoted = !isQuoted;
-      else if (this.#take(SUBSTITUTION) === null) return word;
+      else if (this.#consume(/"/y) !== null) isQuoted = !isQuoted;
+      else if (this.#consume(SUBSTITUTION) === null) return word;
       else {
         // Its output is only an argument, so its commands don't count.
         this.#readGroup();
@@ -199,30 +208,31 @@ class Parser {
   #skipHereDocuments(): void {
     for (const document of this.#documents.slice(this.#nextDocument)) {
       const { delimiter } = document;
-      let line = this.#take(/[^\n]*\n?/y)?.[0] ?? '';
+      let line = this.#consume(/[^\n]*\n?/y)?.[0] ?? '';
       document.firstLine = line.trim();
-      while (line !== '' && line.trim() !== delimiter) line = this.#take(/[^\n]*\n?/y)?.[0] ?? '';
+      while (line !== '' && line.trim() !== delimiter)
+        line = this.#consume(/[^\n]*\n?/y)?.[0] ?? '';
     }
     this.#nextDocument = this.#documents.length;
   }
 
-  #take(pattern: RegExp): RegExpExecArray | null {
-    pattern.lastIndex = this.#at;
+  #consume(pattern: RegExp): RegExpExecArray | null {
+    pattern.lastIndex = this.#offset;
     const match = pattern.exec(this.#text);
-    if (match !== null) this.#at = pattern.lastIndex;
+    if (match !== null) this.#offset = pattern.lastIndex;
     return match;
   }
 }
 
-function inSubshell(commands: readonly ShellCommand[], place: number): ShellCommand[] {
+function inSubshell(commands: readonly ShellCommand[], offset: number): ShellCommand[] {
   return commands.map((command) => ({
     ...command,
-    subshell: `${place}/${command.subshell ?? ''}`,
+    subshell: `${offset}/${command.subshell ?? ''}`,
   }));
 }
 
 /** Applies an operator to the commands after it. With `||`, success doesn't prove they ran. */
-function join(
+function applyOperator(
   commands: readonly ShellCommand[],
   operator: string,
   isPiped: boolean,

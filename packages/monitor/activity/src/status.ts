@@ -4,7 +4,7 @@ import { findPhase } from './phase.js';
 import { findLastDuration } from './recent-inputs.js';
 import { findWaitingRequests } from './request-outcome.js';
 import type { Call, Outcome, Request, Tokens, Turn, Work } from './rows.js';
-import { findOwnPrompt } from './turns.js';
+import { findUserPrompt } from './turns.js';
 
 /** A session's state, from the point of view of the agent's user. */
 export interface SessionStatus {
@@ -39,8 +39,8 @@ export const QUIET_AFTER_MS = 1_800_000;
 export function computeStatus(activity: SessionActivity, now: number, seenAt = 0): SessionStatus {
   const { endedAt, lastAt, recentTurns } = activity;
   if (endedAt !== null) return { state: 'ended', since: endedAt, inferred: false };
-  const [open] = findWaitingRequests(activity, now);
-  if (open !== undefined) return { state: 'asks-you', since: open.askedAt, inferred: false };
+  const [request] = findWaitingRequests(activity, now);
+  if (request !== undefined) return { state: 'asks-you', since: request.askedAt, inferred: false };
 
   // A time far in the future comes from a wrong clock, so it isn't a sign of life either.
   const isSilent = Math.abs(now - lastAt) >= QUIET_AFTER_MS;
@@ -155,8 +155,8 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
     turn:
       turn === undefined
         ? null
-        : { ...viewTurn(turn, status), prompt: findOwnPrompt(activity, turn) },
-    doing: describeRunningCall(activity, status),
+        : { ...viewTurn(turn, status), prompt: findUserPrompt(activity, turn) },
+    doing: findRunningCall(activity, status),
     lastCommand: activity.lastCommand && viewCall(activity.lastCommand, status),
     ...(phase === undefined ? {} : { phase }),
     asks:
@@ -182,7 +182,7 @@ export function pickWork(work: Readonly<Work>): Work {
   return { tests, testsPassed, testsFailed, changedFiles, linesAdded, linesRemoved };
 }
 
-function describeRunningCall(
+function findRunningCall(
   { openCalls, recentInputs }: SessionActivity,
   status: SessionStatus,
 ): SessionOverview['doing'] {

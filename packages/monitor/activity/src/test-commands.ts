@@ -47,10 +47,10 @@ const NO_RUN_LINE =
 const MAX_WORDS = 40;
 
 /** Returns whether a command runs tests, given the `words` of a `ShellCommand`. */
-export function runsTests(all: readonly string[]): RunsTests {
-  const words = all.slice(0, MAX_WORDS);
-  const found = checkProgram(words);
-  return found === 'no' && !isUtility(words) && wrapsTests(words) ? 'possibly' : found;
+export function runsTests(allWords: readonly string[]): RunsTests {
+  const words = allWords.slice(0, MAX_WORDS);
+  const verdict = classifyProgram(words);
+  return verdict === 'no' && !isUtility(words) && wrapsTests(words) ? 'possibly' : verdict;
 }
 
 /** Whether a command starts a runner for each package or environment, each with its own summary. */
@@ -64,22 +64,22 @@ function wrapsTests(words: readonly string[]): boolean {
   return words.slice(1).some((word, index) => {
     // In other positions, a runner's name may refer to a package or a container.
     const isMention = RUNNERS.test(word) && index > 0 && words[index] !== '--';
-    return !isMention && checkProgram(unwrap(words.slice(index + 1))) === 'surely';
+    return !isMention && classifyProgram(unwrap(words.slice(index + 1))) === 'surely';
   });
 }
 
-function checkProgram(words: readonly string[]): RunsTests {
+function classifyProgram(words: readonly string[]): RunsTests {
   const [program = '', ...rest] = words;
   const line = `${words.join(' ')} `;
   if (rest.some((word) => NO_RUN.test(word)) || NO_RUN_LINE.test(line)) return 'no';
   if (RUNNERS.test(program) || WITH_SUBCOMMAND.test(line)) return 'surely';
-  if (PACKAGE_MANAGERS.test(program)) return checkScript(program, rest);
-  if (TASK_RUNNERS.test(program)) return checkTasks(program, rest);
-  if (INTERPRETERS.test(program)) return checkProgram(unwrap(skipFlags(rest)));
-  return isPossible(program, rest) ? 'possibly' : 'no';
+  if (PACKAGE_MANAGERS.test(program)) return classifyScript(program, rest);
+  if (TASK_RUNNERS.test(program)) return classifyTasks(program, rest);
+  if (INTERPRETERS.test(program)) return classifyProgram(unwrap(skipFlags(rest)));
+  return mayRunTests(program, rest) ? 'possibly' : 'no';
 }
 
-function isPossible(program: string, rest: readonly string[]): boolean {
+function mayRunTests(program: string, rest: readonly string[]): boolean {
   if (!CONTAINERS.test(program)) {
     return TEST_FILE.test(program) || /^(?:tox|nox|test\w+)$/.test(program);
   }
@@ -88,31 +88,31 @@ function isPossible(program: string, rest: readonly string[]): boolean {
   return startsProgram && rest.some((word) => RUNNERS.test(word) || /\b(?:py)?test\b/.test(word));
 }
 
-function checkScript(manager: string, args: readonly string[]): RunsTests {
+function classifyScript(manager: string, args: readonly string[]): RunsTests {
   const [first = '', ...rest] = skipFlags(args, MANAGER_FLAGS);
-  if (first === 'workspace') return checkScript(manager, rest.slice(1));
-  if (first === 'exec') return checkProgram(unwrap(skipFlags(rest)));
+  if (first === 'workspace') return classifyScript(manager, rest.slice(1));
+  if (first === 'exec') return classifyProgram(unwrap(skipFlags(rest)));
   const isRun = first === 'run' || first === 'run-script';
   const words = isRun ? skipFlags(rest, MANAGER_FLAGS) : [first, ...rest];
   // `pnpm vitest` runs a program, and `npm run jest` a script that is named after one.
-  const asProgram = PACKAGE_MANAGERS.test(words[0] ?? '') ? 'no' : checkProgram(words);
+  const asProgram = PACKAGE_MANAGERS.test(words[0] ?? '') ? 'no' : classifyProgram(words);
   if (asProgram !== 'no') return asProgram;
   // Without `run`, these are the manager's own subcommands.
-  return !isRun && /^(?:install|ci)$/.test(first) ? 'no' : checkTask(words[0] ?? '');
+  return !isRun && /^(?:install|ci)$/.test(first) ? 'no' : classifyTask(words[0] ?? '');
 }
 
-function checkTasks(program: string, args: readonly string[]): RunsTests {
+function classifyTasks(program: string, args: readonly string[]): RunsTests {
   const tasks = args.filter(
     (word, index) => !/^-|=/.test(word) && !TASK_FLAGS.test(args[index - 1] ?? ''),
   );
-  const found = tasks.map(checkTask);
+  const verdicts = tasks.map(classifyTask);
   if (program.startsWith('mvn') && tasks.includes('verify')) return 'surely';
-  if (!found.includes('surely')) return found.includes('possibly') ? 'possibly' : 'no';
+  if (!verdicts.includes('surely')) return verdicts.includes('possibly') ? 'possibly' : 'no';
   // If `make lint test` fails, that may be the linter.
   return tasks.some((task) => /lint|format|typecheck/.test(task)) ? 'possibly' : 'surely';
 }
 
-function checkTask(name: string): RunsTests {
+function classifyTask(name: string): RunsTests {
   if (TEST_TASK.test(name)) return OTHER_TASK.test(name) ? 'possibly' : 'surely';
   return CHECK_TASK.test(name) ? 'possibly' : 'no';
 }

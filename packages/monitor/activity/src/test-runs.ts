@@ -1,7 +1,7 @@
 // Decides whether a test run passed, by its exit status or, if the command line hides that, by its
 // output. If neither is conclusive, there's no result. Partial output can prove a failure, but not
 // a pass.
-import { isCut } from './cut-output.js';
+import { isTruncated } from './cut-output.js';
 import { NO_TESTS, type TestResult } from './rows.js';
 import { isIncidental, type ShellCommand } from './shell.js';
 import { fansOut, runsTests } from './test-commands.js';
@@ -56,38 +56,41 @@ export function planTests(commands: readonly ShellCommand[]): TestPlan | undefin
   const tests = runners.length > 0 ? runners : candidates;
   if (tests.length === 0) return undefined;
 
-  const canFail = commands.filter(
-    (command) => command.setsStatus && !isIncidental(command) && !runs(command, 'tee', 'tail'),
+  const fallibleCommands = commands.filter(
+    (command) => command.setsStatus && !isIncidental(command) && !runsAnyOf(command, 'tee', 'tail'),
   );
   return {
     runners: runners.length,
     showsSuccess: tests.every(({ setsStatus }) => setsStatus),
-    showsFailure: canFail.length > 0 && canFail.every((command) => tests.includes(command)),
+    showsFailure:
+      fallibleCommands.length > 0 && fallibleCommands.every((command) => tests.includes(command)),
     mayStopEarly: tests.some(
       ({ hasTimeLimit, setsStatus }) => hasTimeLimit === true && !setsStatus,
     ),
-    ...describeFilters(commands, tests),
+    ...analyzeFilters(commands, tests),
   };
 }
 
-function describeFilters(
+function analyzeFilters(
   commands: readonly ShellCommand[],
   tests: readonly ShellCommand[],
 ): Pick<TestPlan, 'output' | 'maxLines'> {
   if (tests.some(({ isInBackground }) => isInBackground)) return { output: 'some', maxLines: 0 };
   const after = commands.slice(commands.findIndex((command) => tests.includes(command)));
   const filters = withoutOtherPipelines(after, tests)
-    .filter((command) => (command.isPiped || runs(command, ...FILTERS)) && !tests.includes(command))
-    .filter((command) => !runs(command, 'tee', 'cat') && !dropsOnlyNoise(command));
-  const [only, ...more] = filters;
-  if (only === undefined) return { output: 'all', maxLines: 0 };
-  const limit = /^(?:head|tail) -(?:n ?)?(\d+)$/.exec(only.words.join(' '))?.[1] ?? 0;
+    .filter(
+      (command) => (command.isPiped || runsAnyOf(command, ...FILTERS)) && !tests.includes(command),
+    )
+    .filter((command) => !runsAnyOf(command, 'tee', 'cat') && !dropsOnlyNoise(command));
+  const [firstFilter, ...otherFilters] = filters;
+  if (firstFilter === undefined) return { output: 'all', maxLines: 0 };
+  const limit = /^(?:head|tail) -(?:n ?)?(\d+)$/.exec(firstFilter.words.join(' '))?.[1] ?? 0;
   const hasManyRuns = after.some((command) =>
-    tests.includes(command) ? fansOut(command.words) : runs(command, 'done'),
+    tests.includes(command) ? fansOut(command.words) : runsAnyOf(command, 'done'),
   );
   return {
-    output: !hasManyRuns && filters.every((command) => runs(command, 'tail')) ? 'end' : 'some',
-    maxLines: more.length === 0 && only === after.at(-1) ? Number(limit) : 0,
+    output: !hasManyRuns && filters.every((command) => runsAnyOf(command, 'tail')) ? 'end' : 'some',
+    maxLines: otherFilters.length === 0 && firstFilter === after.at(-1) ? Number(limit) : 0,
   };
 }
 
@@ -101,8 +104,8 @@ function withoutOtherPipelines(
   const canPassOn = commands.some(
     (each) =>
       each.subshell !== undefined ||
-      runs(each, 'tee', 'cat') ||
-      (!each.isPiped && runs(each, ...FILTERS)),
+      runsAnyOf(each, 'tee', 'cat') ||
+      (!each.isPiped && runsAnyOf(each, ...FILTERS)),
   );
   return end > last + 1 && !canPassOn ? commands.slice(0, end) : commands;
 }
@@ -114,25 +117,28 @@ function dropsOnlyNoise({ words }: ShellCommand): boolean {
   );
 }
 
-function runs({ words: [program = ''] }: ShellCommand, ...programs: readonly string[]): boolean {
+function runsAnyOf(
+  { words: [program = ''] }: ShellCommand,
+  ...programs: readonly string[]
+): boolean {
   return programs.includes(program);
 }
 
 export function readTestOutput(output: readonly string[]): TestOutput {
   const summary = findTestSummary(output);
-  const says = (pattern: RegExp): boolean => output.some((line) => pattern.test(line.trim()));
+  const hasLine = (pattern: RegExp): boolean => output.some((line) => pattern.test(line.trim()));
   const isEmpty = summary?.passed === 0 && !summary.hasFailures;
   return {
     summary,
-    hasNotRun: isEmpty || (summary === undefined && (says(NOT_RUN) || says(NO_TEST_FILES))),
-    hasOtherFailure: [OTHER_FAILURE, ECHOED_FAILURE, NOT_RUN].some(says),
-    isPartial: isCut(output),
+    hasNotRun: isEmpty || (summary === undefined && (hasLine(NOT_RUN) || hasLine(NO_TEST_FILES))),
+    hasOtherFailure: [OTHER_FAILURE, ECHOED_FAILURE, NOT_RUN].some(hasLine),
+    isPartial: isTruncated(output),
     lines: output.length,
   };
 }
 
 /** Merges the findings from two consecutive parts of the output. */
-export function joinTestOutputs(a: TestOutput, b: TestOutput): TestOutput {
+export function mergeTestOutputs(a: TestOutput, b: TestOutput): TestOutput {
   const hasRun = [a, b].some(({ summary, hasNotRun }) => summary !== undefined && !hasNotRun);
   return {
     summary: a.summary && b.summary ? addSummaries(a.summary, b.summary) : (a.summary ?? b.summary),
@@ -144,10 +150,14 @@ export function joinTestOutputs(a: TestOutput, b: TestOutput): TestOutput {
 }
 
 /** Returns a call's test result, or undefined if it turned out not to be a test run. */
-export function judgeTests(plan: TestPlan, output: TestOutput, exit: Exit): TestResult | undefined {
+export function toTestResult(
+  plan: TestPlan,
+  output: TestOutput,
+  exit: Exit,
+): TestResult | undefined {
   const { summary, hasNotRun } = output;
   if (plan.runners === 0 && summary === undefined) return undefined;
-  const tests = hasNotRun ? null : decide(plan, output, exit);
+  const tests = hasNotRun ? null : decideOutcome(plan, output, exit);
   if (tests === null) return NO_TESTS;
 
   // Counts that miss the failure or part of the run would be misleading.
@@ -160,7 +170,7 @@ export function judgeTests(plan: TestPlan, output: TestOutput, exit: Exit): Test
     : { ...NO_TESTS, tests };
 }
 
-function decide(plan: TestPlan, output: TestOutput, exit: Exit): TestResult['tests'] {
+function decideOutcome(plan: TestPlan, output: TestOutput, exit: Exit): TestResult['tests'] {
   const { summary, hasOtherFailure } = output;
   const hasFailures = summary?.hasFailures === true;
   // A script can swallow the runner's status, and a passing test can print another's failure.

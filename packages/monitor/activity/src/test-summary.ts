@@ -30,18 +30,21 @@ const SKIPPED =
   /(?<!\d)(\d{1,9}) (?:skip(?:s|ped)|pending|excluded)\b|(?:Skipped|Incomplete): (\d{1,9})|with (\d{1,9}) tests? skipped/g;
 const TOTAL = /(?:^|Tests: |Tests run: |OK \(|out of |Executed )(\d{1,9})/;
 
-function sum(line: string, pattern: RegExp): number {
+function sumMatches(line: string, pattern: RegExp): number {
   return [...line.matchAll(pattern)].reduce(
     (total, match) => total + Number(match[1] ?? match[2] ?? match[3]),
     0,
   );
 }
 
-const fromWords = (line: string) => [sum(line, PASSED), sum(line, FAILED)] as const;
+const fromWords = (line: string) => [sumMatches(line, PASSED), sumMatches(line, FAILED)] as const;
 
 function fromTotal(line: string): readonly [passed: number, failed: number] {
-  const failed = sum(line, FAILED);
-  return [Math.max(0, Number(TOTAL.exec(line)?.[1] ?? 0) - failed - sum(line, SKIPPED)), failed];
+  const failed = sumMatches(line, FAILED);
+  return [
+    Math.max(0, Number(TOTAL.exec(line)?.[1] ?? 0) - failed - sumMatches(line, SKIPPED)),
+    failed,
+  ];
 }
 
 const FORMATS: readonly Format[] = [
@@ -90,21 +93,21 @@ const UNITTEST_TOTAL = /^Ran (\d{1,9}) tests? in [\d.]+s$/;
 /** Adds up the summaries in a command's output, or returns undefined if there are none. */
 export function findTestSummary(output: readonly string[]): TestSummary | undefined {
   const lines = output.map((line) => line.trim()).filter((line) => line !== '');
-  const found = lines.flatMap((line, index) => readLine(line, lines[index - 1] ?? ''));
+  const summaries = lines.flatMap((line, index) => readLine(line, lines[index - 1] ?? ''));
   const isFailing = lines.some((line) => FAILS.test(line));
-  if (found.length === 0 && !isFailing) return undefined;
+  if (summaries.length === 0 && !isFailing) return undefined;
 
   const total = (name: 'passed' | 'failed'): number | null =>
-    found.length === 0 || found.some((each) => each[name] === null)
+    summaries.length === 0 || summaries.some((each) => each[name] === null)
       ? null
-      : found.reduce((count, each) => count + (each[name] ?? 0), 0);
+      : summaries.reduce((count, each) => count + (each[name] ?? 0), 0);
   return {
     passed: total('passed'),
     failed: total('failed'),
-    hasFailures: isFailing || found.some(({ failed }) => (failed ?? 0) > 0),
+    hasFailures: isFailing || summaries.some(({ failed }) => (failed ?? 0) > 0),
     mayLackFailures: BELOW_FAILURES.test(lines.find((line) => !isFrame(line)) ?? ''),
-    count: found.length,
-    spread: found.find(({ spread }) => spread !== 'line')?.spread ?? 'line',
+    count: summaries.length,
+    spread: summaries.find(({ spread }) => spread !== 'line')?.spread ?? 'line',
   };
 }
 
@@ -120,14 +123,14 @@ export function addSummaries(a: TestSummary, b: TestSummary): TestSummary {
   };
 }
 
-type Line = Pick<TestSummary, 'passed' | 'failed' | 'spread'>;
+type LineSummary = Pick<TestSummary, 'passed' | 'failed' | 'spread'>;
 
-function readLine(line: string, before: string): Line[] {
-  const ran = UNITTEST_TOTAL.exec(before)?.[1];
-  if (ran !== undefined) {
-    const failed = sum(line.replace(/expected failures=\d+/, ''), FAILED);
+function readLine(line: string, previousLine: string): LineSummary[] {
+  const total = UNITTEST_TOTAL.exec(previousLine)?.[1];
+  if (total !== undefined) {
+    const failed = sumMatches(line.replace(/expected failures=\d+/, ''), FAILED);
     const skipped = Number(/skipped=(\d{1,9})/.exec(line)?.[1] ?? 0);
-    return [{ passed: Math.max(0, Number(ran) - failed - skipped), failed, spread: 'line' }];
+    return [{ passed: Math.max(0, Number(total) - failed - skipped), failed, spread: 'line' }];
   }
   const format = FORMATS.find((each) => each.line.test(line));
   if (format === undefined) {

@@ -28,7 +28,7 @@ export const OMITTED_FILE = '[OMITTED:file]';
  * Each Event type's place, and the paths to its text in `data`. Only the first path with text is
  * used, since `args` and `args_redacted` have the same content.
  */
-const MEMBERS: Readonly<
+const TEXT_PATHS: Readonly<
   Record<string, readonly [place: TextPlace, ...paths: readonly (readonly string[])[]]>
 > = {
   'run.started': ['prompt', ['prompt']],
@@ -61,14 +61,14 @@ export const FILE_MEMBERS: readonly string[] = [
 /** Returns an Event's searchable text, or undefined if it has none, as below `redacted`. */
 export function findSearchText({ type, data }: AepEvent): EventText | undefined {
   const name = plainType(type);
-  const members = Object.hasOwn(MEMBERS, name) ? MEMBERS[name] : undefined;
+  const members = Object.hasOwn(TEXT_PATHS, name) ? TEXT_PATHS[name] : undefined;
   if (members === undefined) return undefined;
   const [place, ...paths] = members;
   for (const path of paths) {
     const parts: string[] = [];
     collectStrings(memberAt(data, ...path), parts);
     if (parts.length === 0) continue;
-    const text = shorten(parts.join(' '));
+    const text = truncateMiddle(parts.join(' '));
     const isProse = place === 'prompt' || place === 'answer' || place === 'request';
     const line = (isProse ? toPlainText(text) : text).replace(/[\s\0]+/g, ' ');
     // macOS decomposes accents in file names, so recompose them to match what people type.
@@ -102,7 +102,7 @@ function findDiffTexts(diffs: JsonValue): JsonValue {
   });
 }
 
-function shorten(text: string): string {
+function truncateMiddle(text: string): string {
   if (text.length <= MAX_CHARS) return text;
   // Don't split a surrogate pair.
   const start = text.slice(0, MAX_CHARS / 2).replace(/[\uD800-\uDBFF]$/, '');

@@ -36,7 +36,7 @@ const PLACEHOLDER =
 const GENERATED =
   /^(?:Caveat: The messages below|This session is being continued from|# AGENTS\.md instructions)/;
 /** Editors list the open files first, and mark the user's own words with a heading or tag. */
-const OWN_WORDS = /^#+ My request for \w+:|<(?:user_query|user_input|task)\b[^<>]{0,200}>/m;
+const USER_TEXT_MARKER = /^#+ My request for \w+:|<(?:user_query|user_input|task)\b[^<>]{0,200}>/m;
 const OPENING_TAG = /^<([a-z][\w-]{0,60})(?:\s[^<>]{0,500})?>/i;
 const CLOSING_TAG = /<\/(?:user_query|user_input|task)>[^]*/;
 
@@ -45,15 +45,15 @@ const CLOSING_TAG = /<\/(?:user_query|user_input|task)>[^]*/;
  * prompt that names a task, the project folder's name, or `Session 1284`.
  *
  * @param number the session's number in the history
- * @param ownTitle the title that the user set in aepkit
+ * @param customTitle the title that the user set in aepkit
  */
 export function findTitle(
   activity: Pick<SessionActivity, 'label' | 'firstPrompt' | 'project' | 'folder' | 'session'>,
   number: number,
-  ownTitle: string | null = null,
+  customTitle: string | null = null,
 ): string {
   return (
-    ownTitle ??
+    customTitle ??
     activity.label ??
     activity.firstPrompt?.text ??
     (activity.project ?? activity.folder)?.split(/[\\/]/).findLast((part) => part !== '') ??
@@ -63,7 +63,7 @@ export function findTitle(
 
 /** Adopts the agent's name for a session, unless it just echoes a command or a filler prompt. */
 export function setLabel({ activity }: Step, name: string | null): void {
-  const words = findOwnWords(name ?? '').replace(/\s+/g, ' ');
+  const words = extractUserText(name ?? '').replace(/\s+/g, ' ');
   const isEcho =
     COMMAND.test(words) ||
     PLAN_INTRODUCTION.test(words) ||
@@ -72,7 +72,7 @@ export function setLabel({ activity }: Step, name: string | null): void {
 }
 
 /** Keeps the earliest prompt that names a task. An import can add earlier ones at any time. */
-export function notePrompt(
+export function updateFirstPrompt(
   { activity, time }: Pick<Step, 'activity' | 'time'>,
   prompt: string | undefined,
   { hasWorked = false }: { readonly hasWorked?: boolean } = {},
@@ -83,11 +83,11 @@ export function notePrompt(
 }
 
 /** A slash command counts as a prompt once a row shows that it put the model to work. */
-export function noteWork(activity: SessionActivity, { kind, row }: Change): void {
+export function promoteSlashCommand(activity: SessionActivity, { kind, row }: Change): void {
   if (kind !== 'call' && (kind !== 'message' || row.kind === 'compaction')) return;
   const turn = activity.recentTurns.findLast(({ number }) => number === (row.turn ?? number));
   if (turn?.prompt?.startsWith('/')) {
-    notePrompt({ activity, time: turn.startedAt }, turn.prompt, { hasWorked: true });
+    updateFirstPrompt({ activity, time: turn.startedAt }, turn.prompt, { hasWorked: true });
   }
 }
 
@@ -100,12 +100,12 @@ export function renewTitle(activity: SessionActivity): void {
   for (const { number, startedAt: time, prompt, calls, answer } of recentTurns) {
     if (number === notice?.turn) continue;
     const hasWorked = calls > 0 || answer !== null;
-    notePrompt({ activity, time }, prompt ?? undefined, { hasWorked });
+    updateFirstPrompt({ activity, time }, prompt ?? undefined, { hasWorked });
   }
 }
 
 function toTitle(prompt: string, hasWorked: boolean): string | undefined {
-  const words = findOwnWords(prompt.slice(0, MAX_PROMPT_CHARS));
+  const words = extractUserText(prompt.slice(0, MAX_PROMPT_CHARS));
   const isTaskCommand = hasWorked && words.startsWith('/') && !HOUSEKEEPING.test(words);
   if ((COMMAND.test(words) && !isTaskCommand) || GENERATED.test(words)) return undefined;
 
@@ -122,12 +122,12 @@ function toTitle(prompt: string, hasWorked: boolean): string | undefined {
   if (first < 0) return undefined;
   // A line such as "Task:" says nothing without the next one.
   const [line = '', ...rest] = lines.slice(first).filter((each) => each !== '');
-  return shorten(line.endsWith(':') ? `${line} ${rest[0] ?? ''}`.trim() : line);
+  return truncateTitle(line.endsWith(':') ? `${line} ${rest[0] ?? ''}`.trim() : line);
 }
 
 /** Strips the XML-like elements that programs put before the user's words. */
-function findOwnWords(text: string): string {
-  const marker = OWN_WORDS.exec(text);
+function extractUserText(text: string): string {
+  const marker = USER_TEXT_MARKER.exec(text);
   let rest = text.slice(marker === null ? 0 : marker.index + marker[0].length);
   rest = rest.replace(CLOSING_TAG, '').trim();
   for (let count = 0; count < MAX_ELEMENTS; count += 1) {
@@ -157,7 +157,7 @@ function namesTask(line: string): boolean {
 }
 
 /** Truncates at a word boundary, unless that would lose too much. */
-function shorten(line: string): string {
+function truncateTitle(line: string): string {
   if (line.length <= MAX_TITLE_CHARS) return line;
   const space = line.lastIndexOf(' ', MAX_TITLE_CHARS - 1);
   const end = space > MAX_TITLE_CHARS / 2 ? space : MAX_TITLE_CHARS - 1;

@@ -5,7 +5,7 @@ import { ownString } from '@aepkit/utils';
 import { numberAt, type SessionActivity, type Step, stringAt } from './activity.js';
 import { endedInError } from './outcome.js';
 import { NO_TOKENS, NO_WORK, type Turn } from './rows.js';
-import { notePrompt } from './title.js';
+import { updateFirstPrompt } from './title.js';
 
 /** An Event that belongs to an older turn needs {@link recallTurn} first. */
 const MAX_RECENT_TURNS = 4;
@@ -39,10 +39,10 @@ export function recallTurn({ recentTurns }: SessionActivity, turn: Turn): void {
   // An imported turn can be older than those in the list.
   const isBefore = ({ startedAt, number }: Turn): boolean =>
     startedAt < turn.startedAt || (startedAt === turn.startedAt && number < turn.number);
-  const at = recentTurns.findLastIndex(isBefore) + 1;
-  recentTurns.splice(at, 0, turn);
+  const index = recentTurns.findLastIndex(isBefore) + 1;
+  recentTurns.splice(index, 0, turn);
   // Drop the oldest turn, but not this one: its Events are still to come.
-  if (recentTurns.length > MAX_RECENT_TURNS) recentTurns.splice(at === 0 ? 1 : 0, 1);
+  if (recentTurns.length > MAX_RECENT_TURNS) recentTurns.splice(index === 0 ? 1 : 0, 1);
 }
 
 /** Adds to a session's total, and to the turn's if it's still in the activity. */
@@ -62,23 +62,23 @@ export function addToTotal(
 /** Handles `run.started`. */
 export function startTurn(step: Step): void {
   // Without a run, `findTurn` would return the previous turn.
-  const known = step.event.run === undefined ? undefined : findTurn(step);
-  const turn = known ?? addTurn(step, step.time);
+  const existingTurn = step.event.run === undefined ? undefined : findTurn(step);
+  const turn = existingTurn ?? addTurn(step, step.time);
   turn.prompt = stringAt(step.data, 'prompt') ?? turn.prompt;
   turn.startEvent ??= step.event.id;
   setOutcome(step, turn, 'working');
   if (stringAt(step.data, 'trigger') === 'agent') rememberNotice(step, turn);
-  else notePrompt(step, ownString(step.data, 'prompt'));
+  else updateFirstPrompt(step, ownString(step.data, 'prompt'));
 }
 
 function rememberNotice({ activity }: Step, turn: Turn): void {
-  const before = activity.recentTurns.at(-2);
-  if (turn !== activity.recentTurns.at(-1) || before === undefined) return;
-  activity.notice = { turn: turn.number, prompt: findOwnPrompt(activity, before) };
+  const previousTurn = activity.recentTurns.at(-2);
+  if (turn !== activity.recentTurns.at(-1) || previousTurn === undefined) return;
+  activity.notice = { turn: turn.number, prompt: findUserPrompt(activity, previousTurn) };
 }
 
 /** Returns a turn's prompt or, if a notice started it, the user's previous prompt. */
-export function findOwnPrompt({ notice }: SessionActivity, turn: Readonly<Turn>): string | null {
+export function findUserPrompt({ notice }: SessionActivity, turn: Readonly<Turn>): string | null {
   return notice?.turn === turn.number ? notice.prompt : turn.prompt;
 }
 
@@ -88,7 +88,7 @@ export function setLatePrompt(step: Step): void {
   if (turn?.prompt !== null) return;
   turn.prompt = stringAt(step.data, 'prompt');
   turn.startEvent = step.event.id;
-  notePrompt(step, ownString(step.data, 'prompt'));
+  updateFirstPrompt(step, ownString(step.data, 'prompt'));
   step.changed({ kind: 'turn', row: turn });
 }
 

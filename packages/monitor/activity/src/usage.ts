@@ -15,13 +15,13 @@ export function addUsage(step: Step): void {
   // `@aepkit/emitter` reports each response, and repeats the totals for other consumers.
   if (memberAt(data, 'aepkit.itemized') === true) return;
   const turn = findTurn(step);
-  const parts = readParts(data);
+  const parts = readModelUsages(data);
   const cost = numberAt(data, 'cost', 'total');
   for (const [index, part] of parts.entries()) {
     // The first row carries the whole cost. The others get 0, so that nobody estimates theirs.
-    const stated = index > 0 && cost !== null ? 0 : cost;
+    const rowCost = index > 0 && cost !== null ? 0 : cost;
     // Most hooks report neither tokens nor cost. `inputTokens` already includes cached tokens.
-    if (part.inputTokens + part.outputTokens === 0 && !stated) continue;
+    if (part.inputTokens + part.outputTokens === 0 && !rowCost) continue;
     activity.usages += 1;
     // Some agents name their model only here.
     activity.model ??= part.model;
@@ -33,8 +33,8 @@ export function addUsage(step: Step): void {
       time,
       model: part.model ?? activity.model,
       branch: findBranchAt(activity, time),
-      cost: stated,
-      currency: stated === null ? null : stringAt(data, 'cost', 'currency'),
+      cost: rowCost,
+      currency: rowCost === null ? null : stringAt(data, 'cost', 'currency'),
       expiredTokens: 0,
       idleMs: 0,
     };
@@ -61,17 +61,17 @@ function addTokens(total: Tokens, part: Tokens): void {
   total.cacheWriteTokens += part.cacheWriteTokens;
 }
 
-type Part = Pick<Usage, keyof Tokens | 'model' | 'tier' | 'requests' | 'cacheWrite1hTokens'>;
+type ModelUsage = Pick<Usage, keyof Tokens | 'model' | 'tier' | 'requests' | 'cacheWrite1hTokens'>;
 
-function readParts(data: JsonValue): Part[] {
+function readModelUsages(data: JsonValue): ModelUsage[] {
   const models = memberAt(data, 'models');
   return Array.isArray(models)
-    ? models.slice(0, MAX_MODELS).map(modelTokens)
-    : [modelTokens(turnTokens(data))];
+    ? models.slice(0, MAX_MODELS).map(toModelUsage)
+    : [toModelUsage(readTurnTotals(data))];
 }
 
 /** Converts the model-less totals of `run.finished` to an item of `models`. */
-function turnTokens(data: JsonValue): JsonValue {
+function readTurnTotals(data: JsonValue): JsonValue {
   const count = (name: string): number | null => numberAt(data, `gen_ai.usage.${name}_tokens`);
   return {
     input: count('input'),
@@ -81,7 +81,7 @@ function turnTokens(data: JsonValue): JsonValue {
   };
 }
 
-function modelTokens(data: JsonValue): Part {
+function toModelUsage(data: JsonValue): ModelUsage {
   const count = (name: string): number => numberAt(data, name) ?? 0;
   return {
     model: stringAt(data, 'model'),

@@ -5,13 +5,13 @@ import type { Request } from './rows.js';
 import { findToolAction, type ToolAction } from './tools.js';
 
 /** `verb` is followed by the call's input, or by `object` if that isn't stored. */
-interface Want {
+interface RequestPhrase {
   readonly verb: string;
   readonly object: string;
 }
 
 const QUESTION = { verb: 'Has a question', object: '' };
-const WANTS: Partial<Record<ToolAction, Want>> = {
+const ACTION_PHRASES: Partial<Record<ToolAction, RequestPhrase>> = {
   command: { verb: 'Wants to run', object: 'a command' },
   edit: { verb: 'Wants to edit', object: 'a file' },
   read: { verb: 'Wants to read', object: 'a file' },
@@ -21,7 +21,7 @@ const WANTS: Partial<Record<ToolAction, Want>> = {
 };
 
 /** Returns what a request is for, such as `Wants to run` and `a command`. */
-export function describeWant({ kind, tool }: Pick<Request, 'kind' | 'tool'>): Want {
+export function describeWant({ kind, tool }: Pick<Request, 'kind' | 'tool'>): RequestPhrase {
   if (kind === 'other' && tool === GUARDRAIL_SUBJECT) {
     return { verb: 'Paused by a guardrail', object: '' };
   }
@@ -30,7 +30,9 @@ export function describeWant({ kind, tool }: Pick<Request, 'kind' | 'tool'>): Wa
   if (/^(?:write|create)_?(?:file)?$/i.test(tool)) {
     return { verb: 'Wants to write', object: 'a file' };
   }
-  return WANTS[findToolAction(tool)] ?? { verb: `Wants to use ${nameTool(tool)}`, object: '' };
+  return (
+    ACTION_PHRASES[findToolAction(tool)] ?? { verb: `Wants to use ${nameTool(tool)}`, object: '' }
+  );
 }
 
 /** Returns what a request is for, to follow the agent's name: `wants to edit a file`. */

@@ -26,58 +26,62 @@ export function addChanges(step: Step, call: Call, edits: readonly Edit[]): void
   if (edits.length === 0) return;
   const { activity, time } = step;
   const { ledger } = activity;
-  const turn = findTurn(activity, call.turn);
+  const turn = findRecentTurn(activity, call.turn);
   const moment = { time, call: call.number, turn: call.turn };
 
   for (const edit of edits) {
     const { path } = edit;
     if (isScratch(activity, path)) continue;
-    const known = ledger.files.filter((file) => file.path === path);
-    const ofTurn = known.find((file) => file.turn === call.turn);
-    if (ofTurn !== undefined && compareMoments(ofTurn, moment) > 0) continue;
+    const records = ledger.files.filter((file) => file.path === path);
+    const turnRecord = records.find((file) => file.turn === call.turn);
+    if (turnRecord !== undefined && compareMoments(turnRecord, moment) > 0) continue;
 
-    const before = known.toSorted(compareMoments).at(-1)?.state;
-    const state = time < ledger.committedAt ? 'settled' : stateAfterEdit(edit.change, before);
+    const previousState = records.toSorted(compareMoments).at(-1)?.state;
+    const state =
+      time < ledger.committedAt ? 'settled' : stateAfterEdit(edit.change, previousState);
     const file = { path, ...moment, state };
-    ledger.files = [...ledger.files.filter((each) => each !== ofTurn), file];
-    if (ledger.files.length > MAX_FILES) forgetFile(ledger.files);
+    ledger.files = [...ledger.files.filter((each) => each !== turnRecord), file];
+    if (ledger.files.length > MAX_FILES) evictFile(ledger.files);
   }
-  sumUp(step, turn);
+  refreshTestResults(step, turn);
 }
 
 /** Evicts a record, preferably one that a later record for the same file supersedes. */
-function forgetFile(files: ChangedFile[]): void {
+function evictFile(files: ChangedFile[]): void {
   const last = new Map(files.map((file) => [file.path, file]));
-  const replaced = files.findIndex((file) => last.get(file.path) !== file);
-  files.splice(Math.max(0, replaced), 1);
+  const supersededIndex = files.findIndex((file) => last.get(file.path) !== file);
+  files.splice(Math.max(0, supersededIndex), 1);
 }
 
 /** Adds what a command line has done. A second verdict on the same call replaces the first. */
-export function addVerdict(
+export function recordCommandEffects(
   step: Step,
   moment: CommandMoment,
   { tests, git }: { readonly tests: TestResult | undefined; readonly git: readonly GitAction[] },
 ): void {
   const { activity } = step;
   const { ledger } = activity;
-  const before = ledger.testRuns.find(({ turn }) => turn === moment.turn);
-  if (tests !== undefined && (before === undefined || compareMoments(before, moment) <= 0)) {
-    const others = ledger.testRuns.filter((run) => run !== before);
+  const previousRun = ledger.testRuns.find(({ turn }) => turn === moment.turn);
+  if (
+    tests !== undefined &&
+    (previousRun === undefined || compareMoments(previousRun, moment) <= 0)
+  ) {
+    const others = ledger.testRuns.filter((run) => run !== previousRun);
     ledger.testRuns = [...others, { ...tests, ...moment }]
       .sort(compareMoments)
       .slice(-MAX_TEST_RUNS);
   }
 
   for (const action of git) applyGit(activity, action, moment);
-  sumUp(step, findTurn(activity, moment.turn));
+  refreshTestResults(step, findRecentTurn(activity, moment.turn));
 }
 
 function applyGit(activity: SessionActivity, action: GitAction, moment: Moment): void {
   const { ledger } = activity;
   const { effect, folder, paths } = action;
   const root = activity.worktree ?? activity.folder;
-  const top = root !== null && folder !== null && isWithin(folder, root) ? root : folder;
-  const scope = paths.length === 0 && top !== null ? { effect, paths: [top] } : action;
+  const repoRoot = root !== null && folder !== null && isWithin(folder, root) ? root : folder;
+  const scope = paths.length === 0 && repoRoot !== null ? { effect, paths: [repoRoot] } : action;
   for (const file of ledger.files) {
     if (compareMoments(file, moment) > 0 || !coversFile(scope, file.path)) continue;
     const state = stateAfterGit(action, file.state);
@@ -94,17 +98,17 @@ export function listOpenFiles({ ledger }: SessionActivity): ChangedFile[] {
   return [...latest.values()].filter(({ state }) => state !== 'settled');
 }
 
-function sumUp({ activity, changed }: Step, turn: Turn | undefined): void {
+function refreshTestResults({ activity, changed }: Step, turn: Turn | undefined): void {
   const { files, testRuns } = activity.ledger;
-  update(activity, files, testRuns.at(-1));
+  setTestResult(activity, files, testRuns.at(-1));
   if (turn === undefined) return;
 
-  const isOwn = (moment: Moment): boolean => moment.turn === turn.number;
-  update(turn, files.filter(isOwn), testRuns.find(isOwn));
+  const isInTurn = (moment: Moment): boolean => moment.turn === turn.number;
+  setTestResult(turn, files.filter(isInTurn), testRuns.find(isInTurn));
   changed({ kind: 'turn', row: turn });
 }
 
-function update(
+function setTestResult(
   work: Work,
   files: readonly ChangedFile[],
   run: (TestResult & CommandMoment) | undefined,
@@ -120,6 +124,6 @@ function update(
   work.testsFailed = isStale ? null : run.testsFailed;
 }
 
-function findTurn({ recentTurns }: SessionActivity, number: number | null): Turn | undefined {
+function findRecentTurn({ recentTurns }: SessionActivity, number: number | null): Turn | undefined {
   return recentTurns.find((turn) => turn.number === number);
 }

@@ -6,7 +6,7 @@ import * as clack from '@clack/prompts';
 import { hasTerminal, type MonitorContext } from './context.js';
 
 /** Piped answers. All questions have to share one reader, because it reads ahead. */
-const scripts = new WeakMap<MonitorContext, AsyncIterator<string, undefined>>();
+const lineReaders = new WeakMap<MonitorContext, AsyncIterator<string, undefined>>();
 
 /**
  * Asks for confirmation before an irreversible step, defaulting to no.
@@ -20,7 +20,7 @@ export async function confirm(context: MonitorContext, message: string): Promise
       EXIT.usage,
     );
   }
-  return unlessCancelled(
+  return throwIfCancelled(
     await clack.confirm({
       message,
       initialValue: false,
@@ -45,7 +45,7 @@ export async function choose(
   const message = escapeText(question);
   const options = Object.entries(labels).map(([value, label]) => ({ value, label }));
   if (hasTerminal(context)) {
-    return unlessCancelled(
+    return throwIfCancelled(
       await clack.select({
         message,
         options,
@@ -57,8 +57,8 @@ export async function choose(
   }
 
   const lines =
-    scripts.get(context) ?? createInterface({ input: context.stdin })[Symbol.asyncIterator]();
-  scripts.set(context, lines);
+    lineReaders.get(context) ?? createInterface({ input: context.stdin })[Symbol.asyncIterator]();
+  lineReaders.set(context, lines);
   await context.print([
     `${message} [${initialValue}]`,
     ...options.map(({ value, label }) => `  ${value}  ${label}`),
@@ -70,8 +70,8 @@ export async function choose(
     );
   }
   if (line === '') return initialValue;
-  const chosen = options.find(({ value, label }) => line === value || line === label.toLowerCase());
-  return chosen?.value ?? (await choose(context, question, labels, initialValue));
+  const option = options.find(({ value, label }) => line === value || line === label.toLowerCase());
+  return option?.value ?? (await choose(context, question, labels, initialValue));
 }
 
 /**
@@ -80,12 +80,12 @@ export async function choose(
  * @throws {@link CliError} on Ctrl-C
  */
 export async function askText(context: MonitorContext, message: string): Promise<string> {
-  return unlessCancelled(
+  return throwIfCancelled(
     await clack.text({ message, input: context.stdin, output: context.stdout }),
   );
 }
 
-function unlessCancelled<T>(answer: T | typeof clack.CANCEL_SYMBOL): T {
+function throwIfCancelled<T>(answer: T | typeof clack.CANCEL_SYMBOL): T {
   if (clack.isCancel(answer)) {
     throw new CliError('interrupted. To continue, run the command again', EXIT.interrupted);
   }

@@ -19,8 +19,8 @@ export async function findSpools(data: string): Promise<readonly FoundSpool[]> {
 
   const targets = await readdir(join(root, 'hooks')).catch((): string[] => []);
   const others = targets.sort().map((target) => ({ target, path: join(root, 'hooks', target) }));
-  const own = join(hookFolder(data), 'spool');
-  return existsSync(own) ? [{ target: 'collector', path: own }, ...others] : others;
+  const localSpool = join(hookFolder(data), 'spool');
+  return existsSync(localSpool) ? [{ target: 'collector', path: localSpool }, ...others] : others;
 }
 
 /**

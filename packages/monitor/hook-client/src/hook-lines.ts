@@ -2,7 +2,7 @@ import { exitWithParent } from './exit-with-parent.js';
 import type { PauseResponse } from './protocol/pause-point.js';
 
 /** How much input to buffer before applying backpressure to the agent. */
-const MAX_WAITING_CHARS = 67_108_864;
+const MAX_QUEUED_CHARS = 67_108_864;
 
 /** Matches a line that holds a {@link HostRequest} rather than a hook call. */
 const HOST_REQUEST = /^\{"(?:listen|gate)":/;
@@ -28,23 +28,23 @@ export async function forwardLines(handlers: LineHandlers): Promise<void> {
   const { createInterface } = await import('node:readline');
   const lines = createInterface({ input: process.stdin });
   let queue = Promise.resolve();
-  let waiting = 0;
+  let queuedChars = 0;
 
   // The agent may be gone by the time a decision arrives.
   process.stdout.on('error', () => undefined);
   lines.on('error', () => lines.close());
   lines.on('line', (line) => {
     if (line.trim() === '') return;
-    waiting += line.length;
-    if (waiting > MAX_WAITING_CHARS) process.stdin.pause();
+    queuedChars += line.length;
+    if (queuedChars > MAX_QUEUED_CHARS) process.stdin.pause();
     queue = queue.then(async () => {
       // Start the next call as soon as this one finishes or begins waiting for a decision.
       await new Promise<void>((startNext) => {
         if (HOST_REQUEST.test(line)) void serveHost(line, handlers, startNext).catch(startNext);
         else void handlers.forward(Buffer.from(line), startNext).then(() => startNext());
       });
-      waiting -= line.length;
-      if (waiting <= MAX_WAITING_CHARS) process.stdin.resume();
+      queuedChars -= line.length;
+      if (queuedChars <= MAX_QUEUED_CHARS) process.stdin.resume();
     });
   });
   // After the last call, only pending requests keep this process alive, and they must not outlive

@@ -16,22 +16,22 @@ export const RETRY_DELAY_MS = 2000;
 export function createListener(agent: string): (sessions: readonly string[]) => void {
   const polls = new Map<string, AbortController>();
   return (sessions) => {
-    for (const [session, poll] of polls) {
+    for (const [session, controller] of polls) {
       if (sessions.includes(session)) continue;
-      poll.abort();
+      controller.abort();
       polls.delete(session);
     }
     for (const session of sessions.filter((each) => !polls.has(each))) {
-      const poll = new AbortController();
-      polls.set(session, poll);
-      void listen(agent, session, poll.signal);
+      const controller = new AbortController();
+      polls.set(session, controller);
+      void listen(agent, session, controller.signal);
     }
   };
 }
 
 async function listen(agent: string, session: string, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    const message = await poll(agent, session, { signal }).catch(() => undefined);
+    const message = await pollMessage(agent, session, { signal }).catch(() => undefined);
     const isEmpty = message === undefined || ownString(message, 'type') === RELEASED;
     if (isEmpty) await sleep(RETRY_DELAY_MS, undefined, { signal }).catch(() => undefined);
     else process.stdout.write(`${JSON.stringify({ message })}\n`);
@@ -39,7 +39,7 @@ async function listen(agent: string, session: string, signal: AbortSignal): Prom
 }
 
 /** Long-polls for a session's next message. Rejects like {@link postHook}. */
-export async function poll(
+export async function pollMessage(
   agent: string,
   session: string,
   options: Pick<HookRequest, 'signal' | 'onPending'>,

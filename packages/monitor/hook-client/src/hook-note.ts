@@ -4,11 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ownString } from '@aepkit/utils';
 
 import { exitWithParent } from './exit-with-parent.js';
-import { poll, RETRY_DELAY_MS } from './hook-listen.js';
+import { pollMessage, RETRY_DELAY_MS } from './hook-listen.js';
 import { RELEASED } from './protocol/pause-point.js';
 
 /** For a background hook, this exit code means "wake the agent". */
-const WAKE = 2;
+const WAKE_EXIT_CODE = 2;
 
 /**
  * Waits for a note and prints it to standard error. Returns without one if a newer hook takes over
@@ -21,10 +21,10 @@ export async function waitForNote(agent: string, session: string): Promise<void>
     collector.hasAnswered = true;
   };
   for (;;) {
-    const message = await poll(agent, session, { onPending }).catch(() => undefined);
+    const message = await pollMessage(agent, session, { onPending }).catch(() => undefined);
     const type = ownString(message, 'type');
     if (type === 'note') {
-      process.exitCode = WAKE;
+      process.exitCode = WAKE_EXIT_CODE;
       process.stderr.write(ownString(message, 'text') ?? '');
     }
     // Without a collector, nothing would release this process, and each prompt starts another.

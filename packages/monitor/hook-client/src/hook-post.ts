@@ -69,15 +69,15 @@ export async function postHook(
   const { url } = target;
   const { approvalWaitMs = 0 } = request;
   const requestHead = formatRequestHead(target, request);
-  const socket = await open(target);
+  const socket = await openSocket(target);
   // The body is a second write, which Nagle's algorithm could delay by 40 ms.
   socket.setNoDelay();
   if (request.signal !== undefined) addAbortSignal(request.signal, socket);
 
-  const stopAfter = (ms: number): NodeJS.Timeout =>
+  const startTimeout = (ms: number): NodeJS.Timeout =>
     setTimeout(() => socket.destroy(new Error(`no answer from ${url.host} within ${ms} ms`)), ms);
   const deadline = Date.now() + approvalWaitMs + APPROVAL_SLACK_MS;
-  let timer = stopAfter(timeoutMs);
+  let timer = startTimeout(timeoutMs);
   try {
     const responses = new ResponseReader(socket);
     if (url.protocol === 'http:') await checkProof(target, socket, responses);
@@ -92,7 +92,7 @@ export async function postHook(
       if (head.status !== 102 || approvalWaitMs === 0 || isPending) continue;
       isPending = true;
       clearTimeout(timer);
-      timer = stopAfter(deadline - Date.now());
+      timer = startTimeout(deadline - Date.now());
       request.onPending?.();
     }
 
@@ -134,7 +134,7 @@ export function describeNotRunning({ host }: URL): string {
   return `your collector is not running at ${host}. Start it with: aep collector. For a collector elsewhere, set AEP_TOKEN`;
 }
 
-async function open({ url, collector }: HookTarget): Promise<Socket> {
+async function openSocket({ url, collector }: HookTarget): Promise<Socket> {
   if (url.protocol === 'https:') {
     const { host, port } = toAddress(url, 443);
     const tls = await import('node:tls');

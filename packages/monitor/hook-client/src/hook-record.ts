@@ -144,7 +144,7 @@ export function countLostCall({ folder }: HookTarget, reason: string): Promise<v
 }
 
 /** Resolves a request's paths here, since a remote collector can't. */
-async function locate(record: HookRecord): Promise<HookRecord> {
+async function resolveRequestPaths(record: HookRecord): Promise<HookRecord> {
   const { hookSettings } = await loadAgent(record.agent);
   return await locateRequest(record, hookSettings.findStartFolder?.(process));
 }
@@ -160,16 +160,21 @@ async function sendRecord(
   // On plain HTTP, any machine between this one and the collector could forge the decision.
   const isTrusted = target.isOwn || target.url.protocol === 'https:';
   // The collector needs these secrets to redact later calls. They never leave this machine.
-  const known = target.isOwn ? secrets.of(record.session).values() : [];
-  const found = known.length === 0 ? {} : { secrets: known };
+  const knownSecrets = target.isOwn ? secrets.of(record.session).values() : [];
+  const secretFields = knownSecrets.length === 0 ? {} : { secrets: knownSecrets };
 
   if (approvalWaitMs > 0 && isTrusted && adapter.terminalPrompt(payload) !== undefined) {
     const expiresAt = Date.now() + approvalWaitMs;
-    const asked = adapter.read(payload, { idempotencyKey, isWaiting: true, expiresAt });
-    const waiting = target.isOwn ? asked : await locate(asked);
+    const requestRecord = adapter.read(payload, { idempotencyKey, isWaiting: true, expiresAt });
+    const heldRecord = target.isOwn ? requestRecord : await resolveRequestPaths(requestRecord);
     // The preview is unredacted, so it never leaves this machine.
-    const preview = target.isOwn ? waiting.preview : undefined;
-    const line = JSON.stringify({ ...waiting, ...found, preview, process: record.process });
+    const preview = target.isOwn ? heldRecord.preview : undefined;
+    const line = JSON.stringify({
+      ...heldRecord,
+      ...secretFields,
+      preview,
+      process: record.process,
+    });
     const result = await sendCall(call, toRequest([line]));
     // A collector that won't hold the request rejects it, so resend it as an ordinary call.
     if (result !== 'rejected') return result === 'accepted';
@@ -177,7 +182,7 @@ async function sendRecord(
 
   const result = await sendCall(
     { ...call, approvalWaitMs: 0 },
-    toRequest([JSON.stringify({ ...record, ...found })]),
+    toRequest([JSON.stringify({ ...record, ...secretFields })]),
   );
   // Drop a rejected or oversized record, since retrying wouldn't help.
   return result !== 'failed';
@@ -205,8 +210,8 @@ interface ApprovalResponse {
 export async function printOutput({ agent, payload }: HookCall, response: string): Promise<void> {
   const { held: outcome, decision } = parseBoundedJson(response) as ApprovalResponse;
   // Only a clear `allow` or `deny` may reach the agent.
-  const isClear = decision?.behavior === 'allow' || decision?.behavior === 'deny';
-  if (outcome !== 'answered' || !isClear) {
+  const isDecisive = decision?.behavior === 'allow' || decision?.behavior === 'deny';
+  if (outcome !== 'answered' || !isDecisive) {
     report(`no answer: ${outcome}`);
     return;
   }
@@ -247,8 +252,8 @@ export async function deliverSpool(
   const drain = (maxLines: number, isDone: () => boolean): Promise<DrainOutcome> => {
     const stop = new AbortController();
     const deliver = async (lines: readonly string[]): Promise<void> => {
-      const leftMs = Math.max(MIN_REQUEST_MS, deadline - Date.now());
-      await postHook(target, toRequest(lines), Math.min(target.timeoutMs, leftMs));
+      const remainingMs = Math.max(MIN_REQUEST_MS, deadline - Date.now());
+      await postHook(target, toRequest(lines), Math.min(target.timeoutMs, remainingMs));
       if (isDone()) stop.abort();
     };
     return spool.drain(deliver, { maxLines, signal: stop.signal });

@@ -105,37 +105,37 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
   const installedIn = findInstalledFolder();
   const ownFolder = installedIn ?? hookFolder(env.AEP_DATA);
   const folder = url === undefined ? ownFolder : undefined;
-  const inFolder = await findCollectorIn(folder);
-  const base = findBase(url, inFolder);
+  const folderCollector = await findCollectorIn(folder);
+  const base = resolveBaseUrl(url, folderCollector);
   const isLocal = url === undefined || isLoopback(base.hostname);
 
   const keyFile = hookKeyFile(base, toUserEnvironment(env));
-  const ownCollector = inFolder ?? (isLocal ? await readOwnerToken(keyFile) : undefined);
+  const ownCollector = folderCollector ?? (isLocal ? await readOwnerToken(keyFile) : undefined);
   // A local URL that needs a token leads to another collector, as in a container or a tunnel.
   const needsToken = ownCollector === undefined && url !== undefined && token !== undefined;
-  const saved: CommandSettings =
+  const savedSettings: CommandSettings =
     isLocal && !needsToken ? readCommandSettings(ownFolder) : { env: {} };
-  const spool = findSpool(base, folder, env);
+  const spool = resolveSpoolPath(base, folder, env);
   const isGuarded = hasGuard(folder);
 
   return {
     url: new URL(`hooks/${encodeURIComponent(agent)}`, base),
     token,
-    timeoutMs: findTimeoutMs(env, { isLocal, isGuarded }),
+    timeoutMs: resolveTimeoutMs(env, { isLocal, isGuarded }),
     isGuarded,
     isOwn: ownCollector !== undefined,
     collector: ownCollector ?? (token === undefined ? undefined : { url: base.href, token }),
     folder,
     // Only trust a start command from our own folder: `AEP_DATA` or `HOME` may point into a
     // project.
-    start: installedIn === undefined ? undefined : saved.start,
-    startEnv: saved.startEnv,
+    start: installedIn === undefined ? undefined : savedSettings.start,
+    startEnv: savedSettings.startEnv,
     spool,
     hasBacklog: hasBacklog(folder, spool),
     spoolBytes:
       parseInteger(env.AEP_SPOOL_BYTES, MIN_SPOOL_BYTES, Number.MAX_SAFE_INTEGER) ??
       DEFAULT_HOOK_SPOOL_BYTES,
-    ...findCapture(env, saved),
+    ...resolveCapture(env, savedSettings),
     mustReduce: mustReduce(env),
   };
 }
@@ -148,7 +148,7 @@ function hasGuard(folder: string | undefined): boolean {
   return folder !== undefined && existsSync(join(folder, GUARDED_FILE));
 }
 
-function findTimeoutMs(
+function resolveTimeoutMs(
   env: Environment,
   { isLocal, isGuarded }: { readonly isLocal: boolean; readonly isGuarded: boolean },
 ): number {
@@ -171,14 +171,18 @@ async function findCollectorIn(folder: string | undefined): Promise<HookTarget['
   return existsSync(socket) ? { socket } : await readOwnerToken(folderHookKeyFile(folder));
 }
 
-function findBase(url: string | undefined, collector: HookTarget['collector']): URL {
+function resolveBaseUrl(url: string | undefined, collector: HookTarget['collector']): URL {
   const ownUrl = collector !== undefined && 'url' in collector ? collector.url : DEFAULT_URL;
   const base = new URL(url ?? ownUrl);
   if (!base.pathname.endsWith('/')) base.pathname += '/';
   return base;
 }
 
-function findSpool(base: URL, folder: string | undefined, env: Environment): string | undefined {
+function resolveSpoolPath(
+  base: URL,
+  folder: string | undefined,
+  env: Environment,
+): string | undefined {
   const root = spoolFolder(toUserEnvironment(env));
   // `AEP_SPOOL=off` turns off the spool in the hook folder too.
   if (root === undefined) return undefined;
@@ -186,17 +190,17 @@ function findSpool(base: URL, folder: string | undefined, env: Environment): str
   return folder === undefined ? join(root, 'hooks', targetName(base)) : join(folder, 'spool');
 }
 
-function findCapture(
+function resolveCapture(
   env: Environment,
-  saved: CommandSettings,
+  savedSettings: CommandSettings,
 ): Pick<HookTarget, 'capture' | 'collectorCapture'> {
-  if (!('AEP_CAPTURE' in saved.env)) {
+  if (!('AEP_CAPTURE' in savedSettings.env)) {
     return { capture: readCaptureSettings(env), collectorCapture: undefined };
   }
   // The collector's settings apply anyway, so unset variables shouldn't add default limits.
   return {
     capture: readCaptureSettings({ ...NO_LIMITS, ...env }),
-    collectorCapture: readCaptureSettings(withoutEmpty(saved.env)),
+    collectorCapture: readCaptureSettings(withoutEmpty(savedSettings.env)),
   };
 }
 

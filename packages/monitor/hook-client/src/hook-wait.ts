@@ -17,14 +17,14 @@ const RETRY_DELAY_MS = 250;
  */
 export async function waitForDecision(call: HookCall, request: HookRequest): Promise<string> {
   const deadline = Date.now() + call.approvalWaitMs;
-  let giveUpAt = Math.min(deadline, Date.now() + call.retryWindowMs);
+  let retryDeadline = Math.min(deadline, Date.now() + call.retryWindowMs);
   let parentCheck: NodeJS.Timeout | undefined;
   /** How many times the collector has confirmed that it's holding the request. */
-  let waits = 0;
+  let holdCount = 0;
 
   const onPending = (): void => {
-    waits += 1;
-    if (waits > 1) return;
+    holdCount += 1;
+    if (holdCount > 1) return;
     // If the user answers in the terminal, the agent may only kill our parent shell. It's safe to
     // exit then, because the collector already has the call.
     if (call.onPending === undefined) parentCheck = exitWithParent();
@@ -32,25 +32,26 @@ export async function waitForDecision(call: HookCall, request: HookRequest): Pro
   };
 
   const post = async (): Promise<string> => {
-    const target = waits === 0 ? call.target : await findTargetAgain(call);
+    const target = holdCount === 0 ? call.target : await refreshTarget(call);
     const { idempotencyKey } = call;
     const approvalWaitMs = Math.max(1, deadline - Date.now());
-    const timeoutMs = Math.max(target.timeoutMs, giveUpAt - Date.now());
-    const waiting = { ...request, idempotencyKey, approvalWaitMs, onPending };
-    const { body: response } = await postHook(target, waiting, timeoutMs);
+    const timeoutMs = Math.max(target.timeoutMs, retryDeadline - Date.now());
+    const heldRequest = { ...request, idempotencyKey, approvalWaitMs, onPending };
+    const { body: response } = await postHook(target, heldRequest, timeoutMs);
     if (isStopping(response)) throw new Error('the collector has stopped');
     return response;
   };
 
   try {
     for (;;) {
-      const waitsBefore = waits;
+      const previousHoldCount = holdCount;
       try {
         return await post();
       } catch (error) {
-        if (waits > waitsBefore) giveUpAt = Math.min(deadline, Date.now() + call.retryWindowMs);
+        if (holdCount > previousHoldCount)
+          retryDeadline = Math.min(deadline, Date.now() + call.retryWindowMs);
         // A request that never reached a collector is spooled, so the agent doesn't have to wait.
-        if (waits === 0 || isFinal(error) || Date.now() >= giveUpAt) throw error;
+        if (holdCount === 0 || isFinal(error) || Date.now() >= retryDeadline) throw error;
       }
       await sleep(RETRY_DELAY_MS);
     }
@@ -63,10 +64,10 @@ export async function waitForDecision(call: HookCall, request: HookRequest): Pro
  * A restarted collector has a new secret. Rejects if `isOwn` has changed, because only the user's
  * own collector may receive unreduced calls.
  */
-async function findTargetAgain({ agent, target }: HookCall): Promise<HookTarget> {
-  const found = await findHookTarget(agent, process.env);
-  if (found.isOwn !== target.isOwn) throw new Error('the collector has stopped');
-  return found;
+async function refreshTarget({ agent, target }: HookCall): Promise<HookTarget> {
+  const newTarget = await findHookTarget(agent, process.env);
+  if (newTarget.isOwn !== target.isOwn) throw new Error('the collector has stopped');
+  return newTarget;
 }
 
 function isStopping(response: string): boolean {

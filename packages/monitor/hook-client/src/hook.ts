@@ -15,7 +15,7 @@ import { sendCall } from './send-call.js';
 /** How long spooling a call may take. */
 const MAX_DISK_MS = 5000;
 /** How long a hook that has timed out gets to record its call as lost. */
-const MAX_COUNTING_MS = 2000;
+const KILL_GRACE_MS = 2000;
 /** A plugin doesn't block its agent, so its requests can wait as long as the collector allows. */
 const PLUGIN_OPTIONS = ['--hold', '3600'];
 /**
@@ -118,7 +118,7 @@ async function handleCall(
     const body = pluginCall?.line ?? (await readInput(process.stdin));
     const payload = parseOnDemand(body);
     const wait = options.length === 0 ? NO_WAIT : await findApprovalWait(agent, payload, options);
-    const target = allowForGuard(await findHookTarget(agent, process.env), body);
+    const target = withGuardTimeout(await findHookTarget(agent, process.env), body);
     const sentIdempotencyKey = readSentIdempotencyKey(process.env);
 
     const call: HookCall = {
@@ -138,7 +138,7 @@ async function handleCall(
     };
     watchdog = startWatchdog(call);
     // The launcher gives up after a second, which may be too soon for a guardrail's verdict.
-    await forward(call, body, {
+    await forwardCall(call, body, {
       wasSent: sentIdempotencyKey !== undefined && target.isGuarded !== true,
     });
   } catch (error) {
@@ -149,7 +149,7 @@ async function handleCall(
   return result;
 }
 
-function allowForGuard(target: HookTarget, body: Buffer): HookTarget {
+function withGuardTimeout(target: HookTarget, body: Buffer): HookTarget {
   const mayBeChecked =
     target.isGuarded === true && body.includes('git') && BEFORE_CALL.test(body.toString());
   return mayBeChecked ? { ...target, timeoutMs: GIT_CHECK_MS } : target;
@@ -168,13 +168,13 @@ function parseOnDemand(body: Buffer): HookCall['payload'] {
  * signal, because `process.exit` would wait for the blocked threads.
  */
 function startWatchdog({ target, approvalWaitMs }: HookCall): NodeJS.Timeout {
-  // `forward` may send twice: the whole call, and a reduced one if that was too large.
+  // `forwardCall` may send twice: the whole call, and a reduced one if that was too large.
   const sendingMs = 2 * target.timeoutMs;
   const waitingMs = approvalWaitMs === 0 ? 0 : approvalWaitMs + APPROVAL_SLACK_MS;
   const kill = (): void => void process.kill(process.pid, 'SIGKILL');
   return setTimeout(
     () => {
-      setTimeout(kill, MAX_COUNTING_MS);
+      setTimeout(kill, KILL_GRACE_MS);
       const reason = 'a hook timed out, because the machine was too busy or its disk hung';
       loadSlowPath()
         .then(({ countLostCall }) => countLostCall(target, reason))
@@ -219,7 +219,7 @@ async function findApprovalWait(
   }
 }
 
-async function forward(
+async function forwardCall(
   call: HookCall,
   body: Buffer,
   { wasSent }: { readonly wasSent: boolean },
@@ -230,10 +230,10 @@ async function forward(
   if (!maySend && !wasSent) report(describeNotRunning(target.url));
   // Only the user's own collector gets the raw payload, which it then reduces itself.
   if (maySend && target.isOwn && !target.mustReduce && !target.hasBacklog) {
-    const sent = await sendCall(call, { type: 'application/json', body });
-    if (sent === 'accepted' || sent === 'rejected') return;
+    const result = await sendCall(call, { type: 'application/json', body });
+    if (result === 'accepted' || result === 'rejected') return;
     // The reduced record is small, even if the raw payload was too large.
-    maySend = sent === 'too-large';
+    maySend = result === 'too-large';
   }
   const { forwardRecord } = await loadSlowPath();
   await forwardRecord(call, { maySend });

@@ -10,7 +10,7 @@ export interface ResponseHead {
 /** Reads consecutive HTTP responses from a connection. */
 export class ResponseReader {
   readonly #chunks: AsyncIterator<Buffer>;
-  #received: Buffer = Buffer.alloc(0);
+  #buffer: Buffer = Buffer.alloc(0);
   #contentLength = Infinity;
 
   constructor(connection: AsyncIterable<Buffer>) {
@@ -19,30 +19,30 @@ export class ResponseReader {
 
   /** Reads the next head. Rejects if the peer doesn't speak HTTP. */
   async head(): Promise<ResponseHead> {
-    while (!this.#received.includes(END_OF_HEAD)) {
-      if (this.#received.length > MAX_HEAD_BYTES || !(await this.#readMore())) throw notHttp();
+    while (!this.#buffer.includes(END_OF_HEAD)) {
+      if (this.#buffer.length > MAX_HEAD_BYTES || !(await this.#readMore())) throw notHttpError();
     }
-    const end = this.#received.indexOf(END_OF_HEAD);
-    const head = parseHead(this.#received.toString('latin1', 0, end));
-    this.#received = this.#received.subarray(end + END_OF_HEAD.length);
+    const end = this.#buffer.indexOf(END_OF_HEAD);
+    const head = parseHead(this.#buffer.toString('latin1', 0, end));
+    this.#buffer = this.#buffer.subarray(end + END_OF_HEAD.length);
     this.#contentLength = Number(head.headers.get('content-length') ?? Infinity);
     return head;
   }
 
   /** Reads the body, truncating it to `maxBytes`. */
   async body(maxBytes: number): Promise<string> {
-    const wanted = Math.min(this.#contentLength, maxBytes);
-    while (this.#received.length < wanted) {
+    const length = Math.min(this.#contentLength, maxBytes);
+    while (this.#buffer.length < length) {
       if (!(await this.#readMore())) break;
     }
-    return this.#received.toString('utf8', 0, wanted);
+    return this.#buffer.toString('utf8', 0, length);
   }
 
   /** Returns false once the connection has closed. */
   async #readMore(): Promise<boolean> {
     const next = await this.#chunks.next();
     if (next.done === true) return false;
-    this.#received = Buffer.concat([this.#received, next.value]);
+    this.#buffer = Buffer.concat([this.#buffer, next.value]);
     return true;
   }
 }
@@ -50,7 +50,7 @@ export class ResponseReader {
 function parseHead(text: string): ResponseHead {
   const [statusLine = '', ...lines] = text.split('\r\n');
   const status = /^HTTP\/1\.[01] ([1-5]\d\d)(?: |$)/.exec(statusLine)?.[1];
-  if (status === undefined) throw notHttp();
+  if (status === undefined) throw notHttpError();
 
   const headers = new Map<string, string>();
   for (const line of lines) {
@@ -60,6 +60,6 @@ function parseHead(text: string): ResponseHead {
   return { status: Number(status), headers };
 }
 
-function notHttp(): Error {
+function notHttpError(): Error {
   return new Error('the response is not HTTP');
 }

@@ -52,12 +52,12 @@ export async function startCollector(
   if (!(await claimStart(join(folder, 'started')))) return false;
 
   const agentFolders = await agentFolderVariables();
-  const inherited = Object.entries(env).filter(([name, value = '']) =>
+  const inheritedVariables = Object.entries(env).filter(([name, value = '']) =>
     name === 'DBUS_SESSION_BUS_ADDRESS'
       ? BUS_ADDRESS.test(value)
       : SESSION_VARIABLE.test(name) || agentFolders.includes(name),
   );
-  const userEnv = { ...Object.fromEntries(inherited), ...startEnv };
+  const userEnv = { ...Object.fromEntries(inheritedVariables), ...startEnv };
   // Any hook folder but the default one sits directly inside its data folder.
   if (!isSamePath(folder, hookFolder())) userEnv.AEP_DATA = dirname(folder);
   await launchCollector(start, userEnv);
@@ -104,9 +104,9 @@ async function claimStart(marker: string): Promise<boolean> {
     if (Math.abs(Date.now() - lastStart.mtimeMs) < MIN_INTERVAL_MS) return false;
     // When hooks race, usually only one manages to rename the old marker. A slow one could still
     // rename the new marker, but its collector then exits because the data folder is in use.
-    const old = `${marker}.${process.pid}`;
-    if (!(await succeeds(rename(marker, old)))) return false;
-    await rm(old, { force: true });
+    const staleMarker = `${marker}.${process.pid}`;
+    if (!(await succeeds(rename(marker, staleMarker)))) return false;
+    await rm(staleMarker, { force: true });
   }
   return await succeeds(writeFile(marker, '', { flag: 'wx', mode: 0o600 }));
 }

@@ -32,8 +32,8 @@ export async function fetchAsHook(url: string, init: HookRequestInit): Promise<R
   // The proof is only valid for its connection.
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   const send = async ({ method = 'POST', headers, body, signal }: HookRequestInit) => {
-    const sent = request(address, { agent, method, headers, signal }).end(body);
-    const [response] = (await once(sent, 'response')) as [IncomingMessage];
+    const outgoing = request(address, { agent, method, headers, signal }).end(body);
+    const [response] = (await once(outgoing, 'response')) as [IncomingMessage];
     const options = { status: response.statusCode ?? 500, headers: response.headers as never };
     return new Response((await text(response)) || null, options);
   };

@@ -32,7 +32,7 @@ export interface CommandStatus {
   readonly profile?: ProfileLine | undefined;
 }
 
-const MARK = 'Runs aepkit. To remove it, run: aep uninstall';
+const SCRIPT_MARKER = 'Runs aepkit. To remove it, run: aep uninstall';
 /** A larger file can't be one of our scripts. */
 const MAX_SCRIPT_BYTES = 65_536;
 
@@ -40,8 +40,8 @@ export async function readCommandStatus(): Promise<CommandStatus> {
   const file = commandFile();
   const folders = trustedFolders();
   const candidates = folders.map((folder) => join(folder, basename(file)));
-  const found = candidates.find((path) => existsSync(path));
-  if (found !== undefined) return { state: runsAepkit(found) ? 'ready' : 'taken', file: found };
+  const match = candidates.find((path) => existsSync(path));
+  if (match !== undefined) return { state: runsAepkit(match) ? 'ready' : 'taken', file: match };
 
   const exists = lstatSync(file, { throwIfNoEntry: false }) !== undefined;
   if (exists && !runsAepkit(file)) return { state: 'taken', file };
@@ -64,7 +64,7 @@ export async function writeCommand({ file, profile }: CommandStatus): Promise<vo
 
 /** Removes the command, if aepkit wrote it, along with its line in shell profiles. */
 export async function removeCommand(): Promise<void> {
-  if (readScript(commandFile()).includes(MARK)) await rm(commandFile());
+  if (readScript(commandFile()).includes(SCRIPT_MARKER)) await rm(commandFile());
   await removeProfileLines();
 }
 
@@ -85,7 +85,7 @@ function shellScript(): string {
   const { node, main } = installPaths();
   // `node` may be a dangling link to a system Node that has been removed.
   return `#!/bin/sh
-# ${MARK}
+# ${SCRIPT_MARKER}
 node=${quoteWord(node)}
 [ -x "$node" ] || node=$(PATH=${quoteWord(cleanPath())}; command -v node)
 exec "$node" ${quoteWord(main)} "$@"
@@ -96,13 +96,13 @@ exec "$node" ${quoteWord(main)} "$@"
 function batchScript(): string {
   const { node, main } = installPaths();
   const quote = (path: string): string => `"${path.replace(homedir(), '%USERPROFILE%')}"`;
-  return `@rem ${MARK}\r\n@${quote(node)} ${quote(main)} %*\r\n`;
+  return `@rem ${SCRIPT_MARKER}\r\n@${quote(node)} ${quote(main)} %*\r\n`;
 }
 
 /** npm links to `bin/aep.js`. pnpm, and npm on Windows, write a script that names it. */
 function runsAepkit(file: string): boolean {
   const text = `${realPath(file)}\n${readScript(file)}`;
-  return text.includes(MARK) || /cli[\\/]bin[\\/]aep\.js/.test(text);
+  return text.includes(SCRIPT_MARKER) || /cli[\\/]bin[\\/]aep\.js/.test(text);
 }
 
 function readScript(file: string): string {

@@ -15,7 +15,7 @@ import {
 import { InstallationError, wrapErrors } from './errors.js';
 import { installNode, releaseNode } from './node.js';
 import { findOrigin, installPaths, type Origin } from './paths.js';
-import { installProgram, readCurrent } from './program.js';
+import { installProgram, readInstalledMain } from './program.js';
 
 /**
  * The running aepkit. It may live somewhere temporary, such as npx's cache, a clone or a version
@@ -34,7 +34,7 @@ export class Installation {
 
   /** Whether a copy of any version is installed. */
   get hasCopy(): boolean {
-    return readCurrent() !== undefined && existsSync(installPaths().node);
+    return readInstalledMain() !== undefined && existsSync(installPaths().node);
   }
 
   /**

@@ -47,14 +47,14 @@ export async function installNode(system: System = process): Promise<void> {
 
   makeFolder(folder);
   // Windows only runs a file with the right extension.
-  const draft = join(dirname(node), `${randomUUID()}-${basename(node)}`);
+  const tempFile = join(dirname(node), `${randomUUID()}-${basename(node)}`);
   try {
-    const isCopied = needsCopy && (await copyNode(execPath, draft));
-    if (!isCopied) await symlink(systemPath ?? findLinkTarget(system), draft);
+    const isCopied = needsCopy && (await copyNode(execPath, tempFile));
+    if (!isCopied) await symlink(systemPath ?? findLinkTarget(system), tempFile);
     await releaseNode();
-    await renameWithRetries(draft, node);
+    await renameWithRetries(tempFile, node);
   } finally {
-    await rm(draft, { force: true });
+    await rm(tempFile, { force: true });
   }
 }
 
@@ -64,10 +64,10 @@ export async function installNode(system: System = process): Promise<void> {
  */
 export async function releaseNode(): Promise<void> {
   if (process.platform !== 'win32') return;
-  const moved = join(tmpdir(), `aepkit-${randomUUID()}.exe`);
+  const tempPath = join(tmpdir(), `aepkit-${randomUUID()}.exe`);
   // If this fails, the caller's next step reports why.
-  await renameWithRetries(installPaths().node, moved).catch(() => undefined);
-  await rm(moved).catch(() => undefined);
+  await renameWithRetries(installPaths().node, tempPath).catch(() => undefined);
+  await rm(tempPath).catch(() => undefined);
 }
 
 /** Hooks run the link outside of any sandbox, so it must not lead into a project. */

@@ -34,16 +34,16 @@ interface ProgramFile {
  */
 export async function installProgram(main: string): Promise<void> {
   const origin = findOrigin(main);
-  const previous = readCurrent();
-  if (previous !== undefined && (origin === 'copy' || isNewer(previous, main))) return;
+  const previousMain = readInstalledMain();
+  if (previousMain !== undefined && (origin === 'copy' || isNewer(previousMain, main))) return;
 
   const isPermanent = origin === 'copy' || isSystemPackage(main);
-  const current = isPermanent ? main : await copyBuild(main);
-  if (current === previous) return;
+  const nextMain = isPermanent ? main : await copyBuild(main);
+  if (nextMain === previousMain) return;
 
   makeFolder(installPaths().folder);
-  await replaceFile(installPaths().main, createEntry(current), { sync: true });
-  await removeOldBuilds([current, previous ?? current]);
+  await replaceFile(installPaths().main, createEntry(nextMain), { sync: true });
+  await removeOldBuilds([nextMain, previousMain ?? nextMain]);
 }
 
 /**
@@ -63,7 +63,7 @@ else {
 }
 
 /** Returns the `bin/aep.js` that the installed `aep.mjs` runs. Undefined if either is missing. */
-export function readCurrent(): string | undefined {
+export function readInstalledMain(): string | undefined {
   const text = ignoreErrors(() => readFileSync(installPaths().main, 'utf8'));
   const url = /"(file:.*)"/.exec(text ?? '')?.[1];
   const main = url === undefined ? undefined : fileURLToPath(url);
@@ -121,9 +121,9 @@ function listAddon(root: string): ProgramFile[] {
 }
 
 function findPackage(name: string, from: string): string | undefined {
-  const places = createRequire(join(from, 'package.json')).resolve.paths(name) ?? [];
-  const found = places.map((place) => join(place, name)).find((path) => existsSync(path));
-  return found === undefined ? undefined : realpathSync(found);
+  const searchPaths = createRequire(join(from, 'package.json')).resolve.paths(name) ?? [];
+  const match = searchPaths.map((folder) => join(folder, name)).find((path) => existsSync(path));
+  return match === undefined ? undefined : realpathSync(match);
 }
 
 async function writeBuild(build: string, files: readonly ProgramFile[]): Promise<void> {

@@ -36,7 +36,7 @@ export class UserData {
   }
 
   /** Returns the absolute paths of the folders and files that exist. */
-  places(): string[] {
+  listPaths(): string[] {
     return [...new Set([this.#data, ...defaultFolders(), new Service().log])].filter(
       (path) => isAbsolute(path) && existsSync(path),
     );
@@ -44,10 +44,12 @@ export class UserData {
 
   /** Deletes everything permanently. Stop the collector first. */
   async delete(): Promise<void> {
-    for (const place of this.places()) {
-      // One place can be inside another.
-      if (!existsSync(place)) continue;
-      await ((await this.#isShared(place)) ? this.#deleteOwnFiles(place) : deleteWhole(place));
+    for (const root of this.listPaths()) {
+      // One path can be inside another.
+      if (!existsSync(root)) continue;
+      await ((await this.#isShared(root))
+        ? this.#deleteOwnFiles(root)
+        : deleteWithEmptyParents(root));
     }
   }
 
@@ -55,10 +57,10 @@ export class UserData {
    * Returns whether a folder may hold other files. A setting or a link can point anywhere, even to
    * the home folder, and removing just the link would leave the history behind.
    */
-  async #isShared(place: string): Promise<boolean> {
-    const isLinked = (await lstat(place)).isSymbolicLink() && (await stat(place)).isDirectory();
-    const isChosen = place === this.#data && !defaultFolders().includes(place);
-    return isLinked || isChosen || isInFolder(this.#main, place);
+  async #isShared(root: string): Promise<boolean> {
+    const isLinked = (await lstat(root)).isSymbolicLink() && (await stat(root)).isDirectory();
+    const isCustom = root === this.#data && !defaultFolders().includes(root);
+    return isLinked || isCustom || isInFolder(this.#main, root);
   }
 
   async #deleteOwnFiles(folder: string): Promise<void> {
@@ -82,12 +84,12 @@ export class UserData {
 const deleteAll = (path: string) => rm(path, { recursive: true, force: true });
 const deleteIfEmpty = (folder: string) => rmdir(folder).catch(() => undefined);
 
-async function deleteWhole(place: string): Promise<void> {
-  await deleteAll(place);
+async function deleteWithEmptyParents(root: string): Promise<void> {
+  await deleteAll(root);
   // aepkit may have created the parents too, such as ~/.local/state.
-  const [top = ''] = relative(homedir(), place).split(sep);
-  if (isInFolder(place, homedir()) && top.startsWith('.')) {
-    await removeFolders(place, join(homedir(), top));
+  const [firstSegment = ''] = relative(homedir(), root).split(sep);
+  if (isInFolder(root, homedir()) && firstSegment.startsWith('.')) {
+    await removeFolders(root, join(homedir(), firstSegment));
   }
 }
 

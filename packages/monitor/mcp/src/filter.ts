@@ -12,8 +12,9 @@ const UNITS_MS: Readonly<Record<string, number>> = {
   w: 604_800_000,
 };
 
-const name = (description: string) => z.string().min(1).max(1000).optional().describe(description);
-const time = (description: string) =>
+const nameSchema = (description: string) =>
+  z.string().min(1).max(1000).optional().describe(description);
+const timeSchema = (description: string) =>
   z
     .string()
     .max(40)
@@ -23,12 +24,12 @@ const time = (description: string) =>
 
 /** Spread this into a tool's input schema. */
 export const FILTER_INPUT = {
-  project: name('Name or path of a project, if the scope has several'),
-  branch: name('Git branch'),
-  agent: name('Name of an agent, as results have it'),
+  project: nameSchema('Name or path of a project, if the scope has several'),
+  branch: nameSchema('Git branch'),
+  agent: nameSchema('Name of an agent, as results have it'),
   outcome: z.enum(LIST_STATES).optional().describe('How the latest turn ended'),
-  since: time('Only this time and later'),
-  until: time('Only before this time'),
+  since: timeSchema('Only this time and later'),
+  until: timeSchema('Only before this time'),
 };
 
 /** Converts a filter to API parameters, limited to the agent's scope. */

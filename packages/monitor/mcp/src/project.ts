@@ -52,11 +52,12 @@ export async function selectProject(folder: string): Promise<Selection> {
 
 /** An agent can list any folder as a worktree, but can't make that folder point back. */
 async function confirmWorktrees(project: string): Promise<string[] | undefined> {
-  const confirmed: string[] = [];
+  const worktrees: string[] = [];
   for (const path of await listWorktrees(project)) {
-    if (confirmed.length === MAX_WORKTREES) break;
-    const found = isInFolder(path, project) ? undefined : await findProject(path);
-    if (found?.project === project && found.worktree === path) confirmed.push(toStoredPath(path));
+    if (worktrees.length === MAX_WORKTREES) break;
+    const checkout = isInFolder(path, project) ? undefined : await findProject(path);
+    if (checkout?.project === project && checkout.worktree === path)
+      worktrees.push(toStoredPath(path));
   }
-  return confirmed.length === 0 ? undefined : confirmed;
+  return worktrees.length === 0 ? undefined : worktrees;
 }

@@ -28,7 +28,7 @@ const PATCH_SIGNS: Readonly<Record<string, Line['type']>> = { '+': 'added', '-':
 export function toLines({ type, text, before = '', line }: Block): Line[] {
   switch (type) {
     case 'edit':
-      return withNumbers(withChanges(compare(before, text)), line);
+      return withNumbers(withChanges(diffEdit(before, text)), line);
     case 'patch':
       return withChanges(splitLines(text).map(parsePatchLine));
     case 'write':
@@ -57,21 +57,21 @@ export interface Hunk {
  */
 export function hunksToLines(hunks: readonly Hunk[]): Line[] {
   const result: Line[] = [];
-  let next: number | undefined;
+  let nextNew: number | undefined;
   for (const { oldStart, newStart, lines } of hunks) {
-    const skipped = newStart === null || next === undefined ? undefined : newStart - next;
+    const skipped = newStart === null || nextNew === undefined ? undefined : newStart - nextNew;
     if (result.length > 0 && skipped !== 0) result.push(toGapLine(skipped));
 
     let nextOld = oldStart ?? undefined;
-    next = newStart ?? undefined;
-    for (const given of lines) {
-      if (given.startsWith('\\')) {
-        result.push({ type: 'hunk', text: given.slice(2) });
+    nextNew = newStart ?? undefined;
+    for (const rawLine of lines) {
+      if (rawLine.startsWith('\\')) {
+        result.push({ type: 'hunk', text: rawLine.slice(2) });
         continue;
       }
-      const line = parsePatchLine(given);
+      const line = parsePatchLine(rawLine);
       const oldNumber = line.type === 'added' || nextOld === undefined ? undefined : nextOld++;
-      const number = line.type === 'removed' || next === undefined ? undefined : next++;
+      const number = line.type === 'removed' || nextNew === undefined ? undefined : nextNew++;
       const redaction = line.text.includes('[REDACTED:') ? ({ isRedacted: true } as const) : {};
       result.push({ ...line, oldNumber, number, ...redaction });
     }
@@ -96,7 +96,7 @@ function ofType(type: Line['type'], texts: readonly string[]): Line[] {
   return texts.map((text) => ({ type, text }));
 }
 
-function compare(before: string, after: string): Line[] {
+function diffEdit(before: string, after: string): Line[] {
   // If only one side ends with a newline, the edit joins or splits lines, which must be visible.
   const end = before.endsWith('\n') && after.endsWith('\n') ? -1 : undefined;
   return compareLines(splitLines(before).slice(0, end), splitLines(after).slice(0, end));
@@ -134,16 +134,16 @@ function withChanges(lines: readonly Line[]): Line[] {
       continue;
     }
     if (line.type !== 'added') removed = [];
-    const old = removed.shift();
+    const counterpart = removed.shift();
     // Words next to a placeholder would seem to have changed, and the real change may be behind it.
-    if (old === undefined || old.line.isRedacted || line.isRedacted) continue;
+    if (counterpart === undefined || counterpart.line.isRedacted || line.isRedacted) continue;
 
     pairs += 1;
     if (pairs > MAX_CHANGED_LINES) break;
-    const shared = findSharedEnds(old.line.text, line.text);
-    if (shared === undefined) continue;
-    result[old.index] = withChange(old.line, shared);
-    result[index] = withChange(line, shared);
+    const ends = findSharedEnds(counterpart.line.text, line.text);
+    if (ends === undefined) continue;
+    result[counterpart.index] = withChange(counterpart.line, ends);
+    result[index] = withChange(line, ends);
   }
   return result;
 }
@@ -157,12 +157,12 @@ interface SharedEnds {
 /** Returns undefined if the lines are too long, or share only their indent. */
 function findSharedEnds(before: string, after: string): SharedEnds | undefined {
   if (Math.max(before.length, after.length) >= MAX_COMPARED_CHARS) return undefined;
-  const shared = diffWordsWithSpace(before, after).map(({ added, removed, value }) =>
+  const commonParts = diffWordsWithSpace(before, after).map(({ added, removed, value }) =>
     added || removed ? '' : value,
   );
-  const head = shared.at(0) ?? '';
-  const tail = shared.at(-1) ?? '';
-  if (shared.length === 1 || (head + tail).trim() === '') return undefined;
+  const head = commonParts.at(0) ?? '';
+  const tail = commonParts.at(-1) ?? '';
+  if (commonParts.length === 1 || (head + tail).trim() === '') return undefined;
   return { head: head.length, tail: tail.length };
 }
 

@@ -39,18 +39,18 @@ const GREEK = /\p{Script=Greek}/gu;
  * foreign letters in mixed-script words. Newlines and tabs are kept.
  */
 export function markText(text: string): Segment[] {
-  const found = [...text.matchAll(UNUSUAL)].map(({ index }) => index);
-  const offsets = new Set([...found, ...findForeignLetters(text)].sort((a, b) => a - b));
+  const unusualOffsets = [...text.matchAll(UNUSUAL)].map(({ index }) => index);
+  const offsets = new Set([...unusualOffsets, ...findForeignLetters(text)].sort((a, b) => a - b));
 
   const segments: Segment[] = [];
-  let at = 0;
+  let cursor = 0;
   for (const offset of offsets) {
     const character = String.fromCodePoint(text.codePointAt(offset) ?? 0);
-    if (offset > at) segments.push({ type: 'text', text: text.slice(at, offset) });
-    segments.push({ type: 'code', text: toCode(character) });
-    at = offset + character.length;
+    if (offset > cursor) segments.push({ type: 'text', text: text.slice(cursor, offset) });
+    segments.push({ type: 'code', text: escapeCharacter(character) });
+    cursor = offset + character.length;
   }
-  if (at < text.length) segments.push({ type: 'text', text: text.slice(at) });
+  if (cursor < text.length) segments.push({ type: 'text', text: text.slice(cursor) });
   return segments;
 }
 
@@ -66,12 +66,12 @@ function findForeignLetters(text: string): number[] {
   if (!NOT_ASCII.test(text)) return [];
   return [...text.matchAll(WORD)].flatMap(({ 0: word, index: start }) => {
     if (!LATIN.test(word) && !CYRILLIC.test(word)) return [];
-    const foreign = LATIN.test(word) ? FOREIGN : GREEK;
-    return [...word.matchAll(foreign)].map(({ index }) => start + index);
+    const foreignLetters = LATIN.test(word) ? FOREIGN : GREEK;
+    return [...word.matchAll(foreignLetters)].map(({ index }) => start + index);
   });
 }
 
-function toCode(character: string): string {
+function escapeCharacter(character: string): string {
   const digits = (character.codePointAt(0) ?? 0).toString(16).padStart(4, '0');
   return digits.length > 4 ? `\\u{${digits}}` : `\\u${digits}`;
 }

@@ -48,8 +48,8 @@ export function isFileLink({ href, text }: Pick<Tokens.Link, 'href' | 'text'>): 
 }
 
 function hasAllWords(tokens: readonly Token[], source: string): boolean {
-  const parsed = countWords(tokens.map(collectText).join(' '));
-  return [...countWords(source)].every(([word, count]) => (parsed.get(word) ?? 0) >= count);
+  const parsedCounts = countWords(tokens.map(collectText).join(' '));
+  return [...countWords(source)].every(([word, count]) => (parsedCounts.get(word) ?? 0) >= count);
 }
 
 function countWords(text: string): Map<string, number> {
@@ -60,10 +60,10 @@ function countWords(text: string): Map<string, number> {
 
 /** Returns the source of the blocks in a token. */
 function collectText(token: Token): string {
-  const known = token as MarkedToken;
-  if (known.type === 'blockquote') return known.tokens.map(collectText).join(' ');
-  if (known.type === 'list') return known.items.map(collectText).join(' ');
-  if (known.type === 'list_item') return known.tokens.map(collectText).join(' ');
-  if (known.type !== 'table') return known.raw;
-  return [known.header, ...known.rows].flatMap((row) => row.map(({ text }) => text)).join(' ');
+  const block = token as MarkedToken;
+  if (block.type === 'blockquote') return block.tokens.map(collectText).join(' ');
+  if (block.type === 'list') return block.items.map(collectText).join(' ');
+  if (block.type === 'list_item') return block.tokens.map(collectText).join(' ');
+  if (block.type !== 'table') return block.raw;
+  return [block.header, ...block.rows].flatMap((row) => row.map(({ text }) => text)).join(' ');
 }

@@ -10,23 +10,23 @@ export function withRealText<Payload extends object>(
   payload: Payload,
   preview: Preview | null | undefined,
 ): Payload {
-  const real = preview?.request;
-  if (real === undefined) return payload;
+  const source = preview?.request;
+  if (source === undefined) return payload;
   const texts = defined({
-    prompt: ownString(real, 'prompt'),
-    options: relabel(own(payload, 'options'), real.options),
-    fields: relabel(own(payload, 'fields'), real.fields),
+    prompt: ownString(source, 'prompt'),
+    options: relabel(own(payload, 'options'), source.options),
+    fields: relabel(own(payload, 'fields'), source.fields),
   });
   return { ...payload, ...texts };
 }
 
-function relabel(stored: unknown, real: unknown): unknown[] | undefined {
-  if (!Array.isArray(stored)) return undefined;
-  const twins = new Map(elementsOf(real).map((twin) => [own(twin, 'id'), twin]));
-  return stored.map((item: unknown) => {
+function relabel(items: unknown, source: unknown): unknown[] | undefined {
+  if (!Array.isArray(items)) return undefined;
+  const originals = new Map(elementsOf(source).map((original) => [own(original, 'id'), original]));
+  return items.map((item: unknown) => {
     if (!isObject(item)) return item;
-    const twin = twins.get(item.id);
-    const choices = relabel(item.choices, own(twin, 'choices'));
-    return { ...item, ...defined({ label: ownString(twin, 'label'), choices }) };
+    const original = originals.get(item.id);
+    const choices = relabel(item.choices, own(original, 'choices'));
+    return { ...item, ...defined({ label: ownString(original, 'label'), choices }) };
   });
 }

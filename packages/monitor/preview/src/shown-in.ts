@@ -33,16 +33,16 @@ export function listWarnings(payload: unknown): string[] {
  * @param hasPreview whether the client can show the request's preview
  */
 export function findAllowProblem(
-  place: ShownIn | undefined,
+  shownIn: ShownIn | undefined,
   hasPreview: boolean,
 ): string | undefined {
-  if (place === 'nowhere') {
+  if (shownIn === 'nowhere') {
     return 'part of this request is hidden, so it can only be denied. To show email addresses and phone numbers, set piiInQuestions: true in the program that asks';
   }
-  if (place === 'terminal') {
+  if (shownIn === 'terminal') {
     return "part of this tool call is hidden. Allow it in the agent's terminal, which shows all of it";
   }
-  if (place === 'preview' && !hasPreview) {
+  if (shownIn === 'preview' && !hasPreview) {
     return "only part of this tool call is shown here. Allow it in the agent's terminal, or in aepkit on the agent's machine";
   }
   return undefined;

@@ -15,14 +15,14 @@ import {
 export function accessCommand(context: MonitorContext) {
   return new Command('access')
     .description('Control which browsers, programs and machines can use the collector.')
-    .addCommand(listCommand(context))
+    .addCommand(listAccessCommand(context))
     .addCommand(pairCommand(context))
     .addCommand(createTokenCommand(context))
     .addCommand(moveCommand(context))
     .addCommand(revokeCommand(context));
 }
 
-function listCommand(context: MonitorContext) {
+function listAccessCommand(context: MonitorContext) {
   const command = new Command('list')
     .description('List the tokens and browsers that have access, or who has sent sessions.')
     .option('--json', 'Print each token and browser key as a JSON object')

@@ -40,8 +40,8 @@ export function revokeBrowserCommand(context: MonitorContext) {
         );
       }
       const api = connect(context, await findEndpoint(context, flags));
-      const removed = all ? (await loadBrowserKeys(context, flags)).map(({ id }) => id) : ids;
-      for (const id of removed) {
+      const keyIds = all ? (await loadBrowserKeys(context, flags)).map(({ id }) => id) : ids;
+      for (const id of keyIds) {
         await api.call('DELETE /api/browser-keys/{id}', { id });
         context.say(`removed ${id}`);
       }

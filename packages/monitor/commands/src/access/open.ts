@@ -3,7 +3,7 @@ import { Command } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';
 import { type MonitorContext, printAddress } from '../context.js';
-import { findToRead } from '../sessions/named-session.js';
+import { findSessionOrLatest } from '../sessions/named-session.js';
 import { SESSION_HELP } from '../sessions/pick-session.js';
 import { createPageAddress } from './pair.js';
 
@@ -15,7 +15,7 @@ export function openCommand(context: MonitorContext) {
     .addHelpText('after', '\nTo sign in another browser or your phone, run: aep access pair')
     .action(async (words, flags) => {
       const history = new HistoryClient(context, flags);
-      const session = words.length === 0 ? undefined : await findToRead(history, words);
+      const session = words.length === 0 ? undefined : await findSessionOrLatest(history, words);
       const home = await createPageAddress(context, flags);
       // Insert the session's path before the query and fragment, which carry the sign-in code.
       const address =

@@ -12,17 +12,17 @@ export function listSendersCommand(context: MonitorContext) {
     .description('List who has sent sessions: you, tokens, and programs without a key.')
     .action(async (flags) => {
       const { senders } = await new HistoryClient(context, flags).call('GET /api/senders', {});
-      const found = senders.filter(({ sessions }) => sessions > 0);
+      const activeSenders = senders.filter(({ sessions }) => sessions > 0);
       if (flags.json === true) {
-        await context.print(found.map((each) => JSON.stringify(each)));
+        await context.print(activeSenders.map((each) => JSON.stringify(each)));
         return;
       }
-      if (found.length === 0) {
+      if (activeSenders.length === 0) {
         context.say('no sessions yet. To import past ones, run: aep history import --from all');
       }
-      const width = Math.max(...found.map((each) => describeSender(each).length));
+      const width = Math.max(...activeSenders.map((each) => formatSender(each).length));
       await context.print(
-        found.map((each) => `${column(describeSender(each), width)}  ${describeUsage(each)}`),
+        activeSenders.map((each) => `${column(formatSender(each), width)}  ${formatUsage(each)}`),
       );
     });
 }
@@ -39,17 +39,17 @@ export function moveCommand(context: MonitorContext) {
     .action(async (from, to, flags) => {
       const api = connect(context, await findEndpoint(context, flags));
       const body = defined({ from, to, sessions: flags.session });
-      const moved = await api.call('POST /api/senders/move', { body });
-      const text = `Moved ${formatCount(moved.sessions, 'session')} to ${escapeText(to)}.`;
-      await context.print(flags.json === true ? JSON.stringify(moved) : text);
+      const result = await api.call('POST /api/senders/move', { body });
+      const text = `Moved ${formatCount(result.sessions, 'session')} to ${escapeText(to)}.`;
+      await context.print(flags.json === true ? JSON.stringify(result) : text);
     });
 }
 
-function describeSender({ sender, person }: SenderInfo): string {
+function formatSender({ sender, person }: SenderInfo): string {
   return escapeText(person === null ? sender : `${sender} (${person})`);
 }
 
-function describeUsage({ sessions, bytes, arrivedAt }: SenderInfo): string {
+function formatUsage({ sessions, bytes, arrivedAt }: SenderInfo): string {
   const size = `${(bytes / 1024 ** 2).toFixed(1)} MB`;
   return `${formatCount(sessions, 'session')}, ${size}, last Event ${formatTime(arrivedAt ?? 0, Date.now())}`;
 }

@@ -89,7 +89,7 @@ const createCommand = () =>
     );
 
 export function createTokenCommand(context: MonitorContext) {
-  return createCommand().action((name, flags) => create(context, name, flags));
+  return createCommand().action((name, flags) => issueToken(context, name, flags));
 }
 
 export function listTokensCommand(context: MonitorContext) {
@@ -104,12 +104,12 @@ export function revokeTokenCommand(context: MonitorContext) {
     .description('Revoke a token and close its open streams.')
     .argument('<name>', 'Name of the token')
     .addHelpText('after', '\nExample: aep access revoke token build-server')
-    .action((name, flags) => revoke(context, name, flags));
+    .action((name, flags) => revokeToken(context, name, flags));
 }
 
 type FileFlags = FlagsOf<typeof fileCommand>;
 
-async function create(
+async function issueToken(
   context: MonitorContext,
   name: string,
   flags: FlagsOf<typeof createCommand>,
@@ -135,8 +135,8 @@ async function create(
     );
   }
 
-  const peer = findPeerToken(flags);
-  const token = peer ?? createToken();
+  const peerToken = parsePeerToken(flags);
+  const token = peerToken ?? createToken();
   const only = defined({ agent, session });
   const entry = { name, token, scopes: scope, person, ownSessions, only, expiresAt, rate };
   const { file, count } = await changeTokens(context, flags, (path) => addToken(path, entry)).catch(
@@ -147,7 +147,7 @@ async function create(
       );
     },
   );
-  if (peer === undefined) {
+  if (peerToken === undefined) {
     await context.print(token);
     context.say(`Copy this token now, because ${file} only stores its hash. Use it as AEP_TOKEN.`);
   } else {
@@ -161,7 +161,7 @@ async function create(
 }
 
 /** Returns the token file's entry for `--key` or `--user`, if either is given. */
-function findPeerToken({
+function parsePeerToken({
   key,
   user,
   scope = [],
@@ -183,7 +183,7 @@ function findPeerToken({
   return token;
 }
 
-async function revoke(context: MonitorContext, name: string, flags: FileFlags): Promise<void> {
+async function revokeToken(context: MonitorContext, name: string, flags: FileFlags): Promise<void> {
   const { count } = await changeTokens(context, flags, (path) => removeToken(path, name));
   context.say(
     `Revoked ${name}. Its sessions are kept, and a new token with the same name can continue them.`,
@@ -199,7 +199,7 @@ export async function printTokens(
   context: MonitorContext,
   { json, ...flags }: FileFlags & { readonly json?: true },
 ): Promise<void> {
-  const { file } = findFiles(context, flags);
+  const { file } = resolveTokenPaths(context, flags);
   const entries = await listTokens(file);
   if (entries.length === 0 && json !== true) {
     context.say(
@@ -211,24 +211,24 @@ export async function printTokens(
     // A token's hash is secret, unlike a key fingerprint or a user id.
     const token = isPeerToken(entry.token) ? entry.token : undefined;
     await context.print(
-      json === true ? JSON.stringify({ ...entry, token }) : tokenRow(entry, width),
+      json === true ? JSON.stringify({ ...entry, token }) : formatTokenRow(entry, width),
     );
   }
 }
 
-function tokenRow(entry: TokenEntry, nameWidth: number): string {
+function formatTokenRow(entry: TokenEntry, nameWidth: number): string {
   const scopes = entry.scopes.join(',').padEnd(20);
-  return `${column(entry.name, nameWidth)}  ${scopes}  ${escapeText(describeLimits(entry))}`;
+  return `${column(entry.name, nameWidth)}  ${scopes}  ${escapeText(formatLimits(entry))}`;
 }
 
-function describeExpiry(expiresAt: number | undefined): string {
+function formatExpiry(expiresAt: number | undefined): string {
   if (expiresAt === undefined) return 'never expires';
   return `${expiresAt > Date.now() ? 'expires' : 'EXPIRED'} ${formatTime(expiresAt, Date.now())}`;
 }
 
-function describeLimits(entry: TokenEntry): string {
+function formatLimits(entry: TokenEntry): string {
   const { token, person, ownSessions, only = {}, expiresAt, rate } = entry;
-  const limits = [describeExpiry(expiresAt)];
+  const limits = [formatExpiry(expiresAt)];
   if (isPeerToken(token)) limits.push(`for ${token.replace(':', ' ')}`);
   if (person !== undefined) limits.push(`belongs to ${person}`);
   if (ownSessions === true) limits.push('only own sessions');
@@ -238,16 +238,16 @@ function describeLimits(entry: TokenEntry): string {
   return limits.join(', ');
 }
 
-function findFiles(
+function resolveTokenPaths(
   context: MonitorContext,
-  { data, config, tokenFile: named }: FileFlags,
+  { data, config, tokenFile: tokenFileFlag }: FileFlags,
 ): {
   readonly file: string;
   readonly data: string;
 } {
   const settings = { data: dataSettings.data, 'token-file': endpointSettings['token-file'] };
   const { values } = loadSomeSettings(settings, {
-    flags: { data, 'token-file': named },
+    flags: { data, 'token-file': tokenFileFlag },
     config,
     ...context.sources,
   });
@@ -260,15 +260,15 @@ async function changeTokens(
   flags: FileFlags,
   change: (file: string) => Promise<number>,
 ): Promise<{ readonly file: string; readonly count: number }> {
-  const found = findFiles(context, flags);
+  const tokenPaths = resolveTokenPaths(context, flags);
   // If the file is a link, replace its target and keep the link.
-  const file = await realpath(found.file).catch(() => found.file);
+  const file = await realpath(tokenPaths.file).catch(() => tokenPaths.file);
   makeFolder(dirname(file));
 
   // The new file is private to this user, so another user's collector couldn't read it and would
   // keep its old tokens. Since root may own the token file, also check `owner-token`, which always
   // belongs to the collector's user.
-  const paths = [existsSync(file) ? file : dirname(file), ownerTokenFile(found.data)];
+  const paths = [existsSync(file) ? file : dirname(file), ownerTokenFile(tokenPaths.data)];
   if (paths.some(belongsToOtherUser)) {
     throw new CliError(
       `${file} belongs to another user. Run this command as the collector's user, who has to own the file`,
@@ -278,7 +278,7 @@ async function changeTokens(
   const count = await change(file);
 
   // A script may use the token right away, so the collector must know it before we exit.
-  await reloadTokens(context, ownerTokenFile(found.data));
+  await reloadTokens(context, ownerTokenFile(tokenPaths.data));
   return { file, count };
 }
 

@@ -35,14 +35,18 @@ export async function offerAddOns(context: MonitorContext, agent: string): Promi
     // Notes are useless until replies are enabled, and setup doesn't ask about replies.
     if (addOn.installed || addOn.name === 'notes') continue;
     // One unwritable file shouldn't abort the rest of the setup.
-    await offer(context, agent, addOn).catch(async (error: unknown) => {
+    await offerAddOn(context, agent, addOn).catch(async (error: unknown) => {
       if (!(error instanceof HookError)) throw error;
       await context.print(escapeText(`Couldn't add the ${addOn.title}: ${error.message}`));
     });
   }
 }
 
-async function offer(context: MonitorContext, agent: string, addOn: AddOnStatus): Promise<void> {
+async function offerAddOn(
+  context: MonitorContext,
+  agent: string,
+  addOn: AddOnStatus,
+): Promise<void> {
   const { name, title, description, file } = addOn;
   const question = `${description} Add the ${title} to ${file}?`;
   const dryRun = () => addAddOn(context, agent, name, { dryRun: true });

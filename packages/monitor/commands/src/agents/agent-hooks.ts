@@ -11,16 +11,16 @@ export type AgentStatus = HookStatus & { readonly agent: string };
 
 /** Returns the agents installed on this machine, with the hooks in their user-level settings. */
 export async function findAgents(): Promise<AgentStatus[]> {
-  const statuses = [...AGENTS.keys()].map(async (agent) => ({
+  const lookups = [...AGENTS.keys()].map(async (agent) => ({
     agent,
     ...(await hookStatus(agent)),
   }));
-  const all = await Promise.all(statuses);
-  return all.filter(({ found }) => found);
+  const statuses = await Promise.all(lookups);
+  return statuses.filter(({ found }) => found);
 }
 
 /** Returns a change as a colored unified diff, escaping control characters other than tabs. */
-export function paintedDiff(change: HookChange): string[] {
+export function renderDiff(change: HookChange): string[] {
   const colors: Record<string, typeof paint.bold> = {
     '+': paint.green,
     '-': paint.red,
@@ -45,6 +45,6 @@ export async function confirmChange(
   for (;;) {
     const answer = await choose(context, question, labels, initial);
     if (answer !== 's') return answer === 'y';
-    await context.print(paintedDiff(await dryRun()));
+    await context.print(renderDiff(await dryRun()));
   }
 }

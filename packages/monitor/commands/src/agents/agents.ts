@@ -18,7 +18,7 @@ import { Argument, Command, Option } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
 import { addAddOn } from './add-ons.js';
-import { findAgents, paintedDiff } from './agent-hooks.js';
+import { findAgents, renderDiff } from './agent-hooks.js';
 import { showStatus } from './list.js';
 
 const agentArgument = () =>
@@ -66,7 +66,7 @@ export function agentsCommand(context: MonitorContext) {
     .action((name, flags) => showStatus(context, name, flags));
 
   command.addCommand(
-    connectCommand().action((name, flags) => forAgents(context, name, flags, install)),
+    connectCommand().action((name, flags) => forAgents(context, name, flags, connectAgent)),
   );
 
   command.addCommand(
@@ -75,7 +75,7 @@ export function agentsCommand(context: MonitorContext) {
         "Remove aepkit's hooks from an agent's settings. Nothing else in the file changes.",
       )
       .addHelpText('after', `\nExample: aep agents disconnect ${EXAMPLE_AGENT.name}`)
-      .action((name, flags) => forAgents(context, name, flags, uninstall)),
+      .action((name, flags) => forAgents(context, name, flags, disconnectAgent)),
   );
   return command;
 }
@@ -94,13 +94,13 @@ async function forAgents(
     throw new CliError('name an agent, or use --all', EXIT.usage);
   }
   if (name !== undefined) return run(context, name, flags);
-  const found = await findAgents();
-  if (found.length === 0) {
+  const installedAgents = await findAgents();
+  if (installedAgents.length === 0) {
     throw new CliError(
       `couldn't find any of these agents: ${[...AGENTS.keys()].join(', ')}. Start yours once, or name it`,
     );
   }
-  for (const { agent } of found) {
+  for (const { agent } of installedAgents) {
     await run(context, agent, flags).catch((error: unknown) => {
       if (!(error instanceof HookError)) throw error;
       context.say(`${agent}: ${error.message}`);
@@ -109,7 +109,11 @@ async function forAgents(
   }
 }
 
-async function install(context: MonitorContext, agent: string, flags: HookFlags): Promise<void> {
+async function connectAgent(
+  context: MonitorContext,
+  agent: string,
+  flags: HookFlags,
+): Promise<void> {
   const { addOn, project, dryRun, hold, events } = flags;
   if (addOn !== undefined) return connectAddOn(context, agent, addOn, flags);
 
@@ -123,7 +127,7 @@ async function install(context: MonitorContext, agent: string, flags: HookFlags)
     events,
   });
   if (dryRun === true) return showDiff(context, change);
-  sayBackup(context, change);
+  reportBackup(context, change);
 
   const statuses = await hookStatuses(agent, context.findCwd());
   const { title, hooks, problems, notes } = project === true ? statuses.project : statuses.user;
@@ -133,7 +137,7 @@ async function install(context: MonitorContext, agent: string, flags: HookFlags)
   );
   for (const text of [...problems.map(describeProblem), ...notes]) context.say(text);
 
-  warnOfDoubleHooks(
+  warnAboutDuplicateHooks(
     context,
     statuses,
     `aep agents disconnect ${agent}${project === true ? '' : ' --project'}`,
@@ -148,7 +152,7 @@ async function install(context: MonitorContext, agent: string, flags: HookFlags)
   }
 }
 
-function warnOfDoubleHooks(
+function warnAboutDuplicateHooks(
   context: MonitorContext,
   { user, project }: Awaited<ReturnType<typeof hookStatuses>>,
   remedy: string,
@@ -181,7 +185,7 @@ async function adviseOnHold(context: MonitorContext, agent: string, title: strin
   }
 }
 
-async function uninstall(
+async function disconnectAgent(
   context: MonitorContext,
   agent: string,
   { addOn, project, dryRun }: HookFlags,
@@ -191,10 +195,10 @@ async function uninstall(
       ? await uninstallHooks(agent, { project: project && context.cwd(), dryRun })
       : await uninstallAddOn(agent, addOn, { dryRun });
   if (dryRun === true) return showDiff(context, change);
-  sayBackup(context, change);
+  reportBackup(context, change);
   if (change.before === change.after) {
-    const what = addOn === undefined ? 'aepkit hooks' : `${addOn} add-on`;
-    context.say(`nothing to do: no ${what} in ${change.file}`);
+    const subject = addOn === undefined ? 'aepkit hooks' : `${addOn} add-on`;
+    context.say(`nothing to do: no ${subject} in ${change.file}`);
   } else if (addOn !== undefined) {
     context.say(`removed the ${addOn} add-on from ${change.file}`);
   } else if (change.after === undefined) {
@@ -212,7 +216,7 @@ async function connectAddOn(
 ): Promise<void> {
   const change = await addAddOn(context, agent, addOn, flags);
   if (flags.dryRun === true) return showDiff(context, change);
-  sayBackup(context, change);
+  reportBackup(context, change);
   const prefix = change.before === change.after ? 'nothing to do: ' : '';
   context.say(`${prefix}the ${addOn} add-on is in ${change.file}`);
 }
@@ -227,10 +231,10 @@ async function adviseOnAddOns(context: MonitorContext, agent: string): Promise<v
 }
 
 async function showDiff(context: MonitorContext, change: HookChange): Promise<void> {
-  await context.print(paintedDiff(change));
+  await context.print(renderDiff(change));
   context.say('dry run: nothing was written');
 }
 
-function sayBackup(context: MonitorContext, { backup }: HookChange): void {
+function reportBackup(context: MonitorContext, { backup }: HookChange): void {
   if (backup !== undefined) context.say(`backup of the original: ${backup}`);
 }

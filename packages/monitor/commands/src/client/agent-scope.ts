@@ -43,18 +43,20 @@ export function isInWorkspace(context: MonitorContext, path: string): boolean {
   // An agent's files don't include other worktrees.
   const root = findWorktreeSync(agentFolder(context));
   const home = realPath(homedir());
-  const isInside = (real: string): boolean => {
-    if (isProject(root) && isInFolder(real, root)) return true;
-    if (isInFolder(real, scratchRoot())) return !isSamePath(real, scratchRoot());
-    if (isInFolder(home, real)) return false;
-    if (isInFolder(real, home)) return isSamePath(root, home) && !isHiddenInHome(real);
-    return [tmpdir(), '/tmp'].some((folder) => isInFolder(real, realPath(folder)));
+  const isInside = (target: string): boolean => {
+    if (isProject(root) && isInFolder(target, root)) return true;
+    if (isInFolder(target, scratchRoot())) return !isSamePath(target, scratchRoot());
+    if (isInFolder(home, target)) return false;
+    if (isInFolder(target, home)) return isSamePath(root, home) && !isHiddenInHome(target);
+    return [tmpdir(), '/tmp'].some((folder) => isInFolder(target, realPath(folder)));
   };
   // `resolve` removes `link/..` without following the link, but the system follows it.
-  const followed = ignoreErrors(() =>
+  const linkTarget = ignoreErrors(() =>
     realpathSync.native(isAbsolute(path) ? path : `${cwd}/${path}`),
   );
-  return isInside(realPath(resolve(cwd, path))) && (followed === undefined || isInside(followed));
+  return (
+    isInside(realPath(resolve(cwd, path))) && (linkTarget === undefined || isInside(linkTarget))
+  );
 }
 
 /** Some agents choose the working folder of each command, which mustn't make `~/.ssh` a project. */
@@ -85,8 +87,8 @@ export function isHiddenInHome(path: string): boolean {
 /** Returns what the user lets agents read, ignoring a data folder that the agent could forge. */
 export async function readAgentScope(context: MonitorContext): Promise<Scope> {
   const { data } = context.settings();
-  const isAgents = findRunningAgent() !== undefined && !isUsersPlace(context, data);
-  return isAgents ? 'project' : await readScope(data);
+  const isForgeable = findRunningAgent() !== undefined && !isUsersPlace(context, data);
+  return isForgeable ? 'project' : await readScope(data);
 }
 
 /** Returns the sessions that an agent may read, or undefined if a person is running the command. */

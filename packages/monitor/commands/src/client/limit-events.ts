@@ -7,11 +7,11 @@ import type { MonitorContext } from '../context.js';
 import { findSelection } from './agent-scope.js';
 import { HistoryClient } from './history-client.js';
 
-/** `unplaced`: the session has no folder, or none yet. */
-type Place = 'inside' | 'outside' | 'unplaced';
+/** `unknown`: the session has no folder, or none yet. */
+type SessionScope = 'inside' | 'outside' | 'unknown';
 
 const MAX_SESSIONS = 10_000;
-/** How long to cache `unplaced` before looking the session up again. */
+/** How long to cache `unknown` before looking the session up again. */
 const RECHECK_MS = 1000;
 
 /**
@@ -23,14 +23,14 @@ export async function limitEvents(context: MonitorContext, url: string) {
   if (selection === undefined) return undefined;
   const { includes, description } = selection;
   const history = new HistoryClient(context, { url }).unlimited;
-  const known = new BoundedMap<{ place: Place; until: number }>(MAX_SESSIONS);
+  const cache = new BoundedMap<{ scope: SessionScope; until: number }>(MAX_SESSIONS);
 
-  async function findPlace(id: string): Promise<Place> {
-    const found = await listSessions(history, { prefix: id }).catch(() => undefined);
+  async function loadScope(id: string): Promise<SessionScope> {
+    const list = await listSessions(history, { prefix: id }).catch(() => undefined);
     // Several sources can report one session.
-    const all = found?.sessions.filter(({ session }) => session === id) ?? [];
-    if (all.length > 0 && all.every(includes)) return 'inside';
-    return all.some(({ folder }) => folder !== null) ? 'outside' : 'unplaced';
+    const sessions = list?.sessions.filter(({ session }) => session === id) ?? [];
+    if (sessions.length > 0 && sessions.every(includes)) return 'inside';
+    return sessions.some(({ folder }) => folder !== null) ? 'outside' : 'unknown';
   }
 
   function withoutText(wire: WireEvent): WireEvent {
@@ -45,14 +45,14 @@ export async function limitEvents(context: MonitorContext, url: string) {
   return async (wire: WireEvent): Promise<WireEvent | undefined> => {
     const { session } = wire.event;
     if (session === undefined) return withoutText(wire);
-    let entry = known.get(session);
+    let entry = cache.get(session);
     if (entry === undefined || performance.now() > entry.until) {
-      const place = await findPlace(session);
-      entry = { place, until: place === 'unplaced' ? performance.now() + RECHECK_MS : Infinity };
-      known.set(session, entry);
+      const scope = await loadScope(session);
+      entry = { scope, until: scope === 'unknown' ? performance.now() + RECHECK_MS : Infinity };
+      cache.set(session, entry);
     }
-    if (entry.place === 'inside') return wire;
+    if (entry.scope === 'inside') return wire;
     context.sayOnce(`Showing ${description}.`);
-    return entry.place === 'unplaced' ? withoutText(wire) : undefined;
+    return entry.scope === 'unknown' ? withoutText(wire) : undefined;
   };
 }

@@ -11,9 +11,9 @@ import { mayBeSandboxed, SANDBOX_ADVICE } from './sandbox.js';
 
 /** Finds the user's collector through their settings and its data folder. */
 export function findLocalCollector(context: MonitorContext): LocalCollector {
-  const ownFile = (): string => ownerTokenFile(context.settings().data);
+  const getTokenFile = (): string => ownerTokenFile(context.settings().data);
   return {
-    ownerTokenFile: ownFile,
+    ownerTokenFile: getTokenFile,
     async findOwner(url) {
       const { port } = context.settings();
       const socket = await socketState(context.hookSocket());
@@ -21,9 +21,11 @@ export function findLocalCollector(context: MonitorContext): LocalCollector {
       if (socket === 'abandoned') return undefined;
       // A sandbox can hide the process, but only the user can have opened that socket.
       const isRunning = socket === 'open' && mayBeSandboxed(context);
-      const owner = await readOwnerToken(ownFile(), { ...defined({ url }), isRunning });
-      const wantsPort = url === undefined && context.variable('AEP_PORT') !== undefined;
-      return wantsPort && URL.parse(owner?.url ?? '')?.port !== String(port) ? undefined : owner;
+      const owner = await readOwnerToken(getTokenFile(), { ...defined({ url }), isRunning });
+      const mustMatchPort = url === undefined && context.variable('AEP_PORT') !== undefined;
+      return mustMatchPort && URL.parse(owner?.url ?? '')?.port !== String(port)
+        ? undefined
+        : owner;
     },
     async proveOwner(file, url) {
       // An agent keeps the owner token, which can only read and send Events.

@@ -5,9 +5,9 @@ import type { Selection } from '@aepkit/mcp/scope';
 type Caller = Pick<Client, 'call'>;
 
 /** The routes that accept a session filter. */
-const FILTERED = /^GET \/api\/(?:sessions|search|facets|usage|insights)$/;
+const FILTERABLE_ROUTES = /^GET \/api\/(?:sessions|search|facets|usage|insights)$/;
 /** These cover all sessions, and can't be limited. */
-const UNFILTERED = /^GET \/api\/projects\b/;
+const FORBIDDEN_ROUTES = /^GET \/api\/projects\b/;
 
 /**
  * Returns a client that lists, searches and counts only the selected sessions. Every other route
@@ -17,8 +17,8 @@ export function limitClient(client: Caller, { filter }: Selection): Caller {
   const call = client.call as (name: string, query: object) => Promise<unknown>;
   return {
     call: (async (name: string, query: object = {}) => {
-      if (UNFILTERED.test(name)) throw new CliError(`agents can't use ${name}`);
-      return await call(name, FILTERED.test(name) ? { ...query, ...filter } : query);
+      if (FORBIDDEN_ROUTES.test(name)) throw new CliError(`agents can't use ${name}`);
+      return await call(name, FILTERABLE_ROUTES.test(name) ? { ...query, ...filter } : query);
     }) as Client['call'],
   };
 }

@@ -18,7 +18,7 @@ export function autostartCommand(context: MonitorContext) {
     )
     .action(async ({ json }) => {
       const status = await new Service().status();
-      await (json === true ? context.print(JSON.stringify(status)) : show(context, status));
+      await (json === true ? context.print(JSON.stringify(status)) : printStatus(context, status));
       if (!status.running) context.exitCode = EXIT.failure;
     });
   addSubcommands(command, [onCommand(context), offCommand(context)]);
@@ -32,15 +32,15 @@ function onCommand(context: MonitorContext) {
     )
     .action(async () => {
       await installService(context, context.settings().data);
-      await show(context, await new Service().status());
+      await printStatus(context, await new Service().status());
       context.say('To open the page, run: aep open');
-      const passed = selectVariables(await agentFolderVariables());
-      const ignored = Object.entries(collectSettings((await context.servers()).collector))
+      const serviceVariables = selectVariables(await agentFolderVariables());
+      const ignoredVariables = Object.entries(collectSettings((await context.servers()).collector))
         .map(([key, setting]) => variableName(key, setting))
-        .filter((name) => context.variable(name) !== undefined && !(name in passed));
-      if (ignored.length > 0) {
+        .filter((name) => context.variable(name) !== undefined && !(name in serviceVariables));
+      if (ignoredVariables.length > 0) {
         context.say(
-          `warning: the service won't inherit ${ignored.join(', ')} from this shell. Add these settings to ${context.settingsFile} and run this command again`,
+          `warning: the service won't inherit ${ignoredVariables.join(', ')} from this shell. Add these settings to ${context.settingsFile} and run this command again`,
         );
       }
     });
@@ -59,7 +59,7 @@ function offCommand(context: MonitorContext) {
     });
 }
 
-async function show(
+async function printStatus(
   context: MonitorContext,
   { installed, running, current, file, log }: ServiceStatus,
 ): Promise<void> {

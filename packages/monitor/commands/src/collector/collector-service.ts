@@ -11,7 +11,7 @@ import type { MonitorContext } from '../context.js';
 /** Installs or updates the service, and waits for its collector to start. */
 export async function installService(context: MonitorContext, data: string): Promise<void> {
   await new Service().install(context.installation, await agentFolderVariables());
-  await restart(context, data);
+  await restartService(context, data);
 }
 
 /**
@@ -23,7 +23,7 @@ export async function upgradeService(context: MonitorContext, data: string): Pro
   const { running, current } = await new Service().status();
   if (!running || !current) return;
   const collector = await findCollector(data, context.app.hookProgram);
-  if (collector?.isOutdated === true) await restart(context, data);
+  if (collector?.isOutdated === true) await restartService(context, data);
 }
 
 /** Stops and removes the service. Returns whether it was installed. */
@@ -34,7 +34,7 @@ export async function uninstallService(data: string): Promise<boolean> {
   return await service.remove();
 }
 
-async function restart(context: MonitorContext, data: string): Promise<void> {
+async function restartService(context: MonitorContext, data: string): Promise<void> {
   const service = new Service();
   await writeHookFolder(hookFolder(data), context.app.hookProgram);
   await stopCollector(data);

@@ -7,7 +7,7 @@ import { Service } from '@aepkit/installation/service';
 import type { MonitorContext, Servers } from '../context.js';
 import { autostartCommand } from './autostart.js';
 import { upgradeService } from './collector-service.js';
-import { flushCommand, statusCommand } from './spool.js';
+import { flushCommand, collectorStatusCommand } from './spool.js';
 import { startCommand } from './start.js';
 import { stopCommand } from './stop.js';
 
@@ -22,7 +22,7 @@ export function collectorCommand(context: MonitorContext, servers: Servers) {
       .description('Run the collector in the foreground (the default).'),
     startCommand(context),
     stopCommand(context),
-    statusCommand(context),
+    collectorStatusCommand(context),
     autostartCommand(context),
     flushCommand(context),
   ]);

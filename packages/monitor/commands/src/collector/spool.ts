@@ -19,7 +19,7 @@ import { Command } from '@commander-js/extra-typings';
 import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
 import type { MonitorContext } from '../context.js';
 
-export function statusCommand(context: MonitorContext) {
+export function collectorStatusCommand(context: MonitorContext) {
   return new Command('status')
     .description(
       'Show whether the collector is running, and how many hook calls are waiting for it.',
@@ -27,7 +27,7 @@ export function statusCommand(context: MonitorContext) {
     .option('--json', 'Print one JSON object for each collector that has a spool')
     .action(async (flags) => {
       context.say(await describeCollector(context));
-      await spoolStatus(context, flags);
+      await printSpoolStatus(context, flags);
     });
 }
 
@@ -58,7 +58,7 @@ async function describeCollector(context: MonitorContext): Promise<string> {
 }
 
 /** Prints how many calls are queued for each collector. */
-async function spoolStatus(
+async function printSpoolStatus(
   context: MonitorContext,
   { json }: { readonly json?: boolean },
 ): Promise<void> {
@@ -83,8 +83,9 @@ async function flushSpool(
   context: MonitorContext,
   options: { readonly url?: string },
 ): Promise<void> {
-  const named = options.url ?? context.variable('AEP_URL');
-  const url = named === undefined ? 'your collector' : resolveEndpoint(context, named).url;
+  const configuredUrl = options.url ?? context.variable('AEP_URL');
+  const url =
+    configuredUrl === undefined ? 'your collector' : resolveEndpoint(context, configuredUrl).url;
   // Only set AEP_URL for --url. Without it, hooks use the data folder's socket and spool.
   const target = await findHookTarget(
     ANY_AGENT,

@@ -23,7 +23,7 @@ export interface Dialogue {
 export type AskResult = JsonObject | 'skip' | 'quit';
 
 /** A request as it was displayed to the user. */
-export interface Shown {
+export interface DisplayedRequest {
   /** Unredacted, if the caller may see that. */
   readonly event: AepEvent;
   readonly preview?: Preview | undefined;
@@ -56,9 +56,9 @@ const GUARDRAIL_KEYS = Object.entries({ 'go-on': 'c', deny: 'n', stop: 'x' });
 const NOTE_KEY = 'm';
 
 /** Prompts until the user gives a valid answer to a request. There's no default answer. */
-export async function askAnswer(shown: Shown, dialogue: Dialogue): Promise<AskResult> {
-  const { event, allowProblem } = shown;
-  const { question, keys, read } = createPrompt(shown, dialogue);
+export async function askAnswer(request: DisplayedRequest, dialogue: Dialogue): Promise<AskResult> {
+  const { event, allowProblem } = request;
+  const { question, keys, read } = createPrompt(request, dialogue);
   const prompt = `${paint.bold(question)} ${[...keys, '[s] skip'].join('  ')}, then Enter: `;
   for (;;) {
     const line = (await dialogue.ask(prompt)) ?? 'q';
@@ -74,10 +74,10 @@ export async function askAnswer(shown: Shown, dialogue: Dialogue): Promise<AskRe
   }
 }
 
-function createPrompt(shown: Shown, dialogue: Dialogue): Prompt {
-  const { data } = shown.event;
+function createPrompt(request: DisplayedRequest, dialogue: Dialogue): Prompt {
+  const { data } = request.event;
   const options = parseChoices(data?.options);
-  if (options.length > 0) return createOptionPrompt(shown, options, dialogue);
+  if (options.length > 0) return createOptionPrompt(request, options, dialogue);
   if (data?.kind === 'form') {
     return {
       question: 'Answer now?',
@@ -98,7 +98,10 @@ function createPrompt(shown: Shown, dialogue: Dialogue): Prompt {
   };
 }
 
-function findShortcuts({ event: { data }, preview }: Shown): ReadonlyMap<string, Shortcut> {
+function findShortcuts({
+  event: { data },
+  preview,
+}: DisplayedRequest): ReadonlyMap<string, Shortcut> {
   if (data?.kind === 'permission') {
     return preview?.blocks[0]?.type === 'plan' ? PLAN_KEYS : PERMISSION_KEYS;
   }
@@ -110,25 +113,31 @@ function findShortcuts({ event: { data }, preview }: Shown): ReadonlyMap<string,
 }
 
 /** Options without a shortcut are listed with numbers. */
-function createOptionPrompt(shown: Shown, options: readonly Choice[], dialogue: Dialogue): Prompt {
-  const { event, preview, allowProblem } = shown;
-  const shortcuts = findShortcuts(shown);
-  const offered = [...shortcuts].filter(([id]) => options.some((option) => option.id === id));
-  const numbered = listChoices(
+function createOptionPrompt(
+  request: DisplayedRequest,
+  options: readonly Choice[],
+  dialogue: Dialogue,
+): Prompt {
+  const { event, preview, allowProblem } = request;
+  const shortcuts = findShortcuts(request);
+  const offeredShortcuts = [...shortcuts].filter(([id]) =>
+    options.some((option) => option.id === id),
+  );
+  const numberedChoices = printChoices(
     options.filter(({ id }) => !shortcuts.has(id)),
     dialogue,
   );
-  const takesNote = offered.some(([id]) => id === 'deny');
+  const takesNote = offeredShortcuts.some(([id]) => id === 'deny');
   const noteLabel = shortcuts === PLAN_KEYS ? 'request changes' : 'deny with a note';
-  const keys = offered
+  const keys = offeredShortcuts
     .filter(([id]) => allowProblem === undefined || !needsWholeText(event.data, id))
     .map(([, [key, label]]) => `[${key}] ${label}`);
   if (takesNote) keys.push(`[${NOTE_KEY}] ${noteLabel}`);
-  if (numbered.length === 1) keys.push('[1] choose');
-  if (numbered.length > 1) keys.push(`[1-${numbered.length}] choose`);
+  if (numberedChoices.length === 1) keys.push('[1] choose');
+  if (numberedChoices.length > 1) keys.push(`[1-${numberedChoices.length}] choose`);
   const findOption = (word: string): string | undefined =>
-    offered.find(([id, [key]]) => word === id || word.toLowerCase() === key)?.[0] ??
-    findChoice(numbered, word);
+    offeredShortcuts.find(([id, [key]]) => word === id || word.toLowerCase() === key)?.[0] ??
+    findChoice(numberedChoices, word);
   const permission = describeBlocks(preview?.blocks ?? []) ?? 'Allow this?';
   return {
     question: event.data?.kind === 'permission' ? permission : 'Your answer?',
@@ -147,11 +156,13 @@ async function askNote(dialogue: Dialogue): Promise<AskResult | undefined> {
   return text === '' ? undefined : { option: 'deny', text };
 }
 
-function listChoices(choices: readonly Choice[], dialogue: Dialogue, toKey = toNumber) {
+function printChoices(choices: readonly Choice[], dialogue: Dialogue, toKey = toNumber) {
   for (const [index, choice] of choices.entries()) {
     // Hide an id that merely numbers the choices, since it would look like a second key.
-    const isCounted = choice.id === toNumber(index) && choice.label !== '';
-    dialogue.tell(`  [${toKey(index)}] ${isCounted ? oneLine(choice.label) : choiceText(choice)}`);
+    const isOrdinalId = choice.id === toNumber(index) && choice.label !== '';
+    dialogue.tell(
+      `  [${toKey(index)}] ${isOrdinalId ? oneLine(choice.label) : choiceText(choice)}`,
+    );
   }
   return choices;
 }
@@ -197,7 +208,7 @@ async function askForm(fields: unknown, dialogue: Dialogue): Promise<AskResult> 
     const spec = elementsOf(fields).findLast((each) => own(each, 'id') === id);
     const label = ownString(spec, 'label') ?? '';
     dialogue.tell(`${escapeText(label || id)}${field.required ? ' (required)' : ''}`);
-    const choices = listChoices(
+    const choices = printChoices(
       parseChoices(own(spec, 'choices')),
       dialogue,
       field.other ? toLetters : toNumber,
@@ -211,7 +222,7 @@ async function askForm(fields: unknown, dialogue: Dialogue): Promise<AskResult> 
 }
 
 /** How the user enters a field's value. */
-interface Input {
+interface FieldInput {
   readonly hint: string;
   /** Returns undefined for an invalid line. */
   readonly parse: (line: string) => JsonValue | undefined;
@@ -220,7 +231,7 @@ interface Input {
 /** Prompts until the user enters a valid value. */
 async function askField(
   { required }: FormField,
-  { hint, parse }: Input,
+  { hint, parse }: FieldInput,
   dialogue: Dialogue,
 ): Promise<{ readonly value: JsonValue } | 'skip' | 'quit'> {
   for (;;) {
@@ -237,14 +248,14 @@ async function askField(
   }
 }
 
-function createInput(field: FormField, choices: readonly Choice[]): Input {
+function createInput(field: FormField, choices: readonly Choice[]): FieldInput {
   if (field.type === 'string') return { hint: 'text', parse: (line) => line };
   if (field.type === 'boolean') return { hint: 'y or n', parse: parseBoolean };
   if (field.type === 'number') return createNumberInput(field);
   return createChoiceInput(field, choices);
 }
 
-function createNumberInput({ min, max }: FormField): Input {
+function createNumberInput({ min, max }: FormField): FieldInput {
   const range = (min ?? max) === undefined ? '' : `, ${min ?? ''} to ${max ?? ''}`;
   const parse = (line: string): number | undefined => {
     const value = Number(line);
@@ -254,7 +265,7 @@ function createNumberInput({ min, max }: FormField): Input {
   return { hint: `number${range}`, parse };
 }
 
-function createChoiceInput({ multi, other }: FormField, choices: readonly Choice[]): Input {
+function createChoiceInput({ multi, other }: FormField, choices: readonly Choice[]): FieldInput {
   const formats: string[] = [];
   const last = choices.length - 1;
   if (last >= 0) formats.push(other ? `a-${toLetters(last)}` : `1-${toNumber(last)}`);
@@ -278,8 +289,8 @@ function createChoiceInput({ multi, other }: FormField, choices: readonly Choice
  */
 function readChoiceOrText(choices: readonly Choice[], word: string): string | undefined {
   if (word === '') return undefined;
-  const chosen = choices.find((_, index) => toLetters(index) === word);
-  if (chosen !== undefined) return chosen.id;
+  const choice = choices.find((_, index) => toLetters(index) === word);
+  if (choice !== undefined) return choice.id;
   // An answer equal to a choice's id selects that choice (AEP-0006). The trailing space prevents
   // that.
   const looksLikeId = /^\d+$/.test(word) && choices.some(({ id }) => id === word);

@@ -26,8 +26,8 @@ export async function findCurrentTurn(
 ): Promise<Target> {
   const history = new HistoryClient(context, flags);
   const session = await history.wholeId(id);
-  const latest = await fromHistory(history, session).catch(() =>
-    fromEvents(context, session, flags),
+  const latest = await readTurnFromHistory(history, session).catch(() =>
+    readTurnFromEvents(context, session, flags),
   );
   if (latest === undefined || !AGENTS.has(latest.agent)) return { session };
   if (latest.run === undefined) throw new CliError("the agent isn't working", EXIT.rejected);
@@ -39,19 +39,19 @@ interface LatestTurn {
   readonly run?: string | undefined;
 }
 
-async function fromHistory(
+async function readTurnFromHistory(
   history: HistoryClient,
   session: string,
 ): Promise<LatestTurn | undefined> {
-  const similar = await history.sessions({ prefix: session });
-  const found = similar.filter((each) => each.session === session);
+  const candidates = await history.sessions({ prefix: session });
+  const matches = candidates.filter((each) => each.session === session);
   // Another sender can report a session with the same id.
-  const chosen = found.find(({ sender }) => sender === OWNER) ?? found[0];
-  return chosen && { agent: chosen.agent, run: chosen.turn?.run ?? undefined };
+  const match = matches.find(({ sender }) => sender === OWNER) ?? matches[0];
+  return match && { agent: match.agent, run: match.turn?.run ?? undefined };
 }
 
 /** The fallback for a relay, or for a token that can't read the history. */
-async function fromEvents(
+async function readTurnFromEvents(
   context: MonitorContext,
   session: string,
   flags: EndpointFlags,

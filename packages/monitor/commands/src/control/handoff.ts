@@ -51,10 +51,15 @@ export async function handOff(
   const { worktree, canEnd, handoffObstacle } = await history.call(route, { sessionId, agent });
   if (handoffObstacle !== undefined) throw new CliError(oneLine(handoffObstacle.message));
   const folder = await findFolder(history, sessionId, worktree);
-  const fate = canEnd
+  const endNotice = canEnd
     ? `Session ${sessionId} ends once ${title} has started.`
     : `aepkit can't end session ${sessionId}. Quit it yourself, or it could overwrite ${title}'s work.`;
-  const prompt = await review(context, text ?? '', title, state === 'ended' ? [] : [fate]);
+  const prompt = await reviewHandoff(
+    context,
+    text ?? '',
+    title,
+    state === 'ended' ? [] : [endNotice],
+  );
   if (prompt !== undefined) {
     await startAndAttach(context, { agent, folder, prompt, continues: sessionId });
   } else {
@@ -73,7 +78,7 @@ async function findFolder(history: HistoryClient, sessionId: number, worktree: s
 }
 
 /** Returns the text that the user approved, showing it again after each edit. */
-async function review(
+async function reviewHandoff(
   context: MonitorContext,
   text: string,
   title: string,
@@ -83,11 +88,12 @@ async function review(
   const question = `Send this to ${title} and its model provider? Known secrets are removed.`;
   const choices = { send: `Start ${title}`, edit: 'Edit it first', cancel: 'Cancel' };
   const choice = await choose(context, question, choices, 'cancel');
-  if (choice === 'edit') return review(context, await edit(context, text), title, notes);
+  if (choice === 'edit')
+    return reviewHandoff(context, await openInEditor(context, text), title, notes);
   return choice === 'send' ? text : undefined;
 }
 
-async function edit(context: MonitorContext, text: string): Promise<string> {
+async function openInEditor(context: MonitorContext, text: string): Promise<string> {
   // This is a command line, such as `code --wait`, so it needs a shell.
   const editor = context.variable('VISUAL') ?? context.variable('EDITOR') ?? 'vi';
   const folder = await mkdtemp(join(tmpdir(), 'aep-'));

@@ -84,7 +84,7 @@ async function respond(
       `couldn't find the request ${requestId}. To list open requests, run: aep inbox. If you know its session, run: aep inbox answer <session> ${requestId}`,
     );
   }
-  if (request !== undefined && checkAllows(request, answer) && flags.confirmPaths !== true) {
+  if (request !== undefined && validateAnswer(request, answer) && flags.confirmPaths !== true) {
     await rejectDetours(context, endpoint, request);
   }
 
@@ -130,7 +130,7 @@ async function rejectDetours(context: MonitorContext, endpoint: Endpoint, reques
 }
 
 /** Validates an answer, and returns whether it allows the request. */
-function checkAllows(request: AepEvent, answer: JsonObject): boolean {
+function validateAnswer(request: AepEvent, answer: JsonObject): boolean {
   const verdict = checkAnswer(request, answer);
   if (verdict.type === 'valid') {
     // The collector checks this, too. But at `metadata`, its rejection cannot say why.
@@ -139,8 +139,8 @@ function checkAllows(request: AepEvent, answer: JsonObject): boolean {
     if (!allows || problem === undefined) return allows;
     throw new CliError(problem, EXIT.rejected);
   }
-  const offered = parseChoices(request.data?.options).map(({ id }) => id);
-  const advice = offered.length === 0 ? '' : `. Options: ${offered.join(', ')}`;
+  const optionIds = parseChoices(request.data?.options).map(({ id }) => id);
+  const advice = optionIds.length === 0 ? '' : `. Options: ${optionIds.join(', ')}`;
   throw new CliError(verdict.detail + advice, EXIT.usage);
 }
 
@@ -150,7 +150,7 @@ async function findRequest(
   id: string,
   session: string | undefined,
 ): Promise<AepEvent | undefined> {
-  let found: WireEvent | undefined;
+  let match: WireEvent | undefined;
   for await (const wire of storedEvents(context, endpoint, {
     type: 'attention.requested',
     id,
@@ -160,12 +160,12 @@ async function findRequest(
     // If two different requests share this id, the user may have read one while the answer goes to
     // the other.
     if (
-      found !== undefined &&
-      (found.event.source !== event.source || !isSameRequest(found, wire))
+      match !== undefined &&
+      (match.event.source !== event.source || !isSameRequest(match, wire))
     ) {
       throw new CliError(`two requests have the id ${id}. Answer in the agent's terminal`);
     }
-    found = wire;
+    match = wire;
   }
-  return found?.event;
+  return match?.event;
 }

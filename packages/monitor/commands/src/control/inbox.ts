@@ -23,12 +23,12 @@ import { connect } from '../client/api.js';
 import { hasTerminal, type MonitorContext } from '../context.js';
 import { terminalWidth } from '../sessions/table.js';
 import { openInput } from './answer-input.js';
-import { askAnswer, type Dialogue, type Shown } from './ask-answer.js';
+import { askAnswer, type Dialogue, type DisplayedRequest } from './ask-answer.js';
 import { allowCommand, answerCommand, denyCommand } from './inbox-answer.js';
 import { outcomeText } from './outcome-text.js';
 import { capitalize, loadPreview } from './preview-text.js';
 import { loadContext } from './request-context.js';
-import { describeAnswerCommand, requestLines } from './request-text.js';
+import { formatAnswerCommand, requestLines } from './request-text.js';
 import { openRequests, type Requests } from './requests.js';
 import { SentAnswers } from './sent-answers.js';
 
@@ -67,37 +67,48 @@ async function runInbox(context: MonitorContext, flags: InboxFlags): Promise<voi
   }
 
   await requests.load();
-  const open = requests.list();
-  if (open.length === 0) context.say(ALL_CLEAR);
-  if (flags.json === true) return context.print(open.map(({ json }) => json));
-  for (const [index, { event }] of open.entries()) {
+  const pendingRequests = requests.list();
+  if (pendingRequests.length === 0) context.say(ALL_CLEAR);
+  if (flags.json === true) return context.print(pendingRequests.map(({ json }) => json));
+  for (const [index, { event }] of pendingRequests.entries()) {
     if (index > 0) await context.print('');
-    await show(context, endpoint, requests, { event, place: `${index + 1} of ${open.length}` });
+    await printCard(context, endpoint, requests, {
+      event,
+      position: `${index + 1} of ${pendingRequests.length}`,
+    });
     if (isAnswerable(event) === false || requests.isDisputed(event)) continue;
-    await context.print(paint.dim(`To answer: ${describeAnswerCommand(event)}`));
+    await context.print(paint.dim(`To answer: ${formatAnswerCommand(event)}`));
   }
 }
 
-type ShownCard = Shown & { readonly title: string };
+type PrintedCard = DisplayedRequest & { readonly title: string };
 
 /** Prints a request's card. */
-async function show(
+async function printCard(
   context: MonitorContext,
   endpoint: Endpoint,
   requests: Requests,
-  { event, place }: { readonly event: AepEvent; readonly place: string },
-): Promise<ShownCard> {
-  const about = await loadContext(connect(context, endpoint), event);
+  { event, position }: { readonly event: AepEvent; readonly position: string },
+): Promise<PrintedCard> {
+  const requestContext = await loadContext(connect(context, endpoint), event);
   const preview = await loadPreview(context, endpoint, event);
   const problem = findAllowProblem(shownIn(event.data), preview !== undefined);
   const allowProblem = problem && `${capitalize(problem)}.`;
-  const real = event.data ? { ...event, data: withRealText(event.data, preview) } : event;
-  const card = { ...about, preview, place, now: Date.now(), width: terminalWidth(context) };
-  await context.print(requestLines(real, card));
+  const unredactedEvent = event.data
+    ? { ...event, data: withRealText(event.data, preview) }
+    : event;
+  const card = {
+    ...requestContext,
+    preview,
+    position,
+    now: Date.now(),
+    width: terminalWidth(context),
+  };
+  await context.print(requestLines(unredactedEvent, card));
   if (requests.isDisputed(event)) await context.print(paint.red(DISPUTED));
   if (isAnswerable(event) === false) await context.print("Answer this in the agent's terminal.");
   else if (allowProblem !== undefined) await context.print(paint.red(allowProblem));
-  return { event: real, preview, allowProblem, title: about.title };
+  return { event: unredactedEvent, preview, allowProblem, title: requestContext.title };
 }
 
 /** Moves the keys to a line of their own, rather than letting the terminal break one of them. */
@@ -122,13 +133,13 @@ async function answerAll(
         context.sayOnce(`aep: warning: the list may be stale: ${toCliError(error).message}`),
     );
   };
-  const stopped = new AbortController();
+  const stopController = new AbortController();
   // Subscribe before loading, so that no request is missed in between.
   await using link = await openLink(context, endpoint, {
     filter: defined({ type: [...REQUEST_TYPES, 'control.rejected'], session }),
     onEvent,
     onStopped() {
-      stopped.abort(new CliError('the collector has stopped'));
+      stopController.abort(new CliError('the collector has stopped'));
       changed.wake();
     },
   });
@@ -136,7 +147,7 @@ async function answerAll(
   await requests.load();
 
   const inbox = { context, endpoint, requests, link, input, sent, changed };
-  await walkRequests(inbox, { watch, signal: stopped.signal });
+  await promptForRequests(inbox, { watch, signal: stopController.signal });
 }
 
 interface Inbox {
@@ -150,20 +161,20 @@ interface Inbox {
   readonly changed: Wakeup;
 }
 
-async function walkRequests(
+async function promptForRequests(
   inbox: Inbox,
   { watch = false, signal }: { readonly watch: boolean | undefined; readonly signal: AbortSignal },
 ): Promise<void> {
   const { context, endpoint, requests, input, changed } = inbox;
-  const seen = new Set<string>();
-  const listUnseen = () => requests.list().filter(({ event }) => !seen.has(dedupeKey(event)));
+  const seenKeys = new Set<string>();
+  const listUnseen = () => requests.list().filter(({ event }) => !seenKeys.has(dedupeKey(event)));
   const isIdle = (): boolean => !input.hasEnded() && listUnseen().length === 0;
 
   while (!input.hasEnded()) {
     await reportResults(inbox, isIdle);
     const event = listUnseen()[0]?.event;
     if (event === undefined) {
-      const state = seen.size === 0 ? ALL_CLEAR : 'No more requests.';
+      const state = seenKeys.size === 0 ? ALL_CLEAR : 'No more requests.';
       context.say(watch ? `${state} Watching for requests. Press Ctrl-C to quit.` : state);
       if (!watch) return;
       while (isIdle()) {
@@ -173,13 +184,13 @@ async function walkRequests(
       continue;
     }
 
-    if (seen.size > 0) await context.print('');
-    seen.add(dedupeKey(event));
-    const place = `${seen.size} of ${seen.size + listUnseen().length}`;
-    const shown = await show(context, endpoint, requests, { event, place });
+    if (seenKeys.size > 0) await context.print('');
+    seenKeys.add(dedupeKey(event));
+    const position = `${seenKeys.size} of ${seenKeys.size + listUnseen().length}`;
+    const card = await printCard(context, endpoint, requests, { event, position });
     // A request that doesn't say whether it's answerable is worth a try.
     if (isAnswerable(event) === false || requests.isDisputed(event)) continue;
-    const wantsMore = await answerOne(inbox, event, shown);
+    const wantsMore = await answerOne(inbox, event, card);
     if (!wantsMore) return;
   }
 }
@@ -198,7 +209,7 @@ async function reportResults(
 }
 
 /** Returns false if the user quits. */
-async function answerOne(inbox: Inbox, event: AepEvent, shown: ShownCard): Promise<boolean> {
+async function answerOne(inbox: Inbox, event: AepEvent, card: PrintedCard): Promise<boolean> {
   const { context, requests, link, input, sent } = inbox;
   // Someone else may answer first, or the request may expire.
   const isOver = (): boolean => !requests.has(event) || requests.isDisputed(event);
@@ -207,11 +218,11 @@ async function answerOne(inbox: Inbox, event: AepEvent, shown: ShownCard): Promi
     tell: (line) => void context.print(line),
   };
   while (!isOver()) {
-    const answer = await askAnswer(shown, dialogue);
+    const answer = await askAnswer(card, dialogue);
     if (isOver()) break;
     // The only strings are `skip` and `quit`.
     if (typeof answer === 'string') return answer === 'skip';
-    sent.add(event, { title: shown.title, answer });
+    sent.add(event, { title: card.title, answer });
     const { outcome } = await link.send(
       event.session ?? '',
       (sender, window) => sender.respond(event, answer, window),

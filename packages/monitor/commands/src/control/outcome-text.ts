@@ -4,7 +4,7 @@ import type { AepEvent } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
 
 /** Why an endpoint didn't forward a command, by error code (AEP-0004 §4.2). */
-const NOT_SENT = new Map([
+const NOT_SENT_MESSAGES = new Map([
   ['unsupported', "this agent doesn't accept the command. To see what it accepts, run: aep roster"],
   ['ambiguous', 'several programs are using this session id. Stop all but one of them'],
   [
@@ -14,7 +14,7 @@ const NOT_SENT = new Map([
 ]);
 
 /** Fallback explanations for an agent that rejects a command without details, by reason. */
-const REJECTED = new Map([
+const REJECTION_MESSAGES = new Map([
   ['unsupported', "it can't do that in this session"],
   ['unauthorized', "it doesn't take commands from you"],
   ['busy', "it's busy. Try again later"],
@@ -30,18 +30,20 @@ export function outcomeText(outcome: Exclude<CommandOutcome, { type: 'accepted' 
   const detail = outcome.detail === '' ? undefined : outcome.detail;
   if (outcome.type === 'rejected') {
     const { reason = 'no reason given' } = outcome;
-    return escapeText(`the agent rejected this: ${detail ?? REJECTED.get(reason) ?? reason}`);
+    return escapeText(
+      `the agent rejected this: ${detail ?? REJECTION_MESSAGES.get(reason) ?? reason}`,
+    );
   }
   // You or the agent may lack a token. Only the endpoint knows which.
   if (outcome.code === 'unauthorized') {
     const cause = detail ?? 'you and the agent each need a token';
     return escapeText(`not sent: ${cause} (your token is AEP_TOKEN or --token-file)`);
   }
-  return escapeText(`not sent: ${NOT_SENT.get(outcome.code) ?? detail ?? outcome.code}`);
+  return escapeText(`not sent: ${NOT_SENT_MESSAGES.get(outcome.code) ?? detail ?? outcome.code}`);
 }
 
 /** Keyed by the phase that an Event reports, or else by its type. */
-const RESULTS = new Map([
+const RESULT_MESSAGES = new Map([
   ['paused', 'Paused.'],
   ['working', 'Resumed.'],
   ['run.cancelled', 'Stopped.'],
@@ -51,7 +53,7 @@ const RESULTS = new Map([
 /** Describes the Event that ended a `--wait`. `isResult` is whether our command caused it. */
 export function resultText({ type, data }: AepEvent, isResult: boolean): string {
   const fallback = isResult ? 'Confirmed.' : 'No longer waiting.';
-  return RESULTS.get(ownString(data, 'phase') ?? type) ?? fallback;
+  return RESULT_MESSAGES.get(ownString(data, 'phase') ?? type) ?? fallback;
 }
 
 export function outcomeJson(

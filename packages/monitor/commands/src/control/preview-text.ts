@@ -19,7 +19,7 @@ import { connect, RequestError } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 
 /** How long to wait for a preview, which a program sends just after its request. */
-const ARRIVAL_MS = 2000;
+const PREVIEW_TIMEOUT_MS = 2000;
 const POLL_INTERVAL_MS = 100;
 
 /** Returns a request's preview, or undefined if the endpoint has none for this caller. */
@@ -28,15 +28,15 @@ export async function loadPreview(
   endpoint: Endpoint,
   { id, session = '', time, data }: AepEvent,
 ): Promise<Preview | undefined> {
-  const mayHaveOne = data?.kind === 'form' || readGuardrailReason(data) !== undefined;
-  if (shownIn(data) === undefined && !mayHaveOne) return undefined;
+  const mayHavePreview = data?.kind === 'form' || readGuardrailReason(data) !== undefined;
+  if (shownIn(data) === undefined && !mayHavePreview) return undefined;
   try {
     const client = connect(context, endpoint);
-    const giveUpAt = Math.min(timeMs(time), Date.now()) + ARRIVAL_MS;
+    const deadline = Math.min(timeMs(time), Date.now()) + PREVIEW_TIMEOUT_MS;
     for (;;) {
       const { preview } = await client.call('GET /api/preview', { session, event: id });
       if (preview !== null) return preview;
-      if (shownIn(data) !== 'preview' || Date.now() >= giveUpAt) return undefined;
+      if (shownIn(data) !== 'preview' || Date.now() >= deadline) return undefined;
       await sleep(POLL_INTERVAL_MS);
     }
   } catch (error) {
@@ -105,10 +105,10 @@ function diffLines(block: Block): string[] {
 }
 
 function diffLine({ type, text, number }: Line, width: number): string {
-  const start = width === 0 ? '' : paint.dim(`${String(number ?? '').padStart(width)} `);
-  const marked = markLine(text);
-  if (type === 'added') return start + paint.green(`+ ${marked}`);
-  return start + (type === 'removed' ? paint.red(`- ${marked}`) : `  ${marked}`);
+  const gutter = width === 0 ? '' : paint.dim(`${String(number ?? '').padStart(width)} `);
+  const safeText = markLine(text);
+  if (type === 'added') return gutter + paint.green(`+ ${safeText}`);
+  return gutter + (type === 'removed' ? paint.red(`- ${safeText}`) : `  ${safeText}`);
 }
 
 /** Indents an agent's line, so that it can't pass for one of ours. */

@@ -33,13 +33,13 @@ export function replyCommand(context: MonitorContext) {
       'after',
       '\nReplies are off until you turn them on in Settings, or set replies = true.\n\nExample: aep reply 1281 "Yes, go ahead"',
     );
-  command.action((name, words, flags) => reply(context, name, words, flags));
+  command.action((name, words, flags) => sendReply(context, name, words, flags));
   return command;
 }
 
 type ReplyFlags = FlagsOf<typeof replyCommand>;
 
-async function reply(
+async function sendReply(
   context: MonitorContext,
   name: string | undefined,
   words: readonly string[],
@@ -47,20 +47,20 @@ async function reply(
 ): Promise<void> {
   const problem = 'name the session that you want to reply to';
   const id = name ?? (await askForSession(context, flags, { query: { current: true }, problem }));
-  const given = await readReply(context, words, flags);
+  const providedText = await readReply(context, words, flags);
   const history = new HistoryClient(context, flags);
   const [{ sessionId }] = await history.find(id);
   if (history.isOffline) throw new CliError('a reply needs a running collector');
 
   const state = await history.call(REPLIES, { sessionId });
   if (flags.takeBack === true) {
-    await withdraw(context, history, sessionId, state.latest);
+    await withdrawReply(context, history, sessionId, state.latest);
     return;
   }
 
   // Check this before prompting, so that nobody writes a reply that can't be sent.
-  const { kind, when } = checkChannel(state, flags);
-  const text = given ?? (await askText(context, 'Your reply'));
+  const { kind, when } = requireChannel(state, flags);
+  const text = providedText ?? (await askText(context, 'Your reply'));
   const after = state.latest?.id ?? null;
   const body = { id: randomUUID(), text, kind, turn: state.turn, after };
   await history.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
@@ -70,7 +70,7 @@ async function reply(
     );
     if (flags.wait !== true) return;
   }
-  await waitForArrival(history, sessionId, body.id);
+  await waitForDelivery(history, sessionId, body.id);
   context.say(kind === 'note' ? 'Delivered as a note.' : 'Delivered.');
 }
 
@@ -89,8 +89,8 @@ async function readReply(
   return words.join(' ') === '-' ? await readText(context.stdin) : words.join(' ');
 }
 
-function checkChannel({ channel, obstacle }: ReplyState, { note }: ReplyFlags) {
-  if (channel === null) throw notSent(obstacle);
+function requireChannel({ channel, obstacle }: ReplyState, { note }: ReplyFlags) {
+  if (channel === null) throw notSentError(obstacle);
   if (channel.kind === 'prompt' || note === true) return channel;
   throw new CliError(
     "not sent: this session can only take a note right now, which doesn't count as your approval. To send one, add --note",
@@ -98,12 +98,12 @@ function checkChannel({ channel, obstacle }: ReplyState, { note }: ReplyFlags) {
   );
 }
 
-async function waitForArrival(history: HistoryClient, sessionId: number, id: string) {
+async function waitForDelivery(history: HistoryClient, sessionId: number, id: string) {
   for (;;) {
     const { latest } = await history.call(REPLIES, { sessionId });
     if (latest?.id !== id) throw new CliError('not confirmed: a newer reply has replaced it');
     if (latest.state === 'arrived') return;
-    if (latest.state === 'not-sent') throw notSent(latest.obstacle);
+    if (latest.state === 'not-sent') throw notSentError(latest.obstacle);
     if (latest.state === 'taken-back') {
       throw new CliError('it was removed from the queue', EXIT.rejected);
     }
@@ -116,7 +116,7 @@ async function waitForArrival(history: HistoryClient, sessionId: number, id: str
   }
 }
 
-async function withdraw(
+async function withdrawReply(
   context: MonitorContext,
   history: HistoryClient,
   sessionId: number,
@@ -130,7 +130,7 @@ async function withdraw(
   if (text !== null) await context.print(text.split('\n').map(escapeText).join('\n'));
 }
 
-function notSent(obstacle: ReplyObstacle | null): CliError {
+function notSentError(obstacle: ReplyObstacle | null): CliError {
   const isOff = obstacle?.code === 'replies-off';
   const advice = isOff ? ' Turn them on in Settings: aep open' : '';
   return new CliError(`not sent: ${obstacle?.message ?? ''}${advice}`, EXIT.rejected);

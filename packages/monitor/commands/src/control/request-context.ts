@@ -35,20 +35,22 @@ export async function findSession(api: Api, { session, source }: AepEvent) {
 /** Falls back to bare ids if there's no history, as with a relay. */
 export async function loadContext(api: Api, request: AepEvent): Promise<RequestContext> {
   const agent = await findAgentTitle(request.agent);
-  const session = await findSession(api, request).catch(ignoreRefusal);
+  const session = await findSession(api, request).catch(ignoreRequestError);
   if (session === undefined) {
     return { title: `Session ${request.session ?? ''}`, origin: [], agent };
   }
   const { name, projectName, branch } = session;
-  const calls = (await loadRecentCalls(api, session).catch(ignoreRefusal)) ?? [];
+  const calls = (await loadRecentCalls(api, session).catch(ignoreRequestError)) ?? [];
   const command = calls.findLast(isFinishedCommand);
   const failure = calls.findLast(({ outcome }) => outcome === 'failed');
   return {
     title: name,
     origin: [projectName, branch, describeSender(session)].flatMap((part) => part ?? []),
     agent,
-    lastCommand: command && describeCommand(command),
-    lastFailure: [failure?.text, failure?.errorLine].flatMap((text) => (text ? shorten(text) : [])),
+    lastCommand: command && formatCommand(command),
+    lastFailure: [failure?.text, failure?.errorLine].flatMap((text) =>
+      text ? clipCommand(text) : [],
+    ),
   };
 }
 
@@ -71,17 +73,17 @@ function isFinishedCommand({ tool, text, outcome }: Call): boolean {
   return hasRun && text !== null && findToolAction(tool) === 'command';
 }
 
-function describeCommand(call: Call): string {
+function formatCommand(call: Call): string {
   const result = describeTests(call) ?? (call.outcome === 'failed' ? 'failed' : undefined);
-  return shorten(call.text ?? '') + (result === undefined ? '' : ` (${result})`);
+  return clipCommand(call.text ?? '') + (result === undefined ? '' : ` (${result})`);
 }
 
-function shorten(text: string): string {
+function clipCommand(text: string): string {
   return clip(oneLine(text), MAX_COMMAND_COLUMNS);
 }
 
 /** A relay has no such routes, and a restricted token may not use them. */
-function ignoreRefusal(error: unknown): undefined {
+function ignoreRequestError(error: unknown): undefined {
   if (error instanceof RequestError) return undefined;
   throw error;
 }

@@ -40,8 +40,8 @@ export interface Card extends RequestContext {
   readonly now: number;
   /** The terminal's width in columns. */
   readonly width: number;
-  /** Its place in the queue, such as `1 of 3`. */
-  readonly place: string;
+  /** Its position in the queue, such as `1 of 3`. */
+  readonly position: string;
   readonly preview?: Preview | undefined;
 }
 
@@ -64,12 +64,12 @@ export function requestLines(event: AepEvent, card: Card): string[] {
   }
   if (card.lastCommand !== undefined) notes.push(`Last command: ${card.lastCommand}`);
   const warnings = [...ruleLines(data), ...warningLines(data, card.preview)];
-  const spaced = body.length === 0 ? [] : [...body, ''];
-  return [titleLine(event, card), originLine(event, card), '', ...spaced, ...notes, ...warnings];
+  const bodyBlock = body.length === 0 ? [] : [...body, ''];
+  return [titleLine(event, card), originLine(event, card), '', ...bodyBlock, ...notes, ...warnings];
 }
 
 /** Returns the command that answers a request from a script. */
-export function describeAnswerCommand({ id, data }: AepEvent): string {
+export function formatAnswerCommand({ id, data }: AepEvent): string {
   const request = escapeText(quoteWord(id));
   const options = parseChoices(data?.options);
   const ids = options.map((option) => option.id);
@@ -84,22 +84,27 @@ export function describeAnswerCommand({ id, data }: AepEvent): string {
   return `aep inbox answer ${request} --values JSON. To see the field ids, add --json`;
 }
 
-function titleLine(event: AepEvent, { title, place, now, width }: Card): string {
-  const leftMs = Date.parse(ownString(event.data, 'expires_at') ?? '') - now;
-  const time = Number.isNaN(leftMs)
+function titleLine(event: AepEvent, { title, position, now, width }: Card): string {
+  const remainingMs = Date.parse(ownString(event.data, 'expires_at') ?? '') - now;
+  const time = Number.isNaN(remainingMs)
     ? `waiting ${formatAge(now - timeMs(event.time))}`
-    : `${formatAge(leftMs)} left`;
-  const state = `${place} · ${time}`;
-  const room = Math.max(MIN_TITLE_COLUMNS, Math.min(width, MAX_CARD_COLUMNS) - state.length - 2);
-  return `${paint.bold(column(oneLine(title), room))}  ${paint.dim(state)}`;
+    : `${formatAge(remainingMs)} left`;
+  const state = `${position} · ${time}`;
+  const titleWidth = Math.max(
+    MIN_TITLE_COLUMNS,
+    Math.min(width, MAX_CARD_COLUMNS) - state.length - 2,
+  );
+  return `${paint.bold(column(oneLine(title), titleWidth))}  ${paint.dim(state)}`;
 }
 
 function originLine({ data, subject }: AepEvent, card: Card): string {
   const kind = ownString(data, 'kind') ?? 'other';
   const file = kind === 'permission' ? describeOnlyFile(card.preview) : undefined;
-  const want =
+  const action =
     file === undefined ? oneLine(phraseWant({ kind, tool: subject ?? null })) : `wants to ${file}`;
-  return [...card.origin.map(oneLine), paint.yellow(`${oneLine(card.agent)} ${want}`)].join(' · ');
+  return [...card.origin.map(oneLine), paint.yellow(`${oneLine(card.agent)} ${action}`)].join(
+    ' · ',
+  );
 }
 
 function inputLines(event: AepEvent, card: Card): string[] {
@@ -120,10 +125,10 @@ function inputLines(event: AepEvent, card: Card): string[] {
 function permissionLines(prompt: string, tool: string | undefined, card: Card): string[] {
   const { preview } = card;
   const hasBlocks = preview !== undefined && preview.blocks.length > 0;
-  const stored = hasBlocks ? `${prompt.split('\n', 1)[0] ?? ''}\n` : prompt;
+  const promptText = hasBlocks ? `${prompt.split('\n', 1)[0] ?? ''}\n` : prompt;
   // The card already names the tool, but a heading that names another one has to stay.
-  const isOwnHeading = readPermission(stored.split(/ — |\n/, 1)[0] ?? '').what === tool;
-  const { what, why } = isOwnHeading ? readPermission(stored) : { what: stored, why: null };
+  const isOwnHeading = readPermission(promptText.split(/ — |\n/, 1)[0] ?? '').what === tool;
+  const { what, why } = isOwnHeading ? readPermission(promptText) : { what: promptText, why: null };
   const lines = what === '' ? [] : what.replace(/\n$/, '').split('\n');
   return [
     ...lines.map((line) => quote(markLine(line))),
@@ -147,29 +152,32 @@ function ruleLines(data: unknown): string[] {
 }
 
 function promptLines(prompt: string): string[] {
-  const all = prompt.split(/\r\n|\n|\r/).map(escapeText);
-  const lines = all.slice(0, MAX_PROMPT_LINES).map((line) => quote(clip(line, MAX_LINE_COLUMNS)));
+  const allLines = prompt.split(/\r\n|\n|\r/).map(escapeText);
+  const lines = allLines
+    .slice(0, MAX_PROMPT_LINES)
+    .map((line) => quote(clip(line, MAX_LINE_COLUMNS)));
   // The beginning of a command can look harmless, and spaces can push the ellipsis out of sight.
-  if (all.some((line) => stringWidth(line) > MAX_LINE_COLUMNS)) {
+  if (allLines.some((line) => stringWidth(line) > MAX_LINE_COLUMNS)) {
     lines.push(
       paint.red('Long lines are cut. Before you answer, read them with: aep inbox --json'),
     );
   }
-  const hidden = all.length - MAX_PROMPT_LINES;
-  if (hidden > 0) lines.push(paint.dim(`… ${hidden} more lines. To read them, add --json`));
+  const hiddenCount = allLines.length - MAX_PROMPT_LINES;
+  if (hiddenCount > 0)
+    lines.push(paint.dim(`… ${hiddenCount} more lines. To read them, add --json`));
   return lines;
 }
 
 function fieldLines(field: JsonValue, preview: Preview | undefined): string[] {
   const id = ownString(field, 'id') ?? '';
-  const describe = (label: string, ...ids: string[]): string =>
+  const formatLabel = (label: string, ...ids: string[]): string =>
     [markLine(clip(label, MAX_LINE_COLUMNS)), findDescription(preview, ...ids) ?? []]
       .flat()
       .join(': ');
   const choices = parseChoices(own(field, 'choices')).map(
-    (choice) => `  - ${describe(choice.label || choice.id, id, choice.id)}`,
+    (choice) => `  - ${formatLabel(choice.label || choice.id, id, choice.id)}`,
   );
-  return [describe(ownString(field, 'label') ?? id, id), ...choices].map(quote);
+  return [formatLabel(ownString(field, 'label') ?? id, id), ...choices].map(quote);
 }
 
 /** Always shows the id, because that's what the agent receives and a label can be misleading. */

@@ -45,31 +45,31 @@ export async function openRequests(
     return new CollectorRequests(context, endpoint, sessions);
   } catch (error) {
     if (!(error instanceof RequestError) || (error.cause.status ?? 0) >= 500) throw error;
-    return fromEvents(context, endpoint, sessions);
+    return createEventRequests(context, endpoint, sessions);
   }
 }
 
-function fromEvents(
+function createEventRequests(
   context: MonitorContext,
   endpoint: Endpoint,
   session: readonly string[] | undefined,
 ): Requests {
-  const open = new OpenRequests();
+  const tracker = new OpenRequests();
   return {
     async load() {
       for await (const wire of storedEvents(context, endpoint, { type: REQUEST_TYPES, session })) {
-        open.push(wire);
+        tracker.push(wire);
       }
     },
     update(wire) {
-      open.push(wire);
+      tracker.push(wire);
       return Promise.resolve();
     },
-    list: () => open.list(),
-    has: (request) => open.has(request),
-    isDisputed: (request) => open.isDisputed(request),
+    list: () => tracker.list(),
+    has: (request) => tracker.has(request),
+    isDisputed: (request) => tracker.isDisputed(request),
     explainEnd(request) {
-      const { type = 'attention.timeout' } = open.endOf(request) ?? {};
+      const { type = 'attention.timeout' } = tracker.endOf(request) ?? {};
       if (type === 'attention.timeout') return EXPIRED;
       return type === 'session.ended'
         ? 'the session has ended'
@@ -83,7 +83,7 @@ class CollectorRequests implements Requests {
   readonly #api: ReturnType<typeof connect>;
   readonly #sessions: readonly string[] | undefined;
   /** Oldest first, keyed by session number and Event id. */
-  #open = new Map<string, StoredRequest>();
+  #requests = new Map<string, StoredRequest>();
 
   constructor(context: MonitorContext, endpoint: Endpoint, sessions?: readonly string[]) {
     this.#api = connect(context, endpoint);
@@ -91,13 +91,13 @@ class CollectorRequests implements Requests {
   }
 
   readonly load = coalesced(async () => {
-    const open = new Map<string, StoredRequest>();
+    const requests = new Map<string, StoredRequest>();
     for (const row of (await this.#readOpen()).toReversed()) {
       const key = `${row.sessionId} ${row.event}`;
-      const request = this.#open.get(key) ?? (await this.#readEvent(row));
-      if (request !== undefined) open.set(key, request);
+      const request = this.#requests.get(key) ?? (await this.#readEvent(row));
+      if (request !== undefined) requests.set(key, request);
     }
-    this.#open = open;
+    this.#requests = requests;
   });
 
   update(): Promise<void> {
@@ -105,7 +105,7 @@ class CollectorRequests implements Requests {
   }
 
   list(): readonly StoredRequest[] {
-    return [...this.#open.values()].filter(({ event }) => !hasExpired(event));
+    return [...this.#requests.values()].filter(({ event }) => !hasExpired(event));
   }
 
   has(request: AepEvent): boolean {
@@ -125,11 +125,11 @@ class CollectorRequests implements Requests {
 
   route(request: AepEvent, decision: JsonObject): Deliver {
     return async ({ id: cliCommand }) => {
-      const found = await findSession(this.#api, request);
-      if (found === undefined) return { code: 'unknown-session', detail: 'the session is gone' };
+      const session = await findSession(this.#api, request);
+      if (session === undefined) return { code: 'unknown-session', detail: 'the session is gone' };
       try {
         await this.#api.call('POST /api/sessions/{sessionId}/requests/{event}/decision', {
-          sessionId: found.sessionId,
+          sessionId: session.sessionId,
           event: request.id,
           body: { decision, cliCommand },
         });

@@ -46,7 +46,7 @@ export function resumeCommand(context: MonitorContext) {
       `\nExamples: aep resume 1281\n          aep resume 1281 --in ${EXAMPLE_AGENT.name}\n          eval "$(aep resume 1281 --print)"`,
     );
   command.action(async (name, flags) => {
-    if ((name ?? flags.in) === undefined && (await offerUnnamed(context, flags))) return;
+    if ((name ?? flags.in) === undefined && (await offerUnusedTerminals(context, flags))) return;
     const problem = 'name the session that you want to resume';
     await resume(context, name ?? (await askForSession(context, flags, { problem })), flags);
   });
@@ -59,15 +59,17 @@ type ResumeFlags = FlagsOf<typeof resumeCommand>;
  * Offers the terminals that have no session yet, since some agents only report one with their first
  * prompt. Returns whether the user picked one.
  */
-async function offerUnnamed(context: MonitorContext, flags: ResumeFlags): Promise<boolean> {
+async function offerUnusedTerminals(context: MonitorContext, flags: ResumeFlags): Promise<boolean> {
   if (hasUnpauseFlag(flags) || !mayAttach(context, flags)) return false;
   const terminals = await listPrivateTerminals(context.settings().data);
-  const unnamed = terminals.filter((each) => each.session === undefined && !each.isAttached);
-  const [first] = unnamed;
+  const unusedTerminals = terminals.filter(
+    (each) => each.session === undefined && !each.isAttached,
+  );
+  const [first] = unusedTerminals;
   if (first === undefined) return false;
 
   const labels = Object.fromEntries(
-    unnamed.map(({ socket, agent, folder }) => [
+    unusedTerminals.map(({ socket, agent, folder }) => [
       socket,
       oneLine(`${agent} in ${withTilde(folder)}, which is still open`),
     ]),
@@ -124,15 +126,15 @@ async function reopen(
   session: Session,
   flags: ResumeFlags,
 ): Promise<void> {
-  const isOwn = session.sender === OWNER && mayAttach(context, flags);
-  if (isOwn && (await attachOrStart(context, session))) return;
+  const canAttach = session.sender === OWNER && mayAttach(context, flags);
+  if (canAttach && (await attachOrStart(context, session))) return;
   const isReachable = isLocal(context, flags) && !history.isOffline;
   if (isReachable && (await goToTerminal(context, history, session))) return;
 
   const command = await findResumeCommand(session);
   if (command === undefined) {
-    const place = session.folder === null ? '' : ` in ${session.folder}`;
-    throw new CliError(oneLine(`aepkit has no resume command for ${session.session}${place}`));
+    const location = session.folder === null ? '' : ` in ${session.folder}`;
+    throw new CliError(oneLine(`aepkit has no resume command for ${session.session}${location}`));
   }
   if (session.sender !== OWNER) context.say(`This session was sent by ${session.sender}.`);
   if (flags.print !== true) {

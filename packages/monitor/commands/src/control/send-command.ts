@@ -84,9 +84,9 @@ export async function sendCommand(
   create: CreateCommand,
   { flags, isAwaited = (_event, isResult) => isResult, deliver, repeatFlags }: SendOptions,
 ): Promise<boolean | undefined> {
-  const awaited = Promise.withResolvers<{ wire: WireEvent; isResult: boolean }>();
+  const confirmation = Promise.withResolvers<{ wire: WireEvent; isResult: boolean }>();
   const onEvent = (wire: WireEvent, isResult: boolean): void => {
-    if (isAwaited(wire.event, isResult)) awaited.resolve({ wire, isResult });
+    if (isAwaited(wire.event, isResult)) confirmation.resolve({ wire, isResult });
   };
   await using link = await openLink(context, await findEndpoint(context, flags), {
     ...flags,
@@ -95,12 +95,12 @@ export async function sendCommand(
   });
 
   const { id, outcome } = await link.send(session, create, deliver);
-  const repeat = ['--id', id, repeatFlags ?? []].flat().join(' ');
+  const retryFlags = ['--id', id, repeatFlags ?? []].flat().join(' ');
   if (flags.json === true) await context.print(outcomeJson(id, session, outcome));
   else if (outcome.type === 'accepted') await context.print('Sent.');
   else context.say(`aep: ${outcomeText(outcome)}`);
   if (outcome.type === 'timeout') {
-    throw new CliError(`to retry the same command, add ${repeat}`, EXIT.timeout);
+    throw new CliError(`to retry the same command, add ${retryFlags}`, EXIT.timeout);
   }
   if (outcome.type !== 'accepted') {
     context.exitCode = EXIT.rejected;
@@ -108,10 +108,10 @@ export async function sendCommand(
   }
 
   if (flags.wait === undefined) return undefined;
-  const result = await within(systemTimers, flags.wait * 1000, awaited.promise);
+  const result = await within(systemTimers, flags.wait * 1000, confirmation.promise);
   if (result === undefined) {
     throw new CliError(
-      `not confirmed within ${flags.wait}s. To keep waiting, add ${repeat}`,
+      `not confirmed within ${flags.wait}s. To keep waiting, add ${retryFlags}`,
       EXIT.timeout,
     );
   }

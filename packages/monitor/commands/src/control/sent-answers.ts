@@ -10,7 +10,7 @@ export const ENDED_ELSEWHERE = `not confirmed: ${ELSEWHERE}`;
 const NO_RESPONSE = `no response after ${CONFIRM_WITHIN_MS / 1000}s. Check the agent's terminal`;
 
 /** An answer and its session's title. */
-interface Sent {
+interface SentAnswer {
   readonly title: string;
   readonly answer: JsonObject;
 }
@@ -22,7 +22,7 @@ export function closesRequest({ type }: AepEvent): boolean {
 /** Tracks sent answers until their agents confirm them. */
 export class SentAnswers {
   /** Requests whose answer has no result yet, by their dedupe key. */
-  readonly #waiting = new Map<string, Sent & { readonly tool: string | null }>();
+  readonly #pending = new Map<string, SentAnswer & { readonly tool: string | null }>();
   readonly #results: string[] = [];
   readonly #onResult: () => void;
 
@@ -32,19 +32,19 @@ export class SentAnswers {
 
   /** Whether an agent has yet to confirm an answer. */
   get isWaiting(): boolean {
-    return this.#waiting.size > 0;
+    return this.#pending.size > 0;
   }
 
   /** Call this before sending an answer, because its result can arrive ahead of the ack. */
-  add(request: AepEvent, sent: Sent): void {
+  add(request: AepEvent, entry: SentAnswer): void {
     const key = dedupeKey(request);
-    this.#waiting.set(key, { ...sent, tool: request.subject ?? null });
+    this.#pending.set(key, { ...entry, tool: request.subject ?? null });
     after(backgroundTimers, CONFIRM_WITHIN_MS, () => this.#settle(key, NO_RESPONSE));
   }
 
   /** Call this if the agent didn't accept the answer. */
   delete(request: AepEvent): void {
-    this.#waiting.delete(dedupeKey(request));
+    this.#pending.delete(dedupeKey(request));
   }
 
   /** Handles a live Event. `isResult` is whether one of our commands caused it. */
@@ -60,11 +60,11 @@ export class SentAnswers {
   }
 
   #settle(key: string, problem: string | undefined): void {
-    const sent = this.#waiting.get(key);
-    if (sent === undefined) return;
-    this.#waiting.delete(key);
-    const title = oneLine(sent.title);
-    const decision = nameDecision(ownString(sent.answer, 'option'), sent.tool);
+    const entry = this.#pending.get(key);
+    if (entry === undefined) return;
+    this.#pending.delete(key);
+    const title = oneLine(entry.title);
+    const decision = nameDecision(ownString(entry.answer, 'option'), entry.tool);
     this.#results.push(
       problem === undefined
         ? `${paint.green(decision)} · ${title}`

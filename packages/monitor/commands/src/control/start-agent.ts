@@ -20,7 +20,7 @@ import { realPath } from '@aepkit/utils/files';
 import { hasTerminal, type MonitorContext } from '../context.js';
 import { choose } from '../prompts.js';
 
-interface Start {
+interface StartOptions {
   /** Its name or executable. If omitted, the user picks, unless only one agent is installed. */
   readonly agent: string | undefined;
   /** Absolute path. */
@@ -35,7 +35,7 @@ interface Start {
 }
 
 /** Resolves when the agent exits or the user detaches. */
-export async function startAndAttach(context: MonitorContext, start: Start): Promise<void> {
+export async function startAndAttach(context: MonitorContext, start: StartOptions): Promise<void> {
   const { session, continues, args } = start;
   const agent = await findAgent(context, start.agent);
   const prompt = start.prompt === undefined ? undefined : readPrompt(start.prompt, agent);
@@ -48,12 +48,12 @@ export async function startAndAttach(context: MonitorContext, start: Start): Pro
   const env = { ...context.env, ...accountVariables(agent.hookSettings, account) };
   const options = { folder, session, continues, args, env, isRemote: false };
   const socket = await startAgent(context.settings().data, agent, options);
-  const detached = new AbortController();
-  const { signal } = detached;
-  const typing =
+  const detachController = new AbortController();
+  const { signal } = detachController;
+  const promptDelivery =
     prompt && typePrompt(socket, agent.startup, { prompt, signal }).catch(() => 'unknown');
-  await attach(context, socket).finally(() => detached.abort());
-  if (typing !== undefined && (await typing) !== 'done') {
+  await attach(context, socket).finally(() => detachController.abort());
+  if (promptDelivery !== undefined && (await promptDelivery) !== 'done') {
     context.say(`${agent.title} didn't get your prompt.`);
   }
 }
@@ -81,26 +81,29 @@ export async function attach(context: MonitorContext, socket: string, pane = '%0
 /** Finds an installed agent by its name or executable. */
 export async function findAgent(context: MonitorContext, name?: string): Promise<StartableAgent> {
   const agents = await loadStartableAgents();
-  const chosen = name ?? (await pickAgent(context, agents));
-  const agent = agents.find((each) => [each.name, each.startup.program].includes(chosen));
+  const agentName = name ?? (await pickAgent(context, agents));
+  const agent = agents.find((each) => [each.name, each.startup.program].includes(agentName));
   if (agent === undefined) {
     const names = agents.map((each) => each.name).join(', ');
-    throw new CliError(`aepkit can't start ${oneLine(chosen)}. Choose from ${names}`, EXIT.usage);
+    throw new CliError(
+      `aepkit can't start ${oneLine(agentName)}. Choose from ${names}`,
+      EXIT.usage,
+    );
   }
   if (agent.file !== undefined) return agent;
   throw new CliError(`can't find ${agent.startup.program}. Install it, or run: aep doctor`);
 }
 
 async function pickAgent(context: MonitorContext, agents: readonly StartableAgent[]) {
-  const installed = agents.filter(({ file }) => file !== undefined);
-  const [first] = installed;
+  const installedAgents = agents.filter(({ file }) => file !== undefined);
+  const [first] = installedAgents;
   if (first === undefined) {
     const titles = agents.map(({ title }) => title).join(', ');
     throw new CliError(`can't find an agent to start. Install one of ${titles}`);
   }
-  if (installed.length === 1) return first.name;
+  if (installedAgents.length === 1) return first.name;
   if (!hasTerminal(context)) throw new CliError('choose an agent with --agent', EXIT.usage);
-  const titles = Object.fromEntries(installed.map(({ name, title }) => [name, title]));
+  const titles = Object.fromEntries(installedAgents.map(({ name, title }) => [name, title]));
   return await choose(context, 'Which agent?', titles, first.name);
 }
 

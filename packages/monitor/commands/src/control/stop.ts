@@ -12,7 +12,7 @@ export function stopCommand(context: MonitorContext) {
     .option('--run <run>', 'Id of the turn to stop (default: the current one)')
     .option('--reason <text>', 'A reason to give the agent')
     .addHelpText('after', '\nExample: aep stop 1281 --wait 30')
-    .action(async (name, { run: named, reason, ...flags }) => {
+    .action(async (name, { run: requestedRun, reason, ...flags }) => {
       const id =
         name ??
         (await askForSession(context, flags, {
@@ -21,9 +21,9 @@ export function stopCommand(context: MonitorContext) {
             'name the session whose turn you want to stop. To stop the collector, run `aep collector stop`',
         }));
       const { session, run } =
-        named === undefined
+        requestedRun === undefined
           ? await findCurrentTurn(context, id, flags)
-          : { session: await new HistoryClient(context, flags).wholeId(id), run: named };
+          : { session: await new HistoryClient(context, flags).wholeId(id), run: requestedRun };
       const data = defined({ scope: run === undefined ? 'session' : 'run', reason });
       const isAwaited: IsAwaited = ({ type }, isResult) =>
         type === 'session.ended' || (isResult && type === 'run.cancelled' && run !== undefined);

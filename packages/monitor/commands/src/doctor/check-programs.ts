@@ -29,15 +29,15 @@ export async function* checkPrograms(
     const file = findProgram(program, env);
     if (file !== undefined) yield ok(`${program} is ${file}`);
 
-    const ignored = findIgnoredProgram(program, env);
-    if (ignored === undefined) continue;
+    const unsafeProgram = findIgnoredProgram(program, env);
+    if (unsafeProgram === undefined) continue;
     yield isAbsolute(program)
       ? warning(
-          `your settings run ${program}, which ${ignored.reason}. An agent could replace it`,
+          `your settings run ${program}, which ${unsafeProgram.reason}. An agent could replace it`,
           'Copy it to ~/.local/bin, and name the copy in notify-command.',
         )
       : warning(
-          `aepkit won't run ${ignored.file}, which ${ignored.reason}`,
+          `aepkit won't run ${unsafeProgram.file}, which ${unsafeProgram.reason}`,
           'To use it, install it outside your projects and link to it from ~/.local/bin.',
         );
   }

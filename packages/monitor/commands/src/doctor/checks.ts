@@ -77,15 +77,18 @@ async function* checkSettings(
 }
 
 async function createDoctorContext(context: MonitorContext): Promise<DoctorContext> {
-  const shared = { cwd: context.findCwd(), mayBeSandboxed: mayBeSandboxed(context) };
+  const base = { cwd: context.findCwd(), mayBeSandboxed: mayBeSandboxed(context) };
   if (!context.usesOwnCollector()) {
     // `checkCollector` has already reported an invalid URL.
     const remote = await findEndpoint(context, {}).catch(() => undefined);
-    return { ...shared, collector: undefined, remote };
+    return { ...base, collector: undefined, remote };
   }
-  const own = await findCollector(context.settings().data);
-  const collector = own?.version === undefined ? undefined : { url: own.url, token: own.token };
-  return { ...shared, collector };
+  const localCollector = await findCollector(context.settings().data);
+  const collector =
+    localCollector?.version === undefined
+      ? undefined
+      : { url: localCollector.url, token: localCollector.token };
+  return { ...base, collector };
 }
 
 /** Checks that the collector is running, and that commands and hooks can reach it. */
@@ -101,8 +104,8 @@ async function* checkCollector(
     );
     return;
   }
-  const own = await findCollector(values.data, context.app.hookProgram);
-  if (own === undefined) {
+  const localCollector = await findCollector(values.data, context.app.hookProgram);
+  if (localCollector === undefined) {
     yield mayBeSandboxed(context)
       ? warning("this command can't find one", `${SANDBOX_ADVICE}.`)
       : await checkAddress(context, values);
@@ -110,10 +113,10 @@ async function* checkCollector(
   }
   yield await checkResponse(
     context,
-    own.url,
-    `If it hangs, run: ${killCommand(own.pid)}. Then run: aep collector`,
+    localCollector.url,
+    `If it hangs, run: ${killCommand(localCollector.pid)}. Then run: aep collector`,
   );
-  const { port } = new URL(own.url);
+  const { port } = new URL(localCollector.url);
   if (port !== '' && Number(port) !== values.port) {
     yield warning(
       `your settings specify a different port, ${values.port}`,
@@ -121,7 +124,7 @@ async function* checkCollector(
     );
   }
   // A new collector replaces an outdated one, so there's no need to stop it first.
-  if (own.isOutdated) {
+  if (localCollector.isOutdated) {
     yield warning(
       "it's still running the version from before your last upgrade",
       'Run: aep collector',

@@ -22,8 +22,8 @@ export function doctorCommand(context: MonitorContext) {
     )
     .action(async ({ json }) => {
       const findings: (Finding & { readonly topic: string })[] = [];
-      for await (const [topic, found] of checkAll(context)) {
-        const finding = adaptFinding(context, found);
+      for await (const [topic, rawFinding] of checkAll(context)) {
+        const finding = adaptFinding(context, rawFinding);
         findings.push({ topic, ...finding });
         if (json !== true) await context.print(findingLines(topic, finding));
       }

@@ -70,8 +70,13 @@ Add one line to your shell profile.
       // The first word before the cursor is `aep` itself.
       .action(async (shell, [, ...before], { word }, self): Promise<void> => {
         if (word === undefined) return context.print(SCRIPTS[shell]);
-        for (const [value, about] of await suggest(context, self.parent ?? self, before, word)) {
-          const firstSentence = about.replace(/\.(?: .*)?$/s, '');
+        for (const [value, description] of await suggest(
+          context,
+          self.parent ?? self,
+          before,
+          word,
+        )) {
+          const firstSentence = description.replace(/\.(?: .*)?$/s, '');
           // bash inserts suggestions unquoted, so skip any value with special characters, which
           // could run a command.
           if (value.startsWith(word) && /^[\w.-]+$/.test(value)) {
@@ -105,15 +110,15 @@ async function suggest(
     ];
   }
 
-  const wanted =
+  const parameter =
     option ??
     command.registeredArguments[position] ??
     command.registeredArguments.find(({ variadic }) => variadic);
-  if (wanted?.name() === 'session') {
+  if (parameter?.name() === 'session') {
     const url = before.find((_, index) => before[index - 1] === '--url');
     return await suggestSessions(context, url).catch(() => []);
   }
-  return (wanted?.argChoices ?? []).map((choice) => [choice, '']);
+  return (parameter?.argChoices ?? []).map((choice) => [choice, '']);
 }
 
 /** Returns the current command, the flag awaiting a value, and the argument count so far. */
@@ -126,7 +131,7 @@ function parseWords(
   let position = 0;
   // bash splits `--flag=value` into three words.
   for (const word of words.filter((each) => each !== '=')) {
-    const inner = command.commands.find((each) => each.name() === word);
+    const subcommand = command.commands.find((each) => each.name() === word);
     // In Commander, `required` means that the flag needs a value.
     if (/^-./.test(word)) {
       option = command.options.find(
@@ -134,10 +139,10 @@ function parseWords(
       );
     } else if (option !== undefined) {
       if (!option.variadic) option = undefined;
-    } else if (inner === undefined) {
+    } else if (subcommand === undefined) {
       position += 1;
     } else {
-      command = inner;
+      command = subcommand;
     }
   }
   return { command, option, position };

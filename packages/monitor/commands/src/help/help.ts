@@ -16,7 +16,7 @@ export function helpCommand(context: MonitorContext) {
       'after',
       '\nExamples: aep help agents connect\n          aep help your turn\n          aep help host-not-allowed',
     );
-  command.action((words) => explain(context, command.parent ?? command, words));
+  command.action((words) => printHelp(context, command.parent ?? command, words));
   return command;
 }
 
@@ -35,7 +35,7 @@ interface Entry {
 
 /** Returns every help topic other than commands. */
 export async function helpWords(context: MonitorContext): Promise<readonly string[]> {
-  const words = (await entries(context)).map(({ word }) => word);
+  const words = (await loadEntries(context)).map(({ word }) => word);
   return [...new Set(['all', 'words', ...words])];
 }
 
@@ -43,7 +43,7 @@ function glossary(): readonly Entry[] {
   return Object.entries(WORDS).map(([word, text]) => ({ word, text }));
 }
 
-async function entries(context: MonitorContext): Promise<readonly Entry[]> {
+async function loadEntries(context: MonitorContext): Promise<readonly Entry[]> {
   const { collector } = await context.servers();
   const settings = Object.entries(collectSettings(collector)).flatMap(([key, setting]): Entry[] => {
     const text = `Setting: ${flagHelp(setting)}\n  Set ${key} in ${context.settingsFile}, or the variable ${variableName(key, setting)}.`;
@@ -55,25 +55,25 @@ async function entries(context: MonitorContext): Promise<readonly Entry[]> {
   return [...glossary(), ...settings, ...context.app.errorCodes()];
 }
 
-async function explain(
+async function printHelp(
   context: MonitorContext,
   program: CommandUnknownOpts,
   words: readonly string[],
 ): Promise<void> {
-  const wanted = words.join(' ').trim().toLowerCase().replace(/\s+/g, '-');
-  if (wanted === 'all') return context.print([formatAllCommands(program), AFTER_ALL_COMMANDS]);
+  const topic = words.join(' ').trim().toLowerCase().replace(/\s+/g, '-');
+  if (topic === 'all') return context.print([formatAllCommands(program), AFTER_ALL_COMMANDS]);
 
-  const found = await findEntries(context, wanted);
-  for (const [word, meanings] of Map.groupBy(found, (entry) => entry.word)) {
+  const matches = await findEntries(context, topic);
+  for (const [word, meanings] of Map.groupBy(matches, (entry) => entry.word)) {
     await context.print([word, ...meanings.map(({ text }) => `  ${context.advise(text)}`), '']);
   }
 
   // A term can also be a command, like `collector`. With no words, this finds `aep` itself.
   const command = findCommand(program, words);
   command?.outputHelp();
-  if (command !== undefined || found.length > 0) return;
+  if (command !== undefined || matches.length > 0) return;
   throw new CliError(
-    `there is no help for "${words.join(' ')}". ${await suggest(context, program, wanted)}`,
+    `there is no help for "${words.join(' ')}". ${await suggestTopics(context, program, topic)}`,
     EXIT.usage,
   );
 }
@@ -83,11 +83,11 @@ function formatAllCommands(program: CommandUnknownOpts): string {
   return program.configureHelp({ subcommandTerm: (command) => command.name() }).helpInformation();
 }
 
-async function findEntries(context: MonitorContext, wanted: string): Promise<readonly Entry[]> {
-  if (wanted === 'words') return glossary();
-  const byWord = Map.groupBy(await entries(context), ({ word }) => word.toLowerCase());
+async function findEntries(context: MonitorContext, topic: string): Promise<readonly Entry[]> {
+  if (topic === 'words') return glossary();
+  const byWord = Map.groupBy(await loadEntries(context), ({ word }) => word.toLowerCase());
   // If the word is unknown, try it without a plural s.
-  return byWord.get(wanted) ?? byWord.get(wanted.replace(/s$/, '')) ?? [];
+  return byWord.get(topic) ?? byWord.get(topic.replace(/s$/, '')) ?? [];
 }
 
 function findCommand(
@@ -100,20 +100,20 @@ function findCommand(
 }
 
 /** Returns what to try instead of an unknown word. */
-async function suggest(
+async function suggestTopics(
   context: MonitorContext,
   program: CommandUnknownOpts,
-  wanted: string,
+  topic: string,
 ): Promise<string> {
-  const known = new Set([
+  const topics = new Set([
     ...program.commands.map((command) => command.name()),
     ...(await helpWords(context)),
   ]);
-  const similar = [...known].filter(
-    (word) => word.includes(wanted) || word.startsWith(wanted.slice(0, 4)),
+  const suggestions = [...topics].filter(
+    (word) => word.includes(topic) || word.startsWith(topic.slice(0, 4)),
   );
-  if (similar.length === 0) {
+  if (suggestions.length === 0) {
     return 'aep help all lists the commands, and aep help words lists the terms';
   }
-  return `Did you mean one of these? ${similar.slice(0, MAX_SIMILAR).join(', ')}`;
+  return `Did you mean one of these? ${suggestions.slice(0, MAX_SIMILAR).join(', ')}`;
 }

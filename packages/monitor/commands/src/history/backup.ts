@@ -1,12 +1,12 @@
 import type { MonitorContext } from '../context.js';
-import { dataCommand, loadHistory, ownData } from './history-file.js';
+import { dataCommand, loadHistory, getDataFolder } from './history-file.js';
 
 export function backupCommand(context: MonitorContext) {
   return dataCommand('backup')
     .description('Copy the history to a file. Safe to use while the collector is running.')
     .argument('<file>', 'The file to create')
     .addHelpText('after', '\nExample: aep history backup ~/aepkit-backup.sqlite')
-    .action(async (file, { data = ownData(context), json }) => {
+    .action(async (file, { data = getDataFolder(context), json }) => {
       const { backupData } = await loadHistory();
       await backupData(data, file);
       if (json === true) await context.print(JSON.stringify({ file }));

@@ -92,23 +92,23 @@ async function selectSessions(
   flags: DeleteFlags,
 ): Promise<Session[]> {
   const { project, folder, agent, since, before } = flags;
-  const found: Session[] = [];
+  const matches: Session[] = [];
   // Sequential, since the user may have to pick among matches.
-  for (const id of ids) found.push(...(await history.find(id)));
+  for (const id of ids) matches.push(...(await history.find(id)));
   if (ids.length === 0) {
     const filter = await toSessionFilter(history, defined({ project, folder }));
     // The list includes sessions that merely overlap the period, so filter those out.
-    const active = await history.sessions({ ...filter, since, until: before, withEmpty: true });
-    found.push(
-      ...active.filter(
+    const candidates = await history.sessions({ ...filter, since, until: before, withEmpty: true });
+    matches.push(
+      ...candidates.filter(
         ({ startedAt, lastAt }) =>
           startedAt >= (since ?? -Infinity) && lastAt < (before ?? Infinity),
       ),
     );
   }
   // Two ids can mean the same session.
-  const unique = new Map(found.map((session) => [session.sessionId, session]));
-  return [...unique.values()].filter((session) => agent === undefined || session.agent === agent);
+  const byId = new Map(matches.map((session) => [session.sessionId, session]));
+  return [...byId.values()].filter((session) => agent === undefined || session.agent === agent);
 }
 
 /** Lists the sessions, and throws unless the user confirms. */
@@ -127,12 +127,12 @@ async function confirmDeletion(
 async function sendDeletions(
   context: MonitorContext,
   endpoint: Endpoint,
-  all: readonly number[],
+  ids: readonly number[],
 ): Promise<Deleted> {
   const api = connect(context, endpoint, DELETE_OPTIONS);
   const deleted = { sessions: 0, events: 0 };
-  for (let start = 0; start < all.length; start += SESSIONS_PER_REQUEST) {
-    const sessionIds = all.slice(start, start + SESSIONS_PER_REQUEST);
+  for (let start = 0; start < ids.length; start += SESSIONS_PER_REQUEST) {
+    const sessionIds = ids.slice(start, start + SESSIONS_PER_REQUEST);
     const { sessions, events } = await api.call('POST /api/delete', { body: { sessionIds } });
     deleted.sessions += sessions;
     deleted.events += events;

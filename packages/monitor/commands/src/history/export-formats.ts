@@ -32,7 +32,7 @@ function createCloudEventFormatter(context: MonitorContext): Formatter {
 function createTraceFormatter(): Formatter {
   const sessions = new Map<string, SessionSpans>();
 
-  function findSpans(event: AepEvent): Span[] {
+  function toSpans(event: AepEvent): Span[] {
     const { source, session, seq } = event;
     if (session === undefined || seq === undefined) return [];
     const key = sessionKey({ source, session });
@@ -43,7 +43,7 @@ function createTraceFormatter(): Formatter {
   }
 
   return (events) => {
-    const spans = events.flatMap(({ event }) => findSpans(event));
+    const spans = events.flatMap(({ event }) => toSpans(event));
     return spans.length === 0 ? [] : [new TextDecoder().decode(encodeTraces(spans, 'json'))];
   };
 }

@@ -176,7 +176,7 @@ async function* collectorEvents(
   selection: Selection,
   signal: AbortSignal,
 ): AsyncGenerator<WireEvent> {
-  const invalid = (reason: string): CliError =>
+  const exportError = (reason: string): CliError =>
     new CliError(
       `couldn't export ${endpoint.url}: ${reason}. Check --url and any proxy in between`,
     );
@@ -188,11 +188,11 @@ async function* collectorEvents(
     const page = { ...selection, after, through };
     const { status, headers, body } = await api.send('GET /api/export', page, { signal });
     if (status !== 200 || headers['content-type'] !== 'application/x-ndjson') {
-      throw invalid('the response is not a list of Events');
+      throw exportError('the response is not a list of Events');
     }
     through ??= parseInteger(headers['aep-through']);
     if (parseInteger(headers['aep-through']) !== through) {
-      throw invalid('aep-through changes or is missing');
+      throw exportError('aep-through changes or is missing');
     }
 
     let count = 0;
@@ -200,17 +200,18 @@ async function* collectorEvents(
     for await (const item of readJsonl([body], { maxLineBytes: Infinity })) {
       if (item.type !== 'event') {
         const problem = item.type === 'bad' ? item.message : item.type;
-        throw invalid(`the response has an invalid Event (${problem})`);
+        throw exportError(`the response has an invalid Event (${problem})`);
       }
       count += 1;
       yield item;
     }
-    if (parseInteger(headers['aep-count']) !== count) throw invalid('the response is incomplete');
+    if (parseInteger(headers['aep-count']) !== count)
+      throw exportError('the response is incomplete');
 
     if (headers['aep-next'] === undefined) return;
     const next = parseInteger(headers['aep-next']);
     // Otherwise, a faulty server could send pages forever.
-    if (!(next > after && next <= through)) throw invalid('aep-next does not advance');
+    if (!(next > after && next <= through)) throw exportError('aep-next does not advance');
     after = next;
   }
 }
@@ -227,14 +228,14 @@ async function* folderEvents(
 ): AsyncGenerator<WireEvent> {
   const matches = createMatcher(filter);
   const { openData } = await import('@aepkit/storage/maintenance');
-  const stored = openData(folder);
+  const history = openData(folder);
   try {
-    const through = stored.offset();
-    for await (const event of stored.events(defined(range))) {
+    const through = history.offset();
+    for await (const event of history.events(defined(range))) {
       if (event.offset > through) break;
       if (matches(event)) yield event;
     }
   } finally {
-    stored.close();
+    history.close();
   }
 }

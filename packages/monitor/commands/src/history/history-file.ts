@@ -24,7 +24,7 @@ export function reportOldFile(
 }
 
 /** Returns the user's data folder. Throws with PostgreSQL, since its history would be stale. */
-export function ownData(context: MonitorContext): string {
+export function getDataFolder(context: MonitorContext): string {
   const { data, store } = context.settings();
   if (store !== undefined) {
     throw new CliError(

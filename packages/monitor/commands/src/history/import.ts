@@ -9,7 +9,7 @@ import { Option } from '@commander-js/extra-typings';
 import type { MonitorContext } from '../context.js';
 import { importHistory } from './import-history.js';
 import { readCloudEvents } from './read-cloud-events.js';
-import { FROM_OWN_FOLDERS, sendLogs } from './send-logs.js';
+import { TRANSCRIPT_ADVICE, sendLogs } from './send-logs.js';
 
 export function importCommand(context: MonitorContext) {
   const command = clientCommand('import')
@@ -58,7 +58,7 @@ export function importCommand(context: MonitorContext) {
 type ImportFlags = FlagsOf<typeof importCommand>;
 
 /** How many skipped files or dropped attributes to list by name. */
-const MAX_NAMED = 20;
+const MAX_LISTED = 20;
 
 async function importEvents(
   context: MonitorContext,
@@ -69,7 +69,7 @@ async function importEvents(
   if (from === undefined) return importLogs(context, paths, flags);
   if (paths.length > 0) {
     throw new CliError(
-      `--from doesn't take a path. ${FROM_OWN_FOLDERS} Run: aep history import --from ${from}`,
+      `--from doesn't take a path. ${TRANSCRIPT_ADVICE} Run: aep history import --from ${from}`,
       EXIT.usage,
     );
   }
@@ -118,13 +118,13 @@ async function sendJsonl(
   flags: ImportFlags,
   signal: AbortSignal,
 ) {
-  const leftOut: string[] = [];
-  const groups = await findLogs(paths, (path) => leftOut.push(path));
-  for (const path of leftOut.slice(0, MAX_NAMED)) {
+  const skippedPaths: string[] = [];
+  const groups = await findLogs(paths, (path) => skippedPaths.push(path));
+  for (const path of skippedPaths.slice(0, MAX_LISTED)) {
     context.say(`skipped, because it is not a log: ${path}`);
   }
-  if (leftOut.length > MAX_NAMED) {
-    context.say(`skipped ${formatCount(leftOut.length - MAX_NAMED, 'more file')}`);
+  if (skippedPaths.length > MAX_LISTED) {
+    context.say(`skipped ${formatCount(skippedPaths.length - MAX_LISTED, 'more file')}`);
   }
 
   const options = { maxLineBytes: MAX_LINE_BYTES, signal, stdin: context.stdin };
@@ -140,27 +140,27 @@ async function sendCloudEvents(
   flags: ImportFlags,
   signal: AbortSignal,
 ) {
-  const dropped = new Set<string>();
-  let foreign = 0;
+  const droppedAttributes = new Set<string>();
+  let foreignCount = 0;
   const options = {
     signal,
     onForeign() {
-      foreign += 1;
+      foreignCount += 1;
     },
     onDropped(name: string) {
-      if (dropped.size < MAX_NAMED) dropped.add(name);
+      if (droppedAttributes.size < MAX_LISTED) droppedAttributes.add(name);
     },
   };
   const logs = paths.map((path) => () => readCloudEvents(context, path, options));
   const counts = await sendLogs(context, logs, flags, signal);
 
-  if (foreign > 0) {
+  if (foreignCount > 0) {
     context.say(
-      `skipped ${formatCount(foreign, 'CloudEvent')} whose type does not start with dev.aep.`,
+      `skipped ${formatCount(foreignCount, 'CloudEvent')} whose type does not start with dev.aep.`,
     );
   }
-  if (dropped.size > 0) {
-    context.say(`left out attributes that no Event can have: ${[...dropped].join(', ')}`);
+  if (droppedAttributes.size > 0) {
+    context.say(`left out attributes that no Event can have: ${[...droppedAttributes].join(', ')}`);
   }
   return counts;
 }

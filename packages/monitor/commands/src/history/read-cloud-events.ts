@@ -20,7 +20,7 @@ interface CloudEventOptions {
   readonly onDropped: (name: string) => void;
 }
 
-type Place = Pick<Extract<Line, { type: 'event' }>, 'file' | 'line' | 'start' | 'end'>;
+type LineLocation = Pick<Extract<Line, { type: 'event' }>, 'file' | 'line' | 'start' | 'end'>;
 
 /**
  * Yields the Events in a file of CloudEvents, or in standard input for `-`. Each line is a
@@ -32,11 +32,16 @@ export async function* readCloudEvents(
   file: string,
   options: CloudEventOptions,
 ): AsyncGenerator<Line, void> {
-  let place: Place = { file, line: 0, start: 0, end: 0 };
+  let location: LineLocation = { file, line: 0, start: 0, end: 0 };
   try {
     for await (const value of readValues(context, file, options)) {
-      place = { file, line: place.line + 1, start: place.end, end: place.end + value.size + 1 };
-      yield* toLines(value, place, options);
+      location = {
+        file,
+        line: location.line + 1,
+        start: location.end,
+        end: location.end + value.size + 1,
+      };
+      yield* toLines(value, location, options);
     }
   } catch (error) {
     if (options.signal.aborted) return;
@@ -51,28 +56,28 @@ async function* readValues(
   { signal }: CloudEventOptions,
 ): AsyncGenerator<BufferedLine> {
   const input = addAbortSignal(signal, file === '-' ? context.stdin : createReadStream(file));
-  const pending = new LineBuffer(MAX_LINE_BYTES);
+  const lineBuffer = new LineBuffer(MAX_LINE_BYTES);
   let isIndented: boolean | undefined;
   for await (const chunk of input as AsyncIterable<Buffer>) {
     isIndented ??= /^[[{]\r?\n/.test(chunk.toString('latin1', 0, 3));
     let start = 0;
     for (let end = chunk.indexOf(LF); !isIndented && end >= 0; end = chunk.indexOf(LF, start)) {
-      yield pending.finish(chunk.subarray(start, end));
+      yield lineBuffer.finish(chunk.subarray(start, end));
       start = end + 1;
     }
-    pending.append(chunk.subarray(start));
+    lineBuffer.append(chunk.subarray(start));
   }
-  yield pending.finish(new Uint8Array());
+  yield lineBuffer.finish(new Uint8Array());
 }
 
 function* toLines(
   { bytes, size }: BufferedLine,
-  place: Place,
+  location: LineLocation,
   { onForeign, onDropped }: CloudEventOptions,
 ): Generator<Line> {
   if (size > MAX_LINE_BYTES) {
     const message = `the line is longer than ${MAX_LINE_BYTES} bytes`;
-    yield { ...place, type: 'bad', code: 'line-too-long', path: '$', message };
+    yield { ...location, type: 'bad', code: 'line-too-long', path: '$', message };
     return;
   }
 
@@ -81,23 +86,29 @@ function* toLines(
     const text = decodeUtf8(bytes).trim();
     if (text !== '') texts = splitBatch(text, { maxBytes: MAX_LINE_BYTES });
   } catch (error) {
-    yield toBadLine(error, place);
+    yield toBadLine(error, location);
   }
   for (const text of texts) {
     try {
       const event = fromCloudEvent(text, { maxBytes: MAX_LINE_BYTES, onDropped });
       if (event === undefined) onForeign();
-      else yield { ...place, type: 'event', ...event };
+      else yield { ...location, type: 'event', ...event };
     } catch (error) {
-      yield toBadLine(error, place);
+      yield toBadLine(error, location);
     }
   }
 }
 
-function toBadLine(error: unknown, place: Place): Line {
+function toBadLine(error: unknown, location: LineLocation): Line {
   if (error instanceof CloudEventError) {
-    return { ...place, type: 'bad', code: 'invalid-attribute', path: '$', message: error.message };
+    return {
+      ...location,
+      type: 'bad',
+      code: 'invalid-attribute',
+      path: '$',
+      message: error.message,
+    };
   }
   if (!(error instanceof EnvelopeError)) throw error;
-  return { ...place, type: 'bad', code: error.code, path: error.path, message: error.message };
+  return { ...location, type: 'bad', code: error.code, path: error.path, message: error.message };
 }

@@ -1,12 +1,12 @@
 import { formatCount } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
-import { dataCommand, loadHistory, ownData, reportOldFile } from './history-file.js';
+import { dataCommand, loadHistory, getDataFolder, reportOldFile } from './history-file.js';
 
 export function repairCommand(context: MonitorContext) {
   return dataCommand('repair')
     .description("Recover what's readable from a damaged history. Run aep collector stop first.")
-    .action(async ({ data = ownData(context), json }) => {
+    .action(async ({ data = getDataFolder(context), json }) => {
       const { rescueData } = await loadHistory();
       const { events, lost, damaged } = rescueData(data);
       if (json === true) {

@@ -21,7 +21,7 @@ const BATCH_CHARS = 4_194_304;
 const MIN_LINE_CHARS = Math.ceil(BATCH_CHARS / 1000);
 
 /** Advice for someone who passes an agent's transcripts as if they were logs. */
-export const FROM_OWN_FOLDERS =
+export const TRANSCRIPT_ADVICE =
   "aepkit reads past sessions from each agent's own folder. Copy files from other machines there.";
 
 /**
@@ -36,7 +36,7 @@ export async function sendLogs(
 ) {
   const endpoint = await findEndpoint(context, { url });
   const counts = { logs: 0, accepted: 0, duplicates: 0, bad: 0 };
-  const soFar = (): string => `${formatCount(counts.accepted, 'Event')} accepted`;
+  const formatAccepted = (): string => `${formatCount(counts.accepted, 'Event')} accepted`;
   // Our collector reports duplicates in a header that the client doesn't expose.
   const countingFetch: FetchLike = async (input, init) => {
     const response = await fetch(input, init);
@@ -65,17 +65,19 @@ export async function sendLogs(
 
   function reportInvalid(line: Line, reason: string): void {
     counts.bad += 1;
-    const where = `${line.file}:${line.line}`;
+    const location = `${line.file}:${line.line}`;
     if (keepGoing === true) {
-      context.say(`${where}: ${reason}`);
+      context.say(`${location}: ${reason}`);
       return;
     }
     if (counts.accepted === 0 && lacksVersion(line)) {
       throw new CliError(
-        `${where}: this is not an Event. For CloudEvents, add --format cloudevents. Did an agent write this file? ${FROM_OWN_FOLDERS} Run: aep history import --from all`,
+        `${location}: this is not an Event. For CloudEvents, add --format cloudevents. Did an agent write this file? ${TRANSCRIPT_ADVICE} Run: aep history import --from all`,
       );
     }
-    throw new CliError(`${where}: ${reason}. ${soFar()} before it. --keep-going skips such lines`);
+    throw new CliError(
+      `${location}: ${reason}. ${formatAccepted()} before it. --keep-going skips such lines`,
+    );
   }
 
   /** If the collector rejects an Event, its line is reported like an invalid one. */
@@ -93,15 +95,15 @@ export async function sendLogs(
           `${endpoint.url} does not accept imports, so it's probably not a collector. Check --url`,
         );
       }
-      const rejected = events[index];
-      if (rejected === undefined || !isAboutOneEvent(error)) {
+      const rejectedLine = events[index];
+      if (rejectedLine === undefined || !isAboutOneEvent(error)) {
         throw new CliError(
-          `${sendErrorText(context, endpoint, error)}. ${soFar()} before the error. Run the command again to continue`,
+          `${sendErrorText(context, endpoint, error)}. ${formatAccepted()} before the error. Run the command again to continue`,
         );
       }
       // The collector rejects a request as a whole, so resend the Events before the bad one.
       await sendEvents(events.slice(accepted, index));
-      reportInvalid(rejected, error.message);
+      reportInvalid(rejectedLine, error.message);
       await sendEvents(events.slice(index + 1));
     }
   }
@@ -116,7 +118,7 @@ export async function sendLogs(
       reportInvalid(line, issueText(line));
     }
     await sendEvents(events);
-    context.showProgress(`${soFar()}, log ${counts.logs} of ${logs.length}`);
+    context.showProgress(`${formatAccepted()}, log ${counts.logs} of ${logs.length}`);
   }
 
   // The stream reads the next batch while one is in flight.
@@ -127,7 +129,7 @@ export async function sendLogs(
   context.showProgress('');
   if (signal.aborted) {
     throw new CliError(
-      `interrupted. ${soFar()}. Run the command again to continue`,
+      `interrupted. ${formatAccepted()}. Run the command again to continue`,
       EXIT.interrupted,
     );
   }

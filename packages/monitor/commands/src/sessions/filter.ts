@@ -30,7 +30,7 @@ export function listCommand(name: string) {
     )
     .option('--branch <name>', 'Only sessions that worked on this Git branch', nonEmpty)
     .option('--agent <names>', `Only these agents, such as ${EXAMPLE_AGENT.name}`, commaList)
-    .option('--outcome <outcomes>', `Only these: ${STATES.join(', ')}`, outcomes)
+    .option('--outcome <outcomes>', `Only these: ${STATES.join(', ')}`, parseOutcomes)
     .option('--person <name>', 'Only sessions of this person or token', nonEmpty)
     .option(
       '--folder <path>',
@@ -51,17 +51,17 @@ function nonEmpty(value: string): string {
   return value;
 }
 
-function commaList(value: string, earlier: readonly string[] | undefined): string[] {
-  return [...(earlier ?? []), ...value.split(',').map((word) => nonEmpty(word).trim())];
+function commaList(value: string, previous: readonly string[] | undefined): string[] {
+  return [...(previous ?? []), ...value.split(',').map((word) => nonEmpty(word).trim())];
 }
 
-function outcomes(value: string, earlier: readonly ListState[] | undefined): ListState[] {
-  const given = commaList(value, []).map((word) => {
+function parseOutcomes(value: string, previous: readonly ListState[] | undefined): ListState[] {
+  const states = commaList(value, []).map((word) => {
     const state = STATES.find((each) => [each, LIST_STATE_NAMES[each]].some(looselyEquals(word)));
     if (state !== undefined) return state;
     throw new InvalidArgumentError(`Use one or more of ${STATES.join(', ')}.`);
   });
-  return [...(earlier ?? []), ...given];
+  return [...(previous ?? []), ...states];
 }
 
 /** Lists print `Limit reached` and `Claude Code`, so people type these as well. */
@@ -99,7 +99,7 @@ export async function toSessionFilter(
   return {
     project: project === undefined ? undefined : await findProjectPaths(history, project, facets),
     branch: branch === undefined ? undefined : [branch],
-    agent: agent?.map((name) => findAgent(name, facets)),
+    agent: agent?.map((name) => resolveAgentName(name, facets)),
     folder: folder === undefined ? undefined : folderNames(history.resolvePath(folder)),
     outcome,
     person,
@@ -115,37 +115,40 @@ export async function findProjectAround(path: string): Promise<readonly string[]
 
 async function findProjectPaths(
   history: HistoryClient,
-  given: string,
+  input: string,
   facets: Facets | undefined,
 ): Promise<readonly string[]> {
   const projects = facets?.project ?? [];
   // A teammate's project isn't on this disk.
-  if (projects.some(({ value }) => value === given)) return [given];
-  if (PATH.test(given)) return await findProjectAround(history.resolvePath(given));
+  if (projects.some(({ value }) => value === input)) return [input];
+  if (PATH.test(input)) return await findProjectAround(history.resolvePath(input));
 
-  const named = projects.filter(({ value }) => isProjectNamed(value, given));
-  const names = named.map(({ name }) => name);
-  if (named.length > 1) {
-    const problem = `${named.length} projects are named ${quoteWord(given)}`;
-    throw new CliError(oneLine(`${problem}. Use one of: ${suggest(names)}`), EXIT.usage);
+  const matches = projects.filter(({ value }) => isProjectNamed(value, input));
+  const names = matches.map(({ name }) => name);
+  if (matches.length > 1) {
+    const problem = `${matches.length} projects are named ${quoteWord(input)}`;
+    throw new CliError(oneLine(`${problem}. Use one of: ${formatSuggestions(names)}`), EXIT.usage);
   }
-  if (named.length === 0 && existsSync(history.resolvePath(given))) {
-    return await findProjectAround(history.resolvePath(given));
+  if (matches.length === 0 && existsSync(history.resolvePath(input))) {
+    return await findProjectAround(history.resolvePath(input));
   }
-  if (named.length === 1 || projects.length === 0) return [given];
-  const known = projects.map(({ name }) => name);
-  throw notFound('project', given, known);
+  if (matches.length === 1 || projects.length === 0) return [input];
+  const knownNames = projects.map(({ name }) => name);
+  throw notFound('project', input, knownNames);
 }
 
-function findAgent(given: string, facets: Facets | undefined): string {
-  const used = facets?.agent.map(({ value }) => value) ?? [];
-  const known = [...new Set([...used, ...AGENTS.keys()])];
-  const exact = known.find((name) => name === given) ?? known.find(looselyEquals(given));
-  if (exact !== undefined) return exact;
-  const [similar, ...others] = known.filter((name) => name.startsWith(`${given.toLowerCase()}-`));
-  if (similar !== undefined && others.length === 0) return similar;
-  if (used.length === 0) return given;
-  throw notFound('agent', given, used);
+function resolveAgentName(input: string, facets: Facets | undefined): string {
+  const usedAgents = facets?.agent.map(({ value }) => value) ?? [];
+  const knownNames = [...new Set([...usedAgents, ...AGENTS.keys()])];
+  const exactMatch =
+    knownNames.find((name) => name === input) ?? knownNames.find(looselyEquals(input));
+  if (exactMatch !== undefined) return exactMatch;
+  const [prefixMatch, ...others] = knownNames.filter((name) =>
+    name.startsWith(`${input.toLowerCase()}-`),
+  );
+  if (prefixMatch !== undefined && others.length === 0) return prefixMatch;
+  if (usedAgents.length === 0) return input;
+  throw notFound('agent', input, usedAgents);
 }
 
 /** A person's sessions can also be selected by the name of their token. */
@@ -161,12 +164,12 @@ async function checkPerson(
   throw notFound('person', person, people);
 }
 
-function notFound(kind: string, given: string, values: readonly string[]): CliError {
-  const problem = `no session has the ${kind} ${quoteWord(given)}`;
-  return new CliError(oneLine(`${problem}. Use one of: ${suggest(values)}`), EXIT.usage);
+function notFound(kind: string, input: string, values: readonly string[]): CliError {
+  const problem = `no session has the ${kind} ${quoteWord(input)}`;
+  return new CliError(oneLine(`${problem}. Use one of: ${formatSuggestions(values)}`), EXIT.usage);
 }
 
-function suggest(values: readonly string[]): string {
+function formatSuggestions(values: readonly string[]): string {
   const rest = values.length - MAX_SUGGESTIONS;
   return values.slice(0, MAX_SUGGESTIONS).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
 }
@@ -180,5 +183,5 @@ export async function adviseOnFilter(
   const branches = facets?.branch.map(({ value }) => value) ?? [];
   return branches.length === 0
     ? 'Try fewer filters.'
-    : oneLine(`Try one of these branches: ${suggest(branches)}`);
+    : oneLine(`Try one of these branches: ${formatSuggestions(branches)}`);
 }

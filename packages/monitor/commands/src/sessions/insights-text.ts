@@ -76,7 +76,7 @@ export function failedCallLines(finding: FailureFinding, width: number): string[
   const { heading, lines } = layOut(calls, columns, { width, squeezes });
   const part = calls.length < failures ? `These are the latest ${calls.length}. ` : '';
   return [
-    paint.bold(`${nameFailure(finding)} failed ${count(failures)} times`),
+    paint.bold(`${formatFailure(finding)} failed ${formatNumber(failures)} times`),
     ...(error === null ? [] : [paint.red(oneLine(error))]),
     '',
     heading,
@@ -89,14 +89,14 @@ export function failedCallLines(finding: FailureFinding, width: number): string[
 
 function failureLines({ failures: { rows, groups, failedCalls } }: Insights, width: number) {
   if (rows.length === 0) return [];
-  const explained = count(rows.reduce((sum, { failures }) => sum + failures, 0));
+  const coveredCalls = formatNumber(rows.reduce((sum, { failures }) => sum + failures, 0));
   const subject = rows.length === 1 ? 'One error accounts' : `${rows.length} errors account`;
   const columns: Column<FailureFinding>[] = [
-    { heading: 'WHAT FAILED', text: nameFailure, maxWidth: 50 },
-    { heading: 'ERROR', text: nameError, paint: paint.red, maxWidth: 80 },
+    { heading: 'WHAT FAILED', text: formatFailure, maxWidth: 50 },
+    { heading: 'ERROR', text: formatError, paint: paint.red, maxWidth: 80 },
     { heading: 'MOSTLY IN', text: ({ projectName }) => oneLine(projectName ?? ''), maxWidth: 20 },
-    numberColumn('FAILURES', ({ failures }) => count(failures)),
-    numberColumn('SESSIONS', ({ sessions }) => count(sessions)),
+    numberColumn('FAILURES', ({ failures }) => formatNumber(failures)),
+    numberColumn('SESSIONS', ({ sessions }) => formatNumber(sessions)),
     numberColumn('LAST SEEN', ({ lastAt }) => formatDay(lastAt)),
   ];
   const squeezes: Squeeze[] = [
@@ -111,17 +111,17 @@ function failureLines({ failures: { rows, groups, failedCalls } }: Insights, wid
   ];
   return [
     paint.bold('Recurring failures'),
-    `${subject} for ${explained} of ${formatCount(failedCalls, 'failed tool call')}.`,
-    ...table(rows, columns, { width, squeezes }),
-    ...more(groups - rows.length),
+    `${subject} for ${coveredCalls} of ${formatCount(failedCalls, 'failed tool call')}.`,
+    ...findingTable(rows, columns, { width, squeezes }),
+    ...moreRowsLines(groups - rows.length),
   ];
 }
 
-function nameFailure({ action, name, otherNames }: FailureFinding): string {
+function formatFailure({ action, name, otherNames }: FailureFinding): string {
   return `${VERBS[action]}${oneLine(name ?? '')}${otherNames > 0 ? ` +${otherNames}` : ''}`;
 }
 
-function nameError({ error, otherErrors }: FailureFinding): string {
+function formatError({ error, otherErrors }: FailureFinding): string {
   return error === null ? '' : `${oneLine(error)}${otherErrors > 0 ? ` +${otherErrors}` : ''}`;
 }
 
@@ -130,33 +130,33 @@ function commandLines({ commands: { rows, groups } }: Insights, width: number): 
   if (top === undefined) return [];
   const columns: Column<typeof top>[] = [
     { heading: 'COMMAND', text: ({ name }) => oneLine(name ?? ''), maxWidth: 50 },
-    bar((row) => row.totalMs / top.totalMs),
+    barColumn((row) => row.totalMs / top.totalMs),
     numberColumn('EST. TOTAL', (row) => formatTotal(row.totalMs)),
     numberColumn('TYPICAL', ({ medianMs }) => formatCallDuration(medianMs)),
-    numberColumn('RUNS', ({ runs }) => count(runs)),
+    numberColumn('RUNS', ({ runs }) => formatNumber(runs)),
   ];
   return [
     paint.bold('Slowest commands'),
-    `${oneLine(top.name ?? '')} ran ${count(top.runs)} times, and typically took ${formatCallDuration(top.medianMs)}.`,
-    ...table(rows, columns, { width, squeezes: shrink('COMMAND') }),
-    ...more(groups - rows.length),
+    `${oneLine(top.name ?? '')} ran ${formatNumber(top.runs)} times, and typically took ${formatCallDuration(top.medianMs)}.`,
+    ...findingTable(rows, columns, { width, squeezes: nameSqueezes('COMMAND') }),
+    ...moreRowsLines(groups - rows.length),
   ];
 }
 
 function costLines({ cost }: Insights, width: number): string[] {
   const { total, previous, days } = cost;
   if (total.usd === null && total.unpricedTokens === 0) return [];
-  const amount = spellCost(total).replace('at least', 'At least');
+  const amount = formatCostInWords(total).replace('at least', 'At least');
   const basis =
     total.estimatedUsd > 0 ? ' Estimated at API prices; subscriptions are billed differently.' : '';
   const finding =
     total.usd === null
       ? 'No model has a known price. To add prices, see: aep usage --explain'
-      : `${amount}${compare(total, previous)}.${basis}`;
+      : `${amount}${formatTrend(total, previous)}.${basis}`;
   const tables = [
     costTable('PROJECT', cost.byProject, ({ projectName }) => projectName ?? 'No project'),
     costTable('MODEL', cost.byModel, ({ model }) => model ?? 'Unknown model'),
-    costTable('BRANCH', cost.byBranch, nameBranch),
+    costTable('BRANCH', cost.byBranch, formatBranch),
   ].map((print) => print(width));
   return [
     paint.bold('Cost'),
@@ -167,7 +167,7 @@ function costLines({ cost }: Insights, width: number): string[] {
   ];
 }
 
-function nameBranch({ projectName, branch }: CostFinding): string {
+function formatBranch({ projectName, branch }: CostFinding): string {
   return [projectName, branch ?? 'no branch'].filter((part) => part !== null).join(' · ');
 }
 
@@ -176,22 +176,22 @@ function costTable(
   { rows, others }: Insights['cost']['byModel'],
   toName: (row: CostFinding) => string,
 ): (width: number) => string[] {
-  const named = rows.map((row) => ({ ...row, name: oneLine(toName(row)) }));
+  const namedRows = rows.map((row) => ({ ...row, name: oneLine(toName(row)) }));
   const rest = others && { ...others, name: formatCount(others.groups, 'other') };
-  const all = rest === null ? named : [...named, rest];
-  const most = Math.max(...all.map(({ cost }) => cost.usd ?? 0));
-  const columns: Column<(typeof all)[number]>[] = [
+  const allRows = rest === null ? namedRows : [...namedRows, rest];
+  const maxUsd = Math.max(...allRows.map(({ cost }) => cost.usd ?? 0));
+  const columns: Column<(typeof allRows)[number]>[] = [
     { heading, text: ({ name }) => name, maxWidth: 50 },
-    bar(({ cost }) => (cost.usd ?? 0) / most),
+    barColumn(({ cost }) => (cost.usd ?? 0) / maxUsd),
     numberColumn('COST', ({ cost }) => formatCell(cost)),
     numberColumn('PREVIOUS', ({ previous }) => (previous === null ? '' : formatCell(previous))),
-    numberColumn('CHANGE', ({ cost, previous }) => formatChange(findChange(cost, previous))),
+    numberColumn('CHANGE', ({ cost, previous }) => formatChange(percentChange(cost, previous))),
   ];
-  return (width) => table(all, columns, { width, squeezes: shrink(heading) });
+  return (width) => findingTable(allRows, columns, { width, squeezes: nameSqueezes(heading) });
 }
 
 /** Returns the change in percent. Lower bounds can't be compared. */
-function findChange(cost: Cost, previous: Cost | null): number | undefined {
+function percentChange(cost: Cost, previous: Cost | null): number | undefined {
   if (previous === null || cost.unpricedTokens + previous.unpricedTokens > 0) return undefined;
   const before = previous.usd ?? 0;
   return before === 0 ? undefined : Math.round((100 * ((cost.usd ?? 0) - before)) / before);
@@ -199,19 +199,19 @@ function findChange(cost: Cost, previous: Cost | null): number | undefined {
 
 function formatChange(percent: number | undefined): string {
   if (percent === undefined) return '';
-  return percent < 0 ? `−${count(-percent)}%` : `+${count(percent)}%`;
+  return percent < 0 ? `−${formatNumber(-percent)}%` : `+${formatNumber(percent)}%`;
 }
 
-function compare(total: Cost, previous: Cost | null): string {
+function formatTrend(total: Cost, previous: Cost | null): string {
   if (previous === null) return '';
-  const change = findChange(total, previous) ?? 0;
-  const before = spellCost(previous);
+  const change = percentChange(total, previous) ?? 0;
+  const before = formatCostInWords(previous);
   if (change === 0) return `, compared with ${before} in the previous period`;
-  return `, ${change > 0 ? 'up' : 'down'} ${count(Math.abs(change))}% from ${before}`;
+  return `, ${change > 0 ? 'up' : 'down'} ${formatNumber(Math.abs(change))}% from ${before}`;
 }
 
 /** In a sentence, words replace the `+` that marks a lower bound in tables. */
-function spellCost({ usd, guessedUsd, unpricedTokens }: Cost): string {
+function formatCostInWords({ usd, guessedUsd, unpricedTokens }: Cost): string {
   return `${unpricedTokens > 0 ? 'at least ' : ''}${formatCost({ usd: usd ?? 0, guessedUsd })}`;
 }
 
@@ -221,14 +221,15 @@ function formatCell(cost: Cost): string {
 
 /** Shows the latest days that fit. */
 function sparkline(days: Insights['cost']['days'], width: number): string[] {
-  const shown = days.slice(-Math.max(2, Math.min(MAX_SPARKS, width - SPARK_LABEL_COLUMNS)));
-  const amounts = shown.map(({ cost }) => cost.usd ?? 0);
-  const most = Math.max(...amounts);
-  const [first] = shown;
-  const peak = shown[amounts.indexOf(most)];
-  if (first === undefined || peak === undefined || shown.length < 2 || most === 0) return [];
+  const visibleDays = days.slice(-Math.max(2, Math.min(MAX_SPARKS, width - SPARK_LABEL_COLUMNS)));
+  const amounts = visibleDays.map(({ cost }) => cost.usd ?? 0);
+  const maxUsd = Math.max(...amounts);
+  const [first] = visibleDays;
+  const peak = visibleDays[amounts.indexOf(maxUsd)];
+  if (first === undefined || peak === undefined || visibleDays.length < 2 || maxUsd === 0)
+    return [];
   const sparks = amounts.map((usd) =>
-    usd === 0 ? '·' : SPARKS.charAt(Math.ceil((usd / most) * SPARKS.length) - 1),
+    usd === 0 ? '·' : SPARKS.charAt(Math.ceil((usd / maxUsd) * SPARKS.length) - 1),
   );
   const note = `most on ${formatDay(peak.since)}: ${formatCell(peak.cost)}`;
   const from = paint.dim(formatDay(first.since));
@@ -238,17 +239,17 @@ function sparkline(days: Insights['cost']['days'], width: number): string[] {
 function cacheLines({ cacheMisses }: Insights, width: number): string[] {
   const { replies, extraUsd, unpricedReplies, rows } = cacheMisses;
   if (replies === 0) return [];
-  const subject = `${count(replies)} ${replies === 1 ? 'reply' : 'replies'}`;
+  const subject = `${formatNumber(replies)} ${replies === 1 ? 'reply' : 'replies'}`;
   const amount = `${unpricedReplies > 0 ? 'at least ' : ''}${formatCost(extraUsd)}`;
-  const most = rows[0]?.extraUsd ?? 0;
+  const maxUsd = rows[0]?.extraUsd ?? 0;
   const columns: Column<(typeof rows)[number]>[] = [
     { heading: 'PROJECT', text: ({ projectName }) => oneLine(projectName ?? 'No project') },
-    bar((row) => row.extraUsd / most),
+    barColumn((row) => row.extraUsd / maxUsd),
     numberColumn(
       'EXTRA COST',
       (row) => `${formatCost(row.extraUsd)}${row.unpricedReplies > 0 ? '+' : ''}`,
     ),
-    numberColumn('REPLIES', (row) => count(row.replies)),
+    numberColumn('REPLIES', (row) => formatNumber(row.replies)),
     numberColumn('TYPICAL GAP', ({ medianIdleMs }) => formatDuration(medianIdleMs ?? 0)),
   ];
   return [
@@ -256,8 +257,8 @@ function cacheLines({ cacheMisses }: Insights, width: number): string[] {
     unpricedReplies === replies
       ? `You sent ${subject} after the prompt cache had expired.`
       : `${subject} sent after the prompt cache had expired cost ${amount} extra.`,
-    ...table(rows, columns, { width, squeezes: shrink('PROJECT') }),
-    ...more(cacheMisses.groups - rows.length),
+    ...findingTable(rows, columns, { width, squeezes: nameSqueezes('PROJECT') }),
+    ...moreRowsLines(cacheMisses.groups - rows.length),
   ];
 }
 
@@ -267,10 +268,10 @@ function waitingLines({ waiting }: Insights): string[] {
   const direction = waitedMs > (before ?? 0) ? 'up' : 'down';
   const hasChanged = before !== null && formatTotal(before) !== formatTotal(waitedMs);
   const trend = hasChanged ? `, ${direction} from ${formatTotal(before)}` : '';
-  const usual = medianMs === null ? '' : ` You usually answer in ${formatDuration(medianMs)}.`;
+  const medianNote = medianMs === null ? '' : ` You usually answer in ${formatDuration(medianMs)}.`;
   return [
     paint.bold('Time waiting on you'),
-    `Agents waited ${formatTotal(waitedMs)} for answers${trend}.${usual}`,
+    `Agents waited ${formatTotal(waitedMs)} for answers${trend}.${medianNote}`,
   ];
 }
 
@@ -286,7 +287,7 @@ function describeIncomplete({ incomplete }: Insights): string[] {
 }
 
 /** Adds the id of each row's finding. */
-function table<Row extends { readonly finding: string }>(
+function findingTable<Row extends { readonly finding: string }>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],
   { width, squeezes }: { readonly width: number; readonly squeezes: readonly Squeeze[] },
@@ -304,30 +305,30 @@ function numberColumn<Row>(heading: string, text: (row: Row) => string): Column<
   return { heading, text, alignRight: true };
 }
 
-function bar<Row>(toShare: (row: Row) => number): Column<Row> {
+function barColumn<Row>(toShare: (row: Row) => number): Column<Row> {
   const text = (row: Row): string => '━'.repeat(Math.ceil(toShare(row) * BAR_COLUMNS) || 0);
   return { heading: '', text, paint: paint.cyan };
 }
 
 /** In a narrow terminal, drop the bars first and then truncate the names. */
-function shrink(heading: string): Squeeze[] {
+function nameSqueezes(heading: string): Squeeze[] {
   return [
     ['', 0],
     [heading, 12],
   ];
 }
 
-function more(rows: number): string[] {
-  return rows > 0 ? [INDENT + paint.dim(`${count(rows)} more: use --limit`)] : [];
+function moreRowsLines(rows: number): string[] {
+  return rows > 0 ? [INDENT + paint.dim(`${formatNumber(rows)} more: use --limit`)] : [];
 }
 
 /** Sums stay in hours, which are easier to compare than days. */
 function formatTotal(ms: number): string {
   const hours = ms / 3_600_000;
-  return hours < 24 ? formatCallDuration(ms) : `${count(Math.round(hours))}h`;
+  return hours < 24 ? formatCallDuration(ms) : `${formatNumber(Math.round(hours))}h`;
 }
 
-function count(value: number): string {
+function formatNumber(value: number): string {
   return value.toLocaleString('en');
 }
 

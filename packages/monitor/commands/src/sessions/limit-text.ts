@@ -20,7 +20,7 @@ const FRESH_MS = 60_000;
 export function limitLines({ agents, now }: Pick<Limits, 'agents' | 'now'>): string[] {
   const width = Math.max(0, ...agents.map(({ title }) => title.length));
   const lines = agents.map(({ title, limits, updatedAt }) => {
-    const cells = limits.map((limit) => describeLimit(limit, now));
+    const cells = limits.map((limit) => formatLimit(limit, now));
     const ageMs = now - updatedAt;
     if (ageMs >= FRESH_MS) cells.push(paint.dim(`${formatAge(ageMs)} ago`));
     return `${column(oneLine(title), width)}  ${cells.join('   ')}`;
@@ -28,7 +28,7 @@ export function limitLines({ agents, now }: Pick<Limits, 'agents' | 'now'>): str
   return lines.length === 0 ? [] : ['', paint.dim('Limits used'), ...lines];
 }
 
-function describeLimit(limit: AgentLimits['limits'][number], now: number): string {
+function formatLimit(limit: AgentLimits['limits'][number], now: number): string {
   const name = formatWindow(limit.windowMs);
   if (limit.resetsAt <= now) return `${name}: not reported since the reset`;
   const percent = roundPercent(limit.usedPercent);
@@ -68,14 +68,14 @@ export function findGauges(
 export function limitHintLines(limits: Limits, sessions: readonly Session[]): string[] {
   const lines = sessions.flatMap((session) => {
     const gauges = session.state === 'ended' ? undefined : findGauges(limits, session);
-    const remarks = gauges === undefined ? [] : describeGauges(gauges, session, limits.now);
+    const remarks = gauges === undefined ? [] : formatGauges(gauges, session, limits.now);
     const name = oneLine(`${session.sessionId}  ${session.name}`);
     return remarks.length === 0 ? [] : `${name}: ${remarks.join(', ')}`;
   });
   return lines.length === 0 ? [] : ['', ...lines];
 }
 
-function describeGauges({ contextPercent, cache }: SessionGauges, { state }: Session, now: number) {
+function formatGauges({ contextPercent, cache }: SessionGauges, { state }: Session, now: number) {
   const remarks: string[] = [];
   const percent = roundPercent(contextPercent ?? 0);
   if (percent >= NOTABLE_CONTEXT_PERCENT) remarks.push(`context ${percent}%`);

@@ -124,13 +124,13 @@ function wrap(text: string, width: number): string[] {
     const [first = '', ...words] = paragraph.split(' ');
     const lines: string[] = [];
     let line = first;
-    let used = stringWidth(first);
+    let lineWidth = stringWidth(first);
     for (const word of words) {
       const columns = stringWidth(word);
-      const fits = used + 1 + columns <= width;
+      const fits = lineWidth + 1 + columns <= width;
       if (!fits) lines.push(line);
       line = fits ? `${line} ${word}` : word;
-      used = fits ? used + 1 + columns : columns;
+      lineWidth = fits ? lineWidth + 1 + columns : columns;
     }
     return [...lines, line];
   });

@@ -8,10 +8,10 @@ import { hasTerminal, type MonitorContext } from '../context.js';
 import { findProjectAround } from './filter.js';
 import { pickSession } from './pick-session.js';
 
-const MAX_OFFERED = 15;
+const MAX_CHOICES = 15;
 
 /** Finds the session for a read-only command, defaulting to this project's latest. */
-export async function findToRead(
+export async function findSessionOrLatest(
   history: HistoryClient,
   words: readonly string[],
 ): Promise<Session> {
@@ -19,9 +19,9 @@ export async function findToRead(
   if (words.length > 0) return (await history.find(words.join(' '), { guess: true }))[0];
 
   const project = await findProjectAround(history.resolvePath('.'));
-  const recent = await history.sessions({ project, limit: MAX_OFFERED });
+  const sessions = await history.sessions({ project, limit: MAX_CHOICES });
   // An agent that has just been started has nothing to show yet.
-  const latest = recent.find(({ turns }) => turns > 0) ?? recent[0];
+  const latest = sessions.find(({ turns }) => turns > 0) ?? sessions[0];
   if (latest !== undefined) return latest;
   throw new CliError(
     'this project has no sessions yet. To pick one from another project, run: aep sessions',
@@ -40,7 +40,7 @@ export async function askForSession(
 ): Promise<string> {
   const history = new HistoryClient(context, flags);
   const sessions = hasTerminal(context)
-    ? await history.sessions({ ...query, limit: MAX_OFFERED }).catch(() => [])
+    ? await history.sessions({ ...query, limit: MAX_CHOICES }).catch(() => [])
     : [];
   if (sessions.length === 0) throw new CliError(problem, EXIT.usage);
   return (await pickSession(context, sessions, problem)).session;

@@ -9,7 +9,7 @@ import { formatStatus } from './session-text.js';
 export const SESSION_HELP = "The session's number, the start of its id, or words from its title";
 
 const MAX_CHOICES = 15;
-const MAX_NAMED = 5;
+const MAX_EXAMPLES = 5;
 const TITLE_COLUMNS = 40;
 
 /** Lets the user pick a session. Without a terminal, it throws an error that lists them. */
@@ -19,9 +19,11 @@ export async function pickSession(
   problem: string,
 ): Promise<Session> {
   if (!hasTerminal(context)) {
-    const named = sessions.slice(0, MAX_NAMED).map((each) => `${each.sessionId} (${title(each)})`);
-    const more = sessions.length > MAX_NAMED ? ', …' : '';
-    throw new CliError(`${problem}. Use a number: ${named.join(', ')}${more}`, EXIT.usage);
+    const examples = sessions
+      .slice(0, MAX_EXAMPLES)
+      .map((each) => `${each.sessionId} (${formatTitle(each)})`);
+    const ellipsis = sessions.length > MAX_EXAMPLES ? ', …' : '';
+    throw new CliError(`${problem}. Use a number: ${examples.join(', ')}${ellipsis}`, EXIT.usage);
   }
   // Most commands never prompt, and the menu library is slow to load.
   const { choose } = await import('../prompts.js');
@@ -29,17 +31,21 @@ export async function pickSession(
   const byKey = new Map(sessions.slice(0, MAX_CHOICES).map((each) => [`#${each.sessionId}`, each]));
   const labels = Object.fromEntries(Array.from(byKey, ([key, each]) => [key, toLabel(each)]));
   const [first = ''] = byKey.keys();
-  const picked = byKey.get(await choose(context, 'Which session?', labels, first));
-  if (picked === undefined) throw new CliError(problem, EXIT.usage);
-  return picked;
+  const session = byKey.get(await choose(context, 'Which session?', labels, first));
+  if (session === undefined) throw new CliError(problem, EXIT.usage);
+  return session;
 }
 
-function title({ name }: Session): string {
+function formatTitle({ name }: Session): string {
   return clip(oneLine(name), TITLE_COLUMNS);
 }
 
 function toLabel(session: Session): string {
   const { sessionId, projectName, lastAt } = session;
-  const about = [oneLine(projectName ?? ''), formatStatus(session), formatWhen(lastAt, Date.now())];
-  return `${sessionId}  ${[title(session), ...about].filter((part) => part !== '').join(' · ')}`;
+  const details = [
+    oneLine(projectName ?? ''),
+    formatStatus(session),
+    formatWhen(lastAt, Date.now()),
+  ];
+  return `${sessionId}  ${[formatTitle(session), ...details].filter((part) => part !== '').join(' · ')}`;
 }

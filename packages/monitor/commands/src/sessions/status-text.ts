@@ -35,7 +35,7 @@ const HEADINGS: Readonly<Record<Group, string>> = {
   programs: 'Other programs',
 };
 
-const DOING: Partial<Record<ToolAction, string>> = {
+const ACTION_VERBS: Partial<Record<ToolAction, string>> = {
   read: 'Reading',
   search: 'Searching for',
   command: 'Running',
@@ -67,7 +67,7 @@ export function toGroups(sessions: readonly Session[], now: number): Groups {
   const groups = new Map<Group, Session[]>();
   for (const group of Object.keys(HEADINGS) as Group[]) {
     const members = sessions.filter((session) => findGroup(session, now, AGENTS) === group);
-    const startOf = group === 'programs' ? ({ startedAt }: Session) => startedAt : findStart;
+    const startOf = group === 'programs' ? ({ startedAt }: Session) => startedAt : statusSince;
     members.sort((a, b) => startOf(a) - startOf(b));
     if (members.length > 0) groups.set(group, group === 'your-turn' ? members.reverse() : members);
   }
@@ -81,30 +81,37 @@ export function groupLines(
   { now, limits }: { readonly now: number; readonly limits: Limits },
 ): string[] {
   if (groups.size === 0) return ['All clear'];
-  const hidden = new Set(groups.get('your-turn')?.slice(MAX_RESULTS));
-  const shown = [...groups.values()].flat().filter((session) => !hidden.has(session));
+  const hiddenSessions = new Set(groups.get('your-turn')?.slice(MAX_RESULTS));
+  const visibleSessions = [...groups.values()]
+    .flat()
+    .filter((session) => !hiddenSessions.has(session));
   const columns: Column<Session>[] = [
     { heading: 'ID', text: ({ sessionId }) => String(sessionId), paint: paint.dim },
     { heading: 'TITLE', text: ({ name }) => oneLine(name), maxWidth: 60 },
     nameColumn('PROJECT', ({ projectName }) => projectName),
-    ...teamColumns(shown),
+    ...teamColumns(visibleSessions),
     {
       heading: 'DETAIL',
-      text: (session) => oneLine(describe(session, now, limits)),
+      text: (session) => oneLine(describeSession(session, now, limits)),
       paint: (text, session) => text.replace(/^.*?(?= · |$)/, (lead) => paintStatus(lead, session)),
       maxWidth: 100,
     },
-    { heading: 'AGE', text: (session) => formatAge(now - findStart(session)), alignRight: true },
+    { heading: 'AGE', text: (session) => formatAge(now - statusSince(session)), alignRight: true },
   ];
   const width = terminalWidth(context) - INDENT.length;
-  const { lines } = layOut(shown, columns, { width, squeezes: SQUEEZES });
+  const { lines } = layOut(visibleSessions, columns, { width, squeezes: SQUEEZES });
 
-  const more = context.advise(`… and ${hidden.size} more. To clear them, run: aep status --seen`);
+  const overflowNote = context.advise(
+    `… and ${hiddenSessions.size} more. To clear them, run: aep status --seen`,
+  );
   return [...groups].flatMap(([group, members]) => {
     const rows = members
-      .filter((session) => !hidden.has(session))
-      .flatMap((session) => [lines[shown.indexOf(session)] ?? '', ...conflictLines(session)]);
-    if (group === 'your-turn' && hidden.size > 0) rows.push(paint.dim(more));
+      .filter((session) => !hiddenSessions.has(session))
+      .flatMap((session) => [
+        lines[visibleSessions.indexOf(session)] ?? '',
+        ...conflictLines(session),
+      ]);
+    if (group === 'your-turn' && hiddenSessions.size > 0) rows.push(paint.dim(overflowNote));
     return [paint.bold(HEADINGS[group]), ...rows.map((row) => INDENT + row)];
   });
 }
@@ -118,12 +125,12 @@ function conflictLines({ conflict, folder }: Session): string[] {
 }
 
 /** Returns when a session entered the status that is shown, such as "Paused". */
-function findStart({ state, since, phase, turn }: Session): number {
+function statusSince({ state, since, phase, turn }: Session): number {
   if (state === 'working') return phase?.since ?? since;
   return state === 'asks-you' ? since : (turn?.endedAt ?? since);
 }
 
-function describe(session: Session, now: number, limits: Limits): string {
+function describeSession(session: Session, now: number, limits: Limits): string {
   if (session.state === 'asks-you') return describeRequest(session);
   if (session.state === 'working') return describeProgress(session, now);
   if (isPlainSession(session, AGENTS)) return `${session.agent} sent ${session.lastType}`;
@@ -149,7 +156,7 @@ function describeProgress(session: Session, now: number): string {
     now - lastAt >= SILENT_MS ? `No activity for ${formatAge(now - lastAt)}` : undefined;
   if (doing === null) return silence ?? 'Working';
   const text = shortenPaths(doing.text ?? '', folder);
-  const verb = text === '' ? undefined : DOING[findToolAction(doing.tool)];
+  const verb = text === '' ? undefined : ACTION_VERBS[findToolAction(doing.tool)];
   const work = `${verb ?? `Using ${nameTool(doing.tool)}`} ${text}`;
   return silence === undefined ? work : `${silence} · ${work}`;
 }

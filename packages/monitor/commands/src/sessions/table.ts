@@ -29,28 +29,32 @@ export function layOut<Row>(
   columns: readonly Column<Row>[],
   { width, squeezes }: { readonly width: number; readonly squeezes: readonly Squeeze[] },
 ): { readonly heading: string; readonly lines: string[] } {
-  const sized = columns.map((column) => {
-    const widest = rows.reduce((max, row) => Math.max(max, stringWidth(column.text(row))), 0);
-    const needed = widest === 0 ? 0 : Math.max(widest, column.heading.length);
-    const wanted = Math.min(needed, column.maxWidth ?? Infinity);
-    return { column, wanted, width: wanted };
+  const layouts = columns.map((column) => {
+    const contentWidth = rows.reduce((max, row) => Math.max(max, stringWidth(column.text(row))), 0);
+    const naturalWidth = contentWidth === 0 ? 0 : Math.max(contentWidth, column.heading.length);
+    const preferredWidth = Math.min(naturalWidth, column.maxWidth ?? Infinity);
+    return { column, preferredWidth, width: preferredWidth };
   });
   const excess = (): number =>
-    sized.reduce((sum, each) => sum + (each.width && each.width + GAP.length), -GAP.length) - width;
+    layouts.reduce(
+      (sum, layout) => sum + (layout.width && layout.width + GAP.length),
+      -GAP.length,
+    ) - width;
 
-  for (const [heading, least] of squeezes) {
-    const each = sized.find(({ column }) => column.heading === heading);
-    if (each === undefined || excess() <= 0) continue;
-    each.width = least === 0 ? 0 : Math.min(each.width, Math.max(least, each.width - excess()));
+  for (const [heading, minWidth] of squeezes) {
+    const layout = layouts.find(({ column }) => column.heading === heading);
+    if (layout === undefined || excess() <= 0) continue;
+    layout.width =
+      minWidth === 0 ? 0 : Math.min(layout.width, Math.max(minWidth, layout.width - excess()));
   }
   // Dropping a column can free more room than was needed.
-  for (const each of sized.filter((kept) => kept.width > 0)) {
-    each.width = Math.min(each.wanted, each.width + Math.max(0, -excess()));
+  for (const layout of layouts.filter((candidate) => candidate.width > 0)) {
+    layout.width = Math.min(layout.preferredWidth, layout.width + Math.max(0, -excess()));
   }
 
-  const shown = sized.filter((each) => each.width > 0);
-  const line = (row?: Row): string => {
-    const cells = shown.map(({ column, width: columnWidth }) => {
+  const visibleLayouts = layouts.filter((layout) => layout.width > 0);
+  const renderRow = (row?: Row): string => {
+    const cells = visibleLayouts.map(({ column, width: columnWidth }) => {
       const text = clip(row === undefined ? column.heading : column.text(row), columnWidth);
       const padding = ' '.repeat(Math.max(0, columnWidth - stringWidth(text)));
       const painted = row === undefined ? text : (column.paint?.(text, row) ?? text);
@@ -58,5 +62,5 @@ export function layOut<Row>(
     });
     return cells.join(GAP).trimEnd();
   };
-  return { heading: paint.dim(line()), lines: rows.map((row) => line(row)) };
+  return { heading: paint.dim(renderRow()), lines: rows.map((row) => renderRow(row)) };
 }

@@ -84,22 +84,22 @@ async function chooseCapture(context: MonitorContext, current: string | undefine
 }
 
 async function connectAgents(context: MonitorContext, data: string): Promise<void> {
-  const found = await findAgents();
-  if (found.length === 0) {
+  const agents = await findAgents();
+  if (agents.length === 0) {
     await context.print(
       'No agent was found on this machine. Install one and run this command again.',
     );
   }
-  for (const { agent, title, file, hooks, outdated, problems } of found) {
+  for (const { agent, title, file, hooks, outdated, problems } of agents) {
     if (hooks.length > 0 && !outdated && problems.length === 0) {
       await context.print(`${title} is connected`);
     } else await offerHooks(context, agent, `Connect ${title}? This adds hooks to ${file}`, data);
-    await offerHiding(context, agent, privateFolders(data));
+    await offerToHideFolders(context, agent, privateFolders(data));
     await offerAddOns(context, agent);
   }
 }
 
-async function offerHiding(
+async function offerToHideFolders(
   context: MonitorContext,
   agent: string,
   folders: readonly string[],
@@ -161,9 +161,9 @@ async function offerCommand(context: MonitorContext): Promise<void> {
     'y',
   );
   if (answer === 'n') return;
-  const added = await context.installation.addCommand();
+  const status = await context.installation.addCommand();
   await context.print(
-    added.state === 'ready'
+    status.state === 'ready'
       ? 'aep is on your PATH.'
       : "Open a new terminal to use aep. If it isn't found, add its folder to your PATH.",
   );

@@ -7,22 +7,22 @@ import { closePrivateTerminal, type PrivateTerminal } from '@aepkit/plugin-live/
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 
-export function describeStarted({ agent, folder }: PrivateTerminal): string {
+export function describeStartedAgent({ agent, folder }: PrivateTerminal): string {
   return oneLine(`${agent} in ${withTilde(folder)}`);
 }
 
 /** Ends an agent, and returns a warning if part of it may still be running. */
-export async function endStarted(
+export async function endStartedAgent(
   context: MonitorContext,
   terminal: PrivateTerminal,
 ): Promise<string[]> {
-  const what = describeStarted(terminal);
+  const label = describeStartedAgent(terminal);
   try {
     await endSession(new HistoryClient(context, {}), terminal);
-    context.say(`Ended ${what}.`);
+    context.say(`Ended ${label}.`);
     return [];
   } catch {
-    return [`${what}: its terminal is closed, but a turn may continue in the background`];
+    return [`${label}: its terminal is closed, but a turn may continue in the background`];
   } finally {
     await closePrivateTerminal(terminal.socket);
   }
@@ -31,8 +31,8 @@ export async function endStarted(
 /** Only the collector can stop a turn that runs in an agent's background service. */
 async function endSession(history: HistoryClient, { agent, session }: PrivateTerminal) {
   if (session === undefined) return;
-  const found = await history.find(session);
-  for (const { sessionId, ...each } of found) {
+  const matches = await history.find(session);
+  for (const { sessionId, ...each } of matches) {
     if (each.sender !== OWNER || each.agent !== agent || each.session !== session) continue;
     await history.call('POST /api/sessions/{sessionId}/end', { sessionId });
   }

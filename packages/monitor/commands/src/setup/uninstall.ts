@@ -15,7 +15,7 @@ import { Command } from '@commander-js/extra-typings';
 import { uninstallService } from '../collector/collector-service.js';
 import type { MonitorContext } from '../context.js';
 import { confirm } from '../prompts.js';
-import { describeStarted, endStarted } from './started-agents.js';
+import { describeStartedAgent, endStartedAgent } from './started-agents.js';
 
 export function uninstallCommand(context: MonitorContext) {
   const command = new Command('uninstall')
@@ -50,8 +50,8 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
   failures.push(...(await unpairPhone(context, data)));
 
   const userData = new UserData(data, context.app.main, DATA_LAYOUT);
-  const places = userData.places();
-  const isDeleting = places.length > 0 && (await wantsDeletion(context, places, flags));
+  const dataPaths = userData.listPaths();
+  const isDeleting = dataPaths.length > 0 && (await shouldDeleteData(context, dataPaths, flags));
   if (isDeleting) {
     // The default data folder is deleted too, and a second collector may be using it.
     await stopCollector(dataFolder());
@@ -66,7 +66,7 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
     ...failures,
     ...agents,
     ...remains,
-    ...describeLeftovers(context, places, { isDeleting }),
+    ...describeLeftovers(context, dataPaths, { isDeleting }),
   ]);
   if (failures.length > 0) context.exitCode = EXIT.failure;
 }
@@ -79,32 +79,32 @@ async function offerToEndAgents(context: MonitorContext, data: string, flags: Un
   sayList(
     context,
     'aepkit started these agents, which are still open:',
-    terminals.map(describeStarted),
+    terminals.map(describeStartedAgent),
   );
   if (flags.endSessions ?? (flags.yes !== true && (await confirm(context, 'End them?')))) {
-    return (await Promise.all(terminals.map((each) => endStarted(context, each)))).flat();
+    return (await Promise.all(terminals.map((each) => endStartedAgent(context, each)))).flat();
   }
   return terminals.map(
-    (each) => `${describeStarted(each)}: still open. To close it, run: kill ${each.pid}`,
+    (each) => `${describeStartedAgent(each)}: still open. To close it, run: kill ${each.pid}`,
   );
 }
 
 /** Returns what is left of aepkit, and how to remove it. */
 function describeLeftovers(
   context: MonitorContext,
-  places: readonly string[],
+  dataPaths: readonly string[],
   { isDeleting }: { readonly isDeleting: boolean },
 ): string[] {
   // The `aep` command may be gone by now, so we can't suggest it for deleting these.
   const reason = isDeleting
     ? 'has files that may not belong to aepkit'
     : 'history or settings. Delete it if you no longer need it';
-  const chosen = [context.env.AEP_CONFIG, context.env.AEP_STATE, context.env.AEP_SPOOL]
+  const customPaths = [context.env.AEP_CONFIG, context.env.AEP_STATE, context.env.AEP_SPOOL]
     .filter((path) => path !== undefined)
     .filter((path) => isAbsolute(path) && existsSync(path));
   return [
-    ...places.filter((place) => existsSync(place)).map((place) => `${place}: ${reason}`),
-    ...chosen.map(
+    ...dataPaths.filter((path) => existsSync(path)).map((path) => `${path}: ${reason}`),
+    ...customPaths.map(
       (path) =>
         `${path}: set by one of your environment variables. Delete it if you no longer need it`,
     ),
@@ -137,22 +137,22 @@ async function disconnectAgents(context: MonitorContext) {
 /** Returns a message if it fails. */
 async function unpairPhone(context: MonitorContext, data: string): Promise<readonly string[]> {
   try {
-    const closed = await removeTunnel(data, context.settingsFile);
-    if (closed !== undefined) context.say(`Tailscale no longer serves ${closed}.`);
+    const closedUrl = await removeTunnel(data, context.settingsFile);
+    if (closedUrl !== undefined) context.say(`Tailscale no longer serves ${closedUrl}.`);
     return [];
   } catch (error) {
     return [`the address for your phone: ${(error as Error).message}. See: tailscale serve status`];
   }
 }
 
-async function wantsDeletion(
+async function shouldDeleteData(
   context: MonitorContext,
-  places: readonly string[],
+  dataPaths: readonly string[],
   { yes, deleteData }: UninstallFlags,
 ): Promise<boolean> {
   if (deleteData === true) return true;
   if (yes === true) return false;
-  sayList(context, 'Your history and settings are in:', places);
+  sayList(context, 'Your history and settings are in:', dataPaths);
   return await confirm(context, 'Delete them permanently?');
 }
 

@@ -3,7 +3,7 @@ import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import { buildEvent } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { type Card, describeAnswerCommand, requestLines } from '../../src/control/request-text.js';
+import { type Card, formatAnswerCommand, requestLines } from '../../src/control/request-text.js';
 
 const ask = (data: JsonObject, over: Readonly<Record<string, unknown>> = {}): AepEvent =>
   buildEvent({
@@ -19,7 +19,7 @@ const CARD: Card = {
   title: 'Add coupons',
   origin: ['shop', 'feat/coupons'],
   agent: 'Claude Code',
-  place: '1 of 2',
+  position: '1 of 2',
   width: 40,
   now: Date.parse('2026-01-01T00:05:00Z'),
 };
@@ -71,7 +71,7 @@ describe('requestLines', () => {
 
   it('a list shows the id of an option next to its label', () => {
     const event = ask({ options: [{ id: 'allow', label: 'Deny' }] });
-    expect(describeAnswerCommand(event)).toContain('allow (Deny)');
+    expect(formatAnswerCommand(event)).toContain('allow (Deny)');
   });
 
   it('a card says that the text was not stored', () => {
@@ -165,7 +165,7 @@ it.each([
   [{ options: ['allow', 'deny'].map((id) => ({ id, label: id })) }, 'aep inbox allow|deny r1'],
   [{ kind: 'input' }, 'aep inbox answer r1 --text TEXT'],
 ])('a script answers %j with %s', (data, command) => {
-  expect(describeAnswerCommand(ask(data))).toBe(command);
+  expect(formatAnswerCommand(ask(data))).toBe(command);
 });
 
 it("a form's card leaves out a prompt that only says that the agent asks", () => {

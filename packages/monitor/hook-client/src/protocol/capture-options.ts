@@ -26,10 +26,10 @@ export interface CaptureSettings extends RedactionValues {
  * @throws Error if `redact-file` can't be read
  */
 export function captureOptions(
-  ...all: readonly [CaptureSettings, ...CaptureSettings[]]
+  ...settings: readonly [CaptureSettings, ...CaptureSettings[]]
 ): Ceilings & Required<Pick<AdapterOptions, 'redactor'>> {
-  const redactor = createRedactor(redactorOptions(...all));
-  return { ...all.map(parseCeilings).reduce(lowerCeilings), redactor };
+  const redactor = createRedactor(redactorOptions(...settings));
+  return { ...settings.map(parseCeilings).reduce(lowerCeilings), redactor };
 }
 
 const CATEGORY_LEVEL = /^(?<category>[a-z0-9][a-z0-9_-]{0,63})=(?<level>.+)$/;
@@ -52,15 +52,15 @@ export function parseCeilings({
     if (category === undefined) {
       throw new RangeError('write capture-category as category=level, such as tool=redacted');
     }
-    ceilings[category] = checkLevel(level, `capture-category: ${category}`);
+    ceilings[category] = parseLevel(level, `capture-category: ${category}`);
   }
   return resolveCeilings({
-    ceiling: capture === 'default' ? undefined : checkLevel(capture, 'capture'),
+    ceiling: capture === 'default' ? undefined : parseLevel(capture, 'capture'),
     ceilings,
   });
 }
 
-function checkLevel(level: unknown, setting: string): Capture {
+function parseLevel(level: unknown, setting: string): Capture {
   if (isCapture(level)) return level;
   throw new RangeError(`${setting} must be one of ${CAPTURES.join(', ')}`);
 }

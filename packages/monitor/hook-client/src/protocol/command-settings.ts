@@ -35,8 +35,8 @@ const START_VARIABLE =
 export function pickStartVariables(
   env: Readonly<Record<string, string | undefined>>,
 ): NonNullable<CommandSettings['startEnv']> {
-  const picked = Object.entries(env).filter(([name]) => START_VARIABLE.test(name));
-  return { ...Object.fromEntries(picked), PATH: cleanPath(env) };
+  const entries = Object.entries(env).filter(([name]) => START_VARIABLE.test(name));
+  return { ...Object.fromEntries(entries), PATH: cleanPath(env) };
 }
 
 const FILE = 'settings.json';

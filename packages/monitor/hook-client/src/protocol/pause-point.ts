@@ -22,9 +22,9 @@ export const GUARDED_FILE = 'guarded';
 
 /** Returns the ticket for a pause point. It never contains whitespace. */
 export function formatTicket(
-  place: Readonly<Record<'agent' | 'hook' | 'session', string>>,
+  point: Readonly<Record<'agent' | 'hook' | 'session', string>>,
 ): string {
-  return [place.agent, place.hook, place.session].map(encodeURIComponent).join('/');
+  return [point.agent, point.hook, point.session].map(encodeURIComponent).join('/');
 }
 
 /** The media type of a request whose body is a ticket. */

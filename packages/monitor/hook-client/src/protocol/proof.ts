@@ -46,9 +46,9 @@ export function createHookProof({ secret, host, nonce }: HookProofOptions): Hook
 
 /** Compares two proofs in constant time. */
 export function isSameProof(a: string, b: string): boolean {
-  const one = Buffer.from(a);
-  const other = Buffer.from(b);
-  return one.length === other.length && timingSafeEqual(one, other);
+  const bytesA = Buffer.from(a);
+  const bytesB = Buffer.from(b);
+  return bytesA.length === bytesB.length && timingSafeEqual(bytesA, bytesB);
 }
 
 /** Returns the private file where the collector on this port keeps its hook key while running. */

@@ -46,7 +46,9 @@ function listCandidates(program: string, folders: readonly string[]): string[] {
   const paths = isAbsolute(program) ? [program] : folders.map((folder) => join(folder, program));
   const needsExtension = process.platform === 'win32' && extname(program) === '';
   const extensions = needsExtension ? WINDOWS_EXTENSIONS : [''];
-  return paths.flatMap((path) => extensions.map((end) => path + end)).filter(isExecutable);
+  return paths
+    .flatMap((path) => extensions.map((extension) => path + extension))
+    .filter(isExecutable);
 }
 
 function isExecutable(file: string): boolean {
@@ -66,12 +68,12 @@ function checkProgram(file: string): string | undefined {
 }
 
 function readInterpreter(file: string): string | undefined {
-  const start = Buffer.alloc(MAX_SHEBANG_BYTES);
+  const header = Buffer.alloc(MAX_SHEBANG_BYTES);
   const descriptor = openSync(file, 'r');
   try {
-    readSync(descriptor, start);
+    readSync(descriptor, header);
   } finally {
     closeSync(descriptor);
   }
-  return /^#![ \t]*(\/[^\s\0]+)/.exec(start.toString())?.[1];
+  return /^#![ \t]*(\/[^\s\0]+)/.exec(header.toString())?.[1];
 }

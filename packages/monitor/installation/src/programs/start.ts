@@ -66,18 +66,23 @@ export function startProgram(
   { env = process.env, keepsEnv = false, shell = false, ...options }: StartOptions = {},
 ): ChildProcess {
   const cwd = existsSync(homedir()) ? homedir() : '/';
-  const place = { ...options, cwd, env: keepsEnv ? env : cleanEnvironment(env), windowsHide: true };
-  if (shell) return spawn(program, { ...place, shell: findShell() });
+  const spawnOptions = {
+    ...options,
+    cwd,
+    env: keepsEnv ? env : cleanEnvironment(env),
+    windowsHide: true,
+  };
+  if (shell) return spawn(program, { ...spawnOptions, shell: findShell() });
 
   const file = isAbsolute(program) ? program : findProgram(program, env);
   if (file === undefined) throw new ProgramError('not-found', `${program} was not found`);
   // On Windows, npm installs programs as batch files, which only a shell runs.
   const isBatch = process.platform === 'win32' && /\.(?:cmd|bat)$/i.test(file);
   if (isBatch && args.every((word) => PLAIN_ARGUMENT.test(word))) {
-    return spawn([`"${file}"`, ...args].join(' '), { ...place, shell: findShell() });
+    return spawn([`"${file}"`, ...args].join(' '), { ...spawnOptions, shell: findShell() });
   }
   try {
-    return spawn(file, args, place);
+    return spawn(file, args, spawnOptions);
   } catch (error) {
     // Node's message would quote the arguments.
     throw new ProgramError('failed', `${program} cannot run: ${errorCode(error) ?? ''}`);
@@ -111,20 +116,20 @@ export async function runProgram(
 ): Promise<string> {
   const output = ignoreOutput ? 'ignore' : 'pipe';
   const child = startProgram(program, args, { ...options, stdio: ['pipe', output, output] });
-  const stdout = collect(child.stdout);
-  const stderr = collect(child.stderr);
+  const stdout = collectOutput(child.stdout);
+  const stderr = collectOutput(child.stderr);
   // A program doesn't have to read its input.
   child.stdin?.on('error', () => undefined).end(input);
 
   const timeout = AbortSignal.timeout(timeoutMs);
-  const end = signal === undefined ? timeout : AbortSignal.any([timeout, signal]);
-  const [code] = (await once(child, 'close', { signal: end }).catch((cause: unknown) => {
+  const abortSignal = signal === undefined ? timeout : AbortSignal.any([timeout, signal]);
+  const [code] = (await once(child, 'close', { signal: abortSignal }).catch((cause: unknown) => {
     child.on('error', () => undefined).kill('SIGKILL');
     for (const stream of child.stdio) stream?.destroy();
     if (timeout.aborted) {
       throw new ProgramError('timeout', `${program} didn't finish within ${timeoutMs / 1000}s`);
     }
-    if (end.aborted) throw new ProgramError('killed', `${program} was cancelled`);
+    if (abortSignal.aborted) throw new ProgramError('killed', `${program} was cancelled`);
     const reason = errorCode(cause) ?? '';
     throw reason === 'ENOENT'
       ? new ProgramError('not-found', `${program} was not found`)
@@ -138,7 +143,7 @@ export async function runProgram(
   throw error;
 }
 
-function collect(stream: Readable | null): () => string {
+function collectOutput(stream: Readable | null): () => string {
   let text = '';
   stream?.setEncoding('utf8').on('data', (chunk: string) => {
     text += chunk.slice(0, MAX_OUTPUT_CHARS - text.length);
@@ -147,14 +152,14 @@ function collect(stream: Readable | null): () => string {
 }
 
 function cleanEnvironment(env: Environment): NodeJS.ProcessEnv {
-  const clean: NodeJS.ProcessEnv = { PATH: cleanPath(env) };
+  const result: NodeJS.ProcessEnv = { PATH: cleanPath(env) };
   for (const [name, value] of Object.entries(env)) {
     if (value === undefined || LOADS_CODE.test(name)) continue;
-    clean[name] = FOLDER_LIST.test(name) ? withoutProjects(value) : value;
+    result[name] = FOLDER_LIST.test(name) ? withoutProjects(value) : value;
   }
   // Otherwise `cmd` searches the working folder before the PATH.
-  if (process.platform === 'win32') clean.NoDefaultCurrentDirectoryInExePath = '1';
-  return clean;
+  if (process.platform === 'win32') result.NoDefaultCurrentDirectoryInExePath = '1';
+  return result;
 }
 
 function withoutProjects(list: string): string {

@@ -34,8 +34,8 @@ export function pathEntries(env: Environment = process.env): readonly string[] {
 
 /** Returns the folders on `PATH` that no project can write to, in their order. */
 export function trustedFolders(env: Environment = process.env): string[] {
-  const trusted = pathEntries(env).filter((entry) => checkFolder(entry) === undefined);
-  return [...new Set(trusted.map((entry) => resolve(entry)))];
+  const entries = pathEntries(env).filter((entry) => checkFolder(entry) === undefined);
+  return [...new Set(entries.map((entry) => resolve(entry)))];
 }
 
 /**
@@ -62,7 +62,7 @@ export function checkFolder(entry: string): string | undefined {
  * undefined if it looks safe.
  */
 export function checkPath(path: string): string | undefined {
-  for (const step of new Set([...followLinks(path), realPath(path)])) {
+  for (const step of new Set([...listLinkChain(path), realPath(path)])) {
     const reason = containsHome(step) ? undefined : checkParents(step);
     if (reason !== undefined) return reason;
   }
@@ -82,8 +82,8 @@ function checkParents(path: string): string | undefined {
     return `is in the working folder ${cwd}`;
   }
   // Sandboxes let agents write temporary files.
-  const shared = parents.find(isShared);
-  return shared === undefined ? undefined : `is in the shared folder ${shared}`;
+  const sharedFolder = parents.find(isShared);
+  return sharedFolder === undefined ? undefined : `is in the shared folder ${sharedFolder}`;
 }
 
 function isInstallLocation(folder: string): boolean {
@@ -96,11 +96,14 @@ function isInstallLocation(folder: string): boolean {
 }
 
 /** Returns every link on the way to a path, followed by the final target. */
-function followLinks(path: string, depth = 0): string[] {
+function listLinkChain(path: string, depth = 0): string[] {
   for (const link of depth < MAX_LINKS ? listAncestors(path).reverse() : []) {
     const target = ignoreErrors(() => readlinkSync(link));
     if (target === undefined) continue;
-    return [link, ...followLinks(resolve(dirname(link), target, relative(link, path)), depth + 1)];
+    return [
+      link,
+      ...listLinkChain(resolve(dirname(link), target, relative(link, path)), depth + 1),
+    ];
   }
   return [path];
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { ignoreErrors } from '@aepkit/utils';
 
 import { Cursor } from './cursor.js';
-import { readPart, readText } from './files.js';
+import { readFileStart, readText } from './files.js';
 
 const HASH = /^(?:[\da-f]{40}|[\da-f]{64})$/;
 const SHORT_HASH_LENGTH = 7;
@@ -33,7 +33,7 @@ export async function readBranch(gitDir: string): Promise<string | undefined> {
 async function readReftables(folder: string): Promise<string> {
   const names = (await readText(join(folder, 'tables.list'))).split('\n').slice(-MAX_TABLES);
   for (const name of names.filter((each) => /^[\w-]+\.ref$/.test(each)).reverse()) {
-    const table = await readPart(join(folder, name));
+    const table = await readFileStart(join(folder, name));
     const head = ignoreErrors(() => findHead(table));
     if (head !== undefined) return head;
   }

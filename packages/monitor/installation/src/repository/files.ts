@@ -2,7 +2,7 @@ import { constants, open, realpath, stat } from 'node:fs/promises';
 import { parse, resolve } from 'node:path';
 
 /** Reads the start of a regular file. Anything else, such as a named pipe, reads as empty. */
-export async function readPart(path: string, maxBytes = 4096): Promise<Buffer> {
+export async function readFileStart(path: string, maxBytes = 4096): Promise<Buffer> {
   try {
     const stats = await stat(path);
     // Merely opening a device can have side effects.
@@ -21,9 +21,9 @@ export async function readPart(path: string, maxBytes = 4096): Promise<Buffer> {
   }
 }
 
-/** Like {@link readPart}, but as text without trailing whitespace. */
+/** Like {@link readFileStart}, but as text without trailing whitespace. */
 export async function readText(path: string, maxBytes?: number): Promise<string> {
-  return (await readPart(path, maxBytes)).toString().trimEnd();
+  return (await readFileStart(path, maxBytes)).toString().trimEnd();
 }
 
 /** Resolves symlinks, or returns undefined if the path doesn't exist. */

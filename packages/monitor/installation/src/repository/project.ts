@@ -34,13 +34,13 @@ export interface FoundProject {
  * doesn't count.
  */
 export async function findProject(path: string): Promise<FoundProject> {
-  const real = await followLinks(path);
-  const folder = real ?? (await followExisting(path));
-  const top = await findTop(folder);
-  const worktree = top ?? folder;
-  const gitDir = top === undefined ? undefined : await findGitDir(top);
-  const main = gitDir === undefined ? undefined : await findMain(worktree, gitDir);
-  return { project: main ?? worktree, worktree, gitDir, exists: real !== undefined };
+  const resolvedPath = await followLinks(path);
+  const folder = resolvedPath ?? (await followExisting(path));
+  const root = await findCheckoutRoot(folder);
+  const worktree = root ?? folder;
+  const gitDir = root === undefined ? undefined : await findGitDir(root);
+  const main = gitDir === undefined ? undefined : await findMainCheckout(worktree, gitDir);
+  return { project: main ?? worktree, worktree, gitDir, exists: resolvedPath !== undefined };
 }
 
 /**
@@ -69,23 +69,23 @@ export async function readRemotes(project: string): Promise<string[]> {
 
 /** Follows the links in the part of a path that exists. */
 export async function followExisting(path: string): Promise<string> {
-  const real = await followLinks(path);
-  if (real !== undefined || path === dirname(path)) return real ?? path;
+  const resolvedPath = await followLinks(path);
+  if (resolvedPath !== undefined || path === dirname(path)) return resolvedPath ?? path;
   return join(await followExisting(dirname(path)), basename(path));
 }
 
 /** Synchronously finds just the `worktree` of {@link findProject}. Never throws. */
 export function findWorktreeSync(folder: string): string {
-  const real = realPath(folder);
+  const resolvedPath = realPath(folder);
   const hasMarker = (path: string) => ignoreErrors(() => lstatSync(join(path, '.git')));
-  const top = listAncestors(real).find(hasMarker);
-  if (top === undefined) return real;
-  const mode = ignoreErrors(() => statSync(top).mode);
-  return holdsProjects(top, mode) ? real : top;
+  const root = listAncestors(resolvedPath).find(hasMarker);
+  if (root === undefined) return resolvedPath;
+  const mode = ignoreErrors(() => statSync(root).mode);
+  return holdsProjects(root, mode) ? resolvedPath : root;
 }
 
 /** Returns the root of the checkout that contains a folder, given its real path. */
-async function findTop(folder: string): Promise<string | undefined> {
+async function findCheckoutRoot(folder: string): Promise<string | undefined> {
   for (const path of listAncestors(folder)) {
     const marker = await lstat(join(path, '.git')).catch(() => undefined);
     if (marker !== undefined) return (await isShared(path)) ? undefined : path;
@@ -103,30 +103,30 @@ function holdsProjects(folder: string, mode = 0): boolean {
   return (mode & STICKY_BIT) !== 0 || isAbove(homedir()) || isSamePath(realPath(tmpdir()), folder);
 }
 
-async function findGitDir(top: string): Promise<string | undefined> {
-  const marker = join(top, '.git');
+async function findGitDir(root: string): Promise<string | undefined> {
+  const marker = join(root, '.git');
   const stats = await stat(marker).catch(() => undefined);
   if (stats?.isDirectory() === true) return await followLinks(marker);
   const target = /^gitdir: (.+)$/.exec(await readText(marker))?.[1];
-  return await followLinks(resolveTarget(top, target));
+  return await followLinks(resolveTarget(root, target));
 }
 
 /**
  * Returns a linked worktree's project. Each step must be confirmed by the folder it leads to, where
  * a sandboxed agent can't write. That rules out `commondir`, which can name any repository.
  */
-async function findMain(worktree: string, gitDir: string): Promise<string | undefined> {
+async function findMainCheckout(worktree: string, gitDir: string): Promise<string | undefined> {
   if (basename(dirname(gitDir)) !== 'worktrees') return undefined;
   // Links aren't followed: an agent could put one where a deleted worktree used to be.
   if (!isSamePath((await readListedPath(gitDir)) ?? '', worktree)) return undefined;
 
   const repository = dirname(dirname(gitDir));
   // A submodule's repository lives outside its checkout, and points to it.
-  const [named] = await readSetting(repository, 'core', 'worktree');
-  const checkout = await followLinks(resolveTarget(repository, named ?? '..'));
+  const [configuredWorktree] = await readSetting(repository, 'core', 'worktree');
+  const checkout = await followLinks(resolveTarget(repository, configuredWorktree ?? '..'));
   const isCheckout = checkout !== undefined && (await findGitDir(checkout)) === repository;
   // Don't mistake a checkout for a bare repository just because it has a `worktrees` folder.
-  if (!isCheckout && (await findTop(repository)) === repository) return undefined;
+  if (!isCheckout && (await findCheckoutRoot(repository)) === repository) return undefined;
   const project = isCheckout ? checkout : repository;
   return (await isShared(project)) ? undefined : project;
 }

@@ -86,7 +86,7 @@ export class Service {
   }
 
   async isRunning(): Promise<boolean> {
-    const state = await run(this.#manager.query).catch(() => '');
+    const state = await runCommand(this.#manager.query).catch(() => '');
     return this.#manager.running.test(state);
   }
 
@@ -94,10 +94,10 @@ export class Service {
   async preview(pathVariables: readonly string[] = []): Promise<string | undefined> {
     if (!(await succeeds(this.#manager.probe))) return undefined;
     const { node, main } = installPaths();
-    return this.#describe({ node, main, env: selectVariables(pathVariables) });
+    return this.#renderFile({ node, main, env: selectVariables(pathVariables) });
   }
 
-  #describe(program: ServiceProgram): string {
+  #renderFile(program: ServiceProgram): string {
     return this.#manager.describe({ ...program, env: { [MARKER]: '1', ...program.env } });
   }
 
@@ -132,14 +132,14 @@ export class Service {
    */
   async write(program: ServiceProgram): Promise<void> {
     const { title, probe, file, encoding } = this.#manager;
-    await run(probe).catch((cause: unknown) => {
+    await runCommand(probe).catch((cause: unknown) => {
       const message = `cannot use ${title} here (${(cause as Error).message})`;
       throw new ServiceError('no-manager', message, { cause });
     });
     await this.#rejectForeignFile();
 
     makeFolder(dirname(file));
-    await replaceFile(file, Buffer.from(this.#describe(program), encoding));
+    await replaceFile(file, Buffer.from(this.#renderFile(program), encoding));
   }
 
   /**
@@ -151,8 +151,8 @@ export class Service {
     const { enable, isDisableAsync = false } = this.#manager;
     for (const command of enable) {
       // Even after the service is no longer listed, its name can be taken for a moment.
-      const isDone = isDisableAsync && (await until(() => succeeds(command)));
-      if (!isDone) await run(command);
+      const isDone = isDisableAsync && (await pollUntil(() => succeeds(command)));
+      if (!isDone) await runCommand(command);
     }
   }
 
@@ -164,7 +164,7 @@ export class Service {
     const { disable, isDisableAsync = false, query } = this.#manager;
     // Ignore failures, which just mean that the service wasn't enabled or running.
     for (const command of disable) await succeeds(command);
-    if (isDisableAsync) await until(async () => !(await succeeds(query)));
+    if (isDisableAsync) await pollUntil(async () => !(await succeeds(query)));
   }
 
   /**
@@ -187,7 +187,7 @@ export class Service {
    * @throws {@link ServiceError} `command-failed`
    */
   async register(): Promise<void> {
-    for (const command of this.#manager.register) await run(command);
+    for (const command of this.#manager.register) await runCommand(command);
   }
 
   /**
@@ -211,7 +211,7 @@ export class Service {
   }
 }
 
-async function until(isDone: () => Promise<boolean>): Promise<boolean> {
+async function pollUntil(isDone: () => Promise<boolean>): Promise<boolean> {
   for (let attempt = 0; attempt < MAX_POLLS; attempt += 1) {
     if (await isDone()) return true;
     await sleep(POLL_INTERVAL_MS);
@@ -220,13 +220,13 @@ async function until(isDone: () => Promise<boolean>): Promise<boolean> {
 }
 
 function succeeds(command: CommandLine): Promise<boolean> {
-  return run(command).then(
+  return runCommand(command).then(
     () => true,
     () => false,
   );
 }
 
-async function run([program, ...args]: CommandLine): Promise<string> {
+async function runCommand([program, ...args]: CommandLine): Promise<string> {
   try {
     return await runProgram(program, args, { timeoutMs: COMMAND_TIMEOUT_MS });
   } catch (cause) {

@@ -34,14 +34,14 @@ export function sendDecision(
 }
 
 /** Returns the message for a decision that could not be sent. */
-export function describeFailure(error: unknown): Message {
-  return createTooLate(
+export function createFailureMessage(error: unknown): Message {
+  return createTooLateMessage(
     error instanceof RouteError ? error.message : 'the collector ran into an error',
   );
 }
 
 /** Waits for the agent to confirm a decision, and returns a message if it doesn't. */
-export async function checkConfirmation(
+export async function awaitConfirmation(
   history: Pick<History, 'rows'>,
   { sessionId, event }: Decision,
   signal: AbortSignal,
@@ -60,10 +60,10 @@ export async function checkConfirmation(
     return createMessage('not-confirmed', "Your answer wasn't confirmed", text);
   }
   if (request.answeredVia === 'control') return undefined;
-  return createTooLate('the request was answered in the terminal first');
+  return createTooLateMessage('the request was answered in the terminal first');
 }
 
-function createTooLate(cause: string): Message {
+function createTooLateMessage(cause: string): Message {
   return createMessage(
     'too-late',
     "Your answer didn't count",

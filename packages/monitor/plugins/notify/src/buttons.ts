@@ -101,25 +101,26 @@ export class Buttons {
     let hasFailed = false;
     while (this.#deps.sent.hasButtons() && !this.#signal.aborted) {
       // The delay overlaps the connection, so it only slows down retries after a quick failure.
-      const pause = delay(backgroundTimers, RECONNECT_MS, this.#signal);
+      const backoff = delay(backgroundTimers, RECONNECT_MS, this.#signal);
       const timeout = AbortSignal.timeout(CONNECTION_MS);
-      const isRead = await this.#read(url, AbortSignal.any([this.#signal, timeout])).catch(
-        () => timeout.aborted || this.#signal.aborted,
-      );
-      if (!isRead && !hasFailed) {
+      const wasConnected = await this.#readAnswers(
+        url,
+        AbortSignal.any([this.#signal, timeout]),
+      ).catch(() => timeout.aborted || this.#signal.aborted);
+      if (!wasConnected && !hasFailed) {
         this.#deps.log.warn(
           {},
           'cannot read answers from ntfy. Check the network, and that notify-ntfy-token may read the topic that ends in -answers',
         );
       }
-      hasFailed = !isRead;
-      await pause;
+      hasFailed = !wasConnected;
+      await backoff;
     }
     this.#isListening = false;
   }
 
   /** Returns false if ntfy rejects the request. */
-  async #read(url: string, signal: AbortSignal): Promise<boolean> {
+  async #readAnswers(url: string, signal: AbortSignal): Promise<boolean> {
     // Replay the last few minutes, so that nothing is lost between connections. Tokens are
     // single-use, which makes duplicates harmless.
     const { ok, body } = await fetch(`${url}/raw?since=5m`, {

@@ -22,7 +22,10 @@ export function createChannels(
     channels.push({
       name: 'desktop',
       send: (message, signal) =>
-        run(desktopCommand(platform, message), message, { signal, remedy: DESKTOP_REMEDY }),
+        runNotifyCommand(desktopCommand(platform, message), message, {
+          signal,
+          remedy: DESKTOP_REMEDY,
+        }),
     });
   }
   if (topicUrl !== undefined) {
@@ -33,7 +36,8 @@ export function createChannels(
     channels.push({
       name: 'command',
       hasButtons: true,
-      send: (message, signal) => run(command, message, { signal, remedy: COMMAND_REMEDY }),
+      send: (message, signal) =>
+        runNotifyCommand(command, message, { signal, remedy: COMMAND_REMEDY }),
     });
   }
   return [...channels, ...createChatChannels(values)];
@@ -90,15 +94,17 @@ const DESKTOP_REMEDY =
  * Runs a program without a shell, passing the message as JSON on standard input and its main fields
  * in the environment.
  */
-async function run(
+async function runNotifyCommand(
   [program = '', ...args]: readonly string[],
   message: Message,
   { signal, remedy }: { readonly signal: AbortSignal; readonly remedy: string },
 ): Promise<void> {
   // The collector's own variables can contain tokens.
-  const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('AEP_'));
+  const inheritedVariables = Object.entries(process.env).filter(
+    ([name]) => !name.startsWith('AEP_'),
+  );
   const env = {
-    ...Object.fromEntries(inherited),
+    ...Object.fromEntries(inheritedVariables),
     NOTIFY_REASON: message.reason,
     NOTIFY_TITLE: message.title,
     NOTIFY_TEXT: message.text,

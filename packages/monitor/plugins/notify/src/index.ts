@@ -42,24 +42,32 @@ export const notifyPlugin = definePlugin({
   doctor: checkTopicReaders,
   async setup(host, values, { api, history, decide, control, redaction }) {
     const sent = await SentLog.load(host);
-    const lists: (() => readonly Channel[])[] = [];
-    const listAdded = (): readonly Channel[] => lists.flatMap((list) => list());
+    const channelProviders: (() => readonly Channel[])[] = [];
+    const listPluginChannels = (): readonly Channel[] => channelProviders.flatMap((list) => list());
     let finder: FindAlternative | undefined;
     const findAlternative: FindAlternative = async (sessionId) => finder?.(sessionId);
-    const parts = { history, redaction, decide, sent, log: host.log, listAdded, findAlternative };
-    let current = values;
-    let notifier = new Notifier(current, parts);
+    const deps = {
+      history,
+      redaction,
+      decide,
+      sent,
+      log: host.log,
+      listPluginChannels,
+      findAlternative,
+    };
+    let currentValues = values;
+    let notifier = new Notifier(currentValues, deps);
 
     function restart(): void {
       void notifier.close();
-      notifier = new Notifier(current, parts);
+      notifier = new Notifier(currentValues, deps);
       notifier.start();
     }
 
     // The replica that sent a button may be gone by the time it's pressed.
     sent.onSync(() => notifier.buttons.listen());
     host.provide(CHANNELS, {
-      add: (list) => void lists.push(list),
+      add: (list) => void channelProviders.push(list),
       refresh() {
         if (!notifier.isWatching) restart();
       },
@@ -81,10 +89,10 @@ export const notifyPlugin = definePlugin({
 
     return {
       ready: () => notifier.start(),
-      reload(changed) {
+      reload(newValues) {
         // Invalidate existing buttons too, in case the ntfy topic was changed because it leaked.
         void sent.clearButtons();
-        current = changed;
+        currentValues = newValues;
         restart();
       },
       stop: () => notifier.close(),

@@ -101,34 +101,34 @@ export async function composeMessage(
   const { reason, activity, sessionId, name } = trigger;
   const agent = await findAgentTitle(activity.agent);
   // A notification passes through other people's servers, even if the history is stored at `full`.
-  const from = { session: activity.session, sender: trigger.sender };
-  const hide = (text: string): string => redaction.hideSecrets(text, from);
+  const origin = { session: activity.session, sender: trigger.sender };
+  const redact = (text: string): string => redaction.hideSecrets(text, origin);
   // A title taken from a prompt would reveal that prompt's text.
-  const withoutPrompt = shortenName(
-    hide(findTitle({ ...activity, firstPrompt: null }, sessionId, name)),
+  const safeTitle = shortenName(
+    redact(findTitle({ ...activity, firstPrompt: null }, sessionId, name)),
   );
   const session = values['notify-text']
-    ? shortenName(hide(findTitle(activity, sessionId, name)))
-    : withoutPrompt;
-  const project = nameProject(activity.project, hide);
-  const place = project === undefined || project === session ? '' : ` in ${project}`;
+    ? shortenName(redact(findTitle(activity, sessionId, name)))
+    : safeTitle;
+  const project = nameProject(activity.project, redact);
+  const location = project === undefined || project === session ? '' : ` in ${project}`;
   const details = await readDetails(history, trigger);
   const { titleEnd, action, content, options } = details;
   const { warning = '', isPartial = false, needsContent = true } = details;
 
-  const whole = values['notify-text'] ? content : '';
-  const { shown, isCut } = fitContent(whole, { reason, hide, isPartial });
+  const fullText = values['notify-text'] ? content : '';
+  const { snippet, isCut } = fitContent(fullText, { reason, redact, isPartial });
   const isWhole = !needsContent || (values['notify-text'] && !isCut && !isPartial);
 
-  const summary = `${agent}${place}${describeSender(trigger.sender)} ${action}.`;
-  const text = [summary, warning, shown, isCut ? '… Open aepkit to see the rest.' : '']
+  const summary = `${agent}${location}${describeSender(trigger.sender)} ${action}.`;
+  const text = [summary, warning, snippet, isCut ? '… Open aepkit to see the rest.' : '']
     .filter((line) => line !== '')
     .join('\n')
     .toWellFormed();
   return {
     message: {
       ...createMessage(reason, `${session}${titleEnd}`, summary),
-      summaryTitle: withoutPrompt + titleEnd,
+      summaryTitle: safeTitle + titleEnd,
       text,
       agent: activity.agent,
       session: activity.session,
@@ -143,25 +143,25 @@ export async function composeMessage(
   };
 }
 
-type Hide = (text: string) => string;
+type Redact = (text: string) => string;
 
-function nameProject(project: string | null, hide: Hide): string | undefined {
+function nameProject(project: string | null, redact: Redact): string | undefined {
   const [name] = project === null ? [] : nameProjects([project]).values();
-  return name === undefined ? undefined : shortenName(hide(name));
+  return name === undefined ? undefined : shortenName(redact(name));
 }
 
 /** Returns the part of the content that a notification shows, and whether there is more. */
 function fitContent(
-  whole: string,
-  { reason, hide, isPartial }: { reason: Trigger['reason']; hide: Hide; isPartial: boolean },
+  fullText: string,
+  { reason, redact, isPartial }: { reason: Trigger['reason']; redact: Redact; isPartial: boolean },
 ) {
-  const beginning = cutText(hide(cutText(whole, MAX_SEARCHED_CHARS)), MAX_CHARS);
+  const excerpt = cutText(redact(cutText(fullText, MAX_SEARCHED_CHARS)), MAX_CHARS);
   const mark = reason === 'asks-you' ? toMarkedString : visibleText;
   // Escaping invisible characters lengthens the text, so truncate it again.
-  const visible = mark(beginning);
-  const shown = cutText(visible, MAX_CHARS).split('\n', MAX_LINES).join('\n');
-  const isCut = beginning !== whole || shown !== visible || (isPartial && shown !== '');
-  return { shown, isCut };
+  const escapedText = mark(excerpt);
+  const snippet = cutText(escapedText, MAX_CHARS).split('\n', MAX_LINES).join('\n');
+  const isCut = excerpt !== fullText || snippet !== escapedText || (isPartial && snippet !== '');
+  return { snippet, isCut };
 }
 
 /** Any sender can call itself Claude Code, so a message says when it isn't from your own agent. */
@@ -171,8 +171,8 @@ function describeSender(sender: string): string {
 }
 
 export async function findAgentTitle(agent: string): Promise<string> {
-  const known = await AGENTS.get(agent)?.();
-  return known?.hookSettings.title ?? shortenName(agent);
+  const definition = await AGENTS.get(agent)?.();
+  return definition?.hookSettings.title ?? shortenName(agent);
 }
 
 interface Details {
@@ -191,7 +191,7 @@ interface Details {
 }
 
 /** For a turn that has gone wrong: the end of the title, and what the agent did. */
-const ENDS = new Map<Outcome | null, readonly [titleEnd: string, verb: string]>([
+const FAILURE_PHRASES = new Map<Outcome | null, readonly [titleEnd: string, verb: string]>([
   ['failed', [' failed', 'stopped with an error']],
   ['crashed', [' crashed', 'exited unexpectedly']],
   ['limited', [': limit reached', 'reached a usage limit']],
@@ -199,7 +199,7 @@ const ENDS = new Map<Outcome | null, readonly [titleEnd: string, verb: string]>(
 
 function describeTurnEnd(trigger: Exclude<Trigger, { reason: 'asks-you' }>): Details {
   const { startedAt, waitedMs, outcome, error, answer } = trigger.turn;
-  const [titleEnd, verb] = ENDS.get(toOutcome(outcome)) ?? [': your turn', 'finished'];
+  const [titleEnd, verb] = FAILURE_PHRASES.get(toOutcome(outcome)) ?? [': your turn', 'finished'];
   // These are only numbers, so they need no `notify-text`.
   const work = describeWork(trigger.activity).join(', ');
   const ms = Math.max(0, trigger.since - startedAt - waitedMs);
@@ -222,7 +222,7 @@ async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): P
   const guardrail = kind === 'other' ? readGuardrailReason(stored?.event.data) : undefined;
   // `control` means that the agent accepts an answer from aepkit, not only from its terminal.
   const isAnswerable = (isPermission || guardrail !== undefined) && respondVia === 'control';
-  const offered = isAnswerable ? elementsOf(options).map((option) => own(option, 'id')) : [];
+  const optionIds = isAnswerable ? elementsOf(options).map((option) => own(option, 'id')) : [];
   if (guardrail !== undefined) {
     return {
       titleEnd: ' is paused',
@@ -230,7 +230,7 @@ async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): P
       warning: describeGuardrailReason(guardrail),
       content: '',
       needsContent: false,
-      options: GUARDRAIL_OPTIONS.filter((id) => offered.includes(id)).map((id) => ({
+      options: GUARDRAIL_OPTIONS.filter((id) => optionIds.includes(id)).map((id) => ({
         id,
         label: nameGuardrailOption(id, guardrail),
       })),
@@ -240,7 +240,7 @@ async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): P
     titleEnd: ' needs you',
     action: phraseWant({ kind, tool: tool === null ? null : shortenName(tool) }),
     content: stored === undefined ? '' : readContent(stored.event),
-    options: ALLOW_OR_DENY.filter(({ id }) => offered.includes(id)),
+    options: ALLOW_OR_DENY.filter(({ id }) => optionIds.includes(id)),
     ...(isPermission && describeCall(stored?.event)),
   };
 }

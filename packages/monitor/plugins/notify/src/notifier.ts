@@ -8,7 +8,7 @@ import type { Redaction } from '@aepkit/plugin-redact';
 import { backgroundTimers, delay, ownString, systemTimers, within } from '@aepkit/utils';
 import { resolveBelow } from '@aepkit/utils/http';
 
-import { checkConfirmation, describeFailure, sendDecision } from './button-decisions.js';
+import { awaitConfirmation, createFailureMessage, sendDecision } from './button-decisions.js';
 import { Buttons } from './buttons.js';
 import { type Channel, SendError } from './channel.js';
 import { createChannels } from './channels.js';
@@ -35,7 +35,7 @@ interface NotifierDeps {
   readonly sent: SentLog;
   readonly log: Log;
   /** Returns the channels that other plugins have added. */
-  readonly listAdded: () => readonly Channel[];
+  readonly listPluginChannels: () => readonly Channel[];
 }
 
 interface TestResult {
@@ -49,7 +49,7 @@ export class Notifier {
   readonly buttons: Buttons;
   readonly #values: NotifyValues;
   readonly #deps: NotifierDeps;
-  readonly #ownChannels: readonly Channel[];
+  readonly #builtInChannels: readonly Channel[];
   readonly #closing = new AbortController();
   readonly #revision: number;
   #isWatching = false;
@@ -62,10 +62,10 @@ export class Notifier {
     setMaxListeners(Infinity, signal);
     this.#values = values;
     this.#deps = deps;
-    this.#ownChannels = createChannels(values);
+    this.#builtInChannels = createChannels(values);
     this.buttons = new Buttons(
       values,
-      { ...deps, onPress: (action) => this.#press(action) },
+      { ...deps, onPress: (action) => this.#handlePress(action) },
       signal,
     );
     this.#revision = deps.history.revision();
@@ -77,7 +77,7 @@ export class Notifier {
   }
 
   get #channels(): readonly Channel[] {
-    return [...this.#ownChannels, ...this.#deps.listAdded()];
+    return [...this.#builtInChannels, ...this.#deps.listPluginChannels()];
   }
 
   /**
@@ -168,12 +168,16 @@ export class Notifier {
     if (!(await this.#waitUntilDue(trigger))) return;
     const { message, options } = await composeMessage(this.#deps, trigger, this.#values);
     const url = this.#linkTo(`/s/${trigger.sessionId}`);
-    const full = await this.#addOffer({ ...message, url }, trigger);
+    const finalMessage = await this.#addOffer({ ...message, url }, trigger);
     const send = async (channel: Channel): Promise<boolean> => {
       const buttons = await Promise.all(
         options.map((option) => this.#createDecisionButton(channel, trigger, option)),
       );
-      const isSent = await this.#deliver(channel, { ...full, buttons: buttons.flat() }, trigger);
+      const isSent = await this.#deliver(
+        channel,
+        { ...finalMessage, buttons: buttons.flat() },
+        trigger,
+      );
       if (isSent && trigger.reason === 'asks-you') await this.#deps.sent.addRequest(trigger.id);
       return isSent;
     };
@@ -214,8 +218,10 @@ export class Notifier {
     if (trigger.reason !== 'asks-you') return false;
     const { history, sent } = this.#deps;
     const stored = await history.event(trigger.activity.source, trigger.request.event);
-    const replaced = ownString(stored?.event.data, 'replaces');
-    return replaced !== undefined && sent.hasRequest(toTriggerId(trigger.sessionId, replaced));
+    const replacedEvent = ownString(stored?.event.data, 'replaces');
+    return (
+      replacedEvent !== undefined && sent.hasRequest(toTriggerId(trigger.sessionId, replacedEvent))
+    );
   }
 
   /**
@@ -276,7 +282,7 @@ export class Notifier {
   }
 
   /** Runs a button's action. Rejects if its decision can't be sent. */
-  async #press({ channel: name, decision }: ButtonAction): Promise<void> {
+  async #handlePress({ channel: name, decision }: ButtonAction): Promise<void> {
     const { decide, history } = this.#deps;
     const channel = this.#channels.find((each) => each.name === name);
     const report = async (message: Message | undefined): Promise<void> => {
@@ -287,10 +293,10 @@ export class Notifier {
     try {
       await sendDecision(decide, decision);
     } catch (error) {
-      void report(describeFailure(error));
+      void report(createFailureMessage(error));
       throw error;
     }
-    checkConfirmation(history, decision, this.#closing.signal)
+    awaitConfirmation(history, decision, this.#closing.signal)
       .then(report)
       .catch((error: unknown) => this.#logError(error));
   }

@@ -12,8 +12,8 @@ export async function offerAlternative(
   { agent, usedPercent, canStartFromPage }: Alternative,
 ): Promise<Message> {
   const title = await findAgentTitle(agent);
-  const room = usedPercent === undefined ? '' : ` (${100 - usedPercent}% left)`;
-  const offer = `Continue in ${title}${room}`;
+  const quotaNote = usedPercent === undefined ? '' : ` (${100 - usedPercent}% left)`;
+  const offer = `Continue in ${title}${quotaNote}`;
   if (!canStartFromPage || message.url === undefined) {
     return { ...message, text: `${message.text}\n${offer}: aep resume ${sessionId} --in ${agent}` };
   }

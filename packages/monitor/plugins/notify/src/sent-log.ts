@@ -36,7 +36,7 @@ export interface SentButton extends ButtonAction {
   readonly expiresAt: number;
 }
 
-interface Saved {
+interface SentState {
   readonly since: number;
   /** Trigger ids of the announced requests. Saved state already uses this name. */
   readonly questions: readonly string[];
@@ -52,7 +52,7 @@ const BUTTON = Type.Object({
   expiresAt: Type.Number(),
 });
 
-const SAVED: StateDefinition<Saved> = {
+const SENT_STATE: StateDefinition<SentState> = {
   name: 'notifications',
   schema: standardSchema(
     Type.Object({
@@ -85,11 +85,11 @@ const LEASES: StateDefinition<readonly Lease[]> = {
 export class SentLog {
   /** When the log began, in Unix milliseconds. It knows nothing about earlier requests. */
   readonly since: number;
-  readonly #state: State<Saved>;
+  readonly #state: State<SentState>;
   readonly #leases: State<readonly Lease[]>;
   readonly #log: Log;
 
-  private constructor(state: State<Saved>, leases: State<readonly Lease[]>, log: Log) {
+  private constructor(state: State<SentState>, leases: State<readonly Lease[]>, log: Log) {
     this.#state = state;
     this.#leases = leases;
     this.#log = log;
@@ -99,7 +99,7 @@ export class SentLog {
 
   /** Continues the saved log, or starts one now. */
   static async load({ state, log }: Pick<Host, 'state' | 'log'>): Promise<SentLog> {
-    return new SentLog(await state.open(SAVED), await state.open(LEASES), log);
+    return new SentLog(await state.open(SENT_STATE), await state.open(LEASES), log);
   }
 
   onSync(listener: () => void): void {
@@ -110,16 +110,16 @@ export class SentLog {
   async acquire(id: string): Promise<'acquired' | 'busy' | 'sent'> {
     const now = Date.now();
     const isHeld = (lease: Lease): boolean => lease.id === id && (lease.until ?? Infinity) > now;
-    const before = await this.#leases.update((all = []) =>
-      all.some(isHeld) ? all : withLease(all, { id, until: now + LEASE_MS }),
+    const previousLeases = await this.#leases.update((leases = []) =>
+      leases.some(isHeld) ? leases : withLease(leases, { id, until: now + LEASE_MS }),
     );
-    const held = before?.find(isHeld);
-    if (held === undefined) return 'acquired';
-    return held.until === null ? 'sent' : 'busy';
+    const activeLease = previousLeases?.find(isHeld);
+    if (activeLease === undefined) return 'acquired';
+    return activeLease.until === null ? 'sent' : 'busy';
   }
 
   async release(id: string, isSent: boolean): Promise<void> {
-    await this.#leases.update((all = []) => withLease(all, { id, until: isSent ? null : 0 }));
+    await this.#leases.update((leases = []) => withLease(leases, { id, until: isSent ? null : 0 }));
   }
 
   /** Returns whether the request with this trigger id has been announced. */
@@ -149,13 +149,13 @@ export class SentLog {
     await this.#state.sync();
     const isListed = (): boolean => this.#state.value?.buttons.some(matches) === true;
     if (!isListed()) return undefined;
-    let taken: SentButton | undefined;
+    let match: SentButton | undefined;
     await this.save(({ buttons }) => {
-      taken = buttons.find(matches);
-      return { buttons: buttons.filter((button) => button !== taken) };
+      match = buttons.find(matches);
+      return { buttons: buttons.filter((button) => button !== match) };
     });
     // A full disk doesn't keep the button from being used up, but a failed database does.
-    return isListed() ? undefined : taken;
+    return isListed() ? undefined : match;
   }
 
   async clearButtons(): Promise<void> {
@@ -163,7 +163,7 @@ export class SentLog {
   }
 
   /** Never rejects. */
-  async save(change?: (saved: Saved) => Partial<Saved>): Promise<void> {
+  async save(change?: (saved: SentState) => Partial<SentState>): Promise<void> {
     const { since } = this;
     try {
       await this.#state.update((saved = { since, questions: [], buttons: [] }) => ({
@@ -184,6 +184,6 @@ function isUnexpired({ expiresAt }: SentButton): boolean {
   return expiresAt > Date.now();
 }
 
-function withLease(all: readonly Lease[], lease: Lease): readonly Lease[] {
-  return [...all.filter(({ id }) => id !== lease.id), lease].slice(-MAX_LEASES);
+function withLease(leases: readonly Lease[], lease: Lease): readonly Lease[] {
+  return [...leases.filter(({ id }) => id !== lease.id), lease].slice(-MAX_LEASES);
 }

@@ -36,7 +36,7 @@ const MAX_EARLIER_REQUESTS = 200;
 const BEFORE_START_MS = 10_000;
 /** The minimum interval between reads. */
 const THROTTLE_MS = 250;
-const MAX_KNOWN = 10_000;
+const MAX_REPORTED_IDS = 10_000;
 
 export function toTriggerId(sessionId: number, event: string | null): string {
   return `${sessionId} ${event}`;
@@ -101,7 +101,7 @@ export function watchTriggers(
   history: History,
   { since, askedSince, signal, onTrigger, onError }: WatchOptions,
 ): void {
-  const known = new BoundedMap<true>(MAX_KNOWN);
+  const reportedIds = new BoundedMap<true>(MAX_REPORTED_IDS);
   const startedAt = Date.now();
   let revision = since;
   let isReading = false;
@@ -112,13 +112,13 @@ export function watchTriggers(
     const earliestRequest = Math.max(askedSince, now - MAX_REQUEST_AGE_MS);
     for (const trigger of sessions.flatMap((summary) => findTriggers(summary, now))) {
       const earliest = trigger.reason === 'asks-you' ? earliestRequest : earliestEnd;
-      if (known.has(trigger.id) || trigger.since < earliest) continue;
-      known.set(trigger.id, true);
+      if (reportedIds.has(trigger.id) || trigger.since < earliest) continue;
+      reportedIds.set(trigger.id, true);
       onTrigger(trigger);
     }
   };
 
-  const read = async (): Promise<void> => {
+  const readChanges = async (): Promise<void> => {
     isReading = true;
     try {
       do {
@@ -134,11 +134,11 @@ export function watchTriggers(
     }
   };
 
-  const stop = history.onChange(() => {
-    if (!isReading) read().catch(onError);
+  const unsubscribe = history.onChange(() => {
+    if (!isReading) readChanges().catch(onError);
   });
-  signal.addEventListener('abort', stop);
-  if (revision < history.revision()) read().catch(onError);
+  signal.addEventListener('abort', unsubscribe);
+  if (revision < history.revision()) readChanges().catch(onError);
   findAskingSessions(history).then(reportNew).catch(onError);
 }
 
@@ -150,8 +150,8 @@ async function findAskingSessions(history: History): Promise<SessionSummary[]> {
     limit: MAX_EARLIER_REQUESTS,
   });
   const sessionIds = new Set(rows.map(({ sessionId }) => sessionId));
-  const found = await Promise.all(
+  const summaries = await Promise.all(
     Array.from(sessionIds, (sessionId) => history.sessions({ sessionId })),
   );
-  return found.flat();
+  return summaries.flat();
 }

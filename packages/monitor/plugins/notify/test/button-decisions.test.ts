@@ -4,7 +4,7 @@ import { RouteError } from '@aepkit/plugin';
 import type { Decide } from '@aepkit/plugin-core';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { checkConfirmation, describeFailure, sendDecision } from '../src/button-decisions.js';
+import { awaitConfirmation, createFailureMessage, sendDecision } from '../src/button-decisions.js';
 
 const DECISION = { sessionId: 7, event: 'request', option: 'deny' };
 const CONFIRMED = { ...DECISION, outcome: 'answered', answeredVia: 'control' };
@@ -39,8 +39,8 @@ it('tells why a decision was refused, but keeps the text of other errors private
   const refusal = new RouteError(409, 'settled', 'it has ended');
   await expect(sendDecision(() => Promise.reject(refusal), DECISION)).rejects.toBe(refusal);
 
-  expect(JSON.stringify(describeFailure(refusal))).toContain('It has ended.');
-  const failure = JSON.stringify(describeFailure(new Error('/home/ada/secret')));
+  expect(JSON.stringify(createFailureMessage(refusal))).toContain('It has ended.');
+  const failure = JSON.stringify(createFailureMessage(new Error('/home/ada/secret')));
   expect(failure).toContain('The collector ran into an error');
   expect(failure).not.toContain('secret');
 });
@@ -58,7 +58,7 @@ it.each([
     { ...CONFIRMED, ...change },
   ]);
 
-  const checking = checkConfirmation(history, DECISION, new AbortController().signal);
+  const checking = awaitConfirmation(history, DECISION, new AbortController().signal);
   await vi.advanceTimersByTimeAsync(CONFIRM_WITHIN_MS);
   expect((await checking)?.title).toBe(title);
 });
@@ -66,7 +66,7 @@ it.each([
 it('accepts a confirmation at the last moment', async () => {
   const request = { ...CONFIRMED, outcome: 'sent' };
   const { signal } = new AbortController();
-  const checking = checkConfirmation(fakeHistory([request]), DECISION, signal);
+  const checking = awaitConfirmation(fakeHistory([request]), DECISION, signal);
 
   await vi.advanceTimersByTimeAsync(CONFIRM_WITHIN_MS - 1);
   request.outcome = 'answered';
@@ -77,7 +77,7 @@ it('accepts a confirmation at the last moment', async () => {
 it('reports nothing if the collector stops during the wait', async () => {
   const request = { ...CONFIRMED, outcome: 'sent' };
   const stopping = new AbortController();
-  const checking = checkConfirmation(fakeHistory([request]), DECISION, stopping.signal);
+  const checking = awaitConfirmation(fakeHistory([request]), DECISION, stopping.signal);
 
   stopping.abort();
   expect(await checking).toBeUndefined();

@@ -15,37 +15,38 @@ export const tailscalePlugin = definePlugin({
   needs: { api: API, settings: SETTINGS },
   doctor: ({ data }, { collector }) => checkTunnel(data, collector?.url),
   async setup(host, values, { api, settings }) {
-    const saved = await host.state.open(TUNNEL);
-    const inOrder = serial();
+    const tunnelState = await host.state.open(TUNNEL);
+    const enqueue = serial();
     let publicUrls = values['public-url'];
     let target = '';
 
-    /** Puts `added` first, because links and codes use the first address. */
-    async function replaceUrl(removed: string | undefined, added?: string): Promise<void> {
-      const others = publicUrls.filter((url) => url !== removed && url !== added);
-      const urls = added === undefined ? others : [added, ...others];
+    /** Puts `newUrl` first, because links and codes use the first address. */
+    async function replaceUrl(oldUrl: string | undefined, newUrl?: string): Promise<void> {
+      const others = publicUrls.filter((url) => url !== oldUrl && url !== newUrl);
+      const urls = newUrl === undefined ? others : [newUrl, ...others];
       if (urls.join() === publicUrls.join()) return;
       await settings.change({ 'public-url': urls.length === 0 ? null : urls });
     }
 
     async function close(): Promise<void> {
-      const tunnel = saved.value;
+      const tunnel = tunnelState.value;
       if (tunnel === undefined) return;
       // Once the setting is gone, the collector rejects the tunnel even if closing it fails.
       await replaceUrl(tunnel.url);
       await closeTunnel(tunnel);
-      await saved.save(undefined);
+      await tunnelState.save(undefined);
     }
 
     async function open(): Promise<void> {
-      const old = saved.value;
-      if (old?.target === target && (await isServed(old))) return replaceUrl(undefined, old.url);
+      const existingTunnel = tunnelState.value;
+      if (existingTunnel?.target === target && (await isServed(existingTunnel)))
+        return replaceUrl(undefined, existingTunnel.url);
 
       await close();
       const tunnel = { url: await findFreeUrl(), target };
       // Change the setting first, so that a key is required before anyone else can connect.
       await replaceUrl(undefined, tunnel.url);
-      await saved.save(tunnel);
+      await tunnelState.save(tunnel);
       try {
         await serve(tunnel);
       } catch (error) {
@@ -54,20 +55,20 @@ export const tailscalePlugin = definePlugin({
       }
     }
 
-    async function describe(): Promise<{ installed: boolean; url: string | null }> {
-      return { installed: await isInstalled(), url: saved.value?.url ?? null };
+    async function getStatus(): Promise<{ installed: boolean; url: string | null }> {
+      return { installed: await isInstalled(), url: tunnelState.value?.url ?? null };
     }
 
-    api(ROUTES['GET /api/tailscale'], describe);
-    api(ROUTES['PUT /api/tailscale'], () => inOrder(open).then(describe, rethrowAsRouteError));
-    api(ROUTES['DELETE /api/tailscale'], () => inOrder(close).then(describe, rethrowAsRouteError));
+    api(ROUTES['GET /api/tailscale'], getStatus);
+    api(ROUTES['PUT /api/tailscale'], () => enqueue(open).then(getStatus, rethrowAsRouteError));
+    api(ROUTES['DELETE /api/tailscale'], () => enqueue(close).then(getStatus, rethrowAsRouteError));
 
     return {
       start(url) {
         target = new URL(localUrl(url)).origin;
       },
-      reload(changed) {
-        publicUrls = changed['public-url'];
+      reload(newValues) {
+        publicUrls = newValues['public-url'];
       },
     };
   },

@@ -55,17 +55,18 @@ export function isInstalled(): Promise<boolean> {
  * same origin could use a phone's browser key.
  */
 export async function findFreeUrl(): Promise<string> {
-  const { BackendState, Self, CertDomains } = await read<Status>(STATUS);
-  if (BackendState !== 'Running') throw failure('Tailscale is not connected. Run: tailscale up');
+  const { BackendState, Self, CertDomains } = await runJson<Status>(STATUS);
+  if (BackendState !== 'Running')
+    throw tailscaleError('Tailscale is not connected. Run: tailscale up');
   const host = Self?.DNSName?.replace(/\.$/, '') ?? '';
   // Otherwise, `tailscale serve` would hang until an administrator enables HTTPS.
   if (CertDomains?.includes(host) !== true) {
-    throw failure(
+    throw tailscaleError(
       'your tailnet has no HTTPS. Turn on MagicDNS and HTTPS certificates at https://login.tailscale.com/admin/dns',
     );
   }
 
-  const config = await read<ServeConfig>(['serve', 'status', '--json']);
+  const config = await runJson<ServeConfig>(['serve', 'status', '--json']);
   const configs = [config, ...Object.values(config.Foreground ?? {})];
   // A funnel would open the port to the whole internet.
   const isTaken = (port: number): boolean =>
@@ -75,37 +76,37 @@ export async function findFreeUrl(): Promise<string> {
     );
   const port = PORTS.find((each) => !isTaken(each));
   if (port !== undefined) return new URL(`https://${host}:${port}`).origin;
-  throw failure(
+  throw tailscaleError(
     `Tailscale is already serving other programs on ports ${PORTS.join(', ')}. Free one of them`,
   );
 }
 
 export async function isServed({ url, target }: Tunnel): Promise<boolean> {
-  const { Web } = await read<ServeConfig>(['serve', 'status', '--json']);
-  return Web?.[`${new URL(url).hostname}:${findPort(url)}`]?.Handlers?.['/']?.Proxy === target;
+  const { Web } = await runJson<ServeConfig>(['serve', 'status', '--json']);
+  return Web?.[`${new URL(url).hostname}:${portOf(url)}`]?.Handlers?.['/']?.Proxy === target;
 }
 
 /** Opens a tunnel that persists across reboots. */
 export async function serve({ url, target }: Tunnel): Promise<void> {
-  await run(['serve', '--bg', `--https=${findPort(url)}`, target]);
+  await run(['serve', '--bg', `--https=${portOf(url)}`, target]);
 }
 
 /** Closes a tunnel, unless its URL has since been pointed elsewhere. */
 export async function unserve(tunnel: Tunnel): Promise<void> {
   if (!(await isServed(tunnel))) return;
-  await run(['serve', `--https=${findPort(tunnel.url)}`, '--set-path=/', 'off']);
+  await run(['serve', `--https=${portOf(tunnel.url)}`, '--set-path=/', 'off']);
 }
 
-function findPort(url: string): string {
+function portOf(url: string): string {
   return new URL(url).port || '443';
 }
 
-async function read<T>(args: readonly string[]): Promise<T> {
+async function runJson<T>(args: readonly string[]): Promise<T> {
   const output = await run(args);
   try {
     return (JSON.parse(output) ?? {}) as T;
   } catch {
-    throw failure(`tailscale ${args.join(' ')} didn't print JSON. Update Tailscale`);
+    throw tailscaleError(`tailscale ${args.join(' ')} didn't print JSON. Update Tailscale`);
   }
 }
 
@@ -120,7 +121,7 @@ async function run(args: readonly string[]): Promise<string> {
     if (errorCode(error) === 'not-found') {
       throw new TailscaleError('no-tailscale', 'Tailscale is not installed');
     }
-    throw failure(describeFailure(error as ProgramError));
+    throw tailscaleError(describeFailure(error as ProgramError));
   }
 }
 
@@ -132,6 +133,6 @@ function describeFailure({ code, stderr }: ProgramError): string {
   return `tailscale failed: ${stderr.trim().split('\n', 1).join('')}`;
 }
 
-function failure(message: string): TailscaleError {
+function tailscaleError(message: string): TailscaleError {
   return new TailscaleError('tailscale-failed', message);
 }

@@ -10,7 +10,7 @@ import type { PushSubscription } from 'web-push';
 
 import { checkPushServices, isPushService, PUSH_SERVICES } from './push-services.js';
 import { sendPush } from './send.js';
-import { SAVED, Subscriptions } from './subscriptions.js';
+import { PUSH_STATE, Subscriptions } from './subscriptions.js';
 
 /** Sends Web Push notifications to the owner's phones, and serves `/api/push`. */
 export const webPushPlugin = definePlugin({
@@ -26,13 +26,13 @@ export const webPushPlugin = definePlugin({
   needs: { api: API, browsers: OWNER_BROWSERS, channels: CHANNELS },
   check: (values) => checkPushServices(values['push-services']),
   async setup({ state }, { 'push-services': services }, { api, browsers, channels }) {
-    const saved = await state.open(SAVED);
-    const subscriptions = new Subscriptions(saved);
-    saved.onSync(() => channels.refresh());
+    const pushState = await state.open(PUSH_STATE);
+    const subscriptions = new Subscriptions(pushState);
+    pushState.onSync(() => channels.refresh());
 
     function createChannel(browser: BrowserKeyInfo, subscription: PushSubscription): Channel {
       const send: Channel['send'] = async (message, signal) => {
-        const vapid = await subscriptions.findVapid();
+        const vapid = await subscriptions.getVapidKeys();
         try {
           await sendPush({ subscription, vapid, origin: browser.origin }, message, signal);
         } catch (error) {
@@ -47,7 +47,7 @@ export const webPushPlugin = definePlugin({
     }
 
     /** Notifications cover everyone's sessions, so a browser paired through a token gets none. */
-    function findBrowser(caller: Principal): BrowserKeyInfo {
+    function requireBrowser(caller: Principal): BrowserKeyInfo {
       const browser = browsers.find(caller);
       if (browser !== undefined) return browser;
       throw new RouteError(
@@ -67,24 +67,24 @@ export const webPushPlugin = definePlugin({
     );
 
     api(ROUTES['GET /api/push'], async (_input, caller, c) => {
-      findBrowser(caller);
+      requireBrowser(caller);
       // For a local request, the endpoint would mistake our service worker for a foreign one.
       if (isLocal(honoRequestInfo(c))) {
         const detail = 'push needs a public-url whose proxy forwards the Host header';
         throw new RouteError(403, 'no-push', detail);
       }
-      return { publicKey: (await subscriptions.findVapid()).publicKey };
+      return { publicKey: (await subscriptions.getVapidKeys()).publicKey };
     });
 
     api(ROUTES['PUT /api/push'], async ({ body: { endpoint, keys } }, caller, c) => {
-      const browser = findBrowser(caller);
+      const browser = requireBrowser(caller);
       if (!isPushService(endpoint, services)) {
         const origin = URL.parse(endpoint)?.origin ?? 'this address';
         const detail = `aepkit does not send to ${origin}. Add it to push-services`;
         throw new RouteError(400, 'push-failed', detail);
       }
       const subscription = { endpoint, keys: { p256dh: keys.p256dh, auth: keys.auth } };
-      if (isDeepStrictEqual(saved.value?.subscriptions[browser.id], subscription)) return {};
+      if (isDeepStrictEqual(pushState.value?.subscriptions[browser.id], subscription)) return {};
 
       const message = createMessage('test', 'aepkit', 'Notifications work.');
       await createChannel(browser, subscription)
@@ -103,7 +103,7 @@ export const webPushPlugin = definePlugin({
     });
 
     api(ROUTES['DELETE /api/push'], async (_input, caller) => {
-      const browser = findBrowser(caller);
+      const browser = requireBrowser(caller);
       await subscriptions.replace(([id]) => id === browser.id);
       return {};
     });

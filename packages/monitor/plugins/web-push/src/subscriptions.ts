@@ -3,7 +3,7 @@ import type { State, StateDefinition } from '@aepkit/plugin';
 import * as Type from 'typebox';
 import type { PushSubscription, VapidKeys } from 'web-push';
 
-interface Saved {
+interface PushState {
   readonly vapid: VapidKeys;
   readonly subscriptions: Readonly<Record<string, PushSubscription>>;
 }
@@ -13,7 +13,7 @@ const SUBSCRIPTION = Type.Object({
   keys: Type.Object({ p256dh: Type.String(), auth: Type.String() }),
 });
 
-export const SAVED: StateDefinition<Saved> = {
+export const PUSH_STATE: StateDefinition<PushState> = {
   name: 'web-push',
   schema: standardSchema(
     Type.Object({
@@ -30,9 +30,9 @@ type Entry = readonly [id: string, subscription: PushSubscription];
 
 /** The push subscriptions and the collector's VAPID keys (RFC 8292). */
 export class Subscriptions {
-  readonly #state: State<Saved>;
+  readonly #state: State<PushState>;
 
-  constructor(state: State<Saved>) {
+  constructor(state: State<PushState>) {
     this.#state = state;
   }
 
@@ -41,18 +41,25 @@ export class Subscriptions {
   }
 
   /** Returns the VAPID keys, generating them on first use. */
-  async findVapid(): Promise<VapidKeys> {
+  async getVapidKeys(): Promise<VapidKeys> {
     if (this.#state.value !== undefined) return this.#state.value.vapid;
     const { generateVAPIDKeys } = await import('web-push');
-    const first = { vapid: generateVAPIDKeys(), subscriptions: {} };
-    return ((await this.#state.update((saved) => saved ?? first)) ?? first).vapid;
+    const initialState = { vapid: generateVAPIDKeys(), subscriptions: {} };
+    return ((await this.#state.update((saved) => saved ?? initialState)) ?? initialState).vapid;
   }
 
   /** Removes the entries that match, and adds others. */
-  async replace(matches: (entry: Entry) => boolean, ...added: readonly Entry[]): Promise<void> {
+  async replace(
+    matches: (entry: Entry) => boolean,
+    ...newEntries: readonly Entry[]
+  ): Promise<void> {
     await this.#state.update((saved) => {
-      const kept = Object.entries(saved?.subscriptions ?? {}).filter((entry) => !matches(entry));
-      return saved && { ...saved, subscriptions: Object.fromEntries([...kept, ...added]) };
+      const otherEntries = Object.entries(saved?.subscriptions ?? {}).filter(
+        (entry) => !matches(entry),
+      );
+      return (
+        saved && { ...saved, subscriptions: Object.fromEntries([...otherEntries, ...newEntries]) }
+      );
     });
   }
 }
