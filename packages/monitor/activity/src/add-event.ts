@@ -18,7 +18,7 @@ import { updateLastCommand } from './commands.js';
 import { readEventsSync } from './diff-reader.js';
 import { correctEdits } from './edits.js';
 import { addAgentMessage, addAnswer, addCompaction, addPrompt } from './messages.js';
-import { ChangeCounter, invalidateCountsForRow, invalidateCounts } from './net-changes.js';
+import { ChangeCounter, invalidateCounts, invalidateCountsForRow } from './net-changes.js';
 import { classifyError, endedInError, toSessionOutcome } from './outcome.js';
 import { setPhase } from './phase.js';
 import { setBranch, setFolder, setProject } from './project.js';

@@ -7,7 +7,7 @@ export function skipWait(step: Step, request: Request): void {
   const call = step.activity.openCalls.find(({ number }) => number === request.call);
   if (call === undefined) return;
 
-  // A call does nothing before it is allowed, but it can open a form in the middle of its work.
+  // A permission prompt precedes all of the work, whereas a form can interrupt it midway.
   moveStart(step, call, request.kind === 'permission' ? call.startedAt : request.askedAt);
 }
 

@@ -1,10 +1,10 @@
 // Tracks tool calls from start to end.
 import { numberAt, type Step, stringAt } from './activity.js';
-import { endPoll, trackCommand, untrackCommand, startPoll } from './background.js';
+import { endPoll, startPoll, trackCommand, untrackCommand } from './background.js';
 import { summarizeInput } from './call-details.js';
 import { setDuration } from './call-time.js';
 import { findExitCode, readOutput } from './command-output.js';
-import { endCommand, applyCommandResult, startCommand } from './commands.js';
+import { applyCommandResult, endCommand, startCommand } from './commands.js';
 import { addCommits } from './commits.js';
 import { addEdits, endEdits } from './edits.js';
 import { findErrorLine, findFirstLine } from './error-line.js';

@@ -4,7 +4,7 @@ import { skipFlags } from './shell-wrappers.js';
 
 const MAX_PARTS = 3;
 const MAX_WORD_CHARS = 40;
-/** A shorter `sleep` only gives another command a moment. */
+/** A shorter `sleep` is just a delay between commands, so it never names the line. */
 const MIN_SLEEP_S = 5;
 
 /** Commands that finish at once, whatever they work on. */

@@ -22,6 +22,7 @@ const LAUNCH_PATTERNS = [
   // Claude Code, Gemini CLI, OpenCode and VS Code.
   /^Command [\w ]{0,80}(?:background|terminal)\.? \(?(?:with |shell )?P?ID(?:: |=)([\w-]{1,100})/,
 ];
+const MAX_TASK_ID_CHARS = 100;
 const POLL_TOOL =
   /^(?:write_stdin|(?:Bash|Task)Output|(?:read|write)_(?:bash|powershell)|read_background_output|get_terminal_output)$/;
 const TASK_MEMBERS = ['session_id', 'task_id', 'bash_id', 'shellId', 'sessionId', 'pid', 'id'];
@@ -53,7 +54,7 @@ const END_OF_FILE = /\n\[exited with code (\d+)\]\s*$/;
 
 /** Returns the task if a call's result says that its command is still running. */
 export function findLaunchedTask(data: JsonValue): string | undefined {
-  const task = ownString(findResult(data), 'backgroundTaskId')?.slice(0, 100);
+  const task = ownString(findResult(data), 'backgroundTaskId')?.slice(0, MAX_TASK_ID_CHARS);
   const text = findText(data);
   return task ?? LAUNCH_PATTERNS.map((launch) => launch.exec(text)?.[1]).find(Boolean);
 }

@@ -19,9 +19,9 @@ import type { CommandReport } from './command-reports.js';
 import { addCommitRows } from './commits.js';
 import { type GitAction, planGit } from './git-commands.js';
 import {
+  confirmGitActions,
   findQuietCommits,
   mergeGitOutputs,
-  confirmGitActions,
   readGitOutput,
 } from './git-results.js';
 import { resolvePath } from './paths.js';
@@ -31,9 +31,9 @@ import { parseShell, type ShellCommand } from './shell.js';
 import {
   type Exit,
   mergeTestOutputs,
-  toTestResult,
   planTests,
   readTestOutput,
+  toTestResult,
 } from './test-runs.js';
 import { findToolAction } from './tools.js';
 import { recordCommandEffects } from './work.js';

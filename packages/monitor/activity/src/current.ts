@@ -62,7 +62,7 @@ export function findGroup(
   if (state === 'asks-you') return 'needs-you';
   if (state === 'working') return 'working';
 
-  // Whoever stops a turn knows how it ended.
+  // A turn that the user stopped has no result to review.
   const isUnseen = outcome !== null && outcome !== 'stopped' && seenAt < (turn?.endedAt ?? 0);
   if (isUnseen) return now - lastAt < UNSEEN_RESULT_MS ? 'your-turn' : undefined;
   if (state === 'ended' || now - lastAt >= QUIET_AFTER_MS) return undefined;

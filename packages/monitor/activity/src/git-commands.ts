@@ -164,7 +164,7 @@ function planClean({ has, paths }: Arguments): Effect[] {
 }
 
 function planRemove({ has, paths }: Arguments): Effect[] {
-  // One unknown path says nothing about the others.
+  // Skip paths that can't be resolved. The others are still removed.
   const resolvedPaths = paths
     .flatMap(expandBraces)
     .filter((path) => path !== '' && isResolved(path));

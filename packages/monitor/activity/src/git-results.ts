@@ -9,7 +9,7 @@ export type ParsedCommit = Pick<Commit, 'ref' | 'branch' | 'title'>;
 export interface GitOutput {
   /** The subjects of the commits that Git has announced. */
   readonly announced: readonly (string | null)[];
-  /** The line's own commits, as `git log --oneline` shows them. */
+  /** The commits that this command line made, as `git log --oneline` shows them. */
   readonly logged: readonly ParsedCommit[];
   readonly hasError: boolean;
   readonly isClean: boolean;
@@ -24,7 +24,7 @@ const LOG_LINE = /^(?<hash>[\da-f]{7,64}) (?:\(HEAD[^)]*\) )?(?<title>.*)$/;
 const ERROR =
   /^(?:fatal|error|rm): (?!failed to push)|\bcd:|no matches found|^nothing (?:added )?to commit|^no changes added to commit/;
 
-/** Returns the commits that Git has announced. */
+/** Parses the output of `git commit` or, given `LOG_LINE`, of `git log --oneline`. */
 export function parseCommits(
   output: readonly string[],
   pattern: RegExp = COMMIT_LINE,

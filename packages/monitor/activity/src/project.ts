@@ -90,7 +90,9 @@ export function findBranchAt({ branches }: SessionActivity, time: number): strin
  * from the others.
  *
  * @example
+ * ```ts
  * nameProjects(['~/acme/web', '~/globex/web', '~/shop']).values(); // acme/web, globex/web, shop
+ * ```
  */
 export function nameProjects(projects: Iterable<string>): ReadonlyMap<string, string> {
   const suffixes = new Map(Array.from(projects, (project) => [project, listSuffixes(project)]));

@@ -34,27 +34,17 @@ const MAX_CHARS = 200_000;
 const MAX_COMMANDS = 200;
 const MAX_DEPTH = 8;
 
+const PIPES = new Set(['|', '|&']);
+const SEPARATORS = new Set([';', ';;', '&', '\n']);
+const BLOCK_END = /^(?:done|fi|esac)$/;
 const SHELLS = /^(?:ba|z|da|k|fi)?sh$|^(?:pwsh|powershell)$/;
 const SCRIPT_FLAG = /^-(?:[a-z]*c|Command)$/;
 /** After these, a command's status belongs to a condition or a loop. */
 const KEYWORDS = new Set(['if', 'then', 'elif', 'else', 'while', 'until', 'do', '!']);
 /** Commands that prepare or decorate the real ones, and are never why a line fails. */
-const INCIDENTAL = new Set([
-  'cd',
-  'pushd',
-  'popd',
-  'export',
-  'unset',
-  'set',
-  'echo',
-  'printf',
-  'true',
-  'source',
-  '.',
-  'clear',
-  'pwd',
-  'sleep',
-]);
+const INCIDENTAL = new Set(
+  'cd pushd popd export unset set echo printf true source . clear pwd sleep'.split(' '),
+);
 
 /** Whether a command only prepares or decorates the others of its line, as `cd` and `echo` do. */
 export function isIncidental({ words: [program = ''] }: Pick<ShellCommand, 'words'>): boolean {
@@ -70,10 +60,6 @@ export function parseShell(line: string): ShellCommand[] {
 }
 
 const maskStatus = (command: ShellCommand): ShellCommand => ({ ...command, setsStatus: false });
-const toBackground = (command: ShellCommand): ShellCommand => ({
-  ...maskStatus(command),
-  isInBackground: true,
-});
 
 const SPACE = /(?:[ \t\r]|\\\r?\n)*(?:#.*)?/y;
 const OPERATOR = /&&|\|\||\|&?|;;?|&(?!>)|\n/y;
@@ -102,35 +88,41 @@ class Parser {
   /** Reads up to the end of the text, or of the group that has just opened. */
   readList(): ShellCommand[] {
     let commands: ShellCommand[] = [];
-    /** The operator before the next command, and the index where the current pipeline starts. */
+    // The operator before the next command, or empty right after a command.
     let operator = ';';
+    // Where the current pipeline starts, and the `&&` or `||` chain that contains it.
     let pipelineStart = 0;
-    while (this.#offset < this.#text.length && commands.length < MAX_COMMANDS) {
-      this.#consume(SPACE);
-      if (this.#consume(CLOSING) !== null) break;
+    let chainStart = 0;
+    while (commands.length < MAX_COMMANDS && !this.#consumeListEnd()) {
       const next = this.#consume(OPERATOR)?.[0];
       if (next === '\n') this.#skipHereDocuments();
-      if (next === '&') commands = commands.map(toBackground);
-      // A line can break after an operator.
-      if (next !== undefined && (next !== '\n' || operator === '')) operator = next;
-      if (next !== undefined || this.#offset >= this.#text.length) continue;
+      if (next === '&') commands = sendToBackground(commands, chainStart);
+      if (next !== undefined) {
+        // A line can break after an operator.
+        if (next !== '\n' || operator === '') operator = next;
+        continue;
+      }
 
-      const isPiped = operator === '|' || operator === '|&';
+      const isPiped = PIPES.has(operator);
       if (!isPiped) pipelineStart = commands.length;
-      const hiddenFrom = this.#findHidden(operator, isPiped ? pipelineStart : 0);
-      commands = commands.map((command, index) =>
-        index < hiddenFrom ? command : maskStatus(command),
-      );
-      commands.push(...applyOperator(this.#readCommand(), operator, isPiped));
+      if (SEPARATORS.has(operator)) chainStart = commands.length;
+      if (this.#masksStatus(operator)) {
+        commands = mapFrom(commands, isPiped ? pipelineStart : 0, maskStatus);
+      }
+      commands.push(...applyOperator(this.#readCommand(), operator));
       operator = '';
     }
     return commands;
   }
 
-  /** Returns the index from which an operator hides the status of earlier commands. */
-  #findHidden(operator: string, start: number): number {
-    const keepsStatus = operator === '&&' || (this.#hasPipefail && operator === '|');
-    return keepsStatus ? Infinity : start;
+  #consumeListEnd(): boolean {
+    this.#consume(SPACE);
+    return this.#offset >= this.#text.length || this.#consume(CLOSING) !== null;
+  }
+
+  /** Whether an operator hides the exit status of the commands before it. */
+  #masksStatus(operator: string): boolean {
+    return PIPES.has(operator) ? !this.#hasPipefail : operator !== '&&';
   }
 
   #readCommand(): ShellCommand[] {
@@ -224,6 +216,20 @@ class Parser {
   }
 }
 
+function mapFrom(
+  commands: readonly ShellCommand[],
+  start: number,
+  update: (command: ShellCommand) => ShellCommand,
+): ShellCommand[] {
+  return commands.map((command, index) => (index < start ? command : update(command)));
+}
+
+/** Applies `&` to the last chain. Blocks aren't tracked, so `done &` covers all commands so far. */
+function sendToBackground(commands: readonly ShellCommand[], chainStart: number): ShellCommand[] {
+  const start = BLOCK_END.test(commands[chainStart]?.words[0] ?? '') ? 0 : chainStart;
+  return mapFrom(commands, start, (command) => ({ ...maskStatus(command), isInBackground: true }));
+}
+
 function inSubshell(commands: readonly ShellCommand[], offset: number): ShellCommand[] {
   return commands.map((command) => ({
     ...command,
@@ -232,14 +238,10 @@ function inSubshell(commands: readonly ShellCommand[], offset: number): ShellCom
 }
 
 /** Applies an operator to the commands after it. With `||`, success doesn't prove they ran. */
-function applyOperator(
-  commands: readonly ShellCommand[],
-  operator: string,
-  isPiped: boolean,
-): ShellCommand[] {
+function applyOperator(commands: readonly ShellCommand[], operator: string): ShellCommand[] {
   return commands.map((command) => ({
     ...command,
-    isPiped: command.isPiped || isPiped,
+    isPiped: command.isPiped || PIPES.has(operator),
     isConditional: command.isConditional || operator === '&&' || operator === '||',
     setsStatus: command.setsStatus && operator !== '||',
   }));

@@ -129,8 +129,10 @@ export function vendorType(agent: string, name: VendorName): `x.${string}.${Vend
  * Returns the type and the data of a vendor Event.
  *
  * @example
+ * ```ts
  * vendorEvent('codex', 'session.branch', { branch: 'main' });
  * // { type: 'x.codex.session.branch', data: { branch: 'main' } }
+ * ```
  */
 export function vendorEvent<Name extends VendorName>(
   agent: string,

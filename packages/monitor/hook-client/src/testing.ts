@@ -34,7 +34,10 @@ export async function fetchAsHook(url: string, init: HookRequestInit): Promise<R
   const send = async ({ method = 'POST', headers, body, signal }: HookRequestInit) => {
     const outgoing = request(address, { agent, method, headers, signal }).end(body);
     const [response] = (await once(outgoing, 'response')) as [IncomingMessage];
-    const options = { status: response.statusCode ?? 500, headers: response.headers as never };
+    const options = {
+      status: response.statusCode ?? 500,
+      headers: response.headers as Record<string, string>,
+    };
     return new Response((await text(response)) || null, options);
   };
   try {

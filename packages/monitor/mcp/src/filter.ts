@@ -26,7 +26,7 @@ const timeSchema = (description: string) =>
 export const FILTER_INPUT = {
   project: nameSchema('Name or path of a project, if the scope has several'),
   branch: nameSchema('Git branch'),
-  agent: nameSchema('Name of an agent, as results have it'),
+  agent: nameSchema('Agent name, as it appears in results'),
   outcome: z.enum(LIST_STATES).optional().describe('How the latest turn ended'),
   since: timeSchema('Only this time and later'),
   until: timeSchema('Only before this time'),

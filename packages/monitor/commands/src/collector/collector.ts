@@ -7,7 +7,7 @@ import { Service } from '@aepkit/installation/service';
 import type { MonitorContext, Servers } from '../context.js';
 import { autostartCommand } from './autostart.js';
 import { upgradeService } from './collector-service.js';
-import { flushCommand, collectorStatusCommand } from './spool.js';
+import { collectorStatusCommand, flushCommand } from './spool.js';
 import { startCommand } from './start.js';
 import { stopCommand } from './stop.js';
 

@@ -118,7 +118,7 @@ function readAnswer({ option, text, values }: RespondFlags): JsonObject {
   return defined({ option, text, values: form });
 }
 
-/** A script may have judged the request by its text alone. */
+/** Rejects a request whose paths lead elsewhere, since a script may only have checked its text. */
 async function rejectDetours(context: MonitorContext, endpoint: Endpoint, request: AepEvent) {
   if (own(request.data, HAS_DETOURS) !== true) return;
   const preview = await loadPreview(context, endpoint, request);

@@ -19,6 +19,7 @@ import { findAllowProblem, withRealText } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { defined, Wakeup } from '@aepkit/utils';
 
+import { capitalize } from '../capitalize.js';
 import { connect } from '../client/api.js';
 import { hasTerminal, type MonitorContext } from '../context.js';
 import { terminalWidth } from '../sessions/table.js';
@@ -26,7 +27,7 @@ import { openInput } from './answer-input.js';
 import { askAnswer, type Dialogue, type DisplayedRequest } from './ask-answer.js';
 import { allowCommand, answerCommand, denyCommand } from './inbox-answer.js';
 import { outcomeText } from './outcome-text.js';
-import { capitalize, loadPreview } from './preview-text.js';
+import { loadPreview } from './preview-text.js';
 import { loadContext } from './request-context.js';
 import { formatAnswerCommand, requestLines } from './request-text.js';
 import { openRequests, type Requests } from './requests.js';

@@ -3,7 +3,7 @@ import { askForSession } from '../sessions/named-session.js';
 import { findCurrentTurn } from './current-turn.js';
 import { type IsAwaited, sendToSession, sessionCommand } from './send-command.js';
 
-/** `pausing` only says that the agent has been asked. */
+/** Keeps waiting after `pausing`, which only means that the pause was requested. */
 const isAwaited: IsAwaited = ({ data }, isResult) => isResult && data?.phase !== 'pausing';
 
 export function pauseCommand(context: MonitorContext) {

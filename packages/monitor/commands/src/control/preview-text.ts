@@ -15,6 +15,7 @@ import {
 import { type Line, toLines } from '@aepkit/preview/lines';
 import { shownIn } from '@aepkit/taxonomy';
 
+import { capitalize } from '../capitalize.js';
 import { connect, RequestError } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 
@@ -92,10 +93,6 @@ export function warningLines(payload: unknown, preview: Preview | undefined): st
       : [`The path ${markLine(text)}`, `leads to ${markLine(path)}`],
   );
   return [...listWarnings(payload).map((warning) => paint.red(warning)), ...detours];
-}
-
-export function capitalize(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 function diffLines(block: Block): string[] {

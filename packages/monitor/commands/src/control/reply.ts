@@ -50,7 +50,9 @@ async function sendReply(
   const providedText = await readReply(context, words, flags);
   const history = new HistoryClient(context, flags);
   const [{ sessionId }] = await history.find(id);
-  if (history.isOffline) throw new CliError('a reply needs a running collector');
+  if (history.isOffline) {
+    throw new CliError('a reply needs a running collector. Start it with: aep collector start');
+  }
 
   const state = await history.call(REPLIES, { sessionId });
   if (flags.takeBack === true) {
@@ -66,7 +68,7 @@ async function sendReply(
   await history.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
   if (when === 'after-turn') {
     context.say(
-      `Queued, and sent when this turn ends. To remove it from the queue, run: aep reply ${sessionId} --take-back`,
+      `Queued until this turn ends. To remove it from the queue, run: aep reply ${sessionId} --take-back`,
     );
     if (flags.wait !== true) return;
   }
@@ -105,7 +107,7 @@ async function waitForDelivery(history: HistoryClient, sessionId: number, id: st
     if (latest.state === 'arrived') return;
     if (latest.state === 'not-sent') throw notSentError(latest.obstacle);
     if (latest.state === 'taken-back') {
-      throw new CliError('it was removed from the queue', EXIT.rejected);
+      throw new CliError('the reply was removed from the queue', EXIT.rejected);
     }
     if (latest.state === 'unconfirmed') {
       throw new CliError(
@@ -133,5 +135,6 @@ async function withdrawReply(
 function notSentError(obstacle: ReplyObstacle | null): CliError {
   const isOff = obstacle?.code === 'replies-off';
   const advice = isOff ? ' Turn them on in Settings: aep open' : '';
-  return new CliError(`not sent: ${obstacle?.message ?? ''}${advice}`, EXIT.rejected);
+  const reason = obstacle?.message ?? "this session can't take a reply right now";
+  return new CliError(`not sent: ${reason}${advice}`, EXIT.rejected);
 }

@@ -112,7 +112,7 @@ class CollectorRequests implements Requests {
     return this.list().some(({ event }) => dedupeKey(event) === dedupeKey(request));
   }
 
-  /** The decision route also finds copies that are no longer open. */
+  /** Only checks open requests. The decision route catches duplicates among closed ones. */
   isDisputed({ id, source }: AepEvent): boolean {
     return this.list().some(({ event }) => event.id === id && event.source !== source);
   }

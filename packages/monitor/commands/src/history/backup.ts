@@ -1,5 +1,5 @@
 import type { MonitorContext } from '../context.js';
-import { dataCommand, loadHistory, getDataFolder } from './history-file.js';
+import { dataCommand, getDataFolder, loadHistory } from './history-file.js';
 
 export function backupCommand(context: MonitorContext) {
   return dataCommand('backup')

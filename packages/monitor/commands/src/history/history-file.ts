@@ -19,7 +19,7 @@ export function reportOldFile(
   context.say(`The ${kind} history is in ${path}.`);
   context.say('To keep it, move it to another folder now, with its -wal file if it has one.');
   context.say(
-    'Deleting a session removes it. So does the next start of the collector, if a deletion was unfinished.',
+    'Otherwise it is removed when you delete a session, or on the next start if a deletion was interrupted.',
   );
 }
 

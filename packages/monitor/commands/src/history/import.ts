@@ -9,7 +9,7 @@ import { Option } from '@commander-js/extra-typings';
 import type { MonitorContext } from '../context.js';
 import { importHistory } from './import-history.js';
 import { readCloudEvents } from './read-cloud-events.js';
-import { TRANSCRIPT_ADVICE, sendLogs } from './send-logs.js';
+import { sendLogs, TRANSCRIPT_ADVICE } from './send-logs.js';
 
 export function importCommand(context: MonitorContext) {
   const command = clientCommand('import')

@@ -1,7 +1,7 @@
 import { formatCount } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
-import { dataCommand, loadHistory, getDataFolder, reportOldFile } from './history-file.js';
+import { dataCommand, getDataFolder, loadHistory, reportOldFile } from './history-file.js';
 
 export function repairCommand(context: MonitorContext) {
   return dataCommand('repair')

@@ -1,5 +1,5 @@
 import type { MonitorContext } from '../context.js';
-import { dataCommand, loadHistory, getDataFolder, reportOldFile } from './history-file.js';
+import { dataCommand, getDataFolder, loadHistory, reportOldFile } from './history-file.js';
 
 export function restoreCommand(context: MonitorContext) {
   return dataCommand('restore')

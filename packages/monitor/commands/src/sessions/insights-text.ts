@@ -10,6 +10,7 @@ import type { Cost, CostFinding, FailureFinding, Insights } from '@aepkit/api';
 import { escapeText, oneLine, paint } from '@aepkit/commands';
 import { formatCount } from '@aepkit/utils';
 
+import { capitalize } from '../capitalize.js';
 import { type Column, layOut, type Squeeze } from './table.js';
 
 const INDENT = '  ';
@@ -281,7 +282,7 @@ function describeIncomplete({ incomplete }: Insights): string[] {
   const missing = new Intl.ListFormat('en').format(findings.map((finding) => MISSING[finding]));
   if (reason === 'key') return [`To see ${missing}, use a token that can read conversations.`];
   return [
-    `${missing.replace(/^./, (letter) => letter.toUpperCase())} leave out ${formatCount(sessions, 'session')} stored without text.`,
+    `${capitalize(missing)} leave out ${formatCount(sessions, 'session')} stored without text.`,
     'To save conversations, run: aep setup. For past ones, run: aep history import --from all --capture',
   ];
 }

@@ -143,20 +143,21 @@ describe('a queued reply', () => {
     expect(await reply(['Go'], AFTER_TURN)).toMatchObject({
       code: 0,
       stderr:
-        'Queued, and sent when this turn ends. To remove it from the queue, run: aep reply 7 --take-back\n',
+        'Queued until this turn ends. To remove it from the queue, run: aep reply 7 --take-back\n',
       unseenSteps: 1,
     });
   });
 
   it.each<[string, Partial<Reply>, number, string]>([
     ['arrives', { state: 'arrived' }, 0, 'Delivered.'],
-    ['is taken back', { state: 'taken-back' }, 3, 'aep: it was removed from the queue'],
+    ['is taken back', { state: 'taken-back' }, 3, 'aep: the reply was removed from the queue'],
     [
       'is not sent',
       { state: 'not-sent', obstacle: { code: 'ended', message: 'It ended.', isLasting: true } },
       3,
       'aep: not sent: It ended.',
     ],
+    ['is not sent, without a reason', { state: 'not-sent' }, 3, "can't take a reply right now"],
     ['is not confirmed', { state: 'unconfirmed' }, 1, 'but it may still arrive'],
     [
       'is replaced by one that arrives',

@@ -131,7 +131,7 @@ function isRepository(folder: string): boolean {
 function isShared(folder: string): boolean {
   if (isSamePath(folder, realPath(tmpdir()))) return true;
   const stats = process.platform === 'win32' ? undefined : ignoreErrors(() => statSync(folder));
-  return stats !== undefined && (stats.mode & 0o002) !== 0;
+  return stats !== undefined && (stats.mode & constants.S_IWOTH) !== 0;
 }
 
 /** Also true for what doesn't exist yet, unless its parent is read-only. */

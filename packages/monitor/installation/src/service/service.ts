@@ -230,9 +230,10 @@ async function runCommand([program, ...args]: CommandLine): Promise<string> {
   try {
     return await runProgram(program, args, { timeoutMs: COMMAND_TIMEOUT_MS });
   } catch (cause) {
-    const { code, stderr } = cause as ProgramError;
+    const { code, stderr, message } = cause as ProgramError;
     const [firstLine = ''] = stderr.trim().split('\n');
-    const problem = code === 'not-found' ? 'is not installed' : `failed: ${firstLine}`;
-    throw new ServiceError('command-failed', `${program} ${problem}`, { cause });
+    const failure = firstLine === '' ? message : `${program} failed: ${firstLine}`;
+    const problem = code === 'not-found' ? `${program} is not installed` : failure;
+    throw new ServiceError('command-failed', problem, { cause });
   }
 }

@@ -56,3 +56,8 @@ it('a failed copy leaves no new service behind, but keeps one that was already i
   await expect(user.service.install(cannotCopy)).rejects.toThrow('the disk is full');
   expect(user.service.isInstalled).toBe(true);
 });
+
+it('reports the exit code of a service manager that fails without a message', async () => {
+  await using user = await createUser({ 'bin/systemctl': '#!/bin/sh\nexit 3\n' });
+  await expect(user.service.enable()).rejects.toThrow('systemctl failed with exit code 3');
+});

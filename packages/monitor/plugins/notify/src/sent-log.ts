@@ -154,7 +154,7 @@ export class SentLog {
       match = buttons.find(matches);
       return { buttons: buttons.filter((button) => button !== match) };
     });
-    // A full disk doesn't keep the button from being used up, but a failed database does.
+    // A failed file write still updates the state in memory, but a failed database write doesn't.
     return isListed() ? undefined : match;
   }
 
@@ -162,7 +162,7 @@ export class SentLog {
     if (this.hasButtons()) await this.save(() => ({ buttons: [] }));
   }
 
-  /** Never rejects. */
+  /** Saves the log, applying `change` if given. Failures are only logged. */
   async save(change?: (saved: SentState) => Partial<SentState>): Promise<void> {
     const { since } = this;
     try {

@@ -89,7 +89,7 @@ export async function isStillNeeded(history: History, trigger: Trigger): Promise
 interface WatchOptions {
   /** The history revision after which changes count. */
   readonly since: number;
-  /** Requests made since then count even without a change. In Unix milliseconds. */
+  /** Open requests made after this time, in Unix milliseconds, are reported at startup. */
   readonly askedSince: number;
   readonly signal: AbortSignal;
   readonly onTrigger: (trigger: Trigger) => void;
