@@ -16,39 +16,39 @@ const WEB_CITATION = / ?\uE200[^\uE200\uE201]{0,500}\uE201/g;
 const FILE_CITATION = / ?【F:([^†【】]{1,500})†L(\d+)[^【】]{0,20}】/g;
 
 export function withoutAnswerMarkup(event: HookEvent): HookEvent {
-  const member = vendorName(event.type) === 'message.replied' ? 'text' : 'summary';
-  const text = ownString(event.data, member);
+  const field = vendorName(event.type) === 'message.replied' ? 'text' : 'summary';
+  const text = ownString(event.data, field);
   if (text === undefined || !MAY_HAVE_MARKUP.test(text)) return event;
-  return { ...event, data: { ...event.data, [member]: removeMarkup(text) } };
+  return { ...event, data: { ...event.data, [field]: removeMarkup(text) } };
 }
 
 /** Leaves code blocks alone, since an answer may be discussing such markup. */
 function removeMarkup(text: string): string {
-  const kept: string[] = [];
+  const lines: string[] = [];
   let fence: string | undefined;
   /** The lines of a hidden block are only dropped once it's closed. */
   let block: { readonly end: string; readonly at: number } | undefined;
   for (const line of text.split('\n')) {
     const tag = fence === undefined ? HIDDEN_BLOCK.exec(line)?.[1] : undefined;
-    if (tag !== undefined) block ??= { end: `</${tag}>`, at: kept.length };
+    if (tag !== undefined) block ??= { end: `</${tag}>`, at: lines.length };
     if (block !== undefined && line.includes(block.end)) {
-      kept.splice(block.at, Infinity, line.slice(line.indexOf(block.end) + block.end.length));
+      lines.splice(block.at, Infinity, line.slice(line.indexOf(block.end) + block.end.length));
       block = undefined;
       fence = undefined;
       continue;
     }
-    kept.push(...(fence === undefined ? toPlainLines(line) : [line]));
-    fence = followFence(fence, line);
+    lines.push(...(fence === undefined ? toPlainLines(line) : [line]));
+    fence = nextFence(fence, line);
   }
-  const plain = kept.join('\n');
+  const plain = lines.join('\n');
   return plain === text ? text : plain.trim();
 }
 
 /** Returns the fence of the code block that's still open after this line, if any. */
-function followFence(open: string | undefined, line: string): string | undefined {
-  const marks = FENCE.exec(line)?.[1];
-  if (open === undefined) return marks;
-  return marks?.startsWith(open) === true && line.trim() === marks ? undefined : open;
+function nextFence(open: string | undefined, line: string): string | undefined {
+  const marker = FENCE.exec(line)?.[1];
+  if (open === undefined) return marker;
+  return marker?.startsWith(open) === true && line.trim() === marker ? undefined : open;
 }
 
 function toPlainLines(line: string): readonly string[] {

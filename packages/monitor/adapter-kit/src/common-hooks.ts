@@ -92,7 +92,7 @@ export function commonSpec(agent: string): CommonSpec {
         isContent: true,
       }),
       Message: (call) => mapMessage(agent, call),
-      Usage: (call) => usage(agent, call),
+      Usage: (call) => mapUsage(agent, call),
       PreToolUse: (call) => ({ type: 'tool.requested', tool: commonTool(call) }),
       PostToolUse: (call) => ({
         type: 'tool.completed',
@@ -179,7 +179,7 @@ export interface Denial {
   readonly isByRule?: boolean;
 }
 
-function usage(agent: string, call: HookCall): HookEvent {
+function mapUsage(agent: string, call: HookCall): HookEvent {
   return usageEvent(agent, {
     model: call.token('model'),
     tier: call.token('tier'),
@@ -230,7 +230,7 @@ export interface PermissionDetails {
 
 /** Returns a permission request for a tool call, with the options `allow` and `deny`. */
 export function permissionRequest(tool: ToolCall, details: PermissionDetails = {}): HookEvent {
-  const { what, why, views = {}, input = tool.input, ...remarks } = details;
+  const { what, why, views = {}, input = tool.input, ...annotations } = details;
   const view = Object.hasOwn(views, tool.name) ? views[tool.name] : undefined;
   const options = [
     { id: 'allow', label: 'Allow' },
@@ -240,7 +240,7 @@ export function permissionRequest(tool: ToolCall, details: PermissionDetails = {
     type: 'attention.requested',
     tool,
     data: { kind: 'permission', prompt: permissionPrompt(tool.name, what, why), options },
-    proposal: { ...proposeInput(input, what, view), ...remarks },
+    proposal: { ...proposeInput(input, what, view), ...annotations },
   };
 }
 

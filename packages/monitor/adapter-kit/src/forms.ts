@@ -15,10 +15,10 @@ const MAX_ID_CHARS = 50_000;
 
 /** Returns a function that accepts ids until their total length reaches the limit. */
 export function createIdBudget(): (id: string) => boolean {
-  let left = MAX_ID_CHARS;
+  let remainingChars = MAX_ID_CHARS;
   return (id) => {
-    if (id.length > left) return false;
-    left -= id.length;
+    if (id.length > remainingChars) return false;
+    remainingChars -= id.length;
     return true;
   };
 }
@@ -75,16 +75,16 @@ function toFieldValue(question: JsonObject, answer: string): JsonValue {
   const labels = optionsOf(question).map((option) => own(option, 'label'));
   const isMulti = own(question, 'multiSelect') === true;
   const parts = isMulti && !labels.includes(answer) ? answer.split(', ') : [answer];
-  const chosen = parts.map((label) => labels.indexOf(label));
+  const indexes = parts.map((label) => labels.indexOf(label));
 
-  if (chosen.includes(-1)) {
+  if (indexes.includes(-1)) {
     // An answer equal to a choice's id selects that choice (AEP-0006), so free text such as `2`
     // gets a trailing space.
     const looksLikeId = labels.some((_, position) => toId(position) === answer);
     const freeText = looksLikeId ? `${answer} ` : answer;
     return isMulti ? [freeText] : freeText;
   }
-  const ids = chosen.slice(0, MAX_FORM_ITEMS).map(toId);
+  const ids = indexes.slice(0, MAX_FORM_ITEMS).map(toId);
   return isMulti ? ids : (ids[0] ?? answer);
 }
 
@@ -95,9 +95,9 @@ function toFieldValue(question: JsonObject, answer: string): JsonValue {
 export function answersByQuestion(input: JsonObject | undefined, values: JsonObject): JsonObject {
   const answers = new Map<string, string>();
   for (const [index, question] of questionsOf(input).entries()) {
-    const chosen = [own(values, toId(index))].flat().filter((answer) => typeof answer === 'string');
-    if (chosen.length === 0) continue;
-    const labels = chosen.map((answer) => findLabel(question, answer) ?? answer);
+    const selections = [own(values, toId(index))].flat().filter((answer) => typeof answer === 'string');
+    if (selections.length === 0) continue;
+    const labels = selections.map((answer) => findLabel(question, answer) ?? answer);
     answers.set(ownString(question, 'question') ?? '', labels.join(', '));
   }
   return Object.fromEntries(answers);
@@ -164,10 +164,10 @@ function fieldType(type: unknown): 'number' | 'boolean' | 'string' {
 /** Keeps only the values that a form can hold: strings, numbers and booleans. */
 export function formAnswers(values: JsonObject | undefined): JsonObject {
   const fits = createIdBudget();
-  const simple = Object.entries(values ?? {}).filter(
+  const scalars = Object.entries(values ?? {}).filter(
     ([id, value]) => id !== '' && ['string', 'number', 'boolean'].includes(typeof value),
   );
-  return Object.fromEntries(simple.slice(0, MAX_FORM_ITEMS).filter(([id]) => fits(id)));
+  return Object.fromEntries(scalars.slice(0, MAX_FORM_ITEMS).filter(([id]) => fits(id)));
 }
 
 /**
@@ -212,6 +212,6 @@ export function answersByField(
 /** Returns the id of the choice with this mark, unless it's ambiguous. */
 function findChoice(field: JsonObject, mark: JsonValue | undefined): string | undefined {
   const ids = objects(own(field, 'choices')).map((choice) => own(choice, 'id') as string);
-  const found = ids.filter((id) => toMark(id) === mark);
-  return found.length === 1 ? found[0] : undefined;
+  const matches = ids.filter((id) => toMark(id) === mark);
+  return matches.length === 1 ? matches[0] : undefined;
 }

@@ -52,14 +52,14 @@ export function ownNumber(value: unknown, name: string): number {
 }
 
 /** Caps a percentage at 100. Returns undefined if it's negative or NaN. */
-export function checkPercent(percent: number): number | undefined {
+export function clampPercent(percent: number): number | undefined {
   return percent >= 0 ? Math.min(100, percent) : undefined;
 }
 
 /** Filters out limits with implausible values. */
-export function checkLimits(limits: readonly UsageLimit[]): UsageLimit[] {
-  return limits.flatMap(({ windowMs, usedPercent: given, resetsAt }) => {
-    const usedPercent = checkPercent(given);
+export function sanitizeLimits(limits: readonly UsageLimit[]): UsageLimit[] {
+  return limits.flatMap(({ windowMs, usedPercent: rawPercent, resetsAt }) => {
+    const usedPercent = clampPercent(rawPercent);
     const hasWindow = windowMs > 0 && windowMs <= MAX_WINDOW_MS;
     const hasReset = resetsAt > 0 && resetsAt < MAX_TIME_MS;
     if (usedPercent === undefined || !hasWindow || !hasReset) return [];

@@ -17,7 +17,7 @@ const TOKEN = /^[A-Za-z0-9][A-Za-z0-9._:/@[\]-]{0,127}$/;
 const RUN_ID = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 
 /** Detects tokens that look like secrets. Created lazily. */
-let secrets: Redactor | undefined;
+let secretDetector: Redactor | undefined;
 
 /**
  * Returns whether a value is safe to store as metadata: a short name, such as a model's, that
@@ -25,8 +25,8 @@ let secrets: Redactor | undefined;
  */
 export function isToken(value: unknown): value is string {
   if (typeof value !== 'string' || !TOKEN.test(value)) return false;
-  secrets ??= createRedactor({ pii: false });
-  return secrets.text(value) === value;
+  secretDetector ??= createRedactor({ pii: false });
+  return secretDetector.text(value) === value;
 }
 
 export function isRunId(value: unknown): value is string {
@@ -87,15 +87,15 @@ export interface PayloadNames {
 export function parseHookCall(payload: unknown, { session, hook }: PayloadNames = {}): HookCall {
   const members = createMemberReader(payload, '$', 'invalid-payload');
   // The copy has no inherited members, so `session` and `hook` can read it directly.
-  const plain = { ...(payload as object) };
+  const fields = { ...(payload as object) };
   const names = {
-    session_id: session ? session(plain) : own(plain, 'session_id'),
-    hook_event_name: hook ? hook(plain) : own(plain, 'hook_event_name'),
+    session_id: session ? session(fields) : own(fields, 'session_id'),
+    hook_event_name: hook ? hook(fields) : own(fields, 'hook_event_name'),
   };
-  const named = createMemberReader(names, '$', 'invalid-payload');
+  const nameReader = createMemberReader(names, '$', 'invalid-payload');
   return {
-    session: named.required('session_id'),
-    hook: named.required('hook_event_name'),
+    session: nameReader.required('session_id'),
+    hook: nameReader.required('hook_event_name'),
     ...members,
   };
 }

@@ -195,7 +195,7 @@ export function recordEvent(
   const payload = lowerCall(event, input, options);
   const hasDigests =
     context.isOversized !== true && (tool === undefined || !writesSecretFile(tool));
-  const hints = level === 'none' ? {} : { prompt, fields, marks: findMarks(input) };
+  const hints = level === 'none' ? {} : { prompt, fields, marks: createMarks(input) };
 
   return defined({
     type,
@@ -206,12 +206,12 @@ export function recordEvent(
     tool: type === 'tool.requested' ? undefined : recordTool(tool, { level, hasDigests }, options),
     ...hints,
     unless: event.unless,
-    endsCalls: onlyTrue(event.endsCalls),
-    hasBackgroundWork: onlyTrue(event.hasBackgroundWork),
-    isRepeated: onlyTrue(event.isRepeated),
-    isImplied: onlyTrue(event.isImplied),
+    endsCalls: trueOrUndefined(event.endsCalls),
+    hasBackgroundWork: trueOrUndefined(event.hasBackgroundWork),
+    isRepeated: trueOrUndefined(event.isRepeated),
+    isImplied: trueOrUndefined(event.isImplied),
     handsOverAt: event.handsOverAt,
-    outsideRun: onlyTrue(event.outsideRun),
+    outsideRun: trueOrUndefined(event.outsideRun),
   });
 }
 
@@ -257,12 +257,12 @@ function learnSecrets(
 ): void {
   if (vendorName(type) === 'run.usage') return;
   const isRedacted = ceilingOf({ ceiling, ceilings }, type) === 'redacted';
-  const kept = isRedacted && tool !== undefined ? withoutFiles(type, data, tool) : data;
-  if (!isRedacted || kept !== data) redactor.learn?.(data);
+  const storedData = isRedacted && tool !== undefined ? withoutFiles(type, data, tool) : data;
+  if (!isRedacted || storedData !== data) redactor.learn?.(data);
   if (![ceiling, ...Object.values(ceilings)].includes('redacted')) return;
 
   // `args_redacted` is a subset of `args`, and the other two are ids.
-  const { tool: _tool, message_id: _id, args_redacted: _args, ...content } = kept;
+  const { tool: _tool, message_id: _id, args_redacted: _args, ...content } = storedData;
   redactor.value(content);
   // We may have missed the start of the call, or its input may have changed since.
   if (tool !== undefined && type !== 'tool.requested') mayHaveSecret(tool.input, redactor);
@@ -307,14 +307,14 @@ function withoutDigests(payload: Payload): Payload {
 }
 
 /** Records omit flags that are false. */
-export function onlyTrue(flag: boolean | undefined): true | undefined {
+export function trueOrUndefined(flag: boolean | undefined): true | undefined {
   return flag === true ? true : undefined;
 }
 
 function withoutContent(fields: readonly JsonObject[]): readonly JsonObject[] {
   // `agent` can be empty, because `gateData` uses it only to make a prompt.
-  const shown = gateData('attention.requested', { fields }, 'metadata', { agent: '' });
-  return shown?.fields as readonly JsonObject[];
+  const metadata = gateData('attention.requested', { fields }, 'metadata', { agent: '' });
+  return metadata?.fields as readonly JsonObject[];
 }
 
 /** At `none`, neither digests nor call ids are kept. */
@@ -332,7 +332,7 @@ function recordTool(
 }
 
 /** Marks are only needed if an answer arrives without its form's fields. */
-function findMarks({ type, data, fields }: LowerInput): JsonObject | undefined {
+function createMarks({ type, data, fields }: LowerInput): JsonObject | undefined {
   if (type !== 'attention.answered' || fields !== undefined) return undefined;
   return answerMarks(own(own(data, 'answer'), 'values'));
 }
@@ -342,14 +342,14 @@ function buildData(
   type: string,
   { request, subagent }: CallContext,
 ): JsonObject {
-  const given = withoutUndefined(data) as JsonObject;
-  if (type === 'attention.requested') return { ...given, ...request };
-  if (tool === undefined || !type.startsWith('tool.')) return given;
+  const payload = withoutUndefined(data) as JsonObject;
+  if (type === 'attention.requested') return { ...payload, ...request };
+  if (tool === undefined || !type.startsWith('tool.')) return payload;
   return defined({
     tool: defined({ name: tool.name, call_id: tool.call }),
     args: type === 'tool.requested' ? tool.input : undefined,
     subagent,
-    ...given,
+    ...payload,
   });
 }
 

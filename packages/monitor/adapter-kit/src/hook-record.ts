@@ -14,7 +14,7 @@ import {
   type LowerInput,
   type LowerOptions,
   lowerPayload,
-  onlyTrue,
+  trueOrUndefined,
   type Payload,
   type RecordedEvent,
   VENDOR_LOWERING,
@@ -119,10 +119,10 @@ export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
   if (!Array.isArray(events) || events.length > MAX_RECORD_EVENTS) {
     return reject('$.events', `must be a list of at most ${MAX_RECORD_EVENTS}`);
   }
-  const endedCalls = onlyStrings(record.value('endedCalls'))?.slice(0, MAX_CALLS);
-  const lowering = { ...options, ceilings };
+  const endedCalls = filterStrings(record.value('endedCalls'))?.slice(0, MAX_CALLS);
+  const lowerOptions = { ...options, ceilings };
   const lowered = events.map((event: unknown, index) =>
-    parseEvent(event, `$.events[${index}]`, lowering),
+    parseEvent(event, `$.events[${index}]`, lowerOptions),
   );
 
   return defined({
@@ -135,13 +135,13 @@ export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
     key,
     ...ceilings,
     run,
-    ...parsePreview(record.object('preview'), { events: lowered, sent: events }, lowering),
+    ...parsePreview(record.object('preview'), { events: lowered, sent: events }, lowerOptions),
     endedCalls,
     process: record.identifier('process'),
   });
 }
 
-function onlyStrings(list: unknown): string[] | undefined {
+function filterStrings(list: unknown): string[] | undefined {
   return Array.isArray(list) ? list.filter((item: unknown) => typeof item === 'string') : undefined;
 }
 
@@ -158,21 +158,21 @@ function parseCeilings(record: MemberReader): Ceilings {
 
 // Excludes `control.*`, because commands and acks don't come from hooks (AEP-0004), and all but
 // three `attention.*` types.
-const TYPE = /^(?!control\.|attention\.(?!requested$|answered$|resolved$))[a-z0-9_.-]{1,256}$/;
+const HOOK_EVENT_TYPE = /^(?!control\.|attention\.(?!requested$|answered$|resolved$))[a-z0-9_.-]{1,256}$/;
 
 function parseEvent(value: unknown, path: string, options: LowerOptions): RecordedEvent {
   const event = createStrictReader(value, path, EVENT_MEMBERS);
   const type = event.required('type');
   // The project decides which agents may read a session, and any agent can pose as a hook.
-  if (!TYPE.test(type) || vendorName(type) === 'session.project') {
+  if (!HOOK_EVENT_TYPE.test(type) || vendorName(type) === 'session.project') {
     return reject(`${path}.type`, 'must be a type that hooks can report');
   }
 
   const subject = event.identifier('subject');
   const prompt = event.text('prompt');
   const tool = parseTool(event.object('tool'), `${path}.tool`);
-  const givenFields = event.value('fields');
-  const fields = Array.isArray(givenFields) ? objects(givenFields, MAX_FORM_ITEMS) : undefined;
+  const rawFields = event.value('fields');
+  const fields = Array.isArray(rawFields) ? objects(rawFields, MAX_FORM_ITEMS) : undefined;
   const data = event.object('data') ?? {};
   const capture = parseLevel(event, 'capture', path);
 
@@ -185,13 +185,13 @@ function parseEvent(value: unknown, path: string, options: LowerOptions): Record
     prompt,
     fields,
     marks: event.object('marks'),
-    unless: onlyStrings(event.value('unless')),
-    endsCalls: onlyTrue(event.flag('endsCalls')),
-    hasBackgroundWork: onlyTrue(event.flag('hasBackgroundWork')),
-    isRepeated: onlyTrue(event.flag('isRepeated')),
-    isImplied: onlyTrue(event.flag('isImplied')),
+    unless: filterStrings(event.value('unless')),
+    endsCalls: trueOrUndefined(event.flag('endsCalls')),
+    hasBackgroundWork: trueOrUndefined(event.flag('hasBackgroundWork')),
+    isRepeated: trueOrUndefined(event.flag('isRepeated')),
+    isImplied: trueOrUndefined(event.flag('isImplied')),
     handsOverAt: event.identifier('handsOverAt'),
-    outsideRun: onlyTrue(event.flag('outsideRun')),
+    outsideRun: trueOrUndefined(event.flag('outsideRun')),
   });
 }
 
@@ -221,20 +221,20 @@ function lowerAgain(input: LowerInput, capture: Capture, options: LowerOptions):
   if (level === capture && level !== 'redacted') return { capture, data };
   // Vendor types have no schema to say which fields are content, so above `metadata` they all are.
   if (type.startsWith('x.')) return lowerContent(data, level, options);
-  const shown = lowerPayload(input, level, options);
+  const payload = lowerPayload(input, level, options);
   // Keep the original digests, because the content may have been truncated since.
   const digests = Object.entries(data).filter(
     ([name, value]) => name.endsWith('_digest') && typeof value === 'string' && DIGEST.test(value),
   );
-  if (digests.length === 0) return shown;
+  if (digests.length === 0) return payload;
 
   // The content may include a secret that the sender didn't know about.
-  const redacted = level === 'redacted' ? shown.data : undefined;
-  const all = Object.entries({ ...shown.data, ...Object.fromEntries(digests) });
-  const kept = mayHaveSecret(data, options.redactor, redacted)
-    ? all.filter(([name]) => !name.endsWith('_digest'))
-    : all;
-  return { ...shown, data: Object.fromEntries(kept) };
+  const redacted = level === 'redacted' ? payload.data : undefined;
+  const entries = Object.entries({ ...payload.data, ...Object.fromEntries(digests) });
+  const safeEntries = mayHaveSecret(data, options.redactor, redacted)
+    ? entries.filter(([name]) => !name.endsWith('_digest'))
+    : entries;
+  return { ...payload, data: Object.fromEntries(safeEntries) };
 }
 
 function parseLevel(members: MemberReader, name: string, path: string): Capture {

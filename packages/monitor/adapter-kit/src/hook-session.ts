@@ -33,7 +33,7 @@ const MAX_REMEMBERED = 1000;
  * Identical `session.started` Events this close together are duplicates. Timing is the only clue:
  * starts have no id, and a killed agent restarts its session without ending it.
  */
-const SAME_START_MS = 5000;
+const DUPLICATE_START_MS = 5000;
 
 /** The components of a session's `source`. */
 type SessionNames = Readonly<Record<'host' | 'agent' | 'session', string>>;
@@ -94,19 +94,19 @@ export class HookSession extends SessionState {
   earlyEnd: { readonly event: RecordedEvent; readonly time: number } | undefined;
   readonly #names: SessionNames;
   /** The last `session.started`, until a run or the session ends. */
-  #start: { readonly time: number; readonly digest: string } | undefined;
+  #lastStart: { readonly time: number; readonly digest: string } | undefined;
   /** Digest of the latest prompt. */
-  #prompt: string | undefined;
+  #promptDigest: string | undefined;
   /** Digest of the session's name. */
-  #name: string | undefined;
+  #nameDigest: string | undefined;
   /** Open calls made by the main agent rather than a subagent. */
-  readonly #ownCalls = new WeakSet<OpenCall>();
-  readonly #asked = new WeakMap<OpenRequest, RequestFacts>();
+  readonly #mainAgentCalls = new WeakSet<OpenCall>();
+  readonly #requestFacts = new WeakMap<OpenRequest, RequestFacts>();
   readonly #startedAt = new WeakMap<OpenCall, number>();
   /** Start times of calls that began while no request was open. Reset by the next request. */
   #calledAt = new WeakMap<OpenCall, number>();
   /** The command that asked to cancel a run. */
-  #cancel: { readonly run: string | undefined; readonly command: string | undefined } | undefined;
+  #cancelRequest: { readonly run: string | undefined; readonly command: string | undefined } | undefined;
   #epoch = 0;
   #nextSeq = 0;
 
@@ -179,7 +179,7 @@ export class HookSession extends SessionState {
     if (call === undefined) return;
     this.#startedAt.set(call, time);
     if (this.openRequests.size === 0) this.#calledAt.set(call, time);
-    if (data !== undefined && data.subagent === undefined) this.#ownCalls.add(call);
+    if (data !== undefined && data.subagent === undefined) this.#mainAgentCalls.add(call);
   }
 
   /** Must run before `apply`, while the answered request is still open. */
@@ -192,35 +192,35 @@ export class HookSession extends SessionState {
   }
 
   /** Returns when an open call started, in milliseconds since 1970. */
-  startOf(call: OpenCall): number {
+  callStartTime(call: OpenCall): number {
     return this.#startedAt.get(call) ?? 0;
   }
 
   #trackRequest({ id, data, cause = '' }: AepEvent, askedAt: number): void {
     const request = this.openRequests.get(id);
-    if (request === undefined || this.#asked.has(request)) return;
+    if (request === undefined || this.#requestFacts.has(request)) return;
     // Without data, we can't assume that the terminal is showing the request.
     const isHeldBack = data === undefined || data.expires_at !== undefined;
     const call = this.calls.get(cause);
     const calledAt = call === undefined ? undefined : this.#calledAt.get(call);
-    this.#asked.set(request, { askedAt, isHeldBack, callId: call?.callId, calledAt });
+    this.#requestFacts.set(request, { askedAt, isHeldBack, callId: call?.callId, calledAt });
     this.#calledAt = new WeakMap();
   }
 
   /** Returns when and how an open request was asked. */
-  describeRequest(request: OpenRequest): RequestFacts {
-    return this.#asked.get(request) ?? { askedAt: this.lastAt, isHeldBack: true };
+  getRequestFacts(request: OpenRequest): RequestFacts {
+    return this.#requestFacts.get(request) ?? { askedAt: this.lastAt, isHeldBack: true };
   }
 
   #trackPrompt({ type, run = '', subject, data }: AepEvent): void {
     if (type === 'run.started' || vendorName(type) === 'run.prompt') {
       const prompt = ownString(data, 'prompt');
-      this.#prompt = digest(prompt ?? '');
+      this.#promptDigest = digest(prompt ?? '');
       if (subject === UNANNOUNCED && prompt === undefined) this.runsWithoutPrompt.set(run, true);
       else this.runsWithoutPrompt.delete(run);
     }
     if (vendorName(type) === 'message.submitted') {
-      this.#prompt = digest(ownString(data, 'text') ?? '');
+      this.#promptDigest = digest(ownString(data, 'text') ?? '');
     }
   }
 
@@ -233,13 +233,13 @@ export class HookSession extends SessionState {
   }
 
   #trackCancel({ run, cause, data }: AepEvent): void {
-    this.#cancel = data?.phase === 'cancelling' ? { run, command: cause } : undefined;
+    this.#cancelRequest = data?.phase === 'cancelling' ? { run, command: cause } : undefined;
   }
 
   /** A run cancelled by a command cites that command as its cause (AEP-0004 §6). */
   #findCause(type: string, { run, cause }: Placement): string | undefined {
-    const isOutcome = type === 'run.cancelled' && run === this.#cancel?.run;
-    return (isOutcome ? this.#cancel?.command : undefined) ?? cause;
+    const isOutcome = type === 'run.cancelled' && run === this.#cancelRequest?.run;
+    return (isOutcome ? this.#cancelRequest?.command : undefined) ?? cause;
   }
 
   #trackLifecycle(event: AepEvent, time: number): void {
@@ -251,9 +251,9 @@ export class HookSession extends SessionState {
     if (isActivity) this.resumed = this.ended;
     if (isEnd) this.resumed = false;
 
-    if (vendorName(type) === 'session.named') this.#name = dataDigest(event);
-    if (type === 'session.started') this.#start = { time, digest: dataDigest(event) };
-    if (isEnd || RUN_ENDS.has(type)) this.#start = undefined;
+    if (vendorName(type) === 'session.named') this.#nameDigest = dataDigest(event);
+    if (type === 'session.started') this.#lastStart = { time, digest: dataDigest(event) };
+    if (isEnd || RUN_ENDS.has(type)) this.#lastStart = undefined;
   }
 
   #trackRun({ type, id, run, subject }: AepEvent, time: number): void {
@@ -343,12 +343,12 @@ export class HookSession extends SessionState {
   isDuplicate(event: EventInfo, time: number): boolean {
     // If the name was stripped, there's nothing to store.
     if (vendorName(event.type) === 'session.named') {
-      return event.data === undefined || this.#name === dataDigest(event);
+      return event.data === undefined || this.#nameDigest === dataDigest(event);
     }
     if (event.type === 'session.started') {
       return (
-        this.#start?.digest === dataDigest(event) &&
-        Math.abs(time - this.#start.time) <= SAME_START_MS
+        this.#lastStart?.digest === dataDigest(event) &&
+        Math.abs(time - this.#lastStart.time) <= DUPLICATE_START_MS
       );
     }
     // A unit is something with a start and an end, such as a run or a call. `findUnit` returns its
@@ -366,39 +366,39 @@ export class HookSession extends SessionState {
     { name, call, input }: NonNullable<RecordedEvent['tool']>,
     { preferUnasked = false }: { readonly preferUnasked?: boolean } = {},
   ): OpenCall | undefined {
-    const open = [...this.calls.values()];
-    const named = call === undefined ? undefined : open.findLast(({ callId }) => callId === call);
-    if (named !== undefined) return named;
+    const openCalls = [...this.calls.values()];
+    const idMatch = call === undefined ? undefined : openCalls.findLast(({ callId }) => callId === call);
+    if (idMatch !== undefined) return idMatch;
 
     // At the `none` level there are no digests, so only names can be compared.
-    const agree = (one?: string, other?: string): boolean =>
+    const isCompatible = (one?: string, other?: string): boolean =>
       one === undefined || other === undefined || one === other;
-    const possible = open.filter(
-      (other) => other.name === name && agree(other.callId, call) && agree(other.digest, input),
+    const candidates = openCalls.filter(
+      (other) => other.name === name && isCompatible(other.callId, call) && isCompatible(other.digest, input),
     );
     // An input containing a secret has no digest either, which sets it apart from those that do.
-    const exact = possible.filter((other) => other.digest === input);
-    const alike = exact.length > 0 ? exact : possible;
-    const alive = alike.filter(({ unfinished }) => !unfinished);
-    const unasked = preferUnasked
-      ? alive.find(({ id }) => this.requestsAbout(id).length === 0)
+    const digestMatches = candidates.filter((other) => other.digest === input);
+    const matches = digestMatches.length > 0 ? digestMatches : candidates;
+    const activeCalls = matches.filter(({ unfinished }) => !unfinished);
+    const callWithoutRequest = preferUnasked
+      ? activeCalls.find(({ id }) => this.requestsForCall(id).length === 0)
       : undefined;
-    return unasked ?? alive[0] ?? alike[0];
+    return callWithoutRequest ?? activeCalls[0] ?? matches[0];
   }
 
   isLatestPrompt(text: string): boolean {
-    return this.#prompt === digest(text);
+    return this.#promptDigest === digest(text);
   }
 
   /** Returns the open requests for the main agent's in-flight calls. */
-  ownRequests(): readonly OpenRequest[] {
+  mainAgentRequests(): readonly OpenRequest[] {
     return this.requests().filter((request) => {
       const call = this.calls.get(request.call ?? '');
-      return call !== undefined && this.#ownCalls.has(call);
+      return call !== undefined && this.#mainAgentCalls.has(call);
     });
   }
 
-  requestsAbout(call: string): readonly OpenRequest[] {
+  requestsForCall(call: string): readonly OpenRequest[] {
     return this.requests().filter((request) => request.call === call);
   }
 }

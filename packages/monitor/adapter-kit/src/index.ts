@@ -137,7 +137,7 @@ export type {
   Subject,
 } from './agent-info.js';
 export { parseAllowRules } from './allow-rules.js';
-export { checkLimits, checkPercent, ownNumber } from './gauges.js';
+export { sanitizeLimits, clampPercent, ownNumber } from './gauges.js';
 export type { Gauges, PromptCache, ReadStatusLine, UsageLimit } from './gauges.js';
 export { denyCall, END_TURN, MAX_PAUSE_S, STEERING, STOP_REASON } from './steering.js';
 export type {

@@ -19,13 +19,13 @@ import { EventWriter, type InferredAttributes, type LinkOptions } from './event-
 import { BY_RULE, type Payload, type RecordedEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 import { dataDigest, type HookSession } from './hook-session.js';
-import { answerTo, RequestLinker } from './link-requests.js';
+import { buildAnswer, RequestLinker } from './link-requests.js';
 import { BACKGROUND, CRASHED, UNANNOUNCED } from './run-events.js';
 
 /** A prompt carried over into a new session can predate that session by this much. */
 const FIRST_PROMPT_LEAD_MS = 10_000;
 /** Events of these types are pointless once their content is stripped. */
-const ONLY_CONTENT = new Set<VendorName | undefined>([
+const CONTENT_ONLY_TYPES = new Set<VendorName | undefined>([
   'message.replied',
   'tool.diffs',
   'tool.exited',
@@ -69,10 +69,10 @@ export class Linker {
   add(event: RecordedEvent): void {
     const { type } = event;
     if (type.startsWith('run.') && this.#isImportedRun() && !this.#isLatePrompt(event)) return;
-    if (ONLY_CONTENT.has(vendorName(type)) && event.data === undefined) return;
+    if (CONTENT_ONLY_TYPES.has(vendorName(type)) && event.data === undefined) return;
     if (this.#revealsRun(event)) this.#inferRun();
 
-    if (type === 'run.started') this.#takePrompt(event);
+    if (type === 'run.started') this.#handlePrompt(event);
     else if (RUN_ENDS.has(type)) this.#endRun(event);
     else if (type === 'session.ended') this.#endSession(event);
     else if (isEndOfCalls(event)) this.#markAllUnfinished();
@@ -81,8 +81,8 @@ export class Linker {
     if (type === 'session.compacted') this.#endCompaction();
 
     // If too many calls are open, give up on the oldest.
-    const overdue = this.#session.overdueCall();
-    if (overdue !== undefined) this.#markUnfinished(overdue);
+    const overdueCall = this.#session.overdueCall();
+    if (overdueCall !== undefined) this.#markUnfinished(overdueCall);
   }
 
   /** Closes tool calls by id. No other hook reports the end of a call that the user denied. */
@@ -91,7 +91,7 @@ export class Linker {
       // Only the id is known, so a match by name does not count.
       const call = this.#session.findCall({ name: '', call: id });
       if (call?.callId !== id) continue;
-      for (const request of this.#session.requestsAbout(call.id)) {
+      for (const request of this.#session.requestsForCall(call.id)) {
         this.requests.closeAsNotRun(request);
       }
       this.#abandon(call);
@@ -176,12 +176,12 @@ export class Linker {
     const { unannouncedRuns, namedRuns } = this.#options;
     if (!unannouncedRuns || namedRuns || run === undefined) return false;
     // Without data, we can't rule out a subagent.
-    const isOwnCall =
+    const isMainAgentCall =
       type === 'tool.requested' && data !== undefined && data.subagent === undefined;
     // If the first thing we see is the end of a run, don't invent a start for it.
     const isEnd =
       (type === 'run.finished' || type === 'run.failed') && this.#session.boundaryAt > 0;
-    return (isOwnCall || isEnd) && this.#session.isNewRun(run);
+    return (isMainAgentCall || isEnd) && this.#session.isNewRun(run);
   }
 
   #inferRun(): void {
@@ -194,7 +194,7 @@ export class Linker {
   }
 
   /** Handles a prompt, which doesn't always start a run. */
-  #takePrompt(event: RecordedEvent): void {
+  #handlePrompt(event: RecordedEvent): void {
     const { run } = this.#record;
     if (this.#isLatePrompt(event)) this.#emitPrompt('run.prompt', 'prompt', event, run);
     else if (run !== undefined && this.#isOldPrompt(event, run)) return;
@@ -289,10 +289,10 @@ export class Linker {
     const run =
       this.#writer.exactRun() ?? this.#session.run?.id ?? this.#writer.namedRunUnlessEnded();
     if (run === undefined || this.#session.hasEnded(run)) {
-      const { run: named, time } = this.#record;
-      if (named === undefined) this.#session.earlyEnd = { event, time };
+      const { run: reportedRun, time } = this.#record;
+      if (reportedRun === undefined) this.#session.earlyEnd = { event, time };
       // We missed the start of this turn, but its dialogs are gone regardless.
-      if (run === undefined) this.#closeOwnRequests();
+      if (run === undefined) this.#closeMainAgentRequests();
       this.#addLateAnswer(event);
     } else {
       this.#endKnownRun(event, run);
@@ -300,21 +300,21 @@ export class Linker {
   }
 
   #endKnownRun(event: RecordedEvent, run: string): void {
-    const open = this.#session.run;
+    const openRun = this.#session.run;
     // Esc interrupted work outside of any run, such as the user's own shell command.
     if (event.type === 'run.cancelled' && !this.#session.hasMentioned(run)) return;
-    const isOpen = open?.id === run;
-    if (isOpen && event.type !== 'run.cancelled') this.#closeOwnRequests();
+    const isOpen = openRun?.id === run;
+    if (isOpen && event.type !== 'run.cancelled') this.#closeMainAgentRequests();
     if (isOpen && this.#proposeEnd(event, run)) return;
     // The end of another run says nothing about what is open in this one.
-    if (open === undefined || isOpen) this.#closeWithRun(event);
-    this.#writer.emit(event, { run, cause: isOpen ? open.event : undefined });
+    if (openRun === undefined || isOpen) this.#closeWithRun(event);
+    this.#writer.emit(event, { run, cause: isOpen ? openRun.event : undefined });
   }
 
   /** A stopped agent shows no dialogs for its own calls, even if subagents are still working. */
-  #closeOwnRequests(): void {
+  #closeMainAgentRequests(): void {
     if (this.#options.unmarkedSubagents) return;
-    for (const request of this.#session.ownRequests()) this.requests.closeAsNotRun(request);
+    for (const request of this.#session.mainAgentRequests()) this.requests.closeAsNotRun(request);
   }
 
   /** Returns true if the end was stored as a proposal, to be confirmed later. */
@@ -365,7 +365,7 @@ export class Linker {
       const isWithoutCall = request.call === undefined && request.memory.kind === 'permission';
       if (!endsCalls && !isWithoutCall) continue;
       if (end.type !== 'run.cancelled') this.requests.closeAsNotRun(request);
-      else if (this.#isRefused(request)) this.requests.settle(request, answerTo(request, 'deny'));
+      else if (this.#isRefused(request)) this.requests.settle(request, buildAnswer(request, 'deny'));
       // The user may have allowed the call in the terminal and then interrupted it.
       else this.requests.dismiss(request);
     }
@@ -376,7 +376,7 @@ export class Linker {
   #isRefused(request: OpenRequest): boolean {
     const { commands, watchedTools } = this.#options;
     const { id, subject = '' } = request.memory;
-    const { callId, isHeldBack } = this.#session.describeRequest(request);
+    const { callId, isHeldBack } = this.#session.getRequestFacts(request);
     if (commands === undefined || callId === undefined || isHeldBack) return false;
     if (!watchedTools.includes(subject) || this.#session.sentAnswers.has(id)) return false;
     return commands.every(({ value }) => value !== callId);
@@ -399,8 +399,8 @@ export class Linker {
     const { run } = this.#session;
     const call = this.#session.openCalls().findLast(({ name }) => name === handsOverAt);
     if (run === undefined || call === undefined) return;
-    for (const request of this.#session.requestsAbout(call.id)) {
-      this.requests.settle(request, answerTo(request, 'allow'));
+    for (const request of this.#session.requestsForCall(call.id)) {
+      this.requests.settle(request, buildAnswer(request, 'allow'));
     }
     const { id, name, callId } = call;
     const data = { tool: defined({ name, call_id: callId }) };
@@ -411,11 +411,11 @@ export class Linker {
   #endCall(event: RecordedEvent): void {
     const call = this.#writer.findCall(event);
     const run = call?.run ?? this.#writer.findRun(event);
-    for (const request of this.requests.findAbout(event, call)) {
+    for (const request of this.requests.findForCall(event, call)) {
       // One of the agent's rules denied the call, without involving the user.
       if (event.type === 'tool.denied') this.requests.dismiss(request, 'auto', run);
       // If the tool ran, it must have been allowed.
-      else this.requests.settle(request, answerTo(request, 'allow'), { run });
+      else this.requests.settle(request, buildAnswer(request, 'allow'), { run });
     }
     this.#writer.emit(event, { run, cause: call?.id });
   }
@@ -428,13 +428,13 @@ export class Linker {
     const call = this.#writer.findCall(event);
     if (call !== undefined && this.#isLaterCall(call, event)) return;
     const option = ownString(own(event.data, 'answer'), 'option');
-    const [request] = this.requests.findAbout(event, call);
+    const [request] = this.requests.findForCall(event, call);
     if (option === 'deny') {
       this.#deny(event, call, request);
       return;
     }
     if (request !== undefined) {
-      this.requests.settle(request, answerTo(request, option), { run: call?.run });
+      this.requests.settle(request, buildAnswer(request, option), { run: call?.run });
     }
     if (call === undefined || call.unfinished) return;
     // Without a request or a digest, only the tool name matched, so it could be another call.
@@ -454,7 +454,7 @@ export class Linker {
       if (isByRule) this.requests.closeAsNotRun(request, 'auto');
       // A denied form has no answer, and so must not confirm the values that were sent.
       else if (isForm) this.requests.dismiss(request, 'dismissed', call?.run);
-      else this.requests.settle(request, answerTo(request, 'deny', reason), attributes);
+      else this.requests.settle(request, buildAnswer(request, 'deny', reason), attributes);
     }
     if (call === undefined) return;
     if (!(isByRule && this.#session.denials.has(call))) this.#markDenied(call, reason, capture);
@@ -485,7 +485,7 @@ export class Linker {
   /** A transcript is read again after a restart. By then, the agent may have repeated a call. */
   #isLaterCall(call: OpenCall, { tool }: RecordedEvent): boolean {
     const isGuessed = tool?.call === undefined && call.callId !== undefined;
-    return isGuessed && this.#session.startOf(call) > this.#record.time;
+    return isGuessed && this.#session.callStartTime(call) > this.#record.time;
   }
 
   #markAllUnfinished(): void {
@@ -498,10 +498,10 @@ export class Linker {
   }
 
   /** Records a denial or its reason, unless an answer already has. */
-  #markDenied(call: OpenCall, given: string | undefined, capture: Payload['capture']): void {
+  #markDenied(call: OpenCall, rawReason: string | undefined, capture: Payload['capture']): void {
     const type = this.#writer.vendorType('tool.status');
     const isAllowed = captureRank(ceilingOf(this.#record, type)) >= captureRank(capture);
-    const reason = isAllowed ? given : undefined;
+    const reason = isAllowed ? rawReason : undefined;
     const hasReason = this.#session.denials.get(call);
     if (hasReason === true || (hasReason === false && reason === undefined)) return;
 

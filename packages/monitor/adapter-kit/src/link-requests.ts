@@ -43,7 +43,7 @@ export class RequestLinker {
    *   this way.
    */
   open(event: RecordedEvent): void {
-    if (this.#isNeedlessReminder(event)) return;
+    if (this.#isRedundantReminder(event)) return;
     const { tool, subject } = event;
     const isReminder = event.unless !== undefined;
     const isBare = !isReminder && tool === undefined && subject === undefined;
@@ -72,7 +72,7 @@ export class RequestLinker {
   #isDuplicateRequest(event: RecordedEvent, call: OpenCall | undefined): boolean {
     if (event.data === undefined) return false;
     if (event.tool !== undefined && call === undefined) return false;
-    return this.#session.requests().some((open) => open.call === call?.id && asksSame(open, event));
+    return this.#session.requests().some((open) => open.call === call?.id && isSameRequest(open, event));
   }
 
   /** `unless` isn't stored, so any open request with neither call nor subject is a reminder. */
@@ -86,7 +86,7 @@ export class RequestLinker {
   }
 
   /** Returns whether a reminder's dialog is already open, or was just answered. */
-  #isNeedlessReminder({ unless = [] }: RecordedEvent): boolean {
+  #isRedundantReminder({ unless = [] }: RecordedEvent): boolean {
     if (this.#session.requests().some(({ memory }) => unless.includes(memory.kind))) return true;
     return (
       unless.includes('permission') &&
@@ -98,8 +98,8 @@ export class RequestLinker {
    * Returns a call's open requests. In case the agent asked before reporting the call, falls back
    * to an unambiguous request for the same tool.
    */
-  findAbout({ tool }: RecordedEvent, call: OpenCall | undefined): readonly OpenRequest[] {
-    const linked = call === undefined ? [] : this.#session.requestsAbout(call.id);
+  findForCall({ tool }: RecordedEvent, call: OpenCall | undefined): readonly OpenRequest[] {
+    const linked = call === undefined ? [] : this.#session.requestsForCall(call.id);
     if (linked.length > 0) return linked;
     const unlinked = this.#session
       .requests()
@@ -122,7 +122,7 @@ export class RequestLinker {
         ? this.#session
             .requests()
             .findLast((open) => open.call === undefined && open.memory.subject === subject)
-        : this.findAbout(event, call).find(({ memory }) => memory.kind === 'form');
+        : this.findForCall(event, call).find(({ memory }) => memory.kind === 'form');
     if (request === undefined) return;
     const run = call?.run ?? this.#writer.findRun(event);
     if (type === 'attention.resolved') {
@@ -131,9 +131,9 @@ export class RequestLinker {
     }
 
     const { fields = [] } = request.memory;
-    const given = own(own(event.data, 'answer'), 'values');
+    const reportedValues = own(own(event.data, 'answer'), 'values');
     // The chosen strings may have been stripped from the record, so recover them from their marks.
-    const values = marks === undefined ? given : answersByField(fields, given, marks);
+    const values = marks === undefined ? reportedValues : answersByField(fields, reportedValues, marks);
     const data = {
       ...event.data,
       answer: isObject(values) && Object.keys(values).length > 0 ? { values } : {},
@@ -209,7 +209,7 @@ export class RequestLinker {
 /**
  * Builds the `answer` for an option. Forms and input requests have no options, so theirs is empty.
  */
-export function answerTo(
+export function buildAnswer(
   { memory: { kind } }: OpenRequest,
   option: string | undefined,
   text?: string,
@@ -218,7 +218,7 @@ export function answerTo(
   return isEmpty ? {} : defined({ option, text });
 }
 
-function asksSame({ memory, prompt }: OpenRequest, event: RecordedEvent): boolean {
+function isSameRequest({ memory, prompt }: OpenRequest, event: RecordedEvent): boolean {
   const { kind, subject, fields } = toRequestMemory(event);
   return (
     memory.kind === kind &&

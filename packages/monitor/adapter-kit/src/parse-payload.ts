@@ -43,18 +43,18 @@ const MAYBE_LARGE_NUMBER = /[[:,]\s*-?\d(?:\d{15}|[\d.]*[eE])/;
 export function parsePayload(payload: string | Uint8Array): unknown {
   const text = typeof payload === 'string' ? payload : decode(payload);
   const isOversized = !isWithinLimits(text);
-  const kept = isOversized ? withoutLargeParts(text) : text;
-  if (isOversized && !isWithinLimits(kept)) {
+  const json = isOversized ? withoutLargeParts(text) : text;
+  if (isOversized && !isWithinLimits(json)) {
     throw new AdapterError('invalid-payload', '$', 'has too many members');
   }
 
   // Discard parser errors, because they quote the payload.
-  const whole = ignoreErrors(() => parse(kept));
+  const intactValue = ignoreErrors(() => parse(json));
   // Valid JSON has tabs and line breaks only between values, so replacing them with spaces is safe.
-  const repair = (): unknown => parse(withoutCutMember(kept.replace(/\p{Cc}/gu, ' ')));
-  const value = whole === undefined ? ignoreErrors(repair) : whole;
+  const repair = (): unknown => parse(closeTruncatedJson(json.replace(/\p{Cc}/gu, ' ')));
+  const value = intactValue === undefined ? ignoreErrors(repair) : intactValue;
   if (value === undefined) throw new AdapterError('invalid-payload', '$', 'must be JSON');
-  if (value instanceof Object && (isOversized || whole === undefined)) {
+  if (value instanceof Object && (isOversized || intactValue === undefined)) {
     damages.set(value, isOversized ? 'oversized' : 'repaired');
   }
   return value;
@@ -84,29 +84,29 @@ interface Container {
 
 /** Replaces the innermost lists and objects that are too large or too deep, but never the root. */
 function withoutLargeParts(text: string): string {
-  const omitted: (readonly [start: number, end: number])[] = [];
-  const open: Container[] = [];
+  const omittedRanges: (readonly [start: number, end: number])[] = [];
+  const stack: Container[] = [];
   let depth = 0;
 
   function close(end: number): void {
-    const { start = 0, omittedBefore = 0, values = 0 } = open.pop() ?? {};
-    const parent = open.at(-1);
+    const { start = 0, omittedBefore = 0, values = 0 } = stack.pop() ?? {};
+    const parent = stack.at(-1);
     if (parent === undefined) return;
-    if (values > MAX_KEPT_VALUES) omitted.splice(omittedBefore, Infinity, [start, end]);
+    if (values > MAX_KEPT_VALUES) omittedRanges.splice(omittedBefore, Infinity, [start, end]);
     else parent.values += values;
   }
 
-  for (let at = 0; at < text.length; at += 1) {
-    const character = text[at];
-    const current = open.at(-1);
+  for (let offset = 0; offset < text.length; offset += 1) {
+    const character = text[offset];
+    const current = stack.at(-1);
     if (character === '"') {
-      at = endOfString(text, at);
+      offset = endOfString(text, offset);
     } else if (character === '{' || character === '[') {
       depth += 1;
-      const container = { start: at, omittedBefore: omitted.length, values: 1 };
-      if (depth <= MAX_KEPT_DEPTH) open.push(container);
+      const container = { start: offset, omittedBefore: omittedRanges.length, values: 1 };
+      if (depth <= MAX_KEPT_DEPTH) stack.push(container);
     } else if (character === '}' || character === ']') {
-      if (depth <= MAX_KEPT_DEPTH) close(at + 1);
+      if (depth <= MAX_KEPT_DEPTH) close(offset + 1);
       depth = Math.max(0, depth - 1);
     }
     if (current === undefined) continue;
@@ -114,10 +114,10 @@ function withoutLargeParts(text: string): string {
     else if (character === ',') current.values += 1;
   }
   // The text may be cut off inside the part that made it too large.
-  while (open.length > 1) close(text.length);
+  while (stack.length > 1) close(text.length);
 
-  const kept = omitted.map(([start], index) => text.slice(omitted[index - 1]?.[1] ?? 0, start));
-  return [...kept, text.slice(omitted.at(-1)?.[1] ?? 0)].join(OMITTED);
+  const segments = omittedRanges.map(([start], index) => text.slice(omittedRanges[index - 1]?.[1] ?? 0, start));
+  return [...segments, text.slice(omittedRanges.at(-1)?.[1] ?? 0)].join(OMITTED);
 }
 
 /**
@@ -140,19 +140,19 @@ function parse(text: string): unknown {
 }
 
 /** Trims JSON to its last complete value, and closes any open arrays and objects. */
-function withoutCutMember(text: string): string {
-  const closing: string[] = [];
+function closeTruncatedJson(text: string): string {
+  const closers: string[] = [];
   let end = 0;
-  for (let at = 0; at < text.length; at += 1) {
-    const character = text.charAt(at);
-    if (character === '"') at = endOfString(text, at);
+  for (let offset = 0; offset < text.length; offset += 1) {
+    const character = text.charAt(offset);
+    if (character === '"') offset = endOfString(text, offset);
     if (!',{}[]'.includes(character)) continue;
-    if (character === '{') closing.push('}');
-    if (character === '[') closing.push(']');
-    if (character === '}' || character === ']') closing.pop();
-    end = character === ',' ? at : at + 1;
+    if (character === '{') closers.push('}');
+    if (character === '[') closers.push(']');
+    if (character === '}' || character === ']') closers.pop();
+    end = character === ',' ? offset : offset + 1;
   }
-  return text.slice(0, end) + closing.reverse().join('');
+  return text.slice(0, end) + closers.reverse().join('');
 }
 
 /**

@@ -47,10 +47,10 @@ const REQUEST_HEADING = '\n## My request for Codex:';
  */
 export function promptEvent(text: string | undefined): HookEvent {
   if (text === undefined) return { type: 'run.started', data: { trigger: 'user' } };
-  const summary = findNotice(cutLeadingTags(text));
+  const summary = findNotice(stripLeadingTags(text));
   if (summary === NOTE_SUMMARY) return noteEvent(text);
   if (summary !== undefined) return noticeEvent(summary);
-  const prompt = removeMarkup(text);
+  const prompt = extractUserText(text);
   const isReminder = prompt === '' && CONTEXT_START.test(text) && !EDITOR_START.test(text);
   return isReminder
     ? unpromptedEvent()
@@ -88,7 +88,7 @@ export function unannouncedPromptEvent(text: string): HookEvent {
 
 /** Returns the Event for a prompt that the agent picked up mid-turn. */
 export function addedPromptEvent(agent: string, text: string): HookEvent {
-  const data = { text: removeMarkup(text) };
+  const data = { text: extractUserText(text) };
   return { ...vendorEvent(agent, 'message.submitted', data), isContent: true };
 }
 
@@ -101,45 +101,45 @@ export function noticeEvent(text = ''): HookEvent {
 }
 
 function noteEvent(text: string): HookEvent {
-  const words = text.split(NOTE_INTRODUCTION).slice(1).join(NOTE_INTRODUCTION);
-  const note = words
+  const body = text.split(NOTE_INTRODUCTION).slice(1).join(NOTE_INTRODUCTION);
+  const note = body
     .trim()
     .replace(/<\/system-reminder>$/, '')
     .trimEnd();
   return { type: 'run.started', data: { trigger: 'user', prompt: `Your note: ${note}` } };
 }
 
-function removeMarkup(text: string): string {
-  const [request = ''] = cutHeadings(cutLeadingTags(text)).split(REFERENCED_FILES, 1);
-  const typed = cutTrailingTags(request).replace(PASTE_TAG, '').replace(SKILL, '/skill:$1');
-  return typed === text ? text : typed.trim();
+function extractUserText(text: string): string {
+  const [request = ''] = stripContextHeadings(stripLeadingTags(text)).split(REFERENCED_FILES, 1);
+  const userText = stripTrailingTags(request).replace(PASTE_TAG, '').replace(SKILL, '/skill:$1');
+  return userText === text ? text : userText.trim();
 }
 
 /** Leaves the text alone if the closing heading is missing, or nothing follows it. */
-function cutHeadings(text: string): string {
-  const at = CONTEXT_HEADING.test(text) ? text.indexOf(REQUEST_HEADING) : -1;
-  const request = at < 0 ? '' : text.slice(at + REQUEST_HEADING.length);
+function stripContextHeadings(text: string): string {
+  const index = CONTEXT_HEADING.test(text) ? text.indexOf(REQUEST_HEADING) : -1;
+  const request = index < 0 ? '' : text.slice(index + REQUEST_HEADING.length);
   return request.trim() === '' ? text : request;
 }
 
-function cutLeadingTags(text: string): string {
+function stripLeadingTags(text: string): string {
   let rest = text;
   for (;;) {
     const tag = CONTEXT_START.exec(rest)?.[1];
     const end = `</${tag}>`;
-    const at = tag === undefined ? -1 : rest.indexOf(end);
-    if (at < 0) return rest;
-    rest = rest.slice(at + end.length);
+    const index = tag === undefined ? -1 : rest.indexOf(end);
+    if (index < 0) return rest;
+    rest = rest.slice(index + end.length);
   }
 }
 
 /** Only a block that starts on a line of its own counts. */
-function cutTrailingTags(text: string): string {
+function stripTrailingTags(text: string): string {
   let rest = text;
   for (;;) {
     const tag = REMINDER_END.exec(rest.trimEnd().slice(-MAX_TAG_CHARS))?.[1];
-    const at = tag === undefined ? -1 : rest.lastIndexOf(`\n<${tag}>`);
-    if (at < 0) return rest;
-    rest = rest.slice(0, at);
+    const index = tag === undefined ? -1 : rest.lastIndexOf(`\n<${tag}>`);
+    if (index < 0) return rest;
+    rest = rest.slice(0, index);
   }
 }

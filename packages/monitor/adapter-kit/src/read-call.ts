@@ -46,7 +46,7 @@ export function readCall(
   options: ReadOptions,
   { spec, lowering, secrets, now }: CallReader,
 ): HookRecord {
-  const key = checkIdempotencyKey(options.idempotencyKey);
+  const key = validateIdempotencyKey(options.idempotencyKey);
   const call = parseHookCall(payload, spec);
   const { events, endedCalls } =
     options.events === undefined ? mapCall(spec, call) : { events: options.events };
@@ -57,18 +57,18 @@ export function readCall(
   const time = options.time ?? spec.time?.(call);
   const context = {
     defaultType: toVendorType(spec.agent, call.hook),
-    request: describeResponding(terminal, options.expiresAt),
+    request: buildResponseFields(terminal, options.expiresAt),
     subagent: spec.subagent?.(call),
     isOversized,
   };
-  const kept = context.subagent === undefined ? events : events.filter(isAllowedForSubagent);
-  const limited = forSession(
+  const allowedEvents = context.subagent === undefined ? events : events.filter(isAllowedForSubagent);
+  const lowerOptions = forSession(
     { ...lowering, ceilings: isOversized ? lowerCeilings(ceilings, WITHOUT_CONTENT) : ceilings },
     secrets.of(call.session, options.stranger),
   );
-  const record = options.omitsDetails === true ? recordOmittedEvent : recordEvent;
-  const recorded = kept.map((event) => record(withoutAnswerMarkup(event), context, limited));
-  const waiting = { original: kept, cwd: call.text('cwd') };
+  const toRecordedEvent = options.omitsDetails === true ? recordOmittedEvent : recordEvent;
+  const recordedEvents = allowedEvents.map((event) => toRecordedEvent(withoutAnswerMarkup(event), context, lowerOptions));
+  const waitingCall = { original: allowedEvents, cwd: call.text('cwd') };
 
   return defined({
     v: RECORD_VERSION,
@@ -80,7 +80,7 @@ export function readCall(
     key,
     ...ceilings,
     run: isRunId(run) ? run : undefined,
-    ...(terminal === undefined ? { events: recorded } : addPreview(recorded, waiting, limited)),
+    ...(terminal === undefined ? { events: recordedEvents } : addPreview(recordedEvents, waitingCall, lowerOptions)),
     endedCalls: recordCallIds(endedCalls, ceilings),
   });
 }
@@ -107,13 +107,13 @@ export function describeCall(
   };
 }
 
-function checkIdempotencyKey(key: string | undefined): string | undefined {
+function validateIdempotencyKey(key: string | undefined): string | undefined {
   if (key === undefined || isIdempotencyKey(key)) return key;
   throw new AdapterError('invalid-key', '$', 'the key of a call must be a ULID');
 }
 
-function limitCeilings(own: Ceilings, { ceiling, ceilings }: ReadOptions): Ceilings {
-  return ceiling === undefined ? own : lowerCeilings(own, resolveCeilings({ ceiling, ceilings }));
+function limitCeilings(adapterCeilings: Ceilings, { ceiling, ceilings }: ReadOptions): Ceilings {
+  return ceiling === undefined ? adapterCeilings : lowerCeilings(adapterCeilings, resolveCeilings({ ceiling, ceilings }));
 }
 
 /** A subagent can't start or end the session or its turns. */
@@ -139,7 +139,7 @@ function mapCall(
  * Describes how and until when a request can be answered. `terminal` is undefined if no hook is
  * waiting.
  */
-function describeResponding(
+function buildResponseFields(
   terminal: TerminalPrompt | undefined,
   expiresAt: number | undefined,
 ): JsonObject {
@@ -162,6 +162,6 @@ function recordCallIds(
   ceilings: Ceilings,
 ): readonly string[] | undefined {
   if (ids === undefined || ceilingOf(ceilings, 'tool.requested') === 'none') return undefined;
-  const valid = ids.filter(isNonEmptyString).filter((id) => id.length <= MAX_IDENTIFIER_LENGTH);
-  return valid.slice(0, MAX_CALLS).filter(createIdBudget());
+  const validIds = ids.filter(isNonEmptyString).filter((id) => id.length <= MAX_IDENTIFIER_LENGTH);
+  return validIds.slice(0, MAX_CALLS).filter(createIdBudget());
 }

@@ -42,10 +42,10 @@ export function reconcile(
   if (!session.isLive) return [];
   if (state === 'gone') return endSession(Math.max(since, session.lastAt), options);
   return [
-    ...(name === undefined ? [] : link(nameEvent(options.lowering.agent, name), now, options)),
+    ...(name === undefined ? [] : linkEvent(nameEvent(options.lowering.agent, name), now, options)),
     ...closeRequests(observation, options),
     ...endRun(observation, options),
-    ...followOtherWork(observation, options),
+    ...reportWorkOutsideRun(observation, options),
   ];
 }
 
@@ -53,7 +53,7 @@ export function reconcile(
 function endSession(time: number, options: ReconcileOptions): readonly WireEvent[] {
   const linker = createLinker(time, options);
   const data = linker.crashRun() ? { reason: 'killed' } : {};
-  return [...linker.events, ...link({ type: 'session.ended', data }, time, options)];
+  return [...linker.events, ...linkEvent({ type: 'session.ended', data }, time, options)];
 }
 
 function closeRequests(observation: Observation, options: ReconcileOptions): readonly WireEvent[] {
@@ -61,26 +61,26 @@ function closeRequests(observation: Observation, options: ReconcileOptions): rea
   if (!hasSettled(observation, now)) return [];
   const linker = createLinker(now, options);
   for (const request of session.requests().filter(isDialog)) {
-    const end = findEnd(observation, request, options);
+    const end = inferRequestEnd(observation, request, options);
     if (end !== undefined) linker.requests.close(request, end);
   }
   return linker.events;
 }
 
 /** `answered` also confirms any answer that we sent. */
-function findEnd(
+function inferRequestEnd(
   observation: Observation,
   request: OpenRequest,
   { session, now }: ReconcileOptions,
 ): ReturnType<typeof findRequestEnd> {
-  const facts = session.describeRequest(request);
+  const facts = session.getRequestFacts(request);
   const sent = session.sentAnswers.get(request.memory.id);
   if (wasAnsweredBeforeHook(observation, facts, now)) return 'answered';
   if (sent === undefined) return findRequestEnd(observation, facts);
 
   // Once the answer is sent, the hook no longer blocks the agent.
-  const released = facts.isHeldBack ? { ...facts, isHeldBack: false, askedAt: sent.time } : facts;
-  const end = findRequestEnd(observation, released);
+  const effectiveFacts = facts.isHeldBack ? { ...facts, isHeldBack: false, askedAt: sent.time } : facts;
+  const end = findRequestEnd(observation, effectiveFacts);
   // Wait for the end of the run, which shows whether the agent moved on or was interrupted.
   if (end === 'dismissed') return session.run === undefined ? end : undefined;
   // The agent would also be busy if the user had allowed the call in the terminal first.
@@ -115,11 +115,11 @@ function endRun(observation: Observation, options: ReconcileOptions): readonly W
     // An agent doesn't wait for our hook once another has refused, so the run can start late.
     if (refusal !== undefined && now - run.time >= SETTLE_MS) {
       const data = { reason: 'rejected', error: { message: refusal } };
-      return link({ type: 'run.failed', data }, session.lastAt, options);
+      return linkEvent({ type: 'run.failed', data }, session.lastAt, options);
     }
     const isInterrupted = state === 'idle' && since > run.time && hasSettled(observation, now);
     if (!isInterrupted) return [];
-    return link({ type: 'run.cancelled', data: {} }, Math.max(since, session.lastAt), options);
+    return linkEvent({ type: 'run.cancelled', data: {} }, Math.max(since, session.lastAt), options);
   }
 
   if (!isConfirmed(observation, { run, proposedEnd, session, now })) return [];
@@ -129,7 +129,7 @@ function endRun(observation: Observation, options: ReconcileOptions): readonly W
 }
 
 /** Reports work outside of any run, including work whose run hasn't been reported yet. */
-function followOtherWork(
+function reportWorkOutsideRun(
   observation: Observation,
   options: ReconcileOptions,
 ): readonly WireEvent[] {
@@ -140,10 +140,10 @@ function followOtherWork(
   const isBusy = state === 'busy' && (session.isBusy || since > session.boundaryAt);
   if (isBusy === session.isBusy) return [];
   const type = vendorType(lowering.agent, isBusy ? 'session.busy' : 'session.idle');
-  return link({ type, data: {}, outsideRun: true }, Math.max(since, session.lastAt), options);
+  return linkEvent({ type, data: {}, outsideRun: true }, Math.max(since, session.lastAt), options);
 }
 
-interface Stopped {
+interface StoppedRun {
   readonly run: OpenRun;
   readonly proposedEnd: ProposedEnd;
   readonly session: HookSession;
@@ -151,9 +151,9 @@ interface Stopped {
 }
 
 /** Returns whether the last `Stop` really ended the run. */
-function isConfirmed(observation: Observation, stopped: Stopped): boolean {
+function isConfirmed(observation: Observation, stoppedRun: StoppedRun): boolean {
   const { state, since } = observation;
-  const { run, proposedEnd, session, now } = stopped;
+  const { run, proposedEnd, session, now } = stoppedRun;
   // The agent is briefly idle before it picks up a queued prompt or a subagent's notice.
   if (state === 'idle' && since >= proposedEnd.time) return hasSettled(observation, now);
   if (proposedEnd.hasBackgroundWork || observation.hasBackgroundWork === true) return false;
@@ -172,7 +172,7 @@ function hasSettled({ since }: Observation, now: number): boolean {
   return now - since >= SETTLE_MS;
 }
 
-function link(event: HookEvent, time: number, options: ReconcileOptions): readonly WireEvent[] {
+function linkEvent(event: HookEvent, time: number, options: ReconcileOptions): readonly WireEvent[] {
   const linker = createLinker(time, options);
   const context = { defaultType: '', request: {}, subagent: undefined };
   linker.add(recordEvent(event, context, options.lowering));

@@ -22,8 +22,8 @@ export function findTerminalPrompt(
 /** @throws {@link AdapterError} `invalid-payload` if the decision doesn't answer the call */
 export function createOutput(spec: AdapterSpec, payload: unknown, decision: Decision): string {
   const call = parseHookCall(payload, spec);
-  const isWhole = findDamage(payload) === undefined;
-  const output = isWhole ? findRequestHook(spec, call)?.output(call, decision) : undefined;
+  const isIntact = findDamage(payload) === undefined;
+  const output = isIntact ? findRequestHook(spec, call)?.output(call, decision) : undefined;
   if (output === undefined) {
     throw new AdapterError('invalid-payload', '$', 'this decision does not answer the call');
   }

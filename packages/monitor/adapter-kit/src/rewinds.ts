@@ -29,7 +29,7 @@ export class TurnStarts {
 
   /** Undoes a turn and everything after it. */
   rewindTo(key: string | undefined, time: number): Rewind | undefined {
-    return this.#cut(
+    return this.#truncate(
       this.#starts.findIndex((start) => start.key === key),
       time,
     );
@@ -37,7 +37,7 @@ export class TurnStarts {
 
   /** Undoes the last `count` turns. */
   rewindLast(count: number, time: number): Rewind | undefined {
-    return this.#cut(Math.max(0, this.#starts.length - count), time);
+    return this.#truncate(Math.max(0, this.#starts.length - count), time);
   }
 
   /**
@@ -55,7 +55,7 @@ export class TurnStarts {
     return rewind;
   }
 
-  #cut(index: number, time: number): Rewind | undefined {
+  #truncate(index: number, time: number): Rewind | undefined {
     const first = this.#starts[index];
     if (first === undefined) return undefined;
     const rewind = { since: this.#justBefore(first.time), until: this.#justBefore(time) };

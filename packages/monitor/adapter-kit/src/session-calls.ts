@@ -22,12 +22,12 @@ const MAX_OPEN_CALLS = 1000;
 /** A prompt this soon after a turn's last step was probably typed while the agent was working. */
 const MAX_STEER_MS = 5000;
 
-type Members = Readonly<Record<string, JsonValue | undefined>>;
+type PayloadFields = Readonly<Record<string, JsonValue | undefined>>;
 
 /** The hook that reports a turn ending in each state. */
 const END_HOOKS = { working: 'Interrupt', answered: 'Stop', failed: 'StopFailure' } as const;
 
-interface Idle {
+interface IdleTurn {
   readonly state: 'idle';
   /** A notice that becomes the prompt of a new turn if work follows. */
   readonly notice?: { readonly id: string; readonly time: number; readonly summary: string };
@@ -37,7 +37,7 @@ interface OpenTurn {
   readonly state: keyof typeof END_HOOKS;
   /** The time and payload to report if the turn ends in this state. */
   readonly time: number;
-  readonly members: Members;
+  readonly members: PayloadFields;
   /** Distinguishes the end of a reopened turn from earlier ends after the same prompt. */
   readonly endId: string;
 }
@@ -67,10 +67,10 @@ export class SessionCalls {
   copies = 0;
   readonly #session: string;
   readonly #send: (step: TranscriptStep) => void;
-  readonly #calls = new BoundedMap<Members>(MAX_OPEN_CALLS);
+  readonly #calls = new BoundedMap<PayloadFields>(MAX_OPEN_CALLS);
   readonly #starts = new TurnStarts();
   readonly #reopensTurns: boolean;
-  #turn: Idle | OpenTurn = { state: 'idle' };
+  #turn: IdleTurn | OpenTurn = { state: 'idle' };
   #activity: Activity = { type: 'none' };
   #time = 0;
   #subagent: string | undefined;
@@ -126,7 +126,7 @@ export class SessionCalls {
    * Reports a hook call. If a hook occurs more than once in a turn, give each call its own `id`, or
    * imports will drop them as duplicates.
    */
-  report(hook: string, members: Members = {}, id = ''): void {
+  report(hook: string, members: PayloadFields = {}, id = ''): void {
     const common = {
       session_id: this.#session,
       hook_event_name: hook,
@@ -209,7 +209,7 @@ export class SessionCalls {
     if (hasText({ text })) this.#reopen(String(this.#time));
     const isBuffered = this.#activity.type === 'text' && this.#activity.message.text === text;
     if (this.#subagent === undefined && isBuffered) this.#activity = { type: 'none' };
-    this.#enter('answered', { last_assistant_message: text, stop_reason: reason });
+    this.#transition('answered', { last_assistant_message: text, stop_reason: reason });
   }
 
   /**
@@ -217,12 +217,12 @@ export class SessionCalls {
    * end with it. `id` must be unique within the turn.
    */
   continued(id: string): void {
-    this.#enter('working', {}, id);
+    this.#transition('working', {}, id);
   }
 
   /** Records a model error. If nothing follows, the turn failed. */
   failed(message: string | undefined, type?: string): void {
-    this.#enter('failed', { error: type, error_details: message });
+    this.#transition('failed', { error: type, error_details: message });
   }
 
   /** Records an error that may be unrelated, and so can't fail a turn that has an answer. */
@@ -232,7 +232,7 @@ export class SessionCalls {
 
   /** Records that the agent isn't done. If nothing follows, the turn was cancelled. */
   unfinished(): void {
-    this.#enter('working', {});
+    this.#transition('working', {});
   }
 
   /** Ends the open turn as finished, failed or cancelled, depending on its state. */
@@ -265,7 +265,7 @@ export class SessionCalls {
   }
 
   /** Reports a hook for an open tool call, or returns false if there's no such call. */
-  reportCall(id: string | undefined, hook: string, members: Members = {}): boolean {
+  reportCall(id: string | undefined, hook: string, members: PayloadFields = {}): boolean {
     const call = this.#calls.get(id ?? '');
     if (call !== undefined) this.report(hook, { ...call, ...members }, id);
     return call !== undefined;
@@ -327,13 +327,13 @@ export class SessionCalls {
     if (rewind !== undefined) this.report('Rewind', rewind, String(rewind.since));
   }
 
-  #startTurn(id: string, hook: CommonHook, members: Members): void {
+  #startTurn(id: string, hook: CommonHook, members: PayloadFields): void {
     if (this.#subagent !== undefined) return;
     this.endTurn();
     this.#turnId = id;
     this.#promptId = id;
     this.#starts.add(this.#time, id);
-    this.#open('');
+    this.#openTurn('');
     this.report(hook, members);
   }
 
@@ -341,7 +341,7 @@ export class SessionCalls {
   #reopen(id: string): void {
     if (!this.#reopensTurns || this.#turn.state !== 'idle' || this.#subagent !== undefined) return;
     const { notice } = this.#turn;
-    this.#open(id);
+    this.#openTurn(id);
     if (notice !== undefined) {
       this.#turnId = notice.id;
       this.report('BackgroundNotice', { summary: notice.summary, time: notice.time }, notice.id);
@@ -351,7 +351,7 @@ export class SessionCalls {
     }
   }
 
-  #open(endId: string): void {
+  #openTurn(endId: string): void {
     this.#turn = { state: 'working', time: this.#time, members: {}, endId };
     this.#activity = { type: 'none' };
   }
@@ -364,7 +364,7 @@ export class SessionCalls {
   }
 
   /** Moves an open turn to `state`. An answer that this supersedes is reported under `id`. */
-  #enter(state: OpenTurn['state'], members: Members, id?: string): void {
+  #transition(state: OpenTurn['state'], members: PayloadFields, id?: string): void {
     if (this.#subagent !== undefined) return;
     const turn = this.#turn;
     if (turn.state !== 'idle') {
@@ -373,8 +373,8 @@ export class SessionCalls {
       if (typeof answer === 'string' && hasText({ text: answer }) && answer !== nextAnswer) {
         // Some agents follow their answer with an empty message.
         if (state === 'answered' && nextAnswer === '') return;
-        const earlier = { ...turn.members, time: turn.time };
-        this.report('EarlierAnswer', earlier, id ?? `answer ${turn.time}`);
+        const earlierAnswer = { ...turn.members, time: turn.time };
+        this.report('EarlierAnswer', earlierAnswer, id ?? `answer ${turn.time}`);
       }
       this.#turn = { ...turn, state, time: this.#time, members };
     }

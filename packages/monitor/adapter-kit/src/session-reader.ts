@@ -51,10 +51,10 @@ export function sessionReader(
 ): TranscriptReader {
   const { hooks } = commonSpec(agent);
   const steps: TranscriptStep[] = [];
-  let known: OpenSession | undefined;
+  let currentSession: OpenSession | undefined;
   let earlierCopies = 0;
 
-  const add = (step: TranscriptStep): void => {
+  const addStep = (step: TranscriptStep): void => {
     const call = parseHookCall(step.payload);
     // Skip agent-specific hooks such as Cline's `Question`, since it's too late to answer them.
     if (Object.hasOwn(hooks, call.hook)) {
@@ -63,15 +63,15 @@ export function sessionReader(
   };
 
   // `endTurn` ignores subagents, so switch to the main agent. `at(0)` keeps the current time.
-  const endTurn = (): void => known?.calls.at(0).endTurn();
+  const endTurn = (): void => currentSession?.calls.at(0).endTurn();
 
-  const start = (header: SessionHeader): void => {
+  const startSession = (header: SessionHeader): void => {
     // A missing time is NaN.
     if (header.session === undefined || !(header.time > 0)) return;
     endTurn();
-    earlierCopies += known?.calls.copies ?? 0;
-    known = { calls: new SessionCalls(header.session, add, { reopensTurns: true }), header };
-    known.calls.at(header.time).report('SessionStart', { cwd: header.cwd, model: header.model });
+    earlierCopies += currentSession?.calls.copies ?? 0;
+    currentSession = { calls: new SessionCalls(header.session, addStep, { reopensTurns: true }), header };
+    currentSession.calls.at(header.time).report('SessionStart', { cwd: header.cwd, model: header.model });
     const remote = toRemoteName(header.remote);
     if (remote !== undefined) addGitStep(header, projectEvent(agent, { remote }));
   };
@@ -82,35 +82,35 @@ export function sessionReader(
   };
 
   /** Outside of a repository, agents write an empty string or `HEAD`. */
-  const noteBranch = (open: OpenSession, header: SessionHeader): void => {
+  const trackBranch = (openSession: OpenSession, header: SessionHeader): void => {
     const { branch = '', session, time } = header;
-    if (['', 'HEAD', open.branch].includes(branch)) return;
-    if (session !== open.header.session || !(time > 0)) return;
-    open.branch = branch;
+    if (['', 'HEAD', openSession.branch].includes(branch)) return;
+    if (session !== openSession.header.session || !(time > 0)) return;
+    openSession.branch = branch;
     addGitStep(header, branchEvent(agent, branch));
   };
 
-  const findSession = (line: JsonValue): OpenSession | undefined => {
+  const resolveSession = (line: JsonValue): OpenSession | undefined => {
     const header = parseHeader(line);
-    if (known === undefined || startsOtherSession(known, header)) start(header);
-    if (known === undefined) start({ session: sessionOfFile, time: ownTime(line), cwd: undefined });
-    if (known !== undefined) noteBranch(known, header);
-    return known;
+    if (currentSession === undefined || startsOtherSession(currentSession, header)) startSession(header);
+    if (currentSession === undefined) startSession({ session: sessionOfFile, time: ownTime(line), cwd: undefined });
+    if (currentSession !== undefined) trackBranch(currentSession, header);
+    return currentSession;
   };
 
   return {
     get version() {
-      return known?.header.version;
+      return currentSession?.header.version;
     },
     get copies() {
-      return earlierCopies + (known?.calls.copies ?? 0);
+      return earlierCopies + (currentSession?.calls.copies ?? 0);
     },
     read(text) {
       try {
         const line = parsePayload(text) as JsonValue;
-        const open = findSession(line);
-        if (open === undefined) return undefined;
-        return readLine(open.calls, line, open.header) ? steps.splice(0) : undefined;
+        const openSession = resolveSession(line);
+        if (openSession === undefined) return undefined;
+        return readLine(openSession.calls, line, openSession.header) ? steps.splice(0) : undefined;
       } catch {
         return undefined;
       }

@@ -156,7 +156,7 @@ export class TableAdapter implements HookAdapter {
   }
 
   learn(session: string, content: unknown): void {
-    this.#lowering(session).redactor.learn?.(content);
+    this.#lowerOptions(session).redactor.learn?.(content);
   }
 
   place(record: HookRecord, options: PlaceOptions = {}): readonly WireEvent[] {
@@ -167,7 +167,7 @@ export class TableAdapter implements HookAdapter {
 
   reconcile(name: string, observation: Observation, levels?: Ceilings): readonly WireEvent[] {
     const { now } = this.#reader;
-    const lowering = this.#lowering(name);
+    const lowering = this.#lowerOptions(name);
     const ceilings = lowerCeilings(lowering.ceilings, levels ?? lowering.ceilings);
     return this.#update(name, (session) =>
       reconcile(observation, {
@@ -201,7 +201,7 @@ export class TableAdapter implements HookAdapter {
     if (events[0]?.type.startsWith('agent.') === true) {
       return { source: sourceUri({ host: this.#host, agent: this.agent }), id };
     }
-    return { source: this.#findOrCreate(session).source, id };
+    return { source: this.#getOrCreateSession(session).source, id };
   }
 
   append(name: string, events: readonly AepEvent[]): readonly WireEvent[] {
@@ -217,7 +217,7 @@ export class TableAdapter implements HookAdapter {
 
   createEvent(name: string, { type, subject, run, cause, prompt, data }: EventDraft): WireEvent {
     const { now } = this.#reader;
-    const lowering = this.#lowering(name);
+    const lowering = this.#lowerOptions(name);
     const session = this.#sessions.get(name);
     if (session === undefined) {
       throw new AdapterError(
@@ -230,12 +230,12 @@ export class TableAdapter implements HookAdapter {
     const level = ceilingOf(lowering.ceilings, type);
     // If the Event answers a form, the fields of that form decide which values are content.
     const fields = session.request(subject)?.fields as readonly JsonObject[] | undefined;
-    const shown =
+    const payload =
       data === undefined
         ? { capture: lowerLevel(level, 'metadata') }
         : lowerPayload({ type, data, subject, prompt, fields }, level, lowering);
 
-    const event = defined({ type, subject, severity: DEFAULT_SEVERITIES[type], ...shown });
+    const event = defined({ type, subject, severity: DEFAULT_SEVERITIES[type], ...payload });
     const placement = { id: this.#createId(), time: now(), run: run ?? session.run?.id, cause };
     return session.place(event, placement);
   }
@@ -251,11 +251,11 @@ export class TableAdapter implements HookAdapter {
       data: defined({ option: ownString(answer, 'option'), by }),
     });
 
-    const lowering = this.#lowering(name);
+    const lowering = this.#lowerOptions(name);
     const type = 'attention.answered';
     const fields = memory?.fields as readonly JsonObject[] | undefined;
-    const given = { type, subject: request, fields, data: { answer, by, via: 'control' } };
-    const { capture, data } = lowerPayload(given, ceilingOf(lowering.ceilings, type), lowering);
+    const input = { type, subject: request, fields, data: { answer, by, via: 'control' } };
+    const { capture, data } = lowerPayload(input, ceilingOf(lowering.ceilings, type), lowering);
     const sent = session?.sentAnswers.get(request);
     if (sent !== undefined && data !== undefined) {
       session?.sentAnswers.set(request, { ...sent, whole: { capture, data } });
@@ -279,7 +279,7 @@ export class TableAdapter implements HookAdapter {
     return createOutput(this.#reader.spec, payload, decision);
   }
 
-  #lowering(session: string): LowerOptions {
+  #lowerOptions(session: string): LowerOptions {
     const { lowering, secrets } = this.#reader;
     return forSession(lowering, secrets.of(session, this.#findStranger?.(session)));
   }
@@ -305,7 +305,7 @@ export class TableAdapter implements HookAdapter {
     name: string,
     createEvents: (session: HookSession) => readonly WireEvent[],
   ): readonly WireEvent[] {
-    const session = this.#findOrCreate(name);
+    const session = this.#getOrCreateSession(name);
     try {
       const events = createEvents(session);
       this.#sessions.set(name, session);
@@ -318,7 +318,7 @@ export class TableAdapter implements HookAdapter {
     }
   }
 
-  #findOrCreate(name: string): HookSession {
+  #getOrCreateSession(name: string): HookSession {
     return this.#sessions.get(name) ?? this.#createSession(name);
   }
 

@@ -50,8 +50,8 @@ export function countOutput(
  * Returns the `x.{agent}.run.usage` for one response, which can bill several models. Usage mostly
  * comes from transcripts and plugins, since few hooks report it.
  */
-export function usageEvent(agent: string, ...billed: readonly ResponseTokens[]): HookEvent {
-  const models = billed.map((tokens) => ({
+export function usageEvent(agent: string, ...usages: readonly ResponseTokens[]): HookEvent {
+  const models = usages.map((tokens) => ({
     model: tokens.model,
     tier: tokens.tier,
     requests: tokens.requests === null ? undefined : (tokens.requests ?? 1),
@@ -61,7 +61,7 @@ export function usageEvent(agent: string, ...billed: readonly ResponseTokens[]):
     cache_write: tokens.cacheWrite ?? 0,
     cache_write_1h: tokens.cacheWrite1h === 0 ? undefined : tokens.cacheWrite1h,
   }));
-  const total = billed.reduce((sum, { usd = 0 }) => sum + usd, 0);
+  const total = usages.reduce((sum, { usd = 0 }) => sum + usd, 0);
   const cost = total > 0 ? { cost: { total, currency: 'USD' } } : {};
   return vendorEvent(agent, 'run.usage', { models, ...cost });
 }
@@ -111,7 +111,7 @@ export class TokenSums {
   add(list: readonly ResponseTokens[]): this {
     for (const tokens of list) {
       const hasRoom = this.#models.has(tokens.model) || this.#models.size < MAX_MODELS;
-      this.#change(hasRoom ? tokens.model : undefined, tokens, 1);
+      this.#adjust(hasRoom ? tokens.model : undefined, tokens, 1);
     }
     return this;
   }
@@ -121,17 +121,17 @@ export class TokenSums {
    * requested, so unknown models come off the largest total to avoid double counting.
    */
   subtract(list: readonly ResponseTokens[]): this {
-    const known = list.filter(({ model }) => this.#models.has(model));
-    const renamed = list.filter(({ model }) => !this.#models.has(model));
-    for (const tokens of known) this.#change(tokens.model, tokens, -1);
-    for (const tokens of renamed.toSorted(byInput)) {
+    const knownModels = list.filter(({ model }) => this.#models.has(model));
+    const unknownModels = list.filter(({ model }) => !this.#models.has(model));
+    for (const tokens of knownModels) this.#adjust(tokens.model, tokens, -1);
+    for (const tokens of unknownModels.toSorted(byInput)) {
       const [largest] = this.models.toSorted(byInput);
-      this.#change(largest?.model, tokens, -1);
+      this.#adjust(largest?.model, tokens, -1);
     }
     return this;
   }
 
-  #change(model: string | undefined, tokens: ResponseTokens, sign: 1 | -1): void {
+  #adjust(model: string | undefined, tokens: ResponseTokens, sign: 1 | -1): void {
     const { input, output, cacheRead = 0, cacheWrite = 0, cacheWrite1h = 0 } = tokens;
     const before = this.#models.get(model);
     const sum = (kind: keyof Counts, count: number): number =>

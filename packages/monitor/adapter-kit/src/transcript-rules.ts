@@ -58,12 +58,12 @@ export function withRules(reader: TranscriptReader, adapter: AdapterDefinition):
       const steps = reader.read(line);
       return steps && apply(steps);
     },
-    end: () => [...apply(reader.end()), ...[...sessions.values()].flatMap((each) => each.end())],
+    end: () => [...apply(reader.end()), ...[...sessions.values()].flatMap((rules) => rules.end())],
   };
 }
 
 /** A step by the main agent, with its first Event and its run id. */
-interface OwnStep {
+interface MainStep {
   readonly step: TranscriptStep;
   readonly event: HookEvent;
   readonly type: string;
@@ -71,7 +71,7 @@ interface OwnStep {
 }
 
 interface TurnStart {
-  readonly start: OwnStep;
+  readonly start: MainStep;
   /** The reader's current id for the turn, which changes when a promptless start joins it. */
   readonly run: string | undefined;
 }
@@ -81,16 +81,16 @@ type Turn =
   | (TurnStart & { readonly state: 'open' })
   | (TurnStart & {
       readonly state: 'ending';
-      readonly end: OwnStep;
+      readonly end: MainStep;
       readonly error?: TranscriptStep;
     })
-  | (TurnStart & { readonly state: 'ended'; readonly end: OwnStep });
+  | (TurnStart & { readonly state: 'ended'; readonly end: MainStep });
 
 /** Applies the rules to the steps of one session. */
 class SessionRules {
   readonly #adapter: AdapterDefinition;
   #turn: Turn = { state: 'none' };
-  #deferredStart: OwnStep | undefined;
+  #deferredStart: MainStep | undefined;
   #lastCall: TranscriptStep | undefined;
   #lastTime = 0;
 
@@ -106,17 +106,17 @@ class SessionRules {
       // Most steps are calls, and mapping them twice would slow an import down.
       if (this.#turn.state !== 'ending' && this.#deferredStart === undefined) return [step];
     }
-    const own = this.#describe(step);
-    if (own === undefined) return [step];
-    if (own.type === 'run.started') return this.#start(own);
-    if (RUN_ENDS.has(own.type)) return this.#endTurn(own, next);
-    if (own.type === 'session.ended') return [...this.#confirmEnd(), step];
-    if (own.type === 'run.error' && this.#turn.state === 'ending') {
+    const mainStep = this.#toMainStep(step);
+    if (mainStep === undefined) return [step];
+    if (mainStep.type === 'run.started') return this.#handleStart(mainStep);
+    if (RUN_ENDS.has(mainStep.type)) return this.#endTurn(mainStep, next);
+    if (mainStep.type === 'session.ended') return [...this.#confirmEnd(), step];
+    if (mainStep.type === 'run.error' && this.#turn.state === 'ending') {
       this.#turn = { ...this.#turn, error: step };
       return [];
     }
     // Usage alone doesn't undo a failure, since agents also request titles and suggestions.
-    const isWork = own.type === 'run.usage' ? this.#deferredStart !== undefined : showsWork(own);
+    const isWork = mainStep.type === 'run.usage' ? this.#deferredStart !== undefined : showsWork(mainStep);
     return isWork ? [...this.#resume(), step] : [step];
   }
 
@@ -130,31 +130,31 @@ class SessionRules {
   }
 
   /** Returns undefined for subagent steps, and for steps that the adapter will reject. */
-  #describe(step: TranscriptStep): OwnStep | undefined {
-    const described = ignoreErrors(() => this.#adapter.describe(step.payload, step.events));
-    const event = described?.events[0];
+  #toMainStep(step: TranscriptStep): MainStep | undefined {
+    const description = ignoreErrors(() => this.#adapter.describe(step.payload, step.events));
+    const event = description?.events[0];
     if (event?.type === 'tool.requested') this.#lastCall = step;
-    if (event?.type === undefined || described?.subagent !== undefined) return undefined;
-    return { step, event, type: plainType(event.type), run: described?.run };
+    if (event?.type === undefined || description?.subagent !== undefined) return undefined;
+    return { step, event, type: plainType(event.type), run: description?.run };
   }
 
-  #start(start: OwnStep): readonly TranscriptStep[] {
+  #handleStart(start: MainStep): readonly TranscriptStep[] {
     const pendingEnd = this.#turn.state === 'ending' ? this.#turn.end : undefined;
-    if (joins(start, pendingEnd)) {
+    if (continuesTurn(start, pendingEnd)) {
       this.#deferredStart = start;
       return [];
     }
-    return [...this.#confirmEnd(), this.#open(start)];
+    return [...this.#confirmEnd(), this.#openTurn(start)];
   }
 
-  #open(start: OwnStep): TranscriptStep {
+  #openTurn(start: MainStep): TranscriptStep {
     // In the first turn, the prompt may be missing only because the file is truncated.
     const needsName = lacksPrompt(start) && this.#turn.state !== 'none';
     this.#turn = { state: 'open', start, run: start.run };
     return needsName ? { ...start.step, events: [unpromptedEvent()] } : start.step;
   }
 
-  #endTurn(end: OwnStep, next: TranscriptStep | undefined): readonly TranscriptStep[] {
+  #endTurn(end: MainStep, next: TranscriptStep | undefined): readonly TranscriptStep[] {
     if (this.#isRedundant(end)) {
       this.#deferredStart = undefined;
       return [];
@@ -166,8 +166,8 @@ class SessionRules {
     if (turn.state === 'ended') return this.#correctEnd(turn.end.step, end);
 
     // A reader that only learns of an end from the next start reports the two together.
-    const following = next && this.#describe(next);
-    if (end.type === 'run.failed' || (following?.type === 'run.started' && joins(following, end))) {
+    const nextStep = next && this.#toMainStep(next);
+    if (end.type === 'run.failed' || (nextStep?.type === 'run.started' && continuesTurn(nextStep, end))) {
       this.#turn = { ...turn, state: 'ending', end };
       return steps;
     }
@@ -176,14 +176,14 @@ class SessionRules {
   }
 
   /** Returns whether an end has no result, and its turn has a better end or never began. */
-  #isRedundant(end: OwnStep): boolean {
+  #isRedundant(end: MainStep): boolean {
     if (hasResult(end)) return false;
     if (this.#turn.state === 'ending') return hasResult(this.#turn.end);
     return this.#deferredStart !== undefined && this.#turn.state !== 'open';
   }
 
   /** A run has only one end (AEP-0002 §2.5), so a later result becomes a correction. */
-  #correctEnd(first: TranscriptStep, end: OwnStep): readonly TranscriptStep[] {
+  #correctEnd(first: TranscriptStep, end: MainStep): readonly TranscriptStep[] {
     const { step, event } = end;
     if (event.isRepeated === true || step.time <= first.time) return [step];
     const id = step.id === first.id ? `${step.id} ${step.time}` : step.id;
@@ -198,7 +198,7 @@ class SessionRules {
     const turn = this.#turn;
     this.#deferredStart = undefined;
     if (turn.state === 'none' || turn.state === 'ended') {
-      return start === undefined ? [] : [this.#open(start)];
+      return start === undefined ? [] : [this.#openTurn(start)];
     }
     const steps = turn.state === 'ending' ? this.#keepAnswer(turn.end) : [];
     this.#turn = { state: 'open', start: turn.start, run: (start ?? turn).run };
@@ -216,7 +216,7 @@ class SessionRules {
     return error === undefined ? [end.step] : [end.step, error];
   }
 
-  #keepAnswer({ step, event }: OwnStep): readonly TranscriptStep[] {
+  #keepAnswer({ step, event }: MainStep): readonly TranscriptStep[] {
     const summary = ownString(event.data, 'summary');
     if (summary === undefined) return [];
     const answer = vendorEvent(this.#adapter.agent, 'run.answer', { summary });
@@ -225,13 +225,13 @@ class SessionRules {
 }
 
 /** A user's prompt can be empty, as with an image, but it's never missing. */
-function lacksPrompt({ step, event }: OwnStep): boolean {
+function lacksPrompt({ step, event }: MainStep): boolean {
   const isByPerson = event.data?.trigger === 'user' && Object.hasOwn(step.payload, 'prompt');
   return event.data?.prompt === undefined && !isByPerson;
 }
 
 /** Returns whether a start may continue the turn before it, given the end between them. */
-function joins(start: OwnStep, end: OwnStep | undefined): boolean {
+function continuesTurn(start: MainStep, end: MainStep | undefined): boolean {
   const trigger = start.event.data?.trigger;
   if (start.event.subject === UNPROMPTED) return true;
   if (lacksPrompt(start)) return trigger !== 'schedule';
@@ -240,11 +240,11 @@ function joins(start: OwnStep, end: OwnStep | undefined): boolean {
 }
 
 /** Returns whether an end has an answer or an error, or says who stopped the turn. */
-function hasResult({ type, event: { data } }: OwnStep): boolean {
+function hasResult({ type, event: { data } }: MainStep): boolean {
   return type === 'run.failed' || data?.summary !== undefined || data?.by !== undefined;
 }
 
-function showsWork({ type, event }: OwnStep): boolean {
+function showsWork({ type, event }: MainStep): boolean {
   if (type === 'message.replied') return event.data?.kind !== 'report';
   return type === 'tool.requested' || type === 'run.answer';
 }

@@ -187,8 +187,8 @@ export function withExit(steps: readonly TranscriptStep[]): readonly TranscriptS
   const end = steps.findLast(({ payload }) => TURN_ENDS.includes(payload.hook_event_name));
   if (end === undefined) return steps;
   // If it took the next prompt to reveal the end, an exit here would cancel the new turn.
-  const later = steps.slice(steps.indexOf(end) + 1);
-  if (later.some(({ payload }) => TURN_STARTS.includes(payload.hook_event_name))) return steps;
+  const laterSteps = steps.slice(steps.indexOf(end) + 1);
+  if (laterSteps.some(({ payload }) => TURN_STARTS.includes(payload.hook_event_name))) return steps;
   const payload = { ...end.payload, hook_event_name: 'SessionEnd' };
   return [...steps, { id: `exit ${end.id}`, time: end.time, payload }];
 }

@@ -28,7 +28,7 @@ interface Layout {
 }
 
 /** How many remembered accounts to read per agent. */
-const MAX_REMEMBERED = 100;
+const MAX_SAVED_ACCOUNTS = 100;
 
 /**
  * Returns an agent's accounts: the one that the environment selects, the default, siblings such as
@@ -36,14 +36,14 @@ const MAX_REMEMBERED = 100;
  */
 export async function findAccounts(agent: string): Promise<readonly Account[]> {
   const layout = await loadLayout(agent);
-  return layout === undefined ? [] : [fromEnvironment(layout), ...(await findKnown(agent, layout))];
+  return layout === undefined ? [] : [accountFromEnvironment(layout), ...(await listKnownAccounts(agent, layout))];
 }
 
 /** Returns the accounts that can be found regardless of the environment. */
-async function findKnown(agent: string, layout: Layout): Promise<readonly Account[]> {
+async function listKnownAccounts(agent: string, layout: Layout): Promise<readonly Account[]> {
   const folder = defaultFolder(layout.settings);
   const folders = [folder, ...(await findSiblingFolders(folder))];
-  return [...folders.map((each) => inFolder(layout, each)), ...(await readRemembered(agent))];
+  return [...folders.map((each) => accountFromFolder(layout, each)), ...(await readSavedAccounts(agent))];
 }
 
 /**
@@ -56,16 +56,16 @@ export async function rememberAccount(
 ): Promise<readonly string[]> {
   const layout = await loadLayout(agent);
   if (layout === undefined) return [];
-  const account = fromEnvironment(layout);
-  const known = (await findKnown(agent, layout)).flatMap(({ transcripts }) => transcripts);
-  const added = account.transcripts.filter((folder) => !known.includes(folder));
-  if (added.length === 0 || dryRun === true) return added;
+  const account = accountFromEnvironment(layout);
+  const knownFolders = (await listKnownAccounts(agent, layout)).flatMap(({ transcripts }) => transcripts);
+  const newFolders = account.transcripts.filter((folder) => !knownFolders.includes(folder));
+  if (newFolders.length === 0 || dryRun === true) return newFolders;
 
   const text = JSON.stringify(account);
   const name = createHash('sha256').update(text).digest('hex').slice(0, 16);
   makeFolder(accountsFolder(agent));
   await replaceFile(join(accountsFolder(agent), `${name}.json`), text);
-  return added;
+  return newFolders;
 }
 
 /**
@@ -79,8 +79,8 @@ export function accountVariables(
   const { folderVariable, subfolder } = settings;
   if (folderVariable === undefined || account === undefined) return {};
   if (account === resolve(agentFolder(settings))) {
-    const chosen = process.env[folderVariable] ?? '';
-    return chosen === '' ? {} : { [folderVariable]: chosen };
+    const override = process.env[folderVariable] ?? '';
+    return override === '' ? {} : { [folderVariable]: override };
   }
   if (account === defaultFolder(settings)) return { [folderVariable]: undefined };
   return { [folderVariable]: subfolder === undefined ? account : dirname(account) };
@@ -101,20 +101,20 @@ function defaultFolder({ file, folder = dirname(file) }: HookSettings): string {
 }
 
 /** Returns the account that an agent would use if this process started it. */
-function fromEnvironment({ settings, folders }: Layout): Account {
+function accountFromEnvironment({ settings, folders }: Layout): Account {
   const folder = resolve(agentFolder(settings));
   const transcripts = folders.flatMap((path) => {
     if (path.startsWith('~/')) return inHome(path.slice(2));
     if (!path.startsWith('$')) return join(folder, path);
-    const [variable = '', ...below] = path.slice(1).split('/');
-    const chosen = process.env[variable] ?? '';
-    return chosen === '' ? [] : resolve(chosen, ...below);
+    const [variable = '', ...segments] = path.slice(1).split('/');
+    const override = process.env[variable] ?? '';
+    return override === '' ? [] : resolve(override, ...segments);
   });
   return { folder, transcripts };
 }
 
 /** Returns the account for a settings folder, ignoring environment variables. */
-function inFolder({ folders }: Layout, folder: string): Account {
+function accountFromFolder({ folders }: Layout, folder: string): Account {
   const transcripts = folders
     .filter((path) => !path.startsWith('$'))
     .map((path) => (path.startsWith('~/') ? join(homedir(), path.slice(2)) : join(folder, path)));
@@ -123,10 +123,10 @@ function inFolder({ folders }: Layout, folder: string): Account {
 
 /** Returns `.claude-work`, `.claude_2` and `.claude2` for `.claude`. */
 async function findSiblingFolders(folder: string): Promise<readonly string[]> {
-  const start = basename(folder);
+  const prefix = basename(folder);
   const names = await readdir(dirname(folder)).catch((): string[] => []);
   return names
-    .filter((name) => name.startsWith(start) && /^[-_\d]/.test(name.slice(start.length)))
+    .filter((name) => name.startsWith(prefix) && /^[-_\d]/.test(name.slice(prefix.length)))
     .sort()
     .map((name) => join(dirname(folder), name));
 }
@@ -136,21 +136,21 @@ function accountsFolder(agent: string): string {
 }
 
 /** Skips corrupt files. */
-async function readRemembered(agent: string): Promise<readonly Account[]> {
+async function readSavedAccounts(agent: string): Promise<readonly Account[]> {
   const names = await readdir(accountsFolder(agent)).catch((): string[] => []);
   const texts = await Promise.all(
     names
-      .slice(0, MAX_REMEMBERED)
+      .slice(0, MAX_SAVED_ACCOUNTS)
       .map((name) => readFile(join(accountsFolder(agent), name), 'utf8').catch(() => '')),
   );
   return texts.flatMap((text) => {
-    const saved = ignoreErrors<unknown>(() => JSON.parse(text));
-    const folder = ownString(saved, 'folder');
-    const transcripts = elementsOf(own(saved, 'transcripts')).filter(isPath);
-    return isPath(folder) ? { folder, transcripts } : [];
+    const record = ignoreErrors<unknown>(() => JSON.parse(text));
+    const folder = ownString(record, 'folder');
+    const transcripts = elementsOf(own(record, 'transcripts')).filter(isAbsolutePath);
+    return isAbsolutePath(folder) ? { folder, transcripts } : [];
   });
 }
 
-function isPath(value: unknown): value is string {
+function isAbsolutePath(value: unknown): value is string {
   return typeof value === 'string' && isAbsolute(value);
 }

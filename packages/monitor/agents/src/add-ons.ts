@@ -13,7 +13,7 @@ import { hooksTarget } from './install-hooks.js';
 import { readRecord, recordFolder } from './install-record.js';
 import { agentFolder, agentVersion, isOlder } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
-import { findMcpFormat } from './mcp-entry.js';
+import { getMcpFormat } from './mcp-entry.js';
 import { addNoteHook, hasNoteHook, removeNoteHook } from './note-entries.js';
 import { readSettings } from './settings-file.js';
 import { addStatusLine, hasStatusLine, removeStatusLine } from './status-line-entry.js';
@@ -48,7 +48,7 @@ export interface AddOnOptions {
 
 interface AddOn extends Omit<AddOnStatus, 'file' | 'installed'> {
   readonly target: SettingsTarget;
-  readonly isIn: (text: string) => boolean;
+  readonly isInstalledIn: (text: string) => boolean;
   /** Writes the programs that the entry runs. */
   readonly prepare: (options: AddOnOptions) => Promise<void>;
   /** `original` is the text without any of aepkit's entries. */
@@ -59,12 +59,12 @@ interface AddOn extends Omit<AddOnStatus, 'file' | 'installed'> {
 /** Returns the add-ons available for an agent on this platform. */
 export async function findAddOns(agent: string): Promise<AddOnStatus[]> {
   const statuses = listAddOns(await loadAgent(agent)).map(async (addOn) => {
-    const { name, title, description, target, isIn } = addOn;
+    const { name, title, description, target, isInstalledIn } = addOn;
     const { file } = target;
     // If the file is now unreadable, `aep uninstall` should still try it and report the failure.
     const installed = await readSettings(file)
-      .then((text) => isIn(text ?? ''))
-      .catch(() => isIn(readRecord(recordFolder(agent, file))?.after ?? ''));
+      .then((text) => isInstalledIn(text ?? ''))
+      .catch(() => isInstalledIn(readRecord(recordFolder(agent, file))?.after ?? ''));
     return { name, title, description, file, installed };
   });
   return await Promise.all(statuses);
@@ -131,7 +131,7 @@ function notesAddOn(agent: Agent, note: NoteHook): AddOn {
     title: 'hook for notes',
     description: `Outside of tmux, Zellij and kitty, a reply can reach ${title} only as a note. For that, a small program waits beside each session.`,
     target: hooksTarget(agent),
-    isIn: hasNoteHook,
+    isInstalledIn: hasNoteHook,
     async prepare({ data, program }) {
       const version = await agentVersion(agent.hookSettings);
       if (version !== undefined && isOlder(version, note.oldest)) {
@@ -155,7 +155,7 @@ function statusLineAddOn(agent: Agent): AddOn {
     title: 'status line',
     description: `${agent.hookSettings.title} reports its limits, context and cache only to its status line. aepkit can read them there. A line of your own keeps working.`,
     target: hooksTarget(agent),
-    isIn: hasStatusLine,
+    isInstalledIn: hasStatusLine,
     prepare: ({ data, program }) => writeHookFolder(hookFolder(data), program),
     add: (text, _original, data) =>
       addStatusLine(removeStatusLine(text.trim() === '' ? '{}\n' : text), name, hookFolder(data)),
@@ -167,8 +167,8 @@ function statusLineAddOn(agent: Agent): AddOn {
 function mcpAddOn({ adapter, hookSettings }: Agent, settings: McpSettings): AddOn {
   const { member } = settings;
   const file = resolve(settings.file({ folder: agentFolder(hookSettings), env: process.env }));
-  const format = findMcpFormat(file);
-  const isIn = (text: string): boolean => format.find(text, member) !== undefined;
+  const format = getMcpFormat(file);
+  const isInstalledIn = (text: string): boolean => format.find(text, member) !== undefined;
   return {
     name: 'mcp',
     title: 'history search',
@@ -176,10 +176,10 @@ function mcpAddOn({ adapter, hookSettings }: Agent, settings: McpSettings): AddO
     target: {
       agent: adapter.agent,
       file,
-      hasOurs: isIn,
-      removeOurs: (text, earlier) => format.remove(text, member, earlier),
+      hasEntries: isInstalledIn,
+      stripEntries: (text, earlier) => format.remove(text, member, earlier),
     },
-    isIn,
+    isInstalledIn,
     prepare: ({ installation }) => installation.installCopy(),
     add(text, original, data) {
       const { node, main } = installPaths();

@@ -6,13 +6,13 @@ import { ADAPTERS } from '@aepkit/adapters';
 import { isObject, ownString } from '@aepkit/utils';
 
 /** A program that runs another agent's hooks. It only has a `name` if it has an adapter. */
-interface Guest {
+interface ForeignCaller {
   readonly name?: string;
   readonly isCaller: IsCaller | undefined;
 }
 
 /** Calls from these programs would create empty sessions, or be counted as lost. */
-const WITHOUT_ADAPTER: readonly Guest[] = [
+const UNSUPPORTED_CALLERS: readonly ForeignCaller[] = [
   // Droid offers to copy Claude Code's hooks.
   {
     isCaller: (payload) =>
@@ -22,7 +22,7 @@ const WITHOUT_ADAPTER: readonly Guest[] = [
   { isCaller: (payload) => 'hookEventName' in payload && 'workspaceRoot' in payload },
 ];
 
-const guests = new Map<string, Promise<readonly Guest[]>>();
+const callerCache = new Map<string, Promise<readonly ForeignCaller[]>>();
 
 /**
  * Returns the agent that made a hook call. Undefined means that the caller has no adapter, and that
@@ -32,10 +32,10 @@ const guests = new Map<string, Promise<readonly Guest[]>>();
  */
 export async function findCaller(hooksOf: string, payload: unknown): Promise<string | undefined> {
   if (!isObject(payload)) return hooksOf;
-  const loading = guests.get(hooksOf) ?? loadGuests(hooksOf);
-  guests.set(hooksOf, loading);
-  const guest = (await loading).find(({ isCaller }) => isCaller?.(payload));
-  return guest === undefined ? hooksOf : guest.name;
+  const callers = callerCache.get(hooksOf) ?? loadForeignCallers(hooksOf);
+  callerCache.set(hooksOf, callers);
+  const caller = (await callers).find(({ isCaller }) => isCaller?.(payload));
+  return caller === undefined ? hooksOf : caller.name;
 }
 
 /** Returns whether an agent also runs other agents' hooks, so its calls may arrive twice. */
@@ -43,9 +43,9 @@ export function runsForeignHooks(agent: string): boolean {
   return ADAPTERS.some(({ name, runsHooksOf }) => name === agent && runsHooksOf !== undefined);
 }
 
-async function loadGuests(hooksOf: string): Promise<readonly Guest[]> {
-  const loading = ADAPTERS.filter(({ runsHooksOf }) => runsHooksOf?.includes(hooksOf)).map(
+async function loadForeignCallers(hooksOf: string): Promise<readonly ForeignCaller[]> {
+  const callers = ADAPTERS.filter(({ runsHooksOf }) => runsHooksOf?.includes(hooksOf)).map(
     async ({ name, load }) => ({ name, isCaller: (await load()).isCaller }),
   );
-  return [...(await Promise.all(loading)), ...WITHOUT_ADAPTER];
+  return [...(await Promise.all(callers)), ...UNSUPPORTED_CALLERS];
 }

@@ -11,7 +11,7 @@ import {
   readRecord,
   RECORD_FILE,
   recordFolder,
-  saveIn,
+  writeRecordFile,
 } from './install-record.js';
 import { readSettings, replaceSettings, type SettingsChange } from './settings-file.js';
 
@@ -28,12 +28,12 @@ export interface SettingsTarget {
   readonly file: string;
   /** The project folder, or undefined for user settings. */
   readonly project?: string | undefined;
-  readonly hasOurs: (text: string) => boolean;
+  readonly hasEntries: (text: string) => boolean;
   /**
    * Removes our entries from a file that's been edited since we added them. `earlier` is its text
    * before installation. Return undefined to delete the file.
    */
-  readonly removeOurs: (text: string, earlier: string) => string | undefined;
+  readonly stripEntries: (text: string, earlier: string) => string | undefined;
 }
 
 /**
@@ -52,27 +52,27 @@ export async function changeSettings(
   edit: SettingsEdit,
 ): Promise<HookChange> {
   const { agent, file, project } = target;
-  const saved = recordFolder(agent, file);
+  const backupFolder = recordFolder(agent, file);
   try {
     const before = await readSettings(file);
-    const record = readRecord(saved);
-    const original = findOriginal(target, before, record);
+    const record = readRecord(backupFolder);
+    const original = recoverOriginal(target, before, record);
     const after = edit(before, original);
     if (dryRun === true || after === before) return { file, before, after };
 
-    await makeRecordFolder(saved);
-    const backup = before === undefined ? undefined : await saveIn(saved, basename(file), before);
+    await makeRecordFolder(backupFolder);
+    const backup = before === undefined ? undefined : await writeRecordFile(backupFolder, basename(file), before);
     const mode = project === undefined ? 0o600 : 0o644;
-    const created = await replaceSettings(file, { before, after, mode });
+    const createdFolder = await replaceSettings(file, { before, after, mode });
     // The outermost folder that was created for the file, now or by an earlier installation.
-    const folder = created ?? record?.folder;
+    const folder = createdFolder ?? record?.folder;
     if (after === undefined && folder !== undefined) await removeFolders(file, folder);
 
     if (after === original) {
-      await rm(join(saved, RECORD_FILE), { force: true });
+      await rm(join(backupFolder, RECORD_FILE), { force: true });
     } else {
       const newRecord = { before: original ?? null, after, folder, project };
-      await saveIn(saved, RECORD_FILE, JSON.stringify(newRecord));
+      await writeRecordFile(backupFolder, RECORD_FILE, JSON.stringify(newRecord));
     }
     return { file, before, after, backup };
   } catch (error) {
@@ -81,13 +81,13 @@ export async function changeSettings(
 }
 
 /** Returns a file's text without our entries, or undefined if it only exists to hold them. */
-function findOriginal(
-  { hasOurs, removeOurs }: SettingsTarget,
+function recoverOriginal(
+  { hasEntries, stripEntries }: SettingsTarget,
   text: string | undefined,
   record: InstallRecord | undefined,
 ): string | undefined {
-  if (text === undefined || !hasOurs(text)) return text;
+  if (text === undefined || !hasEntries(text)) return text;
   if (record?.after === text) return record.before ?? undefined;
-  const rest = removeOurs(text, record?.before ?? '');
-  return record?.before === null && /^\s*(?:\{\s*\})?\s*$/.test(rest ?? '') ? undefined : rest;
+  const remainingText = stripEntries(text, record?.before ?? '');
+  return record?.before === null && /^\s*(?:\{\s*\})?\s*$/.test(remainingText ?? '') ? undefined : remainingText;
 }

@@ -14,8 +14,8 @@ export function parseToml(text: string): Readonly<Record<string, unknown>> {
 /** Appends tables after a blank line, matching the file's line endings. */
 export function appendTables(text: string, tables: string): string {
   if (text === '') return tables;
-  const added = `${text.endsWith('\n') ? '' : '\n'}\n${tables}`;
-  return text + (text.includes('\r\n') ? added.replaceAll('\n', '\r\n') : added);
+  const suffix = `${text.endsWith('\n') ? '' : '\n'}\n${tables}`;
+  return text + (text.includes('\r\n') ? suffix.replaceAll('\n', '\r\n') : suffix);
 }
 
 /**

@@ -119,8 +119,8 @@ export interface ParsedHookCommand {
 export function parseHookCommand(command: string, agent: string): ParsedHookCommand | undefined {
   // Remove the braces, the check before the call, and the fallback after it.
   const line = /^\{ (.*); \}$/s.exec(command)?.[1] ?? command;
-  const checked = line.endsWith(FALLBACK) ? line.slice(0, -FALLBACK.length) : line;
-  const call = checked.replace(/^test -s (.+) && (?=\/bin\/sh \1 )/s, '');
+  const guardedCall = line.endsWith(FALLBACK) ? line.slice(0, -FALLBACK.length) : line;
+  const call = guardedCall.replace(/^test -s (.+) && (?=\/bin\/sh \1 )/s, '');
   const words = splitWords(call.replace('"$HOME/', `"${homedir()}/`));
   const agentIndex = words.indexOf(agent);
   const program = words.slice(0, agentIndex);

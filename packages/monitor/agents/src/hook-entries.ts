@@ -13,7 +13,7 @@ import { HookError } from './errors.js';
 import { parseHookCommand } from './hook-command.js';
 
 /** A hook to install. */
-export interface WantedHook extends Pick<InstalledHook, 'event' | 'command' | 'timeout'> {
+export interface HookDefinition extends Pick<InstalledHook, 'event' | 'command' | 'timeout'> {
   /** Extra fields for its entry. */
   readonly members?: Readonly<Record<string, string>>;
 }
@@ -28,7 +28,7 @@ export function asObject(value: unknown): Readonly<Record<string, unknown>> {
  *
  * @throws {@link HookError} `invalid-settings` if it's malformed
  */
-export function parseSettings(text: string): Node {
+export function parseSettingsTree(text: string): Node {
   const root = parseJson(text.trim() === '' ? '{}' : text);
   if (root.type !== 'object') throw new HookError('invalid-settings', 'is not a JSON object');
   rejectDuplicateMembers(root);
@@ -45,54 +45,54 @@ export function parseSettings(text: string): Node {
 /** Parsers disagree on which duplicate wins. */
 function rejectDuplicateMembers(object: Node): void {
   const names = (object.children ?? []).map((member) => String(member.children?.[0]?.value));
-  const twice = names.find((name, index) => names.indexOf(name) !== index);
-  if (twice !== undefined) {
-    throw new HookError('invalid-settings', `has the member ${JSON.stringify(twice)} twice`);
+  const duplicate = names.find((name, index) => names.indexOf(name) !== index);
+  if (duplicate !== undefined) {
+    throw new HookError('invalid-settings', `has the member ${JSON.stringify(duplicate)} twice`);
   }
 }
 
-/** Like {@link parseSettings}, but returns plain values. */
+/** Like {@link parseSettingsTree}, but returns plain values. */
 export function readSettingsText(text: string): Readonly<Record<string, unknown>> {
-  return asObject(getNodeValue(parseSettings(text)));
+  return asObject(getNodeValue(parseSettingsTree(text)));
 }
 
 /** Returns aepkit's hooks in file order. */
 export function findHooks(text: string, agent: string): readonly InstalledHook[] {
-  return findEntries(text, isHookOf(agent));
+  return findEntries(text, hookMatcher(agent));
 }
 
-type IsWanted = (command: string) => boolean;
+type CommandMatcher = (command: string) => boolean;
 
-function isHookOf(agent: string): IsWanted {
+function hookMatcher(agent: string): CommandMatcher {
   return (command) => parseHookCommand(command, agent) !== undefined;
 }
 
 /** Returns the hooks whose command matches, in file order. */
-export function findEntries(text: string, isWanted: IsWanted): readonly InstalledHook[] {
-  const found: InstalledHook[] = [];
+export function findEntries(text: string, matches: CommandMatcher): readonly InstalledHook[] {
+  const entries: InstalledHook[] = [];
   for (const [event, groups] of Object.entries(asObject(readSettingsText(text).hooks))) {
     for (const [group, entry] of elementsOf(groups).entries()) {
-      for (const { handler, ...hook } of findHooksInGroup(entry, isWanted)) {
-        found.push({ event, ...hook, group, handler });
+      for (const { handler, ...hook } of findHooksInGroup(entry, matches)) {
+        entries.push({ event, ...hook, group, handler });
       }
     }
   }
-  return found;
+  return entries;
 }
 
 function findHooksInGroup(
   entry: unknown,
-  isWanted: IsWanted,
+  matches: CommandMatcher,
 ): Omit<InstalledHook, 'event' | 'group'>[] {
   const { hooks = [entry], matcher } = asObject(entry);
-  const isLimited = typeof matcher === 'string' && matcher !== '' && matcher !== '*';
+  const hasMatcher = typeof matcher === 'string' && matcher !== '' && matcher !== '*';
   return elementsOf(hooks).flatMap((item, handler) => {
     const { command, timeout } = asObject(item);
-    if (typeof command !== 'string' || !isWanted(command)) return [];
+    if (typeof command !== 'string' || !matches(command)) return [];
     return {
       command,
       timeout: typeof timeout === 'number' ? timeout : undefined,
-      matcher: isLimited ? matcher : undefined,
+      matcher: hasMatcher ? matcher : undefined,
       handler,
     };
   });
@@ -101,7 +101,7 @@ function findHooksInGroup(
 /** Appends hooks, so that existing ones keep their indexes, which Codex uses to track trust. */
 export function addHooks(
   text: string,
-  wanted: readonly WantedHook[],
+  definitions: readonly HookDefinition[],
   {
     entry,
     isFlat = false,
@@ -110,14 +110,14 @@ export function addHooks(
 ): string {
   let edited = text.trim() === '' ? `{}${/\r?\n/.exec(text)?.[0] ?? '\n'}` : text;
   for (const [name, value] of Object.entries(fileMembers)) {
-    const root = parseSettings(edited);
+    const root = parseSettingsTree(edited);
     if (findNodeAtLocation(root, [name]) !== undefined) continue;
     edited = appendChild(edited, root, value, name);
   }
-  for (const { event, command, timeout, members } of wanted) {
+  for (const { event, command, timeout, members } of definitions) {
     const hook = { ...entry, type: 'command', command, ...members, timeout };
     const group = isFlat ? hook : { hooks: [hook] };
-    const root = parseSettings(edited);
+    const root = parseSettingsTree(edited);
     const hooks = findNodeAtLocation(root, ['hooks']);
     const groups = findNodeAtLocation(root, ['hooks', event]);
     if (hooks === undefined) edited = appendChild(edited, root, { [event]: [group] }, 'hooks');
@@ -135,16 +135,16 @@ export function addHooks(
  * file.
  */
 export function removeHooks(text: string, agent: string, original = ''): string {
-  return removeEntries(text, isHookOf(agent), original);
+  return removeEntries(text, hookMatcher(agent), original);
 }
 
 /** Like {@link removeHooks}, for any hooks whose command matches. */
-export function removeEntries(text: string, isWanted: IsWanted, original = ''): string {
-  const before = parseSettings(original);
+export function removeEntries(text: string, matches: CommandMatcher, original = ''): string {
+  const originalRoot = parseSettingsTree(original);
   // Start at the end, so that the indexes of the other hooks stay valid.
-  return findEntries(text, isWanted).reduceRight((edited, hook) => {
-    const root = parseSettings(edited);
-    return removeAt(edited, root, removablePath(hook, root, before));
+  return findEntries(text, matches).reduceRight((edited, hook) => {
+    const root = parseSettingsTree(edited);
+    return removeAt(edited, root, removablePath(hook, root, originalRoot));
   }, text);
 }
 
@@ -152,11 +152,11 @@ export function removeEntries(text: string, isWanted: IsWanted, original = ''): 
 function removablePath(
   { event, group, handler }: InstalledHook,
   root: Node,
-  before: Node,
+  originalRoot: Node,
 ): JSONPath {
   const isOnlyChild = (path: JSONPath): boolean =>
     findNodeAtLocation(root, path.slice(0, -1))?.children?.length === 1;
-  const isNew = (path: JSONPath): boolean => findNodeAtLocation(before, path) === undefined;
+  const isNew = (path: JSONPath): boolean => findNodeAtLocation(originalRoot, path) === undefined;
 
   const eventPath = ['hooks', event];
   const groupPath = [...eventPath, group];

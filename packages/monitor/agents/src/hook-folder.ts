@@ -16,7 +16,7 @@ export const PROGRAM_NAME = 'aep.mjs';
 /** The agent plugins, bundled at build time. */
 const PLUGINS = new URL('../dist/plugins/', import.meta.url);
 /** The timeout for looking up a group's name. */
-const MAX_LOOKUP_MS = 5000;
+const GROUP_LOOKUP_TIMEOUT_MS = 5000;
 
 /**
  * Writes everything that installed hooks run: the launcher, hook command, plugins and a link to
@@ -32,7 +32,7 @@ export async function writeHookFolder(folder: string, program: string): Promise<
     makeFolder(folder);
     // A user who could write here could replace the launcher, and so read hook calls.
     await chmod(folder, 0o700);
-    if (process.platform !== 'win32') await rejectShared(folder);
+    if (process.platform !== 'win32') await assertNotShared(folder);
     await replaceFile(join(folder, PROGRAM_NAME), await readFile(program), { sync: true });
     await linkNode(join(folder, 'node'));
     for (const name of await readdir(PLUGINS).catch(() => [])) {
@@ -62,7 +62,7 @@ async function writeScript(folder: string, name: string): Promise<void> {
  * Throws if another user could swap in their own folder, and so their own launcher. The home folder
  * and its ancestors are exempt, since anyone who controls those controls the agents' settings too.
  */
-async function rejectShared(folder: string): Promise<void> {
+async function assertNotShared(folder: string): Promise<void> {
   // Root, this user, and the owner of the home folder, who may differ under sudo.
   const home = await stat(homedir()).catch(() => undefined);
   const owners = [0, process.getuid?.(), home?.uid];
@@ -100,7 +100,7 @@ async function isWritableByOthers({ mode, uid, gid }: Stats): Promise<boolean> {
  */
 async function isPrivateGroup(uid: number, gid: number): Promise<boolean> {
   if (gid === 0) return true;
-  const options = { env: { PATH: process.env.PATH }, timeoutMs: MAX_LOOKUP_MS };
+  const options = { env: { PATH: process.env.PATH }, timeoutMs: GROUP_LOOKUP_TIMEOUT_MS };
   const names = await runProgram('id', [String(uid)], options).catch(() => '');
   return new RegExp(String.raw`^uid=${uid}\((.+?)\) gid=${gid}\(\1\)`).test(names);
 }
@@ -111,10 +111,10 @@ async function linkNode(path: string): Promise<void> {
     const node = quoteWord(nodePath().replaceAll('\\', '/'));
     return replaceFile(path, `#!/bin/sh\nexec ${node} "$@"\n`);
   }
-  const draft = `${path}.${process.pid}.tmp`;
-  await rm(draft, { force: true });
-  await symlink(nodePath(), draft);
-  await rename(draft, path);
+  const tempPath = `${path}.${process.pid}.tmp`;
+  await rm(tempPath, { force: true });
+  await symlink(nodePath(), tempPath);
+  await rename(tempPath, path);
 }
 
 /**

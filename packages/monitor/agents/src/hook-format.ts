@@ -14,7 +14,7 @@ import {
   findHooks,
   readSettingsText,
   removeHooks,
-  type WantedHook,
+  type HookDefinition,
 } from './hook-entries.js';
 
 /**
@@ -27,9 +27,9 @@ export interface HookFormat {
   /** Returns aepkit's hooks in file order. */
   find(text: string, agent: string): readonly InstalledHook[];
   /** Adds hooks after the existing ones. */
-  add(text: string, wanted: readonly WantedHook[], settings: HookSettings): string;
-  /** Removes aepkit's hooks. `earlier` is the text from before they were added. */
-  remove(text: string, agent: string, earlier: string): string;
+  add(text: string, definitions: readonly HookDefinition[], settings: HookSettings): string;
+  /** Removes aepkit's hooks. `original` is the text from before they were added. */
+  remove(text: string, agent: string, original: string): string;
 }
 
 /** Other agents use JSON, or load a plugin. */
@@ -37,8 +37,8 @@ export function hasTomlHooks({ file }: HookSettings): boolean {
   return file.endsWith('.toml');
 }
 
-export function findHookFormat(settings: HookSettings): HookFormat {
-  return hasTomlHooks(settings) ? TOML : JSON_FORMAT;
+export function getHookFormat(settings: HookSettings): HookFormat {
+  return hasTomlHooks(settings) ? TOML_FORMAT : JSON_FORMAT;
 }
 
 const JSON_FORMAT: HookFormat = {
@@ -52,7 +52,7 @@ const JSON_FORMAT: HookFormat = {
 const EMPTY_LIST = /^hooks *= *\[ *\] *(?:\r?\n|$)/m;
 
 /** One `[[hooks]]` table per hook, with `event`, `command` and `timeout`. */
-const TOML: HookFormat = {
+const TOML_FORMAT: HookFormat = {
   read: parseToml,
 
   find: (text, agent) =>
@@ -61,11 +61,11 @@ const TOML: HookFormat = {
       return hook === undefined ? [] : { ...hook, group, handler: 0 };
     }),
 
-  add(text, wanted) {
+  add(text, definitions) {
     const settings = parseToml(text);
-    const hooks = wanted.map(({ event, command, timeout }) => ({ event, command, timeout }));
+    const hooks = definitions.map(({ event, command, timeout }) => ({ event, command, timeout }));
     const edited = appendTables(text.replace(EMPTY_LIST, ''), stringify({ hooks }));
-    return checkEdit(edited, { ...settings, hooks: [...elementsOf(settings.hooks), ...hooks] });
+    return verifyEdit(edited, { ...settings, hooks: [...elementsOf(settings.hooks), ...hooks] });
   },
 
   remove(text, agent) {
@@ -76,7 +76,7 @@ const TOML: HookFormat = {
     );
     const settings = parseToml(text);
     const hooks = elementsOf(settings.hooks).filter((table) => !isOurs(table));
-    return checkEdit(edited, { ...settings, hooks });
+    return verifyEdit(edited, { ...settings, hooks });
   },
 };
 
@@ -96,10 +96,10 @@ function toOurHook(
 }
 
 /** Returns `edited` after verifying that it parses to `expected`. */
-function checkEdit(edited: string, expected: object): string {
+function verifyEdit(edited: string, expected: object): string {
   // Cloning normalizes prototypes, which parsed tables may lack.
-  const found = ignoreErrors(() => structuredClone({ hooks: [], ...parseToml(edited) }));
-  if (isDeepStrictEqual(found, structuredClone(expected))) return edited;
+  const actual = ignoreErrors(() => structuredClone({ hooks: [], ...parseToml(edited) }));
+  if (isDeepStrictEqual(actual, structuredClone(expected))) return edited;
   throw new HookError(
     'invalid-settings',
     'has "hooks" in a form that aepkit cannot edit. Write each hook as a table [[hooks]], without comments or empty lines in it',

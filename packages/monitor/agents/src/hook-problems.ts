@@ -12,13 +12,13 @@ import { ignoreErrors, own } from '@aepkit/utils';
 
 import { parseHookCommand } from './hook-command.js';
 import { asObject, readSettingsText } from './hook-entries.js';
-import { findHookFormat, hasTomlHooks } from './hook-format.js';
+import { getHookFormat, hasTomlHooks } from './hook-format.js';
 import { findHookNode } from './hook-node.js';
 import { acceptsHook, isOlder, loadsPlugin } from './installed-agent.js';
 import { parseSettings } from './permissions.js';
-import { pluginParts } from './plugin-file.js';
+import { pluginDependencies } from './plugin-file.js';
 
-interface CheckedHooks {
+interface HookContext {
   readonly name: string;
   readonly settings: HookSettings;
   readonly file: string;
@@ -30,13 +30,13 @@ interface CheckedHooks {
 }
 
 /** Returns every reason why the installed hooks won't work. */
-export async function hookProblems(checked: CheckedHooks): Promise<readonly HookProblem[]> {
+export async function hookProblems(context: HookContext): Promise<readonly HookProblem[]> {
   return [
-    ...findOldVersion(checked),
-    ...findIgnoredFile(checked),
-    ...(await findOffSwitches(checked)),
-    ...(await findMissingPrograms(checked)),
-    ...findWrongTimeouts(checked),
+    ...findOldVersion(context),
+    ...findIgnoredFile(context),
+    ...(await findOffSwitches(context)),
+    ...(await findMissingPrograms(context)),
+    ...findWrongTimeouts(context),
   ];
 }
 
@@ -45,17 +45,17 @@ export function describeProblem({ message, remedy }: HookProblem): string {
   return remedy === undefined ? message : `${message}. ${remedy}`;
 }
 
-function findOldVersion({ settings: { title, versions }, version }: CheckedHooks): HookProblem[] {
+function findOldVersion({ settings: { title, versions }, version }: HookContext): HookProblem[] {
   if (versions === undefined || version === undefined) return [];
   if (!isOlder(version, versions.oldest)) return [];
   const message = `${title} ${version} is too old to report to aepkit`;
   return [{ code: 'old-version', message, remedy: `Update it to ${versions.oldest} or later.` }];
 }
 
-function findIgnoredFile(checked: CheckedHooks): HookProblem[] {
-  const { settings } = checked;
+function findIgnoredFile(context: HookContext): HookProblem[] {
+  const { settings } = context;
   const isJson = !loadsPlugin(settings) && !hasTomlHooks(settings);
-  const reason = isJson ? reasonToIgnore(checked) : undefined;
+  const reason = isJson ? reasonToIgnore(context) : undefined;
   if (reason === undefined) return [];
   const message = `${settings.title} ignores this whole file, because ${reason.message}`;
   return [{ ...reason, message }];
@@ -68,7 +68,7 @@ async function findOffSwitches({
   text,
   hooks,
   place,
-}: CheckedHooks): Promise<HookProblem[]> {
+}: HookContext): Promise<HookProblem[]> {
   const isPlugin = loadsPlugin(settings);
   const switches = await readSwitches(settings.switchFiles?.(place) ?? (isPlugin ? [] : [file]));
   const problems: HookProblem[] = [];
@@ -79,14 +79,14 @@ async function findOffSwitches({
   }
 
   const situation: HookSituation = {
-    settings: isPlugin ? {} : findHookFormat(settings).read(text),
+    settings: isPlugin ? {} : getHookFormat(settings).read(text),
     findValues: (...names) => findValues(switches, names),
     files: [file, await realpath(file)],
     hooks,
   };
-  for (const [setting, off] of Object.entries(settings.offSwitches ?? {})) {
+  for (const [setting, offValue] of Object.entries(settings.offSwitches ?? {})) {
     const effective = situation.findValues(setting).at(-1);
-    if (effective?.value === off) {
+    if (effective?.value === offValue) {
       problems.push({
         code: 'turned-off',
         message: `hooks are turned off: "${setting}" in ${effective.file}`,
@@ -103,7 +103,7 @@ function findValues(
 ): ReturnType<HookSituation['findValues']> {
   return [...contents].flatMap(([file, content]) => {
     const values = names.map((dotted) => dotted.split('.').reduce<unknown>(own, content));
-    const value = values.find((found) => found !== undefined);
+    const value = values.find((candidate) => candidate !== undefined);
     return value === undefined ? [] : { file, value };
   });
 }
@@ -112,10 +112,10 @@ async function findMissingPrograms({
   name,
   settings,
   hooks,
-}: CheckedHooks): Promise<HookProblem[]> {
+}: HookContext): Promise<HookProblem[]> {
   const isPlugin = loadsPlugin(settings);
   const commands = hooks.flatMap(
-    ({ command }) => (isPlugin ? pluginParts(command) : parseHookCommand(command, name)) ?? [],
+    ({ command }) => (isPlugin ? pluginDependencies(command) : parseHookCommand(command, name)) ?? [],
   );
   const problems: HookProblem[] = [];
 
@@ -124,7 +124,7 @@ async function findMissingPrograms({
     if (/^aep(?:\.(?:js|cmd|exe|ps1))?$/i.test(basename(file))) {
       const message = 'hooks run aep hook, which does nothing under an agent';
       problems.push({ code: 'missing-program', message, remedy });
-    } else if (!(await exists(file))) {
+    } else if (!(await programExists(file))) {
       const state = isAbsolute(file) ? 'is missing' : 'is not on the PATH';
       const message = `hooks need ${file}, which ${state}`;
       problems.push({ code: 'missing-program', message, remedy });
@@ -132,7 +132,7 @@ async function findMissingPrograms({
   }
 
   for (const folder of new Set(commands.flatMap(({ folder = [] }) => folder))) {
-    if (await exists(findHookNode(folder))) continue;
+    if (await programExists(findHookNode(folder))) continue;
     // The launcher only needs Perl to reach a running collector, but a plugin always needs Node.
     const when = isPlugin ? '' : ' while the collector is not running';
     problems.push({
@@ -147,7 +147,7 @@ async function findMissingPrograms({
 const DEFAULT_TIMEOUT_S = 60;
 const MAX_TIMEOUT_S = 86_400;
 
-function findWrongTimeouts({ name, settings, hooks }: CheckedHooks): HookProblem[] {
+function findWrongTimeouts({ name, settings, hooks }: HookContext): HookProblem[] {
   const { timeoutUnitMs = 1000 } = settings;
   return hooks.flatMap(({ event, command, timeout }) => {
     const seconds = timeout === undefined ? DEFAULT_TIMEOUT_S : (timeout * timeoutUnitMs) / 1000;
@@ -162,7 +162,7 @@ function findWrongTimeouts({ name, settings, hooks }: CheckedHooks): HookProblem
 }
 
 /** Returns why the agent ignores its whole settings file, if it does. */
-function reasonToIgnore({ settings, text, version }: CheckedHooks): HookProblem | undefined {
+function reasonToIgnore({ settings, text, version }: HookContext): HookProblem | undefined {
   if (settings.isLenient === true) return undefined;
   // Our lenient parser accepted the text, so a failure here means comments or trailing commas.
   if (ignoreErrors<unknown>(() => JSON.parse(text.replace(/^\ufeff/, ''))) === undefined) {
@@ -171,9 +171,9 @@ function reasonToIgnore({ settings, text, version }: CheckedHooks): HookProblem 
   for (const [event, groups] of Object.entries(asObject(readSettingsText(text).hooks))) {
     // Some tools disable a hook by renaming it to something like "_Stop", which no version knows.
     const isName = /^[A-Z][A-Za-z]*$/.test(event);
-    const invalid = isName ? invalidPart(groups, settings) : undefined;
-    if (invalid !== undefined) {
-      return { code: 'invalid-settings', message: `hooks.${event}${invalid} is not valid` };
+    const invalidPath = isName ? findInvalidPath(groups, settings) : undefined;
+    if (invalidPath !== undefined) {
+      return { code: 'invalid-settings', message: `hooks.${event}${invalidPath} is not valid` };
     }
     // If the version is unknown, a real name passes, and one like "_Stop" is checked against the
     // oldest version.
@@ -191,7 +191,7 @@ function reasonToIgnore({ settings, text, version }: CheckedHooks): HookProblem 
  * Returns the path of the first invalid part of a hook's array, such as `[0].matcher`, or an empty
  * path if it isn't an array.
  */
-function invalidPart(groups: unknown, { acceptsNull = false }: HookSettings): string | undefined {
+function findInvalidPath(groups: unknown, { acceptsNull = false }: HookSettings): string | undefined {
   const isMissing = (value: unknown): boolean =>
     value === undefined || (acceptsNull && value === null);
   if (!Array.isArray(groups)) return '';
@@ -236,9 +236,9 @@ async function listSwitchFiles(path: string): Promise<string[]> {
 }
 
 /** Checks for a non-empty file at an absolute path, or else on the PATH. */
-async function exists(word: string): Promise<boolean> {
-  const folders = isAbsolute(word) ? [''] : (process.env.PATH ?? '').split(delimiter);
-  const names = process.platform === 'win32' ? [word, `${word}.exe`, `${word}.cmd`] : [word];
+async function programExists(program: string): Promise<boolean> {
+  const folders = isAbsolute(program) ? [''] : (process.env.PATH ?? '').split(delimiter);
+  const names = process.platform === 'win32' ? [program, `${program}.exe`, `${program}.cmd`] : [program];
   const paths = folders.flatMap((folder) => names.map((name) => join(folder, name)));
   const files = await Promise.all(paths.map((path) => stat(path).catch(() => undefined)));
   return files.some((file) => file !== undefined && file.size > 0);

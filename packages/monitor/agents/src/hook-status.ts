@@ -11,7 +11,7 @@ import { formatCount, ignoreErrors } from '@aepkit/utils';
 
 import { HookError } from './errors.js';
 import { parseHookCommand } from './hook-command.js';
-import { findHookFormat } from './hook-format.js';
+import { getHookFormat } from './hook-format.js';
 import { hookProblems } from './hook-problems.js';
 import { defaultHooks, type HookOptions, MAX_APPROVAL_WAIT_S } from './install-hooks.js';
 import {
@@ -65,20 +65,20 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
   const file = settingsFile(settings, options.project);
   const folder = agentFolder(settings);
   const found = options.project === undefined ? isInstalled(settings) : existsSync(dirname(file));
-  const about = { title: settings.title, file, found };
-  const none = { ...about, hooks: [], missing: [], outdated: false, problems: [], notes: [] };
+  const agentInfo = { title: settings.title, file, found };
+  const emptyStatus = { ...agentInfo, hooks: [], missing: [], outdated: false, problems: [], notes: [] };
 
   // In the home folder, the user's file would be mistaken for a project's.
-  if (options.project !== undefined && settings.isUserOnly === true) return none;
+  if (options.project !== undefined && settings.isUserOnly === true) return emptyStatus;
 
   try {
     const text = (await readSettings(file)) ?? '';
     const hooks = findHooks(name, settings, text);
-    if (hooks.length === 0) return none;
+    if (hooks.length === 0) return emptyStatus;
 
     const version = settings.versions?.isSlow === true ? undefined : await agentVersion(settings);
-    const installed = new Set(hooks.map(({ event }) => event));
-    const missing = defaultHooks(agent, version).filter((event) => !installed.has(event));
+    const installedEvents = new Set(hooks.map(({ event }) => event));
+    const missing = defaultHooks(agent, version).filter((event) => !installedEvents.has(event));
     const project = options.folder ?? options.project;
     const place = { folder, project, platform: process.platform, env: process.env };
     const problems = await hookProblems({ name, settings, file, text, hooks, version, place });
@@ -88,7 +88,7 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
     );
 
     return {
-      ...about,
+      ...agentInfo,
       hooks,
       missing,
       holdS: findApprovalWait(agent, hooks),
@@ -99,7 +99,7 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
   } catch (error) {
     if (!(error instanceof HookError)) throw error;
     return {
-      ...none,
+      ...emptyStatus,
       problems: [{ code: 'invalid-settings', message: `the file ${error.message}` }],
     };
   }
@@ -111,14 +111,14 @@ function suggestUpgrade(
   hooks: readonly InstalledHook[],
 ): string | undefined {
   const { agent: name, requestHooks } = adapter;
-  const parsed = hooks.map(({ event, command }) => ({ event, ...parseHookCommand(command, name) }));
+  const commands = hooks.map(({ event, command }) => ({ event, ...parseHookCommand(command, name) }));
 
   const canUseLauncher = !loadsPlugin(hookSettings) && process.platform !== 'win32';
-  if (canUseLauncher && parsed.some(({ folder }) => folder === undefined)) {
+  if (canUseLauncher && commands.some(({ folder }) => folder === undefined)) {
     return `newer hooks take less time. Run: aep agents connect ${name}`;
   }
   // If the terminal prompts while the hook waits, waiting costs nothing.
-  const neverWaits = parsed.some(
+  const neverWaits = commands.some(
     ({ event, approvalWaitS }) =>
       requestHooks[event] === 'meanwhile' && approvalWaitS === undefined,
   );
@@ -126,11 +126,11 @@ function suggestUpgrade(
     return `to answer permission prompts in aepkit as well, run: aep agents connect ${name}`;
   }
   const pauseTimeout = (1000 * MAX_PAUSE_S) / (hookSettings.timeoutUnitMs ?? 1000);
-  const endsPause = hooks.some(
+  const timesOutDuringPause = hooks.some(
     ({ event, timeout = 0 }) =>
       steering?.pausePoints?.[event]?.pauses === true && timeout < pauseTimeout,
   );
-  return endsPause ? `to pause the agent from aepkit, run: aep agents connect ${name}` : undefined;
+  return timesOutDuringPause ? `to pause the agent from aepkit, run: aep agents connect ${name}` : undefined;
 }
 
 function warnOfUnknownVersion(
@@ -145,9 +145,9 @@ function warnOfUnknownVersion(
 
 /** Recovers the user's chosen wait, which only applies to hooks that delay the terminal. */
 function findApprovalWait({ adapter }: Agent, hooks: readonly InstalledHook[]): number | undefined {
-  const waiting = hooks.find(({ event }) => adapter.requestHooks[event] === 'afterwards');
-  if (waiting === undefined) return undefined;
-  const seconds = parseHookCommand(waiting.command, adapter.agent)?.approvalWaitS;
+  const blockingHook = hooks.find(({ event }) => adapter.requestHooks[event] === 'afterwards');
+  if (blockingHook === undefined) return undefined;
+  const seconds = parseHookCommand(blockingHook.command, adapter.agent)?.approvalWaitS;
   return seconds === undefined ? undefined : Math.min(seconds, MAX_APPROVAL_WAIT_S);
 }
 
@@ -174,7 +174,7 @@ export async function isConnected(name: string, account?: string): Promise<boole
 }
 
 function findHooks(name: string, settings: HookSettings, text: string): HookStatus['hooks'] {
-  return loadsPlugin(settings) ? findPlugin(text, name) : findHookFormat(settings).find(text, name);
+  return loadsPlugin(settings) ? findPlugin(text, name) : getHookFormat(settings).find(text, name);
 }
 
 /** Returns what is installed, such as `12 hooks`. */

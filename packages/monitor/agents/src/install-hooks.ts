@@ -6,9 +6,9 @@ import { rememberAccount } from './accounts.js';
 import { changeSettings, type HookChange, type SettingsTarget } from './change-settings.js';
 import { HookError } from './errors.js';
 import { hookCommand, type HookCommandOptions, windowsMembers } from './hook-command.js';
-import type { WantedHook } from './hook-entries.js';
+import type { HookDefinition } from './hook-entries.js';
 import { writeHookFolder } from './hook-folder.js';
-import { findHookFormat, hasTomlHooks } from './hook-format.js';
+import { getHookFormat, hasTomlHooks } from './hook-format.js';
 import { acceptsHook, agentVersion, loadsPlugin, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
 import { addNoteHook, hasNoteHook, removeNoteHook } from './note-entries.js';
@@ -67,7 +67,7 @@ export const MAX_APPROVAL_WAIT_S = 3600;
 export async function installHooks(name: string, options: InstallOptions): Promise<HookChange> {
   const agent = await loadAgent(name);
   const target = hooksTarget(agent, options.project);
-  const events = await wantedEvents(agent, options);
+  const events = await resolveEvents(agent, options);
   const { title, emptyPlugin } = agent.hookSettings;
   // Only agents that load a plugin instead of hook commands have an `emptyPlugin`.
   if (emptyPlugin !== undefined && options.events !== undefined) {
@@ -79,13 +79,13 @@ export async function installHooks(name: string, options: InstallOptions): Promi
     await rememberAccount(name);
   }
   // This must follow the installation, because Windows commands include Node's installed path.
-  const wanted = events.map((event) => createHook(agent, event, options));
+  const definitions = events.map((event) => createHook(agent, event, options));
   return changeSettings(target, options, (current, original) => {
     if (emptyPlugin === undefined) {
-      if (isInstalled(current ?? '', agent, wanted)) return current;
-      const text = findHookFormat(agent.hookSettings).add(
+      if (isUpToDate(current ?? '', agent, definitions)) return current;
+      const text = getHookFormat(agent.hookSettings).add(
         original ?? '',
-        wanted,
+        definitions,
         agent.hookSettings,
       );
       if (hasTomlHooks(agent.hookSettings)) return text;
@@ -143,7 +143,7 @@ export function defaultHooks(
   );
 }
 
-async function wantedEvents(agent: Agent, options: InstallOptions): Promise<readonly string[]> {
+async function resolveEvents(agent: Agent, options: InstallOptions): Promise<readonly string[]> {
   const { holdS, events } = options;
   const { title } = agent.hookSettings;
   const { hooks, requestHooks } = agent.adapter;
@@ -157,12 +157,12 @@ async function wantedEvents(agent: Agent, options: InstallOptions): Promise<read
   // Some agents take seconds to print their version, so ask only if the hooks depend on it.
   const isStrict = agent.hookSettings.strictVersions !== undefined;
   const version = isStrict ? await agentVersion(agent.hookSettings) : undefined;
-  const available = hooks.filter((event) => acceptsHook(agent.hookSettings, event, version));
-  const unknown = events?.find((event) => !available.includes(event));
-  if (unknown !== undefined) {
+  const supportedEvents = hooks.filter((event) => acceptsHook(agent.hookSettings, event, version));
+  const unknownEvent = events?.find((event) => !supportedEvents.includes(event));
+  if (unknownEvent !== undefined) {
     throw new HookError(
       'unsupported',
-      `${title} has no hook ${JSON.stringify(unknown)}. It has ${available.join(', ')}`,
+      `${title} has no hook ${JSON.stringify(unknownEvent)}. It has ${supportedEvents.join(', ')}`,
     );
   }
   return events ?? defaultHooks(agent, version);
@@ -172,7 +172,7 @@ function createHook(
   { adapter, hookSettings, steering }: Agent,
   event: string,
   options: InstallOptions,
-): WantedHook {
+): HookDefinition {
   const { timeoutUnitMs = 1000, maxTimeoutsS } = hookSettings;
   const waits = chooseWaits(adapter.requestHooks[event], options.holdS);
   const commandOptions = {
@@ -197,30 +197,30 @@ function createHook(
   };
 }
 
-/** Returns how long a hook waits for a decision. `chosenS` is the wait that the user chose. */
+/** Returns how long a hook waits for a decision. `holdS` is the wait that the user chose. */
 function chooseWaits(
   terminal: TerminalPrompt | undefined,
-  chosenS: number | undefined,
+  holdS: number | undefined,
 ): Pick<HookCommandOptions, 'approvalWaitS' | 'subagentApprovalWaitS'> {
-  if (terminal === 'afterwards') return { approvalWaitS: chosenS };
+  if (terminal === 'afterwards') return { approvalWaitS: holdS };
   if (terminal !== 'meanwhile') return {};
   // If the terminal prompts at the same time, a long wait is harmless. For a subagent, though, it
   // may not prompt until the wait is over.
-  return { approvalWaitS: MAX_APPROVAL_WAIT_S, subagentApprovalWaitS: chosenS };
+  return { approvalWaitS: MAX_APPROVAL_WAIT_S, subagentApprovalWaitS: holdS };
 }
 
-function isInstalled(text: string, agent: Agent, wanted: readonly WantedHook[]): boolean {
-  const found = findHookFormat(agent.hookSettings).find(text, agent.adapter.agent);
-  const isThere = ({ event, command, timeout, members = {} }: WantedHook): boolean =>
+function isUpToDate(text: string, agent: Agent, definitions: readonly HookDefinition[]): boolean {
+  const installedHooks = getHookFormat(agent.hookSettings).find(text, agent.adapter.agent);
+  const isPresent = ({ event, command, timeout, members = {} }: HookDefinition): boolean =>
     Object.values(members).every((value) => text.includes(JSON.stringify(value))) &&
-    found.some(
+    installedHooks.some(
       (hook) =>
         hook.event === event &&
         hook.command === command &&
         hook.timeout === timeout &&
         hook.matcher === undefined,
     );
-  return found.length === wanted.length && wanted.every(isThere);
+  return installedHooks.length === definitions.length && definitions.every(isPresent);
 }
 
 /** Describes the file that holds our hooks, along with the status line and note add-ons. */
@@ -232,20 +232,20 @@ export function hooksTarget({ adapter, hookSettings }: Agent, project?: string):
       `${hookSettings.title} only runs user-level hooks. Leave out --project`,
     );
   }
-  const place = { agent, file: settingsFile(hookSettings, project), project };
+  const location = { agent, file: settingsFile(hookSettings, project), project };
   if (loadsPlugin(hookSettings)) {
-    return { ...place, hasOurs: isOurPlugin, removeOurs: () => undefined };
+    return { ...location, hasEntries: isOurPlugin, stripEntries: () => undefined };
   }
-  const format = findHookFormat(hookSettings);
+  const format = getHookFormat(hookSettings);
   const hasHooks = (text: string): boolean => format.find(text, agent).length > 0;
-  const removeHooks = (text: string, earlier: string): string =>
-    format.remove(text, agent, earlier);
+  const removeHooks = (text: string, original: string): string =>
+    format.remove(text, agent, original);
   // Those add-ons only exist in JSON settings.
-  if (hasTomlHooks(hookSettings)) return { ...place, hasOurs: hasHooks, removeOurs: removeHooks };
+  if (hasTomlHooks(hookSettings)) return { ...location, hasEntries: hasHooks, stripEntries: removeHooks };
   return {
-    ...place,
-    hasOurs: (text) => hasHooks(text) || hasStatusLine(text) || hasNoteHook(text),
-    removeOurs: (text, earlier) =>
-      removeStatusLine(removeHooks(removeNoteHook(text, earlier), earlier)),
+    ...location,
+    hasEntries: (text) => hasHooks(text) || hasStatusLine(text) || hasNoteHook(text),
+    stripEntries: (text, original) =>
+      removeStatusLine(removeHooks(removeNoteHook(text, original), original)),
   };
 }

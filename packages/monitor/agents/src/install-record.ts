@@ -56,7 +56,7 @@ export async function makeRecordFolder(folder: string): Promise<void> {
 }
 
 /** Writes a private file into an existing {@link recordFolder}, and returns its path. */
-export async function saveIn(folder: string, name: string, text: string): Promise<string> {
+export async function writeRecordFile(folder: string, name: string, text: string): Promise<string> {
   await replaceFile(join(folder, name), text);
   return join(folder, name);
 }

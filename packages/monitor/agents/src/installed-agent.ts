@@ -14,8 +14,8 @@ export function agentFolder({
   folderVariable,
   subfolder = '',
 }: HookSettings): string {
-  const chosen = folderVariable === undefined ? undefined : process.env[folderVariable];
-  return chosen === undefined || chosen === '' ? inHome(folder) : join(chosen, subfolder);
+  const override = folderVariable === undefined ? undefined : process.env[folderVariable];
+  return override === undefined || override === '' ? inHome(folder) : join(override, subfolder);
 }
 
 /** Returns whether this user has run an agent, judging by its folders. */
@@ -44,9 +44,9 @@ export function settingsFile(
 
 /** Resolves a path against the home folder, honoring the XDG variables. */
 export function inHome(path: string): string {
-  for (const [variable, start] of Object.entries(XDG_FOLDERS)) {
-    const moved = process.env[variable] ?? '';
-    if (path.startsWith(start) && isAbsolute(moved)) return join(moved, path.slice(start.length));
+  for (const [variable, prefix] of Object.entries(XDG_FOLDERS)) {
+    const override = process.env[variable] ?? '';
+    if (path.startsWith(prefix) && isAbsolute(override)) return join(override, path.slice(prefix.length));
   }
   return join(homedir(), path);
 }
@@ -55,13 +55,13 @@ export function inHome(path: string): string {
  * Time limit for `--version`, long enough for a busy machine. Without the version, we might install
  * hooks that make the agent ignore all its settings.
  */
-const MAX_WAIT_MS = 30_000;
+const VERSION_TIMEOUT_MS = 30_000;
 
 /** Returns the installed agent's version, or undefined if it's unknown or doesn't matter. */
 export async function agentVersion({ versions }: HookSettings): Promise<string | undefined> {
   if (versions === undefined) return undefined;
-  const running = runProgram(versions.program, ['--version'], { timeoutMs: MAX_WAIT_MS });
-  return /\d+(\.\d+)+/.exec(await running.catch(() => ''))?.[0];
+  const output = runProgram(versions.program, ['--version'], { timeoutMs: VERSION_TIMEOUT_MS });
+  return /\d+(\.\d+)+/.exec(await output.catch(() => ''))?.[0];
 }
 
 /**

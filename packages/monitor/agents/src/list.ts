@@ -25,7 +25,7 @@ export async function loadAgent(name: string): Promise<Agent> {
   return agent;
 }
 
-const UNTRIED = 'This integration is based on documentation. We have not tried it yet.';
+const UNTESTED_NOTICE = 'This integration is based on documentation. We have not tried it yet.';
 
 /** Returns whether an agent can be stopped, and whether it can be paused. */
 export function findAbilities({ steering = {} }: Agent): { stops: boolean; pauses: boolean } {
@@ -40,7 +40,7 @@ export function findAbilities({ steering = {} }: Agent): { stops: boolean; pause
 
 /** Returns user-facing sentences about the gaps in aepkit's support for an agent. */
 export function describeLimits({ recordedVersion, missing, partly }: Coverage): string[] {
-  const untried = recordedVersion === undefined ? [UNTRIED] : [];
+  const notices = recordedVersion === undefined ? [UNTESTED_NOTICE] : [];
   // One sentence can explain several limits.
-  return [...new Set([...untried, ...Object.values(missing), ...Object.values(partly)])];
+  return [...new Set([...notices, ...Object.values(missing), ...Object.values(partly)])];
 }

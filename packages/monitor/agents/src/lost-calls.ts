@@ -20,12 +20,12 @@ export interface LostCalls {
 
 /** Returns a hook folder's lost calls, or undefined if there have been none for a week. */
 export function lostCalls(folder: string): LostCalls | undefined {
-  return parse(ignoreErrors(() => readFileSync(join(folder, 'lost.json'), 'utf8')));
+  return parseLostCalls(ignoreErrors(() => readFileSync(join(folder, 'lost.json'), 'utf8')));
 }
 
-function parse(text = ''): LostCalls | undefined {
-  const lost = ignoreErrors(() => JSON.parse(text) as LostCalls | null);
-  return isCount(lost?.count) && Date.now() - lost.time < WEEK_MS ? lost : undefined;
+function parseLostCalls(text = ''): LostCalls | undefined {
+  const record = ignoreErrors(() => JSON.parse(text) as LostCalls | null);
+  return isCount(record?.count) && Date.now() - record.time < WEEK_MS ? record : undefined;
 }
 
 /** Preallocates the file for {@link lostCalls} while the disk has space. Never throws. */
@@ -35,16 +35,16 @@ export function prepareLostCalls(folder: string): void {
   );
 }
 
-const inOrder = serial();
+const enqueue = serial();
 
 /** Adds to {@link lostCalls}. It never rejects, and doesn't block the process if the disk hangs. */
 export function countLostCalls(folder: string, count: number, reason: string): Promise<void> {
   const file = join(folder, 'lost.json');
-  return inOrder(async () => {
-    const before = parse(await readFile(file, 'utf8').catch(() => undefined));
-    const lost: LostCalls = { count: count + (before?.count ?? 0), time: Date.now(), reason };
+  return enqueue(async () => {
+    const previous = parseLostCalls(await readFile(file, 'utf8').catch(() => undefined));
+    const record: LostCalls = { count: count + (previous?.count ?? 0), time: Date.now(), reason };
     // O_TRUNC would release the preallocated space.
     const options = { flag: constants.O_WRONLY | constants.O_CREAT, mode: 0o600 };
-    await writeFile(file, JSON.stringify(lost).padEnd(FILE_BYTES), options).catch(() => undefined);
+    await writeFile(file, JSON.stringify(record).padEnd(FILE_BYTES), options).catch(() => undefined);
   });
 }

@@ -9,7 +9,7 @@ import { stringify } from 'smol-toml';
 import { appendChild, removeAt } from './edit-json.js';
 import { appendTables, matchTables, parseToml } from './edit-toml.js';
 import { HookError } from './errors.js';
-import { asObject, parseSettings, readSettingsText } from './hook-entries.js';
+import { asObject, parseSettingsTree, readSettingsText } from './hook-entries.js';
 
 const SERVER = 'aepkit';
 
@@ -23,62 +23,62 @@ export interface McpFormat {
   find(text: string, member: string): unknown;
   /** Adds our entry to a file that does not have it. */
   add(text: string, member: string, entry: object): string;
-  /** Removes our entry. `earlier` is the text from before it was added. */
-  remove(text: string, member: string, earlier: string): string;
+  /** Removes our entry. `original` is the text from before it was added. */
+  remove(text: string, member: string, original: string): string;
 }
 
-export function findMcpFormat(file: string): McpFormat {
-  return file.endsWith('.toml') ? TOML : JSON_FORMAT;
+export function getMcpFormat(file: string): McpFormat {
+  return file.endsWith('.toml') ? TOML_FORMAT : JSON_FORMAT;
 }
 
 const JSON_FORMAT: McpFormat = {
   find: (text, member) => own(own(readSettingsText(text), member), SERVER),
 
-  add(given, member, entry) {
-    const text = given.trim() === '' ? '{}\n' : given;
-    const root = parseSettings(text);
+  add(source, member, entry) {
+    const text = source.trim() === '' ? '{}\n' : source;
+    const root = parseSettingsTree(text);
     const servers = findNodeAtLocation(root, [member]);
     if (servers === undefined) return appendChild(text, root, { [SERVER]: entry }, member);
     if (servers.type === 'object') return appendChild(text, servers, entry, SERVER);
     throw new HookError('invalid-settings', `has a member "${member}" that is not an object`);
   },
 
-  remove(text, member, earlier) {
-    const root = parseSettings(text);
-    const isAlone = findNodeAtLocation(root, [member])?.children?.length === 1;
-    const isNew = !isObject(own(readSettingsText(earlier), member));
-    return removeAt(text, root, isAlone && isNew ? [member] : [member, SERVER]);
+  remove(text, member, original) {
+    const root = parseSettingsTree(text);
+    const isOnlyServer = findNodeAtLocation(root, [member])?.children?.length === 1;
+    const isNew = !isObject(own(readSettingsText(original), member));
+    return removeAt(text, root, isOnlyServer && isNew ? [member] : [member, SERVER]);
   },
 };
 
-const TOML: McpFormat = {
+const TOML_FORMAT: McpFormat = {
   find: (text, member) => own(own(parseToml(text), member), SERVER),
 
   add(text, member, entry) {
     const tables = stringify({ [member]: { [SERVER]: entry } });
-    return checkRest(appendTables(text, tables), text, member);
+    return verifyEdit(appendTables(text, tables), text, member);
   },
 
   remove(text, member) {
     const tables = matchTables(String.raw`\[${member}\.${SERVER}(?:\..+)?\]`);
-    const edited = checkRest(text.replace(tables, ''), text, member);
-    if (TOML.find(edited, member) !== undefined) throw cannotEdit(member);
+    const edited = verifyEdit(text.replace(tables, ''), text, member);
+    if (TOML_FORMAT.find(edited, member) !== undefined) throw uneditableError(member);
     return edited;
   },
 };
 
 /** Returns `edited` after verifying that only our entry changed. */
-function checkRest(edited: string, text: string, member: string): string {
-  const readRest = (each: string): unknown => {
-    const settings = parseToml(each);
+function verifyEdit(edited: string, text: string, member: string): string {
+  const readOtherSettings = (toml: string): unknown => {
+    const settings = parseToml(toml);
     return { ...settings, [member]: { ...asObject(settings[member]), [SERVER]: undefined } };
   };
-  const rest = ignoreErrors(() => readRest(edited));
-  if (!isDeepStrictEqual(rest, readRest(text))) throw cannotEdit(member);
+  const otherSettings = ignoreErrors(() => readOtherSettings(edited));
+  if (!isDeepStrictEqual(otherSettings, readOtherSettings(text))) throw uneditableError(member);
   return edited;
 }
 
-function cannotEdit(member: string): HookError {
+function uneditableError(member: string): HookError {
   const advice = `Add or remove ${member}.${SERVER} yourself`;
   return new HookError(
     'invalid-settings',

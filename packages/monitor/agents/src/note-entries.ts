@@ -10,7 +10,7 @@ import { PROGRAM_NAME } from './hook-folder.js';
 
 const COMMAND = /^test -x .+ && test -s .+ && exec .+ hook [\w-]+ --notes; .*cat'? >\/dev\/null$/s;
 /** A project could use these variables to load its own code into Node, outside the sandbox. */
-const UNSET =
+const UNSET_FLAGS =
   '-u NODE_OPTIONS -u NODE_PATH -u NODE_COMPILE_CACHE -u OPENSSL_CONF -u LD_PRELOAD -u LD_AUDIT -u LD_LIBRARY_PATH';
 
 const isNoteHook = (command: string): boolean => COMMAND.test(command);
@@ -29,9 +29,9 @@ export function addNoteHook(text: string, agent: string, folder: string, note: N
   const program = quoteWord(join(folder, PROGRAM_NAME));
   const call = `AEP_DATA=${quoteWord(join(folder, '..'))} ${node} ${program} hook ${agent} --notes`;
   // Bypass the launcher, which would swallow the exit code and stderr that deliver the note.
-  const command = `test -x ${node} && test -s ${program} && exec /usr/bin/env ${UNSET} ${call}; ${DISCARD_INPUT}`;
-  const wanted = note.events.map((event) => ({ event, command, timeout: note.timeout }));
-  return addHooks(text, wanted, note);
+  const command = `test -x ${node} && test -s ${program} && exec /usr/bin/env ${UNSET_FLAGS} ${call}; ${DISCARD_INPUT}`;
+  const definitions = note.events.map((event) => ({ event, command, timeout: note.timeout }));
+  return addHooks(text, definitions, note);
 }
 
 /** Undoes {@link addNoteHook}. `original` is the file without any of aepkit's entries. */

@@ -33,7 +33,7 @@ export type Observer = (session: ObservedSession) => Observation;
 /** Creates an {@link Observer} that only rereads files when they change. */
 export function createObserver({ observe, hookSettings }: Agent): Observer {
   if (observe === undefined) return () => UNKNOWN;
-  const ownFolder = agentFolder(hookSettings);
+  const defaultAccount = agentFolder(hookSettings);
   const files = new BoundedMap<{ readonly version: string; readonly text: string }>(MAX_FILES, {
     maxSize: MAX_CHARS,
   });
@@ -42,15 +42,15 @@ export function createObserver({ observe, hookSettings }: Agent): Observer {
     const stats = lstatSync(path, { throwIfNoEntry: false });
     if (stats?.isFile() !== true) return undefined;
     const version = `${stats.ino} ${stats.size} ${stats.ctimeMs}`;
-    const known = files.get(path);
-    if (known?.version === version) return known.text;
+    const cacheEntry = files.get(path);
+    if (cacheEntry?.version === version) return cacheEntry.text;
 
-    const text = readEnd(path, stats);
+    const text = readTail(path, stats);
     files.set(path, { version, text }, text.length);
     return text;
   };
 
-  return ({ session, pid, turn, isAsking, account = ownFolder }) => {
+  return ({ session, pid, turn, isAsking, account = defaultAccount }) => {
     const sources: Sources = {
       session,
       pid,
@@ -71,9 +71,9 @@ export async function readSessionName(
   session: string,
   account?: string,
 ): Promise<string | undefined> {
-  const found = await AGENTS.get(agent)?.();
-  if (found === undefined) return undefined;
-  return createObserver(found)({
+  const agentModule = await AGENTS.get(agent)?.();
+  if (agentModule === undefined) return undefined;
+  return createObserver(agentModule)({
     session,
     pid: undefined,
     turn: undefined,
@@ -89,10 +89,10 @@ export function readAgentFile(
   account: string = agentFolder(settings),
 ): string | undefined {
   const path = join(account, name);
-  return ignoreErrors(() => readEnd(path, lstatSync(path)));
+  return ignoreErrors(() => readTail(path, lstatSync(path)));
 }
 
-function readEnd(path: string, { size }: Stats): string {
+function readTail(path: string, { size }: Stats): string {
   // The file may have been replaced by a symlink or a pipe since `lstat`.
   const file = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   try {

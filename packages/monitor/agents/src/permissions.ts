@@ -10,7 +10,7 @@ import { appendChild, parseJson, removeAt } from './edit-json.js';
 import { parseToml } from './edit-toml.js';
 import { HookError, withFilePath } from './errors.js';
 import { readSettingsText } from './hook-entries.js';
-import { makeRecordFolder, recordFolder, saveIn } from './install-record.js';
+import { makeRecordFolder, recordFolder, writeRecordFile } from './install-record.js';
 import { agentFolder, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
 import { readSettings, replaceSettings } from './settings-file.js';
@@ -49,11 +49,11 @@ export function parseSettings(file: string, text: string): Readonly<Record<strin
 }
 
 async function listFiles(pattern: string): Promise<string[]> {
-  const [start = '', end] = basename(pattern).split('*');
-  if (end === undefined) return [pattern];
+  const [prefix = '', suffix] = basename(pattern).split('*');
+  if (suffix === undefined) return [pattern];
   const names = await readdir(dirname(pattern)).catch(() => []);
   return names
-    .filter((name) => name.startsWith(start) && name.endsWith(end))
+    .filter((name) => name.startsWith(prefix) && name.endsWith(suffix))
     .map((name) => join(dirname(pattern), name));
 }
 
@@ -117,7 +117,7 @@ async function changeHideRules(
 const PLAIN_COMMAND = /^[\w./][\w./-]*(?: [\w./:=@+,-]+)*$/;
 const MAX_COMMAND_CHARS = 200;
 /** Allowing `aep` would bring an agent one step closer to approving its own requests. */
-const OWN_COMMAND = /\baep(?:kit)?\b/i;
+const AEP_COMMAND = /\baep(?:kit)?\b/i;
 
 /**
  * Returns a rule that allows a command, in the agent's own syntax. Undefined if the agent isn't
@@ -125,7 +125,7 @@ const OWN_COMMAND = /\baep(?:kit)?\b/i;
  */
 export function createRule({ hookSettings }: Agent, command: string): string | undefined {
   const isPlain = command.length <= MAX_COMMAND_CHARS && PLAIN_COMMAND.test(command);
-  if (!isPlain || OWN_COMMAND.test(command)) return undefined;
+  if (!isPlain || AEP_COMMAND.test(command)) return undefined;
   return hookSettings.permissions?.allow?.toRule(command.split(' '));
 }
 
@@ -173,9 +173,9 @@ async function editFile(
     const after = edit(before ?? '');
     if (options.dryRun === true || after === (before ?? '')) return { file, before, after };
 
-    const saved = recordFolder(name, file);
-    await makeRecordFolder(saved);
-    const backup = before === undefined ? undefined : await saveIn(saved, basename(file), before);
+    const backupFolder = recordFolder(name, file);
+    await makeRecordFolder(backupFolder);
+    const backup = before === undefined ? undefined : await writeRecordFile(backupFolder, basename(file), before);
     await replaceSettings(file, { before, after });
     return { file, before, after, backup };
   } catch (error) {
@@ -184,8 +184,8 @@ async function editFile(
 }
 
 /** Adds an item to the array at `path` if it's missing, creating the array as needed. */
-function addItem(given: string, path: readonly string[], item: string): string {
-  const text = given.trim() === '' ? '{}\n' : given;
+function addItem(source: string, path: readonly string[], item: string): string {
+  const text = source.trim() === '' ? '{}\n' : source;
   let node = parseJson(text);
   for (const [index, name] of path.entries()) {
     if (node.type !== 'object') break;
@@ -197,8 +197,8 @@ function addItem(given: string, path: readonly string[], item: string): string {
     }
     node = child;
     if (index === path.length - 1 && node.type === 'array') {
-      const isThere = (getNodeValue(node) as unknown[]).includes(item);
-      return isThere ? text : appendChild(text, node, item);
+      const isPresent = (getNodeValue(node) as unknown[]).includes(item);
+      return isPresent ? text : appendChild(text, node, item);
     }
   }
   throw new HookError('invalid-settings', `has a member "${path.join('.')}" that is not a list`);
@@ -211,9 +211,9 @@ function removeItem(text: string, path: readonly string[], item: string): string
   const items = findNodeAtLocation(root, [...path])?.children ?? [];
   const index = items.findIndex(({ value }) => value === item);
   if (index < 0) return text;
-  const place = [...path, index];
-  while (place.length > 1 && findNodeAtLocation(root, place.slice(0, -1))?.children?.length === 1) {
-    place.pop();
+  const removalPath = [...path, index];
+  while (removalPath.length > 1 && findNodeAtLocation(root, removalPath.slice(0, -1))?.children?.length === 1) {
+    removalPath.pop();
   }
-  return removeAt(text, root, place);
+  return removeAt(text, root, removalPath);
 }

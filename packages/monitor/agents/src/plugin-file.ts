@@ -9,7 +9,7 @@ import type { ParsedHookCommand } from './hook-command.js';
 import { PROGRAM_NAME } from './hook-folder.js';
 
 /** Every plugin file that we write starts with this. */
-const MARK = '// Reports to aepkit';
+const HEADER = '// Reports to aepkit';
 
 /**
  * Returns the source of a stub that loads the real plugin from the hook folder, where upgrades
@@ -19,13 +19,13 @@ const MARK = '// Reports to aepkit';
  */
 export function pluginText(agent: string, folder: string, emptyPlugin: string): string {
   const plugin = join(folder, `${agent}.mjs`);
-  const inHome = relative(homedir(), plugin).replaceAll('\\', '/');
-  return `${MARK} what this agent does. To remove this file, run: aep agents disconnect ${agent}
+  const relativePath = relative(homedir(), plugin).replaceAll('\\', '/');
+  return `${HEADER} what this agent does. To remove this file, run: aep agents disconnect ${agent}
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-const file = resolve(homedir(), ${JSON.stringify(inHome.startsWith('..') ? plugin : inHome)});
+const file = resolve(homedir(), ${JSON.stringify(relativePath.startsWith('..') ? plugin : relativePath)});
 const aepkit = await import(pathToFileURL(file).href).catch(() => undefined);
 const plugin = aepkit?.plugin ?? ${emptyPlugin};
 export { plugin as default };
@@ -33,7 +33,7 @@ export { plugin as default };
 }
 
 export function isOurPlugin(text: string | undefined): boolean {
-  return text?.startsWith(MARK) === true;
+  return text?.startsWith(HEADER) === true;
 }
 
 /**
@@ -58,7 +58,7 @@ export function findPlugin(text: string, agent: string): readonly InstalledHook[
 }
 
 /** Returns the files that a plugin depends on. */
-export function pluginParts(path: string): ParsedHookCommand {
+export function pluginDependencies(path: string): ParsedHookCommand {
   return {
     files: [path, join(dirname(path), PROGRAM_NAME)],
     folder: dirname(path),

@@ -14,7 +14,7 @@ import { loadAgent } from './list.js';
 
 const PROBE_PREFIX = 'aepkit-probe-';
 /** Time limit for the hook command, long enough for a busy machine. */
-const MAX_WAIT_MS = 30_000;
+const PROBE_TIMEOUT_MS = 30_000;
 
 export function isProbe(session: string): boolean {
   return session.startsWith(PROBE_PREFIX);
@@ -43,14 +43,14 @@ export async function sendProbe(
   const folder = isPlugin ? dirname(command) : findFolder(command, agent);
   // An agent can put any command in its project's settings. Variables such as `CODEX_HOME` and
   // `AEP_DATA` can also redirect the user's file and the hook folder into the project.
-  const isUsers = !isOfProject && checkPath(resolve(file)) === undefined;
-  const isOwn = isSamePath(folder ?? '', ownFolder) && checkPath(ownFolder) === undefined;
-  if (!isUsers && !isOwn) return undefined;
+  const isTrustedFile = !isOfProject && checkPath(resolve(file)) === undefined;
+  const isTrustedFolder = isSamePath(folder ?? '', ownFolder) && checkPath(ownFolder) === undefined;
+  if (!isTrustedFile && !isTrustedFolder) return undefined;
 
   const session = PROBE_PREFIX + randomUUID();
   const call = JSON.stringify({ session_id: session, hook_event_name: 'Probe' });
   // Rebuild an untrusted command, so that nothing else on its line runs.
-  if (isPlugin || !isUsers) await runInFolder(agent, String(folder), call);
+  if (isPlugin || !isTrustedFile) await runInFolder(agent, String(folder), call);
   else await run(command, [], { input: call, shell: true });
   return session;
 }
@@ -73,5 +73,5 @@ interface RunOptions {
 
 /** Never rejects: hooks hide their errors from agents, so only the collector knows the result. */
 async function run(program: string, args: readonly string[], options: RunOptions): Promise<void> {
-  await runProgram(program, args, { ...options, timeoutMs: MAX_WAIT_MS }).catch(() => undefined);
+  await runProgram(program, args, { ...options, timeoutMs: PROBE_TIMEOUT_MS }).catch(() => undefined);
 }

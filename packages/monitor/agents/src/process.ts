@@ -21,22 +21,22 @@ import {
 const SHELL = /^-?(?:(?:ba|da|z|a|k|mk|fi|c|tc)?sh|busybox|pwsh|nu)$/;
 const MAX_SHELLS = 8;
 /** The timeout for `ps`, kept short because the agent is blocked. */
-const MAX_PS_MS = 500;
+const PS_TIMEOUT_MS = 500;
 /** `/proc` counts time in hundredths of a second on all architectures that Node supports. */
 const TICK_MS = 10;
 
-let ownScope: string | undefined;
+let cachedScope: string | undefined;
 
 /**
  * Identifies the boot and PID namespace in which our process ids are valid, so a container has a
  * different scope. Empty except on Linux. `launch.sh` must produce the same string.
  */
 export function processScope(): string {
-  if (ownScope === undefined) {
+  if (cachedScope === undefined) {
     const parts = [readBootId(), readPidNamespace()];
-    ownScope = parts.includes(undefined) ? '' : parts.join('/');
+    cachedScope = parts.includes(undefined) ? '' : parts.join('/');
   }
-  return ownScope;
+  return cachedScope;
 }
 
 /** Returns the `AEP-Parent` header for this process's hook calls: `ID@SCOPE`. */
@@ -51,10 +51,10 @@ export function describeParent(): string {
  * @param parent the hook's {@link describeParent}
  */
 export async function findAgentProcess(parent: string): Promise<string | undefined> {
-  const { pid: first, scope } = parseProcess(parent);
+  const { pid: parentPid, scope } = parseProcess(parent);
   if (scope !== processScope()) return undefined;
 
-  let pid = first;
+  let pid = parentPid;
   // Stop at process 1, which adopts orphans.
   for (let shells = 0; shells <= MAX_SHELLS && pid > 1; shells += 1) {
     const info =
@@ -108,8 +108,8 @@ export function readArguments(name: string): readonly string[] {
 /** Returns whether a process on this machine predates the last reboot. */
 export function isFromEarlierBoot(name: string): boolean {
   const [boot = ''] = parseProcess(name).scope.split('/');
-  const [ownBoot = ''] = processScope().split('/');
-  return boot !== '' && ownBoot !== '' && boot !== ownBoot;
+  const [currentBoot = ''] = processScope().split('/');
+  return boot !== '' && currentBoot !== '' && boot !== currentBoot;
 }
 
 /** Returns the child processes that have an environment variable. Undefined except on Linux. */
@@ -128,8 +128,8 @@ async function readWithPs(
   pid: number,
 ): Promise<Pick<ProcessStat, 'program' | 'parent' | 'start'> | undefined> {
   if (process.platform === 'win32') return undefined;
-  const words = ['-o', 'ppid=', '-o', 'comm=', '-p', String(pid)];
-  const output = await runProgram('/bin/ps', words, { timeoutMs: MAX_PS_MS }).catch(() => '');
+  const args = ['-o', 'ppid=', '-o', 'comm=', '-p', String(pid)];
+  const output = await runProgram('/bin/ps', args, { timeoutMs: PS_TIMEOUT_MS }).catch(() => '');
   const [, parent, path] = /^\s*(\d+) +(.+)/.exec(output) ?? [];
   if (path === undefined) return undefined;
   return { program: basename(path), parent: Number(parent), start: 0 };

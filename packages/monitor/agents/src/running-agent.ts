@@ -8,7 +8,7 @@ import { readProcessEnvironment, readProcessFolder, readProcessStat } from '@aep
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** How to recognize commands run by an agent. */
-interface Marks {
+interface AgentSignature {
   readonly title: string;
   /** Variables that the agent sets for its commands. */
   readonly variables: readonly string[];
@@ -22,7 +22,7 @@ interface Marks {
   readonly isServer?: true;
 }
 
-const MARKS: readonly Marks[] = [
+const SIGNATURES: readonly AgentSignature[] = [
   {
     title: 'Claude Code',
     variables: ['CLAUDE_CODE_CHILD_SESSION'],
@@ -57,7 +57,7 @@ const MARKS: readonly Marks[] = [
 const MAX_ANCESTORS = 64;
 
 /** Every variable that identifies an agent. Tests unset these to act as a person. */
-export const AGENT_VARIABLES: readonly string[] = MARKS.flatMap(({ variables, weakVariable }) =>
+export const AGENT_VARIABLES: readonly string[] = SIGNATURES.flatMap(({ variables, weakVariable }) =>
   variables.concat(weakVariable ?? []),
 );
 
@@ -82,36 +82,36 @@ export function findRunningAgent(): RunningAgent | undefined {
 /** Returns the agent process's working folder, if that identifies its project. Linux only. */
 export function findAgentFolder(): string | undefined {
   for (const { pid, program } of listAncestors()) {
-    const marks = MARKS.find(({ programs }) => programs?.includes(program));
-    if (marks !== undefined) return marks.isServer === true ? undefined : readProcessFolder(pid);
+    const signature = SIGNATURES.find(({ programs }) => programs?.includes(program));
+    if (signature !== undefined) return signature.isServer === true ? undefined : readProcessFolder(pid);
   }
   return undefined;
 }
 
 function findAgentByVariables(): RunningAgent | undefined {
   const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
-  for (const marks of MARKS) {
-    const weak = hasTerminal ? [] : (marks.weakVariable ?? []);
-    const variable = findVariable(process.env, marks, marks.variables.concat(weak));
-    if (variable !== undefined) return { title: marks.title, evidence: `${variable} is set` };
+  for (const signature of SIGNATURES) {
+    const weakVariables = hasTerminal ? [] : (signature.weakVariable ?? []);
+    const variable = findVariable(process.env, signature, signature.variables.concat(weakVariables));
+    if (variable !== undefined) return { title: signature.title, evidence: `${variable} is set` };
   }
   return undefined;
 }
 
-function findVariable(env: Environment, { exceptions = [] }: Marks, names: readonly string[]) {
+function findVariable(env: Environment, { exceptions = [] }: AgentSignature, names: readonly string[]) {
   const isSet = (name: string): boolean => (env[name] ?? '') !== '';
   return exceptions.some(isSet) ? undefined : names.find(isSet);
 }
 
 function findAgentAmongAncestors(): RunningAgent | undefined {
   for (const { pid, program, env } of listAncestors()) {
-    const marks = MARKS.find(
-      (each) =>
-        each.programs?.includes(program) === true ||
-        findVariable(env, each, each.variables) !== undefined,
+    const signature = SIGNATURES.find(
+      (candidate) =>
+        candidate.programs?.includes(program) === true ||
+        findVariable(env, candidate, candidate.variables) !== undefined,
     );
-    if (marks !== undefined) {
-      return { title: marks.title, evidence: `the parent process ${pid} belongs to it` };
+    if (signature !== undefined) {
+      return { title: signature.title, evidence: `the parent process ${pid} belongs to it` };
     }
   }
   return undefined;

@@ -51,7 +51,7 @@ export async function replaceSettings(
   path: string,
   { before, after, mode = 0o600 }: SettingsChange,
 ): Promise<string | undefined> {
-  const check = async (): Promise<void> => {
+  const assertUnchanged = async (): Promise<void> => {
     if ((await readSettings(path)) !== before) {
       throw new HookError('changed', 'was changed by another program at the same time. Try again');
     }
@@ -62,19 +62,19 @@ export async function replaceSettings(
     // `replaceFile` and `rm` would succeed even for a read-only file, so check the permission here.
     if (stats !== undefined) await access(target, constants.W_OK);
     if (after === undefined) {
-      await check();
+      await assertUnchanged();
       await rm(target, { force: true });
       return undefined;
     }
-    const created = makeFolder(dirname(target), 0o755);
+    const createdFolder = makeFolder(dirname(target), 0o755);
     await replaceFile(target, after, {
       mode: stats === undefined ? mode : stats.mode & 0o777,
       sync: true,
-      check,
+      check: assertUnchanged,
     });
     // Under sudo, the user must remain the owner.
     if (stats !== undefined) await chown(target, stats.uid, stats.gid).catch(() => undefined);
-    return created;
+    return createdFolder;
   } catch (error) {
     throw error instanceof HookError
       ? error

@@ -9,20 +9,20 @@ import { findNodeAtLocation } from 'jsonc-parser';
 import { appendChild, removeAt } from './edit-json.js';
 import { HookError } from './errors.js';
 import { DISCARD_INPUT, splitWords } from './hook-command.js';
-import { parseSettings, readSettingsText } from './hook-entries.js';
+import { parseSettingsTree, readSettingsText } from './hook-entries.js';
 
-const MEMBER = 'statusLine';
+const SETTING = 'statusLine';
 /** Only applies if the user has no status line, since theirs may be too slow for this. */
 const REFRESH_S = 5;
-const ALONE =
+const STANDALONE_COMMAND =
   /^test -s (.+\/status-line'?) && exec (?:\/bin\/)?sh \1 [\w-]+; (?:cat|\/bin\/sh -c 'command -p cat') >\/dev\/null$/s;
-const WITH_OWN =
+const WRAPPING_COMMAND =
   /^aep_own=(.+); test -s (.+\/status-line'?) && exec (?:\/bin\/)?sh \2 [\w-]+ "\$aep_own"; eval "\$aep_own"$/s;
 
 /** Returns whether the status line runs our script. */
 export function hasStatusLine(text: string): boolean {
   const command = readCommand(text) ?? '';
-  return ALONE.test(command) || findOwnCommand(command) !== undefined;
+  return STANDALONE_COMMAND.test(command) || extractUserCommand(command) !== undefined;
 }
 
 /**
@@ -33,45 +33,45 @@ export function hasStatusLine(text: string): boolean {
 export function addStatusLine(text: string, agent: string, folder: string): string {
   const script = quoteWord(join(folder, 'status-line'));
   const call = `test -s ${script} && exec /bin/sh ${script} ${agent}`;
-  const root = parseSettings(text);
-  if (findNodeAtLocation(root, [MEMBER]) === undefined) {
+  const root = parseSettingsTree(text);
+  if (findNodeAtLocation(root, [SETTING]) === undefined) {
     const entry = {
       type: 'command',
       command: `${call}; ${DISCARD_INPUT}`,
       refreshInterval: REFRESH_S,
     };
-    return appendChild(text, root, entry, MEMBER);
+    return appendChild(text, root, entry, SETTING);
   }
 
-  const ownCommand = readCommand(text);
-  if (ownCommand === undefined) {
+  const userCommand = readCommand(text);
+  if (userCommand === undefined) {
     throw new HookError(
       'invalid-settings',
-      `has a member "${MEMBER}" without a command. Remove it`,
+      `has a member "${SETTING}" without a command. Remove it`,
     );
   }
-  return setCommand(text, `aep_own=${quoteWord(ownCommand)}; ${call} "$aep_own"; eval "$aep_own"`);
+  return setCommand(text, `aep_own=${quoteWord(userCommand)}; ${call} "$aep_own"; eval "$aep_own"`);
 }
 
 /** Undoes {@link addStatusLine}, leaving any other status line alone. */
 export function removeStatusLine(text: string): string {
   const command = readCommand(text) ?? '';
-  if (ALONE.test(command)) return removeAt(text, parseSettings(text), [MEMBER]);
-  const ownCommand = findOwnCommand(command);
-  return ownCommand === undefined ? text : setCommand(text, ownCommand);
+  if (STANDALONE_COMMAND.test(command)) return removeAt(text, parseSettingsTree(text), [SETTING]);
+  const userCommand = extractUserCommand(command);
+  return userCommand === undefined ? text : setCommand(text, userCommand);
 }
 
-function findOwnCommand(command: string): string | undefined {
-  const words = splitWords(WITH_OWN.exec(command)?.[1] ?? '');
+function extractUserCommand(command: string): string | undefined {
+  const words = splitWords(WRAPPING_COMMAND.exec(command)?.[1] ?? '');
   return words.length === 1 ? words[0] : undefined;
 }
 
 function readCommand(text: string): string | undefined {
-  return ownString(own(readSettingsText(text), MEMBER), 'command');
+  return ownString(own(readSettingsText(text), SETTING), 'command');
 }
 
 function setCommand(text: string, command: string): string {
-  const node = findNodeAtLocation(parseSettings(text), [MEMBER, 'command']);
+  const node = findNodeAtLocation(parseSettingsTree(text), [SETTING, 'command']);
   if (node === undefined) return text;
   const rest = text.slice(node.offset + node.length);
   return text.slice(0, node.offset) + JSON.stringify(command) + rest;

@@ -75,7 +75,7 @@ function decompress(file: FileHandle): AsyncIterable<Buffer> {
 }
 
 /** Lines up to this size are read verbatim. In longer ones, long strings are truncated. */
-const MAX_WHOLE_BYTES = 1_048_576;
+const MAX_VERBATIM_BYTES = 1_048_576;
 /** Adapters keep less than this by default anyway (`maxContentBytes`). */
 const MAX_STRING_BYTES = 300_000;
 /** A line that's still larger than this after truncation becomes an empty string. */
@@ -83,11 +83,11 @@ const MAX_LINE_BYTES = 8_388_608;
 
 /** Truncates a line from another source the same way as {@link readTranscript}. */
 export function shortenLine(text: string): string {
-  if (text.length <= MAX_WHOLE_BYTES) return text;
+  if (text.length <= MAX_VERBATIM_BYTES) return text;
   const bytes = Buffer.from(text);
   const line = new PartialLine();
-  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
-    line.add(bytes.subarray(at, at + CHUNK_BYTES));
+  for (let offset = 0; offset < bytes.length; offset += CHUNK_BYTES) {
+    line.add(bytes.subarray(offset, offset + CHUNK_BYTES));
   }
   return line.take();
 }
@@ -103,11 +103,11 @@ interface ScanState {
   /** The offset at which to truncate the current string, or Infinity outside strings. */
   readonly limit: number;
   /** How many bytes of the current escape sequence may remain. */
-  readonly escapeRest: number;
-  readonly isCut: boolean;
+  readonly escapeBytesLeft: number;
+  readonly isTruncating: boolean;
 }
 
-const SCAN_START: ScanState = { limit: Infinity, escapeRest: 0, isCut: false };
+const SCAN_START: ScanState = { limit: Infinity, escapeBytesLeft: 0, isTruncating: false };
 
 /**
  * Accumulates a JSON line that spans chunks. The buffer is reused, since a large file would
@@ -124,10 +124,10 @@ export class PartialLine {
     if (part.length === 0 || this.bytes > MAX_LINE_BYTES) return;
     const buffer = this.#reserve(Math.min(this.bytes + part.length, MAX_LINE_BYTES));
     if (this.#scan === undefined) this.bytes += part.copy(buffer, this.bytes);
-    else this.#shorten(part, buffer, this.bytes);
+    else this.#copyTruncated(part, buffer, this.bytes);
     // The line just crossed the threshold, so truncate it in place, which also sets `#scan`.
-    if (this.#scan === undefined && this.bytes > MAX_WHOLE_BYTES) {
-      this.#shorten(buffer.subarray(0, this.bytes), buffer, 0);
+    if (this.#scan === undefined && this.bytes > MAX_VERBATIM_BYTES) {
+      this.#copyTruncated(buffer.subarray(0, this.bytes), buffer, 0);
     }
   }
 
@@ -144,10 +144,10 @@ export class PartialLine {
    * maximum for each file would trigger a full garbage collection every few files.
    */
   #reserve(bytes: number): Buffer {
-    const before = this.#buffer;
-    if (before !== undefined && before.length >= bytes) return before;
+    const oldBuffer = this.#buffer;
+    if (oldBuffer !== undefined && oldBuffer.length >= bytes) return oldBuffer;
     this.#buffer = Buffer.allocUnsafe(Math.min(2 * bytes, MAX_LINE_BYTES));
-    before?.copy(this.#buffer, 0, 0, this.bytes);
+    oldBuffer?.copy(this.#buffer, 0, 0, this.bytes);
     return this.#buffer;
   }
 
@@ -155,24 +155,24 @@ export class PartialLine {
    * Copies JSON while truncating long strings, but never inside an escape sequence. Bytes that
    * overflow `target` are dropped, but still counted in `bytes`.
    */
-  #shorten(source: Buffer, target: Buffer, start: number): void {
-    let { limit, escapeRest, isCut } = this.#scan ?? SCAN_START;
+  #copyTruncated(source: Buffer, target: Buffer, start: number): void {
+    let { limit, escapeBytesLeft, isTruncating } = this.#scan ?? SCAN_START;
     // Usually this is the middle of an image.
-    if (isCut && escapeRest === 0 && !source.includes(QUOTE) && !source.includes(BACKSLASH)) return;
+    if (isTruncating && escapeBytesLeft === 0 && !source.includes(QUOTE) && !source.includes(BACKSLASH)) return;
     let end = start;
-    for (let at = 0, { length } = source; at < length; at += 1) {
-      const byte = source[at] ?? 0;
-      if (escapeRest > 0) {
+    for (let offset = 0, { length } = source; offset < length; offset += 1) {
+      const byte = source[offset] ?? 0;
+      if (escapeBytesLeft > 0) {
         // Only `\u` has more than one byte after the backslash.
-        escapeRest = escapeRest === ESCAPE_BYTES && byte !== LETTER_U ? 0 : escapeRest - 1;
+        escapeBytesLeft = escapeBytesLeft === ESCAPE_BYTES && byte !== LETTER_U ? 0 : escapeBytesLeft - 1;
       } else {
         if (byte === QUOTE) limit = limit === Infinity ? end + MAX_STRING_BYTES : Infinity;
-        if (byte === BACKSLASH) escapeRest = ESCAPE_BYTES;
-        isCut = end > limit;
+        if (byte === BACKSLASH) escapeBytesLeft = ESCAPE_BYTES;
+        isTruncating = end > limit;
       }
-      if (!isCut) target[end++] = byte;
+      if (!isTruncating) target[end++] = byte;
     }
     this.bytes = end;
-    this.#scan = { limit, escapeRest, isCut };
+    this.#scan = { limit, escapeBytesLeft, isTruncating };
   }
 }

@@ -60,14 +60,14 @@ export async function findTranscripts(
   agent: string,
   onSkipped?: SkipListener,
 ): Promise<readonly Transcript[]> {
-  const store = await findStore(agent);
+  const store = await loadStore(agent);
   const { format, roots } = store;
-  const found: Transcript[] = [];
+  const transcripts: Transcript[] = [];
   // One account's folder can be nested inside another's.
   const seen = new Set<string>();
   for (const root of roots) {
     const isTranscript = (path: string): boolean =>
-      format?.files.test(nameIn(root.path, path)) === true;
+      format?.files.test(relativeName(root.path, path)) === true;
     // The folders next to a database hold copies of whole projects, so don't search them.
     const recursive = format?.database === undefined;
     const listing = await listFolder(root.path, { recursive });
@@ -77,12 +77,12 @@ export async function findTranscripts(
     for (const path of paths) seen.add(path);
     for (const file of await Promise.all(paths.map((path) => statTranscript(agent, path)))) {
       if (file === undefined) continue;
-      for (const session of await sessionsIn({ ...file, account: root.account }, format)) {
-        found.push(session);
+      for (const session of await expandSessions({ ...file, account: root.account }, format)) {
+        transcripts.push(session);
       }
     }
   }
-  return found.sort((a, b) => a.modifiedAt - b.modifiedAt || (a.path < b.path ? -1 : 1));
+  return transcripts.sort((a, b) => a.modifiedAt - b.modifiedAt || (a.path < b.path ? -1 : 1));
 }
 
 /**
@@ -95,7 +95,7 @@ export async function findSessionTranscript(
   agent: string,
   sessions: readonly string[],
 ): Promise<Transcript | undefined> {
-  const store = await findStore(agent);
+  const store = await loadStore(agent);
   if (store.format?.database !== undefined || sessions.length === 0) return undefined;
   const listings = store.roots.map(async ({ path: root }) => {
     const { files } = await listFolder(root, { recursive: true });
@@ -103,9 +103,9 @@ export async function findSessionTranscript(
   });
   const files = (await Promise.all(listings)).flat();
   for (const session of sessions) {
-    const named = files.filter(({ name }) => name.includes(session));
-    const found = await Promise.all(named.map(({ path }) => findInStore(store, path)));
-    const [newest] = found
+    const matches = files.filter(({ name }) => name.includes(session));
+    const transcripts = await Promise.all(matches.map(({ path }) => findInStore(store, path)));
+    const [newest] = transcripts
       .flatMap((file) => file ?? [])
       .sort((a, b) => b.modifiedAt - a.modifiedAt);
     if (newest !== undefined) return newest;
@@ -128,16 +128,16 @@ async function reportSkipped(
   { files, links, unreadable }: Listing,
   onSkipped: SkipListener,
 ): Promise<void> {
-  const { files: wanted, unsupportedFiles, database } = store.format ?? {};
+  const { files: transcriptPattern, unsupportedFiles, database } = store.format ?? {};
   const matches = (pattern: RegExp | undefined, path: string): boolean =>
-    pattern?.test(nameIn(root, path)) === true;
+    pattern?.test(relativeName(root, path)) === true;
   for (const path of unreadable) onSkipped(path, 'unreadable');
   for (const path of links) {
-    const mayHaveSessions = matches(wanted, path) || (!database && (await isFolder(path)));
+    const mayHaveSessions = matches(transcriptPattern, path) || (!database && (await isFolder(path)));
     if (mayHaveSessions && (await leadsOutside(path, store))) onSkipped(path, 'link');
   }
   for (const path of files) {
-    if (matches(unsupportedFiles, path) && !matches(wanted, path)) onSkipped(path, 'unsupported');
+    if (matches(unsupportedFiles, path) && !matches(transcriptPattern, path)) onSkipped(path, 'unsupported');
   }
 }
 
@@ -215,12 +215,12 @@ export async function followedTranscript(
   agent: string,
   session: string,
 ): Promise<Transcript | undefined> {
-  const store = await findStore(agent);
+  const store = await loadStore(agent);
   const name = store.format?.followedFile?.(session);
   if (name === undefined) return undefined;
-  const places = await Promise.all(store.roots.map(({ path }) => expandWildcard(path, name)));
-  const found = places.flat().find(existsSync);
-  return found === undefined ? undefined : await findInStore(store, found);
+  const candidates = await Promise.all(store.roots.map(({ path }) => expandWildcard(path, name)));
+  const existingPath = candidates.flat().find(existsSync);
+  return existingPath === undefined ? undefined : await findInStore(store, existingPath);
 }
 
 /** Resolves `name` against `root`, expanding a leading `*` segment. */
@@ -232,7 +232,7 @@ async function expandWildcard(root: string, name: string): Promise<readonly stri
 
 /** Resolves a path from a hook call, but only to a transcript in one of the agent's accounts. */
 export async function transcriptAt(agent: string, path: string): Promise<Transcript | undefined> {
-  return await findInStore(await findStore(agent), path);
+  return await findInStore(await loadStore(agent), path);
 }
 
 async function findInStore(
@@ -242,13 +242,13 @@ async function findInStore(
   // Any sender can supply the path, and Windows would authenticate to `\\host\share` as this user.
   const isKnownHost = roots.some((root) => parse(root.path).root === parse(path).root);
   if (/^[\\/][\\/?]/.test(path) && !isKnownHost) return undefined;
-  const real = await realpath(path).catch(() => undefined);
-  if (real === undefined) return undefined;
+  const realPath = await realpath(path).catch(() => undefined);
+  if (realPath === undefined) return undefined;
   const root = roots.find(
-    (each) => real.startsWith(each.path + sep) && format?.files.test(nameIn(each.path, real)),
+    (each) => realPath.startsWith(each.path + sep) && format?.files.test(relativeName(each.path, realPath)),
   );
   if (root === undefined) return undefined;
-  const file = await statTranscript(agent, real);
+  const file = await statTranscript(agent, realPath);
   return file === undefined ? undefined : { ...file, account: root.account };
 }
 
@@ -258,13 +258,13 @@ export async function findSubagentTranscripts(
   { folder, ids = [''] }: SubagentFiles,
 ): Promise<readonly Transcript[]> {
   const start = join(path, '..', folder);
-  const store = await findStore(agent);
+  const store = await loadStore(agent);
   if (!isInside(start, store)) return [];
 
   const { files } = await listFolder(start, { recursive: true });
   // The default id, an empty string, matches every file.
-  const named = files.filter((file) => ids.some((id) => basename(file).includes(id)));
-  const transcripts = await Promise.all(named.map((file) => findInStore(store, file)));
+  const matches = files.filter((file) => ids.some((id) => basename(file).includes(id)));
+  const transcripts = await Promise.all(matches.map((file) => findInStore(store, file)));
   return transcripts.filter((transcript) => transcript !== undefined);
 }
 
@@ -276,7 +276,7 @@ interface Store {
   readonly roots: readonly { readonly path: string; readonly account: string }[];
 }
 
-async function findStore(agent: string): Promise<Store> {
+async function loadStore(agent: string): Promise<Store> {
   const format = await TRANSCRIPT_FORMATS.get(agent)?.();
   const accounts = new Map<string, string>();
   for (const { folder, transcripts } of await findAccounts(agent)) {
@@ -295,7 +295,7 @@ function isInside(path: string, { roots }: Store): boolean {
 }
 
 /** Expands a database to one transcript per session. Other files pass through. */
-async function sessionsIn(
+async function expandSessions(
   file: Transcript,
   format: TranscriptFormat | undefined,
 ): Promise<readonly Transcript[]> {
@@ -307,19 +307,19 @@ async function sessionsIn(
   // that the import reports it as unreadable.
   if (results.every(({ status }) => status === 'rejected')) return [file];
 
-  const latest = new Map<string, Transcript>();
+  const newestBySession = new Map<string, Transcript>();
   for (const [schema, result] of results.entries()) {
     for (const row of result.status === 'fulfilled' ? result.value : []) {
       const session = String(row.id);
       const modifiedAt = Number(row.modifiedAt);
-      if (modifiedAt <= (latest.get(session)?.modifiedAt ?? -1)) continue;
-      latest.set(session, { ...file, session, schema, bytes: Number(row.bytes), modifiedAt });
+      if (modifiedAt <= (newestBySession.get(session)?.modifiedAt ?? -1)) continue;
+      newestBySession.set(session, { ...file, session, schema, bytes: Number(row.bytes), modifiedAt });
     }
   }
-  return [...latest.values()];
+  return [...newestBySession.values()];
 }
 
-function nameIn(root: string, path: string): string {
+function relativeName(root: string, path: string): string {
   return relative(root, path).split(sep).join('/');
 }
 

@@ -24,7 +24,7 @@ type TranscriptFile = Pick<Transcript, 'agent' | 'path'>;
 const LATE_MS = 3_600_000;
 
 /** Caches the step ids in recent subagent files, for each session's reader. */
-const ownSteps = new WeakMap<TranscriptReader, BoundedMap<ReadonlySet<string>>>();
+const stepIdCaches = new WeakMap<TranscriptReader, BoundedMap<ReadonlySet<string>>>();
 const MAX_SUBAGENTS = 50;
 
 /**
@@ -47,7 +47,7 @@ export async function completeSteps(
   }
   const completed: TranscriptStep[] = [];
   for (const { surplus, copyOf, ...step } of steps) {
-    if (copyOf !== undefined && (await findOwnSteps(file, reader, copyOf)).has(step.id)) continue;
+    if (copyOf !== undefined && (await loadSubagentStepIds(file, reader, copyOf)).has(step.id)) continue;
     if (surplus === undefined) {
       completed.push(...(await completeRewind(file, step).catch(() => [])));
       continue;
@@ -67,10 +67,10 @@ async function completeRewind(
 ): Promise<readonly TranscriptStep[]> {
   if (rewoundFrom === undefined) return [step];
   const { folder, id, offset } = rewoundFrom;
-  const [earlier] = await findSubagentTranscripts(file, { folder, ids: [`${id}.jsonl`] });
+  const [previousFile] = await findSubagentTranscripts(file, { folder, ids: [`${id}.jsonl`] });
   // A compressed file can only be read from its beginning.
-  if (earlier?.path.endsWith('.jsonl') !== true) return [];
-  for await (const { lines } of readTranscript(earlier.path, offset)) {
+  if (previousFile?.path.endsWith('.jsonl') !== true) return [];
+  for await (const { lines } of readTranscript(previousFile.path, offset)) {
     const [line] = lines;
     if (line === undefined) continue;
     const rewind = { since: ownTime(tryParseJson(line)), until: step.time };
@@ -79,19 +79,19 @@ async function completeRewind(
   return [];
 }
 
-async function findOwnSteps(
+async function loadSubagentStepIds(
   file: TranscriptFile,
   parent: TranscriptReader,
   subagent: string,
 ): Promise<ReadonlySet<string>> {
-  const known = ownSteps.get(parent) ?? new BoundedMap<ReadonlySet<string>>(MAX_SUBAGENTS);
-  ownSteps.set(parent, known);
+  const cache = stepIdCaches.get(parent) ?? new BoundedMap<ReadonlySet<string>>(MAX_SUBAGENTS);
+  stepIdCaches.set(parent, cache);
   const read = async (): Promise<ReadonlySet<string>> => {
     const steps = readSubagents(file, parent, { ids: [subagent] });
     return new Set(await Array.fromAsync(steps, ({ id }) => id).catch(() => []));
   };
-  const ids = known.get(subagent) ?? (await read());
-  known.set(subagent, ids);
+  const ids = cache.get(subagent) ?? (await read());
+  cache.set(subagent, ids);
   return ids;
 }
 
@@ -111,12 +111,12 @@ async function sumSubagents(
 async function* readSubagents(
   file: TranscriptFile,
   parent: TranscriptReader,
-  { since = 0, ...only }: { readonly since?: number; readonly ids?: readonly string[] },
+  { since = 0, ...filter }: { readonly since?: number; readonly ids?: readonly string[] },
 ): AsyncGenerator<TranscriptStep> {
   const format = await TRANSCRIPT_FORMATS.get(file.agent)?.();
-  const place = parent.subagents?.();
-  if (format === undefined || place === undefined) return;
-  for (const { path, modifiedAt } of await findSubagentTranscripts(file, { ...place, ...only })) {
+  const location = parent.subagents?.();
+  if (format === undefined || location === undefined) return;
+  for (const { path, modifiedAt } of await findSubagentTranscripts(file, { ...location, ...filter })) {
     if (modifiedAt < since) continue;
     const reader = format.createReader(path);
     for await (const { lines } of readTranscript(path)) {

@@ -27,9 +27,9 @@ export function decodeTraces(bytes: Uint8Array, encoding: Encoding): DecodedTrac
   const message = decodeMessage('Traces', bytes, encoding);
   // OTLP lets receivers skip unknown fields, but a request with nothing else must be a mistake.
   const isEmpty = encoding === 'json' ? isDeepStrictEqual(message, {}) : bytes.length === 0;
-  const given = own(message, 'resourceSpans');
-  const hasList = encoding === 'json' ? given !== undefined : elementsOf(given).length > 0;
-  if (!isEmpty && !hasList) throw missingList('resourceSpans');
+  const rawList = own(message, 'resourceSpans');
+  const hasList = encoding === 'json' ? rawList !== undefined : elementsOf(rawList).length > 0;
+  if (!isEmpty && !hasList) throw missingListError('resourceSpans');
 
   const spans: Span[] = [];
   let rejected = 0;
@@ -49,14 +49,14 @@ export function decodeTraces(bytes: Uint8Array, encoding: Encoding): DecodedTrac
 
 /** Treating a malformed or misnamed list as empty would silently lose its spans. */
 function readList(message: unknown, name: string): readonly unknown[] {
-  if (!isObject(message)) throw missingList(name);
+  if (!isObject(message)) throw missingListError(name);
   const hasAnyList = Object.values(message).some((member) => elementsOf(member).length > 0);
   const list = own(message, name) ?? (hasAnyList ? undefined : []);
-  if (!Array.isArray(list)) throw missingList(name);
+  if (!Array.isArray(list)) throw missingListError(name);
   return list;
 }
 
-function missingList(name: string): OtlpError {
+function missingListError(name: string): OtlpError {
   return new OtlpError('invalid-body', `expected an object with the list ${name}`);
 }
 

@@ -33,8 +33,8 @@ export function encodeLogs(
   return encodeMessage('Logs', { resourceLogs }, encoding);
 }
 
-function groupByResource<T extends { readonly resource: JsonObject }>(all: readonly T[]) {
-  const groups = Map.groupBy(all, ({ resource }) => JSON.stringify(resource));
+function groupByResource<T extends { readonly resource: JsonObject }>(records: readonly T[]) {
+  const groups = Map.groupBy(records, ({ resource }) => JSON.stringify(resource));
   return [...groups.values()].map((items) => ({
     resource: { attributes: writeAttributes(items[0]?.resource ?? {}) },
     items,

@@ -62,8 +62,8 @@ export function toLogRecord(
   const capture = captureOf(event);
   const hasPayload = capture !== 'none' && captureRank(capture) <= captureRank(maxCapture);
   const members = hasPayload ? Object.entries(event.data ?? {}) : [];
-  const { moved = [], kept } = Object.groupBy(members, ([name]) =>
-    name.startsWith('gen_ai.') ? 'moved' : 'kept',
+  const { attributeFields = [], bodyFields } = Object.groupBy(members, ([name]) =>
+    name.startsWith('gen_ai.') ? 'attributeFields' : 'bodyFields',
   );
   const level = LEVELS[severityOf(event)];
   const parent = parseTraceparent(event.traceparent);
@@ -86,12 +86,12 @@ export function toLogRecord(
       'aep.epoch': event.epoch,
       'aep.causation_id': event.cause,
       'aep.subject': event.subject,
-      ...Object.fromEntries(moved),
+      ...Object.fromEntries(attributeFields),
     }),
     trace_id: parent?.traceId,
     span_id: parent?.spanId,
     flags: parent?.flags,
-    body: kept && Object.fromEntries(kept),
+    body: bodyFields && Object.fromEntries(bodyFields),
   });
 }
 

@@ -3,7 +3,7 @@ import { isObject } from '@aepkit/utils';
 
 import { checkProtobufParts, parseOtlpJson } from './count-parts.js';
 import { OtlpError } from './errors.js';
-import { findType, type MessageName } from './schema.js';
+import { getMessageType, type MessageName } from './schema.js';
 
 /** An encoding of OTLP over HTTP. */
 export type Encoding = 'protobuf' | 'json';
@@ -29,7 +29,7 @@ export function encodeMessage(
 ): Uint8Array<ArrayBuffer> {
   if (encoding === 'json') return Buffer.from(JSON.stringify(message));
   // The buffer is never a SharedArrayBuffer, which `fetch`'s types need to know.
-  return findType(name).encode(message).finish() as Uint8Array<ArrayBuffer>;
+  return getMessageType(name).encode(message).finish() as Uint8Array<ArrayBuffer>;
 }
 
 /**
@@ -44,7 +44,7 @@ export function decodeMessage(name: MessageName, bytes: Uint8Array, encoding: En
       const message = parseOtlpJson(text);
       return /"(?:resource|scope)_spans"/.test(text) ? toCamelCase(message) : message;
     }
-    const type = findType(name);
+    const type = getMessageType(name);
     checkProtobufParts(type, bytes);
     return type.decode(bytes);
   } catch (error) {

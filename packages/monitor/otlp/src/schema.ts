@@ -71,7 +71,7 @@ export type MessageName = 'Traces' | 'Logs' | 'Response' | 'Failure';
 let root: protobuf.Root | undefined;
 
 /** Parses the schema on first use. */
-export function findType(name: MessageName): protobuf.Type {
+export function getMessageType(name: MessageName): protobuf.Type {
   if (root === undefined) {
     root = protobuf.parse(SCHEMA).root;
     root.resolveAll();

@@ -38,19 +38,19 @@ export function readAttributes(list: unknown): JsonObject {
   );
 }
 
-function readValue(any: unknown): JsonValue {
-  const string = own(any, 'stringValue');
+function readValue(anyValue: unknown): JsonValue {
+  const string = own(anyValue, 'stringValue');
   if (typeof string === 'string') return string.toWellFormed();
-  const boolean = own(any, 'boolValue');
+  const boolean = own(anyValue, 'boolValue');
   if (typeof boolean === 'boolean') return boolean;
-  const double = own(any, 'doubleValue');
+  const double = own(anyValue, 'doubleValue');
   if (typeof double === 'number') return Number.isFinite(double) ? double : null;
-  const integer = readInteger(own(any, 'intValue'));
+  const integer = readInteger(own(anyValue, 'intValue'));
   if (integer !== undefined) return Number(integer);
 
-  const array = own(any, 'arrayValue');
+  const array = own(anyValue, 'arrayValue');
   if (isObject(array)) return elementsOf(own(array, 'values')).map(readValue);
-  const object = own(any, 'kvlistValue');
+  const object = own(anyValue, 'kvlistValue');
   return isObject(object) ? readAttributes(own(object, 'values')) : null;
 }
 

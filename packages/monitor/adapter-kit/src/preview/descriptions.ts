@@ -11,7 +11,7 @@ import type { Proposal } from './proposal.js';
 export function describeQuestions(input: JsonObject | undefined): Proposal {
   const blocks = objects(own(input, 'questions'), MAX_FORM_ITEMS).flatMap((question, field) =>
     objects(question.options, MAX_FORM_ITEMS).flatMap((option, choice) =>
-      describe(`${field + 1}/${choice + 1}`, [option.description, option.preview]),
+      descriptionBlocks(`${field + 1}/${choice + 1}`, [option.description, option.preview]),
     ),
   );
   return { blocks };
@@ -21,10 +21,10 @@ export function describeQuestions(input: JsonObject | undefined): Proposal {
 export function describeSchema(schema: JsonObject | undefined): Proposal {
   const properties = own(schema, 'properties');
   const fields = isObject(properties) ? Object.entries(properties).slice(0, MAX_FORM_ITEMS) : [];
-  return { blocks: fields.flatMap(([id, field]) => describe(id, [own(field, 'description')])) };
+  return { blocks: fields.flatMap(([id, field]) => descriptionBlocks(id, [own(field, 'description')])) };
 }
 
-function describe(name: string, parts: readonly (JsonValue | undefined)[]): Block[] {
+function descriptionBlocks(name: string, parts: readonly (JsonValue | undefined)[]): Block[] {
   const text = parts.filter(isNonEmptyString).join('\n');
   return text === '' ? [] : [{ type: 'description', name, text }];
 }

@@ -21,14 +21,14 @@ export interface Offer {
 /** Returns a request's options, ending with "Always allow" if it's safe to offer. */
 export function offerRule({ data, capture }: RecordedEvent, offer: Offer): JsonValue | undefined {
   if (data?.options === undefined) return undefined;
-  const others = elementsOf(data.options).filter((option) => own(option, 'id') !== ALWAYS_ALLOW);
+  const baseOptions = elementsOf(data.options).filter((option) => own(option, 'id') !== ALWAYS_ALLOW);
   const { rule, preview, redactor } = offer;
   const isCallShown = preview !== undefined && preview.obstacle === undefined;
-  if (rule === undefined || !isCallShown || !isReadable(rule)) return others;
+  if (rule === undefined || !isCallShown || !isReadable(rule)) return baseOptions;
 
   const label = formatRule(rule);
   const isStored = capture === 'full' || (capture === 'redacted' && redactor.text(label) === label);
-  return isStored ? [...others, { id: ALWAYS_ALLOW, label }] : others;
+  return isStored ? [...baseOptions, { id: ALWAYS_ALLOW, label }] : baseOptions;
 }
 
 function isReadable(rule: Rule): boolean {

@@ -41,8 +41,8 @@ export function proposeInput(input: JsonValue, what?: string, view?: ToolView): 
   if (input === null) return { blocks: undefined };
   if (!isObject(input)) return { blocks: [toArgument(['input', input])] };
 
-  const viewed = view === undefined ? undefined : viewInput(input, view);
-  if (view === undefined || viewed === undefined) {
+  const viewBlocks = view === undefined ? undefined : viewInput(input, view);
+  if (view === undefined || viewBlocks === undefined) {
     const members = Object.entries(input);
     return { blocks: members.map(toArgument), wholePrompt: findWholePrompt(members, what) };
   }
@@ -51,12 +51,12 @@ export function proposeInput(input: JsonValue, what?: string, view?: ToolView): 
   const members = Object.entries(input).filter(
     ([name, value]) => name !== view.reason && value !== false,
   );
-  const shown = members.filter(([name]) => view.hidden?.includes(name) !== true);
-  const others = shown.filter(([name]) => ![view.text, view.path, view.before].includes(name));
-  const major = shown.filter(([name]) => view.minor?.includes(name) !== true);
+  const visibleFields = members.filter(([name]) => view.hidden?.includes(name) !== true);
+  const extraFields = visibleFields.filter(([name]) => ![view.text, view.path, view.before].includes(name));
+  const significantFields = visibleFields.filter(([name]) => view.minor?.includes(name) !== true);
   return {
-    blocks: [...viewed, ...others.map(toArgument)],
-    wholePrompt: findWholePrompt(major, what),
+    blocks: [...viewBlocks, ...extraFields.map(toArgument)],
+    wholePrompt: findWholePrompt(significantFields, what),
   };
 }
 
@@ -64,8 +64,8 @@ type Member = readonly [name: string, value: JsonValue];
 
 /** Returns undefined if the input doesn't match the view. */
 function viewInput(input: JsonObject, view: ToolView): readonly Block[] | undefined {
-  const named = [view.text, view.path, view.before].filter((name) => name !== undefined);
-  if (!named.every((name) => typeof own(input, name) === 'string')) return undefined;
+  const fieldNames = [view.text, view.path, view.before].filter((name) => name !== undefined);
+  if (!fieldNames.every((name) => typeof own(input, name) === 'string')) return undefined;
 
   const read = (name: string | undefined): string | undefined =>
     name === undefined ? undefined : ownString(input, name);

@@ -28,7 +28,7 @@ const MAX_REDACTED_PROMPT_CHARS = 4096;
 
 const REQUEST = 'attention.requested';
 
-export interface Previewed {
+export interface EventsWithPreview {
   readonly events: readonly RecordedEvent[];
   readonly preview?: Preview | undefined;
 }
@@ -43,30 +43,30 @@ export function addPreview(
   events: readonly RecordedEvent[],
   { original, cwd }: WaitingCall,
   options: LowerOptions,
-): Previewed {
+): EventsWithPreview {
   const proposal = original.find((event) => event.proposal !== undefined)?.proposal;
   const { blocks, wholePrompt, leavesSandbox, mayHaveWarning, obstacle, rule } = proposal ?? {};
-  const whole: Preview = defined({
+  const fullPreview: Preview = defined({
     blocks: blocks ?? [],
     folder: cwd,
-    request: readRealText(original.find(({ type }) => type === REQUEST)?.data),
+    request: readUnredactedRequest(original.find(({ type }) => type === REQUEST)?.data),
     obstacle: blocks === undefined ? 'not-reported' : obstacle,
   });
-  const preview = limitPreview(whole, options);
+  const preview = limitPreview(fullPreview, options);
 
-  const describe = (request: RecordedEvent): JsonObject => {
+  const buildFields = (request: RecordedEvent): JsonObject => {
     const isInPrompt =
       obstacle === undefined &&
       wholePrompt !== undefined &&
       showsText(request, { text: wholePrompt, cwd }, options.redactor);
     return defined({
-      [SHOWN_IN]: findPlace(request, preview, isInPrompt),
+      [SHOWN_IN]: resolveShownIn(request, preview, isInPrompt),
       [LEAVES_SANDBOX]: leavesSandbox === true ? true : undefined,
       [MAY_HAVE_WARNING]: mayHaveWarning === true ? true : undefined,
       options: offerRule(request, { rule, preview, redactor: options.redactor }),
     });
   };
-  return { events: events.map((event) => withMembers(event, describe)), preview };
+  return { events: events.map((event) => extendPermissionRequest(event, buildFields)), preview };
 }
 
 /**
@@ -77,36 +77,36 @@ export function addPreview(
  */
 export function parsePreview(
   value: unknown,
-  { events, sent }: Pick<Previewed, 'events'> & { readonly sent: readonly unknown[] },
+  { events, sent }: Pick<EventsWithPreview, 'events'> & { readonly sent: readonly unknown[] },
   options: LowerOptions,
-): Previewed {
+): EventsWithPreview {
   const preview = value === undefined ? undefined : limitPreview(readPreview(value), options);
-  const checked = events.map((event, index) => {
+  const updatedEvents = events.map((event, index) => {
     const data = own(sent[index], 'data');
     // Only waiting calls have this field.
     if (own(data, SHOWN_IN) === undefined) return event;
     const isInPrompt = shownIn(data) === 'prompt' && own(data, 'prompt') === event.data?.prompt;
     const offer = { rule: findRule(data), preview, redactor: options.redactor };
-    return withMembers(event, () =>
+    return extendPermissionRequest(event, () =>
       defined({
-        [SHOWN_IN]: findPlace(event, preview, isInPrompt),
+        [SHOWN_IN]: resolveShownIn(event, preview, isInPrompt),
         options: offerRule(event, offer),
       }),
     );
   });
-  return { events: checked, preview };
+  return { events: updatedEvents, preview };
 }
 
-function withMembers(
+function extendPermissionRequest(
   event: RecordedEvent,
-  describe: (request: RecordedEvent) => JsonObject,
+  buildFields: (request: RecordedEvent) => JsonObject,
 ): RecordedEvent {
   if (event.type !== REQUEST || event.data?.kind !== 'permission') return event;
-  return { ...event, data: { ...event.data, ...describe(event) } };
+  return { ...event, data: { ...event.data, ...buildFields(event) } };
 }
 
 /** For a permission prompt, the blocks already show the call, so only the heading is needed. */
-function readRealText(data: HookEvent['data']): Preview['request'] {
+function readUnredactedRequest(data: HookEvent['data']): Preview['request'] {
   const prompt = ownString(data, 'prompt');
   return data?.kind === 'permission'
     ? defined({ prompt: prompt?.split('\n', 1)[0] })
@@ -115,7 +115,7 @@ function readRealText(data: HookEvent['data']): Preview['request'] {
 
 /** Below `redacted`, the user wants no text to leave the agent, so there's no preview. */
 function limitPreview(preview: Preview, { ceilings }: LowerOptions): Preview | undefined {
-  if (!hasText(ceilingOf(ceilings, REQUEST))) return undefined;
+  if (!storesText(ceilingOf(ceilings, REQUEST))) return undefined;
   const { blocks, request = {}, folder = '' } = preview;
   const chars = blocks.reduce(
     (sum, { name, text, before = '' }) => sum + name.length + text.length + before.length,
@@ -125,16 +125,16 @@ function limitPreview(preview: Preview, { ceilings }: LowerOptions): Preview | u
   return fits ? preview : { blocks: [], obstacle: 'too-large' };
 }
 
-function hasText(level: Capture): boolean {
+function storesText(level: Capture): boolean {
   return captureRank(level) >= captureRank('redacted');
 }
 
-function findPlace(
+function resolveShownIn(
   request: RecordedEvent,
   preview: Preview | undefined,
   isInPrompt: boolean,
 ): ShownIn {
-  if (isInPrompt && hasText(request.capture)) return 'prompt';
+  if (isInPrompt && storesText(request.capture)) return 'prompt';
   return preview === undefined || preview.obstacle !== undefined ? 'terminal' : 'preview';
 }
 
@@ -166,9 +166,9 @@ function showsText(
 function readPreview(value: unknown): Preview {
   const blocks = own(value, 'blocks');
   const request = own(value, 'request');
-  const given = own(value, 'obstacle');
-  const obstacle = OBSTACLES.find((each) => each === given);
-  if (!Array.isArray(blocks) || given !== obstacle) reject();
+  const rawObstacle = own(value, 'obstacle');
+  const obstacle = OBSTACLES.find((each) => each === rawObstacle);
+  if (!Array.isArray(blocks) || rawObstacle !== obstacle) reject();
   if (request !== undefined && !isObject(request)) reject();
   const folder = ownString(value, 'folder');
   return defined({ blocks: elementsOf(blocks).map(readBlock), folder, request, obstacle });

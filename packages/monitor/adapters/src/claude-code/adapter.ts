@@ -116,13 +116,13 @@ export const hookSettings: HookSettings = {
     },
   },
   switchFiles: ({ folder, project, platform }) => {
-    const managed = MANAGED_FOLDERS[platform] ?? '/etc/claude-code';
+    const managedFolder = MANAGED_FOLDERS[platform] ?? '/etc/claude-code';
     return [
       `${folder}/settings.json`,
       ...inProject(project, '.claude/settings.json', '.claude/settings.local.json'),
       `${folder}/remote-settings.json`,
-      `${managed}/managed-settings.json`,
-      `${managed}/managed-settings.d/`,
+      `${managedFolder}/managed-settings.json`,
+      `${managedFolder}/managed-settings.d/`,
     ];
   },
   offSwitches: { disableAllHooks: true },
@@ -181,7 +181,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       };
     },
     PostToolUse: (call) => [
-      ...answered(call),
+      ...mapQuestionAnswers(call),
       {
         type: 'tool.completed',
         tool: commonTool(call),
@@ -201,15 +201,15 @@ export const adapter: AdapterDefinition = defineAdapter({
     }),
     // If the user denies a call in the terminal, only this hook shows that it ended.
     PostToolBatch: endBatch,
-    PermissionRequest: permission,
+    PermissionRequest: mapPermissionRequest,
     PermissionDenied: (call) => ({
       type: 'tool.denied',
       tool: commonTool(call),
       data: { by: 'policy' },
     }),
-    Notification: notification,
-    Elicitation: elicitation,
-    ElicitationResult: elicitationResult,
+    Notification: mapNotification,
+    Elicitation: mapElicitation,
+    ElicitationResult: mapElicitationResult,
     TaskCreated: (call) =>
       taskEvent('planned', call.identifier('task_id'), call.text('task_subject')),
     TaskCompleted: (call) =>
@@ -318,7 +318,7 @@ const VIEWS: Readonly<Record<string, ToolView>> = {
 };
 
 /** This hook has no call id, so the call is matched by name and input. */
-function permission(call: HookCall): HookEvent {
+function mapPermissionRequest(call: HookCall): HookEvent {
   const tool = commonTool(call);
   const input = call.object('tool_input') ?? {};
   const fields = tool.name === QUESTION_TOOL ? questionFields(input) : [];
@@ -326,7 +326,7 @@ function permission(call: HookCall): HookEvent {
     return {
       type: 'attention.requested',
       tool,
-      prompt: `${AGENT} asks ${count(fields.length, 'question')}`,
+      prompt: `${AGENT} asks ${pluralize(fields.length, 'question')}`,
       data: { kind: 'form', fields },
       proposal: describeQuestions(input),
     };
@@ -342,7 +342,7 @@ function permission(call: HookCall): HookEvent {
 }
 
 /** Returns the user's answers if this was a call to the question tool. */
-function answered(call: HookCall): readonly HookEvent[] {
+function mapQuestionAnswers(call: HookCall): readonly HookEvent[] {
   const tool = commonTool(call);
   const input = call.object('tool_input');
   if (tool.name !== QUESTION_TOOL) return [];
@@ -361,7 +361,7 @@ function answered(call: HookCall): readonly HookEvent[] {
  * Some notifications mean that the agent needs the user. `unless` drops them if another hook has
  * already opened a matching request.
  */
-function notification(call: HookCall): HookEvent {
+function mapNotification(call: HookCall): HookEvent {
   const subject = call.token('notification_type');
   const message = call.text('message');
   const request = (kind: string, unless: readonly string[]): HookEvent => ({
@@ -378,7 +378,7 @@ function notification(call: HookCall): HookEvent {
 }
 
 /** An elicitation is an MCP server asking the user for input. */
-function elicitation(call: HookCall): HookEvent {
+function mapElicitation(call: HookCall): HookEvent {
   const subject = elicitationId(call);
   const prompt = call.text('message');
   if (isUrlElicitation(call)) {
@@ -389,13 +389,13 @@ function elicitation(call: HookCall): HookEvent {
   return {
     type: 'attention.requested',
     subject,
-    prompt: `${AGENT} requests input (${count(fields.length, 'field')})`,
+    prompt: `${AGENT} requests input (${pluralize(fields.length, 'field')})`,
     data: { kind: 'form', prompt, fields },
     proposal: describeSchema(schema),
   };
 }
 
-function elicitationResult(call: HookCall): HookEvent {
+function mapElicitationResult(call: HookCall): HookEvent {
   const subject = elicitationId(call);
   if (call.token('action') !== 'accept') {
     return { type: 'attention.resolved', subject, data: { resolution: 'dismissed' } };
@@ -414,6 +414,6 @@ function elicitationId(call: HookCall): string | undefined {
   return call.identifier('elicitation_id') ?? call.identifier('mcp_server_name');
 }
 
-function count(n: number, noun: string): string {
+function pluralize(n: number, noun: string): string {
   return `${n} ${noun}${n === 1 ? '' : 's'}`;
 }

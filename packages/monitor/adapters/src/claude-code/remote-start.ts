@@ -8,18 +8,18 @@ const STRICT_MODES = new Map([
   ['dontAsk', ['dontAsk']],
 ]);
 
-const OWN_VARIABLES = [
+const AGENT_VARIABLES = [
   ...['ANTHROPIC_*', 'CLAUDE_*', 'DISABLE_*', 'API_TIMEOUT_MS', 'MAX_THINKING_TOKENS'],
   ...['MCP_TIMEOUT', 'MCP_TOOL_TIMEOUT', 'BASH_DEFAULT_TIMEOUT_MS', 'BASH_MAX_TIMEOUT_MS'],
 ];
-const GOOGLE = ['GOOGLE_*', 'GCLOUD_PROJECT', 'CLOUDSDK_*', 'CLOUD_ML_REGION', 'VERTEX_*'];
+const GOOGLE_VARIABLES = ['GOOGLE_*', 'GCLOUD_PROJECT', 'CLOUDSDK_*', 'CLOUD_ML_REGION', 'VERTEX_*'];
 /** Keyed by the suffix of the `CLAUDE_CODE_USE_*` variable that enables each provider. */
-const CLOUDS = Object.entries({
+const PROVIDER_VARIABLES = Object.entries({
   BEDROCK: ['AWS_*'],
   MANTLE: ['AWS_*'],
   ANTHROPIC_AWS: ['AWS_*'],
-  VERTEX: GOOGLE,
-  ANTHROPIC_GOOGLE_CLOUD: GOOGLE,
+  VERTEX: GOOGLE_VARIABLES,
+  ANTHROPIC_GOOGLE_CLOUD: GOOGLE_VARIABLES,
   FOUNDRY: ['AZURE_*'],
 });
 
@@ -48,14 +48,14 @@ export const remote: RemoteStart = {
 
 function listVariables({ layers, env }: StartSituation): string[] {
   const environments = [env, ...layers.map(({ settings }) => own(settings, 'env'))];
-  const isOn = (name: string): boolean =>
-    environments.some((each) => /^"?(?:1|true|yes|on)/i.test(JSON.stringify(own(each, name) ?? 0)));
-  const clouds = CLOUDS.flatMap(([name, names]) => (isOn(`CLAUDE_CODE_USE_${name}`) ? names : []));
+  const isEnabled = (name: string): boolean =>
+    environments.some((vars) => /^"?(?:1|true|yes|on)/i.test(JSON.stringify(own(vars, name) ?? 0)));
+  const providerVariables = PROVIDER_VARIABLES.flatMap(([name, names]) => (isEnabled(`CLAUDE_CODE_USE_${name}`) ? names : []));
   const commands = layers.map(({ settings }) =>
     ['apiKeyHelper', 'mcpServers', 'hooks'].map((name) => own(settings, name)),
   );
-  const named = JSON.stringify(commands).match(/(?<=\$\{?)\w+/g) ?? [];
-  return [...OWN_VARIABLES, ...clouds, ...named];
+  const referencedVariables = JSON.stringify(commands).match(/(?<=\$\{?)\w+/g) ?? [];
+  return [...AGENT_VARIABLES, ...providerVariables, ...referencedVariables];
 }
 
 /** The dialog's rule can be wider than the one it reports: `Bash(python3 *)` for `python3 x.py`. */
@@ -64,6 +64,6 @@ function isOffered(rule: string, tool: string, subject: string): boolean {
   const [, name, content = ''] = /^(\w+)\((?:domain:)?(.+?)(?:[ :]\*)?\)$/s.exec(rule) ?? [];
   if (name !== tool || content.includes('*')) return false;
   if (tool === 'WebFetch') return URL.parse(subject)?.hostname === content;
-  const start = `${content.replaceAll(/\\([()\\])/g, '$1')} `;
-  return [subject, ...subject.split(/[;&|\n]/)].some((each) => `${each.trim()} `.startsWith(start));
+  const prefix = `${content.replaceAll(/\\([()\\])/g, '$1')} `;
+  return [subject, ...subject.split(/[;&|\n]/)].some((command) => `${command.trim()} `.startsWith(prefix));
 }

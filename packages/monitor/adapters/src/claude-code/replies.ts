@@ -45,9 +45,9 @@ export const replies: Replies = {
 export function readInput({ lines, cursorLine }: Screen): string | undefined {
   const texts = lines.map(cellText);
   const isRule = texts.map((text) => RULE.test(text));
-  const inside = cursorLine ?? isRule.lastIndexOf(true) - 1;
-  const top = isRule.lastIndexOf(true, inside);
-  const bottom = isRule.indexOf(true, inside);
+  const inputLine = cursorLine ?? isRule.lastIndexOf(true) - 1;
+  const top = isRule.lastIndexOf(true, inputLine);
+  const bottom = isRule.indexOf(true, inputLine);
   if (top < 0 || bottom <= top) return undefined;
 
   if (SCROLLED.test(texts[top] ?? '')) return texts.slice(top + 1, bottom).join('\n');

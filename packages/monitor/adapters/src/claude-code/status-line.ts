@@ -1,7 +1,7 @@
 // Claude Code only reports its limits to the status line command, not to hooks or transcripts.
 import {
-  checkLimits,
-  checkPercent,
+  sanitizeLimits,
+  clampPercent,
   own,
   ownCount,
   ownNumber,
@@ -24,10 +24,10 @@ export const readStatusLine: ReadStatusLine = (input) => {
     const usedPercent = ownNumber(limit, 'used_percentage');
     return { windowMs, usedPercent, resetsAt: 1000 * ownNumber(limit, 'resets_at') };
   });
-  const contextPercent = checkPercent(ownNumber(own(input, 'context_window'), 'used_percentage'));
+  const contextPercent = clampPercent(ownNumber(own(input, 'context_window'), 'used_percentage'));
   return {
     session,
-    gauges: { limits: checkLimits(limits), contextPercent, cache: readCache(input) },
+    gauges: { limits: sanitizeLimits(limits), contextPercent, cache: readCache(input) },
   };
 };
 

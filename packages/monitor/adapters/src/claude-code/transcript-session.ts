@@ -42,7 +42,7 @@ import { findReport, findThinking } from './transcript-messages.js';
 import { TokenCounter } from './transcript-tokens.js';
 
 /** How many in-flight calls a session remembers. */
-const MAX_OPEN = 1000;
+const MAX_OPEN_CALLS = 1000;
 /** Prompts that start a turn together are written within this interval. */
 const BATCH_MS = 250;
 /** How soon the agent leaves the session after a plan is approved with "clear context". */
@@ -116,20 +116,20 @@ export class TranscriptSession {
   /**
    * A prompt awaiting its first response, since it may turn out to be a copy or a local command.
    */
-  #prompt: Prompt | undefined;
+  #pendingPrompt: Prompt | undefined;
   /** Whether we're reading lines that a resume or fork copied from another session. */
   #isCopy = false;
   /** The id of the latest copied response, which can span several lines. */
-  #copied: unknown;
+  #lastCopiedId: unknown;
   /** The latest local command, which may still put the model to work, as `/goal` does. */
   #command: Prompt | undefined;
   /** The agent's latest text, buffered because it may turn out to be the answer. */
   #lastMessage: { readonly id: string; readonly time: number; readonly text: string } | undefined;
   /** In-flight calls, by id. */
-  readonly #calls = new BoundedMap<ToolCall>(MAX_OPEN);
+  readonly #calls = new BoundedMap<ToolCall>(MAX_OPEN_CALLS);
   readonly #tokens = new TokenCounter((parts) => this.#step('Answer', parts));
   /** Counts the subagent responses that `progress` lines repeat. */
-  readonly #progress = new TokenCounter((parts) => this.#step('Answer', parts));
+  readonly #progressTokens = new TokenCounter((parts) => this.#step('Answer', parts));
   /** Time of the latest line. */
   #time = 0;
   /** `number` counts renames. */
@@ -161,9 +161,9 @@ export class TranscriptSession {
       plan.left.push(...end);
       return steps.filter((step) => !end.includes(step));
     }
-    const held = this.#releasePlan('denied');
-    const found = this.#readLine(line, time);
-    const steps = held.length === 0 ? found : [...held, ...(found ?? [])];
+    const heldSteps = this.#releasePlan('denied');
+    const lineSteps = this.#readLine(line, time);
+    const steps = heldSteps.length === 0 ? lineSteps : [...heldSteps, ...(lineSteps ?? [])];
     // `sdk-cli` means `claude -p`.
     return steps !== undefined && line.entrypoint === 'sdk-cli' ? withExit(steps) : steps;
   }
@@ -199,19 +199,19 @@ export class TranscriptSession {
   readTotals(line: JsonObject): readonly TranscriptStep[] {
     const leftAt = ownCount(line, 'startTime') + ownCount(line, 'totalDuration');
     const leftImmediately = leftAt - (this.#closedPlan?.time ?? 0) < HANDOVER_MS;
-    const held = this.#releasePlan(leftImmediately ? 'left' : 'denied');
+    const heldSteps = this.#releasePlan(leftImmediately ? 'left' : 'denied');
     const steps = this.#tokens.readTotals(line, this.#time);
-    return this.#isStarted ? [...held, ...steps] : [];
+    return this.#isStarted ? [...heldSteps, ...steps] : [];
   }
 
   /** Reports a changed title. Titles are written repeatedly, and a custom one takes precedence. */
   readTitle(line: JsonObject): readonly TranscriptStep[] {
     const name = firstString(line, 'customTitle', 'aiTitle');
     const isCustom = line.type === 'custom-title';
-    const before = this.#title;
-    if (name === undefined || (before?.isCustom === true && !isCustom)) return [];
-    const isNew = name !== before?.name;
-    this.#title = { name, isCustom, number: (before?.number ?? 0) + Number(isNew) };
+    const previousTitle = this.#title;
+    if (name === undefined || (previousTitle?.isCustom === true && !isCustom)) return [];
+    const isNew = name !== previousTitle?.name;
+    this.#title = { name, isCustom, number: (previousTitle?.number ?? 0) + Number(isNew) };
     return isNew && this.#isStarted ? this.#reportTitle() : [];
   }
 
@@ -224,14 +224,14 @@ export class TranscriptSession {
 
   /** Closes whatever is open, at the next prompt or the end of the file. */
   end(): readonly TranscriptStep[] {
-    const held = [...this.#progress.flush(), ...this.#releasePlan('denied')];
-    return [...held, ...this.#startTurn(), ...this.#endTurn()];
+    const heldSteps = [...this.#progressTokens.flush(), ...this.#releasePlan('denied')];
+    return [...heldSteps, ...this.#startTurn(), ...this.#endTurn()];
   }
 
   /** Previews a closed plan, or the start of an unannounced turn that has no response yet. */
   peek(): readonly TranscriptStep[] {
     if (this.#closedPlan !== undefined) return this.#closedPlan.denied;
-    const prompt = this.#prompt;
+    const prompt = this.#pendingPrompt;
     return prompt !== undefined && isUnannounced(prompt) ? [this.#reportPrompt(prompt)] : [];
   }
 
@@ -262,7 +262,7 @@ export class TranscriptSession {
   #readProgress(data: unknown, time: number): readonly TranscriptStep[] {
     const message = own(own(data, 'message'), 'message');
     if (!isObject(message) || this.#isCopy || !this.#isStarted) return [];
-    return this.#progress.read(message, time, firstString(data, 'agentId'));
+    return this.#progressTokens.read(message, time, firstString(data, 'agentId'));
   }
 
   #readSystem(line: JsonObject, time: number): readonly TranscriptStep[] {
@@ -280,7 +280,7 @@ export class TranscriptSession {
   }
 
   #interrupt(time: number): readonly TranscriptStep[] {
-    const prompt = this.#prompt;
+    const prompt = this.#pendingPrompt;
     // On Esc, the next queued prompt is written before the interruption is.
     if (prompt?.isEarly === true && this.#state === 'open') return this.#cancelTurn(prompt.time);
     return [...this.#startTurn(), ...this.#cancelTurn(time)];
@@ -302,18 +302,18 @@ export class TranscriptSession {
       return [];
     }
 
-    const waiting = this.#prompt;
+    const pendingPrompt = this.#pendingPrompt;
     const next = createPrompt(user, line, time);
-    if (waiting !== undefined && isSamePrompt(waiting, next)) {
+    if (pendingPrompt !== undefined && isSamePrompt(pendingPrompt, next)) {
       // When several prompts were queued, hooks use the last one's id for the turn.
       const name = next.isNamed ? { run: next.run } : { time };
-      this.#prompt = { ...waiting, ...name, prompt: `${waiting.prompt}\n${next.prompt}` };
+      this.#pendingPrompt = { ...pendingPrompt, ...name, prompt: `${pendingPrompt.prompt}\n${next.prompt}` };
       return [];
     }
 
     const steps = user.kind === 'queued' ? this.#startTurn() : this.end();
     this.#isCopy = false;
-    this.#prompt = { ...next, isEarly: user.kind === 'queued' && this.#state === 'open' };
+    this.#pendingPrompt = { ...next, isEarly: user.kind === 'queued' && this.#state === 'open' };
     return [...steps, ...this.#reportRewind(line, next), ...this.#reportExit(next.prompt, time)];
   }
 
@@ -329,13 +329,13 @@ export class TranscriptSession {
   #followCommand(line: 'output' | 'input' | 'instruction' | 'nothing', time: number): void {
     // A later instruction is unrelated to the command.
     const followsCommand = Math.abs(time - (this.#command?.time ?? 0)) < BATCH_MS;
-    if (line === 'instruction' && followsCommand) this.#prompt ??= this.#command;
-    const waiting = this.#prompt;
-    if (waiting?.kind !== 'command') return;
-    if (line === 'input') this.#prompt = { ...waiting, kind: 'shell' };
+    if (line === 'instruction' && followsCommand) this.#pendingPrompt ??= this.#command;
+    const pendingPrompt = this.#pendingPrompt;
+    if (pendingPrompt?.kind !== 'command') return;
+    if (line === 'input') this.#pendingPrompt = { ...pendingPrompt, kind: 'shell' };
     if (line === 'output') {
-      this.#command = waiting;
-      this.#prompt = undefined;
+      this.#command = pendingPrompt;
+      this.#pendingPrompt = undefined;
     }
   }
 
@@ -344,8 +344,8 @@ export class TranscriptSession {
    * no response doesn't start a turn.
    */
   #startTurn(response?: { readonly model: string | undefined }): readonly TranscriptStep[] {
-    const prompt = this.#prompt;
-    this.#prompt = undefined;
+    const prompt = this.#pendingPrompt;
+    this.#pendingPrompt = undefined;
     this.#command = undefined;
     if (prompt === undefined || (prompt.kind === 'command' && response === undefined)) return [];
     const { run, time, cwd } = prompt;
@@ -392,7 +392,7 @@ export class TranscriptSession {
     const blocks = objects(message.content);
     const text = messageText(message.content);
     if (line.isSidechain === true) {
-      return [...this.#tokens.read(message, time), ...this.#useTools(blocks, line, time)];
+      return [...this.#tokens.read(message, time), ...this.#startToolCalls(blocks, line, time)];
     }
     if (this.#isCopiedResponse(line, time)) return this.#skipCopy(message);
     if (line.isApiErrorMessage === true) {
@@ -421,13 +421,13 @@ export class TranscriptSession {
     if (this.#state === 'failed') this.#state = 'open';
 
     const steps = [
-      ...this.#progress.flush(),
+      ...this.#progressTokens.flush(),
       ...this.#startTurn({ model: firstString(message, 'model') }),
       ...this.#changeModel(message, time),
       ...this.#tokens.flush(message.id),
       ...this.#tokens.read(message, time),
       ...this.#readMessages(line, message, time),
-      ...this.#useTools(blocks, line, time),
+      ...this.#startToolCalls(blocks, line, time),
     ];
 
     // A response can span several lines. Wait for the text, which becomes the summary.
@@ -439,10 +439,10 @@ export class TranscriptSession {
   }
 
   #skipCopy({ id }: JsonObject): readonly TranscriptStep[] {
-    if (id !== this.#copied) this.copies += 1;
-    this.#copied = id;
+    if (id !== this.#lastCopiedId) this.copies += 1;
+    this.#lastCopiedId = id;
     this.#isCopy = true;
-    this.#prompt = undefined;
+    this.#pendingPrompt = undefined;
     this.#tokens.markAsFork();
     return [];
   }
@@ -450,7 +450,7 @@ export class TranscriptSession {
   /** If the start of the file is missing, its first response gets a turn with an empty prompt. */
   #assumePrompt(line: JsonObject, time: number): void {
     if (this.#isStarted) return;
-    this.#prompt ??= createPrompt({ kind: 'prompt', prompt: '' }, line, time);
+    this.#pendingPrompt ??= createPrompt({ kind: 'prompt', prompt: '' }, line, time);
   }
 
   /** Reports reasoning immediately, but buffers text until it's clearly not the answer. */
@@ -484,10 +484,10 @@ export class TranscriptSession {
    */
   #isCopiedResponse({ requestSessionId, requestId }: JsonObject, time: number): boolean {
     if (requestSessionId !== undefined) return requestSessionId !== this.#session;
-    return requestId === undefined && (this.#isCopy || this.#prompt?.time === time);
+    return requestId === undefined && (this.#isCopy || this.#pendingPrompt?.time === time);
   }
 
-  #useTools(
+  #startToolCalls(
     blocks: readonly JsonObject[],
     line: JsonObject,
     time: number,
@@ -495,8 +495,8 @@ export class TranscriptSession {
     return blocks.flatMap(({ type, id, name, input }) => {
       if (type !== 'tool_use' || typeof id !== 'string' || typeof name !== 'string') return [];
       // Only file tools need their input again with the result, and it costs a scan for secrets.
-      const isOnFile = firstString(input, 'file_path', 'notebook_path', 'path') !== undefined;
-      this.#calls.set(id, { name, call: id, input: isOnFile ? (input ?? null) : null });
+      const isFileTool = firstString(input, 'file_path', 'notebook_path', 'path') !== undefined;
+      this.#calls.set(id, { name, call: id, input: isFileTool ? (input ?? null) : null });
       return [
         this.#step('PreToolUse', {
           id: `call ${id}`,
@@ -527,16 +527,16 @@ export class TranscriptSession {
         members: { ...members, agent_id: findSubagentId(line) },
       }),
     ];
-    const leave = () => step('PostToolBatch', { tool_calls: [{ tool_use_id: id }] });
+    const endWithoutResult = () => step('PostToolBatch', { tool_calls: [{ tool_use_id: id }] });
     const denial = findLineDenial(line, messageText(content));
     if (denial !== undefined) {
       const steps = step('PermissionReply', {}, permissionAnswer(tool, 'deny', denial));
       if (tool.name !== PLAN_TOOL || denial.reason !== undefined) return steps;
-      this.#closedPlan = { time, denied: steps, left: leave() };
+      this.#closedPlan = { time, denied: steps, left: endWithoutResult() };
       return [];
     }
     // Esc during a call looks the same as a denial, so just report that it ended, as hooks do.
-    if (line.toolDenialKind !== undefined || response === 'User rejected tool use') return leave();
+    if (line.toolDenialKind !== undefined || response === 'User rejected tool use') return endWithoutResult();
     const call = { tool_name: tool.name, tool_use_id: id, tool_input: tool.input };
     if (is_error !== true) {
       return step('PostToolUse', { ...call, tool_response: response ?? content ?? null });

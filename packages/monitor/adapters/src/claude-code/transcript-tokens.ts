@@ -17,7 +17,7 @@ import { withCachedInput } from '../shared.js';
 import { AGENT } from './adapter.js';
 
 /** How many incomplete responses to remember. */
-const MAX_OPEN = 1000;
+const MAX_OPEN_RESPONSES = 1000;
 /** Types of `usage.iterations` that are billed on top of `usage` itself. */
 const EXTRA_ITERATIONS: readonly unknown[] = ['advisor_message', 'compaction'];
 
@@ -34,9 +34,9 @@ export class TokenCounter {
    * Responses that may continue on the next line. Every line repeats the usage, and the highest
    * output count is the final one.
    */
-  readonly #responses = new BoundedMap<OpenResponse>(MAX_OPEN);
+  readonly #responses = new BoundedMap<OpenResponse>(MAX_OPEN_RESPONSES);
   /** The id of the last response that was counted. */
-  #counted: string | undefined;
+  #lastCountedId: string | undefined;
   /** Usage since the latest totals. */
   #sums = new TokenSums();
   /** The latest totals. `start` changes whenever the agent resets them to zero. */
@@ -58,8 +58,8 @@ export class TokenCounter {
   /** Reads one line of a response. `copyOf` becomes {@link TranscriptStep.copyOf}. */
   read(message: JsonObject, time: number, copyOf?: string): readonly TranscriptStep[] {
     const id = firstString(message, 'id');
-    const billed = readBilled(message);
-    if (id === undefined || id === this.#counted || billed.length === 0) return [];
+    const billed = readBilledUsage(message);
+    if (id === undefined || id === this.#lastCountedId || billed.length === 0) return [];
     const output = ownCount(message.usage, 'output_tokens');
     if (output >= (this.#responses.get(id)?.output ?? 0)) {
       const step = this.#step({ id: `answer ${id}`, time, event: usageEvent(AGENT, ...billed) });
@@ -82,41 +82,41 @@ export class TokenCounter {
    */
   readTotals(line: JsonObject, time: number): readonly TranscriptStep[] {
     const steps = this.flush();
-    const before = this.#totals;
-    const answers = this.#sums.models;
+    const previousTotals = this.#totals;
+    const responseUsage = this.#sums.models;
     this.#totals = { start: line.startTime, models: readModelUsage(line.modelUsage), time };
     this.#sums = new TokenSums();
-    if (before === undefined && this.#isFork) return steps;
+    if (previousTotals === undefined && this.#isFork) return steps;
 
-    const earlier = before !== undefined && before.start === line.startTime ? before.models : [];
-    const { models } = new TokenSums().add(this.#totals.models).subtract(earlier).subtract(answers);
+    const carriedOverUsage = previousTotals !== undefined && previousTotals.start === line.startTime ? previousTotals.models : [];
+    const { models } = new TokenSums().add(this.#totals.models).subtract(carriedOverUsage).subtract(responseUsage);
     if (models.length === 0) return steps;
     const step = this.#step({ id: `totals ${firstString(line, 'sessionId')} ${time}`, time });
-    return [...steps, { ...step, events: [], surplus: { models, since: before?.time ?? 0 } }];
+    return [...steps, { ...step, events: [], surplus: { models, since: previousTotals?.time ?? 0 } }];
   }
 
   #count(id: string): readonly TranscriptStep[] {
     const response = this.#responses.get(id);
     if (response === undefined) return [];
     this.#responses.delete(id);
-    this.#counted = id;
+    this.#lastCountedId = id;
     this.#sums.add(response.billed);
     return [response.step];
   }
 }
 
 /** Returns the usage for each model that a response bills. */
-function readBilled(message: JsonObject): readonly ResponseTokens[] {
+function readBilledUsage(message: JsonObject): readonly ResponseTokens[] {
   const { usage } = message;
   const model = firstString(message, 'model');
   const tier = own(usage, 'speed') === 'fast' ? 'fast' : undefined;
-  const extra = objects(own(usage, 'iterations'))
+  const extraUsage = objects(own(usage, 'iterations'))
     .filter(({ type }) => EXTRA_ITERATIONS.includes(type))
     .map((item) => {
-      const other = firstString(item, 'model');
-      return { ...readCounts(item), ...(other === undefined ? { model, tier } : { model: other }) };
+      const iterationModel = firstString(item, 'model');
+      return { ...readCounts(item), ...(iterationModel === undefined ? { model, tier } : { model: iterationModel }) };
     });
-  return [{ ...readCounts(usage), model, tier }, ...extra].filter(
+  return [{ ...readCounts(usage), model, tier }, ...extraUsage].filter(
     ({ input, output }) => input + output > 0,
   );
 }

@@ -22,7 +22,7 @@ const MAX_SESSIONS = 20;
  * Line types that don't affect turns, calls or tokens. Some run to hundreds of kilobytes, so we
  * avoid parsing them.
  */
-const IGNORED = new Set([
+const IGNORED_TYPES = new Set([
   'agent-name',
   'agent-setting',
   'api-request',
@@ -57,7 +57,7 @@ const EXCEPTIONS = new Map([
 ]);
 
 /** Finds a line's `type` without parsing it, as long as only short, scalar fields precede it. */
-const KIND =
+const LINE_TYPE =
   /^\{(?:"\w+":(?:null|true|false|"[^"\\]{0,500}"|[\d.]{1,20}),){0,20}"type":"([\w-]{1,50})"/;
 
 /**
@@ -78,8 +78,8 @@ export const transcript: TranscriptFormat = {
 };
 
 function isIgnored(type: string, text: string): boolean {
-  const mark = EXCEPTIONS.get(type);
-  return IGNORED.has(type) && (mark === undefined || !text.includes(mark));
+  const marker = EXCEPTIONS.get(type);
+  return IGNORED_TYPES.has(type) && (marker === undefined || !text.includes(marker));
 }
 
 class Reader implements TranscriptReader {
@@ -89,25 +89,25 @@ class Reader implements TranscriptReader {
   readonly #sessions = new BoundedMap<TranscriptSession>(MAX_SESSIONS);
 
   read(text: string): readonly TranscriptStep[] | undefined {
-    if (isIgnored(KIND.exec(text)?.[1] ?? '', text)) return [];
+    if (isIgnored(LINE_TYPE.exec(text)?.[1] ?? '', text)) return [];
     const line = ignoreErrors(() => parsePayload(text));
-    // `KIND` misses a `type` that follows a long or nested member.
+    // `LINE_TYPE` misses a `type` that follows a long or nested member.
     const type = ownString(line, 'type') ?? '';
     if (isIgnored(type, text)) return [];
     const id = firstString(line, 'sessionId');
     const time = ownTime(line);
     if (!isObject(line) || id === undefined) return undefined;
     // Only titles and totals have no time.
-    if (type === 'cost-state') return this.#findSession(id).readTotals(line);
-    if (isTitle(line)) return this.#findSession(id).readTitle(line);
+    if (type === 'cost-state') return this.#getOrCreateSession(id).readTotals(line);
+    if (isTitle(line)) return this.#getOrCreateSession(id).readTitle(line);
     // A missing time is NaN.
     if (!(time >= 0)) return undefined;
     this.version = ownString(line, 'version') ?? this.version;
-    this.#noteRefusal(line, time);
-    return this.#findSession(id).read(line, time);
+    this.#trackRefusal(line, time);
+    return this.#getOrCreateSession(id).read(line, time);
   }
 
-  #noteRefusal(line: JsonObject, time: number): void {
+  #trackRefusal(line: JsonObject, time: number): void {
     const refusal = findPromptRefusal(line);
     if (refusal !== undefined) this.turn = { isOpen: false, since: time, refusal };
     else if (line.type === 'user') this.turn = undefined;
@@ -117,7 +117,7 @@ class Reader implements TranscriptReader {
     return [...this.#sessions.values()].reduce((sum, { copies }) => sum + copies, 0);
   }
 
-  #findSession(id: string): TranscriptSession {
+  #getOrCreateSession(id: string): TranscriptSession {
     const session = this.#sessions.get(id) ?? new TranscriptSession(id);
     this.#sessions.set(id, session);
     return session;

@@ -63,12 +63,12 @@ function readResult(calls: SessionCalls, id: string, part: JsonObject): void {
   const isError = (part.isError ?? part.is_error) === true;
   const error = isError
     ? (ownString(output, 'error') ?? messageText(output) ?? '')
-    : failureIn(output);
+    : findFailure(output);
 
   if (error === undefined) {
     // A call with several commands or files has a list of results. Join them into one string.
-    const joined = messageText(objects(output).map(({ result }) => ({ text: result })));
-    calls.endCall(id, 'completed', joined ?? output);
+    const joinedText = messageText(objects(output).map(({ result }) => ({ text: result })));
+    calls.endCall(id, 'completed', joinedText ?? output);
   } else if (error === 'Command failed: Command was aborted') {
     calls.endCall(id, 'unfinished');
   } else if (error.includes('tool call was rejected by the user')) {
@@ -89,9 +89,9 @@ function toResults(output: JsonValue | undefined): JsonValue | undefined {
 }
 
 /** One call can run several commands or read several files, and fails if any of them does. */
-function failureIn(output: unknown): string | undefined {
-  const failed = objects(output).filter(({ success }) => success === false);
-  return failed.length === 0
+function findFailure(output: unknown): string | undefined {
+  const failures = objects(output).filter(({ success }) => success === false);
+  return failures.length === 0
     ? undefined
-    : failed.map(({ result, error }) => messageText(result) ?? messageText(error)).join('\n');
+    : failures.map(({ result, error }) => messageText(result) ?? messageText(error)).join('\n');
 }

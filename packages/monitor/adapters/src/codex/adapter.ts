@@ -88,11 +88,11 @@ export const replies: Replies = {
 /** Finds settings that stop Codex from running any of our hooks. */
 function findDisablingSettings({ settings, findValues }: HookSituation): HookProblem[] {
   const problems: HookProblem[] = [];
-  const unknown = Object.keys(settings).find((name) => name !== 'hooks' && name !== 'description');
-  if (unknown !== undefined) {
+  const unknownKey = Object.keys(settings).find((name) => name !== 'hooks' && name !== 'description');
+  if (unknownKey !== undefined) {
     problems.push({
       code: 'invalid-settings',
-      message: `Codex ignores this whole file, because it does not know ${JSON.stringify(unknown)}`,
+      message: `Codex ignores this whole file, because it does not know ${JSON.stringify(unknownKey)}`,
     });
   }
 
@@ -118,25 +118,25 @@ function findSkippedHooks({ findValues, files, hooks }: HookSituation): HookProb
   // Codex keys a hook's state by its file, event and two list indexes. `files` has the path with
   // and without symlinks resolved.
   const states = hooks.map(({ event, group, handler }) => {
-    const places = files.map((file) => `${file}:${snakeCase(event)}:${group}:${handler}`);
+    const stateKeys = files.map((file) => `${file}:${snakeCase(event)}:${group}:${handler}`);
     return findValues('hooks.state')
-      .flatMap(({ value }) => places.flatMap((place) => own(value, place) ?? []))
+      .flatMap(({ value }) => stateKeys.flatMap((key) => own(value, key) ?? []))
       .at(-1);
   });
-  const off = states.filter((state) => own(state, 'enabled') === false).length;
-  const untrusted = states.filter((state) => own(state, 'trusted_hash') === undefined).length;
+  const disabledCount = states.filter((state) => own(state, 'enabled') === false).length;
+  const untrustedCount = states.filter((state) => own(state, 'trusted_hash') === undefined).length;
 
   const problems: HookProblem[] = [];
-  if (off > 0) {
+  if (disabledCount > 0) {
     problems.push({
       code: 'untrusted',
-      message: `${off} of ${hooks.length} hooks are turned off in Codex: enter /hooks there`,
+      message: `${disabledCount} of ${hooks.length} hooks are turned off in Codex: enter /hooks there`,
     });
   }
-  if (untrusted > 0) {
+  if (untrustedCount > 0) {
     problems.push({
       code: 'untrusted',
-      message: `Codex skips ${untrusted} of ${hooks.length} hooks until you trust them: start codex and enter /hooks`,
+      message: `Codex skips ${untrustedCount} of ${hooks.length} hooks until you trust them: start codex and enter /hooks`,
     });
   }
   return problems;
@@ -180,21 +180,21 @@ export const adapter: AdapterDefinition = defineAdapter({
       tool: readTool(call),
       data: { result: call.value('tool_response'), status: readStatus(call) },
     }),
-    PermissionRequest: permission,
+    PermissionRequest: mapPermissionRequest,
     PreCompact: compactionEvent,
   },
   // A subagent's calls belong to the turn that's waiting for it. Only transcript steps identify
   // that turn, in `root_turn_id`.
-  run: (call) => call.token(subagent(call) === undefined ? 'turn_id' : 'root_turn_id'),
+  run: (call) => call.token(readSubagentId(call) === undefined ? 'turn_id' : 'root_turn_id'),
   namedRuns: true,
   // "No" in the terminal only fires `Interrupt`, but a command that was allowed survives Esc.
   watchedTools: ['Bash', 'apply_patch'],
-  subagent,
+  subagent: readSubagentId,
   requestHooks: { PermissionRequest: { terminal: 'afterwards', output: permissionOutput } },
 });
 
 /** A subagent's hooks carry its parent's session id, but a turn id of their own. */
-function subagent(call: HookCall): string | undefined {
+function readSubagentId(call: HookCall): string | undefined {
   // These two hooks describe a subagent, but belong to its parent.
   return call.hook === 'SubagentStart' || call.hook === 'SubagentStop'
     ? undefined
@@ -206,8 +206,8 @@ const NAMESPACE = /^(?:collaboration|clock)(?=[a-z])/;
 
 /** Patches are trimmed, so that they match their permission prompt. */
 function readTool(call: HookCall): ToolCall {
-  const reported = commonTool(call);
-  const tool = { ...reported, name: reported.name.replace(NAMESPACE, '') };
+  const rawTool = commonTool(call);
+  const tool = { ...rawTool, name: rawTool.name.replace(NAMESPACE, '') };
   const patch = tool.name === 'apply_patch' ? firstString(tool.input, 'command') : undefined;
   return patch === undefined ? tool : { ...tool, input: { command: patch.trim() } };
 }
@@ -221,7 +221,7 @@ const VIEWS: Readonly<Record<string, ToolView>> = {
  * Permission prompts have no call id and are matched by input, so strip the reason that Codex adds
  * to a command.
  */
-function permission(call: HookCall): HookEvent {
+function mapPermissionRequest(call: HookCall): HookEvent {
   const tool = commonTool(call);
   const { command, description, ...others } = call.object('tool_input') ?? {};
   // For other tools, `description` is a real part of the input.
@@ -235,7 +235,7 @@ function permission(call: HookCall): HookEvent {
     // Codex usually asks about a command in order to run it outside the sandbox. There are other
     // reasons, but the hook call doesn't distinguish them.
     leavesSandbox: tool.name === 'Bash',
-    obstacle: hidesFolder(tool) ? 'not-located' : undefined,
+    obstacle: hasRelativePatchPath(tool) ? 'not-located' : undefined,
   });
 }
 
@@ -245,7 +245,7 @@ const RELATIVE_PATH = /^(?![+-])[^*]*\*\*\* (?:\w+ File|Move to): (?!\/|[A-Za-z]
  * A command can apply a patch in any folder, yet the hook still reports the session's, so relative
  * paths can't be trusted. The shared server reports absolute ones.
  */
-function hidesFolder({ name, input }: ToolCall): boolean {
+function hasRelativePatchPath({ name, input }: ToolCall): boolean {
   const patch = name === 'apply_patch' ? firstString(input, 'command') : undefined;
   return patch?.split('\n').some((line) => RELATIVE_PATH.test(line)) === true;
 }
@@ -256,7 +256,7 @@ function hidesFolder({ name, input }: ToolCall): boolean {
  */
 function readStatus(call: HookCall): 'success' | 'error' | 'unknown' {
   // Only MCP tools report failure in their response.
-  const failed = call.object('tool_response')?.isError;
-  if (typeof failed !== 'boolean') return 'unknown';
-  return failed ? 'error' : 'success';
+  const isError = call.object('tool_response')?.isError;
+  if (typeof isError !== 'boolean') return 'unknown';
+  return isError ? 'error' : 'success';
 }

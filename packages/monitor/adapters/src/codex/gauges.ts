@@ -1,6 +1,6 @@
 // Reads limits and context from the `token_count` lines of a Codex transcript.
 import {
-  checkLimits,
+  sanitizeLimits,
   type Gauges,
   own,
   ownCount,
@@ -31,7 +31,7 @@ function parseLimits(limits: unknown, time: number): UsageLimit[] {
     const windowMs = 60_000 * ownNumber(window, 'window_minutes');
     return { windowMs, usedPercent: ownNumber(window, 'used_percent'), resetsAt };
   });
-  return checkLimits(windows);
+  return sanitizeLimits(windows);
 }
 
 function parseContext(info: unknown): number | undefined {

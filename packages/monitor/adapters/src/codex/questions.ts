@@ -23,7 +23,7 @@ export function askQuestions(call: HookCall): readonly HookEvent[] {
   const tool = commonTool(call);
   if (tool.name === 'request_user_input_async') {
     const questions = objects(own(tool.input, 'questions'), MAX_QUESTIONS);
-    return questions.map((question, index) => askLater(question, toSubject(tool.call, index)));
+    return questions.map((question, index) => asyncQuestionEvent(question, toSubject(tool.call, index)));
   }
   const fields =
     tool.name === 'request_user_input' ? questionFields(call.object('tool_input')) : [];
@@ -33,7 +33,7 @@ export function askQuestions(call: HookCall): readonly HookEvent[] {
 }
 
 /** The request isn't linked to its call, which returns immediately. */
-function askLater(question: unknown, subject: string): HookEvent {
+function asyncQuestionEvent(question: unknown, subject: string): HookEvent {
   const prompt = ownString(question, 'title') ?? '';
   const labels = elementsOf(own(question, 'options')).filter((label) => typeof label === 'string');
   const options = labels.map((label) => ({ label }));

@@ -26,67 +26,67 @@ export const remote: RemoteStart = {
       settings,
       own(own(settings, 'profiles'), ownString(settings, 'profile') ?? ''),
     ]);
-    const find: FindValues = (name) => tables.flatMap((table) => own(table, name) ?? []);
-    const sandbox = chooseSandbox(find, situation);
+    const findValues: FindValues = (name) => tables.flatMap((table) => own(table, name) ?? []);
+    const sandbox = chooseSandbox(findValues, situation);
     if (typeof sandbox === 'string') return { refusal: sandbox };
 
-    const restored = situation.isResume ? readEarlier(situation).settings : undefined;
-    const findAll: FindValues = (name) => find(name).concat(own(restored, name) ?? []);
-    const policies = [...findAll('approval_policy'), ...findTrustLevels(find, situation)];
+    const restoredSettings = situation.isResume ? readPreviousSandbox(situation).settings : undefined;
+    const findAll: FindValues = (name) => findValues(name).concat(own(restoredSettings, name) ?? []);
+    const policies = [...findAll('approval_policy'), ...findTrustLevels(findValues, situation)];
     const isStrict = policies.some((policy) => policy === 'untrusted' || isObject(policy));
     if (isStrict && policies.includes('never')) {
       return { refusal: 'its approval_policy may be "never". Remove that from its config.toml.' };
     }
-    const asksModel = findAll('approvals_reviewer').some((reviewer) => reviewer !== 'user');
+    const hasModelReviewer = findAll('approvals_reviewer').some((reviewer) => reviewer !== 'user');
     const args = [
       ...sandbox,
       ...(isStrict ? [] : ['--ask-for-approval', 'on-request']),
-      ...(asksModel ? ['--config', 'approvals_reviewer=user'] : []),
+      ...(hasModelReviewer ? ['--config', 'approvals_reviewer=user'] : []),
     ];
-    return { args, variables: listVariables(find) };
+    return { args, variables: listVariables(findValues) };
   },
 };
 
 /** In an `untrusted` project, the approval policy also defaults to `untrusted`. */
-function findTrustLevels(find: FindValues, { project, folders }: StartSituation) {
-  return find('projects').flatMap((table) =>
+function findTrustLevels(findValues: FindValues, { project, folders }: StartSituation) {
+  return findValues('projects').flatMap((table) =>
     [project, ...folders].map((folder) => ownString(own(table, folder), 'trust_level')),
   );
 }
 
 /** Returns the sandbox arguments, or a string with the reason for refusing. */
-function chooseSandbox(find: FindValues, situation: StartSituation): readonly string[] | string {
+function chooseSandbox(findValues: FindValues, situation: StartSituation): readonly string[] | string {
   const { isResume } = situation;
-  const earlier = readEarlier(situation);
-  if (isResume && earlier.settings === undefined) {
+  const previous = readPreviousSandbox(situation);
+  if (isResume && previous.settings === undefined) {
     return "its transcript doesn't say which sandbox this session had. Resume it at your computer.";
   }
-  const profiles = find('default_permissions');
-  const modes = find('sandbox_mode');
-  const isUnsandboxed = modes.includes(FULL_ACCESS) || (isResume && earlier.isUnsandboxed);
-  if (profiles.length > 0 || earlier.profile?.startsWith(':') === false) {
+  const profiles = findValues('default_permissions');
+  const modes = findValues('sandbox_mode');
+  const isUnsandboxed = modes.includes(FULL_ACCESS) || (isResume && previous.isUnsandboxed);
+  if (profiles.length > 0 || previous.profile?.startsWith(':') === false) {
     if (isUnsandboxed || profiles.includes(`:${FULL_ACCESS}`)) {
       return `it would run without a sandbox, and forcing one would replace your permission profile. Start a new session, without ${FULL_ACCESS} in its config.toml.`;
     }
-    return isResume ? [] : checkProfile(profiles, earlier);
+    return isResume ? [] : checkProfile(profiles, previous);
   }
-  if (!isUnsandboxed) return !isResume && earlier.isReadOnly ? ['--sandbox', 'read-only'] : [];
-  return ['--sandbox', chooseMode(modes, earlier)];
+  if (!isUnsandboxed) return !isResume && previous.isReadOnly ? ['--sandbox', 'read-only'] : [];
+  return ['--sandbox', chooseMode(modes, previous)];
 }
 
-type Earlier = ReturnType<typeof readEarlier>;
+type PreviousSandbox = ReturnType<typeof readPreviousSandbox>;
 
-function chooseMode(modes: readonly unknown[], { isReadOnly }: Earlier): string {
+function chooseMode(modes: readonly unknown[], { isReadOnly }: PreviousSandbox): string {
   return isReadOnly || modes.includes('read-only') ? 'read-only' : 'workspace-write';
 }
 
-function checkProfile(profiles: readonly unknown[], { profile, isReadOnly }: Earlier): [] | string {
+function checkProfile(profiles: readonly unknown[], { profile, isReadOnly }: PreviousSandbox): [] | string {
   const wasChosen = isReadOnly || profile?.startsWith(':') === false;
   if (!wasChosen || profiles.includes(profile)) return [];
   return 'you last ran it here with another sandbox than default_permissions in its config.toml. Change that setting, or use it here once with its defaults.';
 }
 
-function readEarlier({ earlier }: StartSituation) {
+function readPreviousSandbox({ earlier }: StartSituation) {
   const payloads = earlier.map((line) => own(line, 'payload'));
   const settings = own(payloads.at(-1), 'thread_settings') ?? payloads.at(-1);
   const typeOf = (table: unknown, name: string) => ownString(own(table, name), 'type');
@@ -95,19 +95,19 @@ function readEarlier({ earlier }: StartSituation) {
     settings,
     profile: ownString(own(settings, 'active_permission_profile'), 'id'),
     isUnsandboxed: !['managed', 'read-only', 'workspace-write'].includes(type),
-    isReadOnly: payloads.some((each) => typeOf(each, 'sandbox_policy') === 'read-only'),
+    isReadOnly: payloads.some((payload) => typeOf(payload, 'sandbox_policy') === 'read-only'),
   };
 }
 
-function listVariables(find: FindValues): string[] {
+function listVariables(findValues: FindValues): string[] {
   const valuesOf = (table: unknown) => (isObject(table) ? Object.values(table) : []);
-  const services = [...find('model_providers'), ...find('mcp_servers')].flatMap(valuesOf);
-  const named = services.flatMap((service) => [
+  const services = [...findValues('model_providers'), ...findValues('mcp_servers')].flatMap(valuesOf);
+  const referencedVariables = services.flatMap((service) => [
     own(service, 'env_key'),
     own(service, 'bearer_token_env_var'),
     ...elementsOf(own(service, 'env_vars')),
     ...valuesOf(own(service, 'env_http_headers')),
   ]);
-  const cloud = JSON.stringify(find('model_provider')).includes('bedrock') ? ['AWS_*'] : [];
-  return ['CODEX_*', 'OPENAI_*', ...cloud, ...named.filter((name) => typeof name === 'string')];
+  const providerVariables = JSON.stringify(findValues('model_provider')).includes('bedrock') ? ['AWS_*'] : [];
+  return ['CODEX_*', 'OPENAI_*', ...providerVariables, ...referencedVariables.filter((name) => typeof name === 'string')];
 }

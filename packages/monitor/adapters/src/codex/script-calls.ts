@@ -40,7 +40,7 @@ class Parser {
   readonly #constants = new Map<string, JsonValue | undefined>();
   /** A short script could otherwise repeat a long constant until memory runs out. */
   #charsLeft = MAX_CHARS;
-  #at = 0;
+  #position = 0;
 
   constructor(tokens: readonly string[]) {
     this.#tokens = tokens;
@@ -48,18 +48,18 @@ class Parser {
 
   readCalls(): readonly ScriptCall[] {
     const calls: ScriptCall[] = [];
-    while (this.#at < this.#tokens.length && calls.length < MAX_CALLS) {
-      const start = this.#at;
+    while (this.#position < this.#tokens.length && calls.length < MAX_CALLS) {
+      const start = this.#position;
       const [first, second = '', third = '', fourth] = this.#tokens.slice(start, start + 4);
       if (first === 'const' && third === '=') {
-        this.#at += 3;
+        this.#position += 3;
         this.#constants.set(second, this.#readValue(0));
       } else if (first === 'tools' && second === '.' && fourth === '(') {
-        this.#at += 4;
+        this.#position += 4;
         calls.push({ name: third, input: this.#readValue(0) });
       }
       // Rescan the value, since it may contain more calls.
-      this.#at = start + 1;
+      this.#position = start + 1;
     }
     return calls;
   }
@@ -67,37 +67,37 @@ class Parser {
   /** Reads a literal or a string constant. */
   #readValue(depth: number): JsonValue | undefined {
     if (depth > MAX_DEPTH) return undefined;
-    const token = this.#take() ?? '';
+    const token = this.#nextToken() ?? '';
     let value: JsonValue | undefined;
     if (token === '{') value = this.#readObject(depth + 1);
     else if (token === '[') value = this.#readList(depth + 1);
     else value = this.#readConstant(token) ?? parseLiteral(token);
-    return VALUE_ENDS.has(this.#tokens[this.#at]) ? value : undefined;
+    return VALUE_ENDS.has(this.#tokens[this.#position]) ? value : undefined;
   }
 
   /** Stops at the first computed property. */
   #readObject(depth: number): JsonObject {
     const members = new Map<string, JsonValue>();
-    while (!this.#skip('}')) {
-      const key = this.#take() ?? '';
-      const value = this.#skip(':') ? this.#readValue(depth) : this.#readConstant(key);
+    while (!this.#accept('}')) {
+      const key = this.#nextToken() ?? '';
+      const value = this.#accept(':') ? this.#readValue(depth) : this.#readConstant(key);
       if (value === undefined) {
-        this.#at = this.#tokens.length;
+        this.#position = this.#tokens.length;
         break;
       }
       members.set(parseString(key) ?? key, value);
-      this.#skip(',');
+      this.#accept(',');
     }
     return Object.fromEntries(members);
   }
 
   #readList(depth: number): JsonValue | undefined {
     const items: JsonValue[] = [];
-    while (!this.#skip(']')) {
+    while (!this.#accept(']')) {
       const item = this.#readValue(depth);
       if (item === undefined) return undefined;
       items.push(item);
-      this.#skip(',');
+      this.#accept(',');
     }
     return items;
   }
@@ -109,14 +109,14 @@ class Parser {
     return value;
   }
 
-  #take(): string | undefined {
-    this.#at += 1;
-    return this.#tokens[this.#at - 1];
+  #nextToken(): string | undefined {
+    this.#position += 1;
+    return this.#tokens[this.#position - 1];
   }
 
-  #skip(token: string): boolean {
-    const isNext = this.#tokens[this.#at] === token;
-    if (isNext) this.#at += 1;
+  #accept(token: string): boolean {
+    const isNext = this.#tokens[this.#position] === token;
+    if (isNext) this.#position += 1;
     return isNext;
   }
 }

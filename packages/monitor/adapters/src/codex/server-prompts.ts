@@ -15,7 +15,7 @@ import { type FileChange, formatPatch } from './patches.js';
 const MAX_CHARS = 131_072;
 
 /** With any of these fields, Yes doesn't simply mean running the displayed command once. */
-const EXTRAS = ['approvalId', 'networkApprovalContext', 'grantRoot'];
+const EXTRA_GRANT_FIELDS = ['approvalId', 'networkApprovalContext', 'grantRoot'];
 
 /** A quoted or bare part of a word, or the space between two words. */
 const WORD_PART = /'([^']*)'|"((?:[^"\\]|\\[^])*)"|([^ '"\\]+)| /gy;
@@ -33,7 +33,7 @@ export async function readPrompt(
   const item = ownString(params, 'itemId');
   const time = ownCount(params, 'startedAtMs');
   if (thread === undefined || item === undefined || time === 0) return undefined;
-  if (!isPlain(params)) return undefined;
+  if (!isSimpleApproval(params)) return undefined;
 
   const isPatch = own(request, 'method') === 'item/fileChange/requestApproval';
   const command = isPatch ? await readPatch(call, thread, item) : readCommand(params);
@@ -55,13 +55,13 @@ export async function readPrompt(
   return { id: `${thread} ${item} ${time}`, time, payload };
 }
 
-function isPlain(params: unknown): boolean {
+function isSimpleApproval(params: unknown): boolean {
   const decisions = own(params, 'availableDecisions') ?? ['accept'];
   return (
     (own(params, 'kind') ?? 'command') === 'command' &&
     (own(params, 'environmentId') ?? 'local') === 'local' &&
     elementsOf(decisions).includes('accept') &&
-    EXTRAS.every((name) => (own(params, name) ?? null) === null)
+    EXTRA_GRANT_FIELDS.every((name) => (own(params, name) ?? null) === null)
   );
 }
 
@@ -76,21 +76,21 @@ function readCommand(params: unknown): string | undefined {
     const text = single ?? double?.replace(/\\([$`"\\])/g, '$1') ?? bare;
     words.push(text === undefined ? '' : `${words.pop() ?? ''}${text}`);
   }
-  const [shell = '', flag = '', script, ...more] = words;
-  const isScript = SYSTEM_SHELL.test(shell) && /^-l?c$/.test(flag) && more.length === 0;
+  const [shell = '', flag = '', script, ...extraArgs] = words;
+  const isScript = SYSTEM_SHELL.test(shell) && /^-l?c$/.test(flag) && extraArgs.length === 0;
   return isScript && length === line.length ? script : line;
 }
 
 /** The prompt only has an item id, so rejoin the thread to fetch the turn with that item. */
 async function readPatch(call: CallServer, threadId: string, id: string) {
   const initialTurnsPage = { limit: 1, itemsView: 'full' };
-  const joined = await call('thread/resume', { threadId, excludeTurns: true, initialTurnsPage });
-  const item = objects(own(own(joined, 'initialTurnsPage'), 'data'))
+  const response = await call('thread/resume', { threadId, excludeTurns: true, initialTurnsPage });
+  const item = objects(own(own(response, 'initialTurnsPage'), 'data'))
     .flatMap((turn) => objects(own(turn, 'items')))
     .find((each) => own(each, 'id') === id);
   const changes = elementsOf(own(item, 'changes')).map(readChange);
-  const isWhole = changes.every((change) => change !== undefined);
-  return isWhole && changes.length > 0 ? formatPatch(changes) : undefined;
+  const isComplete = changes.every((change) => change !== undefined);
+  return isComplete && changes.length > 0 ? formatPatch(changes) : undefined;
 }
 
 function readChange(change: unknown): FileChange | undefined {

@@ -15,7 +15,7 @@ import { elementsOf } from '@aepkit/utils';
 import { readPrompt } from './server-prompts.js';
 
 /** How many threads, and how many prompts, to track per session. */
-const MAX_FOLLOWED = 256;
+const MAX_TRACKED = 256;
 const STATUSES: readonly unknown[] = ['notLoaded', 'idle', 'systemError', 'active'];
 
 export const server: AgentServer = {
@@ -37,7 +37,7 @@ export const server: AgentServer = {
     call('turn/start', { threadId, input: [{ type: 'text', text }] }),
   prompts: {
     canAnswer: (payload) => ['Bash', 'apply_patch'].includes(ownString(payload, 'tool_name') ?? ''),
-    watch: (connection, session) => new PromptWatch(connection, session).run(),
+    watch: (connection, session) => new PromptWatcher(connection, session).run(),
   },
 };
 
@@ -60,26 +60,26 @@ async function readStatus(call: CallServer, threadId: string, session: string): 
 }
 
 async function stopSubagents(call: CallServer, session: string): Promise<void> {
-  const others = (await listThreads(call)).filter((id) => id !== session).slice(0, MAX_FOLLOWED);
+  const otherThreads = (await listThreads(call)).filter((id) => id !== session).slice(0, MAX_TRACKED);
   const stop = async (threadId: string): Promise<void> => {
     if (own(await readStatus(call, threadId, session), 'type') !== 'active') return;
     const page = await call('thread/turns/list', { threadId, limit: 1, itemsView: 'notLoaded' });
     const turnId = ownString(elementsOf(own(page, 'data'))[0], 'id');
     if (turnId !== undefined) await call('turn/interrupt', { threadId, turnId });
   };
-  await Promise.allSettled(others.map(stop));
+  await Promise.allSettled(otherThreads.map(stop));
 }
 
 /** Follows the permission prompts of a session and its subagents. */
-class PromptWatch {
+class PromptWatcher {
   readonly #connection: ServerConnection;
   readonly #session: string;
   /** Whether each active thread is waiting for permission. */
-  readonly #active = new Map<string, boolean>();
+  readonly #activeThreads = new Map<string, boolean>();
   /** Keyed by JSON-RPC request id. */
   readonly #prompts = new Map<unknown, ServerPrompt & { readonly thread: string }>();
   /** The ids of open requests, which the server resends whenever we join their thread. */
-  readonly #seen = new Set<unknown>();
+  readonly #openRequestIds = new Set<unknown>();
 
   constructor(connection: ServerConnection, session: string) {
     this.#connection = connection;
@@ -88,29 +88,29 @@ class PromptWatch {
 
   async *run(): AsyncGenerator<PromptState> {
     const { call, messages } = this.#connection;
-    const threads = (await listThreads(call)).slice(0, MAX_FOLLOWED);
+    const threads = (await listThreads(call)).slice(0, MAX_TRACKED);
     await Promise.all([...new Set([this.#session, ...threads])].map((id) => this.#addThread(id)));
-    if (this.#active.size === 0) return;
+    if (this.#activeThreads.size === 0) return;
     yield this.#state();
     for await (const message of messages) {
-      if (await this.#take(message)) yield this.#state();
-      if (this.#active.size === 0) return;
+      if (await this.#handleMessage(message)) yield this.#state();
+      if (this.#activeThreads.size === 0) return;
     }
   }
 
   #state(): PromptState {
-    const isWaiting = [...this.#active.values()].includes(true);
+    const isWaiting = [...this.#activeThreads.values()].includes(true);
     return { isWaiting, prompts: [...this.#prompts.values()] };
   }
 
   /** Returns whether a message may have changed the state. */
-  async #take(message: unknown): Promise<boolean> {
+  async #handleMessage(message: unknown): Promise<boolean> {
     const params = own(message, 'params');
     const thread = ownString(params, 'threadId') ?? '';
     switch (own(message, 'method')) {
       case 'thread/status/changed':
         // Status changes are broadcast to every client.
-        if (this.#active.has(thread)) await this.#setStatus(thread, own(params, 'status'));
+        if (this.#activeThreads.has(thread)) await this.#setStatus(thread, own(params, 'status'));
         else await this.#addThread(thread);
         return true;
       case 'item/commandExecution/requestApproval':
@@ -118,7 +118,7 @@ class PromptWatch {
         await this.#addPrompt(thread, message);
         return true;
       case 'serverRequest/resolved':
-        this.#seen.delete(own(params, 'requestId'));
+        this.#openRequestIds.delete(own(params, 'requestId'));
         return this.#prompts.delete(own(params, 'requestId'));
       default:
         return false;
@@ -137,8 +137,8 @@ class PromptWatch {
       throw new TypeError('the status of a thread has an unknown format');
     }
     const isWaiting = elementsOf(flags).includes('waitingOnApproval');
-    if (type === 'active') this.#active.set(thread, isWaiting);
-    else this.#active.delete(thread);
+    if (type === 'active') this.#activeThreads.set(thread, isWaiting);
+    else this.#activeThreads.delete(thread);
 
     // Joining a thread makes the server send its open prompts.
     if (isWaiting) {
@@ -153,8 +153,8 @@ class PromptWatch {
   async #addPrompt(thread: string, request: unknown): Promise<void> {
     const id = own(request, 'id');
     if (typeof id !== 'number' && typeof id !== 'string') return;
-    if (this.#seen.has(id) || this.#seen.size >= MAX_FOLLOWED) return;
-    this.#seen.add(id);
+    if (this.#openRequestIds.has(id) || this.#openRequestIds.size >= MAX_TRACKED) return;
+    this.#openRequestIds.add(id);
     const { call, respond } = this.#connection;
     const prompt = await readPrompt(request, this.#session, call);
     if (prompt === undefined) return;

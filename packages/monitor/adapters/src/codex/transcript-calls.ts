@@ -31,13 +31,13 @@ import {
 import { Scripts, type UnrecordedCall } from './transcript-scripts.js';
 
 /** How many in-flight calls to remember. */
-const MAX_OPEN = 1000;
+const MAX_OPEN_CALLS = 1000;
 /** The id prefix for calls made by a script. Hooks use the same ids. */
-const INNER_CALL = 'exec-';
+const SCRIPT_CALL_PREFIX = 'exec-';
 
 const TESTS_OR_COMMITS = /\bgit\b.{0,200}\bcommit\b|[Tt]est|spec|e2e|unit|verify/;
 /** Every test runner's summary has one of these words. */
-const VERDICT = /\b(?:pass|passed|passing|ok|failed|failures)\b/i;
+const TEST_SUMMARY = /\b(?:pass|passed|passing|ok|failed|failures)\b/i;
 
 /** The thread that makes the calls. */
 export interface Caller {
@@ -65,11 +65,11 @@ interface Result {
 export class ToolCalls {
   readonly scripts: Scripts = new Scripts();
   readonly #caller: Caller;
-  readonly #open = new BoundedMap<ToolUse & { ended?: CallOutcome & Pick<Result, 'diffs'> }>(
-    MAX_OPEN,
+  readonly #openCalls = new BoundedMap<ToolUse & { ended?: CallOutcome & Pick<Result, 'diffs'> }>(
+    MAX_OPEN_CALLS,
   );
   /** The ids of commands whose result didn't include an exit status. */
-  readonly #awaitingExit = new BoundedMap<true>(MAX_OPEN);
+  readonly #awaitingExit = new BoundedMap<true>(MAX_OPEN_CALLS);
 
   constructor(caller: Caller) {
     this.#caller = caller;
@@ -77,20 +77,20 @@ export class ToolCalls {
 
   /** Returns an open call's tool name. */
   findTool(id: string): string | undefined {
-    return this.#open.get(id)?.name;
+    return this.#openCalls.get(id)?.name;
   }
 
   start(id: string, use: ToolUse, time: number): readonly TranscriptStep[] {
-    if (this.scripts.take(id, use, time)) return [];
-    this.#open.set(id, use);
-    return [this.#reportStart(withId(id, use), time)];
+    if (this.scripts.handleCall(id, use, time)) return [];
+    this.#openCalls.set(id, use);
+    return [this.#reportStart(toCall(id, use), time)];
   }
 
   /** Reports a web search. The model runs these itself, so there's one line and no call id. */
   search(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const id = ownString(item, 'id') ?? `search-${time}`;
     const start = this.start(id, { name: 'web_search', input: own(item, 'action') ?? null }, time);
-    this.#noteOutcome(id, parseOutcome(item), time);
+    this.#recordOutcome(id, parseOutcome(item), time);
     return [...start, ...this.end(id, null, time)];
   }
 
@@ -99,19 +99,19 @@ export class ToolCalls {
     const item = own(event, 'item');
     const id = ownString(item, 'id') ?? '';
     const outcome = { ...parseOutcome(item), diffs: readDiffs(item) };
-    const inner = id.startsWith(INNER_CALL) ? parseItem(item) : undefined;
-    if (inner === undefined) {
+    const scriptCall = id.startsWith(SCRIPT_CALL_PREFIX) ? parseItem(item) : undefined;
+    if (scriptCall === undefined) {
       const exit = this.#awaitingExit.has(id) ? this.#reportExit(item, time) : [];
-      return [...exit, ...this.#noteOutcome(id, outcome, time)];
+      return [...exit, ...this.#recordOutcome(id, outcome, time)];
     }
 
     const { status = 'unknown', ms, diffs } = outcome;
     const mayBePolled = this.scripts.isPolling;
-    const isAwaited = this.scripts.noteItem(inner.call, status);
-    const call = withId(id, inner.call);
-    const stated = ownCount(event, 'started_at_ms');
-    const startedAt = stated > 0 ? Math.min(time, stated) : time - (ms ?? 0);
-    const end = this.#reportEnd(call, { status, ms, diffs, output: inner.output }, time);
+    const isAwaited = this.scripts.matchItem(scriptCall.call, status);
+    const call = toCall(id, scriptCall.call);
+    const reportedStart = ownCount(event, 'started_at_ms');
+    const startedAt = reportedStart > 0 ? Math.min(time, reportedStart) : time - (ms ?? 0);
+    const end = this.#reportEnd(call, { status, ms, diffs, output: scriptCall.output }, time);
     return [
       this.#reportStart(call, Math.max(0, startedAt)),
       ...end.slice(0, 1),
@@ -126,22 +126,22 @@ export class ToolCalls {
     const output = ownString(item, 'aggregated_output');
     const exit = toCommandExit(own(item, 'id'), own(item, 'exit_code'), output);
     if (exit === undefined || own(item, 'status') === 'declined') return [];
-    const id = `exit ${this.#name(exit.task)}`;
+    const id = `exit ${this.#stepKey(exit.task)}`;
     return [this.#caller.step('CommandExit', { id, time, event: exitEvent(AGENT, exit) })];
   }
 
   /** Reports an open call's result, or the calls that a finished script reveals. */
   end(id: string, output: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     if (output === undefined) return [];
-    const use = this.#open.get(id);
+    const use = this.#openCalls.get(id);
     if (use === undefined) {
       return this.scripts.end(id, output).flatMap((call) => this.#reportUnrecorded(call, time));
     }
-    this.#open.delete(id);
+    this.#openCalls.delete(id);
     const status = isRejection(output) ? 'declined' : (use.ended?.status ?? parseStatus(output));
     if (status === 'unknown' && use.name === 'Bash') this.#awaitingExit.set(id, true);
     return this.#reportEnd(
-      withId(id, use),
+      toCall(id, use),
       { ms: parseWallTime(output), ...use.ended, status, output },
       time,
     );
@@ -151,15 +151,15 @@ export class ToolCalls {
    * Saves a call's outcome, which normally precedes its result. For a command that keeps running in
    * the background or after Esc, the result comes first, so this reports the status directly.
    */
-  #noteOutcome(id: string, outcome: CallOutcome, time: number): readonly TranscriptStep[] {
-    const use = this.#open.get(id);
+  #recordOutcome(id: string, outcome: CallOutcome, time: number): readonly TranscriptStep[] {
+    const use = this.#openCalls.get(id);
     if (use !== undefined) use.ended = outcome;
 
     const { status } = outcome;
     if (this.#awaitingExit.get(id) !== true || (status !== 'success' && status !== 'error'))
       return [];
     this.#awaitingExit.delete(id);
-    return [this.#reportStatus(withId(id, { name: 'Bash', input: null }), status, time)];
+    return [this.#reportStatus(toCall(id, { name: 'Bash', input: null }), status, time)];
   }
 
   #reportUnrecorded(unrecorded: UnrecordedCall, time: number): readonly TranscriptStep[] {
@@ -171,14 +171,14 @@ export class ToolCalls {
   #reportStart({ key, tool }: Call, time: number): TranscriptStep {
     // Bypass the hook's mapping, which could open a request that it's too late to answer.
     const event: HookEvent = { type: 'tool.requested', tool };
-    const members = this.#describe(tool);
-    return this.#caller.step('PreToolUse', { id: `call ${this.#name(key)}`, time, members, event });
+    const members = this.#toolFields(tool);
+    return this.#caller.step('PreToolUse', { id: `call ${this.#stepKey(key)}`, time, members, event });
   }
 
   #reportEnd(call: Call, end: Result, time: number): readonly TranscriptStep[] {
     const { status, output, ms, diffs = [] } = end;
     const { tool } = call;
-    const runAndCall = this.#name(call.key);
+    const runAndCall = this.#stepKey(call.key);
     if (status === 'declined') {
       const event = permissionAnswer(tool, 'deny');
       return [this.#caller.step('PermissionReply', { id: `denial ${runAndCall}`, time, event })];
@@ -187,7 +187,7 @@ export class ToolCalls {
     const result = this.#caller.step('PostToolUse', {
       id: `result ${runAndCall}`,
       time,
-      members: { ...this.#describe(tool), tool_response: output },
+      members: { ...this.#toolFields(tool), tool_response: output },
       event: {
         type: 'tool.completed',
         tool,
@@ -196,7 +196,7 @@ export class ToolCalls {
     });
     // If hooks reported this call, `result` is dropped as a duplicate. What hooks miss needs
     // separate steps: failures, line numbers, and the contents of deleted files.
-    const needsStatus = status === 'error' || (status === 'success' && hasOutcome(tool, output));
+    const needsStatus = status === 'error' || (status === 'success' && mayTestOrCommit(tool, output));
     const steps = needsStatus ? [result, this.#reportStatus(call, status, time)] : [result];
     if (diffs.every(({ change }) => change === 'added')) return steps;
     const event = diffsEvent(AGENT, { name: tool.name, call_id: call.key }, diffs);
@@ -206,7 +206,7 @@ export class ToolCalls {
   #reportStatus({ key, tool }: Call, status: string, time: number): TranscriptStep {
     const { name, call } = tool;
     const type = vendorType(AGENT, 'tool.status');
-    const id = `status ${this.#name(key)}`;
+    const id = `status ${this.#stepKey(key)}`;
     // Without an id, only the live adapter can match this to an open call.
     if (call === undefined) {
       return this.#caller.step('CallStatus', { id, time, event: { type, tool, data: { status } } });
@@ -216,7 +216,7 @@ export class ToolCalls {
   }
 
   /** Returns the fields common to `PreToolUse` and `PostToolUse`. */
-  #describe({ call, name, input }: ToolCall): object {
+  #toolFields({ call, name, input }: ToolCall): object {
     return {
       tool_use_id: call,
       agent_id: this.#caller.subagent,
@@ -226,18 +226,18 @@ export class ToolCalls {
     };
   }
 
-  #name(key: string): string {
+  #stepKey(key: string): string {
     return `${String(this.#caller.run)} ${key}`;
   }
 }
 
 /** Whether a command may run tests or commit. Only then is its success worth an Event. */
-function hasOutcome({ call, input, name }: ToolCall, output: JsonValue): boolean {
+function mayTestOrCommit({ call, input, name }: ToolCall, output: JsonValue): boolean {
   if (call === undefined) return false;
-  if (name === 'Bash' && typeof output === 'string' && VERDICT.test(output)) return true;
+  if (name === 'Bash' && typeof output === 'string' && TEST_SUMMARY.test(output)) return true;
   return TESTS_OR_COMMITS.test(ownString(input, 'command') ?? '');
 }
 
-function withId(id: string, { name, input }: ToolUse): Call {
+function toCall(id: string, { name, input }: ToolUse): Call {
   return { key: id, tool: { name, input, call: id } };
 }

@@ -40,8 +40,8 @@ function parseMessage(line: JsonValue | undefined): Omit<Line, 'time'> {
   const parts = objects(own(line, 'content')).map(({ text }) => ({ text }));
   const message = messageText(parts) ?? '';
   if (CONTEXT.test(message)) {
-    const [, tagged, named] = FOLDER.exec(message) ?? [];
-    return { type: 'turn_context', payload: { cwd: tagged ?? named ?? null } };
+    const [, cwdFromTag, cwdFromLabel] = FOLDER.exec(message) ?? [];
+    return { type: 'turn_context', payload: { cwd: cwdFromTag ?? cwdFromLabel ?? null } };
   }
   const type = own(line, 'role') === 'user' ? 'user_message' : 'agent_message';
   return { type: 'event_msg', payload: { type, message } };

@@ -109,9 +109,9 @@ export function parseStatus(output: JsonValue): 'success' | 'error' | 'unknown' 
 
 /** Returns how long a command ran in milliseconds, excluding any wait for permission. */
 export function parseWallTime(output: JsonValue): number | undefined {
-  const stated =
+  const match =
     typeof output === 'string' && /^(?:.*\n)?Wall time: (\d{1,9}(?:\.\d+)?) s/.exec(output);
-  return stated ? Math.round(Number(stated[1]) * 1000) : undefined;
+  return match ? Math.round(Number(match[1]) * 1000) : undefined;
 }
 
 /** How Codex tells the model that the user, a hook or its automatic review refused a call. */

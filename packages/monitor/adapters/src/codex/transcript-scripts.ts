@@ -11,7 +11,7 @@ import { isRejection, type ToolUse, toToolUse } from './transcript-line.js';
 const MAX_SCRIPTS = 100;
 
 const HEADING = /^Script (?:running with cell ID (\S+)|\w+)\nWall time.*\nOutput:\n/;
-const ERROR = 'Script error:\n';
+const ERROR_PREFIX = 'Script error:\n';
 
 /** A call that only appears in its script's source. */
 export interface UnrecordedCall extends ToolUse {
@@ -46,7 +46,7 @@ export class Scripts {
   }
 
   /** Handles a call that starts a script or waits for one. Returns false for any other call. */
-  take(id: string, { name, input }: ToolUse, time: number): boolean {
+  handleCall(id: string, { name, input }: ToolUse, time: number): boolean {
     if (name === 'exec' && typeof input === 'string') {
       const calls = findScriptCalls(input)
         // Hooks treat input to a running command as part of that command.
@@ -57,12 +57,12 @@ export class Scripts {
       return true;
     }
     const cell = name === 'wait' ? ownString(input, 'cell_id') : undefined;
-    if (cell !== undefined) this.#move(`cell ${cell}`, id);
+    if (cell !== undefined) this.#rekey(`cell ${cell}`, id);
     return cell !== undefined;
   }
 
   /** Crosses an item's call off its script. Returns false if no running script contains it. */
-  noteItem(call: ToolUse, status: string): boolean {
+  matchItem(call: ToolUse, status: string): boolean {
     const scripts = [...this.#running.values()];
     const command = ownString(call.input, 'command');
     const isSameTool = ({ name }: ToolUse): boolean => name === call.name;
@@ -70,7 +70,7 @@ export class Scripts {
       isSameTool(other) && ownString(other.input, 'command') === command;
     // A command can outlive its script, so its item may not belong to a running one.
     const mayBeSame = (other: ToolUse): boolean =>
-      isSameTool(other) && (call.name !== 'Bash' || !isKnown(other));
+      isSameTool(other) && (call.name !== 'Bash' || !hasLiteralCommand(other));
     for (const matches of [isSame, mayBeSame]) {
       const script = scripts.findLast(({ calls }) => calls.some(matches));
       if (script === undefined) continue;
@@ -87,7 +87,7 @@ export class Scripts {
     if (script === undefined) return [];
     const { cell, printed, error } = parseOutput(output);
     if (cell !== undefined) {
-      this.#move(id, `cell ${cell}`);
+      this.#rekey(id, `cell ${cell}`);
       return [];
     }
     this.#running.delete(id);
@@ -95,16 +95,16 @@ export class Scripts {
 
     const culprit = script.hasDeclinedItem ? undefined : findCulprit(script, error);
     // An error aborts the script, so the calls after the culprit never ran.
-    const reached = script.calls.slice(0, culprit && script.calls.indexOf(culprit) + 1);
-    return reached.flatMap((call, index): UnrecordedCall[] => {
-      const place = { key: `${script.id}.${index}`, startedAt: script.startedAt };
+    const executedCalls = script.calls.slice(0, culprit && script.calls.indexOf(culprit) + 1);
+    return executedCalls.flatMap((call, index): UnrecordedCall[] => {
+      const identity = { key: `${script.id}.${index}`, startedAt: script.startedAt };
       if (call === culprit && error !== undefined) {
         const status = isRejection(error) ? 'declined' : 'error';
-        return [{ ...call, ...place, status, output: error }];
+        return [{ ...call, ...identity, status, output: error }];
       }
       if (this.#wouldHaveItem(call)) return [];
-      const shown = isKnown(call) ? call : { name: 'exec', input: script.source };
-      return [{ ...shown, ...place, ...readResult(script.callCount === 1 ? printed : undefined) }];
+      const reportedCall = hasLiteralCommand(call) ? call : { name: 'exec', input: script.source };
+      return [{ ...reportedCall, ...identity, ...readResult(script.callCount === 1 ? printed : undefined) }];
     });
   }
 
@@ -112,7 +112,7 @@ export class Scripts {
     return name === 'apply_patch' || (this.hasCommandItems && hasItems(name));
   }
 
-  #move(from: string, to: string): void {
+  #rekey(from: string, to: string): void {
     const script = this.#running.get(from);
     this.#running.delete(from);
     if (script !== undefined) this.#running.set(to, script);
@@ -120,7 +120,7 @@ export class Scripts {
 }
 
 /** Returns false if the script computes the command or patch at runtime. */
-function isKnown({ input }: ToolUse): boolean {
+function hasLiteralCommand({ input }: ToolUse): boolean {
   const command = own(input, 'command');
   return command !== '' && command !== null;
 }
@@ -134,8 +134,8 @@ function parseOutput(output: JsonValue): Partial<Record<'cell' | 'printed' | 'er
   if (cell !== undefined) return { cell };
 
   const text = parts.join('').slice(length);
-  const at = heading[0].startsWith('Script failed') ? text.lastIndexOf(ERROR) : -1;
-  return at < 0 ? { printed: text } : { error: text.slice(at + ERROR.length) };
+  const errorIndex = heading[0].startsWith('Script failed') ? text.lastIndexOf(ERROR_PREFIX) : -1;
+  return errorIndex < 0 ? { printed: text } : { error: text.slice(errorIndex + ERROR_PREFIX.length) };
 }
 
 /**

@@ -45,7 +45,7 @@ const MIGRATED_TURN = /^rollout-\d+$/;
 const GOAL_CONTEXT = '<codex_internal_context source="goal">';
 
 /** Known line types that don't affect turns, calls or tokens. */
-const IGNORED = new Set([
+const IGNORED_TYPES = new Set([
   'world_state',
   'ghost_snapshot',
   'turn_ended',
@@ -82,7 +82,7 @@ export class Thread implements Caller {
   readonly #starts = new TurnStarts();
   readonly #tokens: TokenCounter;
   /** The active subagents, which only the `collaboration` tools report. */
-  readonly #working = new BoundedMap<true>(MAX_SUBAGENTS);
+  readonly #activeSubagents = new BoundedMap<true>(MAX_SUBAGENTS);
   #turn: TranscriptTurn | undefined;
   /** Whether the automatic review decides the permission prompts of the turn. */
   #isReviewed = false;
@@ -92,10 +92,10 @@ export class Thread implements Caller {
   /** The latest title, held back until the first prompt. */
   #title: TranscriptStep | undefined;
   /** Whether Codex gave the turn an id. Older versions don't. */
-  #isNamed = false;
+  #hasTurnId = false;
   /** `starting` means that Codex has announced a turn, but no prompt has followed yet. */
   #state: 'idle' | 'starting' | 'open' = 'idle';
-  #prompts = 0;
+  #promptCount = 0;
   /** Objective of the latest `/goal`. */
   #goal: string | undefined;
   /** Numbers the messages within a turn, since older versions give them no ids. */
@@ -113,7 +113,7 @@ export class Thread implements Caller {
   }
 
   get turn(): TranscriptTurn | undefined {
-    const subagents = [...this.#working.keys()];
+    const subagents = [...this.#activeSubagents.keys()];
     return this.#turn && { ...this.#turn, subagents, isReviewed: this.#isReviewed };
   }
 
@@ -128,7 +128,7 @@ export class Thread implements Caller {
         return this.#changeModel(ownString(payload, 'model'), time);
       case 'response_item':
         return [
-          ...this.#pursueGoal(payload, time),
+          ...this.#startGoalTurn(payload, time),
           ...this.#reportMessage({ kind: 'reasoning', text: parseReasoning(payload) }, time),
           ...this.#readToolItem(payload, time),
         ];
@@ -137,11 +137,11 @@ export class Thread implements Caller {
         return tokens === undefined ? undefined : this.#reportTokens(tokens);
       }
       case 'compacted':
-        return this.#prompts > 0
+        return this.#promptCount > 0
           ? [this.step('PostCompact', { id: `compact ${this.#session} ${time}`, time })]
           : [];
       default:
-        return IGNORED.has(type) ? [] : undefined;
+        return IGNORED_TYPES.has(type) ? [] : undefined;
     }
   }
 
@@ -162,11 +162,11 @@ export class Thread implements Caller {
     this.gauges = undefined;
     this.#turn = undefined;
     this.#heldEnd = [];
-    this.#working.clear();
+    this.#activeSubagents.clear();
     this.run = undefined;
     this.#state = 'idle';
-    this.#isNamed = false;
-    this.#prompts = 0;
+    this.#hasTurnId = false;
+    this.#promptCount = 0;
     this.#lastMessage = undefined;
   }
 
@@ -198,9 +198,9 @@ export class Thread implements Caller {
       case 'user_message':
         return this.#readPrompt(ownString(event, 'message'), time);
       case 'agent_message':
-        return this.#rememberMessage(ownString(event, 'message'), time);
+        return this.#bufferMessage(ownString(event, 'message'), time);
       case 'item_completed':
-        return this.#itemCompleted(event, time);
+        return this.#readCompletedItem(event, time);
       case 'patch_apply_end':
         return this.#calls.readItem({ item: toFileChange(event) }, time);
       case 'token_count':
@@ -229,7 +229,7 @@ export class Thread implements Caller {
   #changeModel(model: string | undefined, time: number): readonly TranscriptStep[] {
     if (model === undefined || model === this.#tokens.model) return [];
     this.#tokens.model = model;
-    if (this.#prompts === 0) return [];
+    if (this.#promptCount === 0) return [];
     const id = `model ${this.#session} ${time}`;
     return [this.step('Model', { id, time, event: modelEvent(AGENT, model) })];
   }
@@ -239,13 +239,13 @@ export class Thread implements Caller {
     if (name === undefined || name === '' || this.subagent !== undefined) return [];
     const id = `title ${this.#session} ${time}`;
     this.#title = this.step('Title', { id, time, event: nameEvent(AGENT, name) });
-    return this.#prompts === 0 ? [] : [this.#title];
+    return this.#promptCount === 0 ? [] : [this.#title];
   }
 
   /** If the start of the file is missing, its first usage gets a turn without a prompt. */
   #reportTokens(tokens: StepParts | undefined): readonly TranscriptStep[] {
     if (tokens === undefined) return [];
-    const start = this.#prompts === 0 ? this.#readPrompt(undefined, tokens.time) : [];
+    const start = this.#promptCount === 0 ? this.#readPrompt(undefined, tokens.time) : [];
     return [...start, this.step('Answer', tokens)];
   }
 
@@ -264,21 +264,21 @@ export class Thread implements Caller {
 
   /** Codex can start a turn without a prompt, for example to work on a goal. */
   #prepareCall(time: number): readonly TranscriptStep[] {
-    const said = this.#reportLastMessage();
-    const needsTurn = this.#state === 'starting' || this.#prompts === 0;
-    return needsTurn ? [...this.#readPrompt(undefined, this.#turn?.since ?? time), ...said] : said;
+    const messageSteps = this.#reportLastMessage();
+    const needsTurn = this.#state === 'starting' || this.#promptCount === 0;
+    return needsTurn ? [...this.#readPrompt(undefined, this.#turn?.since ?? time), ...messageSteps] : messageSteps;
   }
 
-  #itemCompleted(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+  #readCompletedItem(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const item = own(event, 'item');
     const type = ownString(item, 'type');
     const text = objects(own(item, 'content'))
       .map((part) => ownString(part, 'text') ?? '')
       .join('\n');
     if (type === 'UserMessage') return this.#readPrompt(text, time);
-    if (type === 'SubAgentActivity') return this.#followSubagent(item, time);
+    if (type === 'SubAgentActivity') return this.#trackSubagent(item, time);
     if (type === 'AgentMessage') {
-      const steps = this.#rememberMessage(text, time);
+      const steps = this.#bufferMessage(text, time);
       const isAnswer = own(item, 'phase') !== 'commentary' && own(item, 'delivery') !== 'async';
       return isAnswer ? steps : [...steps, ...this.#reportLastMessage()];
     }
@@ -292,16 +292,16 @@ export class Thread implements Caller {
   }
 
   /** If a subagent outlives the turn that started it, the turn ends when the subagent does. */
-  #followSubagent(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+  #trackSubagent(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const id = ownString(item, 'agent_thread_id');
     if (id === undefined) return [];
     this.subagents.set(id, true);
     const kind = ownString(item, 'kind');
     const tool = this.#calls.findTool(ownString(item, 'id') ?? '');
-    if (kind === 'started' || tool === 'followup_task') this.#working.set(id, true);
-    else if (kind !== 'interacted') this.#working.delete(id);
+    if (kind === 'started' || tool === 'followup_task') this.#activeSubagents.set(id, true);
+    else if (kind !== 'interacted') this.#activeSubagents.delete(id);
 
-    if (this.#working.size > 0 || this.#turn?.isOpen !== false) return [];
+    if (this.#activeSubagents.size > 0 || this.#turn?.isOpen !== false) return [];
     this.#turn = { isOpen: false, since: time };
     return this.#releaseEnd().map((step) => ({ ...step, time }));
   }
@@ -318,10 +318,10 @@ export class Thread implements Caller {
     const rootTurn = this.subagent === undefined ? undefined : ownString(event, 'root_turn_id');
     const run = rootTurn ?? ownString(event, 'turn_id');
     // After a crash, the previous turn has no end. The next prompt cancels it.
-    if (this.#isNamed && run !== this.run) this.#state = 'idle';
-    this.#isNamed = run !== undefined && !MIGRATED_TURN.test(run);
-    if (this.#isNamed) this.run = run;
-    if (this.#state !== 'open') this.#state = this.#isNamed ? 'starting' : 'idle';
+    if (this.#hasTurnId && run !== this.run) this.#state = 'idle';
+    this.#hasTurnId = run !== undefined && !MIGRATED_TURN.test(run);
+    if (this.#hasTurnId) this.run = run;
+    if (this.#state !== 'open') this.#state = this.#hasTurnId ? 'starting' : 'idle';
     return steps;
   }
 
@@ -329,7 +329,7 @@ export class Thread implements Caller {
    * No hook reports the start of a goal turn. `task_started` can predate the `SessionStart` hook
    * and be ignored as history, so the turn starts at this later item.
    */
-  #pursueGoal(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+  #startGoalTurn(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     if (this.#state !== 'starting' || ownString(item, 'role') !== 'user') return [];
     const text = ownString(objects(own(item, 'content'))[0], 'text');
     if (text?.startsWith(GOAL_CONTEXT) !== true) return [];
@@ -347,17 +347,17 @@ export class Thread implements Caller {
     // Neither a subagent's prompt nor text added mid-turn starts a turn.
     if (this.subagent !== undefined) return [];
     if (prompt !== undefined) this.#starts.add(time);
-    if (this.#state === 'open' && this.#isNamed) {
+    if (this.#state === 'open' && this.#hasTurnId) {
       return [...this.#keepAnswer(), ...this.#addPrompt(prompt, time)];
     }
-    const ended = this.end();
-    this.#prompts += 1;
-    if (!this.#isNamed) this.run = `${this.#session}.${this.#prompts}`;
+    const endSteps = this.end();
+    this.#promptCount += 1;
+    if (!this.#hasTurnId) this.run = `${this.#session}.${this.#promptCount}`;
     this.#state = 'open';
     const id = `prompt ${String(this.run)}`;
     const hook = event === undefined ? 'UserPromptSubmit' : 'UnannouncedPrompt';
     const start = this.step(hook, { id, time, event, members: { prompt } });
-    return this.#prompts === 1 ? [...ended, ...this.#startSession(start)] : [...ended, start];
+    return this.#promptCount === 1 ? [...endSteps, ...this.#startSession(start)] : [...endSteps, start];
   }
 
   /** Surrounds the first prompt with the steps that describe the session. */
@@ -392,7 +392,7 @@ export class Thread implements Caller {
     return [this.step('Message', { id: `message ${String(this.run)} ${time}`, time, event })];
   }
 
-  #rememberMessage(text: string | undefined, time: number): readonly TranscriptStep[] {
+  #bufferMessage(text: string | undefined, time: number): readonly TranscriptStep[] {
     if (text === undefined) return [];
     const start =
       this.#state === 'starting' ? this.#readPrompt(undefined, this.#turn?.since ?? time) : [];
@@ -428,16 +428,16 @@ export class Thread implements Caller {
       return this.#reportMessage({ kind: 'report', text: summary, subagent: this.subagent }, time);
     }
     // A failed turn has no answer, so its last text is a message.
-    const said = message === undefined ? [] : this.#reportLastMessage();
+    const messageSteps = message === undefined ? [] : this.#reportLastMessage();
     const steps = this.#endTurn(time, 'Stop', createTurnEnd(summary, message));
-    if (message === undefined && this.#working.size > 0) {
+    if (message === undefined && this.#activeSubagents.size > 0) {
       this.#heldEnd = steps;
       return [];
     }
     if (message === undefined || steps.length === 0) return steps;
     // No hook reports that a turn has failed.
     return [
-      ...said,
+      ...messageSteps,
       ...steps,
       this.step('Status', {
         id: `error ${String(this.run)}`,
@@ -450,7 +450,7 @@ export class Thread implements Caller {
   #endTurn(time: number, hook: string, event?: HookEvent): readonly TranscriptStep[] {
     const wasOpen = this.#state === 'open';
     this.#state = 'idle';
-    if (!wasOpen) return this.#prompts === 0 ? [] : this.#reportLastMessage();
+    if (!wasOpen) return this.#promptCount === 0 ? [] : this.#reportLastMessage();
     this.#lastMessage = undefined;
     return [this.step(hook, { id: `end ${String(this.run)}`, time, event })];
   }

@@ -40,13 +40,13 @@ export class TokenCounter {
   /** Reads the running totals that older versions repeat. Undefined if they haven't changed. */
   readTotals(info: unknown, time: number): StepParts | undefined {
     if (this.#hasRecords) return undefined;
-    const before = this.#total;
+    const previousTotal = this.#total;
     const total = parseTokens(own(info, 'total_token_usage'));
-    if (total === undefined || (total.input === before?.input && total.output === before.output)) {
+    if (total === undefined || (total.input === previousTotal?.input && total.output === previousTotal.output)) {
       return undefined;
     }
     this.#total = total;
-    const tokens = addedTokens(before, total) ?? parseTokens(own(info, 'last_token_usage'));
+    const tokens = tokenDelta(previousTotal, total) ?? parseTokens(own(info, 'last_token_usage'));
     return tokens === undefined ? undefined : this.#report(tokens, time);
   }
 
@@ -74,13 +74,13 @@ function parseTokens(usage: unknown): Tokens | undefined {
 }
 
 /** Returns the difference between two totals, or undefined for the first total or after a reset. */
-function addedTokens(before: Tokens | undefined, total: Tokens): Tokens | undefined {
-  if (before === undefined) return undefined;
-  const added = {
-    input: total.input - before.input,
-    output: total.output - before.output,
-    cacheRead: total.cacheRead - before.cacheRead,
-    cacheWrite: total.cacheWrite - before.cacheWrite,
+function tokenDelta(previousTotal: Tokens | undefined, total: Tokens): Tokens | undefined {
+  if (previousTotal === undefined) return undefined;
+  const delta = {
+    input: total.input - previousTotal.input,
+    output: total.output - previousTotal.output,
+    cacheRead: total.cacheRead - previousTotal.cacheRead,
+    cacheWrite: total.cacheWrite - previousTotal.cacheWrite,
   };
-  return Object.values(added).every((count) => count >= 0) ? added : undefined;
+  return Object.values(delta).every((count) => count >= 0) ? delta : undefined;
 }

@@ -23,7 +23,7 @@ import { createLegacyParser, type Line } from './transcript-legacy.js';
 import { Thread } from './transcript-thread.js';
 
 /** File names end with the thread id. */
-const THREAD_OF_FILE = /rollout-[\dT-]{19}-([\da-f-]{36})\.jsonl(?:\.zst)?$/;
+const THREAD_ID_IN_PATH = /rollout-[\dT-]{19}-([\da-f-]{36})\.jsonl(?:\.zst)?$/;
 /** After a rewind, a thread continues in a file with a second id. */
 const REWOUND_FILE = /_[\da-f-]{36}\.jsonl(?:\.zst)?$/;
 /** Relative to a transcript's own folder, `{year}/{month}/{day}`. */
@@ -61,28 +61,28 @@ class Reader implements TranscriptReader {
   isDetour = false;
   copies = 0;
   readonly #path: string;
-  readonly #threadOfFile: string | undefined;
+  readonly #threadIdFromPath: string | undefined;
   readonly #parseLegacy = createLegacyParser();
-  #open: OpenThread | undefined;
+  #current: OpenThread | undefined;
 
   constructor(path: string) {
     this.#path = path;
-    this.#threadOfFile = THREAD_OF_FILE.exec(path)?.[1];
+    this.#threadIdFromPath = THREAD_ID_IN_PATH.exec(path)?.[1];
   }
 
   /** Excludes a subagent's turns, which aren't the session's. */
   get turn(): TranscriptTurn | undefined {
-    const thread = this.#open?.thread;
+    const thread = this.#current?.thread;
     return thread?.subagent === undefined ? thread?.turn : undefined;
   }
 
   get subagentTurn(): TranscriptReader['subagentTurn'] {
-    const { subagent: id, turn } = this.#open?.thread ?? {};
+    const { subagent: id, turn } = this.#current?.thread ?? {};
     return id === undefined || turn === undefined ? undefined : { ...turn, id };
   }
 
   get gauges(): Gauges | undefined {
-    return this.#open?.thread.gauges;
+    return this.#current?.thread.gauges;
   }
 
   read(text: string): readonly TranscriptStep[] | undefined {
@@ -91,35 +91,35 @@ class Reader implements TranscriptReader {
     if (line === undefined) return undefined;
     if (line.type === 'session_meta') return this.#readHeader(line);
     // The header is missing, so fall back to the file name.
-    if (this.#open === undefined && this.#threadOfFile !== undefined) {
-      this.#openThread(this.#threadOfFile, undefined, line.time);
+    if (this.#current === undefined && this.#threadIdFromPath !== undefined) {
+      this.#openThread(this.#threadIdFromPath, undefined, line.time);
     }
-    return this.#open === undefined ? undefined : this.#readInThread(this.#open, line);
+    return this.#current === undefined ? undefined : this.#readInThread(this.#current, line);
   }
 
   end(): readonly TranscriptStep[] {
-    return this.#open?.thread.end() ?? [];
+    return this.#current?.thread.end() ?? [];
   }
 
   /** A subagent can start on a later day than its session, so search every date's folder. */
   subagents(): SubagentFiles | undefined {
-    const ids = [...(this.#open?.thread.subagents.keys() ?? [])];
+    const ids = [...(this.#current?.thread.subagents.keys() ?? [])];
     return ids.length === 0 ? undefined : { folder: SESSIONS_FOLDER, ids };
   }
 
-  #readInThread(open: OpenThread, line: Line): readonly TranscriptStep[] | undefined {
+  #readInThread(openThread: OpenThread, line: Line): readonly TranscriptStep[] | undefined {
     const { time, ordinal, payload } = line;
-    const isCopy = open.copyFinder.isCopy(time, ordinal, ownString(payload, 'turn_id'));
+    const isCopy = openThread.copyFinder.isCopy(time, ordinal, ownString(payload, 'turn_id'));
     // Copies are read too, because they update the token totals.
-    const steps = open.thread.read(line);
+    const steps = openThread.thread.read(line);
     if (steps === undefined) return undefined;
     if (isCopy) {
-      open.thread.forgetCopy();
+      openThread.thread.forgetCopy();
       if (steps.some((step) => step.payload.hook_event_name === 'Answer')) this.copies += 1;
       return [];
     }
-    open.hasOwnSteps ||= steps.length > 0;
-    return open.isOneShot ? withExit(steps) : steps;
+    openThread.hasOwnSteps ||= steps.length > 0;
+    return openThread.isOneShot ? withExit(steps) : steps;
   }
 
   /**
@@ -130,10 +130,10 @@ class Reader implements TranscriptReader {
     const id = ownString(payload, 'id');
     if (id === undefined) return undefined;
     this.version = ownString(payload, 'cli_version') ?? this.version;
-    const open = this.#open;
-    if (id === open?.id) return [];
-    if (open?.hasOwnSteps === false) {
-      open.copyFinder.begin(time);
+    const openThread = this.#current;
+    if (id === openThread?.id) return [];
+    if (openThread?.hasOwnSteps === false) {
+      openThread.copyFinder.begin(time);
       return [];
     }
     const steps = this.end();
@@ -143,15 +143,15 @@ class Reader implements TranscriptReader {
 
   /** Forks also have a base, but aren't rewinds. A rewind without a base undoes every turn. */
   #reportRewind(base: JsonValue | undefined, time: number): readonly TranscriptStep[] {
-    if (this.#open === undefined || !REWOUND_FILE.test(this.#path)) return [];
-    const { id: session, thread } = this.#open;
+    if (this.#current === undefined || !REWOUND_FILE.test(this.#path)) return [];
+    const { id: session, thread } = this.#current;
     const id = ownString(base, 'thread_id') ?? session;
     const rewoundFrom = { folder: SESSIONS_FOLDER, id, offset: ownCount(base, 'end_byte_offset') };
     return [{ ...thread.step('Rewind', { id: `rewind ${session} ${time}`, time }), rewoundFrom }];
   }
 
   #openThread(id: string, meta: JsonValue | undefined, time: number): void {
-    const session = findSession(id, meta);
+    const session = resolveSessionId(id, meta);
     // `/review` runs in a subagent, but hooks report it as one of the session's turns, with this
     // file. Versions without `session_id` write that turn to the session's own file.
     this.isDetour =
@@ -168,7 +168,7 @@ class Reader implements TranscriptReader {
     });
     const copyFinder = new CopyFinder(id, ownCount(meta, 'subagent_history_start_ordinal'));
     const isOneShot = ownString(meta, 'source') === 'exec';
-    this.#open = { id, thread, copyFinder, isOneShot, hasOwnSteps: false };
+    this.#current = { id, thread, copyFinder, isOneShot, hasOwnSteps: false };
   }
 }
 
@@ -186,7 +186,7 @@ function hasCommandItems(meta: JsonValue | undefined): boolean {
 }
 
 /** Up to version 0.139, a subagent records only its parent rather than its session. */
-function findSession(id: string, meta: JsonValue | undefined): string {
+function resolveSessionId(id: string, meta: JsonValue | undefined): string {
   const spawn = own(own(own(meta, 'source'), 'subagent'), 'thread_spawn');
   const session = firstString(meta, 'session_id', 'parent_thread_id');
   return session ?? firstString(spawn, 'parent_thread_id') ?? id;

@@ -76,8 +76,8 @@ export const adapter: AdapterDefinition = defineAdapter({
       'SubagentStart',
       'SubagentStop',
     ),
-    PostToolUse: toolEnd,
-    Notification: notification,
+    PostToolUse: mapToolResult,
+    Notification: mapNotification,
     // Unlike with other agents, a compaction is reported when it starts.
     PreCompact: common.hooks.PostCompact,
   },
@@ -92,7 +92,7 @@ export const adapter: AdapterDefinition = defineAdapter({
   time: (call) => call.count('timestamp') ?? Date.parse(call.text('timestamp') ?? ''),
 });
 
-function toolEnd(call: HookCall): HookEvent {
+function mapToolResult(call: HookCall): HookEvent {
   const tool = commonTool(call);
   const result = ownString(call.object('tool_result'), 'text_result_for_llm');
   const message = commandError(result);
@@ -102,7 +102,7 @@ function toolEnd(call: HookCall): HookEvent {
 }
 
 /** Notifications don't name a tool, so their requests are linked to the most recent call. */
-function notification(call: HookCall): HookEvent {
+function mapNotification(call: HookCall): HookEvent {
   const notificationType = call.token('notification_type');
   const message = call.text('message');
   if (notificationType === 'permission_prompt') {

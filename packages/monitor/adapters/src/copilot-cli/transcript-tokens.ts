@@ -17,7 +17,7 @@ export class TokenCounter {
   readonly #calls: SessionCalls;
   #hasRecords = false;
   /** Tokens that were reported since the agent last started. */
-  #reported = new TokenSums();
+  #reportedUsage = new TokenSums();
   /** The totals at the previous exit. */
   #totals: readonly ResponseTokens[] = [];
 
@@ -37,13 +37,13 @@ export class TokenCounter {
     if (this.#hasRecords) return;
     const model = ownString(message, 'model') ?? this.model;
     const tokens = { model, input: 0, output: ownCount(message, 'outputTokens') };
-    this.#reported.add([tokens]);
+    this.#reportedUsage.add([tokens]);
     this.#calls.usage(id, tokens);
   }
 
   /** Call this when the agent restarts. */
   resume(): void {
-    this.#reported = new TokenSums();
+    this.#reportedUsage = new TokenSums();
   }
 
   /** Reads `modelMetrics` from `session.shutdown`, and reports whatever responses didn't cover. */
@@ -53,10 +53,10 @@ export class TokenCounter {
     const totals = Object.entries(byModel).map(([model, item]) =>
       readCounts(model, own(item, 'usage')),
     );
-    const reported = this.#reported.models;
-    const earlier = continues(totals, this.#totals, reported) ? this.#totals : [];
-    for (const rest of new TokenSums().add(totals).subtract(earlier).subtract(reported).models) {
-      this.#calls.usage(`${id} ${rest.model}`, rest);
+    const reportedUsage = this.#reportedUsage.models;
+    const previousTotals = isCumulative(totals, this.#totals, reportedUsage) ? this.#totals : [];
+    for (const remainder of new TokenSums().add(totals).subtract(previousTotals).subtract(reportedUsage).models) {
+      this.#calls.usage(`${id} ${remainder.model}`, remainder);
     }
     if (totals.length > 0) this.#totals = totals;
     this.resume();
@@ -67,15 +67,15 @@ export class TokenCounter {
  * After a resume, some versions carry their totals over and others start from zero. Carried totals
  * are at least the earlier totals plus the responses since.
  */
-function continues(
+function isCumulative(
   totals: readonly ResponseTokens[],
-  earlier: readonly ResponseTokens[],
-  since: readonly ResponseTokens[],
+  previousTotals: readonly ResponseTokens[],
+  reportedSince: readonly ResponseTokens[],
 ): boolean {
   return (['input', 'output'] as const).every((kind) => {
     const sum = (list: readonly ResponseTokens[]): number =>
       list.reduce((total, tokens) => total + tokens[kind], 0);
-    return sum(totals) >= sum(earlier) + sum(since);
+    return sum(totals) >= sum(previousTotals) + sum(reportedSince);
   });
 }
 

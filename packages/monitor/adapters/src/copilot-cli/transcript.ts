@@ -39,7 +39,7 @@ const TOOL_NAMES = {
 /** Maximum number of subagents whose last message is remembered. */
 const MAX_SUBAGENTS = 100;
 
-const SESSION_OF_FILE = /([\da-f-]{36})(?:[\\/]events)?\.jsonl$/;
+const SESSION_ID_IN_PATH = /([\da-f-]{36})(?:[\\/]events)?\.jsonl$/;
 
 /** GitHub Copilot CLI writes one file per session, including its subagents. */
 export const transcript: TranscriptFormat = {
@@ -49,7 +49,7 @@ export const transcript: TranscriptFormat = {
   followedFile: (session) => `${session}/events.jsonl`,
   missedHooks: ['Interrupt', 'StopFailure', 'PermissionReply'],
   createReader: (path = '') =>
-    sessionReader(AGENT, parseHeader, createLineReader(), SESSION_OF_FILE.exec(path)?.[1]),
+    sessionReader(AGENT, parseHeader, createLineReader(), SESSION_ID_IN_PATH.exec(path)?.[1]),
 };
 
 function parseHeader(line: JsonValue): SessionHeader {
@@ -112,9 +112,9 @@ const READERS: Readonly<Record<string, DataReader>> = {
   'user.message'(calls, data, id) {
     // Autopilot, skills and the CLI itself also write user messages.
     const source = ownString(data, 'source') ?? '';
-    const isAdded = own(data, 'isAutopilotContinuation') === true || source.startsWith('skill');
-    if (isAdded && calls.isWorking) calls.continued(id);
-    else if (isAdded || source === 'system') calls.startTurn(id, undefined);
+    const isInjected = own(data, 'isAutopilotContinuation') === true || source.startsWith('skill');
+    if (isInjected && calls.isWorking) calls.continued(id);
+    else if (isInjected || source === 'system') calls.startTurn(id, undefined);
     else calls.steer(id, ownString(data, 'content') ?? '');
   },
   'system.notification'(calls, data, id) {

@@ -76,9 +76,9 @@ export const adapter: AdapterDefinition = defineAdapter({
     // The start is dropped as a duplicate if `preToolUse` already reported it.
     postToolUse: (call) => [startCall(call), completeCall(call)],
     postToolUseFailure: (call) => [startCall(call), failCall(call)],
-    afterAgentThought: (call) => message(call, 'reasoning'),
-    afterAgentResponse: (call) => message(call, 'message'),
-    stop: (call) => [...usage(call), endTurn(call)],
+    afterAgentThought: (call) => mapMessage(call, 'reasoning'),
+    afterAgentResponse: (call) => mapMessage(call, 'message'),
+    stop: (call) => [...mapUsage(call), endTurn(call)],
     subagentStop: (call) => ({
       type: 'delegation.subagent.stopped',
       subject: call.identifier('subagent_id'),
@@ -89,26 +89,26 @@ export const adapter: AdapterDefinition = defineAdapter({
   },
   session: (payload) =>
     payload.parent_conversation_id ?? payload.conversation_id ?? payload.session_id,
-  folder: (payload) => findFolder(own(payload, 'workspace_roots')),
-  run: findTurn,
+  folder: (payload) => readFolder(own(payload, 'workspace_roots')),
+  run: readTurnId,
   // Only transcript steps identify their subagent.
   subagent: (call) => (call.text('cursor_version') ? undefined : call.identifier('agent_id')),
 });
 
 /** Outside a turn, `generation_id` is the session id. */
-function findTurn(call: HookCall): string | undefined {
+function readTurnId(call: HookCall): string | undefined {
   const id = call.token('generation_id');
   return id === call.token('conversation_id') ? undefined : id;
 }
 
 /** `cwd` is often empty. On Windows, a root can have the form `/c:/shop`. */
-function findFolder(roots: unknown): string | undefined {
+function readFolder(roots: unknown): string | undefined {
   const [root] = elementsOf(roots);
   return typeof root === 'string' && root !== '' ? root.replace(/^\/(?=[a-z]:)/i, '') : undefined;
 }
 
 /** `default` stands for "Auto", where Cursor does not say which model it chose. */
-function findModel(call: HookCall): string | undefined {
+function readModel(call: HookCall): string | undefined {
   const model = call.token('model_id') ?? call.token('model');
   return model === 'default' ? 'auto' : model;
 }
@@ -118,8 +118,8 @@ function startSession(call: HookCall): HookEvent {
     type: 'session.started',
     data: {
       client: { name: AGENT, version: call.token('cursor_version') },
-      'gen_ai.request.model': findModel(call),
-      cwd: findFolder(call.value('workspace_roots')),
+      'gen_ai.request.model': readModel(call),
+      cwd: readFolder(call.value('workspace_roots')),
     },
   };
 }
@@ -134,7 +134,7 @@ function completeCall(call: HookCall): HookEvent {
   return {
     type: 'tool.completed',
     tool: commonTool(call),
-    data: { result, status: hasFailed ? 'error' : undefined, duration_ms: findDuration(call) },
+    data: { result, status: hasFailed ? 'error' : undefined, duration_ms: readDuration(call) },
   };
 }
 
@@ -150,26 +150,26 @@ function failCall(call: HookCall): HookEvent {
   return {
     type: 'tool.failed',
     tool: commonTool(call),
-    data: { error: { type, message: call.text('error_message') }, duration_ms: findDuration(call) },
+    data: { error: { type, message: call.text('error_message') }, duration_ms: readDuration(call) },
   };
 }
 
 /** Cursor sends fractional milliseconds. */
-function findDuration(call: HookCall): number | undefined {
+function readDuration(call: HookCall): number | undefined {
   const duration = call.value('duration');
   const rounded = typeof duration === 'number' ? Math.round(duration) : -1;
   return Number.isSafeInteger(rounded) && rounded >= 0 ? rounded : undefined;
 }
 
 /** Messages have no id, and using a digest could leak a redacted secret. */
-function message(call: HookCall, kind: 'message' | 'reasoning'): HookEvent {
+function mapMessage(call: HookCall, kind: 'message' | 'reasoning'): HookEvent {
   const text = call.text('text');
   const id = [call.token('generation_id'), kind, text?.length, call.count('duration_ms')].join('.');
   return messageEvent(AGENT, { id, kind, text });
 }
 
 /** `afterAgentResponse` reports the same usage, so only count it at `stop`. */
-function usage(call: HookCall): readonly HookEvent[] {
+function mapUsage(call: HookCall): readonly HookEvent[] {
   const count = (kind: string): number => call.count(`${kind}_tokens`) ?? 0;
   const cacheRead = count('cache_read');
   const cacheWrite = count('cache_write');
@@ -178,7 +178,7 @@ function usage(call: HookCall): readonly HookEvent[] {
   const input = count('input') < cached ? count('input') + cached : count('input');
   const output = count('output');
   if (input + output === 0) return [];
-  return [usageEvent(AGENT, { model: findModel(call), input, output, cacheRead, cacheWrite })];
+  return [usageEvent(AGENT, { model: readModel(call), input, output, cacheRead, cacheWrite })];
 }
 
 function endTurn(call: HookCall): HookEvent {

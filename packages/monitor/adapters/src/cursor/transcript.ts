@@ -27,30 +27,30 @@ export const transcript: TranscriptFormat = {
   createReader,
 };
 
-const SESSION_OF_FILE = /(?:([^\\/]+)[\\/]subagents[\\/])?([^\\/]+)\.jsonl$/;
+const SESSION_ID_IN_PATH = /(?:([^\\/]+)[\\/]subagents[\\/])?([^\\/]+)\.jsonl$/;
 
 function createReader(path = '', trustFile = '', modifiedAt = 0): TranscriptReader {
-  const [, parent, name] = SESSION_OF_FILE.exec(path) ?? [];
+  const [, parent, name] = SESSION_ID_IN_PATH.exec(path) ?? [];
   const session = parent ?? name;
   const subagent = parent === undefined ? undefined : name;
   const trust = tryParseJson(trustFile);
   const cwd = ownString(trust, 'workspacePath');
-  let lines = 0;
+  let messageCount = 0;
   let time = 0;
 
   const reader = sessionReader(
     AGENT,
     (line) => ({
       session: ownString(line, 'role') === undefined ? undefined : session,
-      time: findTime(line) ?? modifiedAt,
+      time: parsePromptTime(line) ?? modifiedAt,
       cwd,
     }),
     (calls, line, header) => {
       // A message's position is its id. Other lines don't count, since resuming removes them.
-      if (ownString(line, 'role') !== undefined) lines += 1;
+      if (ownString(line, 'role') !== undefined) messageCount += 1;
       // Keep times strictly increasing, to preserve the order of lines.
-      time = Math.max(time + 1, findTime(line) ?? header.time);
-      const id = `${subagent ?? 'line'}-${lines}`;
+      time = Math.max(time + 1, parsePromptTime(line) ?? header.time);
+      const id = `${subagent ?? 'line'}-${messageCount}`;
       if (subagent !== undefined) {
         calls.at(time).message({ id, kind: 'report', text: findAnswer(line), subagent });
       }
@@ -58,11 +58,11 @@ function createReader(path = '', trustFile = '', modifiedAt = 0): TranscriptRead
     },
   );
   // A subagent's file must not start the session.
-  const isOwn = ({ payload }: TranscriptStep): boolean =>
+  const shouldReport = ({ payload }: TranscriptStep): boolean =>
     subagent === undefined || payload.hook_event_name !== 'SessionStart';
   return {
     version: undefined,
-    read: (line) => reader.read(line)?.filter(isOwn).map(withUnknownStatus),
+    read: (line) => reader.read(line)?.filter(shouldReport).map(withUnknownStatus),
     end: () => reader.end(),
   };
 }
@@ -70,7 +70,7 @@ function createReader(path = '', trustFile = '', modifiedAt = 0): TranscriptRead
 function readLine(calls: SessionCalls, line: JsonValue, id: string): boolean {
   const role = ownString(line, 'role');
   const content = own(own(line, 'message'), 'content');
-  if (role === 'user') calls.startTurn(id, findPrompt(messageText(content)));
+  if (role === 'user') calls.startTurn(id, extractPrompt(messageText(content)));
   else if (role === 'assistant') readResponse(calls, content, id);
   else if (ownString(line, 'type') === 'turn_ended') endTurn(calls, line);
   else return false;
@@ -80,7 +80,7 @@ function readLine(calls: SessionCalls, line: JsonValue, id: string): boolean {
 const LEADING_TIMESTAMP = /^<timestamp>[^<]*<\/timestamp>/;
 
 /** Cursor wraps what the user typed in context. */
-function findPrompt(text = ''): string {
+function extractPrompt(text = ''): string {
   const [, query = text] = text.split('<user_query>', 2);
   return query.split('</user_query>', 1).join('').replace(LEADING_TIMESTAMP, '').trim();
 }
@@ -129,7 +129,7 @@ const TIMESTAMP =
   /<timestamp>\w+, (?<local>[^<(]{1,40}) \(UTC(?:(?<sign>[+-])(?<hours>\d\d?)(?::(?<minutes>\d\d))?)?\)/;
 
 /** Returns the time of a prompt, in milliseconds since 1970. */
-function findTime(line: JsonValue): number | undefined {
+function parsePromptTime(line: JsonValue): number | undefined {
   if (ownString(line, 'role') !== 'user') return undefined;
   const text = messageText(own(own(line, 'message'), 'content')) ?? '';
   const { local, sign = '+', hours = '0', minutes = '00' } = TIMESTAMP.exec(text)?.groups ?? {};

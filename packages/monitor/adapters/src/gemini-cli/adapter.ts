@@ -98,27 +98,27 @@ export const adapter: AdapterDefinition = defineAdapter({
     AfterAgent: () => ({ type: 'run.finished', data: {}, endsCalls: true }),
     // Hooks have no call ids, so starts and ends are matched by name and input.
     BeforeTool: (call) => ({ type: 'tool.requested', tool: commonTool(call) }),
-    AfterTool: toolEnded,
-    BeforeModel: modelEvent,
-    BeforeToolSelection: modelEvent,
+    AfterTool: mapToolResult,
+    BeforeModel: mapModelHook,
+    BeforeToolSelection: mapModelHook,
     // Fires for every streamed chunk.
-    AfterModel: (call) => ({ ...modelEvent(call), severity: 'debug' }),
-    PreCompress: compressed,
-    Notification: notification,
+    AfterModel: (call) => ({ ...mapModelHook(call), severity: 'debug' }),
+    PreCompress: mapPreCompress,
+    Notification: mapNotification,
   },
   // Hooks have no turn id. Only transcript steps set `run`.
   run: (call) => call.token('run'),
   time: (call) => parseTime(call.text('timestamp') ?? ''),
 });
 
-function notification(call: HookCall): HookEvent {
+function mapNotification(call: HookCall): HookEvent {
   const subject = call.token('notification_type');
-  if (subject === 'ToolPermission') return permission(call);
+  if (subject === 'ToolPermission') return mapPermissionRequest(call);
   return { type: 'progress.status', subject, data: { message: call.text('message') } };
 }
 
 /** This is only a notification, so the hook can't allow or deny the call. */
-function permission(call: HookCall): HookEvent {
+function mapPermissionRequest(call: HookCall): HookEvent {
   const details = call.object('details');
   const prompt = permissionPrompt(
     firstString(details, 'title') ?? 'a tool',
@@ -131,7 +131,7 @@ function permission(call: HookCall): HookEvent {
  * `error` means that the tool itself failed. A failed shell command has none, so it becomes
  * `tool.completed`, with a status parsed from the model-facing `llmContent`.
  */
-function toolEnded(call: HookCall): HookEvent {
+function mapToolResult(call: HookCall): HookEvent {
   const tool = commonTool(call);
   const { error, llmContent } = call.object('tool_response') ?? {};
   if (error === undefined || error === null || error === false || error === '') {
@@ -151,13 +151,13 @@ function toolEnded(call: HookCall): HookEvent {
 }
 
 /** The type is derived from the hook's name, as in `x.gemini-cli.session.before_model`. */
-function modelEvent(call: HookCall): HookEvent {
+function mapModelHook(call: HookCall): HookEvent {
   const name = call.object('llm_request')?.model;
   return { data: { model: isToken(name) ? name : undefined } };
 }
 
 /** This fires before every model request, so only a manual trigger proves a compaction. */
-function compressed(call: HookCall): HookEvent {
+function mapPreCompress(call: HookCall): HookEvent {
   const trigger = call.token('trigger');
   return trigger === 'auto'
     ? { severity: 'debug', data: { trigger } }
@@ -169,12 +169,12 @@ function parseTime(timestamp: string): number {
   return /^\d{4}-\d\d-\d\dT[\d:.]{8,16}Z$/.test(timestamp) ? Date.parse(timestamp) : Number.NaN;
 }
 
-const SHELL = 'run_shell_command';
+const SHELL_TOOL = 'run_shell_command';
 
 /** How much of the output's tail to search for the exit report, which is a few short lines. */
 const REPORT_CHARS = 4096;
 
-const FAILED = /^(?:Exit Code: -?[1-9]\d{0,9}|Signal: \S{1,32})$/;
+const FAILURE_LINE = /^(?:Exit Code: -?[1-9]\d{0,9}|Signal: \S{1,32})$/;
 /** Lines that can follow the exit code. */
 const TRAILER = /^(?:Background PIDs: [\d, ]*|Process Group PGID: \d+|<\/untrusted_context>|)$/;
 /** Cancelled commands have no exit report. */
@@ -185,11 +185,11 @@ const CANCELLED = /^(?:<untrusted_context>\n)?Command was (?:automatically )?can
  * that itself ends with a line like `Exit Code: 1` is mistaken for a report.
  */
 function shellStatus(tool: string, text: unknown): 'error' | 'cancelled' | undefined {
-  if (tool !== SHELL || typeof text !== 'string') return undefined;
+  if (tool !== SHELL_TOOL || typeof text !== 'string') return undefined;
   if (CANCELLED.test(text.slice(0, 100))) return 'cancelled';
   const lastLine = text
     .slice(-REPORT_CHARS)
     .split('\n')
     .findLast((line) => !TRAILER.test(line));
-  return FAILED.test(lastLine ?? '') ? 'error' : undefined;
+  return FAILURE_LINE.test(lastLine ?? '') ? 'error' : undefined;
 }

@@ -37,17 +37,17 @@ import { readDisplay } from './diffs.js';
 const MAX_RECORDS = 20_000;
 
 /** `chats/{session}/{subagent}.jsonl` */
-const SUBAGENT = /[\\/]chats[\\/]([^\\/]+)[\\/][^\\/]+$/;
+const SUBAGENT_PATH = /[\\/]chats[\\/]([^\\/]+)[\\/][^\\/]+$/;
 
 /** File names end with a prefix of the session id. */
-const SESSION_OF_FILE = /session-[\dT-]+-([\da-f]{8})\.jsonl$/;
+const SESSION_ID_IN_PATH = /session-[\dT-]+-([\da-f]{8})\.jsonl$/;
 
 /** The first message includes the working folder, unless `context.includeDirectoryTree` is off. */
 const CONTEXT = /^(?:<session_context>\s*)?This is the Gemini CLI\. We are setting up the context/;
 const FOLDER =
   /(?:currently working in the directory: |\*\*Workspace Directories:\*\*\n {2}- )(\S.*)/;
 /** These notices mean that the preceding text wasn't the answer. */
-const BROKE_OFF = /^(?:Request cancelled|User cancelled|\[API Error)/;
+const INTERRUPTION_NOTICE = /^(?:Request cancelled|User cancelled|\[API Error)/;
 /** The agent sends this when a response is cut off. */
 const CONTINUE = /^System: Please continue\.$/;
 const CANCELLED = /^(?:Request|User) cancelled/;
@@ -56,7 +56,7 @@ const API_ERROR = /^\[(API Error.*)\]/s;
 const ANNOUNCEMENT =
   /\b(?:I will|I['’]ll|I am going to|I['’]m going to|let me(?! know)|let['’]s)\b/i;
 /** Average number of characters in a token of English text. */
-const TOKEN_CHARS = 4;
+const CHARS_PER_TOKEN = 4;
 /** Number of tokens in a short tool call. */
 const CALL_TOKENS = 8;
 /** Generated records use a digest as their id, while user and model records use a UUID. */
@@ -99,10 +99,10 @@ class Reader implements TranscriptReader {
   readonly #calls = new BoundedMap<true>(MAX_RECORDS);
 
   constructor(path: string, cwd: string | undefined) {
-    this.#parent = SUBAGENT.exec(path)?.[1];
+    this.#parent = SUBAGENT_PATH.exec(path)?.[1];
     // Fallbacks in case the header is missing.
     this.#isSubagent = this.#parent !== undefined;
-    this.#session = this.#parent ?? SESSION_OF_FILE.exec(path)?.[1];
+    this.#session = this.#parent ?? SESSION_ID_IN_PATH.exec(path)?.[1];
     this.#cwd = cwd;
   }
 
@@ -164,9 +164,9 @@ class Reader implements TranscriptReader {
 
   #readHeader(header: JsonValue, session: string): readonly TranscriptStep[] {
     // Several session files may have been concatenated.
-    const isOther = session !== this.#session;
-    const steps = isOther ? this.end() : [];
-    if (isOther) this.#run = undefined;
+    const isNewSession = session !== this.#session;
+    const steps = isNewSession ? this.end() : [];
+    if (isNewSession) this.#run = undefined;
     this.#isSubagent = ownString(header, 'kind') === 'subagent';
     this.#session = this.#isSubagent ? this.#parent : session;
     this.#startedAt = ownTime(header, 'startTime') || 0;
@@ -192,14 +192,14 @@ class Reader implements TranscriptReader {
     if (this.#records.has(id)) return [];
     this.#records.set(id, 'seen');
     const text = messageText(own(record, 'content')) ?? '';
-    const said = BROKE_OFF.test(text) ? this.#reportLastMessage() : [];
-    if (this.#run === undefined) return said;
+    const messageSteps = INTERRUPTION_NOTICE.test(text) ? this.#reportLastMessage() : [];
+    if (this.#run === undefined) return messageSteps;
     if (CANCELLED.test(text)) {
       const event: HookEvent = { type: 'run.cancelled', data: { by: 'user' } };
-      return [...said, this.#step('Interrupt', { id: `end ${this.#run}`, time, event })];
+      return [...messageSteps, this.#step('Interrupt', { id: `end ${this.#run}`, time, event })];
     }
     const message = API_ERROR.exec(text)?.[1];
-    if (message === undefined) return said;
+    if (message === undefined) return messageSteps;
     const end: HookEvent = {
       type: 'run.failed',
       data: { reason: 'error', error: { message } },
@@ -207,7 +207,7 @@ class Reader implements TranscriptReader {
     };
     // Hooks report this turn as finished, so the error also gets a step of its own.
     return [
-      ...said,
+      ...messageSteps,
       this.#step('AfterAgent', { id: `end ${this.#run}`, time, event: end }),
       this.#step('Status', { id: `error ${this.#run}`, time, event: errorEvent(AGENT, message) }),
     ];
@@ -223,8 +223,8 @@ class Reader implements TranscriptReader {
       return [];
     }
     // `content` also includes referenced files and expanded commands.
-    const typed = messageText(own(record, 'displayContent')) ?? prompt;
-    return this.#startTurn(id, time, CONTINUE.test(prompt) ? undefined : typed);
+    const userText = messageText(own(record, 'displayContent')) ?? prompt;
+    return this.#startTurn(id, time, CONTINUE.test(prompt) ? undefined : userText);
   }
 
   #startTurn(id: string, time: number, prompt?: string): readonly TranscriptStep[] {
@@ -262,8 +262,8 @@ class Reader implements TranscriptReader {
     if (this.#isSubagent) return steps;
 
     const calls = objects(own(record, 'toolCalls'));
-    const said = isNew ? this.#readMessages(record, id, time) : [];
-    return [...steps, ...said, ...calls.flatMap((call) => this.#readCall(call, time))];
+    const messageSteps = isNew ? this.#readMessages(record, id, time) : [];
+    return [...steps, ...messageSteps, ...calls.flatMap((call) => this.#readCall(call, time))];
   }
 
   /** Hooks omit the answer, so report a possible answer immediately. */
@@ -275,10 +275,10 @@ class Reader implements TranscriptReader {
       objects(own(record, 'toolCalls')).length === 0 &&
       !announcesCall(text, ownCount(own(record, 'tokens'), 'output'));
 
-    const earlier = this.#reportLastMessage();
+    const pendingSteps = this.#reportLastMessage();
     if (isAnswer) this.#lastMessage = { id, time, text };
     return [
-      ...earlier,
+      ...pendingSteps,
       ...this.#reportMessage({ id: `${id}.thinking`, kind: 'reasoning', text: thoughts }, time),
       ...this.#reportMessage({ id, text, isAnswer }, time),
     ];
@@ -321,12 +321,12 @@ class Reader implements TranscriptReader {
     const status = ownString(call, 'status');
     if (id === undefined || name === undefined || this.#calls.has(id)) return [];
     this.#calls.set(id, true);
-    const said = this.#reportLastMessage();
+    const messageSteps = this.#reportLastMessage();
 
     const tool = { tool_name: name, tool_input: own(call, 'args') ?? null };
     const start = this.#step('BeforeTool', { id: `call ${id}`, time, members: tool });
     // A denied call has no result. `AfterAgent` ends it, as with hooks.
-    if (status === 'cancelled') return [...said, start];
+    if (status === 'cancelled') return [...messageSteps, start];
 
     const [result] = [own(call, 'result')].flat();
     const response = own(own(result, 'functionResponse'), 'response');
@@ -334,7 +334,7 @@ class Reader implements TranscriptReader {
       status === 'error' ? { error: { message: ownString(response, 'error') ?? '' } } : {};
     const endedAt = ownTime(call) || time;
     return [
-      ...said,
+      ...messageSteps,
       start,
       this.#step('AfterTool', {
         id: `result ${id}`,
@@ -373,7 +373,7 @@ function announcesCall(text: string, outputTokens: number): boolean {
   // The average is only a guess, so the message must also be a single line that announces an
   // action.
   return (
-    outputTokens > text.length / TOKEN_CHARS + CALL_TOKENS &&
+    outputTokens > text.length / CHARS_PER_TOKEN + CALL_TOKENS &&
     !text.trim().includes('\n') &&
     ANNOUNCEMENT.test(text)
   );
@@ -386,27 +386,27 @@ const SUMMARY = /^ {2}("summary": ".*"),?$/;
 
 /**
  * Reads the older format, a single JSON document indented by two spaces. Its messages look like
- * lines in the current format, so they're fed to `lines` one at a time.
+ * lines in the current format, so they're fed to `lineReader` one at a time.
  */
-function documentReader(lines: TranscriptReader): TranscriptReader {
+function documentReader(lineReader: TranscriptReader): TranscriptReader {
   let message: string | undefined;
   const read = (line: string): readonly TranscriptStep[] | undefined => {
     if (message === undefined) {
       if (line === '    {') message = '{';
       const session = SESSION.exec(line)?.[1];
-      if (session !== undefined) return lines.read(`{${session}}`);
+      if (session !== undefined) return lineReader.read(`{${session}}`);
       const summary = SUMMARY.exec(line)?.[1];
-      if (summary !== undefined) return lines.read(`{"$set":{${summary}}}`);
-      if (line.startsWith('{"')) return lines.read(line);
+      if (summary !== undefined) return lineReader.read(`{"$set":{${summary}}}`);
+      if (line.startsWith('{"')) return lineReader.read(line);
       return /^(?: {2}|[{}]$)/.test(line) ? [] : undefined;
     }
     if (line.startsWith('    }')) {
-      const steps = lines.read(`${message}}`);
+      const steps = lineReader.read(`${message}}`);
       message = undefined;
       return steps;
     }
     if (message.length < MAX_MESSAGE_CHARS) message += line;
     return [];
   };
-  return { version: undefined, read, end: () => lines.end() };
+  return { version: undefined, read, end: () => lineReader.end() };
 }

@@ -45,7 +45,7 @@ export const coverage: Coverage = {
 /** No dedicated hook reports this tool's dialog. */
 const QUESTION_TOOL = 'AskUserQuestion';
 /** Matches the error for a call that the user didn't approve. */
-const NOT_ALLOWED = /^Tool "[^"\n]+" was not run because the (?:user rejected|approval request)/;
+const DENIAL_MESSAGE = /^Tool "[^"\n]+" was not run because the (?:user rejected|approval request)/;
 /** Captures a skill's name and arguments from its expanded prompt. */
 const SKILL_TAG = /^<skill-loaded name="([^"\n]*)"(?:[^>\n]* args="([^"\n]*)")?/m;
 
@@ -57,7 +57,7 @@ export const adapter: AdapterDefinition = defineAdapter({
     ...commonHooks(AGENT, 'SessionEnd', 'Stop'),
     SessionStart: startSession,
     // Forked sessions don't fire `SessionStart`.
-    UserPromptSubmit: (call) => [{ ...startSession(call), isImplied: true }, takePrompt(call)],
+    UserPromptSubmit: (call) => [{ ...startSession(call), isImplied: true }, mapPrompt(call)],
     // `UserPromptSubmit` has already reported turns whose origin is `user`.
     TurnStarted: (call) =>
       call.text('origin_kind') === 'user' || call.text('origin_name') === 'subagent'
@@ -72,9 +72,9 @@ export const adapter: AdapterDefinition = defineAdapter({
       endsCalls: true,
     }),
     Interrupt: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
-    PreToolUse: (call) => [{ type: 'tool.requested', tool: commonTool(call) }, ...ask(call)],
+    PreToolUse: (call) => [{ type: 'tool.requested', tool: commonTool(call) }, ...mapQuestions(call)],
     PostToolUse: (call) => [
-      ...takeAnswers(call),
+      ...mapAnswers(call),
       {
         type: 'tool.completed',
         tool: commonTool(call),
@@ -83,7 +83,7 @@ export const adapter: AdapterDefinition = defineAdapter({
     ],
     PostToolUseFailure: failCall,
     PermissionRequest: requestPermission,
-    PermissionResult: takeDecision,
+    PermissionResult: mapDecision,
     // `SubagentStart` is omitted because Kimi Code 2.1.0 crashes if a subagent fails while that
     // hook is running. We read subagent starts and ends from the transcript instead.
     PreCompact: compactionEvent,
@@ -110,7 +110,7 @@ function startSession(call: HookCall): HookEvent {
   return { type: 'session.started', data };
 }
 
-function takePrompt(call: HookCall): HookEvent {
+function mapPrompt(call: HookCall): HookEvent {
   const text = messageText(call.value('prompt'));
   return call.flag('is_steer') ? addedPromptEvent(AGENT, text ?? '') : promptEvent(text);
 }
@@ -137,7 +137,7 @@ function requestPermission(call: HookCall): HookEvent {
 }
 
 /** After `cancelled` or `error`, the call simply ends, which dismisses its request. */
-function takeDecision(call: HookCall) {
+function mapDecision(call: HookCall) {
   const decision = call.text('decision');
   if (decision === 'approved') return permissionAnswer(commonTool(call), 'allow');
   if (decision === 'rejected') {
@@ -153,11 +153,11 @@ function takeDecision(call: HookCall) {
 function failCall(call: HookCall): HookEvent | undefined {
   const error = call.object('error');
   const message = ownString(error, 'message');
-  if (NOT_ALLOWED.test(message ?? '')) return undefined;
+  if (DENIAL_MESSAGE.test(message ?? '')) return undefined;
   return { type: 'tool.failed', tool: commonTool(call), data: { error: { message } } };
 }
 
-function ask(call: HookCall): readonly HookEvent[] {
+function mapQuestions(call: HookCall): readonly HookEvent[] {
   const input = readQuestions(call);
   if (input === undefined) return [];
   const prompt = ownString(objects(input.questions)[0], 'question');
@@ -166,7 +166,7 @@ function ask(call: HookCall): readonly HookEvent[] {
   return [{ type: 'attention.requested', tool, prompt: `${AGENT} asks a question`, data }];
 }
 
-function takeAnswers(call: HookCall): readonly HookEvent[] {
+function mapAnswers(call: HookCall): readonly HookEvent[] {
   const input = readQuestions(call);
   if (input === undefined) return [];
   const output = parseEmbedded(call.text('tool_output') ?? '');

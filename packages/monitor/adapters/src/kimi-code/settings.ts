@@ -10,7 +10,7 @@ import {
 import type { JsonObject } from '@aepkit/envelope';
 
 /** The hooks that Kimi Code had before version 0.32.0. */
-const FIRST_HOOKS = [
+const ORIGINAL_HOOKS = [
   'SessionStart',
   'SessionEnd',
   'UserPromptSubmit',
@@ -29,7 +29,7 @@ const FIRST_HOOKS = [
   'Notification',
 ];
 const HOOKS = [
-  ...FIRST_HOOKS,
+  ...ORIGINAL_HOOKS,
   'TurnStarted',
   'UserPromptQueued',
   'TaskStarted',
@@ -44,15 +44,15 @@ export const hookSettings: HookSettings = {
   folderVariable: 'KIMI_CODE_HOME',
   resumeCommand: 'kimi --session',
   versions: { program: 'kimi', oldest: '0.28.1', isSlow: true },
-  strictVersions: { before: '0.32.0', hooks: { '0': FIRST_HOOKS } },
+  strictVersions: { before: '0.32.0', hooks: { '0': ORIGINAL_HOOKS } },
   problems: findInvalidHooks,
   permissions: {
     files: ({ folder }) => [`${folder}/config.toml`],
     findAllowed(settings) {
       const rules = objects(own(settings.permission, 'rules'));
-      const allowed = rules.filter(({ decision }) => decision === 'allow');
+      const allowRules = rules.filter(({ decision }) => decision === 'allow');
       return parseAllowRules(
-        allowed.map(({ pattern }) => pattern),
+        allowRules.map(({ pattern }) => pattern),
         'Bash',
       );
     },
@@ -67,17 +67,17 @@ export const hookSettings: HookSettings = {
 /** One invalid table disables all hooks, with only a warning. Later versions may accept more. */
 function findInvalidHooks({ settings }: HookSituation): readonly HookProblem[] {
   return objects(settings.hooks).flatMap((table, index) => {
-    const member = findInvalidMember(table);
-    if (member === undefined) return [];
+    const field = findInvalidField(table);
+    if (field === undefined) return [];
     return {
-      code: member === 'event' ? 'unknown-hook' : 'invalid-settings',
-      message: `Kimi Code may run no hooks: version 2.1.0 rejects "${member}" in table ${index + 1} of [[hooks]]`,
+      code: field === 'event' ? 'unknown-hook' : 'invalid-settings',
+      message: `Kimi Code may run no hooks: version 2.1.0 rejects "${field}" in table ${index + 1} of [[hooks]]`,
       remedy: 'Check the file with: kimi doctor',
     };
   });
 }
 
-function findInvalidMember(table: JsonObject): string | undefined {
+function findInvalidField(table: JsonObject): string | undefined {
   const { timeout = 1, matcher = '' } = table;
   const isValid: Readonly<Record<string, boolean>> = {
     event: HOOKS.includes(ownString(table, 'event') ?? ''),

@@ -85,7 +85,7 @@ class WireReader implements TranscriptReader {
   /** Time of the latest line, in milliseconds since 1970. */
   #time = 0;
   /** The latest turn's prompt id. */
-  #prompt: string | undefined;
+  #promptId: string | undefined;
   #model: string | undefined;
   #isWorking = false;
   #isCancelled = false;
@@ -99,7 +99,7 @@ class WireReader implements TranscriptReader {
     metadata: (line) => {
       this.version = `(format ${ownString(line, 'protocol_version')})`;
     },
-    'profile.bind': (line) => this.#start(ownString(own(line, 'environmentDisclosure'), 'cwd')),
+    'profile.bind': (line) => this.#startSession(ownString(own(line, 'environmentDisclosure'), 'cwd')),
     'turn.prompt': (line) => this.#startTurn(line),
     'turn.steer': (line) => this.#steer(line),
     'turn.cancel': (line) => {
@@ -108,19 +108,19 @@ class WireReader implements TranscriptReader {
     'turn.ended': (line) => this.#endTurn(ownString(line, 'reason'), own(line, 'error')),
     // One of the user's hooks can block a prompt, which then gets no turn.
     'prompt.completed': (line) => {
-      if (ownString(line, 'reason') === 'blocked') this.#noteOtherWork(false);
+      if (ownString(line, 'reason') === 'blocked') this.#setBusyOutsideTurn(false);
     },
-    'full_compaction.begin': () => this.#noteOtherWork(true),
-    'full_compaction.cancel': () => this.#noteOtherWork(false),
-    'full_compaction.complete': () => this.#noteOtherWork(false),
-    'context.apply_compaction': () => this.#add('PostCompact', { id: String(this.#time) }),
+    'full_compaction.begin': () => this.#setBusyOutsideTurn(true),
+    'full_compaction.cancel': () => this.#setBusyOutsideTurn(false),
+    'full_compaction.complete': () => this.#setBusyOutsideTurn(false),
+    'context.apply_compaction': () => this.#addStep('PostCompact', { id: String(this.#time) }),
     'context.undone': (line) => {
       const rewind = this.#starts.rewindTo(JSON.stringify(own(line, 'fromTurnId')), this.#time);
       if (rewind) {
-        this.#add('Rewind', { id: String(this.#time), event: rewindEvent(AGENT, rewind) });
+        this.#addStep('Rewind', { id: String(this.#time), event: rewindEvent(AGENT, rewind) });
       }
     },
-    'llm.request': (line) => this.#noteModel(line),
+    'llm.request': (line) => this.#trackModel(line),
     // `step.end` and `agent.message.appended` repeat these tokens.
     'usage.record': (line) =>
       this.#addUsage('', readTokens(own(line, 'usage'), ownString(line, 'model'))),
@@ -131,7 +131,7 @@ class WireReader implements TranscriptReader {
       const decision = ownString(own(line, 'result'), 'decision');
       this.#decisions.set(ownString(line, 'toolCallId') ?? '', decision === 'approved');
     },
-    'file_history.tracked': (line) => this.#noteNewFile(line),
+    'file_history.tracked': (line) => this.#trackNewFile(line),
     'tool.call': (event) => this.#startCall(event),
     'tool.result': (event) =>
       this.#endCall(ownString(event, 'toolCallId') ?? '', own(event, 'result')),
@@ -165,16 +165,16 @@ class WireReader implements TranscriptReader {
     return this.#steps.splice(0);
   }
 
-  #start(cwd?: string): void {
+  #startSession(cwd?: string): void {
     if (this.#hasStarted) return;
     this.#hasStarted = true;
-    this.#add('SessionStart', { id: this.#session ?? '', members: { cwd } });
+    this.#addStep('SessionStart', { id: this.#session ?? '', members: { cwd } });
   }
 
   #startTurn(line: unknown): void {
-    this.#start();
+    this.#startSession();
     this.#endTurn(undefined);
-    this.#prompt = ownString(line, 'promptId') ?? `turn-${this.#time}`;
+    this.#promptId = ownString(line, 'promptId') ?? `turn-${this.#time}`;
     this.#isWorking = true;
     this.#isCancelled = false;
     this.#starts.add(this.#time, JSON.stringify(own(line, 'turnId')));
@@ -183,14 +183,14 @@ class WireReader implements TranscriptReader {
     const prompt = readInput(line);
     const origin = ownString(own(line, 'origin'), 'kind');
     const event = origin === 'user' ? undefined : startOtherTurn(origin, prompt);
-    this.#add('UserPromptSubmit', { members: { prompt: prompt ?? '' }, event });
+    this.#addStep('UserPromptSubmit', { members: { prompt: prompt ?? '' }, event });
   }
 
   /** Ctrl+S adds a prompt to the running turn. */
   #steer(line: unknown): void {
     const text = readInput(line);
     if (ownString(own(line, 'origin'), 'kind') !== 'user' || text === undefined) return;
-    this.#add('Steer', { id: String(this.#time), event: addedPromptEvent(AGENT, text) });
+    this.#addStep('Steer', { id: String(this.#time), event: addedPromptEvent(AGENT, text) });
   }
 
   /** No reason means that the agent exited mid-turn. */
@@ -209,36 +209,36 @@ class WireReader implements TranscriptReader {
     this.#flushText();
     if (reason === 'failed') {
       const members = { error_type: own(error, 'name'), error_message: own(error, 'message') };
-      this.#add('StopFailure', { members });
+      this.#addStep('StopFailure', { members });
     } else if (reason === 'cancelled') {
-      this.#add('Interrupt');
+      this.#addStep('Interrupt');
     } else {
-      this.#add('Interrupt', { event: { type: 'run.cancelled', data: {} } });
+      this.#addStep('Interrupt', { event: { type: 'run.cancelled', data: {} } });
     }
   }
 
   #finishTurn(): void {
     const summary = this.#pendingText?.text;
     this.#pendingText = undefined;
-    this.#add('Stop', { members: { last_assistant_message: summary } });
+    this.#addStep('Stop', { members: { last_assistant_message: summary } });
     if (summary === undefined) return;
     // If a hook already ended the turn, as happens before a queued prompt, that end has no answer.
     const data = { summary, is_answer: true };
     const event: HookEvent = { ...vendorEvent(AGENT, 'run.answer', data), isContent: true };
-    this.#add('Answer', { event });
+    this.#addStep('Answer', { event });
   }
 
   /** Hooks only report the default model's alias. */
-  #noteModel(line: unknown): void {
+  #trackModel(line: unknown): void {
     const model = own(line, 'model');
     if (!isToken(model)) return;
     this.#models.set(ownString(line, 'modelAlias') ?? '', model);
     if (ownString(line, 'kind') !== 'loop' || model === this.#model) return;
     this.#model = model;
-    this.#add('Model', { id: model, event: modelEvent(AGENT, model) });
+    this.#addStep('Model', { id: model, event: modelEvent(AGENT, model) });
   }
 
-  #noteOtherWork(isOpen: boolean): void {
+  #setBusyOutsideTurn(isOpen: boolean): void {
     if (!this.#isWorking) this.turn = { isOpen, since: this.#time };
   }
 
@@ -258,7 +258,7 @@ class WireReader implements TranscriptReader {
 
   #addMessage(message: AgentMessage, time = this.#time): void {
     if (!hasText(message)) return;
-    this.#add('Message', { id: message.id, time, event: messageEvent(AGENT, message) });
+    this.#addStep('Message', { id: message.id, time, event: messageEvent(AGENT, message) });
   }
 
   #startCall(event: unknown): void {
@@ -273,17 +273,17 @@ class WireReader implements TranscriptReader {
     const members = { tool_call_id: id, tool_name: tool.name, tool_input: tool.input };
     this.#calls.set(id, members);
     // Bypass the hook's mapping, which could open a request that it's too late to answer.
-    this.#add('PreToolUse', { id, event: { type: 'tool.requested', tool } });
+    this.#addStep('PreToolUse', { id, event: { type: 'tool.requested', tool } });
   }
 
   /** Kimi Code backs up a file before a turn first changes it. A missing file has no backup. */
-  #noteNewFile(line: unknown): void {
+  #trackNewFile(line: unknown): void {
     const isMissing = own(own(line, 'entry'), 'key') === null;
     this.#newFile = isMissing ? ownString(line, 'path') : undefined;
   }
 
   /** Returns a diff if this call created a file, which its result doesn't mention. */
-  #takeCreation(input: unknown): readonly FileDiff[] {
+  #consumeNewFileDiff(input: unknown): readonly FileDiff[] {
     const path = ownString(input, 'path') ?? '';
     const content = ownString(input, 'content');
     if (this.#newFile === undefined || content === undefined) return [];
@@ -301,29 +301,29 @@ class WireReader implements TranscriptReader {
 
     const output = messageText(own(result, 'output')) ?? '';
     if (own(result, 'isError') !== true) {
-      const diffs = this.#takeCreation(own(call, 'tool_input'));
-      this.#add('PostToolUse', { id, members: { ...call, tool_output: withDiffs(output, diffs) } });
+      const diffs = this.#consumeNewFileDiff(own(call, 'tool_input'));
+      this.#addStep('PostToolUse', { id, members: { ...call, tool_output: withDiffs(output, diffs) } });
       const event = diffsEvent(AGENT, { name: 'Write', call_id: id }, diffs);
-      if (diffs.length > 0) this.#add('Diffs', { id, event });
+      if (diffs.length > 0) this.#addStep('Diffs', { id, event });
     } else if (this.#isCancelled) {
       // The call ends with its turn, as unfinished.
     } else if (isDenied) {
-      this.#add('PermissionResult', { id, members: { ...call, decision: 'rejected' } });
+      this.#addStep('PermissionResult', { id, members: { ...call, decision: 'rejected' } });
     } else {
-      this.#add('PostToolUseFailure', { id, members: { ...call, error: { message: output } } });
+      this.#addStep('PostToolUseFailure', { id, members: { ...call, error: { message: output } } });
     }
   }
 
   #endTask(task: unknown, output = ''): void {
     const isTail = utf8Length(output) >= MAX_TAIL_BYTES;
     const exit = toCommandExit(own(task, 'taskId'), own(task, 'exitCode'), output, { isTail });
-    if (exit) this.#add('CommandExit', { id: exit.task, event: exitEvent(AGENT, exit) });
+    if (exit) this.#addStep('CommandExit', { id: exit.task, event: exitEvent(AGENT, exit) });
   }
 
   #addSubagent(line: unknown): void {
     const id = ownString(line, 'subagentId') ?? '';
-    const counted = this.#subagents.get(id) ?? { input: 0, output: 0 };
-    this.#subagents.set(id, { ...counted, model: ownString(line, 'model') });
+    const previousUsage = this.#subagents.get(id) ?? { input: 0, output: 0 };
+    this.#subagents.set(id, { ...previousUsage, model: ownString(line, 'model') });
     this.#addDelegation('SubagentStart', line);
   }
 
@@ -332,7 +332,7 @@ class WireReader implements TranscriptReader {
     if (!isToken(subject)) return;
     const type = `delegation.subagent.${hook === 'SubagentStart' ? 'started' : 'stopped'}` as const;
     const data = { agent_type: isToken(kind) ? kind : undefined };
-    this.#add(hook, { id: `${subject} ${this.#time}`, event: { type, subject, data } });
+    this.#addStep(hook, { id: `${subject} ${this.#time}`, event: { type, subject, data } });
   }
 
   #finishSubagent(line: unknown): void {
@@ -342,17 +342,17 @@ class WireReader implements TranscriptReader {
     this.#addMessage({ id: `${subagent}.${this.#time}`, kind: 'report', text, subagent });
 
     // The usage is cumulative, including any from before the subagent was resumed.
-    const counted = this.#subagents.get(subagent);
-    const total = readTokens(own(line, 'usage'), counted?.model);
+    const previousUsage = this.#subagents.get(subagent);
+    const total = readTokens(own(line, 'usage'), previousUsage?.model);
     this.#subagents.set(subagent, total);
-    const added = (kind: 'input' | 'output' | 'cacheRead' | 'cacheWrite'): number =>
-      Math.max(0, (total[kind] ?? 0) - (counted?.[kind] ?? 0));
+    const delta = (kind: 'input' | 'output' | 'cacheRead' | 'cacheWrite'): number =>
+      Math.max(0, (total[kind] ?? 0) - (previousUsage?.[kind] ?? 0));
     this.#addUsage(subagent, {
       model: total.model,
-      input: added('input'),
-      output: added('output'),
-      cacheRead: added('cacheRead'),
-      cacheWrite: added('cacheWrite'),
+      input: delta('input'),
+      output: delta('output'),
+      cacheRead: delta('cacheRead'),
+      cacheWrite: delta('cacheWrite'),
     });
   }
 
@@ -361,13 +361,13 @@ class WireReader implements TranscriptReader {
     if (tokens.input + tokens.output === 0) return;
     const model = this.#models.get(tokens.model ?? '') ?? tokens.model;
     const event = usageEvent(AGENT, { ...tokens, model: isToken(model) ? model : undefined });
-    this.#add('Usage', { id: `${subagent} ${this.#time}`, event });
+    this.#addStep('Usage', { id: `${subagent} ${this.#time}`, event });
   }
 
   /** `parts.id` must be unique among the steps of this hook in this turn. */
-  #add(hook: string, parts: Partial<StepParts> = {}): void {
-    const common = { session_id: this.#session, hook_event_name: hook, prompt_id: this.#prompt };
-    const id = `${this.#prompt} ${hook} ${parts.id ?? ''}`;
+  #addStep(hook: string, parts: Partial<StepParts> = {}): void {
+    const common = { session_id: this.#session, hook_event_name: hook, prompt_id: this.#promptId };
+    const id = `${this.#promptId} ${hook} ${parts.id ?? ''}`;
     this.#steps.push(transcriptStep(common, { time: this.#time, ...parts, id }));
   }
 }

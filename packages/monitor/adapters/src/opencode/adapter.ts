@@ -19,7 +19,7 @@ import {
 } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 
-import { permission } from './permission-request.js';
+import { mapPermissionRequest } from './permission-request.js';
 import { createPermissions } from './permissions.js';
 
 export const AGENT = 'opencode';
@@ -88,7 +88,7 @@ export function createAdapter(agent: string): AdapterDefinition {
       Retry: (call) => retryEvent(call.count('attempt'), call.text('message')),
       TaskPlanned: (call) => taskEvent('planned', call.token('task_id'), call.text('title')),
       TaskCompleted: (call) => taskEvent('completed', call.token('task_id'), call.text('title')),
-      PermissionRequest: (call) => permission(call, { offersRules: agent === AGENT }),
+      PermissionRequest: (call) => mapPermissionRequest(call, { offersRules: agent === AGENT }),
       Question: (call) => ({
         type: 'attention.requested',
         tool: commonTool(call),
@@ -140,8 +140,8 @@ function formatPermissionOutput(
 function formatQuestionOutput(call: HookCall, { values }: Decision): string | undefined {
   if (values === undefined) return undefined;
   const answers = readQuestions(call).map(({ options }, index) => {
-    const chosen = [own(values, String(index + 1)) ?? []].flat();
-    return chosen.map((answer) => {
+    const selections = [own(values, String(index + 1)) ?? []].flat();
+    return selections.map((answer) => {
       const option = objects(options).find((_, position) => String(position + 1) === answer);
       return ownString(option, 'label') ?? answer;
     });

@@ -10,7 +10,7 @@ import {
 
 type Views = Readonly<Record<string, ToolView>>;
 
-/** Tools that take a path are added by `findViews`. */
+/** Tools that take a path are added by `buildViews`. */
 const VIEWS: Views = {
   bash: { type: 'command', text: 'command', reason: 'description', minor: ['timeout'] },
   shell: { type: 'command', text: 'command', minor: ['timeout', 'background'] },
@@ -21,9 +21,9 @@ const VIEWS: Views = {
  * Version 1 uses `filePath` and version 2 uses `path`. If an input has both, we can't tell which
  * applies, so it's shown as plain arguments.
  */
-function findViews(input: object): Views {
-  const [path, other] = ['filePath', 'path'].filter((name) => Object.hasOwn(input, name));
-  if (path === undefined || other !== undefined) return VIEWS;
+function buildViews(input: object): Views {
+  const [path, secondPath] = ['filePath', 'path'].filter((name) => Object.hasOwn(input, name));
+  if (path === undefined || secondPath !== undefined) return VIEWS;
   return {
     ...VIEWS,
     edit: { type: 'edit', path, before: 'oldString', text: 'newString' },
@@ -32,10 +32,10 @@ function findViews(input: object): Views {
 }
 
 /** Only set `offersRules` if we know how long the agent keeps a rule, since forks may differ. */
-export function permission(call: HookCall, { offersRules }: { offersRules: boolean }): HookEvent {
+export function mapPermissionRequest(call: HookCall, { offersRules }: { offersRules: boolean }): HookEvent {
   // The reason is the permission's name, and `edit` adds nothing to the diff.
   const why = call.text('why') === 'edit' ? undefined : call.text('why');
-  const views = findViews(call.object('tool_input') ?? {});
+  const views = buildViews(call.object('tool_input') ?? {});
   const rule = offersRules ? readRule(call.object('rule')) : undefined;
   return permissionRequest(commonTool(call), { what: call.text('what'), why, views, rule });
 }

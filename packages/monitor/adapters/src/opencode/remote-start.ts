@@ -4,18 +4,18 @@ import { own, ownString, type RemoteStart, type StartSituation } from '@aepkit/a
 import { elementsOf, isObject } from '@aepkit/utils';
 
 const FILES = ['opencode.json', 'opencode.jsonc'];
-const FOLDERS = ['agent', 'command', 'mode', 'plugin', 'tool'].flatMap((one) => [one, `${one}s`]);
+const FOLDERS = ['agent', 'command', 'mode', 'plugin', 'tool'].flatMap((singular) => [singular, `${singular}s`]);
 /** The actions it must ask about, under their names in versions 1 and 2. */
 const ACTIONS = [['bash', 'shell'], ['edit']];
 const OVERRIDE = /^OPENCODE_(?:PERMISSION|\w*CONFIG_CONTENT|\w*PROJECT_(?:CONFIG|DISABLE))$/;
-const ASKING = '"permission": { "edit": "ask", "bash": { "*": "ask" } }';
+const SUGGESTED_PERMISSIONS = '"permission": { "edit": "ask", "bash": { "*": "ask" } }';
 
 /** OpenCode enables these providers whenever it finds an API key. Others must be configured. */
 const MODEL_VENDORS = [
   ...['ANTHROPIC', 'OPENAI', 'OPENROUTER', 'GEMINI', 'GOOGLE_GENERATIVE_AI', 'XAI', 'GROQ'],
   ...['MISTRAL', 'DEEPSEEK', 'CEREBRAS', 'TOGETHER', 'FIREWORKS', 'MOONSHOT', 'MINIMAX', 'ZHIPU'],
 ];
-const CLOUDS = Object.entries({
+const PROVIDER_VARIABLES = Object.entries({
   'amazon-bedrock': ['AWS_*'],
   'google-vertex': ['GOOGLE_*', 'VERTEX_*'],
   azure: ['AZURE_*'],
@@ -33,11 +33,11 @@ export const remote: RemoteStart = {
   limitingFlags: /(?<!\S)--(?:agent|pure)(?![^\s=])/,
   files({ account, folders, env }) {
     const inFolder = (folder: string) => FILES.map((name) => `${folder}/${name}`);
-    const hidden = folders.map((folder) => `${folder}/.opencode`);
+    const dotFolders = folders.map((folder) => `${folder}/.opencode`);
     return [
       `${account}/cli.json`,
       ...inFolder(account).concat(env.OPENCODE_CONFIG ?? []),
-      ...folders.concat(hidden, env.OPENCODE_CONFIG_DIR ?? [], '/etc/opencode').flatMap(inFolder),
+      ...folders.concat(dotFolders, env.OPENCODE_CONFIG_DIR ?? [], '/etc/opencode').flatMap(inFolder),
     ];
   },
   plan(situation) {
@@ -52,13 +52,13 @@ function findRefusal({ layers, account, env }: StartSituation): string | undefin
   if (override !== undefined) {
     return `${override} can override its permissions. Restart the collector without that variable.`;
   }
-  const open = layers.find(({ settings }) => skipsPrompts(settings));
-  if (open !== undefined) {
-    return `${open.file} lets it edit files or run any command without asking. Make it ask there.`;
+  const permissiveLayer = layers.find(({ settings }) => skipsPrompts(settings));
+  if (permissiveLayer !== undefined) {
+    return `${permissiveLayer.file} lets it edit files or run any command without asking. Make it ask there.`;
   }
-  const all = layers.map(({ settings }) => settings);
-  if (ACTIONS.every((names) => hasDefault(all, names))) return undefined;
-  return `it doesn't ask for permission by default. Add ${ASKING} to ${account}/opencode.json.`;
+  const configs = layers.map(({ settings }) => settings);
+  if (ACTIONS.every((names) => asksByDefault(configs, names))) return undefined;
+  return `it doesn't ask for permission by default. Add ${SUGGESTED_PERMISSIONS} to ${account}/opencode.json.`;
 }
 
 function skipsPrompts(settings: unknown): boolean {
@@ -66,25 +66,25 @@ function skipsPrompts(settings: unknown): boolean {
   const tables = [settings, ...agents.map(([, agent]) => agent)];
   return (
     own(own(settings, 'session'), 'permissions') === 'autoaccept' ||
-    tables.some((table) => ACTIONS.some((names) => findDefault(table, names) === 'allow'))
+    tables.some((table) => ACTIONS.some((names) => findDefaultEffect(table, names) === 'allow'))
   );
 }
 
 /** In version 1, a table of patterns replaces a plain `"ask"` from an earlier file. */
-function hasDefault(all: readonly unknown[], names: readonly string[]): boolean {
+function asksByDefault(configs: readonly unknown[], names: readonly string[]): boolean {
   const ruleOf = (settings: unknown) => own(own(settings, 'permission'), names[0] ?? '');
-  const index = all.findLastIndex((each) => /^(?:ask|deny)$/.test(findDefault(each, names) ?? ''));
-  const [rule, ...later] = all.slice(index).map(ruleOf);
-  return index >= 0 && !(typeof rule === 'string' && later.some(isObject));
+  const index = configs.findLastIndex((each) => /^(?:ask|deny)$/.test(findDefaultEffect(each, names) ?? ''));
+  const [rule, ...laterRules] = configs.slice(index).map(ruleOf);
+  return index >= 0 && !(typeof rule === 'string' && laterRules.some(isObject));
 }
 
 /** Returns the effect of the last rule that covers every use of an action. */
-function findDefault(table: unknown, names: readonly string[]): string | undefined {
+function findDefaultEffect(table: unknown, names: readonly string[]): string | undefined {
   const expand = (value: unknown) => entriesOf(typeof value === 'string' ? { '*': value } : value);
-  const ofVersion1 = expand(own(table, 'permission')).flatMap(([action, patterns]) =>
+  const v1Rules = expand(own(table, 'permission')).flatMap(([action, patterns]) =>
     expand(patterns).map(([resource, effect]) => ({ action, resource, effect })),
   );
-  const rule = [...ofVersion1, ...elementsOf(own(table, 'permissions'))].findLast(
+  const rule = [...v1Rules, ...elementsOf(own(table, 'permissions'))].findLast(
     (each) =>
       ['*', ...names].includes(ownString(each, 'action') ?? '') &&
       /^\*+$/.test(ownString(each, 'resource') ?? ''),
@@ -97,13 +97,13 @@ function listVariables({ layers }: StartSituation): string[] {
     ...entriesOf(own(settings, 'provider') ?? own(settings, 'providers')),
     [ownString(settings, 'model')?.split('/')[0] ?? '', {}] as const,
   ]);
-  const ofProviders = providers.flatMap(([id, provider]) => [
+  const providerVariables = providers.flatMap(([id, provider]) => [
     `${id.toUpperCase().replaceAll('-', '_')}_API_KEY`,
-    ...CLOUDS.flatMap(([cloud, names]) => (id.startsWith(cloud) ? names : [])),
+    ...PROVIDER_VARIABLES.flatMap(([cloud, names]) => (id.startsWith(cloud) ? names : [])),
     ...elementsOf(own(provider, 'env')).filter((name) => typeof name === 'string'),
   ]);
-  const named = JSON.stringify(layers).match(/(?<=\{env:)\w+/g) ?? [];
-  return ['OPENCODE_*', ...MODEL_VENDORS.map((name) => `${name}_*`), ...ofProviders, ...named];
+  const referencedVariables = JSON.stringify(layers).match(/(?<=\{env:)\w+/g) ?? [];
+  return ['OPENCODE_*', ...MODEL_VENDORS.map((name) => `${name}_*`), ...providerVariables, ...referencedVariables];
 }
 
 function entriesOf(table: unknown): readonly (readonly [name: string, value: unknown])[] {

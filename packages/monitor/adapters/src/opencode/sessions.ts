@@ -59,8 +59,8 @@ export class Sessions<State> {
 
   /** There's no event for resuming, so a session starts with its first work in this process. */
   findOrStart(id: string, model?: string): Session<State> {
-    const known = this.find(id);
-    if (known !== undefined) return known;
+    const existingSession = this.find(id);
+    if (existingSession !== undefined) return existingSession;
     const calls = this.#host.session(id).at(this.#host.now());
     calls.report('SessionStart', { cwd: this.#folder, model });
     if (model !== undefined) this.#models.set(id, model);
@@ -76,8 +76,8 @@ export class Sessions<State> {
 
   /** Registers a new session as a subagent, provided that its parent is known. */
   addSubagent(id: string | undefined, parent: string | undefined): void {
-    const owner = this.find(parent);
-    if (id !== undefined && owner !== undefined && !this.#sessions.has(id)) this.#add(id, owner);
+    const parentSession = this.find(parent);
+    if (id !== undefined && parentSession !== undefined && !this.#sessions.has(id)) this.#add(id, parentSession);
   }
 
   /** Reports a new request, with `members` as its payload. */

@@ -34,6 +34,6 @@ function readInput({ lines, cursorLine, cursorColumn }: Screen): string | undefi
   if (isBlank && cursorColumn === edge + INDENT) return '';
   // A long paste's label is faint too, but the cursor comes after it. In a dialog's search field,
   // which can cover the box, the cursor comes first.
-  const typed = lines[cursorLine]?.slice(edge + INDENT, cursorColumn) ?? [];
-  return isBlank && typed.every(({ char }) => char === ' ') ? undefined : cellText(cells).trim();
+  const cellsBeforeCursor = lines[cursorLine]?.slice(edge + INDENT, cursorColumn) ?? [];
+  return isBlank && cellsBeforeCursor.every(({ char }) => char === ' ') ? undefined : cellText(cells).trim();
 }

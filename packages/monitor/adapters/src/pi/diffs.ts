@@ -6,19 +6,19 @@ const LINE = /^([+\- ]) *(\d{1,9}) (.*)$/s;
 /** Parses the diff in an edit result's `details`. The empty path falls back to the input's. */
 export function readDiffs(details: unknown): readonly FileDiff[] {
   const hunks: (Hunk & { readonly lines: string[] })[] = [];
-  let growth = 0;
-  let isOpen = false;
+  let lineDelta = 0;
+  let isInHunk = false;
   for (const line of ownString(details, 'diff')?.split('\n') ?? []) {
     const [, sign, number, text = ''] = LINE.exec(line) ?? [];
-    if (sign !== undefined && !isOpen) {
-      const oldStart = Number(number) - (sign === '+' ? growth : 0);
-      hunks.push({ oldStart, newStart: oldStart + growth, lines: [] });
+    if (sign !== undefined && !isInHunk) {
+      const oldStart = Number(number) - (sign === '+' ? lineDelta : 0);
+      hunks.push({ oldStart, newStart: oldStart + lineDelta, lines: [] });
     }
     // `...` stands for unchanged lines.
-    isOpen = sign !== undefined;
+    isInHunk = sign !== undefined;
     if (sign !== undefined) hunks.at(-1)?.lines.push(sign + text);
-    if (sign === '+') growth += 1;
-    if (sign === '-') growth -= 1;
+    if (sign === '+') lineDelta += 1;
+    if (sign === '-') lineDelta -= 1;
   }
   return hunks.length === 0 ? [] : [{ path: '', change: 'modified', form: 'exact', hunks }];
 }

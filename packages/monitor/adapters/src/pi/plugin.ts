@@ -15,7 +15,7 @@ import { readMessage } from './messages.js';
  */
 const RETRY_WAIT_MS = 10_000;
 /** 4xx responses aren't retried, except for timeouts and rate limits. */
-const REJECTED = /^4(?!08|29)\d\d\b/;
+const NON_RETRYABLE_ERROR = /^4(?!08|29)\d\d\b/;
 
 /** What pi passes to each of an extension's handlers. */
 export interface ExtensionContext {
@@ -41,11 +41,11 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
     /** Why pi opened the current session, such as `startup` or `fork`. */
     let trigger: string | undefined;
     /** The latest message's context, which we need in order to abort a turn. */
-    let latest: ExtensionContext | undefined;
+    let latestContext: ExtensionContext | undefined;
     /** Whether pi may retry after the latest message. */
     let mayRetry = false;
     let cancelFailure: (() => void) | undefined;
-    const current = (): SessionCalls | undefined => session?.calls.at(host.now());
+    const currentCalls = (): SessionCalls | undefined => session?.calls.at(host.now());
     const on = (
       name: string,
       handler: (event: unknown, context: ExtensionContext) => unknown,
@@ -57,20 +57,20 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
 
     on('message_end', (event, context) => {
       const { sessionManager, cwd, model } = context;
-      latest = context;
+      latestContext = context;
       const id = sessionManager.getSessionId();
       // A session starts with its first message, as pi's transcript does. Older versions of pi
       // change sessions without `session_shutdown`.
       if (session?.id !== id) {
-        current()?.endTurn();
-        current()?.report('SessionEnd');
+        currentCalls()?.endTurn();
+        currentCalls()?.report('SessionEnd');
         session = { id, calls: host.session(id) };
-        current()?.report('SessionStart', { cwd, model: model?.id, trigger });
+        currentCalls()?.report('SessionStart', { cwd, model: model?.id, trigger });
       }
       const message = own(event, 'message');
       readMessage(session.calls.at(host.now()), message);
       mayRetry =
-        session.calls.hasFailed && !REJECTED.test(ownString(message, 'errorMessage') ?? '');
+        session.calls.hasFailed && !NON_RETRYABLE_ERROR.test(ownString(message, 'errorMessage') ?? '');
     });
 
     const stopPrompts = host.onMessage(({ type, session: id, text }) => {
@@ -80,7 +80,7 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
     });
 
     const stopSteering = host.onMessage(({ type, session: id }) =>
-      type === 'stop' && id === session?.id ? latest?.abort() : undefined,
+      type === 'stop' && id === session?.id ? latestContext?.abort() : undefined,
     );
 
     // pi also blocks the call if this handler throws, so errors must not escape.
@@ -93,28 +93,28 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
 
     on('agent_end', () => {
       if (mayRetry) {
-        const fail = host.guard(() => current()?.endTurn());
+        const fail = host.guard(() => currentCalls()?.endTurn());
         cancelFailure = after(backgroundTimers, RETRY_WAIT_MS, () => void fail());
         return;
       }
       // If pi stops after a tool call with no final answer, the turn is still open. Otherwise these
       // are no-ops.
-      if (session?.calls.hasFailed === false) current()?.answered();
-      current()?.endTurn();
+      if (session?.calls.hasFailed === false) currentCalls()?.answered();
+      currentCalls()?.endTurn();
     });
 
     on('session_compact', (event) =>
-      current()?.report('PostCompact', { trigger: ownString(event, 'reason') }),
+      currentCalls()?.report('PostCompact', { trigger: ownString(event, 'reason') }),
     );
 
     on('session_shutdown', (event) => {
       stopPrompts();
       stopSteering();
       cancelFailure?.();
-      if (mayRetry) current()?.endTurn();
+      if (mayRetry) currentCalls()?.endTurn();
       // pi also sends this when it reloads its extensions. The session then continues.
       const reason = ownString(event, 'reason');
-      if (reason !== 'reload') current()?.report('SessionEnd', { trigger: reason });
+      if (reason !== 'reload') currentCalls()?.report('SessionEnd', { trigger: reason });
       return host.flush();
     });
   });

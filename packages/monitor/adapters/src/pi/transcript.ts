@@ -12,7 +12,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import { AGENT } from './adapter.js';
 import { readMessage } from './messages.js';
 
-const SESSION_OF_FILE = /_([\da-f-]{36})\.jsonl$/;
+const SESSION_ID_IN_PATH = /_([\da-f-]{36})\.jsonl$/;
 
 /** pi writes one file per session, in a folder per project. */
 export const transcript: TranscriptFormat = {
@@ -20,7 +20,7 @@ export const transcript: TranscriptFormat = {
   folders: ['sessions', '$PI_CODING_AGENT_SESSION_DIR'],
   files: /^(?:[^/]+\/)?[^/]+\.jsonl$/,
   createReader: (path = '') =>
-    sessionReader(AGENT, parseHeader, readLine, SESSION_OF_FILE.exec(path)?.[1]),
+    sessionReader(AGENT, parseHeader, readLine, SESSION_ID_IN_PATH.exec(path)?.[1]),
 };
 
 function parseHeader(line: JsonValue): SessionHeader {

@@ -90,7 +90,7 @@ export const adapter: AdapterDefinition = defineAdapter({
     // This fires before `PreToolUse`, so the tool call has to start here.
     PermissionRequest: (call) => [
       { type: 'tool.requested', tool: commonTool(call) },
-      request(call),
+      mapPermissionRequest(call),
     ],
     // This only fires if the tool may run, so it implies "allow". The answer is dropped if nobody
     // was asked, and `tool.requested` is dropped if the call is already known.
@@ -102,8 +102,8 @@ export const adapter: AdapterDefinition = defineAdapter({
       call.flag('is_interrupt')
         ? common.hooks.Interrupt(call)
         : common.hooks.PostToolUseFailure(call),
-    PostToolBatch: deniedCalls,
-    Notification: notification,
+    PostToolBatch: mapDeniedCalls,
+    Notification: mapNotification,
     TodoCreated: (call) => changeTodo('planned', call),
     TodoCompleted: (call) => changeTodo('completed', call),
   },
@@ -136,7 +136,7 @@ function changeTodo(change: 'planned' | 'completed', call: HookCall): HookEvent 
   return taskEvent(change, call.token('todo_id'), call.text('todo_content'));
 }
 
-function request(call: HookCall): HookEvent {
+function mapPermissionRequest(call: HookCall): HookEvent {
   const tool = commonTool(call);
   const input = call.object('tool_input');
   const fields = tool.name === QUESTION_TOOL ? questionFields(input) : [];
@@ -159,7 +159,7 @@ function request(call: HookCall): HookEvent {
 /**
  * No hook reports a denial. A call that has not started by the end of its batch counts as denied.
  */
-function deniedCalls(call: HookCall): readonly HookEvent[] {
+function mapDeniedCalls(call: HookCall): readonly HookEvent[] {
   return objects(call.value('tool_calls'))
     .filter((item) => ownString(item.tool_response, 'execution_status') === 'not_started')
     .map((item) =>
@@ -170,7 +170,7 @@ function deniedCalls(call: HookCall): readonly HookEvent[] {
     );
 }
 
-function notification(call: HookCall): HookEvent | undefined {
+function mapNotification(call: HookCall): HookEvent | undefined {
   const subject = call.token('notification_type');
   const message = call.text('message');
   // `PermissionRequest` already reported the prompt, and `auth_success` fires on every startup.

@@ -15,7 +15,7 @@ import { LinkResolver } from './links.js';
 import { findMentions, findWorkingFolder, type Mention } from './mentions.js';
 
 /** A hung disk must not block the request. */
-const MAX_WAIT_MS = 5000;
+const TIMEOUT_MS = 5000;
 /** Any more wouldn't fit on the permission card. */
 const MAX_DETOURS = 20;
 const MAX_PATH_CHARS = 4096;
@@ -23,9 +23,9 @@ const HOME = /^(?:~|\$HOME|\$\{HOME\})(?=[\\/]|$)/;
 /** `src/../../x` looks like a path inside the project, whereas `../x` hides nothing. */
 const BACKTRACKS = /[^.][\\/]\.\.(?:[\\/]|$)/;
 /** `https://example.com@evil.test` hides its host. */
-const HAS_USER = /^https?:\/\/[^/\s]*@/i;
+const URL_WITH_USERINFO = /^https?:\/\/[^/\s]*@/i;
 
-interface Place extends Detour {
+interface ResolvedTarget extends Detour {
   readonly isDetour: boolean;
   readonly isOutside: boolean;
 }
@@ -48,15 +48,15 @@ export async function locateRequest(
   const request = record.events.find(({ data }) => shownIn(data) !== undefined);
   if (preview === undefined || preview.obstacle !== undefined || !request) return record;
 
-  const search = findPlaces(preview, sessionFolder).catch(() => undefined);
-  const places = await within(systemTimers, MAX_WAIT_MS, search);
-  const detours = (places ?? []).flatMap(({ text, path, isDetour }) =>
+  const search = resolveTargets(preview, sessionFolder).catch(() => undefined);
+  const targets = await within(systemTimers, TIMEOUT_MS, search);
+  const detours = (targets ?? []).flatMap(({ text, path, isDetour }) =>
     isDetour ? { text, path } : [],
   );
   const data = { ...request.data };
   const events = record.events.map((event) => (event === request ? { ...event, data } : event));
-  if (places?.some(({ isOutside }) => isOutside) === true) data[LEAVES_PROJECT] = true;
-  if (places === undefined || detours.length > MAX_DETOURS) {
+  if (targets?.some(({ isOutside }) => isOutside) === true) data[LEAVES_PROJECT] = true;
+  if (targets === undefined || detours.length > MAX_DETOURS) {
     data[SHOWN_IN] = 'terminal';
     return { ...record, events, preview: { ...preview, obstacle: 'not-located' } };
   }
@@ -66,68 +66,68 @@ export async function locateRequest(
   return { ...record, events, preview: { ...preview, detours } };
 }
 
-async function findPlaces({ blocks, folder = '' }: Preview, sessionFolder = ''): Promise<Place[]> {
-  const resolver = new LinkResolver(AbortSignal.timeout(MAX_WAIT_MS));
+async function resolveTargets({ blocks, folder = '' }: Preview, sessionFolder = ''): Promise<ResolvedTarget[]> {
+  const resolver = new LinkResolver(AbortSignal.timeout(TIMEOUT_MS));
   const { root } = parse(homedir());
   const start = await resolver.resolve(root, sessionFolder);
   const home = await resolver.resolve(root, homedir());
   const { project, worktree } = await findProject(start.path);
   const isInProject = (path: string) => isInFolder(path, worktree) || isInFolder(path, project);
   // Links to the project or home folder are expected, as are top-level ones like macOS's `/tmp`.
-  const isFamiliar = (link: string) =>
+  const isExpectedLink = (link: string) =>
     start.links.includes(link) || home.links.includes(link) || dirname(link) === root;
 
-  const moved = findWorkingFolder(blocks);
-  const reported = await resolver.resolve(start.path, folder);
-  const { path: cwd } = await resolver.resolve(reported.path, expandHome(moved?.text ?? ''));
-  const places = new Map<string, Place>();
-  const mentions = blocks.filter((block) => block !== moved).flatMap(findMentions);
+  const cwdBlock = findWorkingFolder(blocks);
+  const reportedFolder = await resolver.resolve(start.path, folder);
+  const { path: cwd } = await resolver.resolve(reportedFolder.path, expandHome(cwdBlock?.text ?? ''));
+  const targets = new Map<string, ResolvedTarget>();
+  const mentions = blocks.filter((block) => block !== cwdBlock).flatMap(findMentions);
   const usesFolder =
     blocks.some(({ type }) => type === 'command') || mentions.some(({ text }) => !isAbsolute(text));
   if (usesFolder && !isAbsolute(sessionFolder) && !isAbsolute(folder)) {
     throw new Error('the working folder is unknown');
   }
   if (usesFolder && !isSamePath(cwd, start.path)) {
-    places.set('', { text: '', path: cwd, isDetour: true, isOutside: !isInProject(cwd) });
+    targets.set('', { text: '', path: cwd, isDetour: true, isOutside: !isInProject(cwd) });
   }
 
-  let current = cwd;
-  async function visit(mention: Mention, readings: string[], base: string): Promise<void> {
-    for (const reading of readings) {
-      const { path, links } = await resolver.resolve(base, reading);
-      const hasLink = !links.every(isFamiliar);
-      if (!hasLink && (base !== current || isInProject(path))) continue;
+  let currentFolder = cwd;
+  async function visit(mention: Mention, variants: string[], base: string): Promise<void> {
+    for (const variant of variants) {
+      const { path, links } = await resolver.resolve(base, variant);
+      const hasLink = !links.every(isExpectedLink);
+      if (!hasLink && (base !== currentFolder || isInProject(path))) continue;
       if (!hasLink && !(await isLikelyPath(mention, path))) continue;
-      const isDetour = hasLink || BACKTRACKS.test(reading);
+      const isDetour = hasLink || BACKTRACKS.test(variant);
       const isOutside = !isInProject(path);
-      places.set(`${isDetour} ${path}`, { text: mention.text, path, isDetour, isOutside });
+      targets.set(`${isDetour} ${path}`, { text: mention.text, path, isDetour, isOutside });
     }
   }
 
   // A `cd` can fail, and a tool can ignore an argument, so links in earlier folders still count.
-  const bases = new Set([reported.path, cwd]);
+  const bases = new Set([reportedFolder.path, cwd]);
   for (const mention of mentions) {
-    const readings = listReadings(mention);
-    for (const base of bases) await visit(mention, readings, base);
+    const variants = listPathVariants(mention);
+    for (const base of bases) await visit(mention, variants, base);
     if (mention.kind !== 'folder') continue;
-    ({ path: current } = await resolver.resolve(current, expandHome(mention.text)));
-    bases.add(current);
+    ({ path: currentFolder } = await resolver.resolve(currentFolder, expandHome(mention.text)));
+    bases.add(currentFolder);
   }
-  return [...places.values(), ...[...new Set(mentions.map(({ text }) => text))].flatMap(findHost)];
+  return [...targets.values(), ...[...new Set(mentions.map(({ text }) => text))].flatMap(findDisguisedHost)];
 }
 
-function findHost(text: string): Place[] {
-  if (!HAS_USER.test(text) || !URL.canParse(text)) return [];
+function findDisguisedHost(text: string): ResolvedTarget[] {
+  if (!URL_WITH_USERINFO.test(text) || !URL.canParse(text)) return [];
   return [{ text, path: new URL(text).origin, isDetour: true, isOutside: false }];
 }
 
 /** Tools differ on expanding `~` and collapsing `link/..`, so try every interpretation. */
-function listReadings({ text, kind }: Mention): string[] {
+function listPathVariants({ text, kind }: Mention): string[] {
   const expanded = expandHome(text);
-  const all = new Set([text, expanded, normalize(expanded), expanded.trim()]);
-  const readings = [...all].filter(({ length }) => length <= MAX_PATH_CHARS);
-  if (kind !== 'word' && readings.length === 0) throw new Error('the path is too long');
-  return readings;
+  const candidates = new Set([text, expanded, normalize(expanded), expanded.trim()]);
+  const variants = [...candidates].filter(({ length }) => length <= MAX_PATH_CHARS);
+  if (kind !== 'word' && variants.length === 0) throw new Error('the path is too long');
+  return variants;
 }
 
 function expandHome(text: string): string {

@@ -30,9 +30,9 @@ const STREAM = /^\/dev\/(?:null|zero|u?random|tty|std(?:in|out|err)|fd\/\d)$/;
  */
 export function findWorkingFolder(blocks: readonly Block[]): Block | undefined {
   if (!blocks.some(({ type }) => type === 'command')) return undefined;
-  const named = blocks.filter(({ type, name }) => type === 'argument' && WORKING_FOLDER.test(name));
-  if (named.length > 1) throw new Error('several working folders');
-  return named[0];
+  const matches = blocks.filter(({ type, name }) => type === 'argument' && WORKING_FOLDER.test(name));
+  if (matches.length > 1) throw new Error('several working folders');
+  return matches[0];
 }
 
 /** Returns the possible paths in a block, in order. */

@@ -10,14 +10,14 @@ import {
   findHooks,
   readSettingsText,
   removeHooks,
-  type WantedHook,
+  type HookDefinition,
 } from '../../src/hook-entries.js';
 import { hookStatus, installHooks, uninstallHooks } from '../../src/hooks.js';
 import { emptyHome } from '../recorded.js';
 
 const settings: HookSettings = { title: 'Claude Code', file: 'x', timeoutUnitMs: 1000 };
 const AEP = '/usr/bin/node /opt/aep.js hook claude-code';
-const wanted = (...events: string[]): WantedHook[] =>
+const wanted = (...events: string[]): HookDefinition[] =>
   events.map((event) => ({ event, command: AEP, timeout: 5 }));
 const entry = (command = AEP): object => ({ hooks: [{ type: 'command', command, timeout: 5 }] });
 const add = (text: string, ...events: string[]): string =>

@@ -25,7 +25,7 @@ import {
   uninstallHooks,
 } from '../../src/hooks.js';
 import { type Agent, AGENTS } from '../../src/index.js';
-import { RECORD_FILE, recordFolder, saveIn } from '../../src/install-record.js';
+import { RECORD_FILE, recordFolder, writeRecordFile } from '../../src/install-record.js';
 import { replaceSettings } from '../../src/settings-file.js';
 import { connect } from '../connect.js';
 import { eventsOf } from '../example.js';
@@ -159,7 +159,7 @@ describe('installHooks and uninstallHooks', () => {
         '/usr/bin/node /opt/aep.js hook claude-code"',
       );
       await writeFile(file, old);
-      await saveIn(
+      await writeRecordFile(
         recordFolder('claude-code', file),
         RECORD_FILE,
         hasRecord ? JSON.stringify({ before: MODEL, after: old }) : '',
@@ -171,7 +171,7 @@ describe('installHooks and uninstallHooks', () => {
       await installHooks('claude-code', { program });
       expect([old.includes('launch'), await read(file)]).toEqual([false, after]);
       await writeFile(file, old);
-      await saveIn(
+      await writeRecordFile(
         recordFolder('claude-code', file),
         RECORD_FILE,
         hasRecord ? JSON.stringify({ before: MODEL, after: old }) : '',

@@ -30,7 +30,7 @@ interface Context {
   readonly turn: TurnSpans;
   readonly subagent?: string | undefined;
   /** The nearest enclosing part within this turn or subagent. */
-  readonly below?: 'tool' | 'model' | undefined;
+  readonly enclosingRole?: 'tool' | 'model' | undefined;
   readonly model?: string | undefined;
   /** The ids of ancestors whose totals may include this span's tokens. */
   readonly totals: readonly string[];
@@ -48,34 +48,34 @@ export function findTurns(
   { isComplete }: { readonly isComplete: boolean },
 ): TurnSpans[] {
   const childrenOf = Map.groupBy(spans, ({ parentSpanId }) => parentSpanId);
-  const aboveTokens = findSpansAboveTokens(spans);
-  const loose: TurnSpans = { span: undefined, parts: [], usages: [] };
+  const tokenAncestors = findTokenAncestors(spans);
+  const orphanTurn: TurnSpans = { span: undefined, parts: [], usages: [] };
   const turns: TurnSpans[] = [];
 
-  function place(span: AgentSpan, context: Context): Context {
-    const { turn, subagent, below } = context;
+  function assignToTurn(span: AgentSpan, context: Context): Context {
+    const { turn, subagent, enclosingRole } = context;
     const children = childrenOf.get(span.spanId) ?? [];
     if (span.role === 'tool' || span.role === 'model') {
       turn.parts.push({ span, children, subagent });
-      return { ...context, below: span.role };
+      return { ...context, enclosingRole: span.role };
     }
     if (span.role !== 'agent' && span.role !== 'chain') return context;
 
-    if (below === 'tool') {
+    if (enclosingRole === 'tool') {
       turn.parts.push({ span, children, subagent: span.spanId });
-      return { ...context, subagent: span.spanId, below: undefined };
+      return { ...context, subagent: span.spanId, enclosingRole: undefined };
     }
-    if (turn !== loose || subagent !== undefined) return context;
-    const started: TurnSpans = { span, parts: [], usages: [] };
-    turns.push(started);
-    return { ...context, turn: started, below: undefined };
+    if (turn !== orphanTurn || subagent !== undefined) return context;
+    const newTurn: TurnSpans = { span, parts: [], usages: [] };
+    turns.push(newTurn);
+    return { ...context, turn: newTurn, enclosingRole: undefined };
   }
 
-  function visit(span: AgentSpan, outer: Context): Context {
-    const context = { ...place(span, outer), model: span.model ?? outer.model };
+  function visit(span: AgentSpan, parentContext: Context): Context {
+    const context = { ...assignToTurn(span, parentContext), model: span.model ?? parentContext.model };
     const { turn, subagent, model, totals } = context;
-    const isRequest = span.role === 'model' && outer.below !== 'model';
-    if ((span.tokens !== undefined || isRequest) && !aboveTokens.has(span.spanId)) {
+    const isRequest = span.role === 'model' && parentContext.enclosingRole !== 'model';
+    if ((span.tokens !== undefined || isRequest) && !tokenAncestors.has(span.spanId)) {
       turn.usages.push({ span, subagent, model, totals });
     }
     if (span.tokens === undefined) return context;
@@ -83,31 +83,31 @@ export function findTurns(
   }
 
   // The sender controls the depth, so use a queue rather than recursion.
-  const queue = findTops(spans, isComplete).map((span) => {
+  const queue = findEntrySpans(spans, isComplete).map((span) => {
     const totals = span.parentSpanId === undefined ? [] : [span.parentSpanId];
-    const context: Context = { turn: loose, totals };
+    const context: Context = { turn: orphanTurn, totals };
     return { span, context };
   });
   for (const next of queue) {
-    const inner = visit(next.span, next.context);
-    for (const span of childrenOf.get(next.span.spanId) ?? []) queue.push({ span, context: inner });
+    const childContext = visit(next.span, next.context);
+    for (const span of childrenOf.get(next.span.spanId) ?? []) queue.push({ span, context: childContext });
   }
-  return loose.parts.length === 0 ? turns : [...turns, loose];
+  return orphanTurn.parts.length === 0 ? turns : [...turns, orphanTurn];
 }
 
-function findSpansAboveTokens(spans: readonly AgentSpan[]): ReadonlySet<string | undefined> {
+function findTokenAncestors(spans: readonly AgentSpan[]): ReadonlySet<string | undefined> {
   const parentOf = new Map(spans.map(({ spanId, parentSpanId }) => [spanId, parentSpanId]));
   const withTokens = spans.filter(({ tokens }) => tokens !== undefined);
-  const above = new Set(withTokens.map(({ parentSpanId }) => parentSpanId));
+  const ancestors = new Set(withTokens.map(({ parentSpanId }) => parentSpanId));
   // Iterating a Set also visits entries added along the way, once each.
-  for (const id of above) above.add(parentOf.get(id ?? ''));
-  return above;
+  for (const id of ancestors) ancestors.add(parentOf.get(id ?? ''));
+  return ancestors;
 }
 
-function findTops(spans: readonly AgentSpan[], isComplete: boolean): AgentSpan[] {
+function findEntrySpans(spans: readonly AgentSpan[], isComplete: boolean): AgentSpan[] {
   const ids = new Set(spans.map(({ spanId }) => spanId));
-  const tops = spans.filter(({ parentSpanId = '' }) => !ids.has(parentSpanId));
-  if (isComplete) return tops;
-  const roots = tops.filter(({ isRoot }) => isRoot);
-  return roots.length > 0 ? roots : tops.filter(({ role }) => role === 'agent');
+  const topLevelSpans = spans.filter(({ parentSpanId = '' }) => !ids.has(parentSpanId));
+  if (isComplete) return topLevelSpans;
+  const roots = topLevelSpans.filter(({ isRoot }) => isRoot);
+  return roots.length > 0 ? roots : topLevelSpans.filter(({ role }) => role === 'agent');
 }

@@ -58,8 +58,8 @@ type Details = Pick<AgentSpan, 'name' | 'input' | 'output' | 'error' | 'deniedBy
  * Normalizes a span from the GenAI conventions, OpenInference, OpenLLMetry, Strands, the AI SDK or
  * Claude Code.
  */
-export function readSpan(given: Span): AgentSpan {
-  const span = withEventDetails(given);
+export function readSpan(rawSpan: Span): AgentSpan {
+  const span = withEventDetails(rawSpan);
   const { traceId, spanId, parentSpanId, startMs, endMs, attributes } = span;
   const role =
     ROLES.get(findString(attributes, 'operation') ?? '') ??
@@ -80,10 +80,10 @@ export function readSpan(given: Span): AgentSpan {
   if (role === undefined) return common;
 
   const session = toIdentifier(findString(attributes, 'session'));
-  return { ...common, session, error: span.error, ...readPlace(span), ...readDetails(span, role) };
+  return { ...common, session, error: span.error, ...readLocation(span), ...readDetails(span, role) };
 }
 
-function readPlace({
+function readLocation({
   attributes,
   resource,
 }: Span): Pick<AgentSpan, 'folder' | 'branch' | 'remote'> {
@@ -154,6 +154,6 @@ function toIdentifier(text: string | undefined): string | undefined {
 function toAgentName(service: string): string {
   // Unconfigured SDKs send `unknown_service:` followed by the executable's path.
   const name = service.startsWith('unknown_service:') ? '' : service.slice(0, MAX_AGENT_CHARS);
-  const dashed = name.toLowerCase().replace(/[^a-z0-9_-]+/g, '-');
-  return dashed.replace(/^[_-]+|-+$/g, '').slice(0, MAX_AGENT_CHARS) || 'unknown_service';
+  const slug = name.toLowerCase().replace(/[^a-z0-9_-]+/g, '-');
+  return slug.replace(/^[_-]+|-+$/g, '').slice(0, MAX_AGENT_CHARS) || 'unknown_service';
 }

@@ -19,8 +19,8 @@ const NO_PROMPT = '<REDACTED>';
 /** Merges in the attributes that some frameworks put on span events. */
 export function withEventDetails(span: Span): Span {
   const details = (span.events ?? []).filter(({ name }) => DETAIL_EVENTS.has(name));
-  const moved = Object.fromEntries(details.flatMap(({ attributes }) => Object.entries(attributes)));
-  return { ...span, attributes: { ...moved, ...span.attributes } };
+  const eventAttributes = Object.fromEntries(details.flatMap(({ attributes }) => Object.entries(attributes)));
+  return { ...span, attributes: { ...eventAttributes, ...span.attributes } };
 }
 
 /** Returns the value of the first attribute with this meaning. */
@@ -45,8 +45,8 @@ export function parseEmbedded(value: JsonValue | undefined): JsonValue | undefin
 /** Returns the last user message in a span's input. */
 export function findPrompt(span: Span): string | undefined {
   const { attributes } = span;
-  const plain = findString(attributes, 'prompt');
-  if (plain !== undefined) return plain === NO_PROMPT ? undefined : plain;
+  const plainPrompt = findString(attributes, 'prompt');
+  if (plainPrompt !== undefined) return plainPrompt === NO_PROMPT ? undefined : plainPrompt;
 
   const input = parseEmbedded(findValue(attributes, 'inputMessages'));
   const messages = own(input, 'messages') ?? own(input, 'prompt') ?? input;
@@ -64,12 +64,12 @@ export function findPrompt(span: Span): string | undefined {
 export function findAnswer(span: Span): string | undefined {
   const { attributes } = span;
   const messages = parseEmbedded(findValue(attributes, 'outputMessages'));
-  const returned = parseEmbedded(findValue(attributes, 'functionOutput'));
+  const returnValue = parseEmbedded(findValue(attributes, 'functionOutput'));
   return (
     findLastText(messages, 'assistant') ??
     findString(attributes, 'answer') ??
     findEventValues(span, 'gen_ai.choice').map(toText).findLast(isNonEmptyString) ??
-    (isNonEmptyString(returned) ? returned : undefined)
+    (isNonEmptyString(returnValue) ? returnValue : undefined)
   );
 }
 
@@ -107,15 +107,15 @@ function findEventValues({ events = [] }: Span, name: string): JsonValue[] {
 function findFunctionInput(attributes: JsonObject): JsonValue | undefined {
   const input = parseEmbedded(findValue(attributes, 'functionInput'));
   const args = own(input, 'args');
-  const named = own(input, 'kwargs');
-  if (!Array.isArray(args) || !isObject(named)) return input;
-  return args.length === 0 ? named : { args, ...named };
+  const kwargs = own(input, 'kwargs');
+  if (!Array.isArray(args) || !isObject(kwargs)) return input;
+  return args.length === 0 ? kwargs : { args, ...kwargs };
 }
 
 /** We can only assume that an argument is the prompt if it's the only one. */
 function findOnlyText(input: JsonValue | undefined): string | undefined {
-  const [only, ...others] = isObject(input) ? Object.values(input).flat() : [input];
-  return others.length === 0 && isNonEmptyString(only) ? only : undefined;
+  const [first, ...others] = isObject(input) ? Object.values(input).flat() : [input];
+  return others.length === 0 && isNonEmptyString(first) ? first : undefined;
 }
 
 /** An event's content is plain text, or JSON for a message or its content blocks. */
@@ -127,8 +127,8 @@ function toText(content: JsonValue): string | undefined {
 }
 
 function findLastText(messages: JsonValue | undefined, role: string): string | undefined {
-  const ofRole = elementsOf(messages).filter((message) => own(message, 'role') === role);
-  return ofRole.map(findText).findLast(isNonEmptyString);
+  const matches = elementsOf(messages).filter((message) => own(message, 'role') === role);
+  return matches.map(findText).findLast(isNonEmptyString);
 }
 
 function findText(message: unknown): string | undefined {

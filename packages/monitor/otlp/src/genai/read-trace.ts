@@ -64,23 +64,23 @@ export function readTrace(
 }
 
 function readTurn({ span, parts, usages }: TurnSpans, { agent, traceId }: AgentSpan): TraceTurn {
-  const inner = parts.toSorted((a, b) => a.span.startMs - b.span.startMs);
-  const all = [...(span === undefined ? [] : [span]), ...inner.map((part) => part.span)];
-  const session = all.find((each) => each.session !== undefined)?.session ?? traceId;
+  const sortedParts = parts.toSorted((a, b) => a.span.startMs - b.span.startMs);
+  const turnSpans = [...(span === undefined ? [] : [span]), ...sortedParts.map((part) => part.span)];
+  const session = turnSpans.find((each) => each.session !== undefined)?.session ?? traceId;
   const run = span?.spanId ?? traceId;
 
   const toStep = (name: string, { hook, ...rest }: Call, subagent?: string): TranscriptStep => {
     const common = { hook_event_name: hook, session_id: session, turn_id: run, agent_id: subagent };
     return transcriptStep(common, { id: `${hook} ${name}`, ...rest });
   };
-  const { model, prompt, answer, error, startMs, endMs } = summarize(span, inner);
-  const partSteps = inner.flatMap((part) =>
+  const { model, prompt, answer, error, startMs, endMs } = summarize(span, sortedParts);
+  const partSteps = sortedParts.flatMap((part) =>
     readPart(part).map((call) => toStep(`${traceId} ${part.span.spanId}`, call, part.subagent)),
   );
   const countedBy = new Map<string, string[]>();
   const usageSteps = usages.map((usage) => {
     const step = toStep(`${traceId} ${usage.span.spanId}`, readUsage(usage, model), usage.subagent);
-    countedBy.set(step.id, findCountedBy(usage));
+    countedBy.set(step.id, listCoveringSteps(usage));
     return step;
   });
   const innerSteps = [...usageSteps, ...partSteps].sort((a, b) => a.time - b.time);
@@ -89,15 +89,15 @@ function readTurn({ span, parts, usages }: TurnSpans, { agent, traceId }: AgentS
     error === undefined
       ? { hook: 'Stop', time: endMs, members: { last_assistant_message: answer } }
       : { hook: 'StopFailure', time: endMs, members: { error_details: error } };
-  const { folder: cwd, branch, remote } = all[0] ?? {};
-  const git = (name: string, event: HookEvent) =>
+  const { folder: cwd, branch, remote } = turnSpans[0] ?? {};
+  const gitStep = (name: string, event: HookEvent) =>
     toStep(name, { hook: 'Git', time: startMs, event });
   // Without a folder, the remote is the only name that the project has.
   const hint = cwd === undefined ? { project: remote, worktree: remote } : { remote };
   const steps = [
     toStep(session, { hook: 'SessionStart', time: startMs, members: { model, cwd } }),
-    ...(remote === undefined ? [] : [git(session, projectEvent(agent, hint))]),
-    ...(branch === undefined ? [] : [git(`${traceId} ${run}`, branchEvent(agent, branch))]),
+    ...(remote === undefined ? [] : [gitStep(session, projectEvent(agent, hint))]),
+    ...(branch === undefined ? [] : [gitStep(`${traceId} ${run}`, branchEvent(agent, branch))]),
     toStep(`${traceId} ${run}`, { hook: 'UserPromptSubmit', time: startMs, members: { prompt } }),
     ...innerSteps,
     toStep(`${traceId} ${run}`, end),
@@ -118,34 +118,34 @@ function readUsage({ span, model }: Usage, turnModel: string | undefined): Call 
  * ancestor may then have counted these tokens already. An agent span's total may also have been
  * counted by its descendants, either on an earlier read or in a turn without an agent span.
  */
-function findCountedBy({ span: { role, traceId, spanId }, totals }: Usage): string[] {
-  const above = totals.map((id) => `Usage ${traceId} ${id}`);
-  if (role !== 'agent' && role !== 'chain') return above;
+function listCoveringSteps({ span: { role, traceId, spanId }, totals }: Usage): string[] {
+  const ancestorSteps = totals.map((id) => `Usage ${traceId} ${id}`);
+  if (role !== 'agent' && role !== 'chain') return ancestorSteps;
   const starts = ['UserPromptSubmit', 'SubagentStart'].map(
     (hook) => `${hook} ${traceId} ${spanId}`,
   );
-  return [...above, ...starts, `UserPromptSubmit ${traceId} ${traceId}`];
+  return [...ancestorSteps, ...starts, `UserPromptSubmit ${traceId} ${traceId}`];
 }
 
 /** Fills in whatever the agent span lacks from the first or last model span. */
 function summarize(span: AgentSpan | undefined, parts: readonly Part[]) {
-  const own = parts.filter(({ subagent }) => subagent === undefined).map((part) => part.span);
-  const models = own.filter(({ role }) => role === 'model');
+  const mainSpans = parts.filter(({ subagent }) => subagent === undefined).map((part) => part.span);
+  const models = mainSpans.filter(({ role }) => role === 'model');
   // If two libraries report the last request, either can have its text.
   const lastEndMs = models.at(-1)?.endMs ?? 0;
-  const last = models.filter(({ endMs }) => endMs >= lastEndMs);
-  const whole = span ?? { ...measure(own), error: last[0]?.error };
+  const lastRequests = models.filter(({ endMs }) => endMs >= lastEndMs);
+  const extent = span ?? { ...timeRange(mainSpans), error: lastRequests[0]?.error };
   return {
     model: models.find(({ model }) => model !== undefined)?.model ?? span?.model,
     prompt: span?.input ?? models.find(({ input }) => input !== undefined)?.input,
-    answer: span?.output ?? last.findLast(({ output }) => output !== undefined)?.output,
-    error: whole.error,
-    startMs: whole.startMs,
-    endMs: whole.endMs,
+    answer: span?.output ?? lastRequests.findLast(({ output }) => output !== undefined)?.output,
+    error: extent.error,
+    startMs: extent.startMs,
+    endMs: extent.endMs,
   };
 }
 
-function measure(spans: readonly AgentSpan[]): { startMs: number; endMs: number } {
+function timeRange(spans: readonly AgentSpan[]): { startMs: number; endMs: number } {
   return {
     startMs: spans[0]?.startMs ?? 0,
     endMs: spans.reduce((latest, { endMs }) => Math.max(latest, endMs), 0),

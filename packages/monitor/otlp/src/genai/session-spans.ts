@@ -15,18 +15,18 @@ import { BoundedMap, defined, own, ownString } from '@aepkit/utils';
 
 import { OWN_SCOPE, parseTraceparent, type Span, type SpanLink } from '../span.js';
 import {
-  describeCall,
-  describeSubagent,
-  describeTurn,
-  describeUsage,
-  describeWait,
+  callSpan,
+  subagentSpan,
+  turnSpan,
+  usageSpan,
+  waitSpan,
   readText,
   type SpanParts,
   toAttributes,
 } from './span-parts.js';
 
 /** Outcomes that give a span an error status. */
-const ERRORS = new Set<string | undefined>(['failed', 'limited', 'crashed']);
+const ERROR_OUTCOMES = new Set<string | undefined>(['failed', 'limited', 'crashed']);
 
 /** An activity changes only its latest rows, so older ones can be forgotten. */
 const MAX_ROWS = 300;
@@ -35,11 +35,11 @@ const MAX_SUBAGENTS = 100;
 const MAX_TURNS = 10_000;
 
 /** A span's position in its trace. */
-type Place = Pick<Span, 'traceId' | 'spanId' | 'parentSpanId' | 'links'>;
+type SpanIds = Pick<Span, 'traceId' | 'spanId' | 'parentSpanId' | 'links'>;
 
 /** The span for a turn, call or wait. */
 interface RowSpan {
-  readonly place: Place;
+  readonly ids: SpanIds;
   /** The prompt or the arguments, until the span has ended. */
   input: string | undefined;
   state: 'open' | 'ended' | 'failed';
@@ -48,7 +48,7 @@ interface RowSpan {
 }
 
 interface Subagent {
-  readonly place: Place;
+  readonly ids: SpanIds;
   readonly type: string;
   readonly startMs: number;
   hasEnded: boolean;
@@ -99,8 +99,8 @@ export class SessionSpans {
    * @throws RangeError if {@link isNext} is false for the Event
    */
   add(event: AepEvent): Span[] {
-    const forgotten = this.#endedTurns.get(findForgottenRun(this.#activity, event) ?? '');
-    if (forgotten !== undefined) recallTurn(this.#activity, forgotten);
+    const evictedTurn = this.#endedTurns.get(findForgottenRun(this.#activity, event) ?? '');
+    if (evictedTurn !== undefined) recallTurn(this.#activity, evictedTurn);
     const changes = addEvent(this.#activity, event);
     const step: Step = { event, time: timeMs(event.time), spans: [] };
     if (event.type === 'delegation.subagent.started') this.#startSubagent(step);
@@ -114,13 +114,13 @@ export class SessionSpans {
   #addChange(step: Step, { kind, row }: Change): void {
     switch (kind) {
       case 'turn':
-        this.#changeTurn(step, row);
+        this.#updateTurn(step, row);
         break;
       case 'call':
-        this.#changeCall(step, row);
+        this.#updateCall(step, row);
         break;
       case 'request':
-        this.#changeWait(step, row);
+        this.#updateWait(step, row);
         break;
       case 'correction':
         if (row.outcome !== 'failed') break;
@@ -128,44 +128,44 @@ export class SessionSpans {
         break;
       case 'usage': {
         // One Event can report several models.
-        const place = this.#placeChild(step, row.turn, `usage ${step.spans.length}`);
-        this.#addSpan(step, place, describeUsage(row));
+        const ids = this.#childIds(step, row.turn, `usage ${step.spans.length}`);
+        this.#addSpan(step, ids, usageSpan(row));
         break;
       }
       default:
     }
   }
 
-  #changeTurn(step: Step, turn: Turn): void {
+  #updateTurn(step: Step, turn: Turn): void {
     const { data, traceparent } = step.event;
-    const before = this.#endedTurns.get(turn.run ?? '');
+    const previousTurn = this.#endedTurns.get(turn.run ?? '');
     if (turn.run !== null && turn.outcome !== 'working') {
       this.#endedTurns.set(turn.run, { ...turn, prompt: null, answer: null, error: null });
     }
     // Only the totals changed, and the span has already been emitted.
-    if (before?.number === turn.number && before.outcome === turn.outcome) return;
-    const span = this.#findRow(`turn ${turn.number}`, () => ({
-      place: { ...this.#findRoot(turn.run ?? turn.number), links: toLinks(traceparent) },
+    if (previousTurn?.number === turn.number && previousTurn.outcome === turn.outcome) return;
+    const span = this.#getOrCreateRow(`turn ${turn.number}`, () => ({
+      ids: { ...this.#rootIds(turn.run ?? turn.number), links: toLinks(traceparent) },
       input: readText(data, 'prompt'),
     }));
     if (turn.outcome === 'working') return;
 
     for (const subagent of this.#subagents.values()) {
-      const isOfTurn = subagent.place.traceId === span.place.traceId;
-      if (isOfTurn && span.state === 'open') this.#endSubagent(step, subagent, 'unfinished');
+      const isInTurn = subagent.ids.traceId === span.ids.traceId;
+      if (isInTurn && span.state === 'open') this.#endSubagent(step, subagent, 'unfinished');
     }
     const texts = { input: span.input, output: readText(data, 'summary') };
-    this.#endRow(step, span, describeTurn(turn, this.#activity.agent, texts));
+    this.#endRow(step, span, turnSpan(turn, this.#activity.agent, texts));
   }
 
-  #changeCall(step: Step, call: Call): void {
+  #updateCall(step: Step, call: Call): void {
     const { data } = step.event;
-    const span = this.#findRow(`call ${call.number}`, () => {
-      const place = this.#placeChild(step, call.turn, 'call');
-      const subagent = this.#subagents.touch(call.subagent ?? '')?.place;
-      const isBelowSubagent = subagent?.traceId === place.traceId;
+    const span = this.#getOrCreateRow(`call ${call.number}`, () => {
+      const ids = this.#childIds(step, call.turn, 'call');
+      const subagent = this.#subagents.touch(call.subagent ?? '')?.ids;
+      const isBelowSubagent = subagent?.traceId === ids.traceId;
       return {
-        place: isBelowSubagent ? { ...place, parentSpanId: subagent.spanId } : place,
+        ids: isBelowSubagent ? { ...ids, parentSpanId: subagent.spanId } : ids,
         input: readText(data, 'args', 'args_redacted'),
         turnEndedAt: this.#findTurnEnd(call),
       };
@@ -175,13 +175,13 @@ export class SessionSpans {
 
     // Had the Events come in order, the end of the turn would have ended this span.
     if (span.state === 'open' && step.time > (span.turnEndedAt ?? Infinity)) {
-      const cut = { ...call, outcome: 'unfinished', endedAt: null, error: null } as const;
+      const unfinishedCall = { ...call, outcome: 'unfinished', endedAt: null, error: null } as const;
       const texts = { input: span.input, output: undefined };
-      this.#endRow(step, span, describeCall(cut, span.turnEndedAt ?? step.time, texts));
+      this.#endRow(step, span, callSpan(unfinishedCall, span.turnEndedAt ?? step.time, texts));
     }
-    const isItsEnd = call.endEvent === step.event.id;
-    const output = isItsEnd ? readText(data, 'result', 'result_redacted') : undefined;
-    this.#endRow(step, span, describeCall(call, step.time, { input: span.input, output }));
+    const isEndEvent = call.endEvent === step.event.id;
+    const output = isEndEvent ? readText(data, 'result', 'result_redacted') : undefined;
+    this.#endRow(step, span, callSpan(call, step.time, { input: span.input, output }));
   }
 
   #findTurnEnd({ turn, startedAt }: Call): number | undefined {
@@ -189,21 +189,21 @@ export class SessionSpans {
     return startedAt <= endedAt ? endedAt : undefined;
   }
 
-  #changeWait(step: Step, request: Request): void {
-    const span = this.#findRow(`wait ${request.number}`, () => ({
-      place: this.#placeChild(step, request.turn, 'wait'),
+  #updateWait(step: Step, request: Request): void {
+    const span = this.#getOrCreateRow(`wait ${request.number}`, () => ({
+      ids: this.#childIds(step, request.turn, 'wait'),
       input: undefined,
     }));
     // An answer that's been sent but not confirmed has no outcome yet.
     const isOpen = request.outcome === 'open' || request.outcome === 'sent';
-    if (!isOpen) this.#endRow(step, span, describeWait(request));
+    if (!isOpen) this.#endRow(step, span, waitSpan(request));
   }
 
   #startSubagent(step: Step): void {
     const { subject, data } = step.event;
     if (subject === undefined) return;
     this.#subagents.set(subject, {
-      place: this.#placeChild(step, this.#activity.recentTurns.at(-1)?.number ?? null, 'subagent'),
+      ids: this.#childIds(step, this.#activity.recentTurns.at(-1)?.number ?? null, 'subagent'),
       type: readText(data, 'agent_type') ?? 'subagent',
       startMs: step.time,
       hasEnded: false,
@@ -213,35 +213,35 @@ export class SessionSpans {
   #endSubagent(step: Step, subagent: Subagent | undefined, outcome: string): void {
     if (subagent === undefined || subagent.hasEnded) return;
     subagent.hasEnded = true;
-    const { type, startMs, place } = subagent;
-    this.#addSpan(step, place, describeSubagent(type, { startMs, endMs: step.time, outcome }));
+    const { type, startMs, ids } = subagent;
+    this.#addSpan(step, ids, subagentSpan(type, { startMs, endMs: step.time, outcome }));
   }
 
-  #findRow(key: string, start: () => Omit<RowSpan, 'state'>): RowSpan {
+  #getOrCreateRow(key: string, start: () => Omit<RowSpan, 'state'>): RowSpan {
     const span = this.#rows.get(key) ?? { ...start(), state: 'open' };
     this.#rows.set(key, span);
     return span;
   }
 
   #endRow(step: Step, span: RowSpan, parts: SpanParts): void {
-    const hasFailed = ERRORS.has(parts.outcome);
+    const hasFailed = ERROR_OUTCOMES.has(parts.outcome);
     if (span.state !== 'open') {
       if (hasFailed) this.#addFailure(step, span, parts.error);
       return;
     }
     span.state = hasFailed ? 'failed' : 'ended';
     span.input = undefined;
-    this.#addSpan(step, span.place, parts);
+    this.#addSpan(step, span.ids, parts);
   }
 
   /** Exported spans are immutable, so a late failure is added as a child. */
   #addFailure(step: Step, span: RowSpan | undefined, error: SpanParts['error']): void {
     if (span?.state !== 'ended') return;
     span.state = 'failed';
-    const { traceId, spanId: parentSpanId } = span.place;
-    const place = { traceId, spanId: this.#toSpanId('failure', parentSpanId), parentSpanId };
+    const { traceId, spanId: parentSpanId } = span.ids;
+    const ids = { traceId, spanId: this.#toSpanId('failure', parentSpanId), parentSpanId };
     const times = { startMs: step.time, endMs: step.time };
-    this.#addSpan(step, place, {
+    this.#addSpan(step, ids, {
       name: 'failure',
       ...times,
       attributes: {},
@@ -250,13 +250,13 @@ export class SessionSpans {
     });
   }
 
-  #addSpan({ event, spans }: Step, place: Place, parts: SpanParts): void {
+  #addSpan({ event, spans }: Step, ids: SpanIds, parts: SpanParts): void {
     const { name, startMs, endMs, attributes, outcome } = parts;
     const { agent, session } = this.#activity;
-    const hasFailed = ERRORS.has(outcome);
+    const hasFailed = ERROR_OUTCOMES.has(outcome);
     const errorType = ownString(own(event.data, 'error'), 'type') ?? '_OTHER';
     spans.push({
-      ...place,
+      ...ids,
       name,
       startMs,
       endMs: Math.max(startMs, endMs),
@@ -274,20 +274,20 @@ export class SessionSpans {
   }
 
   /** Positions a span that this Event starts. Outside a turn, it gets its own trace. */
-  #placeChild({ event }: Step, turn: number | null, kind: string): Place {
+  #childIds({ event }: Step, turn: number | null, kind: string): SpanIds {
     const spanId = this.#toSpanId(kind, event.id);
     const links = toLinks(event.traceparent);
     // A late Event names its run, even if the activity has forgotten that turn.
-    const recent = this.#activity.recentTurns.find(({ number }) => number === turn);
-    const turnName = event.run ?? recent?.run ?? turn;
+    const recentTurn = this.#activity.recentTurns.find(({ number }) => number === turn);
+    const turnName = event.run ?? recentTurn?.run ?? turn;
     if (turnName === null) return { traceId: this.#toId('trace', spanId), spanId, links };
 
-    const root = this.#findRoot(turnName);
+    const root = this.#rootIds(turnName);
     return { traceId: root.traceId, spanId, parentSpanId: root.spanId, links };
   }
 
   /** @param turn the run id, or else the turn number */
-  #findRoot(turn: string | number): SpanLink {
+  #rootIds(turn: string | number): SpanLink {
     const name = JSON.stringify(turn);
     if (this.#root?.name !== name) {
       const link = { traceId: this.#toId('trace', name), spanId: this.#toSpanId('turn', name) };

@@ -25,13 +25,13 @@ export interface Texts {
 
 /** Returns the first of these payload fields that's present, as text. */
 export function readText(data: JsonValue | undefined, ...names: string[]): string | undefined {
-  const value = names.map((name) => own(data, name) ?? null).find((found) => found !== null);
+  const value = names.map((name) => own(data, name) ?? null).find((candidate) => candidate !== null);
   if (value === undefined) return undefined;
   return cutText(typeof value === 'string' ? value : JSON.stringify(value), MAX_TEXT_CHARS);
 }
 
 /** Describes a turn that has ended. */
-export function describeTurn(turn: Turn, agent: string, { input, output }: Texts): SpanParts {
+export function turnSpan(turn: Turn, agent: string, { input, output }: Texts): SpanParts {
   return {
     name: `invoke_agent ${agent}`,
     startMs: turn.startedAt,
@@ -48,7 +48,7 @@ export function describeTurn(turn: Turn, agent: string, { input, output }: Texts
 }
 
 /** A call with no reported end lasts until `nowMs`. */
-export function describeCall(call: Call, nowMs: number, { input, output }: Texts): SpanParts {
+export function callSpan(call: Call, nowMs: number, { input, output }: Texts): SpanParts {
   return {
     name: `execute_tool ${call.tool}`,
     startMs: call.startedAt,
@@ -65,7 +65,7 @@ export function describeCall(call: Call, nowMs: number, { input, output }: Texts
   };
 }
 
-export function describeSubagent(
+export function subagentSpan(
   type: string,
   rest: Pick<SpanParts, 'startMs' | 'endMs' | 'outcome'>,
 ): SpanParts {
@@ -74,13 +74,13 @@ export function describeSubagent(
 }
 
 /** The conventions have no operation for waiting on the user. */
-export function describeWait({ kind, askedAt, settledAt, outcome }: Request): SpanParts {
+export function waitSpan({ kind, askedAt, settledAt, outcome }: Request): SpanParts {
   const endMs = settledAt ?? askedAt;
   return { name: `wait ${kind}`, startMs: askedAt, endMs, attributes: {}, outcome };
 }
 
 /** The span has no duration, since agents don't report when a model request began. */
-export function describeUsage(usage: Usage): SpanParts {
+export function usageSpan(usage: Usage): SpanParts {
   const { model, time, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens } = usage;
   return {
     name: model === null ? 'chat' : `chat ${model}`,

@@ -49,7 +49,7 @@ interface SenderTraces<Caller> {
 export class TraceBuffer<Caller> {
   readonly #senders = new Map<string, SenderTraces<Caller>>();
   readonly #identify: (caller: Caller) => string;
-  #spans = 0;
+  #spanCount = 0;
   #chars = 0;
 
   /** @param identify returns a caller's sender. Different senders' traces are never merged */
@@ -59,7 +59,7 @@ export class TraceBuffer<Caller> {
 
   /** Number of spans in the buffer. */
   get size(): number {
-    return this.#spans;
+    return this.#spanCount;
   }
 
   /** Adds spans, ignoring duplicates. Returns any traces that were evicted to make room. */
@@ -67,7 +67,7 @@ export class TraceBuffer<Caller> {
     for (const span of spans) this.#addSpan(span, caller, now);
 
     const evicted: DueTrace<Caller>[] = [];
-    while (this.#spans > MAX_SPANS || this.#chars > MAX_CHARS) {
+    while (this.#spanCount > MAX_SPANS || this.#chars > MAX_CHARS) {
       const largest = [...this.#senders.values()].reduce((a, b) => (b.load > a.load ? b : a));
       const [oldest] = largest.traces.values();
       if (oldest !== undefined) evicted.push(this.#remove(oldest));
@@ -77,22 +77,22 @@ export class TraceBuffer<Caller> {
 
   /** Returns the traces that are due. Pass `Infinity` to drain the buffer. */
   takeDue(now: number): DueTrace<Caller>[] {
-    const due: DueTrace<Caller>[] = [];
+    const dueTraces: DueTrace<Caller>[] = [];
     for (const { traces } of this.#senders.values()) {
       for (const trace of traces.values()) {
         if (now >= trace.lastAt + IDLE_MS) {
-          due.push(this.#remove(trace));
+          dueTraces.push(this.#remove(trace));
         } else if (now >= trace.dueAt) {
           trace.dueAt = Infinity;
-          due.push({ caller: trace.caller, spans: [...trace.spans.values()], isComplete: false });
+          dueTraces.push({ caller: trace.caller, spans: [...trace.spans.values()], isComplete: false });
         }
       }
     }
-    return due;
+    return dueTraces;
   }
 
   #addSpan(span: AgentSpan, caller: Caller, now: number): void {
-    const trace = this.#findTrace(span, caller);
+    const trace = this.#getOrCreateTrace(span, caller);
     if (trace.spans.has(span.spanId)) return;
     const chars = JSON.stringify(span).length;
     trace.spans.set(span.spanId, span);
@@ -105,29 +105,29 @@ export class TraceBuffer<Caller> {
 
     trace.owner.traces.delete(trace.key);
     trace.owner.traces.set(trace.key, trace);
-    this.#count(trace.owner, 1, chars);
+    this.#adjustLoad(trace.owner, 1, chars);
   }
 
   /** Traces are split by service, so that no turn is counted in two sessions. */
-  #findTrace({ agent, traceId }: AgentSpan, caller: Caller): Trace<Caller> {
+  #getOrCreateTrace({ agent, traceId }: AgentSpan, caller: Caller): Trace<Caller> {
     const name = this.#identify(caller);
     const traces = new Map<string, Trace<Caller>>();
     const owner = this.#senders.get(name) ?? { name, traces, load: 0 };
     this.#senders.set(name, owner);
     const key = `${agent} ${traceId}`;
-    const empty = { chars: 0, hasRoot: false, lastAt: 0, dueAt: Infinity };
-    return owner.traces.get(key) ?? { key, owner, caller, spans: new Map(), ...empty };
+    const initialState = { chars: 0, hasRoot: false, lastAt: 0, dueAt: Infinity };
+    return owner.traces.get(key) ?? { key, owner, caller, spans: new Map(), ...initialState };
   }
 
   #remove({ key, owner, caller, spans, chars }: Trace<Caller>): DueTrace<Caller> {
     owner.traces.delete(key);
     if (owner.traces.size === 0) this.#senders.delete(owner.name);
-    this.#count(owner, -spans.size, -chars);
+    this.#adjustLoad(owner, -spans.size, -chars);
     return { caller, spans: [...spans.values()], isComplete: true };
   }
 
-  #count(owner: SenderTraces<Caller>, spans: number, chars: number): void {
-    this.#spans += spans;
+  #adjustLoad(owner: SenderTraces<Caller>, spans: number, chars: number): void {
+    this.#spanCount += spans;
     this.#chars += chars;
     owner.load += spans / MAX_SPANS + chars / MAX_CHARS;
   }

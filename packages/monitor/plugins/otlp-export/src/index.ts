@@ -19,10 +19,10 @@ export const otlpExportPlugin = definePlugin({
   },
   async setup(host, values, { api, history, retention }) {
     const exporters: Exporter[] = [];
-    for (const each of await loadExports(values)) {
+    for (const exportSettings of await loadExports(values)) {
       // Loaded lazily, because few collectors export and protobufjs is slow to load.
       const { Exporter } = await import('./exporter.js');
-      const exporter = new Exporter({ settings: each, history, log: host.log });
+      const exporter = new Exporter({ settings: exportSettings, history, log: host.log });
       retention?.keepAfter(() => exporter.readOffset());
       exporters.push(exporter);
     }
@@ -48,7 +48,7 @@ export const otlpExportPlugin = definePlugin({
     if (collector === undefined) return;
     const api = createClient({ ...collector, fetch: nodeFetch });
     const response = await api.call('GET /api/otlp-export').catch(ignoreNotFound);
-    for (const state of response?.signals ?? []) yield* examine(state);
+    for (const state of response?.signals ?? []) yield* diagnose(state);
   },
 });
 
@@ -72,10 +72,10 @@ function addMetrics(host: Host, readStates: () => readonly OtlpExportState[]): v
   add('failing', '1 if the last attempt has failed.', ({ error }) => Number(error !== null));
 }
 
-function* examine(state: OtlpExportState): Generator<Finding> {
+function* diagnose(state: OtlpExportState): Generator<Finding> {
   const { signal, url, waiting, sent, rejected, error } = state;
   const item = signal === 'traces' ? 'span' : 'log record';
-  const left = `${formatCount(waiting, 'Event')} to export`;
+  const backlog = `${formatCount(waiting, 'Event')} to export`;
   if (rejected > 0) {
     yield {
       level: 'warning',
@@ -86,13 +86,13 @@ function* examine(state: OtlpExportState): Generator<Finding> {
   if (error !== null) {
     yield {
       level: 'problem',
-      text: `cannot export to ${url}: ${error} (${left})`,
+      text: `cannot export to ${url}: ${error} (${backlog})`,
       remedy:
         'Make sure the receiver is running, and check otlp-export and otlp-headers-file. Events are queued in the meantime.',
     };
   } else if (sent === 0) {
-    yield { level: 'ok', text: `nothing was exported to ${url} since startup, ${left}` };
+    yield { level: 'ok', text: `nothing was exported to ${url} since startup, ${backlog}` };
   } else {
-    yield { level: 'ok', text: `${url} has accepted ${formatCount(sent, item)}, ${left}` };
+    yield { level: 'ok', text: `${url} has accepted ${formatCount(sent, item)}, ${backlog}` };
   }
 }

@@ -78,34 +78,34 @@ export class OtlpClient {
     encode: (items: readonly T[], encoding: Encoding) => Uint8Array,
   ): Promise<void> {
     const parts = items.length === 0 ? [] : [items];
-    const dropped: ExportResult[] = [];
+    const rejections: ExportResult[] = [];
     let hasAccepted = false;
     for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
       const result = await this.#post(encode(part, 'protobuf'));
       const { status } = result;
       if (status < 300) {
         hasAccepted = true;
-        this.#count(part.length, result);
+        this.#recordResult(part.length, result);
       } else if (status !== 400 && status !== 413) {
         throw new ReceiverError(result);
       } else if (part.length > 1) {
         const middle = Math.floor(part.length / 2);
         parts.push(part.slice(middle), part.slice(0, middle));
       } else {
-        dropped.push(result);
-        const isSuspect = parts.length === 0 || dropped.length >= MAX_REJECTED_IN_A_ROW;
-        if (status !== 400 || !isSuspect || hasAccepted) continue;
+        rejections.push(result);
+        const shouldProbe = parts.length === 0 || rejections.length >= MAX_REJECTED_IN_A_ROW;
+        if (status !== 400 || !shouldProbe || hasAccepted) continue;
         // An empty request distinguishes bad items, which must not block the export forever, from a
         // receiver that rejects everything, for example over a missing header.
         hasAccepted = (await this.#post(encode([], 'protobuf'))).status < 300;
         if (!hasAccepted) throw new ReceiverError(result);
       }
     }
-    for (const result of dropped) this.#count(1, { ...result, rejected: 1 });
+    for (const result of rejections) this.#recordResult(1, { ...result, rejected: 1 });
   }
 
   /** OTLP forbids resending the items rejected in a partial success. */
-  #count(items: number, result: ExportResult): void {
+  #recordResult(items: number, result: ExportResult): void {
     const rejected = Math.min(items, result.rejected);
     this.sent += items - rejected;
     this.rejected += rejected;
@@ -129,7 +129,7 @@ export class OtlpClient {
         signal,
       });
       const { status } = response;
-      const bytes = await readStart(response);
+      const bytes = await readBodyPrefix(response);
       if (response.ok && !isAcknowledgement(response, bytes)) {
         throw new Error(
           `it answered ${status}, but not in OTLP. Check the URL, and that no proxy asks for a login`,
@@ -139,24 +139,24 @@ export class OtlpClient {
       const encoding = findEncoding(response.headers.get('content-type')) ?? 'protobuf';
       const { rejected, message } = decodeResponse(bytes, encoding, status);
       const retryAfterMs = parseRetryAfter(response.headers.get('retry-after')) ?? 0;
-      return { status, rejected, message: this.#hideSecrets(message), retryAfterMs };
+      return { status, rejected, message: this.#redactHeaders(message), retryAfterMs };
     });
   }
 
   /** The reason is logged, and a receiver may quote the request. */
-  #hideSecrets(reason: string): string {
+  #redactHeaders(reason: string): string {
     // The last word of `Bearer abc` is the secret.
     const secrets = Object.values(this.#settings.headers).map((value) => value.split(' ').at(-1));
-    const hidden = secrets.reduce<string>(
+    const redactedReason = secrets.reduce<string>(
       (text, secret = '') => text.replaceAll(secret, '[header]'),
       reason,
     );
-    return hidden.slice(0, MAX_REASON_CHARS);
+    return redactedReason.slice(0, MAX_REASON_CHARS);
   }
 }
 
 /** Reads the start of a body and cancels the rest. */
-async function readStart(response: Response): Promise<Uint8Array> {
+async function readBodyPrefix(response: Response): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {

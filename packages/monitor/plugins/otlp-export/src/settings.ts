@@ -59,15 +59,15 @@ export interface ExportSettings {
 export async function loadExports(
   values: PluginValues<typeof settings>,
 ): Promise<readonly ExportSettings[]> {
-  const { 'otlp-export': given, 'otlp-capture': capture, 'otlp-filter': filterText } = values;
-  if (given === undefined) return [];
+  const { 'otlp-export': rawUrl, 'otlp-capture': capture, 'otlp-filter': filterText } = values;
+  if (rawUrl === undefined) return [];
   return await wrapErrors('config-unreadable', 'cannot use otlp-export', async () => {
     if (values.store !== undefined) {
       throw new Error(
         'collectors that share a database cannot export. Remove otlp-export or store',
       );
     }
-    const base = parseBase(given);
+    const base = parseBaseUrl(rawUrl);
     const signals = parseSignals(values['otlp-signals']);
     if (filterText !== undefined && !signals.includes('logs')) {
       throw new Error('otlp-filter is only for logs. Add logs to otlp-signals');
@@ -84,8 +84,8 @@ export async function loadExports(
   });
 }
 
-function parseBase(given: string): string {
-  const { protocol, hostname, origin, pathname, search } = endpointUrl(given);
+function parseBaseUrl(rawUrl: string): string {
+  const { protocol, hostname, origin, pathname, search } = endpointUrl(rawUrl);
   // AEP-0003 §8.1 requires TLS between machines.
   if (protocol === 'http:' && !isLoopbackHost(hostname)) {
     throw new Error(`${hostname} is another machine. Use https`);

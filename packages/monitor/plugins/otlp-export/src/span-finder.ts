@@ -9,7 +9,7 @@ import { Slices } from '@aepkit/utils/slices';
 
 /** Evicted sessions are rebuilt from the history. */
 const MAX_SESSIONS = 1000;
-const MAX_WAITING_CHARS = 16 * 1024 ** 2;
+const MAX_BUFFERED_CHARS = 16 * 1024 ** 2;
 
 /** The Events of one session in a batch. */
 interface SessionBatch {
@@ -23,7 +23,7 @@ interface SessionBatch {
 export class SpanFinder {
   readonly #history: Pick<History, 'events'>;
   readonly #ceiling: Capture;
-  readonly #sessions = new BoundedMap<SessionSpans>(MAX_SESSIONS, { maxSize: MAX_WAITING_CHARS });
+  readonly #sessions = new BoundedMap<SessionSpans>(MAX_SESSIONS, { maxSize: MAX_BUFFERED_CHARS });
   readonly #slices = new Slices();
 
   constructor(history: Pick<History, 'events'>, ceiling: Capture) {
@@ -37,21 +37,21 @@ export class SpanFinder {
    * @param through the offset at the end of the batch
    */
   async find(batch: readonly Outgoing[], through: number): Promise<Span[]> {
-    const found: Span[][] = [];
+    const spansBySession: Span[][] = [];
     for (const [key, group] of groupBySession(batch)) {
-      const known = this.#sessions.get(key);
+      const cachedState = this.#sessions.get(key);
       // If this fails partway, the half-updated state must not be reused by a retry.
       this.#sessions.delete(key);
       const { state, spans } =
-        (await this.#continue(known, group)) ?? (await this.#rebuild(group, through));
+        (await this.#applyBatch(cachedState, group)) ?? (await this.#rebuild(group, through));
       this.#sessions.set(key, state, state.waitingChars);
-      found.push(spans);
+      spansBySession.push(spans);
     }
-    return found.flat();
+    return spansBySession.flat();
   }
 
   /** Returns undefined if an Event is out of order or repeated. */
-  async #continue(state: SessionSpans | undefined, { events }: SessionBatch) {
+  async #applyBatch(state: SessionSpans | undefined, { events }: SessionBatch) {
     if (state === undefined) return undefined;
     const spans: Span[] = [];
     for (const event of events) {
@@ -71,8 +71,8 @@ export class SpanFinder {
     for await (const stored of this.#history.events({ source, session })) {
       await this.#slices.next();
       if (stored.offset > through || !state.isNext(stored.event)) continue;
-      const ended = state.add(gate(stored, this.#ceiling).event);
-      if (offsets.has(stored.offset)) spans.push(...ended);
+      const endedSpans = state.add(gate(stored, this.#ceiling).event);
+      if (offsets.has(stored.offset)) spans.push(...endedSpans);
     }
     return { state, spans };
   }

@@ -13,7 +13,7 @@ import { errorCode } from '@aepkit/utils/files';
 
 const POLL_INTERVAL_MS = 250;
 /** How long to ask senders to back off after a storage failure. */
-const PAUSE_MS = 5000;
+const BACKOFF_MS = 5000;
 const WARN_EVERY_MS = 60_000;
 const MAX_REPORTED_TURNS = 1000;
 
@@ -27,16 +27,16 @@ export class OpenTraces {
   readonly #buffer = new TraceBuffer<Principal>(senderOf);
   readonly #steps: TraceSteps;
   readonly #host: Pick<Host, 'log' | 'ignored'>;
-  readonly #reported = new BoundedMap<true>(MAX_REPORTED_TURNS);
+  readonly #reportedTurns = new BoundedMap<true>(MAX_REPORTED_TURNS);
   readonly #closing = new AbortController();
-  readonly #watching: Promise<void>;
+  readonly #pollLoop: Promise<void>;
   #failedAt = -Infinity;
   #warnedAt = -Infinity;
 
   constructor(steps: TraceSteps, host: Pick<Host, 'log' | 'ignored'>) {
     this.#steps = steps;
     this.#host = host;
-    this.#watching = this.#watch();
+    this.#pollLoop = this.#poll();
   }
 
   /**
@@ -45,9 +45,9 @@ export class OpenTraces {
    * @throws {@link RouteError} 503 if spans can't be stored right now
    */
   async add(spans: readonly AgentSpan[], caller: Principal): Promise<void> {
-    if (this.#closing.signal.aborted || performance.now() - this.#failedAt < PAUSE_MS) {
+    if (this.#closing.signal.aborted || performance.now() - this.#failedAt < BACKOFF_MS) {
       const message = 'the collector cannot store spans now. Send them again later';
-      throw new RouteError(503, 'unavailable', message, { 'retry-after': String(PAUSE_MS / 1000) });
+      throw new RouteError(503, 'unavailable', message, { 'retry-after': String(BACKOFF_MS / 1000) });
     }
     await this.#storeAll(this.#buffer.add(spans, caller, Date.now()));
   }
@@ -55,11 +55,11 @@ export class OpenTraces {
   /** Stores every buffered trace, complete or not. */
   async close(): Promise<void> {
     this.#closing.abort();
-    await this.#watching;
+    await this.#pollLoop;
     await this.#storeAll(this.#buffer.takeDue(Infinity));
   }
 
-  async #watch(): Promise<void> {
+  async #poll(): Promise<void> {
     while (await delay(systemTimers, POLL_INTERVAL_MS, this.#closing.signal)) {
       await this.#storeAll(this.#buffer.takeDue(Date.now()));
     }
@@ -85,36 +85,36 @@ export class OpenTraces {
       if (errors.length === 0) return;
       this.#warn(turn, errors[0]);
       // A rejected step will be rejected again, so report it without waiting for the trace to end.
-      this.#report(turn, caller, describeLoss(errors[0]));
+      this.#report(turn, caller, explainLoss(errors[0]));
       if (isComplete) this.lostSteps += errors.length;
     } catch (error) {
       this.#failedAt = performance.now();
       this.#warn(turn, error);
       if (!isComplete) return;
-      this.#report(turn, caller, describeLoss(error));
+      this.#report(turn, caller, explainLoss(error));
       this.lostSteps += turn.steps.length;
     }
   }
 
   /** Filters out the steps whose tokens were already counted through other spans. */
   async #skipCounted({ agent, steps, countedBy }: TraceTurn, caller: Principal) {
-    const counted = new Set<string>();
+    const countedSteps = new Set<string>();
     const isStored = new Map<string, boolean>();
-    for (const [step, others] of countedBy) {
-      for (const id of others) {
+    for (const [step, coveringSteps] of countedBy) {
+      for (const id of coveringSteps) {
         isStored.set(id, isStored.get(id) ?? (await this.#steps.has(agent, id, caller)));
-        if (isStored.get(id) === true) counted.add(step);
+        if (isStored.get(id) === true) countedSteps.add(step);
       }
     }
-    return steps.filter(({ id }) => !counted.has(id));
+    return steps.filter(({ id }) => !countedSteps.has(id));
   }
 
   /** Spans that are resent after their trace has left the buffer would look like a new turn. */
   async #isRepeated({ agent, steps, looseSteps }: TraceTurn, caller: Principal): Promise<boolean> {
     if (looseSteps === undefined) return false;
-    const loose = new Set(looseSteps);
+    const looseStepIds = new Set(looseSteps);
     for (const { id } of steps) {
-      if (loose.has(id) && !(await this.#steps.has(agent, id, caller))) return false;
+      if (looseStepIds.has(id) && !(await this.#steps.has(agent, id, caller))) return false;
     }
     return true;
   }
@@ -122,8 +122,8 @@ export class OpenTraces {
   /** A trace is read several times, but each turn is only reported once. */
   #report({ agent, steps }: TraceTurn, caller: Principal, explanation: Explanation): void {
     const key = `${agent} ${steps.at(-1)?.id}`;
-    if (this.#reported.has(key)) return;
-    this.#reported.set(key, true);
+    if (this.#reportedTurns.has(key)) return;
+    this.#reportedTurns.set(key, true);
     this.#host.ignored.add({
       sender: senderOf(caller),
       origin: agent,
@@ -139,7 +139,7 @@ export class OpenTraces {
   }
 }
 
-function describeLoss(error: unknown): Explanation {
+function explainLoss(error: unknown): Explanation {
   return {
     reason: `not stored completely: ${errorCode(error) ?? 'internal-error'}`,
     remedy: "The collector's log has the details.",

@@ -22,7 +22,7 @@ import { Slices } from '@aepkit/utils/slices';
 import { OpenTraces, type Explanation } from './open-traces.js';
 
 type Context = Parameters<RouteHandler>[0];
-type UseBody = (bytes: Uint8Array, encoding: Encoding) => Promise<Rejection | undefined>;
+type BodyHandler = (bytes: Uint8Array, encoding: Encoding) => Promise<Rejection | undefined>;
 
 const UNKNOWN_SPAN: Explanation = {
   reason: 'ignored: not recognized as a turn, a call or a model request',
@@ -77,7 +77,7 @@ export class Receiver {
     });
   }
 
-  async #respond(c: Context, caller: Principal, use: UseBody): Promise<Response> {
+  async #respond(c: Context, caller: Principal, handleBody: BodyHandler): Promise<Response> {
     // Browsers can't send either content type cross-origin without a preflight.
     const encoding = findEncoding(c.req.header('content-type'));
     if (encoding === undefined) {
@@ -85,16 +85,16 @@ export class Receiver {
       throw new RouteError(415, 'unsupported-media-type', message, { connection: 'close' });
     }
 
-    const type = { 'content-type': CONTENT_TYPES[encoding] };
+    const contentType = { 'content-type': CONTENT_TYPES[encoding] };
     try {
-      const rejection = await this.#bodies.take(c, caller, (bytes) => use(bytes, encoding));
-      return new Response(encodeResponse(encoding, rejection), { headers: type });
+      const rejection = await this.#bodies.take(c, caller, (bytes) => handleBody(bytes, encoding));
+      return new Response(encodeResponse(encoding, rejection), { headers: contentType });
     } catch (error) {
       const { status, message, headers } = toRouteError(error);
       return new Response(encodeFailure(encoding, message), {
         status,
         // The rest of the body may be unread.
-        headers: { ...headers, ...type, connection: 'close' },
+        headers: { ...headers, ...contentType, connection: 'close' },
       });
     }
   }
@@ -104,40 +104,40 @@ export class Receiver {
     encoding: Encoding,
     caller: Principal,
   ): Promise<Rejection | undefined> {
-    const { spans, rejected: invalid } = decodeTraces(bytes, encoding);
-    const allowed: AgentSpan[] = [];
-    const skipped: (Explanation & { origin: string; name: string })[] = [];
+    const { spans, rejected: invalidCount } = decodeTraces(bytes, encoding);
+    const acceptedSpans: AgentSpan[] = [];
+    const skippedSpans: (Explanation & { origin: string; name: string })[] = [];
     const slices = new Slices();
     for (const span of spans) {
       await slices.next();
-      const read = readSpan(span);
-      const why = findReason(span, read, caller);
-      if (why !== undefined) skipped.push({ ...why, origin: read.agent, name: span.name });
+      const agentSpan = readSpan(span);
+      const explanation = findSkipReason(span, agentSpan, caller);
+      if (explanation !== undefined) skippedSpans.push({ ...explanation, origin: agentSpan.agent, name: span.name });
       // An unrecognized span can still link others.
-      if (why === undefined || why === UNKNOWN_SPAN) allowed.push(read);
+      if (explanation === undefined || explanation === UNKNOWN_SPAN) acceptedSpans.push(agentSpan);
     }
-    await this.traces.add(allowed, caller);
+    await this.traces.add(acceptedSpans, caller);
 
     const common = { sender: senderOf(caller), unit: 'span' };
-    this.#ignored.add({ ...common, ...INVALID_SPAN, origin: 'OTLP', count: invalid });
-    for (const { name, ...why } of skipped) {
+    this.#ignored.add({ ...common, ...INVALID_SPAN, origin: 'OTLP', count: invalidCount });
+    for (const { name, ...explanation } of skippedSpans) {
       await slices.next();
-      this.#ignored.add({ ...common, ...why, example: toExample(name) });
+      this.#ignored.add({ ...common, ...explanation, example: toExample(name) });
     }
 
-    const forbidden = skipped.filter(({ reason }) => reason === FORBIDDEN_SPAN.reason).length;
-    this.counts.used += spans.length - skipped.length;
-    this.counts.ignored += skipped.length - forbidden;
-    this.counts.rejected += invalid + forbidden;
-    return describeRejection(invalid, forbidden);
+    const forbiddenCount = skippedSpans.filter(({ reason }) => reason === FORBIDDEN_SPAN.reason).length;
+    this.counts.used += spans.length - skippedSpans.length;
+    this.counts.ignored += skippedSpans.length - forbiddenCount;
+    this.counts.rejected += invalidCount + forbiddenCount;
+    return buildRejection(invalidCount, forbiddenCount);
   }
 }
 
 /** Returns why a span won't produce Events, or undefined if it will. */
-function findReason({ scope }: Span, read: AgentSpan, caller: Principal): Explanation | undefined {
+function findSkipReason({ scope }: Span, agentSpan: AgentSpan, caller: Principal): Explanation | undefined {
   if (scope === OWN_SCOPE) return OWN_SPAN;
-  if (!mayReport(caller, read)) return FORBIDDEN_SPAN;
-  return read.role === undefined ? UNKNOWN_SPAN : undefined;
+  if (!mayReport(caller, agentSpan)) return FORBIDDEN_SPAN;
+  return agentSpan.role === undefined ? UNKNOWN_SPAN : undefined;
 }
 
 /** A span name can contain anything, such as a query. Its first word is usually enough. */
@@ -154,13 +154,13 @@ function mayReport(caller: Principal, { agent, session }: AgentSpan): boolean {
   return mayAccess(caller, { agent, session: session ?? caller.only?.session?.[0] });
 }
 
-function describeRejection(invalid: number, forbidden: number): Rejection | undefined {
+function buildRejection(invalidCount: number, forbiddenCount: number): Rejection | undefined {
   const reasons: string[] = [];
-  if (invalid > 0)
+  if (invalidCount > 0)
     reasons.push('a span needs valid ids, a start time, and an end time at or after it');
-  if (forbidden > 0) reasons.push('the token is for another service.name or session');
+  if (forbiddenCount > 0) reasons.push('the token is for another service.name or session');
   if (reasons.length === 0) return undefined;
-  return { rejected: invalid + forbidden, message: reasons.join('; ') };
+  return { rejected: invalidCount + forbiddenCount, message: reasons.join('; ') };
 }
 
 /** Rethrows errors that aren't the client's fault. */

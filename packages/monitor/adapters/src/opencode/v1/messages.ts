@@ -12,14 +12,14 @@ import type { JsonValue } from '@aepkit/envelope';
 import { endCall, isAborted, readTokens } from '../results.js';
 
 /** Returns the user's mode and model. A prompt sent without them would exit plan mode. */
-export function readChoices(message: unknown): object {
+export function readPromptSettings(message: unknown): object {
   const model = own(message, 'model');
   const variant = own(model, 'variant') ?? own(message, 'variant');
   return { agent: own(message, 'agent'), model, variant };
 }
 
 /** Returns a message's text, excluding the parts that OpenCode added. */
-export function textIn(parts: unknown): string | undefined {
+export function readVisibleText(parts: unknown): string | undefined {
   return messageText(objects(parts).filter(({ synthetic }) => synthetic !== true));
 }
 
@@ -91,7 +91,7 @@ export function isFinishedText(part: unknown): boolean {
 /** Reports a part for which {@link isFinishedText} is true. */
 export function readText(calls: SessionCalls, part: unknown): void {
   const id = ownString(part, 'id') ?? '';
-  if (ownString(part, 'type') === 'text') calls.said(id, textIn([part]));
+  if (ownString(part, 'type') === 'text') calls.said(id, readVisibleText([part]));
   else calls.message({ id, kind: 'reasoning', text: ownString(part, 'text') });
 }
 
@@ -118,7 +118,7 @@ export function endResponse(calls: SessionCalls, info: unknown, turn: TurnState)
   const error = own(info, 'error');
   const isAtLimit = ownString(info, 'finish') === 'length' || isLengthError(error);
   if (isAtLimit && own(info, 'summary') !== true) calls.answered(turn.text, 'length');
-  else if (error !== undefined) noteError(calls, error);
+  else if (error !== undefined) reportError(calls, error);
   else if (ownString(info, 'finish') === 'tool-calls' || isEmpty(info, turn)) calls.unfinished();
   // `summary` marks a compaction summary, which isn't an answer to the user.
   else if (own(info, 'summary') !== true) calls.answered(turn.text);
@@ -132,7 +132,7 @@ function isEmpty(info: unknown, { text }: TurnState): boolean {
 }
 
 /** OpenCode also reports interruptions as errors. */
-export function noteError(calls: SessionCalls, error: JsonValue | undefined): void {
+export function reportError(calls: SessionCalls, error: JsonValue | undefined): void {
   const name = ownString(error, 'name');
   if (name === 'MessageAbortedError') calls.unfinished();
   else if (!isLengthError(error)) calls.failed(ownString(own(error, 'data'), 'message'), name);

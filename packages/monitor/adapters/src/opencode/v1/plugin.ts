@@ -13,19 +13,19 @@ import {
   isCompactCommand,
   isFinishedText,
   isShellNotice,
-  noteError,
-  readChoices,
+  reportError,
+  readPromptSettings,
   readTaskNotice,
   readText,
   reportRetry,
   startShell,
-  textIn,
+  readVisibleText,
   type TurnState,
 } from './messages.js';
 import { Todos } from './todos.js';
 
 /** Redundant event types, which shouldn't be reported as unknown. */
-const IGNORED = /^(?:message\.|session\.(?:created|diff)$|session\.drain)/;
+const IGNORED_EVENTS = /^(?:message\.|session\.(?:created|diff)$|session\.drain)/;
 /** How long a toast stays visible. */
 const NOTICE_MS = 30_000;
 
@@ -52,20 +52,20 @@ export type PluginHooks = Readonly<
  */
 export function startV1(host: PluginHost, input: PluginInput): PluginHooks {
   const project = new Project(host, input);
-  const stopOutput = host.onOutput((output) => project.decide(output));
-  const stopMessages = host.onMessage((message) => project.receive(message));
+  const stopOutput = host.onOutput((output) => project.applyDecision(output));
+  const stopMessages = host.onMessage((message) => project.handleMessage(message));
   const startTool = host.guard((call: unknown, output: unknown) =>
     project.startTool(call, own(output, 'args')),
   );
   return {
     'chat.message': host.guard((_, output) =>
-      project.prompt(own(output, 'message'), own(output, 'parts')),
+      project.handlePrompt(own(output, 'message'), own(output, 'parts')),
     ),
     'tool.execute.before': async (call, output) => {
       await startTool(call, output);
       await waitBeforeCall(host, project.findRoot(ownString(call, 'sessionID')));
     },
-    event: host.guard((given) => project.event(own(given, 'event'))),
+    event: host.guard((payload) => project.handleEvent(own(payload, 'event'))),
     dispose: host.guard(() => {
       stopOutput();
       stopMessages();
@@ -90,13 +90,13 @@ class Project {
   readonly #sessions: Sessions<TurnState>;
   readonly #todos: Todos;
   /** Prompts that the model hasn't read yet, by message id. */
-  readonly #queued = new BoundedMap<QueuedPrompt>(MAX_ITEMS);
+  readonly #queuedPrompts = new BoundedMap<QueuedPrompt>(MAX_ITEMS);
   /** The id of the message that announced a `!` command, by session id. */
   readonly #shellCommands = new BoundedMap<string>(MAX_ITEMS);
   /** The ids of responses and text parts that we've already reported. */
-  readonly #reported = new BoundedMap<true>(MAX_ITEMS);
+  readonly #reportedIds = new BoundedMap<true>(MAX_ITEMS);
   /** The latest prompt's mode and model, by session id. */
-  readonly #choices = new BoundedMap<object>(MAX_ITEMS);
+  readonly #promptSettings = new BoundedMap<object>(MAX_ITEMS);
   readonly #handlers: Readonly<Record<string, Handler>> = {
     'message.part.updated': (session, data) => this.#readPart(session, own(data, 'part')),
     'message.updated': (session, data) => this.#readMessage(session, own(data, 'info')),
@@ -108,7 +108,7 @@ class Project {
     'question.rejected': (_, data) => this.#settle(data, false),
     'session.updated': ({ calls }, data) =>
       reportTitle(calls, ownString(own(data, 'info'), 'title')),
-    'session.error': ({ calls }, data) => noteError(calls, own(data, 'error')),
+    'session.error': ({ calls }, data) => reportError(calls, own(data, 'error')),
     'session.status': ({ calls }, data) => reportRetry(calls, own(data, 'status')),
     'todo.updated': ({ calls, id }, data) => this.#todos.update(calls, id, own(data, 'todos')),
     'message.removed': ({ calls }, data) => calls.rewindTo(ownString(data, 'messageID')),
@@ -127,15 +127,15 @@ class Project {
     this.#sessions = new Sessions(host, directory, () => ({}));
   }
 
-  prompt(message: unknown, parts: unknown): void {
+  handlePrompt(message: unknown, parts: unknown): void {
     const id = ownString(message, 'id');
-    const name = ownString(message, 'sessionID');
-    if (id === undefined || name === undefined) return;
+    const sessionId = ownString(message, 'sessionID');
+    if (id === undefined || sessionId === undefined) return;
     const model = ownString(own(message, 'model'), 'modelID');
-    const session = this.#sessions.findOrStart(name, model);
+    const session = this.#sessions.findOrStart(sessionId, model);
     const { calls, subagent } = session;
     this.#sessions.reportModel(session, model);
-    this.#choices.set(name, readChoices(message));
+    this.#promptSettings.set(sessionId, readPromptSettings(message));
     if (subagent !== undefined) {
       calls.report('SubagentStart', { agent_type: ownString(message, 'agent') });
       return;
@@ -145,18 +145,18 @@ class Project {
       if (!calls.isWorking) calls.startNoticeTurn(id, notice);
       return;
     }
-    this.#queued.set(id, { id, session: name, text: textIn(parts) });
+    this.#queuedPrompts.set(id, { id, session: sessionId, text: readVisibleText(parts) });
     if (!calls.isWorking) this.#startQueued(session, id);
   }
 
   /** Handles a message from the collector if it's for a session in this folder. */
-  receive({ type, session, text }: PluginMessage): unknown {
+  handleMessage({ type, session, text }: PluginMessage): unknown {
     if (this.#sessions.find(session) === undefined) return undefined;
     const client = this.#client._client;
     const path = `/session/${encodeURIComponent(session)}`;
     switch (type) {
       case 'prompt': {
-        const body = { ...this.#choices.get(session), parts: [{ type: 'text', text }] };
+        const body = { ...this.#promptSettings.get(session), parts: [{ type: 'text', text }] };
         return client.post({ url: `${path}/prompt_async`, body });
       }
       case 'notice': {
@@ -171,25 +171,25 @@ class Project {
   }
 
   startTool(call: unknown, input: JsonValue | undefined): void {
-    const session = ownString(call, 'sessionID');
+    const sessionId = ownString(call, 'sessionID');
     const tool = ownString(call, 'tool');
     // Read the clock before `find` timestamps the call, or text could be ordered after its call.
     const now = this.#host.now();
-    const found = this.#sessions.find(session);
-    found?.calls.startCall(ownString(call, 'callID'), tool, input);
-    if (found !== undefined) found.state.calledAt ??= now;
+    const session = this.#sessions.find(sessionId);
+    session?.calls.startCall(ownString(call, 'callID'), tool, input);
+    if (session !== undefined) session.state.calledAt ??= now;
     // `task_id` resumes a subagent, which we may not know if another process started it.
-    if (tool === 'task') this.#sessions.addSubagent(ownString(input, 'task_id'), session);
+    if (tool === 'task') this.#sessions.addSubagent(ownString(input, 'task_id'), sessionId);
   }
 
-  event(event: unknown): void {
+  handleEvent(event: unknown): void {
     const type = ownString(event, 'type') ?? '';
     const data = own(event, 'properties');
     const item = own(data, 'part') ?? own(data, 'info');
     if (type === 'session.created') {
       this.#sessions.addSubagent(ownString(item, 'id'), ownString(item, 'parentID'));
     }
-    if (type === 'message.part.updated') this.#followShell(item);
+    if (type === 'message.part.updated') this.#trackShellCommand(item);
     // Older versions do not call `dispose`.
     if (type === 'server.instance.disposed') this.end();
 
@@ -198,11 +198,11 @@ class Project {
     );
     if (session === undefined) return;
     if (Object.hasOwn(this.#handlers, type)) this.#handlers[type]?.(session, data);
-    else if (!IGNORED.test(type)) this.#sessions.reportUnknown(session, type);
+    else if (!IGNORED_EVENTS.test(type)) this.#sessions.reportUnknown(session, type);
   }
 
   /** Delivers a decision made in aepkit, unless the terminal answered first. */
-  decide(output: JsonValue): unknown {
+  applyDecision(output: JsonValue): unknown {
     const request = this.#sessions.findRequest(ownString(output, 'request'));
     if (request === undefined) return undefined;
     const url = `/${request.kind}/${encodeURIComponent(request.id)}/reply`;
@@ -222,26 +222,26 @@ class Project {
    * Starts a turn for the prompt that the model is now reading. It also reads any earlier queued
    * prompts at this point, including those left over after Esc.
    */
-  #startQueued({ id: session, calls }: Session<TurnState>, last: string): void {
-    if (!this.#queued.has(last)) return;
-    for (const prompt of [...this.#queued.values()]) {
+  #startQueued({ id: session, calls }: Session<TurnState>, lastPromptId: string): void {
+    if (!this.#queuedPrompts.has(lastPromptId)) return;
+    for (const prompt of [...this.#queuedPrompts.values()]) {
       if (prompt.session !== session) continue;
-      this.#queued.delete(prompt.id);
+      this.#queuedPrompts.delete(prompt.id);
       calls.steer(prompt.id, prompt.text);
-      if (prompt.id === last) return;
+      if (prompt.id === lastPromptId) return;
     }
   }
 
   /** No hook announces a `!` command, which can be a session's first activity. */
-  #followShell(part: unknown): void {
-    const name = ownString(part, 'sessionID') ?? '';
-    if (isShellNotice(part)) this.#shellCommands.set(name, ownString(part, 'messageID') ?? '');
-    const message = this.#shellCommands.get(name);
+  #trackShellCommand(part: unknown): void {
+    const sessionId = ownString(part, 'sessionID') ?? '';
+    if (isShellNotice(part)) this.#shellCommands.set(sessionId, ownString(part, 'messageID') ?? '');
+    const message = this.#shellCommands.get(sessionId);
     if (message === undefined || ownString(part, 'type') !== 'tool') return;
-    this.#shellCommands.delete(name);
+    this.#shellCommands.delete(sessionId);
     // A fork replays the parts of finished commands.
     if (ownString(own(part, 'state'), 'status') !== 'running') return;
-    const { calls, state } = this.#sessions.findOrStart(name);
+    const { calls, state } = this.#sessions.findOrStart(sessionId);
     if (calls.isWorking) return;
     state.shellCall = ownString(part, 'callID');
     startShell(calls, message, part);
@@ -257,7 +257,7 @@ class Project {
       calls.startTurn(state.compactCommand, COMPACT_PROMPT);
     } else if (own(part, 'time') !== undefined) {
       // Only response parts have a time, which distinguishes them from prompt parts.
-      state.text = textIn([part]) ?? state.text;
+      state.text = readVisibleText([part]) ?? state.text;
       this.#readText(session, part);
     }
   }
@@ -265,8 +265,8 @@ class Project {
   #readText({ calls, subagent, state }: Session<TurnState>, part: unknown): void {
     const id = ownString(part, 'id') ?? '';
     const isSummary = ownString(part, 'messageID') === state.summary;
-    if (!isFinishedText(part) || isSummary || this.#reported.has(id)) return;
-    this.#reported.set(id, true);
+    if (!isFinishedText(part) || isSummary || this.#reportedIds.has(id)) return;
+    this.#reportedIds.set(id, true);
     // Text can end after the next call starts, so use its start time. If the response arrives in
     // one chunk, even that is too late.
     const beforeCall = (state.calledAt ?? Infinity) - 1;
@@ -282,8 +282,8 @@ class Project {
     const id = ownString(info, 'id') ?? '';
     if (own(info, 'summary') === true) state.summary = id;
     const isComplete = ownCount(own(info, 'time'), 'completed') > 0;
-    if (!isComplete || this.#reported.has(id)) return;
-    this.#reported.set(id, true);
+    if (!isComplete || this.#reportedIds.has(id)) return;
+    this.#reportedIds.set(id, true);
     endResponse(calls, info, state);
     state.text = undefined;
     state.calledAt = undefined;

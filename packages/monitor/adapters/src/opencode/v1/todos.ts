@@ -9,7 +9,7 @@ import { MAX_ITEMS } from '../sessions.js';
  */
 export class Todos {
   /** Each session's latest list. */
-  readonly #lists = new BoundedMap<ReadonlyMap<string, Step>>(MAX_ITEMS);
+  readonly #lists = new BoundedMap<ReadonlyMap<string, TodoItem>>(MAX_ITEMS);
   readonly #now: () => number;
   #lastId = 0;
 
@@ -20,20 +20,20 @@ export class Todos {
 
   /** Reports the items that were added or completed. */
   update(calls: SessionCalls, session: string, todos: unknown): void {
-    const before = this.#lists.get(session);
-    const after = new Map<string, Step>();
+    const previousItems = this.#lists.get(session);
+    const items = new Map<string, TodoItem>();
     for (const todo of objects(todos, MAX_ITEMS)) {
       const title = ownString(todo, 'content');
-      if (title === undefined || after.has(title)) continue;
-      const known = before?.get(title);
-      const step = { id: known?.id ?? this.#createId(), isDone: todo.status === 'completed' };
-      after.set(title, step);
+      if (title === undefined || items.has(title)) continue;
+      const previousItem = previousItems?.get(title);
+      const item = { id: previousItem?.id ?? this.#createId(), isDone: todo.status === 'completed' };
+      items.set(title, item);
 
-      const members = { task_id: step.id, title };
-      if (known === undefined) calls.report('TaskPlanned', members, step.id);
-      if (step.isDone && known?.isDone !== true) calls.report('TaskCompleted', members, step.id);
+      const members = { task_id: item.id, title };
+      if (previousItem === undefined) calls.report('TaskPlanned', members, item.id);
+      if (item.isDone && previousItem?.isDone !== true) calls.report('TaskCompleted', members, item.id);
     }
-    this.#lists.set(session, after);
+    this.#lists.set(session, items);
   }
 
   /** Ids are based on the time, so that another process won't reuse them in the same session. */
@@ -43,7 +43,7 @@ export class Todos {
   }
 }
 
-interface Step {
+interface TodoItem {
   readonly id: string;
   readonly isDone: boolean;
 }

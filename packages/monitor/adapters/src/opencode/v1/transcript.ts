@@ -21,7 +21,7 @@ import {
   readTaskNotice,
   readText,
   startShell,
-  textIn,
+  readVisibleText,
   type TurnState,
 } from './messages.js';
 
@@ -63,23 +63,23 @@ function readMessage(calls: SessionCalls, line: JsonValue, turn: TurnState): boo
   const id = ownString(info, 'id');
   if (id === undefined) return false;
   const parts = objects(own(line, 'parts'));
-  const text = textIn(parts);
+  const text = readVisibleText(parts);
   // Sets the time of the next report to `item.time[name]`.
-  const at = (item: unknown, name: string): SessionCalls =>
+  const setTime = (item: unknown, name: string): SessionCalls =>
     calls.at(ownCount(own(item, 'time'), name), ownString(line, 'subagent'));
   if (ownString(info, 'role') === 'user') {
     if (parts.some(isCompactCommand)) turn.compactCommand = id;
     if (parts.some(isShellNotice)) turn.shellCommand = id;
-    readTaskNotice(at(info, 'created'), id, parts);
+    readTaskNotice(setTime(info, 'created'), id, parts);
     const prompt = turn.compactCommand === id ? COMPACT_PROMPT : text;
-    if (prompt !== undefined) at(info, 'created').startTurn(id, prompt);
+    if (prompt !== undefined) setTime(info, 'created').startTurn(id, prompt);
     return true;
   }
   if (turn.shellCommand !== undefined && ownString(info, 'parentID') === turn.shellCommand) {
-    startShell(at(info, 'created'), turn.shellCommand, parts[0]);
-    endShell(at(info, 'completed'), parts[0]);
+    startShell(setTime(info, 'created'), turn.shellCommand, parts[0]);
+    endShell(setTime(info, 'completed'), parts[0]);
   } else {
-    readResponse(info, parts, at, turn);
+    readResponse(info, parts, setTime, turn);
   }
   return true;
 }
@@ -87,19 +87,19 @@ function readMessage(calls: SessionCalls, line: JsonValue, turn: TurnState): boo
 function readResponse(
   info: unknown,
   parts: readonly JsonObject[],
-  at: (item: unknown, name: string) => SessionCalls,
+  setTime: (item: unknown, name: string) => SessionCalls,
   turn: TurnState,
 ): void {
   for (const part of parts) {
-    if (isFinishedText(part) && own(info, 'summary') !== true) readText(at(part, 'start'), part);
+    if (isFinishedText(part) && own(info, 'summary') !== true) readText(setTime(part, 'start'), part);
     if (part.type !== 'tool') continue;
-    at(part.state, 'start').startCall(
+    setTime(part.state, 'start').startCall(
       ownString(part, 'callID'),
       ownString(part, 'tool'),
       own(part.state, 'input'),
     );
-    endTool(at(part.state, 'end'), part);
+    endTool(setTime(part.state, 'end'), part);
   }
-  turn.text = textIn(parts.filter(({ type }) => type === 'text').slice(-1));
-  if (ownCount(own(info, 'time'), 'completed') > 0) endResponse(at(info, 'completed'), info, turn);
+  turn.text = readVisibleText(parts.filter(({ type }) => type === 'text').slice(-1));
+  if (ownCount(own(info, 'time'), 'completed') > 0) endResponse(setTime(info, 'completed'), info, turn);
 }

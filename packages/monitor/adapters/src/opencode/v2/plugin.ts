@@ -17,10 +17,10 @@ import { waitBeforeCall } from '../steering.js';
 import { Turns } from './turns.js';
 
 /** Event types that only add detail to known ones, and shouldn't be reported as unknown. */
-const IGNORED =
+const IGNORED_EVENTS =
   /^session\.(?:(?:compaction|execution|inbox|instructions|message|reasoning|step|text|tool|usage)\.|(?:created|idle|shell\.started|status|synthetic|viewed)$)/;
 /** Events that indicate activity in a session. */
-const STARTS = new Set(['session.inbox.enqueued', 'session.shell.started', 'session.step.started']);
+const ACTIVITY_EVENTS = new Set(['session.inbox.enqueued', 'session.shell.started', 'session.step.started']);
 
 /** What OpenCode 2 passes to a plugin. */
 export interface PluginContext {
@@ -51,19 +51,19 @@ export function startV2(
   if (context.app === undefined || context.app.version.startsWith('1.')) return undefined;
 
   const project = new Project(host, context);
-  const stopOutput = host.onOutput((output) => project.decide(output));
-  const stopMessages = host.onMessage((message) => project.receive(message));
+  const stopOutput = host.onOutput((output) => project.applyDecision(output));
+  const stopMessages = host.onMessage((message) => project.handleMessage(message));
   const beforeCall = (call: unknown): Promise<void> =>
     waitBeforeCall(host, project.findRoot(ownString(call, 'sessionID')));
   void host.guard(() => context.tool.hook('execute.before', beforeCall))();
-  const stop = new AbortController();
-  const read = host.guard((event: unknown) => project.event(event));
-  const follow = host.guard(async () => {
-    for await (const event of context.event.subscribe({ signal: stop.signal })) await read(event);
+  const controller = new AbortController();
+  const handleEvent = host.guard((event: unknown) => project.handleEvent(event));
+  const consumeEvents = host.guard(async () => {
+    for await (const event of context.event.subscribe({ signal: controller.signal })) await handleEvent(event);
   });
-  void follow();
+  void consumeEvents();
   return host.guard(() => {
-    stop.abort();
+    controller.abort();
     stopOutput();
     stopMessages();
     project.end();
@@ -91,7 +91,7 @@ class Project {
   readonly #context: PluginContext;
   readonly #sessions: Sessions<State>;
   /** `session.created` payloads, by session id. */
-  readonly #created = new BoundedMap<unknown>(MAX_ITEMS);
+  readonly #creationPayloads = new BoundedMap<unknown>(MAX_ITEMS);
   /** Prompts that the model has not read yet, by id. */
   readonly #prompts = new BoundedMap<string>(MAX_ITEMS);
   /** Open tool calls, by id. Name and input come in separate events. */
@@ -131,10 +131,10 @@ class Project {
     'session.compaction.started': startCompaction,
     'session.compaction.ended': endCompaction,
     'session.compaction.failed': endCompaction,
-    'session.execution.succeeded': (session) => this.#idle(session, 'succeeded'),
+    'session.execution.succeeded': (session) => this.#handleIdle(session, 'succeeded'),
     'session.execution.failed': (session, data) =>
-      this.#idle(session, 'failed', own(data, 'error')),
-    'session.execution.interrupted': (session) => this.#idle(session, 'interrupted'),
+      this.#handleIdle(session, 'failed', own(data, 'error')),
+    'session.execution.interrupted': (session) => this.#handleIdle(session, 'interrupted'),
     'session.retry.scheduled': ({ calls }, data) => {
       const message = ownString(own(data, 'error'), 'message');
       calls.report('Retry', { attempt: own(data, 'attempt'), message });
@@ -150,7 +150,7 @@ class Project {
     this.#sessions = new Sessions(host, context.location.directory, createState);
   }
 
-  event(event: unknown): void {
+  handleEvent(event: unknown): void {
     // The server has one stream for all folders. Session-wide events have no folder.
     const folder = ownString(own(event, 'location'), 'directory');
     if (folder !== undefined && folder !== this.#context.location.directory) return;
@@ -160,21 +160,21 @@ class Project {
     const id = ownString(own(data, 'form') ?? data, 'sessionID');
     if (id === undefined) return;
     if (type === 'session.created') {
-      this.#created.set(id, data);
+      this.#creationPayloads.set(id, data);
       this.#sessions.addSubagent(id, ownString(data, 'parentID'));
     }
 
     const session =
-      STARTS.has(type) && folder !== undefined
-        ? this.#sessions.findOrStart(id, modelIn(this.#created.get(id)))
+      ACTIVITY_EVENTS.has(type) && folder !== undefined
+        ? this.#sessions.findOrStart(id, readModelId(this.#creationPayloads.get(id)))
         : this.#sessions.find(id);
     if (session === undefined) return;
     if (Object.hasOwn(this.#handlers, type)) this.#handlers[type]?.(session, data);
-    else if (!IGNORED.test(type)) this.#sessions.reportUnknown(session, type);
+    else if (!IGNORED_EVENTS.test(type)) this.#sessions.reportUnknown(session, type);
   }
 
   /** Delivers a decision made in aepkit, unless the terminal answered first. */
-  decide(output: JsonValue): unknown {
+  applyDecision(output: JsonValue): unknown {
     const request = this.#sessions.findRequest(ownString(output, 'request'));
     if (request === undefined) return undefined;
     const body = own(output, 'body');
@@ -188,7 +188,7 @@ class Project {
   }
 
   /** Handles a message from the collector if it's for a session in this folder. */
-  receive({ type, session, text }: PluginMessage): unknown {
+  handleMessage({ type, session, text }: PluginMessage): unknown {
     if (this.#sessions.find(session) === undefined) return undefined;
     if (type === 'stop') return this.#context.session.interrupt({ sessionID: session });
     if (type !== 'prompt' || typeof text !== 'string') return undefined;
@@ -220,7 +220,7 @@ class Project {
     this.#prompts.delete(id);
     if (subagent === undefined) state.turns.prompt(id, text);
     else {
-      calls.report('SubagentStart', { agent_type: ownString(this.#created.get(session), 'agent') });
+      calls.report('SubagentStart', { agent_type: ownString(this.#creationPayloads.get(session), 'agent') });
     }
   }
 
@@ -270,20 +270,20 @@ class Project {
     this.#sessions.ask(session, { id, kind: 'question', call, name: 'question' }, { questions });
   }
 
-  #idle(session: Session<State>, outcome: string, error?: unknown): void {
+  #handleIdle(session: Session<State>, outcome: string, error?: unknown): void {
     const { id, calls, subagent, state } = session;
     if (subagent === undefined) {
       state.turns.idle(outcome, error);
       return;
     }
     calls.report('SubagentStop');
-    const parent = ownString(this.#created.get(id), 'parentID');
-    if (outcome === 'interrupted') this.#sessions.find(parent)?.state.turns.giveUpOn(id);
+    const parent = ownString(this.#creationPayloads.get(id), 'parentID');
+    if (outcome === 'interrupted') this.#sessions.find(parent)?.state.turns.abandonSubagent(id);
   }
 }
 
 function startStep({ state }: Session<State>, data: unknown): void {
-  state.model = modelIn(data);
+  state.model = readModelId(data);
   state.text = undefined;
   state.stepAt = ownCount(data, 'started');
   state.turns.startStep(ownString(data, 'assistantMessageID') ?? '');
@@ -306,10 +306,10 @@ function startCompaction({ state }: Session<State>, data: unknown): void {
 }
 
 function endCompaction({ state }: Session<State>, data: unknown): void {
-  state.turns.endCompaction({ id: state.compaction, model: modelIn(data), end: data });
+  state.turns.endCompaction({ id: state.compaction, model: readModelId(data), end: data });
 }
 
-function modelIn(data: unknown): string | undefined {
+function readModelId(data: unknown): string | undefined {
   return ownString(own(data, 'model'), 'id');
 }
 

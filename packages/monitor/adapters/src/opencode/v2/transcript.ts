@@ -50,23 +50,23 @@ type SetTime = (item: unknown, name: string) => SessionCalls;
 /** Creates a line reader for one session. */
 export function createLineReaderV2(): LineReader {
   // Subagents never start turns, so they can all share one instance.
-  let known: { readonly own: Turns; readonly subagents: Turns } | undefined;
+  let trackers: { readonly main: Turns; readonly subagents: Turns } | undefined;
   return (calls, line) => {
     const message = own(line, 'message');
     if (ownString(message, 'id') === undefined) return false;
-    known ??= { own: new Turns(calls), subagents: new Turns(calls) };
+    trackers ??= { main: new Turns(calls), subagents: new Turns(calls) };
     const subagent = ownString(line, 'subagent');
-    const at: SetTime = (item, name) => calls.at(ownCount(own(item, 'time'), name), subagent);
-    at(message, 'created');
+    const setTime: SetTime = (item, name) => calls.at(ownCount(own(item, 'time'), name), subagent);
+    setTime(message, 'created');
     if (subagent === undefined && own(line, 'hasWorked') === 0) {
-      known.own.endShell(ownString(message, 'shellID') ?? '', message, own(message, 'output'));
+      trackers.main.endShell(ownString(message, 'shellID') ?? '', message, own(message, 'output'));
     }
-    readMessage(subagent === undefined ? known.own : known.subagents, message, at);
+    readMessage(subagent === undefined ? trackers.main : trackers.subagents, message, setTime);
     return true;
   };
 }
 
-function readMessage(turns: Turns, message: JsonValue | undefined, at: SetTime): void {
+function readMessage(turns: Turns, message: JsonValue | undefined, setTime: SetTime): void {
   const id = ownString(message, 'id') ?? '';
   const step = { id, model: ownString(own(message, 'model'), 'id'), end: message };
   switch (ownString(message, 'type')) {
@@ -77,7 +77,7 @@ function readMessage(turns: Turns, message: JsonValue | undefined, at: SetTime):
       turns.notice(id, message);
       break;
     case 'assistant':
-      readStep(turns, step, at);
+      readStep(turns, step, setTime);
       break;
     case 'compaction':
       turns.startCompaction(id, ownString(message, 'reason'));
@@ -91,14 +91,14 @@ function readMessage(turns: Turns, message: JsonValue | undefined, at: SetTime):
   }
 }
 
-function readStep(turns: Turns, step: Step, at: SetTime): void {
+function readStep(turns: Turns, step: Step, setTime: SetTime): void {
   const message = step.end;
   const content = objects(own(message, 'content'));
   turns.startStep(step.id ?? '');
   const isComplete = ownCount(own(message, 'time'), 'completed') > 0;
   for (const part of content) {
     const { type } = part;
-    if (type === 'tool') readTool(turns, part, at);
+    if (type === 'tool') readTool(turns, part, setTime);
     // The model may still be writing the last part.
     const isFinished = isComplete || part !== content.at(-1);
     if (isFinished && (type === 'text' || type === 'reasoning')) {
@@ -107,17 +107,17 @@ function readStep(turns: Turns, step: Step, at: SetTime): void {
   }
   if (!isComplete) return;
 
-  at(message, 'completed');
+  setTime(message, 'completed');
   const text = messageText(content.filter(({ type }) => type === 'text').slice(-1));
   turns.endStep({ ...step, text });
   // If the user rejects a call, OpenCode stops without an `idle` message.
   if (ownString(own(message, 'error'), 'type') === 'aborted') turns.idle('interrupted');
 }
 
-function readTool(turns: Turns, tool: JsonObject, at: SetTime): void {
+function readTool(turns: Turns, tool: JsonObject, setTime: SetTime): void {
   const id = ownString(tool, 'id');
-  at(tool, 'created').startCall(id, ownString(tool, 'name'), own(tool.state, 'input'));
-  at(tool, 'completed');
+  setTime(tool, 'created').startCall(id, ownString(tool, 'name'), own(tool.state, 'input'));
+  setTime(tool, 'completed');
   const status = ownString(tool.state, 'status');
   if (status === 'completed' || status === 'error') turns.endTool(id, tool.state);
 }

@@ -35,7 +35,7 @@ const SHELL_TAGS = /^<shell [^]*?">\n|(?:\n\nExited with code \d+)?\n<\/shell>$/
 export class Turns {
   readonly #calls: SessionCalls;
   /** The subagents whose notice hasn't arrived yet. */
-  readonly #background = new BoundedMap<true>(MAX_ITEMS);
+  readonly #backgroundSubagents = new BoundedMap<true>(MAX_ITEMS);
   /** The latest notice's description, until a step follows. */
   #notice: string | undefined;
   /** The current response, and a counter for its text parts, which have no ids. */
@@ -57,16 +57,16 @@ export class Turns {
   /** Handles a notice to the model, such as a subagent's result. */
   notice(id: string, message: unknown): void {
     this.#notice = ownString(message, 'description');
-    const about = own(message, 'metadata');
+    const metadata = own(message, 'metadata');
     const output = ownString(message, 'text')?.replace(SHELL_TAGS, '');
-    const isTail = own(about, 'truncated') === true;
+    const isTail = own(metadata, 'truncated') === true;
     this.#calls.exited(
       id,
-      toCommandExit(own(about, 'shellID'), own(about, 'exit'), output, { isTail }),
+      toCommandExit(own(metadata, 'shellID'), own(metadata, 'exit'), output, { isTail }),
     );
-    const subagent = ownString(about, 'childID');
+    const subagent = ownString(metadata, 'childID');
     if (subagent === undefined) return;
-    this.#background.delete(subagent);
+    this.#backgroundSubagents.delete(subagent);
     const text = ownString(message, 'text')?.replace(REPORT_TAGS, '');
     this.#calls.message({ id, kind: 'report', text, subagent });
   }
@@ -99,14 +99,14 @@ export class Turns {
 
     const subagent = ownString(metadata, 'sessionID');
     const isInBackground = error === undefined && ownString(metadata, 'status') === 'running';
-    if (subagent !== undefined && isInBackground) this.#background.set(subagent, true);
+    if (subagent !== undefined && isInBackground) this.#backgroundSubagents.set(subagent, true);
   }
 
   endStep({ id, model, text, end }: Step): void {
     this.#calls.usage(id, readTokens(end, model));
     const error = own(end, 'error');
     const finish = ownString(end, 'finish');
-    if (error !== undefined) this.#noteError(error);
+    if (error !== undefined) this.#reportError(error);
     else if (finish === 'tool-calls') this.#calls.unfinished();
     else this.#calls.answered(text, finish === 'length' ? finish : undefined);
   }
@@ -149,26 +149,26 @@ export class Turns {
     if (error === undefined) this.#calls.report('PostCompact', {}, id);
     if (!this.#isCompacting) return;
     if (error === undefined) this.#calls.answered();
-    else this.#noteError(error);
+    else this.#reportError(error);
   }
 
   /** @param outcome `succeeded`, `failed` or `interrupted` */
   idle(outcome: string | undefined, error?: unknown): void {
     this.#isIdle = true;
-    if (outcome === 'failed') this.#noteError(error);
+    if (outcome === 'failed') this.#reportError(error);
     if (outcome === 'interrupted') this.#calls.unfinished();
-    if (outcome !== 'succeeded') this.#background.clear();
-    if (this.#background.size === 0) this.#calls.endTurn();
+    if (outcome !== 'succeeded') this.#backgroundSubagents.clear();
+    if (this.#backgroundSubagents.size === 0) this.#calls.endTurn();
   }
 
   /** Stops waiting for an interrupted subagent's notice. */
-  giveUpOn(subagent: string): void {
-    if (!this.#background.has(subagent)) return;
-    this.#background.delete(subagent);
+  abandonSubagent(subagent: string): void {
+    if (!this.#backgroundSubagents.has(subagent)) return;
+    this.#backgroundSubagents.delete(subagent);
     if (this.#isIdle) this.idle('succeeded');
   }
 
-  #noteError(error: unknown): void {
+  #reportError(error: unknown): void {
     const type = ownString(error, 'type');
     if (type === 'aborted') this.#calls.unfinished();
     else this.#calls.failed(ownString(error, 'message'), type);
