@@ -139,7 +139,7 @@ export type {
 export { parseAllowRules } from './allow-rules.js';
 export { sanitizeLimits, clampPercent, ownNumber } from './gauges.js';
 export type { Gauges, PromptCache, ReadStatusLine, UsageLimit } from './gauges.js';
-export { denyCall, END_TURN, MAX_PAUSE_S, STEERING, STOP_REASON } from './steering.js';
+export { denyCall, END_TURN, formatTicket, MAX_PAUSE_S, PLUGIN_HOOK, STEERING, STOP_REASON } from './steering.js';
 export type {
   AgentServer,
   CallServer,

@@ -63,3 +63,11 @@ export function denyCall(reason: string): JsonObject {
 
 /** Claude Code-style hook output that ends the turn. */
 export const END_TURN: JsonObject = { continue: false, stopReason: STOP_REASON };
+
+/** The hook name that stands for a plugin's pause point. */
+export const PLUGIN_HOOK = '';
+
+/** Returns the ticket that identifies a pause point. It never contains whitespace. */
+export function formatTicket(point: Record<'agent' | 'hook' | 'session', string>): string {
+  return [point.agent, point.hook, point.session].map(encodeURIComponent).join('/');
+}

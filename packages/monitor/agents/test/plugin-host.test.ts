@@ -3,7 +3,7 @@ import { pathToFileURL } from 'node:url';
 
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { createPluginHost } from '../src/plugin-host.js';
 
@@ -35,4 +35,19 @@ it('a plugin asks before each risky Git command, and before no other call', asyn
   // The second call must not take the verdict that the first has requested.
   const [, second] = await Promise.all([run('git add a'), run('ls\ngit reset --hard')]);
   expect(second).toBe('No');
+});
+
+it("an idle hook process that exits doesn't release calls waiting on its replacement", async () => {
+  needs('symbolic links');
+  await using folder = await tempDir();
+  await writeFile(folder.file('aep.mjs'), HOOK_COMMAND);
+  await symlink(process.execPath, folder.file('node'));
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const host = createPluginHost('pi', pathToFileURL(folder.file('plugin.js')).href);
+  const session = host.session('a/b');
+  session.startCall('1', 'bash', { command: 'ls' });
+  vi.runOnlyPendingTimers();
+  session.startCall('2', 'bash', { command: 'git reset --hard' });
+  expect(await host.passPausePoint('a/b')).toBe('No');
 });
