@@ -41,12 +41,14 @@ const AGENT_NAME = /^[a-z0-9][a-z0-9_-]{0,63}$/;
  *
  * @throws {@link AdapterError} `invalid-definition` if the agent's name is invalid
  * @example
+ * ```ts
  * const adapter = defineAdapter({
  *   agent: 'my-agent',
  *   hooks: { Prompt: () => ({ type: 'run.started', data: { trigger: 'user' } }) },
  * });
- * const mine = adapter.create({ host: 'laptop' });
- * const events = mine.handle({ session_id: 's1', hook_event_name: 'Prompt' });
+ * const instance = adapter.create({ host: 'laptop' });
+ * const events = instance.handle({ session_id: 's1', hook_event_name: 'Prompt' });
+ * ```
  */
 export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
   const { agent, requestHooks = {} } = spec;

@@ -1,5 +1,4 @@
 // Only a gauge's latest value matters, so gauges aren't stored as Events.
-import { own } from '@aepkit/utils';
 
 /** How much of a subscription has been used in one window, such as five hours or a week. */
 export interface UsageLimit {
@@ -44,12 +43,6 @@ export type ReadStatusLine = (
 const MAX_WINDOW_MS = 366 * 86_400_000;
 /** The year 2286. Anything later must be in the wrong unit. */
 const MAX_TIME_MS = 1e13;
-
-/** Returns an own property if it's a number, and NaN otherwise. */
-export function ownNumber(value: unknown, name: string): number {
-  const member = own(value, name);
-  return typeof member === 'number' ? member : NaN;
-}
 
 /** Caps a percentage at 100. Returns undefined if it's negative or NaN. */
 export function clampPercent(percent: number): number | undefined {

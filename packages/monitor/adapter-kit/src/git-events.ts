@@ -5,6 +5,8 @@ import { defined } from '@aepkit/utils';
 
 import type { HookEvent } from './hook-event.js';
 
+const MAX_URL_CHARS = 1000;
+
 /** Returns the Event that sets a session's current branch. */
 export function branchEvent(agent: string, branch: string): HookEvent {
   return {
@@ -25,7 +27,7 @@ export function projectEvent(agent: string, data: VendorData['session.project'])
  */
 export function toRemoteName(url = ''): string | undefined {
   const name = url
-    .slice(0, 1000)
+    .slice(0, MAX_URL_CHARS)
     .replace(/^(?:\w+:\/\/)?(?:.*@)?/, '')
     .replace(/[?#].*|\/$/g, '')
     .replace(/\.git$/, '')

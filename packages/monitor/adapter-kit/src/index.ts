@@ -62,7 +62,7 @@ export {
   usageEvent,
 } from './tokens.js';
 export { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
-export { ownCount, firstString, messageText, objects, ownTime } from './read-json.js';
+export { ownCount, firstString, messageText, objects, ownNumber, ownTime } from './read-json.js';
 export {
   commonHooks,
   commonSpec,
@@ -137,7 +137,7 @@ export type {
   Subject,
 } from './agent-info.js';
 export { parseAllowRules } from './allow-rules.js';
-export { sanitizeLimits, clampPercent, ownNumber } from './gauges.js';
+export { sanitizeLimits, clampPercent } from './gauges.js';
 export type { Gauges, PromptCache, ReadStatusLine, UsageLimit } from './gauges.js';
 export { denyCall, END_TURN, formatTicket, MAX_PAUSE_S, PLUGIN_HOOK, STEERING, STOP_REASON } from './steering.js';
 export type {

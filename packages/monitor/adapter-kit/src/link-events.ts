@@ -221,11 +221,8 @@ export class Linker {
 
     const { earlyEnd } = this.#session;
     this.#session.earlyEnd = undefined;
-    if (
-      event.subject === UNANNOUNCED &&
-      earlyEnd !== undefined &&
-      earlyEnd.time > this.#record.time
-    ) {
+    const hasEnded = earlyEnd !== undefined && earlyEnd.time > this.#record.time;
+if (hasEnded && event.subject === UNANNOUNCED) {
       this.#writer.emit(earlyEnd.event, { run, cause }, earlyEnd.time);
     }
   }
@@ -252,11 +249,8 @@ export class Linker {
     // A new run id without a preceding `Stop` means that the open run was interrupted.
     if (this.#record.run !== undefined && this.#session.proposedEnd === undefined) return false;
     this.#withdrawEnd();
-    this.#writer.emitInferred(
-      this.#writer.vendorType('run.continued'),
-      {},
-      { subject: this.#record.run, run: run.id },
-    );
+    const type = this.#writer.vendorType('run.continued');
+this.#writer.emitInferred(type, {}, { subject: this.#record.run, run: run.id });
     return true;
   }
 
@@ -474,8 +468,8 @@ export class Linker {
     if (this.#isLaterCall(call, event)) return;
     const { id, name, callId, run } = call;
     const data = { tool: defined({ name, call_id: callId }), status };
-    this.#writer.emitInferred(this.#writer.vendorType('tool.status'), data, {
-      subject: name,
+    const type = this.#writer.vendorType('tool.status');
+this.#writer.emitInferred(type, data, {      subject: name,
       run,
       cause: id,
     });

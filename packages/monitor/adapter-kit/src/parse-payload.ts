@@ -38,7 +38,9 @@ const MAYBE_LARGE_NUMBER = /[[:,]\s*-?\d(?:\d{15}|[\d.]*[eE])/;
  *
  * @throws {@link AdapterError} `invalid-payload` if the text is beyond repair
  * @example
+ * ```ts
  * parsePayload('{"id":1497549923779084388}') // { id: '1497549923779084388' }
+ * ```
  */
 export function parsePayload(payload: string | Uint8Array): unknown {
   const text = typeof payload === 'string' ? payload : decode(payload);

@@ -31,6 +31,7 @@ import { findTerminalPrompt } from './request-hooks.js';
 import { forSession } from './session-secrets.js';
 
 const WITHOUT_CONTENT = resolveCeilings({ ceiling: 'metadata' });
+const MAX_TYPE_SEGMENT_CHARS = 64;
 
 /** The parts of an adapter that {@link readCall} needs. */
 export interface CallReader {
@@ -153,7 +154,7 @@ function buildResponseFields(
 /** Converts `BeforeModel` to `x.{agent}.session.before_model` (AEP-0002 Annex A). */
 function toVendorType(agent: string, hook: string): string {
   const words = hook.replace(/(?<!^)(?=[A-Z])/g, '_').toLowerCase();
-  return `x.${agent}.session.${words.replace(/[^a-z0-9_]/g, '_').slice(0, 64)}`;
+  return `x.${agent}.session.${words.replace(/[^a-z0-9_]/g, '_').slice(0, MAX_TYPE_SEGMENT_CHARS)}`;
 }
 
 /** Returns as many valid call ids as fit in a record. At `none`, records carry no ids. */

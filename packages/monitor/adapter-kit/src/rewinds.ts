@@ -29,10 +29,8 @@ export class TurnStarts {
 
   /** Undoes a turn and everything after it. */
   rewindTo(key: string | undefined, time: number): Rewind | undefined {
-    return this.#truncate(
-      this.#starts.findIndex((start) => start.key === key),
-      time,
-    );
+    const index = this.#starts.findIndex((start) => start.key === key);
+return this.#truncate(index, time);
   }
 
   /** Undoes the last `count` turns. */

@@ -285,20 +285,9 @@ export class TableAdapter implements HookAdapter {
   }
 
   #linkOptions(session: HookSession): LinkOptions {
-    const {
-      unannouncedRuns = false,
-      unmarkedSubagents = false,
-      watchedTools = [],
-    } = this.#reader.spec;
-    const namedRuns = this.#namedRuns;
-    return {
-      session,
-      createId: this.#createId,
-      namedRuns,
-      unannouncedRuns,
-      unmarkedSubagents,
-      watchedTools,
-    };
+    const { spec } = this.#reader;
+return {
+session, createId: this.#createId, namedRuns: this.#namedRuns, unannouncedRuns: spec.unannouncedRuns ?? false, unmarkedSubagents: spec.unmarkedSubagents ?? false, watchedTools: spec.watchedTools ?? [] };
   }
 
   #update(

@@ -34,8 +34,10 @@ const MAX_SESSIONS = 20;
  * Steps keep their ids, so a file that was imported without these rules isn't counted again.
  *
  * @example
+ * ```ts
  * const reader = withRules(transcript.createReader(path), adapter);
  * const steps = [...lines.flatMap((line) => reader.read(line) ?? []), ...reader.end()];
+ * ```
  */
 export function withRules(reader: TranscriptReader, adapter: AdapterDefinition): TranscriptReader {
   const sessions = new BoundedMap<SessionRules>(MAX_SESSIONS);

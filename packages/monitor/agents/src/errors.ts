@@ -1,6 +1,12 @@
 import { CodedError } from '@aepkit/utils';
 
-/** Why hooks cannot be installed, checked or removed. The README explains each code. */
+/**
+ * - `unsupported`: the agent is unknown, or doesn't support this hook, option or add-on.
+ * - `invalid-settings`: the settings file is malformed, or can't be edited safely.
+ * - `unreadable`: the settings file is inaccessible, too large or not UTF-8.
+ * - `unwritable`: the settings file, its backup or the hook folder can't be written.
+ * - `changed`: another program modified the file during the edit.
+ */
 export type HookErrorCode =
   'unsupported' | 'invalid-settings' | 'unreadable' | 'unwritable' | 'changed';
 

@@ -15,8 +15,10 @@ import { AGENTS } from './list.js';
 export const PROGRAM_NAME = 'aep.mjs';
 /** The agent plugins, bundled at build time. */
 const PLUGINS = new URL('../dist/plugins/', import.meta.url);
-/** The timeout for looking up a group's name. */
 const GROUP_LOOKUP_TIMEOUT_MS = 5000;
+const STICKY_BIT = 0o1000;
+const GROUP_WRITE = 0o020;
+const WORLD_WRITE = 0o002;
 
 /**
  * Writes everything that installed hooks run: the launcher, hook command, plugins and a link to
@@ -89,8 +91,9 @@ async function assertNotShared(folder: string): Promise<void> {
 
 async function isWritableByOthers({ mode, uid, gid }: Stats): Promise<boolean> {
   // With the sticky bit, as in /tmp, users can only rename their own files.
-  if ((mode & 0o1000) !== 0) return false;
-  return (mode & 0o002) !== 0 || ((mode & 0o020) !== 0 && !(await isPrivateGroup(uid, gid)));
+  if ((mode & STICKY_BIT) !== 0) return false;
+  if ((mode & WORLD_WRITE) !== 0) return true;
+return (mode & GROUP_WRITE) !== 0 && !(await isPrivateGroup(uid, gid));
 }
 
 /**

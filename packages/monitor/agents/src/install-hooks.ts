@@ -83,7 +83,8 @@ export async function installHooks(name: string, options: InstallOptions): Promi
   return changeSettings(target, options, (current, original) => {
     if (emptyPlugin === undefined) {
       if (isUpToDate(current ?? '', agent, definitions)) return current;
-      const text = getHookFormat(agent.hookSettings).add(
+      const format = getHookFormat(agent.hookSettings);
+const text = format.add(
         original ?? '',
         definitions,
         agent.hookSettings,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 
 import { ignoreErrors, isCount, serial } from '@aepkit/utils';
 
+const FILE_NAME = 'lost.json';
 /** The count resets after this long without a loss. */
 const WEEK_MS = 7 * 86_400_000;
 /** The file has a fixed size, so that it can be updated on a full disk. */
@@ -20,7 +21,7 @@ export interface LostCalls {
 
 /** Returns a hook folder's lost calls, or undefined if there have been none for a week. */
 export function lostCalls(folder: string): LostCalls | undefined {
-  return parseLostCalls(ignoreErrors(() => readFileSync(join(folder, 'lost.json'), 'utf8')));
+  return parseLostCalls(ignoreErrors(() => readFileSync(join(folder, FILE_NAME), 'utf8')));
 }
 
 function parseLostCalls(text = ''): LostCalls | undefined {
@@ -31,7 +32,7 @@ function parseLostCalls(text = ''): LostCalls | undefined {
 /** Preallocates the file for {@link lostCalls} while the disk has space. Never throws. */
 export function prepareLostCalls(folder: string): void {
   ignoreErrors(() =>
-    writeFileSync(join(folder, 'lost.json'), '{}'.padEnd(FILE_BYTES), { mode: 0o600, flag: 'wx' }),
+    writeFileSync(join(folder, FILE_NAME), '{}'.padEnd(FILE_BYTES), { mode: 0o600, flag: 'wx' }),
   );
 }
 
@@ -39,7 +40,7 @@ const enqueue = serial();
 
 /** Adds to {@link lostCalls}. It never rejects, and doesn't block the process if the disk hangs. */
 export function countLostCalls(folder: string, count: number, reason: string): Promise<void> {
-  const file = join(folder, 'lost.json');
+  const file = join(folder, FILE_NAME);
   return enqueue(async () => {
     const previous = parseLostCalls(await readFile(file, 'utf8').catch(() => undefined));
     const record: LostCalls = { count: count + (previous?.count ?? 0), time: Date.now(), reason };

@@ -73,8 +73,8 @@ export async function readSessionName(
 ): Promise<string | undefined> {
   const agentModule = await AGENTS.get(agent)?.();
   if (agentModule === undefined) return undefined;
-  return createObserver(agentModule)({
-    session,
+  const observe = createObserver(agentModule);
+return observe({    session,
     pid: undefined,
     turn: undefined,
     isAsking: false,

@@ -3,6 +3,7 @@ import { homedir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 
 import type { InstalledHook } from '@aepkit/adapter-kit';
+import { ignoreErrors } from '@aepkit/utils';
 
 import { HookError } from './errors.js';
 import type { ParsedHookCommand } from './hook-command.js';
@@ -43,18 +44,14 @@ export function isOurPlugin(text: string | undefined): boolean {
  */
 export function findPlugin(text: string, agent: string): readonly InstalledHook[] {
   if (!isOurPlugin(text)) return [];
-  try {
     // A project's formatter may have changed the quotes.
     const path = /resolve\(\s*homedir\(\),\s*["'](.+)["']/.exec(text)?.[1];
-    // Without a path, the empty string fails to parse.
-    const command = resolve(homedir(), JSON.parse(path === undefined ? '' : `"${path}"`) as string);
-    return [{ event: 'plugin', command, group: 0, handler: 0 }];
-  } catch {
-    throw new HookError(
-      'invalid-settings',
-      `no longer loads the aepkit plugin. Run: aep agents connect ${agent}`,
-    );
-  }
+const unescapedPath = path && ignoreErrors(() => JSON.parse(`"${path}"`) as string);
+if (unescapedPath === undefined) {
+const message = `no longer loads the aepkit plugin. Run: aep agents connect ${agent}`;
+throw new HookError('invalid-settings', message);
+}
+return [{ event: 'plugin', command: resolve(homedir(), unescapedPath), group: 0, handler: 0 }];
 }
 
 /** Returns the files that a plugin depends on. */

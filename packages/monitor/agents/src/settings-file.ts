@@ -76,11 +76,9 @@ export async function replaceSettings(
     if (stats !== undefined) await chown(target, stats.uid, stats.gid).catch(() => undefined);
     return createdFolder;
   } catch (error) {
-    throw error instanceof HookError
-      ? error
-      : new HookError('unwritable', `cannot be written: ${(error as Error).message}`, {
-          cause: error,
-        });
+    if (error instanceof HookError) throw error;
+const message = `cannot be written: ${(error as Error).message}`;
+throw new HookError('unwritable', message, { cause: error });
   }
 }
 
@@ -109,8 +107,7 @@ export function textDiff({
     after ?? '',
     undefined,
     undefined,
-    {
-      context: 3,
+    { context: 3,
       headerOptions: FILE_HEADERS_ONLY,
     },
   );

@@ -130,14 +130,9 @@ export const hookSettings: HookSettings = {
     const policy = findValues('allowManagedHooksOnly').find(
       ({ file, value }) => value === true && /managed-settings|remote-settings/.test(file),
     );
-    return policy === undefined
-      ? []
-      : [
-          {
-            code: 'managed-only',
-            message: `your organization allows only its own hooks: "allowManagedHooksOnly" in ${policy.file}`,
-          },
-        ];
+    if (policy === undefined) return [];
+const message = `your organization allows only its own hooks: "allowManagedHooksOnly" in ${policy.file}`;
+return [{ code: 'managed-only', message }];
   },
 };
 
@@ -146,13 +141,7 @@ const QUESTION_TOOL = 'AskUserQuestion';
 /** The tool whose permission dialog asks to approve a plan. */
 export const PLAN_TOOL = 'ExitPlanMode';
 
-/**
- * Maps Claude Code's hooks to Events (AEP-0002 Annex A.1 and the published adapter guidance).
- *
- * @example
- * const claude = adapter.create({ host: 'laptop' });
- * const events = claude.handle({ session_id: 's1', hook_event_name: 'SessionStart' });
- */
+/** Maps Claude Code's hooks to Events (AEP-0002 Annex A.1 and the published adapter guidance). */
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
   hooks: {

@@ -403,17 +403,9 @@ export class TranscriptSession {
         ...this.#reportLastMessage(),
       ];
       this.#state = 'failed';
-      return [
-        ...steps,
-        this.#step('StopFailure', {
-          id: `end ${String(this.#run)}`,
-          time,
-          members: {
-            error: firstString(line, 'error'),
-            error_details: text,
-          },
-        }),
-      ];
+      const id = `end ${String(this.#run)}`;
+const members = { error: firstString(line, 'error'), error_details: text };
+return [...steps, this.#step('StopFailure', { id, time, members })];
     }
     // Claude Code wrote this message, not a model.
     if (message.model === '<synthetic>') return [];
@@ -497,18 +489,9 @@ export class TranscriptSession {
       // Only file tools need their input again with the result, and it costs a scan for secrets.
       const isFileTool = firstString(input, 'file_path', 'notebook_path', 'path') !== undefined;
       this.#calls.set(id, { name, call: id, input: isFileTool ? (input ?? null) : null });
-      return [
-        this.#step('PreToolUse', {
-          id: `call ${id}`,
-          time,
-          members: {
-            tool_name: name,
-            tool_use_id: id,
-            tool_input: input ?? null,
-            agent_id: findSubagentId(line),
-          },
-        }),
-      ];
+      const call = { tool_name: name, tool_use_id: id, tool_input: input ?? null };
+const members = { ...call, agent_id: findSubagentId(line) };
+return [this.#step('PreToolUse', { id: `call ${id}`, time, members })];
     });
   }
 

@@ -60,13 +60,7 @@ const EXCEPTIONS = new Map([
 const LINE_TYPE =
   /^\{(?:"\w+":(?:null|true|false|"[^"\\]{0,500}"|[\d.]{1,20}),){0,20}"type":"([\w-]{1,50})"/;
 
-/**
- * Claude Code writes one file per session and, in newer versions, one per subagent.
- *
- * @example
- * const reader = transcript.createReader();
- * const steps = lines.flatMap((line) => reader.read(line) ?? []);
- */
+/** Claude Code writes one file per session and, in newer versions, one per subagent. */
 export const transcript: TranscriptFormat = {
   // Some 1.0 releases used the second folder.
   folders: ['projects', '~/.config/claude/projects'],

@@ -146,13 +146,7 @@ function snakeCase(event: string): string {
   return event.replace(/(?<=[a-z])[A-Z]/g, (letter) => `_${letter}`).toLowerCase();
 }
 
-/**
- * Maps Codex's hooks to Events, with one run per turn (AEP-0002 Annex A.2).
- *
- * @example
- * const codex = adapter.create({ host: 'laptop' });
- * const events = codex.handle({ session_id: 's1', hook_event_name: 'SessionStart' });
- */
+/** Maps Codex's hooks to Events, with one run per turn (AEP-0002 Annex A.2). */
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
   hooks: {

@@ -156,8 +156,8 @@ export class ToolCalls {
     if (use !== undefined) use.ended = outcome;
 
     const { status } = outcome;
-    if (this.#awaitingExit.get(id) !== true || (status !== 'success' && status !== 'error'))
-      return [];
+    const hasExited = status === 'success' || status === 'error';
+if (!hasExited || !this.#awaitingExit.has(id)) return [];
     this.#awaitingExit.delete(id);
     return [this.#reportStatus(toCall(id, { name: 'Bash', input: null }), status, time)];
   }

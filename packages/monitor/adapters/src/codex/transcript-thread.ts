@@ -436,15 +436,8 @@ export class Thread implements Caller {
     }
     if (message === undefined || steps.length === 0) return steps;
     // No hook reports that a turn has failed.
-    return [
-      ...messageSteps,
-      ...steps,
-      this.step('Status', {
-        id: `error ${String(this.run)}`,
-        time,
-        event: errorEvent(AGENT, message),
-      }),
-    ];
+    const failure = { id: `error ${String(this.run)}`, time, event: errorEvent(AGENT, message) };
+return [...messageSteps, ...steps, this.step('Status', failure)];
   }
 
   #endTurn(time: number, hook: string, event?: HookEvent): readonly TranscriptStep[] {

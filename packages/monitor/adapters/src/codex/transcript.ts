@@ -29,13 +29,7 @@ const REWOUND_FILE = /_[\da-f-]{36}\.jsonl(?:\.zst)?$/;
 /** Relative to a transcript's own folder, `{year}/{month}/{day}`. */
 const SESSIONS_FOLDER = '../../..';
 
-/**
- * Codex writes one file per session, and one per subagent.
- *
- * @example
- * const reader = transcript.createReader();
- * const steps = lines.flatMap((line) => reader.read(line) ?? []);
- */
+/** Codex writes one file per session, and one per subagent. */
 export const transcript: TranscriptFormat = {
   folders: ['sessions', 'archived_sessions'],
   files: /^(?:\d{4}\/\d\d\/\d\d\/)?rollout-[^/]+\.jsonl(?:\.zst)?$/,

@@ -78,10 +78,6 @@ export const hookSettings: HookSettings = {
 /**
  * Maps Gemini CLI's hooks to Events (AEP-0002 Annex A.3). A run lasts from `BeforeAgent` to
  * `AfterAgent`.
- *
- * @example
- * const gemini = adapter.create({ host: 'laptop' });
- * const events = gemini.handle({ session_id: 's1', hook_event_name: 'SessionStart' });
  */
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
@@ -186,7 +182,7 @@ const CANCELLED = /^(?:<untrusted_context>\n)?Command was (?:automatically )?can
  */
 function shellStatus(tool: string, text: unknown): 'error' | 'cancelled' | undefined {
   if (tool !== SHELL_TOOL || typeof text !== 'string') return undefined;
-  if (CANCELLED.test(text.slice(0, 100))) return 'cancelled';
+  if (CANCELLED.test(text)) return 'cancelled';
   const lastLine = text
     .slice(-REPORT_CHARS)
     .split('\n')

@@ -62,13 +62,7 @@ const CALL_TOKENS = 8;
 /** Generated records use a digest as their id, while user and model records use a UUID. */
 const GENERATED_ID = /^[\da-f]{32}$/;
 
-/**
- * Gemini CLI writes one file per session, and one per subagent.
- *
- * @example
- * const reader = transcript.createReader('shop/chats/session-1.jsonl');
- * const steps = lines.flatMap((line) => reader.read(line) ?? []);
- */
+/** Gemini CLI writes one file per session, and one per subagent. */
 export const transcript: TranscriptFormat = {
   // Despite its name, `~/.gemini/tmp` is where the agent stores its sessions.
   folders: ['tmp'],
@@ -231,15 +225,8 @@ class Reader implements TranscriptReader {
     const steps = [...this.end()];
     this.#starts.add(time, id);
     if (this.#run === undefined) {
-      steps.push(
-        this.#step('SessionStart', {
-          id: `session ${String(this.#session)}`,
-          time: this.#startedAt || time,
-          members: {
-            cwd: this.#cwd,
-          },
-        }),
-      );
+      const parts = { id: `session ${String(this.#session)}`, members: { cwd: this.#cwd } };
+steps.push(this.#step('SessionStart', { ...parts, time: this.#startedAt || time }));
     }
     this.#run = id;
     const start = this.#step('BeforeAgent', { id: `prompt ${id}`, time, members: { prompt } });
@@ -332,23 +319,10 @@ class Reader implements TranscriptReader {
     const response = own(own(result, 'functionResponse'), 'response');
     const error =
       status === 'error' ? { error: { message: ownString(response, 'error') ?? '' } } : {};
-    const endedAt = ownTime(call) || time;
-    return [
-      ...messageSteps,
-      start,
-      this.#step('AfterTool', {
-        id: `result ${id}`,
-        time: endedAt,
-        members: {
-          ...tool,
-          tool_response: {
-            llmContent: own(response, 'output') ?? null,
-            ...readDisplay(call),
-            ...error,
-          },
-        },
-      }),
-    ];
+    const output = { llmContent: own(response, 'output') ?? null, ...readDisplay(call), ...error };
+const members = { ...tool, tool_response: output };
+const end = { id: `result ${id}`, time: ownTime(call) || time, members };
+return [...messageSteps, start, this.#step('AfterTool', end)];
   }
 
   #step(hook: string, parts: StepParts): TranscriptStep {

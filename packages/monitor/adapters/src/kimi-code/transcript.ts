@@ -251,8 +251,8 @@ class WireReader implements TranscriptReader {
   }
 
   #flushText(): void {
-    if (this.#pendingText !== undefined)
-      this.#addMessage(this.#pendingText, this.#pendingText.time);
+    const message = this.#pendingText;
+if (message !== undefined) this.#addMessage(message, message.time);
     this.#pendingText = undefined;
   }
 
@@ -305,9 +305,11 @@ class WireReader implements TranscriptReader {
       this.#addStep('PostToolUse', { id, members: { ...call, tool_output: withDiffs(output, diffs) } });
       const event = diffsEvent(AGENT, { name: 'Write', call_id: id }, diffs);
       if (diffs.length > 0) this.#addStep('Diffs', { id, event });
-    } else if (this.#isCancelled) {
-      // The call ends with its turn, as unfinished.
-    } else if (isDenied) {
+return;
+}
+// A cancelled call ends with its turn, as unfinished.
+if (this.#isCancelled) return;
+if (isDenied) {
       this.#addStep('PermissionResult', { id, members: { ...call, decision: 'rejected' } });
     } else {
       this.#addStep('PostToolUseFailure', { id, members: { ...call, error: { message: output } } });
