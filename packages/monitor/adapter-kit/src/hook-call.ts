@@ -126,7 +126,7 @@ export function createMemberReader(
     return isValid(item) ? item : undefined;
   };
   return {
-    required: (name) => identifier(name) ?? reject(name, 'must be a string that is not empty'),
+    required: (name) => identifier(name) ?? reject(name, 'must be a non-empty string'),
     identifier,
     token: (name) => ifValid(name, isToken),
     count: (name) => ifValid(name, isCount),

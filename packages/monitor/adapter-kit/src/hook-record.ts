@@ -117,7 +117,7 @@ export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
   if (time > MAX_TIME_MS) return reject('$.time', 'must be milliseconds since 1970');
   const events = record.value('events');
   if (!Array.isArray(events) || events.length > MAX_RECORD_EVENTS) {
-    return reject('$.events', `must be a list of at most ${MAX_RECORD_EVENTS}`);
+    return reject('$.events', `must be an array of at most ${MAX_RECORD_EVENTS} Events`);
   }
   const endedCalls = filterStrings(record.value('endedCalls'))?.slice(0, MAX_CALLS);
   const lowerOptions = { ...options, ceilings };
@@ -248,7 +248,7 @@ function parseLevel(members: MemberReader, name: string, path: string): Capture 
 function createStrictReader(value: unknown, path: string, names: readonly string[]): MemberReader {
   const members = createMemberReader(value, path, 'invalid-record');
   if (Object.keys(value as object).some((name) => !names.includes(name))) {
-    return reject(path, 'has an unknown member');
+    return reject(path, 'has an unknown field');
   }
   return members;
 }

@@ -47,7 +47,7 @@ export function parsePayload(payload: string | Uint8Array): unknown {
   const isOversized = !isWithinLimits(text);
   const json = isOversized ? withoutLargeParts(text) : text;
   if (isOversized && !isWithinLimits(json)) {
-    throw new AdapterError('invalid-payload', '$', 'has too many members');
+    throw new AdapterError('invalid-payload', '$', 'has too many fields');
   }
 
   // Discard parser errors, because they quote the payload.

@@ -110,7 +110,7 @@ export function describeCall(
 
 function validateIdempotencyKey(key: string | undefined): string | undefined {
   if (key === undefined || isIdempotencyKey(key)) return key;
-  throw new AdapterError('invalid-key', '$', 'the key of a call must be a ULID');
+  throw new AdapterError('invalid-key', '$', 'the idempotency key must be a ULID');
 }
 
 function limitCeilings(adapterCeilings: Ceilings, { ceiling, ceilings }: ReadOptions): Ceilings {

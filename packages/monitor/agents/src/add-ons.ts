@@ -153,7 +153,7 @@ function statusLineAddOn(agent: Agent): AddOn {
   return {
     name: 'status-line',
     title: 'status line',
-    description: `${agent.hookSettings.title} reports its limits, context and cache only to its status line. aepkit can read them there. A line of your own keeps working.`,
+    description: `${agent.hookSettings.title} reports its limits, context and cache only to its status line. aepkit can read them there. Your own status line keeps working.`,
     target: hooksTarget(agent),
     isInstalledIn: hasStatusLine,
     prepare: ({ data, program }) => writeHookFolder(hookFolder(data), program),

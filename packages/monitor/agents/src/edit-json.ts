@@ -35,7 +35,7 @@ export function parseJson(text: string): Node {
   const column = (lines.at(-1)?.length ?? 0) + 1;
   throw new HookError(
     'invalid-settings',
-    `is not valid JSON: ${reason} in line ${lines.length}, column ${column}`,
+    `is not valid JSON: ${reason} at line ${lines.length}, column ${column}`,
   );
 }
 

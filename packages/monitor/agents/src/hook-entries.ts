@@ -36,7 +36,7 @@ export function parseSettingsTree(text: string): Node {
   const hooks = findNodeAtLocation(root, ['hooks']);
   if (hooks === undefined) return root;
   if (hooks.type !== 'object') {
-    throw new HookError('invalid-settings', 'has a member "hooks" that is not an object');
+    throw new HookError('invalid-settings', 'has a "hooks" field that is not an object');
   }
   rejectDuplicateMembers(hooks);
   return root;
@@ -47,7 +47,7 @@ function rejectDuplicateMembers(object: Node): void {
   const names = (object.children ?? []).map((member) => String(member.children?.[0]?.value));
   const duplicate = names.find((name, index) => names.indexOf(name) !== index);
   if (duplicate !== undefined) {
-    throw new HookError('invalid-settings', `has the member ${JSON.stringify(duplicate)} twice`);
+    throw new HookError('invalid-settings', `defines ${JSON.stringify(duplicate)} twice`);
   }
 }
 
@@ -124,7 +124,7 @@ export function addHooks(
     else if (groups === undefined) edited = appendChild(edited, hooks, [group], event);
     else if (groups.type === 'array') edited = appendChild(edited, groups, group);
     else {
-      throw new HookError('invalid-settings', `has a member "hooks.${event}" that is not a list`);
+      throw new HookError('invalid-settings', `has a "hooks.${event}" field that is not a list`);
     }
   }
   return edited;

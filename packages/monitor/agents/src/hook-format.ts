@@ -102,6 +102,6 @@ function verifyEdit(edited: string, expected: object): string {
   if (isDeepStrictEqual(actual, structuredClone(expected))) return edited;
   throw new HookError(
     'invalid-settings',
-    'has "hooks" in a form that aepkit cannot edit. Write each hook as a table [[hooks]], without comments or empty lines in it',
+    'has "hooks" in a form that aepkit cannot edit. Write each hook as a [[hooks]] table, without comments or blank lines',
   );
 }

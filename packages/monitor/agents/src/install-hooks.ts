@@ -71,7 +71,7 @@ export async function installHooks(name: string, options: InstallOptions): Promi
   const { title, emptyPlugin } = agent.hookSettings;
   // Only agents that load a plugin instead of hook commands have an `emptyPlugin`.
   if (emptyPlugin !== undefined && options.events !== undefined) {
-    throw new HookError('unsupported', `${title} gets one plugin, so you cannot choose its hooks`);
+    throw new HookError('unsupported', `${title} uses a plugin, so you cannot choose its hooks`);
   }
   if (options.dryRun !== true) {
     await options.installation?.installForHooks();
@@ -149,7 +149,7 @@ async function resolveEvents(agent: Agent, options: InstallOptions): Promise<rea
   const { title } = agent.hookSettings;
   const { hooks, requestHooks } = agent.adapter;
   if (holdS !== undefined && holdS > MAX_APPROVAL_WAIT_S) {
-    throw new HookError('unsupported', `the hold time is at most ${MAX_APPROVAL_WAIT_S} seconds`);
+    throw new HookError('unsupported', `the hold time must be at most ${MAX_APPROVAL_WAIT_S} seconds`);
   }
   if (holdS !== undefined && Object.keys(requestHooks).length === 0) {
     throw new HookError('unsupported', `${title} doesn't let hooks answer requests`);

@@ -40,7 +40,7 @@ const JSON_FORMAT: McpFormat = {
     const servers = findNodeAtLocation(root, [member]);
     if (servers === undefined) return appendChild(text, root, { [SERVER]: entry }, member);
     if (servers.type === 'object') return appendChild(text, servers, entry, SERVER);
-    throw new HookError('invalid-settings', `has a member "${member}" that is not an object`);
+    throw new HookError('invalid-settings', `has a "${member}" field that is not an object`);
   },
 
   remove(text, member, original) {

@@ -201,7 +201,7 @@ function addItem(source: string, path: readonly string[], item: string): string 
       return isPresent ? text : appendChild(text, node, item);
     }
   }
-  throw new HookError('invalid-settings', `has a member "${path.join('.')}" that is not a list`);
+  throw new HookError('invalid-settings', `has a "${path.join('.')}" field that is not a list`);
 }
 
 /** Removes an item from the array at `path`, along with any containers left empty. */

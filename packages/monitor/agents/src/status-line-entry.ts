@@ -47,7 +47,7 @@ export function addStatusLine(text: string, agent: string, folder: string): stri
   if (userCommand === undefined) {
     throw new HookError(
       'invalid-settings',
-      `has a member "${SETTING}" without a command. Remove it`,
+      `has a "${SETTING}" field without a command. Remove it`,
     );
   }
   return setCommand(text, `aep_own=${quoteWord(userCommand)}; ${call} "$aep_own"; eval "$aep_own"`);

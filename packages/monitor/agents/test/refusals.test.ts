@@ -23,7 +23,7 @@ const add = (agent: string, name: AddOnName) => (data: string) =>
 
 it.each<[reason: string, agent: string, text: string, change: (data: string) => Promise<unknown>]>([
   ['was not written by aepkit', 'opencode', '// mine', connect('opencode')],
-  ['gets one plugin', 'opencode', '// mine', connect('opencode', { events: ['Stop'] })],
+  ['uses a plugin', 'opencode', '// mine', connect('opencode', { events: ['Stop'] })],
   ['is at most', 'codex', '{}', connect('codex', { holdS: 10_000_000 })],
   ['"hooks" that is not an object', 'claude-code', '{"hooks":[]}', connect('claude-code')],
   ['without a command', 'claude-code', '{"statusLine":{}}', add('claude-code', 'status-line')],

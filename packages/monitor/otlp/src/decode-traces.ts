@@ -57,7 +57,7 @@ function readList(message: unknown, name: string): readonly unknown[] {
 }
 
 function missingListError(name: string): OtlpError {
-  return new OtlpError('invalid-body', `expected an object with the list ${name}`);
+  return new OtlpError('invalid-body', `expected an object with a ${name} array`);
 }
 
 function toSpan(value: unknown, origin: Pick<Span, 'resource' | 'scope'>): Span | undefined {

@@ -184,5 +184,5 @@ function readBlock(value: unknown): Block {
 }
 
 function reject(): never {
-  throw new AdapterError('invalid-record', '$.preview', 'must be a preview');
+  throw new AdapterError('invalid-record', '$.preview', 'must be a valid preview');
 }

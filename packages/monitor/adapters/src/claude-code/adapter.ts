@@ -40,7 +40,7 @@ export const AGENT = 'claude-code';
 export const coverage: Coverage = {
   recordedVersion: '2.1.332',
   partly: {
-    tokens: 'The tokens of compactions and of /btw arrive when you leave the session.',
+    tokens: 'Tokens used by compactions and /btw appear when you leave the session.',
   },
   missing: {},
   signals: {

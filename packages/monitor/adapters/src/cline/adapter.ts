@@ -14,8 +14,8 @@ export const coverage: Coverage = {
   recordedVersion: '3.0.76',
   partly: {
     turns: 'Cline does not report the end of a session.',
-    outcomes: 'The result of a call appears with the next answer of the model.',
-    past: 'Imported turns lack the tokens of reasoning.',
+    outcomes: 'Tool results appear with the next model response.',
+    past: 'Imported turns do not include reasoning tokens.',
   },
   missing: {
     permissions:

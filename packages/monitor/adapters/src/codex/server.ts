@@ -55,7 +55,7 @@ async function readStatus(call: CallServer, threadId: string, session: string): 
   const thread = own(result, 'thread');
   if (own(thread, 'sessionId') === session) return own(thread, 'status') ?? null;
   // Without `sessionId`, we'd miss the prompts of subagents.
-  if (threadId === session) throw new TypeError('a thread has an unknown format');
+  if (threadId === session) throw new TypeError('Codex returned a thread in an unknown format');
   return undefined;
 }
 
@@ -134,7 +134,7 @@ class PromptWatcher {
     const type = own(status, 'type');
     const flags = own(status, 'activeFlags');
     if (!STATUSES.includes(type) || (type === 'active' && !Array.isArray(flags))) {
-      throw new TypeError('the status of a thread has an unknown format');
+      throw new TypeError('Codex returned a thread status in an unknown format');
     }
     const isWaiting = elementsOf(flags).includes('waitingOnApproval');
     if (type === 'active') this.#activeThreads.set(thread, isWaiting);

@@ -25,13 +25,13 @@ export const coverage: Coverage = {
   recordedVersion: undefined,
   partly: {
     turns:
-      'In the terminal, a turn that you interrupt seems to work until the next prompt. With -p, Cursor reports calls, but no turn.',
+      'In the terminal, an interrupted turn shows as working until the next prompt. With -p, Cursor reports calls, but no turn.',
     calls: 'A call appears when it has ended.',
     tokens: 'An interrupted turn has no tokens. The model "Auto" has no price.',
     past: 'Imported sessions have no results, no tokens, and only rough times.',
   },
   missing: {
-    subagents: 'The calls of a subagent appear as a session of their own, except in imports.',
+    subagents: 'Subagent calls appear as a separate session, except in imports.',
     permissions: 'Cursor does not report when it needs you. The session still shows as working.',
     answers: 'Answer permission prompts in Cursor.',
   },

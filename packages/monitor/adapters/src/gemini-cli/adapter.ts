@@ -21,13 +21,13 @@ export const coverage: Coverage = {
   recordedVersion: '0.61.0',
   partly: {
     turns:
-      'With `gemini -p`, Gemini CLI does not report an error of the model. Such a turn counts as cancelled, not as failed.',
+      'With `gemini -p`, Gemini CLI does not report model errors. Such a turn counts as cancelled, not as failed.',
     permissions:
       'Gemini CLI does not report when you deny a tool call. The session shows "Needs you" until its next prompt.',
   },
   missing: {
-    answers: 'Answer permission prompts in the terminal. No hook of Gemini CLI can do that.',
-    subagents: 'Calls of subagents are not marked as theirs. Their tokens count.',
+    answers: 'Answer permission prompts in the terminal. Gemini CLI hooks cannot answer them.',
+    subagents: 'Subagent calls are not labeled, but their tokens are counted.',
   },
   signals: { transcript: 'tokens, errors' },
 };

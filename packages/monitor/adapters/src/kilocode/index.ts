@@ -11,8 +11,8 @@ export const coverage: Coverage = {
   recordedVersion: '7.7.9',
   partly: {
     tokens:
-      'Kilo reports no tokens for the title of a session, or for a request that you interrupt.',
-    past: 'With the next prompt, Kilo deletes an error of the model. An import shows that turn as cancelled.',
+      'Kilo reports no tokens for session titles or interrupted requests.',
+    past: 'Kilo deletes model errors at the next prompt, so an import shows that turn as cancelled.',
   },
   missing: {},
 };

@@ -29,15 +29,15 @@ export const coverage: Coverage = {
   recordedVersion: '2.1.0',
   partly: {
     turns:
-      'While only a subagent in the background works, the session counts as your turn. Its notice then starts a new turn.',
-    outcomes: 'The hooks of Kimi Code cut the output of a call after 2,000 characters.',
+      'While only a background subagent is working, the session counts as your turn. Its notice then starts a new turn.',
+    outcomes: 'Kimi Code hooks truncate tool output at 2,000 characters.',
     subagents:
-      'Kimi Code does not say which calls are those of a subagent, so they appear as calls of the agent.',
-    tokens: 'The tokens of a subagent count when it has finished, and not if it fails.',
-    past: 'Imported turns have the tokens and the reports of subagents, but not their calls.',
+      'Kimi Code does not label subagent calls, so they appear under the main agent.',
+    tokens: 'Subagent tokens are only counted once the subagent finishes successfully.',
+    past: 'Imported turns include subagent tokens and reports, but not subagent calls.',
   },
   missing: {
-    answers: 'Kimi Code takes no answer from a hook. Answer its prompts in the terminal.',
+    answers: 'Kimi Code ignores answers from hooks. Answer its prompts in the terminal.',
   },
   signals: { transcript: 'the end of a turn, texts, tokens' },
 };

@@ -28,7 +28,7 @@ export const coverage: Coverage = {
   recordedVersion: '1.18.33 and 2.2.5',
   partly: {
     tokens:
-      'The tokens for the title of a session are missing, and those of a request that you interrupt.',
+      'Tokens for session titles and interrupted requests are missing.',
     answers:
       'In OpenCode 2, you can answer permission prompts in aepkit, but questions only in the terminal.',
     turns:

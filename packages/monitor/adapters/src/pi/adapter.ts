@@ -16,7 +16,7 @@ export const coverage: Coverage = {
   missing: {
     permissions:
       'pi never asks for permission. If one of its extensions asks, the session still shows as working.',
-    answers: 'Answer questions of extensions in the terminal.',
+    answers: 'Answer questions from extensions in the terminal.',
     subagents:
       'pi has no subagents. If an extension starts pi again, that is a session of its own.',
   },

@@ -28,10 +28,10 @@ export const AGENT = 'qwen-code';
 export const coverage: Coverage = {
   recordedVersion: '0.24.4',
   partly: {
-    turns: 'With -p, Qwen Code reports neither an error of the model nor the end of the session.',
+    turns: 'With -p, Qwen Code reports neither model errors nor the end of the session.',
     answers:
       'To answer permission prompts in aepkit, install the hooks with --hold. Answer other questions in the terminal.',
-    past: 'Imported turns have the tokens of subagents, but not their calls.',
+    past: 'Imported turns include subagent tokens, but not subagent calls.',
   },
   missing: {},
   signals: { transcript: 'tokens' },

@@ -20,14 +20,14 @@ export const coverage: Coverage = {
   recordedVersion: undefined,
   partly: {
     turns:
-      'A turn that fails, or that you stop, may seem to work until the next prompt. A session ends only when its window closes.',
+      'A turn that fails, or that you stop, may show as working until the next prompt. A session ends only when its window closes.',
     outcomes:
       'Only the transcript shows that a tool has failed, and not why. A command counts as a success whatever its exit code is.',
     past: 'VS Code writes transcripts only while it has hooks, and keeps about 20 for each workspace. They have no results.',
   },
   missing: {
     subagents:
-      'Calls of subagents are not marked as theirs, and the task of a subagent can appear as a turn.',
+      'Subagent calls are not labeled, and a subagent task can appear as a turn.',
     tokens: 'VS Code does not report tokens.',
     permissions: 'VS Code does not report when it needs you. The session still shows as working.',
     answers: 'Answer permission prompts in VS Code.',

@@ -284,7 +284,7 @@ it.each([
   ['{"hooks":{},"hooks":{}}', 'twice'],
   ['{"hooks":{"Stop":[],"Stop":[]}}', 'twice'],
   ['['.repeat(100_000), 'nested too deeply'],
-  ['{\r\n  "a": 1\r\n  "b": 2\r\n}', 'CommaExpected in line 3, column 3'],
+  ['{\r\n  "a": 1\r\n  "b": 2\r\n}', 'CommaExpected at line 3, column 3'],
 ])('addHooks rejects %.40j', (text, reason) => {
   expect(() => add(text, 'Stop')).toThrow(
     expect.objectContaining({

@@ -70,7 +70,7 @@ export async function loadExports(
     const base = parseBaseUrl(rawUrl);
     const signals = parseSignals(values['otlp-signals']);
     if (filterText !== undefined && !signals.includes('logs')) {
-      throw new Error('otlp-filter is only for logs. Add logs to otlp-signals');
+      throw new Error('otlp-filter only applies to logs. Add logs to otlp-signals');
     }
     const filter = filterText === undefined ? undefined : parseFilter(filterText);
     const headers = await readHeaders(values);
@@ -90,8 +90,9 @@ function parseBaseUrl(rawUrl: string): string {
   if (protocol === 'http:' && !isLoopbackHost(hostname)) {
     throw new Error(`${hostname} is another machine. Use https`);
   }
-  if (search !== '')
+  if (search !== '') {
     throw new Error('the URL must have no query. Put API keys in otlp-headers-file');
+}
   // Many receivers document their URL with a signal's path already appended.
   return origin + pathname.replace(/(?:\/v1\/(?:traces|logs))?\/?$/, '');
 }

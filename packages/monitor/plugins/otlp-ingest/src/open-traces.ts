@@ -135,7 +135,7 @@ export class OpenTraces {
   #warn({ agent }: TraceTurn, error: unknown): void {
     if (performance.now() - this.#warnedAt < WARN_EVERY_MS) return;
     this.#warnedAt = performance.now();
-    this.#host.log.warn({ agent, err: error }, 'a trace cannot be stored completely');
+    this.#host.log.warn({ agent, err: error }, 'failed to store part of a trace');
   }
 }
 

@@ -38,7 +38,7 @@ const INVALID_SPAN: Explanation = {
   remedy: 'A span needs valid ids, a start time, and an end time at or after it.',
 };
 /** Our own export can loop back through an OpenTelemetry Collector. */
-const OWN_SPAN: Explanation = { reason: 'ignored: aepkit has exported them itself' };
+const OWN_SPAN: Explanation = { reason: 'ignored: exported by aepkit itself' };
 
 interface ReceiverDeps {
   readonly steps: TraceSteps;
@@ -156,8 +156,9 @@ function mayReport(caller: Principal, { agent, session }: AgentSpan): boolean {
 
 function buildRejection(invalidCount: number, forbiddenCount: number): Rejection | undefined {
   const reasons: string[] = [];
-  if (invalidCount > 0)
+  if (invalidCount > 0) {
     reasons.push('a span needs valid ids, a start time, and an end time at or after it');
+}
   if (forbiddenCount > 0) reasons.push('the token is for another service.name or session');
   if (reasons.length === 0) return undefined;
   return { rejected: invalidCount + forbiddenCount, message: reasons.join('; ') };
