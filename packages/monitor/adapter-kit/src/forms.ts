@@ -95,7 +95,9 @@ function toFieldValue(question: JsonObject, answer: string): JsonValue {
 export function answersByQuestion(input: JsonObject | undefined, values: JsonObject): JsonObject {
   const answers = new Map<string, string>();
   for (const [index, question] of questionsOf(input).entries()) {
-    const selections = [own(values, toId(index))].flat().filter((answer) => typeof answer === 'string');
+    const selections = [own(values, toId(index))]
+      .flat()
+      .filter((answer) => typeof answer === 'string');
     if (selections.length === 0) continue;
     const labels = selections.map((answer) => findLabel(question, answer) ?? answer);
     answers.set(ownString(question, 'question') ?? '', labels.join(', '));

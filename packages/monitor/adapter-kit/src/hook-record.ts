@@ -14,9 +14,9 @@ import {
   type LowerInput,
   type LowerOptions,
   lowerPayload,
-  trueOrUndefined,
   type Payload,
   type RecordedEvent,
+  trueOrUndefined,
   VENDOR_LOWERING,
 } from './hook-event.js';
 import { isIdempotencyKey } from './idempotency-key.js';
@@ -158,7 +158,8 @@ function parseCeilings(record: MemberReader): Ceilings {
 
 // Excludes `control.*`, because commands and acks don't come from hooks (AEP-0004), and all but
 // three `attention.*` types.
-const HOOK_EVENT_TYPE = /^(?!control\.|attention\.(?!requested$|answered$|resolved$))[a-z0-9_.-]{1,256}$/;
+const HOOK_EVENT_TYPE =
+  /^(?!control\.|attention\.(?!requested$|answered$|resolved$))[a-z0-9_.-]{1,256}$/;
 
 function parseEvent(value: unknown, path: string, options: LowerOptions): RecordedEvent {
   const event = createStrictReader(value, path, EVENT_MEMBERS);

@@ -106,7 +106,8 @@ export class HookSession extends SessionState {
   /** Start times of calls that began while no request was open. Reset by the next request. */
   #calledAt = new WeakMap<OpenCall, number>();
   /** The command that asked to cancel a run. */
-  #cancelRequest: { readonly run: string | undefined; readonly command: string | undefined } | undefined;
+  #cancelRequest:
+    { readonly run: string | undefined; readonly command: string | undefined } | undefined;
   #epoch = 0;
   #nextSeq = 0;
 
@@ -367,14 +368,18 @@ export class HookSession extends SessionState {
     { preferUnasked = false }: { readonly preferUnasked?: boolean } = {},
   ): OpenCall | undefined {
     const openCalls = [...this.calls.values()];
-    const idMatch = call === undefined ? undefined : openCalls.findLast(({ callId }) => callId === call);
+    const idMatch =
+      call === undefined ? undefined : openCalls.findLast(({ callId }) => callId === call);
     if (idMatch !== undefined) return idMatch;
 
     // At the `none` level there are no digests, so only names can be compared.
     const isCompatible = (one?: string, other?: string): boolean =>
       one === undefined || other === undefined || one === other;
     const candidates = openCalls.filter(
-      (other) => other.name === name && isCompatible(other.callId, call) && isCompatible(other.digest, input),
+      (other) =>
+        other.name === name &&
+        isCompatible(other.callId, call) &&
+        isCompatible(other.digest, input),
     );
     // An input containing a secret has no digest either, which sets it apart from those that do.
     const digestMatches = candidates.filter((other) => other.digest === input);

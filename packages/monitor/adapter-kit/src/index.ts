@@ -139,7 +139,15 @@ export type {
 export { parseAllowRules } from './allow-rules.js';
 export { sanitizeLimits, clampPercent } from './gauges.js';
 export type { Gauges, PromptCache, ReadStatusLine, UsageLimit } from './gauges.js';
-export { denyCall, END_TURN, formatTicket, MAX_PAUSE_S, PLUGIN_HOOK, STEERING, STOP_REASON } from './steering.js';
+export {
+  denyCall,
+  END_TURN,
+  formatTicket,
+  MAX_PAUSE_S,
+  PLUGIN_HOOK,
+  STEERING,
+  STOP_REASON,
+} from './steering.js';
 export type {
   AgentServer,
   CallServer,

@@ -222,7 +222,7 @@ export class Linker {
     const { earlyEnd } = this.#session;
     this.#session.earlyEnd = undefined;
     const hasEnded = earlyEnd !== undefined && earlyEnd.time > this.#record.time;
-if (hasEnded && event.subject === UNANNOUNCED) {
+    if (hasEnded && event.subject === UNANNOUNCED) {
       this.#writer.emit(earlyEnd.event, { run, cause }, earlyEnd.time);
     }
   }
@@ -250,7 +250,7 @@ if (hasEnded && event.subject === UNANNOUNCED) {
     if (this.#record.run !== undefined && this.#session.proposedEnd === undefined) return false;
     this.#withdrawEnd();
     const type = this.#writer.vendorType('run.continued');
-this.#writer.emitInferred(type, {}, { subject: this.#record.run, run: run.id });
+    this.#writer.emitInferred(type, {}, { subject: this.#record.run, run: run.id });
     return true;
   }
 
@@ -359,7 +359,8 @@ this.#writer.emitInferred(type, {}, { subject: this.#record.run, run: run.id });
       const isWithoutCall = request.call === undefined && request.memory.kind === 'permission';
       if (!endsCalls && !isWithoutCall) continue;
       if (end.type !== 'run.cancelled') this.requests.closeAsNotRun(request);
-      else if (this.#isRefused(request)) this.requests.settle(request, buildAnswer(request, 'deny'));
+      else if (this.#isRefused(request))
+        this.requests.settle(request, buildAnswer(request, 'deny'));
       // The user may have allowed the call in the terminal and then interrupted it.
       else this.requests.dismiss(request);
     }
@@ -469,10 +470,7 @@ this.#writer.emitInferred(type, {}, { subject: this.#record.run, run: run.id });
     const { id, name, callId, run } = call;
     const data = { tool: defined({ name, call_id: callId }), status };
     const type = this.#writer.vendorType('tool.status');
-this.#writer.emitInferred(type, data, {      subject: name,
-      run,
-      cause: id,
-    });
+    this.#writer.emitInferred(type, data, { subject: name, run, cause: id });
     this.#abandon(call);
   }
 

@@ -72,7 +72,9 @@ export class RequestLinker {
   #isDuplicateRequest(event: RecordedEvent, call: OpenCall | undefined): boolean {
     if (event.data === undefined) return false;
     if (event.tool !== undefined && call === undefined) return false;
-    return this.#session.requests().some((open) => open.call === call?.id && isSameRequest(open, event));
+    return this.#session
+      .requests()
+      .some((open) => open.call === call?.id && isSameRequest(open, event));
   }
 
   /** `unless` isn't stored, so any open request with neither call nor subject is a reminder. */
@@ -133,7 +135,8 @@ export class RequestLinker {
     const { fields = [] } = request.memory;
     const reportedValues = own(own(event.data, 'answer'), 'values');
     // The chosen strings may have been stripped from the record, so recover them from their marks.
-    const values = marks === undefined ? reportedValues : answersByField(fields, reportedValues, marks);
+    const values =
+      marks === undefined ? reportedValues : answersByField(fields, reportedValues, marks);
     const data = {
       ...event.data,
       answer: isObject(values) && Object.keys(values).length > 0 ? { values } : {},

@@ -118,7 +118,9 @@ function withoutLargeParts(text: string): string {
   // The text may be cut off inside the part that made it too large.
   while (stack.length > 1) close(text.length);
 
-  const segments = omittedRanges.map(([start], index) => text.slice(omittedRanges[index - 1]?.[1] ?? 0, start));
+  const segments = omittedRanges.map(([start], index) =>
+    text.slice(omittedRanges[index - 1]?.[1] ?? 0, start),
+  );
   return [...segments, text.slice(omittedRanges.at(-1)?.[1] ?? 0)].join(OMITTED);
 }
 

@@ -62,13 +62,16 @@ export function readCall(
     subagent: spec.subagent?.(call),
     isOversized,
   };
-  const allowedEvents = context.subagent === undefined ? events : events.filter(isAllowedForSubagent);
+  const allowedEvents =
+    context.subagent === undefined ? events : events.filter(isAllowedForSubagent);
   const lowerOptions = forSession(
     { ...lowering, ceilings: isOversized ? lowerCeilings(ceilings, WITHOUT_CONTENT) : ceilings },
     secrets.of(call.session, options.stranger),
   );
   const toRecordedEvent = options.omitsDetails === true ? recordOmittedEvent : recordEvent;
-  const recordedEvents = allowedEvents.map((event) => toRecordedEvent(withoutAnswerMarkup(event), context, lowerOptions));
+  const recordedEvents = allowedEvents.map((event) =>
+    toRecordedEvent(withoutAnswerMarkup(event), context, lowerOptions),
+  );
   const waitingCall = { original: allowedEvents, cwd: call.text('cwd') };
 
   return defined({
@@ -81,7 +84,9 @@ export function readCall(
     key,
     ...ceilings,
     run: isRunId(run) ? run : undefined,
-    ...(terminal === undefined ? { events: recordedEvents } : addPreview(recordedEvents, waitingCall, lowerOptions)),
+    ...(terminal === undefined
+      ? { events: recordedEvents }
+      : addPreview(recordedEvents, waitingCall, lowerOptions)),
     endedCalls: recordCallIds(endedCalls, ceilings),
   });
 }
@@ -114,7 +119,9 @@ function validateIdempotencyKey(key: string | undefined): string | undefined {
 }
 
 function limitCeilings(adapterCeilings: Ceilings, { ceiling, ceilings }: ReadOptions): Ceilings {
-  return ceiling === undefined ? adapterCeilings : lowerCeilings(adapterCeilings, resolveCeilings({ ceiling, ceilings }));
+  return ceiling === undefined
+    ? adapterCeilings
+    : lowerCeilings(adapterCeilings, resolveCeilings({ ceiling, ceilings }));
 }
 
 /** A subagent can't start or end the session or its turns. */

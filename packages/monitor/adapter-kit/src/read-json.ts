@@ -39,3 +39,9 @@ export function firstString(value: unknown, ...names: readonly string[]): string
 export function ownTime(value: unknown, name = 'timestamp'): number {
   return Date.parse(ownString(value, name) ?? '');
 }
+
+/** Returns an own property if it's a number, and NaN otherwise. */
+export function ownNumber(value: unknown, name: string): number {
+  const member = own(value, name);
+  return typeof member === 'number' ? member : NaN;
+}

@@ -79,7 +79,9 @@ function inferRequestEnd(
   if (sent === undefined) return findRequestEnd(observation, facts);
 
   // Once the answer is sent, the hook no longer blocks the agent.
-  const effectiveFacts = facts.isHeldBack ? { ...facts, isHeldBack: false, askedAt: sent.time } : facts;
+  const effectiveFacts = facts.isHeldBack
+    ? { ...facts, isHeldBack: false, askedAt: sent.time }
+    : facts;
   const end = findRequestEnd(observation, effectiveFacts);
   // Wait for the end of the run, which shows whether the agent moved on or was interrupted.
   if (end === 'dismissed') return session.run === undefined ? end : undefined;
@@ -172,7 +174,11 @@ function hasSettled({ since }: Observation, now: number): boolean {
   return now - since >= SETTLE_MS;
 }
 
-function linkEvent(event: HookEvent, time: number, options: ReconcileOptions): readonly WireEvent[] {
+function linkEvent(
+  event: HookEvent,
+  time: number,
+  options: ReconcileOptions,
+): readonly WireEvent[] {
   const linker = createLinker(time, options);
   const context = { defaultType: '', request: {}, subagent: undefined };
   linker.add(recordEvent(event, context, options.lowering));

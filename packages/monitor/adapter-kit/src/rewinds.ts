@@ -30,7 +30,7 @@ export class TurnStarts {
   /** Undoes a turn and everything after it. */
   rewindTo(key: string | undefined, time: number): Rewind | undefined {
     const index = this.#starts.findIndex((start) => start.key === key);
-return this.#truncate(index, time);
+    return this.#truncate(index, time);
   }
 
   /** Undoes the last `count` turns. */

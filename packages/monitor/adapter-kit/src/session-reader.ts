@@ -70,8 +70,13 @@ export function sessionReader(
     if (header.session === undefined || !(header.time > 0)) return;
     endTurn();
     earlierCopies += currentSession?.calls.copies ?? 0;
-    currentSession = { calls: new SessionCalls(header.session, addStep, { reopensTurns: true }), header };
-    currentSession.calls.at(header.time).report('SessionStart', { cwd: header.cwd, model: header.model });
+    currentSession = {
+      calls: new SessionCalls(header.session, addStep, { reopensTurns: true }),
+      header,
+    };
+    currentSession.calls
+      .at(header.time)
+      .report('SessionStart', { cwd: header.cwd, model: header.model });
     const remote = toRemoteName(header.remote);
     if (remote !== undefined) addGitStep(header, projectEvent(agent, { remote }));
   };
@@ -92,8 +97,10 @@ export function sessionReader(
 
   const resolveSession = (line: JsonValue): OpenSession | undefined => {
     const header = parseHeader(line);
-    if (currentSession === undefined || startsOtherSession(currentSession, header)) startSession(header);
-    if (currentSession === undefined) startSession({ session: sessionOfFile, time: ownTime(line), cwd: undefined });
+    if (currentSession === undefined || startsOtherSession(currentSession, header))
+      startSession(header);
+    if (currentSession === undefined)
+      startSession({ session: sessionOfFile, time: ownTime(line), cwd: undefined });
     if (currentSession !== undefined) trackBranch(currentSession, header);
     return currentSession;
   };

@@ -286,8 +286,14 @@ export class TableAdapter implements HookAdapter {
 
   #linkOptions(session: HookSession): LinkOptions {
     const { spec } = this.#reader;
-return {
-session, createId: this.#createId, namedRuns: this.#namedRuns, unannouncedRuns: spec.unannouncedRuns ?? false, unmarkedSubagents: spec.unmarkedSubagents ?? false, watchedTools: spec.watchedTools ?? [] };
+    return {
+      session,
+      createId: this.#createId,
+      namedRuns: this.#namedRuns,
+      unannouncedRuns: spec.unannouncedRuns ?? false,
+      unmarkedSubagents: spec.unmarkedSubagents ?? false,
+      watchedTools: spec.watchedTools ?? [],
+    };
   }
 
   #update(

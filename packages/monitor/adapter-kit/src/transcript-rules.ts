@@ -118,7 +118,8 @@ class SessionRules {
       return [];
     }
     // Usage alone doesn't undo a failure, since agents also request titles and suggestions.
-    const isWork = mainStep.type === 'run.usage' ? this.#deferredStart !== undefined : showsWork(mainStep);
+    const isWork =
+      mainStep.type === 'run.usage' ? this.#deferredStart !== undefined : showsWork(mainStep);
     return isWork ? [...this.#resume(), step] : [step];
   }
 
@@ -169,7 +170,10 @@ class SessionRules {
 
     // A reader that only learns of an end from the next start reports the two together.
     const nextStep = next && this.#toMainStep(next);
-    if (end.type === 'run.failed' || (nextStep?.type === 'run.started' && continuesTurn(nextStep, end))) {
+    if (
+      end.type === 'run.failed' ||
+      (nextStep?.type === 'run.started' && continuesTurn(nextStep, end))
+    ) {
       this.#turn = { ...turn, state: 'ending', end };
       return steps;
     }

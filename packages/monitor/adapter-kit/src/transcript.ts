@@ -215,5 +215,5 @@ export function modelEvent(agent: string, model: string): HookEvent {
 /** Returns the Event for a session name chosen by the user or the agent. */
 export function nameEvent(agent: string, name: string): HookEvent {
   const data = { name: name.slice(0, MAX_IDENTIFIER_LENGTH).toWellFormed() };
-return { ...vendorEvent(agent, 'session.named', data), isContent: true, outsideRun: true };
+  return { ...vendorEvent(agent, 'session.named', data), isContent: true, outsideRun: true };
 }

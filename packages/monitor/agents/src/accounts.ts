@@ -36,14 +36,19 @@ const MAX_SAVED_ACCOUNTS = 100;
  */
 export async function findAccounts(agent: string): Promise<readonly Account[]> {
   const layout = await loadLayout(agent);
-  return layout === undefined ? [] : [accountFromEnvironment(layout), ...(await listKnownAccounts(agent, layout))];
+  return layout === undefined
+    ? []
+    : [accountFromEnvironment(layout), ...(await listKnownAccounts(agent, layout))];
 }
 
 /** Returns the accounts that can be found regardless of the environment. */
 async function listKnownAccounts(agent: string, layout: Layout): Promise<readonly Account[]> {
   const folder = defaultFolder(layout.settings);
   const folders = [folder, ...(await findSiblingFolders(folder))];
-  return [...folders.map((each) => accountFromFolder(layout, each)), ...(await readSavedAccounts(agent))];
+  return [
+    ...folders.map((each) => accountFromFolder(layout, each)),
+    ...(await readSavedAccounts(agent)),
+  ];
 }
 
 /**
@@ -57,7 +62,9 @@ export async function rememberAccount(
   const layout = await loadLayout(agent);
   if (layout === undefined) return [];
   const account = accountFromEnvironment(layout);
-  const knownFolders = (await listKnownAccounts(agent, layout)).flatMap(({ transcripts }) => transcripts);
+  const knownFolders = (await listKnownAccounts(agent, layout)).flatMap(
+    ({ transcripts }) => transcripts,
+  );
   const newFolders = account.transcripts.filter((folder) => !knownFolders.includes(folder));
   if (newFolders.length === 0 || dryRun === true) return newFolders;
 

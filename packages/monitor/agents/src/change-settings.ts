@@ -61,7 +61,10 @@ export async function changeSettings(
     if (dryRun === true || after === before) return { file, before, after };
 
     await makeRecordFolder(backupFolder);
-    const backup = before === undefined ? undefined : await writeRecordFile(backupFolder, basename(file), before);
+    const backup =
+      before === undefined
+        ? undefined
+        : await writeRecordFile(backupFolder, basename(file), before);
     const mode = project === undefined ? 0o600 : 0o644;
     const createdFolder = await replaceSettings(file, { before, after, mode });
     // The outermost folder that was created for the file, now or by an earlier installation.
@@ -89,5 +92,7 @@ function recoverOriginal(
   if (text === undefined || !hasEntries(text)) return text;
   if (record?.after === text) return record.before ?? undefined;
   const remainingText = stripEntries(text, record?.before ?? '');
-  return record?.before === null && /^\s*(?:\{\s*\})?\s*$/.test(remainingText ?? '') ? undefined : remainingText;
+  return record?.before === null && /^\s*(?:\{\s*\})?\s*$/.test(remainingText ?? '')
+    ? undefined
+    : remainingText;
 }

@@ -93,7 +93,7 @@ async function isWritableByOthers({ mode, uid, gid }: Stats): Promise<boolean> {
   // With the sticky bit, as in /tmp, users can only rename their own files.
   if ((mode & STICKY_BIT) !== 0) return false;
   if ((mode & WORLD_WRITE) !== 0) return true;
-return (mode & GROUP_WRITE) !== 0 && !(await isPrivateGroup(uid, gid));
+  return (mode & GROUP_WRITE) !== 0 && !(await isPrivateGroup(uid, gid));
 }
 
 /**

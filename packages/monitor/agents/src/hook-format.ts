@@ -12,9 +12,9 @@ import {
   addHooks,
   asObject,
   findHooks,
+  type HookDefinition,
   readSettingsText,
   removeHooks,
-  type HookDefinition,
 } from './hook-entries.js';
 
 /**

@@ -108,14 +108,11 @@ function findValues(
   });
 }
 
-async function findMissingPrograms({
-  name,
-  settings,
-  hooks,
-}: HookContext): Promise<HookProblem[]> {
+async function findMissingPrograms({ name, settings, hooks }: HookContext): Promise<HookProblem[]> {
   const isPlugin = loadsPlugin(settings);
   const commands = hooks.flatMap(
-    ({ command }) => (isPlugin ? pluginDependencies(command) : parseHookCommand(command, name)) ?? [],
+    ({ command }) =>
+      (isPlugin ? pluginDependencies(command) : parseHookCommand(command, name)) ?? [],
   );
   const problems: HookProblem[] = [];
 
@@ -191,7 +188,10 @@ function reasonToIgnore({ settings, text, version }: HookContext): HookProblem |
  * Returns the path of the first invalid part of a hook's array, such as `[0].matcher`, or an empty
  * path if it isn't an array.
  */
-function findInvalidPath(groups: unknown, { acceptsNull = false }: HookSettings): string | undefined {
+function findInvalidPath(
+  groups: unknown,
+  { acceptsNull = false }: HookSettings,
+): string | undefined {
   const isMissing = (value: unknown): boolean =>
     value === undefined || (acceptsNull && value === null);
   if (!Array.isArray(groups)) return '';
@@ -238,7 +238,8 @@ async function listSwitchFiles(path: string): Promise<string[]> {
 /** Checks for a non-empty file at an absolute path, or else on the PATH. */
 async function programExists(program: string): Promise<boolean> {
   const folders = isAbsolute(program) ? [''] : (process.env.PATH ?? '').split(delimiter);
-  const names = process.platform === 'win32' ? [program, `${program}.exe`, `${program}.cmd`] : [program];
+  const names =
+    process.platform === 'win32' ? [program, `${program}.exe`, `${program}.cmd`] : [program];
   const paths = folders.flatMap((folder) => names.map((name) => join(folder, name)));
   const files = await Promise.all(paths.map((path) => stat(path).catch(() => undefined)));
   return files.some((file) => file !== undefined && file.size > 0);

@@ -91,7 +91,10 @@ function toLine(value: unknown): string {
   return `${json.replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`;
 }
 
-function spawnHook({ agent, pluginUrl }: HookProcessOptions, onLine: (line: string) => void): Writable {
+function spawnHook(
+  { agent, pluginUrl }: HookProcessOptions,
+  onLine: (line: string) => void,
+): Writable {
   const resolvePath = (name: string): string => fileURLToPath(new URL(name, pluginUrl));
   // `process.execPath` would be the agent itself if that's a single-file executable.
   const node = findHookNode(resolvePath('.'));
@@ -105,8 +108,6 @@ function spawnHook({ agent, pluginUrl }: HookProcessOptions, onLine: (line: stri
   child.unref();
   // Bun's pipes have no `unref`.
   for (const pipe of [stdin, stdout]) (pipe.on('error', noop) as Partial<Socket>).unref?.();
-  createInterface({ input: stdout })
-    .on('error', noop)
-    .on('line', onLine);
+  createInterface({ input: stdout }).on('error', noop).on('line', onLine);
   return stdin;
 }

@@ -66,7 +66,14 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
   const folder = agentFolder(settings);
   const found = options.project === undefined ? isInstalled(settings) : existsSync(dirname(file));
   const agentInfo = { title: settings.title, file, found };
-  const emptyStatus = { ...agentInfo, hooks: [], missing: [], outdated: false, problems: [], notes: [] };
+  const emptyStatus = {
+    ...agentInfo,
+    hooks: [],
+    missing: [],
+    outdated: false,
+    problems: [],
+    notes: [],
+  };
 
   // In the home folder, the user's file would be mistaken for a project's.
   if (options.project !== undefined && settings.isUserOnly === true) return emptyStatus;
@@ -111,7 +118,10 @@ function suggestUpgrade(
   hooks: readonly InstalledHook[],
 ): string | undefined {
   const { agent: name, requestHooks } = adapter;
-  const commands = hooks.map(({ event, command }) => ({ event, ...parseHookCommand(command, name) }));
+  const commands = hooks.map(({ event, command }) => ({
+    event,
+    ...parseHookCommand(command, name),
+  }));
 
   const canUseLauncher = !loadsPlugin(hookSettings) && process.platform !== 'win32';
   if (canUseLauncher && commands.some(({ folder }) => folder === undefined)) {
@@ -130,7 +140,9 @@ function suggestUpgrade(
     ({ event, timeout = 0 }) =>
       steering?.pausePoints?.[event]?.pauses === true && timeout < pauseTimeout,
   );
-  return timesOutDuringPause ? `to pause the agent from aepkit, run: aep agents connect ${name}` : undefined;
+  return timesOutDuringPause
+    ? `to pause the agent from aepkit, run: aep agents connect ${name}`
+    : undefined;
 }
 
 function warnOfUnknownVersion(

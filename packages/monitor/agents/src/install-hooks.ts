@@ -84,11 +84,7 @@ export async function installHooks(name: string, options: InstallOptions): Promi
     if (emptyPlugin === undefined) {
       if (isUpToDate(current ?? '', agent, definitions)) return current;
       const format = getHookFormat(agent.hookSettings);
-const text = format.add(
-        original ?? '',
-        definitions,
-        agent.hookSettings,
-      );
+      const text = format.add(original ?? '', definitions, agent.hookSettings);
       if (hasTomlHooks(agent.hookSettings)) return text;
       return keepAddOns(agent, text, { current, folder: chooseHookFolder(options) });
     }
@@ -149,7 +145,10 @@ async function resolveEvents(agent: Agent, options: InstallOptions): Promise<rea
   const { title } = agent.hookSettings;
   const { hooks, requestHooks } = agent.adapter;
   if (holdS !== undefined && holdS > MAX_APPROVAL_WAIT_S) {
-    throw new HookError('unsupported', `the hold time must be at most ${MAX_APPROVAL_WAIT_S} seconds`);
+    throw new HookError(
+      'unsupported',
+      `the hold time must be at most ${MAX_APPROVAL_WAIT_S} seconds`,
+    );
   }
   if (holdS !== undefined && Object.keys(requestHooks).length === 0) {
     throw new HookError('unsupported', `${title} doesn't let hooks answer requests`);
@@ -242,7 +241,8 @@ export function hooksTarget({ adapter, hookSettings }: Agent, project?: string):
   const removeHooks = (text: string, original: string): string =>
     format.remove(text, agent, original);
   // Those add-ons only exist in JSON settings.
-  if (hasTomlHooks(hookSettings)) return { ...location, hasEntries: hasHooks, stripEntries: removeHooks };
+  if (hasTomlHooks(hookSettings))
+    return { ...location, hasEntries: hasHooks, stripEntries: removeHooks };
   return {
     ...location,
     hasEntries: (text) => hasHooks(text) || hasStatusLine(text) || hasNoteHook(text),

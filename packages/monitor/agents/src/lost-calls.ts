@@ -46,6 +46,8 @@ export function countLostCalls(folder: string, count: number, reason: string): P
     const record: LostCalls = { count: count + (previous?.count ?? 0), time: Date.now(), reason };
     // O_TRUNC would release the preallocated space.
     const options = { flag: constants.O_WRONLY | constants.O_CREAT, mode: 0o600 };
-    await writeFile(file, JSON.stringify(record).padEnd(FILE_BYTES), options).catch(() => undefined);
+    await writeFile(file, JSON.stringify(record).padEnd(FILE_BYTES), options).catch(
+      () => undefined,
+    );
   });
 }

@@ -74,12 +74,7 @@ export async function readSessionName(
   const agentModule = await AGENTS.get(agent)?.();
   if (agentModule === undefined) return undefined;
   const observe = createObserver(agentModule);
-return observe({    session,
-    pid: undefined,
-    turn: undefined,
-    isAsking: false,
-    account,
-  }).name;
+  return observe({ session, pid: undefined, turn: undefined, isAsking: false, account }).name;
 }
 
 /** Returns the tail of a file in an agent's settings folder, or undefined if it's unreadable. */

@@ -175,7 +175,10 @@ async function editFile(
 
     const backupFolder = recordFolder(name, file);
     await makeRecordFolder(backupFolder);
-    const backup = before === undefined ? undefined : await writeRecordFile(backupFolder, basename(file), before);
+    const backup =
+      before === undefined
+        ? undefined
+        : await writeRecordFile(backupFolder, basename(file), before);
     await replaceSettings(file, { before, after });
     return { file, before, after, backup };
   } catch (error) {
@@ -212,7 +215,10 @@ function removeItem(text: string, path: readonly string[], item: string): string
   const index = items.findIndex(({ value }) => value === item);
   if (index < 0) return text;
   const removalPath = [...path, index];
-  while (removalPath.length > 1 && findNodeAtLocation(root, removalPath.slice(0, -1))?.children?.length === 1) {
+  while (
+    removalPath.length > 1 &&
+    findNodeAtLocation(root, removalPath.slice(0, -1))?.children?.length === 1
+  ) {
     removalPath.pop();
   }
   return removeAt(text, root, removalPath);

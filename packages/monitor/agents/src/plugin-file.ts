@@ -44,14 +44,14 @@ export function isOurPlugin(text: string | undefined): boolean {
  */
 export function findPlugin(text: string, agent: string): readonly InstalledHook[] {
   if (!isOurPlugin(text)) return [];
-    // A project's formatter may have changed the quotes.
-    const path = /resolve\(\s*homedir\(\),\s*["'](.+)["']/.exec(text)?.[1];
-const unescapedPath = path && ignoreErrors(() => JSON.parse(`"${path}"`) as string);
-if (unescapedPath === undefined) {
-const message = `no longer loads the aepkit plugin. Run: aep agents connect ${agent}`;
-throw new HookError('invalid-settings', message);
-}
-return [{ event: 'plugin', command: resolve(homedir(), unescapedPath), group: 0, handler: 0 }];
+  // A project's formatter may have changed the quotes.
+  const path = /resolve\(\s*homedir\(\),\s*["'](.+)["']/.exec(text)?.[1];
+  const unescapedPath = path && ignoreErrors(() => JSON.parse(`"${path}"`) as string);
+  if (unescapedPath === undefined) {
+    const message = `no longer loads the aepkit plugin. Run: aep agents connect ${agent}`;
+    throw new HookError('invalid-settings', message);
+  }
+  return [{ event: 'plugin', command: resolve(homedir(), unescapedPath), group: 0, handler: 0 }];
 }
 
 /** Returns the files that a plugin depends on. */

@@ -1,5 +1,20 @@
-import { formatTicket, PLUGIN_HOOK, type PluginHost, type PluginMessage, SessionCalls } from '@aepkit/adapter-kit';
-import { addListener, BoundedMap, type JsonObject, type JsonValue, own, ownString, systemTimers, within } from '@aepkit/utils';
+import {
+  formatTicket,
+  PLUGIN_HOOK,
+  type PluginHost,
+  type PluginMessage,
+  SessionCalls,
+} from '@aepkit/adapter-kit';
+import {
+  addListener,
+  BoundedMap,
+  type JsonObject,
+  type JsonValue,
+  own,
+  ownString,
+  systemTimers,
+  within,
+} from '@aepkit/utils';
 
 import { HookProcess } from './hook-process.js';
 

@@ -73,5 +73,7 @@ interface RunOptions {
 
 /** Never rejects: hooks hide their errors from agents, so only the collector knows the result. */
 async function run(program: string, args: readonly string[], options: RunOptions): Promise<void> {
-  await runProgram(program, args, { ...options, timeoutMs: PROBE_TIMEOUT_MS }).catch(() => undefined);
+  await runProgram(program, args, { ...options, timeoutMs: PROBE_TIMEOUT_MS }).catch(
+    () => undefined,
+  );
 }

@@ -57,8 +57,8 @@ const SIGNATURES: readonly AgentSignature[] = [
 const MAX_ANCESTORS = 64;
 
 /** Every variable that identifies an agent. Tests unset these to act as a person. */
-export const AGENT_VARIABLES: readonly string[] = SIGNATURES.flatMap(({ variables, weakVariable }) =>
-  variables.concat(weakVariable ?? []),
+export const AGENT_VARIABLES: readonly string[] = SIGNATURES.flatMap(
+  ({ variables, weakVariable }) => variables.concat(weakVariable ?? []),
 );
 
 /** The agent that started this process. */
@@ -83,7 +83,8 @@ export function findRunningAgent(): RunningAgent | undefined {
 export function findAgentFolder(): string | undefined {
   for (const { pid, program } of listAncestors()) {
     const signature = SIGNATURES.find(({ programs }) => programs?.includes(program));
-    if (signature !== undefined) return signature.isServer === true ? undefined : readProcessFolder(pid);
+    if (signature !== undefined)
+      return signature.isServer === true ? undefined : readProcessFolder(pid);
   }
   return undefined;
 }
@@ -92,13 +93,21 @@ function findAgentByVariables(): RunningAgent | undefined {
   const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
   for (const signature of SIGNATURES) {
     const weakVariables = hasTerminal ? [] : (signature.weakVariable ?? []);
-    const variable = findVariable(process.env, signature, signature.variables.concat(weakVariables));
+    const variable = findVariable(
+      process.env,
+      signature,
+      signature.variables.concat(weakVariables),
+    );
     if (variable !== undefined) return { title: signature.title, evidence: `${variable} is set` };
   }
   return undefined;
 }
 
-function findVariable(env: Environment, { exceptions = [] }: AgentSignature, names: readonly string[]) {
+function findVariable(
+  env: Environment,
+  { exceptions = [] }: AgentSignature,
+  names: readonly string[],
+) {
   const isSet = (name: string): boolean => (env[name] ?? '') !== '';
   return exceptions.some(isSet) ? undefined : names.find(isSet);
 }

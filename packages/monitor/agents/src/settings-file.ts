@@ -77,8 +77,8 @@ export async function replaceSettings(
     return createdFolder;
   } catch (error) {
     if (error instanceof HookError) throw error;
-const message = `cannot be written: ${(error as Error).message}`;
-throw new HookError('unwritable', message, { cause: error });
+    const message = `cannot be written: ${(error as Error).message}`;
+    throw new HookError('unwritable', message, { cause: error });
   }
 }
 
@@ -107,8 +107,6 @@ export function textDiff({
     after ?? '',
     undefined,
     undefined,
-    { context: 3,
-      headerOptions: FILE_HEADERS_ONLY,
-    },
+    { context: 3, headerOptions: FILE_HEADERS_ONLY },
   );
 }

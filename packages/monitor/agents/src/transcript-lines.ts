@@ -158,13 +158,20 @@ export class PartialLine {
   #copyTruncated(source: Buffer, target: Buffer, start: number): void {
     let { limit, escapeBytesLeft, isTruncating } = this.#scan ?? SCAN_START;
     // Usually this is the middle of an image.
-    if (isTruncating && escapeBytesLeft === 0 && !source.includes(QUOTE) && !source.includes(BACKSLASH)) return;
+    if (
+      isTruncating &&
+      escapeBytesLeft === 0 &&
+      !source.includes(QUOTE) &&
+      !source.includes(BACKSLASH)
+    )
+      return;
     let end = start;
     for (let offset = 0, { length } = source; offset < length; offset += 1) {
       const byte = source[offset] ?? 0;
       if (escapeBytesLeft > 0) {
         // Only `\u` has more than one byte after the backslash.
-        escapeBytesLeft = escapeBytesLeft === ESCAPE_BYTES && byte !== LETTER_U ? 0 : escapeBytesLeft - 1;
+        escapeBytesLeft =
+          escapeBytesLeft === ESCAPE_BYTES && byte !== LETTER_U ? 0 : escapeBytesLeft - 1;
       } else {
         if (byte === QUOTE) limit = limit === Infinity ? end + MAX_STRING_BYTES : Infinity;
         if (byte === BACKSLASH) escapeBytesLeft = ESCAPE_BYTES;

@@ -133,11 +133,13 @@ async function reportSkipped(
     pattern?.test(relativeName(root, path)) === true;
   for (const path of unreadable) onSkipped(path, 'unreadable');
   for (const path of links) {
-    const mayHaveSessions = matches(transcriptPattern, path) || (!database && (await isFolder(path)));
+    const mayHaveSessions =
+      matches(transcriptPattern, path) || (!database && (await isFolder(path)));
     if (mayHaveSessions && (await leadsOutside(path, store))) onSkipped(path, 'link');
   }
   for (const path of files) {
-    if (matches(unsupportedFiles, path) && !matches(transcriptPattern, path)) onSkipped(path, 'unsupported');
+    if (matches(unsupportedFiles, path) && !matches(transcriptPattern, path))
+      onSkipped(path, 'unsupported');
   }
 }
 
@@ -245,7 +247,8 @@ async function findInStore(
   const realPath = await realpath(path).catch(() => undefined);
   if (realPath === undefined) return undefined;
   const root = roots.find(
-    (each) => realPath.startsWith(each.path + sep) && format?.files.test(relativeName(each.path, realPath)),
+    (each) =>
+      realPath.startsWith(each.path + sep) && format?.files.test(relativeName(each.path, realPath)),
   );
   if (root === undefined) return undefined;
   const file = await statTranscript(agent, realPath);
@@ -313,7 +316,13 @@ async function expandSessions(
       const session = String(row.id);
       const modifiedAt = Number(row.modifiedAt);
       if (modifiedAt <= (newestBySession.get(session)?.modifiedAt ?? -1)) continue;
-      newestBySession.set(session, { ...file, session, schema, bytes: Number(row.bytes), modifiedAt });
+      newestBySession.set(session, {
+        ...file,
+        session,
+        schema,
+        bytes: Number(row.bytes),
+        modifiedAt,
+      });
     }
   }
   return [...newestBySession.values()];

@@ -47,7 +47,8 @@ export async function completeSteps(
   }
   const completed: TranscriptStep[] = [];
   for (const { surplus, copyOf, ...step } of steps) {
-    if (copyOf !== undefined && (await loadSubagentStepIds(file, reader, copyOf)).has(step.id)) continue;
+    if (copyOf !== undefined && (await loadSubagentStepIds(file, reader, copyOf)).has(step.id))
+      continue;
     if (surplus === undefined) {
       completed.push(...(await completeRewind(file, step).catch(() => [])));
       continue;
@@ -116,7 +117,10 @@ async function* readSubagents(
   const format = await TRANSCRIPT_FORMATS.get(file.agent)?.();
   const location = parent.subagents?.();
   if (format === undefined || location === undefined) return;
-  for (const { path, modifiedAt } of await findSubagentTranscripts(file, { ...location, ...filter })) {
+  for (const { path, modifiedAt } of await findSubagentTranscripts(file, {
+    ...location,
+    ...filter,
+  })) {
     if (modifiedAt < since) continue;
     const reader = format.createReader(path);
     for await (const { lines } of readTranscript(path)) {

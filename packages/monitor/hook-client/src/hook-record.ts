@@ -11,6 +11,7 @@ import {
   AdapterError,
   type AdapterOptions,
   type Decision,
+  formatTicket,
   type HookAdapter,
   type HookRecord,
   isExpendable,
@@ -35,7 +36,7 @@ import { isCi } from './environment.js';
 import { type HookRequest, postHook } from './hook-post.js';
 import type { HookCall, HookTarget } from './hook-target.js';
 import { captureOptions } from './protocol/capture-options.js';
-import { ARMED_FILE, formatTicket } from './protocol/pause-point.js';
+import { ARMED_FILE } from './protocol/pause-point.js';
 import { report } from './report.js';
 import { sendCall } from './send-call.js';
 import { collectorLog, startCollector } from './start-collector.js';

@@ -21,7 +21,9 @@ export function describeQuestions(input: JsonObject | undefined): Proposal {
 export function describeSchema(schema: JsonObject | undefined): Proposal {
   const properties = own(schema, 'properties');
   const fields = isObject(properties) ? Object.entries(properties).slice(0, MAX_FORM_ITEMS) : [];
-  return { blocks: fields.flatMap(([id, field]) => descriptionBlocks(id, [own(field, 'description')])) };
+  return {
+    blocks: fields.flatMap(([id, field]) => descriptionBlocks(id, [own(field, 'description')])),
+  };
 }
 
 function descriptionBlocks(name: string, parts: readonly (JsonValue | undefined)[]): Block[] {

@@ -21,7 +21,9 @@ export interface Offer {
 /** Returns a request's options, ending with "Always allow" if it's safe to offer. */
 export function offerRule({ data, capture }: RecordedEvent, offer: Offer): JsonValue | undefined {
   if (data?.options === undefined) return undefined;
-  const baseOptions = elementsOf(data.options).filter((option) => own(option, 'id') !== ALWAYS_ALLOW);
+  const baseOptions = elementsOf(data.options).filter(
+    (option) => own(option, 'id') !== ALWAYS_ALLOW,
+  );
   const { rule, preview, redactor } = offer;
   const isCallShown = preview !== undefined && preview.obstacle === undefined;
   if (rule === undefined || !isCallShown || !isReadable(rule)) return baseOptions;

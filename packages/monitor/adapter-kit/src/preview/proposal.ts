@@ -52,7 +52,9 @@ export function proposeInput(input: JsonValue, what?: string, view?: ToolView): 
     ([name, value]) => name !== view.reason && value !== false,
   );
   const visibleFields = members.filter(([name]) => view.hidden?.includes(name) !== true);
-  const extraFields = visibleFields.filter(([name]) => ![view.text, view.path, view.before].includes(name));
+  const extraFields = visibleFields.filter(
+    ([name]) => ![view.text, view.path, view.before].includes(name),
+  );
   const significantFields = visibleFields.filter(([name]) => view.minor?.includes(name) !== true);
   return {
     blocks: [...viewBlocks, ...extraFields.map(toArgument)],

@@ -131,8 +131,8 @@ export const hookSettings: HookSettings = {
       ({ file, value }) => value === true && /managed-settings|remote-settings/.test(file),
     );
     if (policy === undefined) return [];
-const message = `your organization allows only its own hooks: "allowManagedHooksOnly" in ${policy.file}`;
-return [{ code: 'managed-only', message }];
+    const message = `your organization allows only its own hooks: "allowManagedHooksOnly" in ${policy.file}`;
+    return [{ code: 'managed-only', message }];
   },
 };
 

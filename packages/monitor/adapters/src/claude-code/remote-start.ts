@@ -12,7 +12,13 @@ const AGENT_VARIABLES = [
   ...['ANTHROPIC_*', 'CLAUDE_*', 'DISABLE_*', 'API_TIMEOUT_MS', 'MAX_THINKING_TOKENS'],
   ...['MCP_TIMEOUT', 'MCP_TOOL_TIMEOUT', 'BASH_DEFAULT_TIMEOUT_MS', 'BASH_MAX_TIMEOUT_MS'],
 ];
-const GOOGLE_VARIABLES = ['GOOGLE_*', 'GCLOUD_PROJECT', 'CLOUDSDK_*', 'CLOUD_ML_REGION', 'VERTEX_*'];
+const GOOGLE_VARIABLES = [
+  'GOOGLE_*',
+  'GCLOUD_PROJECT',
+  'CLOUDSDK_*',
+  'CLOUD_ML_REGION',
+  'VERTEX_*',
+];
 /** Keyed by the suffix of the `CLAUDE_CODE_USE_*` variable that enables each provider. */
 const PROVIDER_VARIABLES = Object.entries({
   BEDROCK: ['AWS_*'],
@@ -50,7 +56,9 @@ function listVariables({ layers, env }: StartSituation): string[] {
   const environments = [env, ...layers.map(({ settings }) => own(settings, 'env'))];
   const isEnabled = (name: string): boolean =>
     environments.some((vars) => /^"?(?:1|true|yes|on)/i.test(JSON.stringify(own(vars, name) ?? 0)));
-  const providerVariables = PROVIDER_VARIABLES.flatMap(([name, names]) => (isEnabled(`CLAUDE_CODE_USE_${name}`) ? names : []));
+  const providerVariables = PROVIDER_VARIABLES.flatMap(([name, names]) =>
+    isEnabled(`CLAUDE_CODE_USE_${name}`) ? names : [],
+  );
   const commands = layers.map(({ settings }) =>
     ['apiKeyHelper', 'mcpServers', 'hooks'].map((name) => own(settings, name)),
   );
@@ -65,5 +73,7 @@ function isOffered(rule: string, tool: string, subject: string): boolean {
   if (name !== tool || content.includes('*')) return false;
   if (tool === 'WebFetch') return URL.parse(subject)?.hostname === content;
   const prefix = `${content.replaceAll(/\\([()\\])/g, '$1')} `;
-  return [subject, ...subject.split(/[;&|\n]/)].some((command) => `${command.trim()} `.startsWith(prefix));
+  return [subject, ...subject.split(/[;&|\n]/)].some((command) =>
+    `${command.trim()} `.startsWith(prefix),
+  );
 }

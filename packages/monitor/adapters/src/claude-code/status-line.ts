@@ -1,6 +1,5 @@
 // Claude Code only reports its limits to the status line command, not to hooks or transcripts.
 import {
-  sanitizeLimits,
   clampPercent,
   own,
   ownCount,
@@ -8,6 +7,7 @@ import {
   ownString,
   type PromptCache,
   type ReadStatusLine,
+  sanitizeLimits,
 } from '@aepkit/adapter-kit';
 
 const HOUR_MS = 3_600_000;

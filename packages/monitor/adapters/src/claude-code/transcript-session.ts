@@ -307,7 +307,11 @@ export class TranscriptSession {
     if (pendingPrompt !== undefined && isSamePrompt(pendingPrompt, next)) {
       // When several prompts were queued, hooks use the last one's id for the turn.
       const name = next.isNamed ? { run: next.run } : { time };
-      this.#pendingPrompt = { ...pendingPrompt, ...name, prompt: `${pendingPrompt.prompt}\n${next.prompt}` };
+      this.#pendingPrompt = {
+        ...pendingPrompt,
+        ...name,
+        prompt: `${pendingPrompt.prompt}\n${next.prompt}`,
+      };
       return [];
     }
 
@@ -404,8 +408,8 @@ export class TranscriptSession {
       ];
       this.#state = 'failed';
       const id = `end ${String(this.#run)}`;
-const members = { error: firstString(line, 'error'), error_details: text };
-return [...steps, this.#step('StopFailure', { id, time, members })];
+      const members = { error: firstString(line, 'error'), error_details: text };
+      return [...steps, this.#step('StopFailure', { id, time, members })];
     }
     // Claude Code wrote this message, not a model.
     if (message.model === '<synthetic>') return [];
@@ -490,8 +494,8 @@ return [...steps, this.#step('StopFailure', { id, time, members })];
       const isFileTool = firstString(input, 'file_path', 'notebook_path', 'path') !== undefined;
       this.#calls.set(id, { name, call: id, input: isFileTool ? (input ?? null) : null });
       const call = { tool_name: name, tool_use_id: id, tool_input: input ?? null };
-const members = { ...call, agent_id: findSubagentId(line) };
-return [this.#step('PreToolUse', { id: `call ${id}`, time, members })];
+      const members = { ...call, agent_id: findSubagentId(line) };
+      return [this.#step('PreToolUse', { id: `call ${id}`, time, members })];
     });
   }
 
@@ -519,7 +523,8 @@ return [this.#step('PreToolUse', { id: `call ${id}`, time, members })];
       return [];
     }
     // Esc during a call looks the same as a denial, so just report that it ended, as hooks do.
-    if (line.toolDenialKind !== undefined || response === 'User rejected tool use') return endWithoutResult();
+    if (line.toolDenialKind !== undefined || response === 'User rejected tool use')
+      return endWithoutResult();
     const call = { tool_name: tool.name, tool_use_id: id, tool_input: tool.input };
     if (is_error !== true) {
       return step('PostToolUse', { ...call, tool_response: response ?? content ?? null });

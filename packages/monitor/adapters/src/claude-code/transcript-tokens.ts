@@ -88,11 +88,20 @@ export class TokenCounter {
     this.#sums = new TokenSums();
     if (previousTotals === undefined && this.#isFork) return steps;
 
-    const carriedOverUsage = previousTotals !== undefined && previousTotals.start === line.startTime ? previousTotals.models : [];
-    const { models } = new TokenSums().add(this.#totals.models).subtract(carriedOverUsage).subtract(responseUsage);
+    const carriedOverUsage =
+      previousTotals !== undefined && previousTotals.start === line.startTime
+        ? previousTotals.models
+        : [];
+    const { models } = new TokenSums()
+      .add(this.#totals.models)
+      .subtract(carriedOverUsage)
+      .subtract(responseUsage);
     if (models.length === 0) return steps;
     const step = this.#step({ id: `totals ${firstString(line, 'sessionId')} ${time}`, time });
-    return [...steps, { ...step, events: [], surplus: { models, since: previousTotals?.time ?? 0 } }];
+    return [
+      ...steps,
+      { ...step, events: [], surplus: { models, since: previousTotals?.time ?? 0 } },
+    ];
   }
 
   #count(id: string): readonly TranscriptStep[] {
@@ -114,7 +123,10 @@ function readBilledUsage(message: JsonObject): readonly ResponseTokens[] {
     .filter(({ type }) => EXTRA_ITERATIONS.includes(type))
     .map((item) => {
       const iterationModel = firstString(item, 'model');
-      return { ...readCounts(item), ...(iterationModel === undefined ? { model, tier } : { model: iterationModel }) };
+      return {
+        ...readCounts(item),
+        ...(iterationModel === undefined ? { model, tier } : { model: iterationModel }),
+      };
     });
   return [{ ...readCounts(usage), model, tier }, ...extraUsage].filter(
     ({ input, output }) => input + output > 0,

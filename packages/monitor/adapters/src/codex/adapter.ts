@@ -88,7 +88,9 @@ export const replies: Replies = {
 /** Finds settings that stop Codex from running any of our hooks. */
 function findDisablingSettings({ settings, findValues }: HookSituation): HookProblem[] {
   const problems: HookProblem[] = [];
-  const unknownKey = Object.keys(settings).find((name) => name !== 'hooks' && name !== 'description');
+  const unknownKey = Object.keys(settings).find(
+    (name) => name !== 'hooks' && name !== 'description',
+  );
   if (unknownKey !== undefined) {
     problems.push({
       code: 'invalid-settings',

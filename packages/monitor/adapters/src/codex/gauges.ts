@@ -1,11 +1,11 @@
 // Reads limits and context from the `token_count` lines of a Codex transcript.
 import {
-  sanitizeLimits,
   type Gauges,
   own,
   ownCount,
   ownNumber,
   ownString,
+  sanitizeLimits,
   type UsageLimit,
 } from '@aepkit/adapter-kit';
 

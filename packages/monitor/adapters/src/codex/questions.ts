@@ -23,7 +23,9 @@ export function askQuestions(call: HookCall): readonly HookEvent[] {
   const tool = commonTool(call);
   if (tool.name === 'request_user_input_async') {
     const questions = objects(own(tool.input, 'questions'), MAX_QUESTIONS);
-    return questions.map((question, index) => asyncQuestionEvent(question, toSubject(tool.call, index)));
+    return questions.map((question, index) =>
+      asyncQuestionEvent(question, toSubject(tool.call, index)),
+    );
   }
   const fields =
     tool.name === 'request_user_input' ? questionFields(call.object('tool_input')) : [];

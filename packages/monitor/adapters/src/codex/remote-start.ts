@@ -30,8 +30,11 @@ export const remote: RemoteStart = {
     const sandbox = chooseSandbox(findValues, situation);
     if (typeof sandbox === 'string') return { refusal: sandbox };
 
-    const restoredSettings = situation.isResume ? readPreviousSandbox(situation).settings : undefined;
-    const findAll: FindValues = (name) => findValues(name).concat(own(restoredSettings, name) ?? []);
+    const restoredSettings = situation.isResume
+      ? readPreviousSandbox(situation).settings
+      : undefined;
+    const findAll: FindValues = (name) =>
+      findValues(name).concat(own(restoredSettings, name) ?? []);
     const policies = [...findAll('approval_policy'), ...findTrustLevels(findValues, situation)];
     const isStrict = policies.some((policy) => policy === 'untrusted' || isObject(policy));
     if (isStrict && policies.includes('never')) {
@@ -55,7 +58,10 @@ function findTrustLevels(findValues: FindValues, { project, folders }: StartSitu
 }
 
 /** Returns the sandbox arguments, or a string with the reason for refusing. */
-function chooseSandbox(findValues: FindValues, situation: StartSituation): readonly string[] | string {
+function chooseSandbox(
+  findValues: FindValues,
+  situation: StartSituation,
+): readonly string[] | string {
   const { isResume } = situation;
   const previous = readPreviousSandbox(situation);
   if (isResume && previous.settings === undefined) {
@@ -80,7 +86,10 @@ function chooseMode(modes: readonly unknown[], { isReadOnly }: PreviousSandbox):
   return isReadOnly || modes.includes('read-only') ? 'read-only' : 'workspace-write';
 }
 
-function checkProfile(profiles: readonly unknown[], { profile, isReadOnly }: PreviousSandbox): [] | string {
+function checkProfile(
+  profiles: readonly unknown[],
+  { profile, isReadOnly }: PreviousSandbox,
+): [] | string {
   const wasChosen = isReadOnly || profile?.startsWith(':') === false;
   if (!wasChosen || profiles.includes(profile)) return [];
   return 'you last ran it here with another sandbox than default_permissions in its config.toml. Change that setting, or use it here once with its defaults.';
@@ -101,13 +110,22 @@ function readPreviousSandbox({ earlier }: StartSituation) {
 
 function listVariables(findValues: FindValues): string[] {
   const valuesOf = (table: unknown) => (isObject(table) ? Object.values(table) : []);
-  const services = [...findValues('model_providers'), ...findValues('mcp_servers')].flatMap(valuesOf);
+  const services = [...findValues('model_providers'), ...findValues('mcp_servers')].flatMap(
+    valuesOf,
+  );
   const referencedVariables = services.flatMap((service) => [
     own(service, 'env_key'),
     own(service, 'bearer_token_env_var'),
     ...elementsOf(own(service, 'env_vars')),
     ...valuesOf(own(service, 'env_http_headers')),
   ]);
-  const providerVariables = JSON.stringify(findValues('model_provider')).includes('bedrock') ? ['AWS_*'] : [];
-  return ['CODEX_*', 'OPENAI_*', ...providerVariables, ...referencedVariables.filter((name) => typeof name === 'string')];
+  const providerVariables = JSON.stringify(findValues('model_provider')).includes('bedrock')
+    ? ['AWS_*']
+    : [];
+  return [
+    'CODEX_*',
+    'OPENAI_*',
+    ...providerVariables,
+    ...referencedVariables.filter((name) => typeof name === 'string'),
+  ];
 }

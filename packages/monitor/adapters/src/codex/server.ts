@@ -60,7 +60,9 @@ async function readStatus(call: CallServer, threadId: string, session: string): 
 }
 
 async function stopSubagents(call: CallServer, session: string): Promise<void> {
-  const otherThreads = (await listThreads(call)).filter((id) => id !== session).slice(0, MAX_TRACKED);
+  const otherThreads = (await listThreads(call))
+    .filter((id) => id !== session)
+    .slice(0, MAX_TRACKED);
   const stop = async (threadId: string): Promise<void> => {
     if (own(await readStatus(call, threadId, session), 'type') !== 'active') return;
     const page = await call('thread/turns/list', { threadId, limit: 1, itemsView: 'notLoaded' });

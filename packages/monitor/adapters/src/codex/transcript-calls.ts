@@ -157,7 +157,7 @@ export class ToolCalls {
 
     const { status } = outcome;
     const hasExited = status === 'success' || status === 'error';
-if (!hasExited || !this.#awaitingExit.has(id)) return [];
+    if (!hasExited || !this.#awaitingExit.has(id)) return [];
     this.#awaitingExit.delete(id);
     return [this.#reportStatus(toCall(id, { name: 'Bash', input: null }), status, time)];
   }
@@ -172,7 +172,12 @@ if (!hasExited || !this.#awaitingExit.has(id)) return [];
     // Bypass the hook's mapping, which could open a request that it's too late to answer.
     const event: HookEvent = { type: 'tool.requested', tool };
     const members = this.#toolFields(tool);
-    return this.#caller.step('PreToolUse', { id: `call ${this.#stepKey(key)}`, time, members, event });
+    return this.#caller.step('PreToolUse', {
+      id: `call ${this.#stepKey(key)}`,
+      time,
+      members,
+      event,
+    });
   }
 
   #reportEnd(call: Call, end: Result, time: number): readonly TranscriptStep[] {
@@ -196,7 +201,8 @@ if (!hasExited || !this.#awaitingExit.has(id)) return [];
     });
     // If hooks reported this call, `result` is dropped as a duplicate. What hooks miss needs
     // separate steps: failures, line numbers, and the contents of deleted files.
-    const needsStatus = status === 'error' || (status === 'success' && mayTestOrCommit(tool, output));
+    const needsStatus =
+      status === 'error' || (status === 'success' && mayTestOrCommit(tool, output));
     const steps = needsStatus ? [result, this.#reportStatus(call, status, time)] : [result];
     if (diffs.every(({ change }) => change === 'added')) return steps;
     const event = diffsEvent(AGENT, { name: tool.name, call_id: call.key }, diffs);

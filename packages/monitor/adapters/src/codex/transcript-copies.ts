@@ -32,6 +32,8 @@ export class CopyFinder {
     if (time < this.#copyEndTime && UUID_V7.test(turn) && UUID_V7.test(this.#thread)) {
       this.#copyEndTime = turn < this.#thread ? Infinity : 0;
     }
-    return time < this.#copyEndTime || (typeof ordinal === 'number' && ordinal < this.#copyEndOrdinal);
+    return (
+      time < this.#copyEndTime || (typeof ordinal === 'number' && ordinal < this.#copyEndOrdinal)
+    );
   }
 }

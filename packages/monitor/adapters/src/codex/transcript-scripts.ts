@@ -104,7 +104,13 @@ export class Scripts {
       }
       if (this.#wouldHaveItem(call)) return [];
       const reportedCall = hasLiteralCommand(call) ? call : { name: 'exec', input: script.source };
-      return [{ ...reportedCall, ...identity, ...readResult(script.callCount === 1 ? printed : undefined) }];
+      return [
+        {
+          ...reportedCall,
+          ...identity,
+          ...readResult(script.callCount === 1 ? printed : undefined),
+        },
+      ];
     });
   }
 
@@ -135,7 +141,9 @@ function parseOutput(output: JsonValue): Partial<Record<'cell' | 'printed' | 'er
 
   const text = parts.join('').slice(length);
   const errorIndex = heading[0].startsWith('Script failed') ? text.lastIndexOf(ERROR_PREFIX) : -1;
-  return errorIndex < 0 ? { printed: text } : { error: text.slice(errorIndex + ERROR_PREFIX.length) };
+  return errorIndex < 0
+    ? { printed: text }
+    : { error: text.slice(errorIndex + ERROR_PREFIX.length) };
 }
 
 /**

@@ -266,7 +266,9 @@ export class Thread implements Caller {
   #prepareCall(time: number): readonly TranscriptStep[] {
     const messageSteps = this.#reportLastMessage();
     const needsTurn = this.#state === 'starting' || this.#promptCount === 0;
-    return needsTurn ? [...this.#readPrompt(undefined, this.#turn?.since ?? time), ...messageSteps] : messageSteps;
+    return needsTurn
+      ? [...this.#readPrompt(undefined, this.#turn?.since ?? time), ...messageSteps]
+      : messageSteps;
   }
 
   #readCompletedItem(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
@@ -357,7 +359,9 @@ export class Thread implements Caller {
     const id = `prompt ${String(this.run)}`;
     const hook = event === undefined ? 'UserPromptSubmit' : 'UnannouncedPrompt';
     const start = this.step(hook, { id, time, event, members: { prompt } });
-    return this.#promptCount === 1 ? [...endSteps, ...this.#startSession(start)] : [...endSteps, start];
+    return this.#promptCount === 1
+      ? [...endSteps, ...this.#startSession(start)]
+      : [...endSteps, start];
   }
 
   /** Surrounds the first prompt with the steps that describe the session. */
@@ -437,7 +441,7 @@ export class Thread implements Caller {
     if (message === undefined || steps.length === 0) return steps;
     // No hook reports that a turn has failed.
     const failure = { id: `error ${String(this.run)}`, time, event: errorEvent(AGENT, message) };
-return [...messageSteps, ...steps, this.step('Status', failure)];
+    return [...messageSteps, ...steps, this.step('Status', failure)];
   }
 
   #endTurn(time: number, hook: string, event?: HookEvent): readonly TranscriptStep[] {

@@ -42,7 +42,10 @@ export class TokenCounter {
     if (this.#hasRecords) return undefined;
     const previousTotal = this.#total;
     const total = parseTokens(own(info, 'total_token_usage'));
-    if (total === undefined || (total.input === previousTotal?.input && total.output === previousTotal.output)) {
+    if (
+      total === undefined ||
+      (total.input === previousTotal?.input && total.output === previousTotal.output)
+    ) {
       return undefined;
     }
     this.#total = total;

@@ -55,7 +55,10 @@ export class TokenCounter {
     );
     const reportedUsage = this.#reportedUsage.models;
     const previousTotals = isCumulative(totals, this.#totals, reportedUsage) ? this.#totals : [];
-    for (const remainder of new TokenSums().add(totals).subtract(previousTotals).subtract(reportedUsage).models) {
+    for (const remainder of new TokenSums()
+      .add(totals)
+      .subtract(previousTotals)
+      .subtract(reportedUsage).models) {
       this.#calls.usage(`${id} ${remainder.model}`, remainder);
     }
     if (totals.length > 0) this.#totals = totals;

@@ -226,7 +226,7 @@ class Reader implements TranscriptReader {
     this.#starts.add(time, id);
     if (this.#run === undefined) {
       const parts = { id: `session ${String(this.#session)}`, members: { cwd: this.#cwd } };
-steps.push(this.#step('SessionStart', { ...parts, time: this.#startedAt || time }));
+      steps.push(this.#step('SessionStart', { ...parts, time: this.#startedAt || time }));
     }
     this.#run = id;
     const start = this.#step('BeforeAgent', { id: `prompt ${id}`, time, members: { prompt } });
@@ -320,9 +320,9 @@ steps.push(this.#step('SessionStart', { ...parts, time: this.#startedAt || time 
     const error =
       status === 'error' ? { error: { message: ownString(response, 'error') ?? '' } } : {};
     const output = { llmContent: own(response, 'output') ?? null, ...readDisplay(call), ...error };
-const members = { ...tool, tool_response: output };
-const end = { id: `result ${id}`, time: ownTime(call) || time, members };
-return [...messageSteps, start, this.#step('AfterTool', end)];
+    const members = { ...tool, tool_response: output };
+    const end = { id: `result ${id}`, time: ownTime(call) || time, members };
+    return [...messageSteps, start, this.#step('AfterTool', end)];
   }
 
   #step(hook: string, parts: StepParts): TranscriptStep {

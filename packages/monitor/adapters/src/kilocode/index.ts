@@ -10,8 +10,7 @@ export const AGENT = 'kilocode';
 export const coverage: Coverage = {
   recordedVersion: '7.7.9',
   partly: {
-    tokens:
-      'Kilo reports no tokens for session titles or interrupted requests.',
+    tokens: 'Kilo reports no tokens for session titles or interrupted requests.',
     past: 'Kilo deletes model errors at the next prompt, so an import shows that turn as cancelled.',
   },
   missing: {},

@@ -31,8 +31,7 @@ export const coverage: Coverage = {
     turns:
       'While only a background subagent is working, the session counts as your turn. Its notice then starts a new turn.',
     outcomes: 'Kimi Code hooks truncate tool output at 2,000 characters.',
-    subagents:
-      'Kimi Code does not label subagent calls, so they appear under the main agent.',
+    subagents: 'Kimi Code does not label subagent calls, so they appear under the main agent.',
     tokens: 'Subagent tokens are only counted once the subagent finishes successfully.',
     past: 'Imported turns include subagent tokens and reports, but not subagent calls.',
   },
@@ -72,7 +71,10 @@ export const adapter: AdapterDefinition = defineAdapter({
       endsCalls: true,
     }),
     Interrupt: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
-    PreToolUse: (call) => [{ type: 'tool.requested', tool: commonTool(call) }, ...mapQuestions(call)],
+    PreToolUse: (call) => [
+      { type: 'tool.requested', tool: commonTool(call) },
+      ...mapQuestions(call),
+    ],
     PostToolUse: (call) => [
       ...mapAnswers(call),
       {

@@ -19,7 +19,9 @@ export const replies: Replies = {
 /** The input is a box that contains the cursor and starts with `>`. Dialogs replace the box. */
 function readInput({ lines, cursorLine }: Screen): string | undefined {
   const texts = lines.map((cells) => cellText(cells).trimEnd());
-  const top = texts.findLastIndex((text, index) => index < (cursorLine ?? Infinity) && TOP_BORDER.test(text));
+  const top = texts.findLastIndex(
+    (text, index) => index < (cursorLine ?? Infinity) && TOP_BORDER.test(text),
+  );
   const bottom = texts.findIndex((text, index) => index > top && BOTTOM_BORDER.test(text));
   const inputLines = texts.slice(top + 1, bottom).map((text) => text.trimStart());
   const hasCursor = top >= 0 && bottom > (cursorLine ?? top);

@@ -99,7 +99,8 @@ class WireReader implements TranscriptReader {
     metadata: (line) => {
       this.version = `(format ${ownString(line, 'protocol_version')})`;
     },
-    'profile.bind': (line) => this.#startSession(ownString(own(line, 'environmentDisclosure'), 'cwd')),
+    'profile.bind': (line) =>
+      this.#startSession(ownString(own(line, 'environmentDisclosure'), 'cwd')),
     'turn.prompt': (line) => this.#startTurn(line),
     'turn.steer': (line) => this.#steer(line),
     'turn.cancel': (line) => {
@@ -252,7 +253,7 @@ class WireReader implements TranscriptReader {
 
   #flushText(): void {
     const message = this.#pendingText;
-if (message !== undefined) this.#addMessage(message, message.time);
+    if (message !== undefined) this.#addMessage(message, message.time);
     this.#pendingText = undefined;
   }
 
@@ -302,14 +303,17 @@ if (message !== undefined) this.#addMessage(message, message.time);
     const output = messageText(own(result, 'output')) ?? '';
     if (own(result, 'isError') !== true) {
       const diffs = this.#consumeNewFileDiff(own(call, 'tool_input'));
-      this.#addStep('PostToolUse', { id, members: { ...call, tool_output: withDiffs(output, diffs) } });
+      this.#addStep('PostToolUse', {
+        id,
+        members: { ...call, tool_output: withDiffs(output, diffs) },
+      });
       const event = diffsEvent(AGENT, { name: 'Write', call_id: id }, diffs);
       if (diffs.length > 0) this.#addStep('Diffs', { id, event });
-return;
-}
-// A cancelled call ends with its turn, as unfinished.
-if (this.#isCancelled) return;
-if (isDenied) {
+      return;
+    }
+    // A cancelled call ends with its turn, as unfinished.
+    if (this.#isCancelled) return;
+    if (isDenied) {
       this.#addStep('PermissionResult', { id, members: { ...call, decision: 'rejected' } });
     } else {
       this.#addStep('PostToolUseFailure', { id, members: { ...call, error: { message: output } } });

@@ -27,8 +27,7 @@ export const AGENT = 'opencode';
 export const coverage: Coverage = {
   recordedVersion: '1.18.33 and 2.2.5',
   partly: {
-    tokens:
-      'Tokens for session titles and interrupted requests are missing.',
+    tokens: 'Tokens for session titles and interrupted requests are missing.',
     answers:
       'In OpenCode 2, you can answer permission prompts in aepkit, but questions only in the terminal.',
     turns:

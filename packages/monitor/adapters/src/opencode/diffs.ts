@@ -25,7 +25,11 @@ export function readDiffs(metadata: unknown, input: JsonValue | undefined): read
   if (own(metadata, 'exists') === false && edit.form === 'write') {
     return [{ path, change: 'added', form: 'exact', hunks: edit.hunks }];
   }
-  const text = readDiffText(files[0] ?? own(metadata, 'filediff'), ownString(metadata, 'diff'), edit);
+  const text = readDiffText(
+    files[0] ?? own(metadata, 'filediff'),
+    ownString(metadata, 'diff'),
+    edit,
+  );
   return text === undefined ? [] : [{ path, change: 'modified', ...text }];
 }
 

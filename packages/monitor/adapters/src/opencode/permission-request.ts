@@ -32,7 +32,10 @@ function buildViews(input: object): Views {
 }
 
 /** Only set `offersRules` if we know how long the agent keeps a rule, since forks may differ. */
-export function mapPermissionRequest(call: HookCall, { offersRules }: { offersRules: boolean }): HookEvent {
+export function mapPermissionRequest(
+  call: HookCall,
+  { offersRules }: { offersRules: boolean },
+): HookEvent {
   // The reason is the permission's name, and `edit` adds nothing to the diff.
   const why = call.text('why') === 'edit' ? undefined : call.text('why');
   const views = buildViews(call.object('tool_input') ?? {});

@@ -4,7 +4,10 @@ import { own, ownString, type RemoteStart, type StartSituation } from '@aepkit/a
 import { elementsOf, isObject } from '@aepkit/utils';
 
 const FILES = ['opencode.json', 'opencode.jsonc'];
-const FOLDERS = ['agent', 'command', 'mode', 'plugin', 'tool'].flatMap((singular) => [singular, `${singular}s`]);
+const FOLDERS = ['agent', 'command', 'mode', 'plugin', 'tool'].flatMap((singular) => [
+  singular,
+  `${singular}s`,
+]);
 /** The actions it must ask about, under their names in versions 1 and 2. */
 const ACTIONS = [['bash', 'shell'], ['edit']];
 const OVERRIDE = /^OPENCODE_(?:PERMISSION|\w*CONFIG_CONTENT|\w*PROJECT_(?:CONFIG|DISABLE))$/;
@@ -37,7 +40,9 @@ export const remote: RemoteStart = {
     return [
       `${account}/cli.json`,
       ...inFolder(account).concat(env.OPENCODE_CONFIG ?? []),
-      ...folders.concat(dotFolders, env.OPENCODE_CONFIG_DIR ?? [], '/etc/opencode').flatMap(inFolder),
+      ...folders
+        .concat(dotFolders, env.OPENCODE_CONFIG_DIR ?? [], '/etc/opencode')
+        .flatMap(inFolder),
     ];
   },
   plan(situation) {
@@ -73,7 +78,9 @@ function skipsPrompts(settings: unknown): boolean {
 /** In version 1, a table of patterns replaces a plain `"ask"` from an earlier file. */
 function asksByDefault(configs: readonly unknown[], names: readonly string[]): boolean {
   const ruleOf = (settings: unknown) => own(own(settings, 'permission'), names[0] ?? '');
-  const index = configs.findLastIndex((each) => /^(?:ask|deny)$/.test(findDefaultEffect(each, names) ?? ''));
+  const index = configs.findLastIndex((each) =>
+    /^(?:ask|deny)$/.test(findDefaultEffect(each, names) ?? ''),
+  );
   const [rule, ...laterRules] = configs.slice(index).map(ruleOf);
   return index >= 0 && !(typeof rule === 'string' && laterRules.some(isObject));
 }
@@ -103,7 +110,12 @@ function listVariables({ layers }: StartSituation): string[] {
     ...elementsOf(own(provider, 'env')).filter((name) => typeof name === 'string'),
   ]);
   const referencedVariables = JSON.stringify(layers).match(/(?<=\{env:)\w+/g) ?? [];
-  return ['OPENCODE_*', ...MODEL_VENDORS.map((name) => `${name}_*`), ...providerVariables, ...referencedVariables];
+  return [
+    'OPENCODE_*',
+    ...MODEL_VENDORS.map((name) => `${name}_*`),
+    ...providerVariables,
+    ...referencedVariables,
+  ];
 }
 
 function entriesOf(table: unknown): readonly (readonly [name: string, value: unknown])[] {

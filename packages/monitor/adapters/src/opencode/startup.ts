@@ -35,5 +35,7 @@ function readInput({ lines, cursorLine, cursorColumn }: Screen): string | undefi
   // A long paste's label is faint too, but the cursor comes after it. In a dialog's search field,
   // which can cover the box, the cursor comes first.
   const cellsBeforeCursor = lines[cursorLine]?.slice(edge + INDENT, cursorColumn) ?? [];
-  return isBlank && cellsBeforeCursor.every(({ char }) => char === ' ') ? undefined : cellText(cells).trim();
+  return isBlank && cellsBeforeCursor.every(({ char }) => char === ' ')
+    ? undefined
+    : cellText(cells).trim();
 }

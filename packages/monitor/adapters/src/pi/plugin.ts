@@ -70,7 +70,8 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
       const message = own(event, 'message');
       readMessage(session.calls.at(host.now()), message);
       mayRetry =
-        session.calls.hasFailed && !NON_RETRYABLE_ERROR.test(ownString(message, 'errorMessage') ?? '');
+        session.calls.hasFailed &&
+        !NON_RETRYABLE_ERROR.test(ownString(message, 'errorMessage') ?? '');
     });
 
     const stopPrompts = host.onMessage(({ type, session: id, text }) => {

@@ -26,8 +26,7 @@ export const coverage: Coverage = {
     past: 'VS Code writes transcripts only while it has hooks, and keeps about 20 for each workspace. They have no results.',
   },
   missing: {
-    subagents:
-      'Subagent calls are not labeled, and a subagent task can appear as a turn.',
+    subagents: 'Subagent calls are not labeled, and a subagent task can appear as a turn.',
     tokens: 'VS Code does not report tokens.',
     permissions: 'VS Code does not report when it needs you. The session still shows as working.',
     answers: 'Answer permission prompts in VS Code.',

@@ -66,7 +66,10 @@ export async function locateRequest(
   return { ...record, events, preview: { ...preview, detours } };
 }
 
-async function resolveTargets({ blocks, folder = '' }: Preview, sessionFolder = ''): Promise<ResolvedTarget[]> {
+async function resolveTargets(
+  { blocks, folder = '' }: Preview,
+  sessionFolder = '',
+): Promise<ResolvedTarget[]> {
   const resolver = new LinkResolver(AbortSignal.timeout(TIMEOUT_MS));
   const { root } = parse(homedir());
   const start = await resolver.resolve(root, sessionFolder);
@@ -79,7 +82,10 @@ async function resolveTargets({ blocks, folder = '' }: Preview, sessionFolder = 
 
   const cwdBlock = findWorkingFolder(blocks);
   const reportedFolder = await resolver.resolve(start.path, folder);
-  const { path: cwd } = await resolver.resolve(reportedFolder.path, expandHome(cwdBlock?.text ?? ''));
+  const { path: cwd } = await resolver.resolve(
+    reportedFolder.path,
+    expandHome(cwdBlock?.text ?? ''),
+  );
   const targets = new Map<string, ResolvedTarget>();
   const mentions = blocks.filter((block) => block !== cwdBlock).flatMap(findMentions);
   const usesFolder =
@@ -113,7 +119,10 @@ async function resolveTargets({ blocks, folder = '' }: Preview, sessionFolder = 
     ({ path: currentFolder } = await resolver.resolve(currentFolder, expandHome(mention.text)));
     bases.add(currentFolder);
   }
-  return [...targets.values(), ...[...new Set(mentions.map(({ text }) => text))].flatMap(findDisguisedHost)];
+  return [
+    ...targets.values(),
+    ...[...new Set(mentions.map(({ text }) => text))].flatMap(findDisguisedHost),
+  ];
 }
 
 function findDisguisedHost(text: string): ResolvedTarget[] {

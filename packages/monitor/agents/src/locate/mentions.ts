@@ -30,7 +30,9 @@ const STREAM = /^\/dev\/(?:null|zero|u?random|tty|std(?:in|out|err)|fd\/\d)$/;
  */
 export function findWorkingFolder(blocks: readonly Block[]): Block | undefined {
   if (!blocks.some(({ type }) => type === 'command')) return undefined;
-  const matches = blocks.filter(({ type, name }) => type === 'argument' && WORKING_FOLDER.test(name));
+  const matches = blocks.filter(
+    ({ type, name }) => type === 'argument' && WORKING_FOLDER.test(name),
+  );
   if (matches.length > 1) throw new Error('several working folders');
   return matches[0];
 }

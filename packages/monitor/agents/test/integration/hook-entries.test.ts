@@ -8,9 +8,9 @@ import { expect, it } from 'vitest';
 import {
   addHooks,
   findHooks,
+  type HookDefinition,
   readSettingsText,
   removeHooks,
-  type HookDefinition,
 } from '../../src/hook-entries.js';
 import { hookStatus, installHooks, uninstallHooks } from '../../src/hooks.js';
 import { emptyHome } from '../recorded.js';

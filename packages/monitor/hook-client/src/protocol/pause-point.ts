@@ -20,13 +20,6 @@ export const ARMED_FILE = 'closed-gates';
  */
 export const GUARDED_FILE = 'guarded';
 
-/** Returns the ticket for a pause point. It never contains whitespace. */
-export function formatTicket(
-  point: Readonly<Record<'agent' | 'hook' | 'session', string>>,
-): string {
-  return [point.agent, point.hook, point.session].map(encodeURIComponent).join('/');
-}
-
 /** The media type of a request whose body is a ticket. */
 export const TICKET_TYPE = 'application/vnd.aepkit.gate';
 

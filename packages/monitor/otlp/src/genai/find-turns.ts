@@ -72,7 +72,10 @@ export function findTurns(
   }
 
   function visit(span: AgentSpan, parentContext: Context): Context {
-    const context = { ...assignToTurn(span, parentContext), model: span.model ?? parentContext.model };
+    const context = {
+      ...assignToTurn(span, parentContext),
+      model: span.model ?? parentContext.model,
+    };
     const { turn, subagent, model, totals } = context;
     const isRequest = span.role === 'model' && parentContext.enclosingRole !== 'model';
     if ((span.tokens !== undefined || isRequest) && !tokenAncestors.has(span.spanId)) {
@@ -90,7 +93,8 @@ export function findTurns(
   });
   for (const next of queue) {
     const childContext = visit(next.span, next.context);
-    for (const span of childrenOf.get(next.span.spanId) ?? []) queue.push({ span, context: childContext });
+    for (const span of childrenOf.get(next.span.spanId) ?? [])
+      queue.push({ span, context: childContext });
   }
   return orphanTurn.parts.length === 0 ? turns : [...turns, orphanTurn];
 }

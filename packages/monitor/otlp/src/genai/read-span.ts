@@ -80,7 +80,13 @@ export function readSpan(rawSpan: Span): AgentSpan {
   if (role === undefined) return common;
 
   const session = toIdentifier(findString(attributes, 'session'));
-  return { ...common, session, error: span.error, ...readLocation(span), ...readDetails(span, role) };
+  return {
+    ...common,
+    session,
+    error: span.error,
+    ...readLocation(span),
+    ...readDetails(span, role),
+  };
 }
 
 function readLocation({

@@ -19,7 +19,9 @@ const NO_PROMPT = '<REDACTED>';
 /** Merges in the attributes that some frameworks put on span events. */
 export function withEventDetails(span: Span): Span {
   const details = (span.events ?? []).filter(({ name }) => DETAIL_EVENTS.has(name));
-  const eventAttributes = Object.fromEntries(details.flatMap(({ attributes }) => Object.entries(attributes)));
+  const eventAttributes = Object.fromEntries(
+    details.flatMap(({ attributes }) => Object.entries(attributes)),
+  );
   return { ...span, attributes: { ...eventAttributes, ...span.attributes } };
 }
 

@@ -65,7 +65,10 @@ export function readTrace(
 
 function readTurn({ span, parts, usages }: TurnSpans, { agent, traceId }: AgentSpan): TraceTurn {
   const sortedParts = parts.toSorted((a, b) => a.span.startMs - b.span.startMs);
-  const turnSpans = [...(span === undefined ? [] : [span]), ...sortedParts.map((part) => part.span)];
+  const turnSpans = [
+    ...(span === undefined ? [] : [span]),
+    ...sortedParts.map((part) => part.span),
+  ];
   const session = turnSpans.find((each) => each.session !== undefined)?.session ?? traceId;
   const run = span?.spanId ?? traceId;
 

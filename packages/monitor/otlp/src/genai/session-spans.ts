@@ -16,13 +16,13 @@ import { BoundedMap, defined, own, ownString } from '@aepkit/utils';
 import { OWN_SCOPE, parseTraceparent, type Span, type SpanLink } from '../span.js';
 import {
   callSpan,
+  readText,
+  type SpanParts,
   subagentSpan,
+  toAttributes,
   turnSpan,
   usageSpan,
   waitSpan,
-  readText,
-  type SpanParts,
-  toAttributes,
 } from './span-parts.js';
 
 /** Outcomes that give a span an error status. */
@@ -175,7 +175,12 @@ export class SessionSpans {
 
     // Had the Events come in order, the end of the turn would have ended this span.
     if (span.state === 'open' && step.time > (span.turnEndedAt ?? Infinity)) {
-      const unfinishedCall = { ...call, outcome: 'unfinished', endedAt: null, error: null } as const;
+      const unfinishedCall = {
+        ...call,
+        outcome: 'unfinished',
+        endedAt: null,
+        error: null,
+      } as const;
       const texts = { input: span.input, output: undefined };
       this.#endRow(step, span, callSpan(unfinishedCall, span.turnEndedAt ?? step.time, texts));
     }

@@ -25,7 +25,9 @@ export interface Texts {
 
 /** Returns the first of these payload fields that's present, as text. */
 export function readText(data: JsonValue | undefined, ...names: string[]): string | undefined {
-  const value = names.map((name) => own(data, name) ?? null).find((candidate) => candidate !== null);
+  const value = names
+    .map((name) => own(data, name) ?? null)
+    .find((candidate) => candidate !== null);
   if (value === undefined) return undefined;
   return cutText(typeof value === 'string' ? value : JSON.stringify(value), MAX_TEXT_CHARS);
 }

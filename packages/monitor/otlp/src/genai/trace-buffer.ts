@@ -84,7 +84,11 @@ export class TraceBuffer<Caller> {
           dueTraces.push(this.#remove(trace));
         } else if (now >= trace.dueAt) {
           trace.dueAt = Infinity;
-          dueTraces.push({ caller: trace.caller, spans: [...trace.spans.values()], isComplete: false });
+          dueTraces.push({
+            caller: trace.caller,
+            spans: [...trace.spans.values()],
+            isComplete: false,
+          });
         }
       }
     }

@@ -92,7 +92,7 @@ function parseBaseUrl(rawUrl: string): string {
   }
   if (search !== '') {
     throw new Error('the URL must have no query. Put API keys in otlp-headers-file');
-}
+  }
   // Many receivers document their URL with a signal's path already appended.
   return origin + pathname.replace(/(?:\/v1\/(?:traces|logs))?\/?$/, '');
 }

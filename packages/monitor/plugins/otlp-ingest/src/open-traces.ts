@@ -47,7 +47,9 @@ export class OpenTraces {
   async add(spans: readonly AgentSpan[], caller: Principal): Promise<void> {
     if (this.#closing.signal.aborted || performance.now() - this.#failedAt < BACKOFF_MS) {
       const message = 'the collector cannot store spans now. Send them again later';
-      throw new RouteError(503, 'unavailable', message, { 'retry-after': String(BACKOFF_MS / 1000) });
+      throw new RouteError(503, 'unavailable', message, {
+        'retry-after': String(BACKOFF_MS / 1000),
+      });
     }
     await this.#storeAll(this.#buffer.add(spans, caller, Date.now()));
   }

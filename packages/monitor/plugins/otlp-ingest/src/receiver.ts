@@ -19,7 +19,7 @@ import { type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
 import type { TraceSteps } from '@aepkit/plugin-live';
 import { Slices } from '@aepkit/utils/slices';
 
-import { OpenTraces, type Explanation } from './open-traces.js';
+import { type Explanation, OpenTraces } from './open-traces.js';
 
 type Context = Parameters<RouteHandler>[0];
 type BodyHandler = (bytes: Uint8Array, encoding: Encoding) => Promise<Rejection | undefined>;
@@ -112,7 +112,8 @@ export class Receiver {
       await slices.next();
       const agentSpan = readSpan(span);
       const explanation = findSkipReason(span, agentSpan, caller);
-      if (explanation !== undefined) skippedSpans.push({ ...explanation, origin: agentSpan.agent, name: span.name });
+      if (explanation !== undefined)
+        skippedSpans.push({ ...explanation, origin: agentSpan.agent, name: span.name });
       // An unrecognized span can still link others.
       if (explanation === undefined || explanation === UNKNOWN_SPAN) acceptedSpans.push(agentSpan);
     }
@@ -125,7 +126,9 @@ export class Receiver {
       this.#ignored.add({ ...common, ...explanation, example: toExample(name) });
     }
 
-    const forbiddenCount = skippedSpans.filter(({ reason }) => reason === FORBIDDEN_SPAN.reason).length;
+    const forbiddenCount = skippedSpans.filter(
+      ({ reason }) => reason === FORBIDDEN_SPAN.reason,
+    ).length;
     this.counts.used += spans.length - skippedSpans.length;
     this.counts.ignored += skippedSpans.length - forbiddenCount;
     this.counts.rejected += invalidCount + forbiddenCount;
@@ -134,7 +137,11 @@ export class Receiver {
 }
 
 /** Returns why a span won't produce Events, or undefined if it will. */
-function findSkipReason({ scope }: Span, agentSpan: AgentSpan, caller: Principal): Explanation | undefined {
+function findSkipReason(
+  { scope }: Span,
+  agentSpan: AgentSpan,
+  caller: Principal,
+): Explanation | undefined {
   if (scope === OWN_SCOPE) return OWN_SPAN;
   if (!mayReport(caller, agentSpan)) return FORBIDDEN_SPAN;
   return agentSpan.role === undefined ? UNKNOWN_SPAN : undefined;
@@ -158,7 +165,7 @@ function buildRejection(invalidCount: number, forbiddenCount: number): Rejection
   const reasons: string[] = [];
   if (invalidCount > 0) {
     reasons.push('a span needs valid ids, a start time, and an end time at or after it');
-}
+  }
   if (forbiddenCount > 0) reasons.push('the token is for another service.name or session');
   if (reasons.length === 0) return undefined;
   return { rejected: invalidCount + forbiddenCount, message: reasons.join('; ') };

@@ -13,13 +13,13 @@ import {
   isCompactCommand,
   isFinishedText,
   isShellNotice,
-  reportError,
   readPromptSettings,
   readTaskNotice,
   readText,
+  readVisibleText,
+  reportError,
   reportRetry,
   startShell,
-  readVisibleText,
   type TurnState,
 } from './messages.js';
 import { Todos } from './todos.js';

@@ -26,12 +26,16 @@ export class Todos {
       const title = ownString(todo, 'content');
       if (title === undefined || items.has(title)) continue;
       const previousItem = previousItems?.get(title);
-      const item = { id: previousItem?.id ?? this.#createId(), isDone: todo.status === 'completed' };
+      const item = {
+        id: previousItem?.id ?? this.#createId(),
+        isDone: todo.status === 'completed',
+      };
       items.set(title, item);
 
       const members = { task_id: item.id, title };
       if (previousItem === undefined) calls.report('TaskPlanned', members, item.id);
-      if (item.isDone && previousItem?.isDone !== true) calls.report('TaskCompleted', members, item.id);
+      if (item.isDone && previousItem?.isDone !== true)
+        calls.report('TaskCompleted', members, item.id);
     }
     this.#lists.set(session, items);
   }

@@ -20,8 +20,8 @@ import {
   isShellNotice,
   readTaskNotice,
   readText,
-  startShell,
   readVisibleText,
+  startShell,
   type TurnState,
 } from './messages.js';
 
@@ -91,7 +91,8 @@ function readResponse(
   turn: TurnState,
 ): void {
   for (const part of parts) {
-    if (isFinishedText(part) && own(info, 'summary') !== true) readText(setTime(part, 'start'), part);
+    if (isFinishedText(part) && own(info, 'summary') !== true)
+      readText(setTime(part, 'start'), part);
     if (part.type !== 'tool') continue;
     setTime(part.state, 'start').startCall(
       ownString(part, 'callID'),
@@ -101,5 +102,6 @@ function readResponse(
     endTool(setTime(part.state, 'end'), part);
   }
   turn.text = readVisibleText(parts.filter(({ type }) => type === 'text').slice(-1));
-  if (ownCount(own(info, 'time'), 'completed') > 0) endResponse(setTime(info, 'completed'), info, turn);
+  if (ownCount(own(info, 'time'), 'completed') > 0)
+    endResponse(setTime(info, 'completed'), info, turn);
 }

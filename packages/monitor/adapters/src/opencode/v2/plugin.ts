@@ -20,7 +20,11 @@ import { Turns } from './turns.js';
 const IGNORED_EVENTS =
   /^session\.(?:(?:compaction|execution|inbox|instructions|message|reasoning|step|text|tool|usage)\.|(?:created|idle|shell\.started|status|synthetic|viewed)$)/;
 /** Events that indicate activity in a session. */
-const ACTIVITY_EVENTS = new Set(['session.inbox.enqueued', 'session.shell.started', 'session.step.started']);
+const ACTIVITY_EVENTS = new Set([
+  'session.inbox.enqueued',
+  'session.shell.started',
+  'session.step.started',
+]);
 
 /** What OpenCode 2 passes to a plugin. */
 export interface PluginContext {
@@ -59,7 +63,8 @@ export function startV2(
   const controller = new AbortController();
   const handleEvent = host.guard((event: unknown) => project.handleEvent(event));
   const consumeEvents = host.guard(async () => {
-    for await (const event of context.event.subscribe({ signal: controller.signal })) await handleEvent(event);
+    for await (const event of context.event.subscribe({ signal: controller.signal }))
+      await handleEvent(event);
   });
   void consumeEvents();
   return host.guard(() => {
@@ -220,7 +225,9 @@ class Project {
     this.#prompts.delete(id);
     if (subagent === undefined) state.turns.prompt(id, text);
     else {
-      calls.report('SubagentStart', { agent_type: ownString(this.#creationPayloads.get(session), 'agent') });
+      calls.report('SubagentStart', {
+        agent_type: ownString(this.#creationPayloads.get(session), 'agent'),
+      });
     }
   }
 

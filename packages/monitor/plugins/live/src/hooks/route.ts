@@ -1,7 +1,13 @@
 import { addAbortListener } from 'node:events';
 
 import { FairQueue, type Principal } from '@aepkit/access';
-import { AdapterError, type HookAdapter, type HookRecord, parsePayload } from '@aepkit/adapter-kit';
+import {
+  AdapterError,
+  formatTicket,
+  type HookAdapter,
+  type HookRecord,
+  parsePayload,
+} from '@aepkit/adapter-kit';
 import { type Agent, findCaller } from '@aepkit/agents';
 import { findAgentProcess } from '@aepkit/agents/process';
 import { bodyReader } from '@aepkit/binding-http';
@@ -9,7 +15,6 @@ import type { Capture } from '@aepkit/envelope';
 import { isCapture } from '@aepkit/envelope/internal';
 import {
   EXPECTS_JSON_HEADER,
-  formatTicket,
   LISTEN_TYPE,
   TICKET_HEADER,
   TICKET_TYPE,

@@ -1,14 +1,10 @@
 // Picks a stop or pause channel for a session, from those that its adapter declares.
-import type { PausePoint } from '@aepkit/adapter-kit';
+import { formatTicket, type PausePoint, PLUGIN_HOOK } from '@aepkit/adapter-kit';
 import type { Agent } from '@aepkit/agents';
-import { formatTicket } from '@aepkit/hook-client/protocol';
 
 import type { LiveSession } from '../session/live-session.js';
 import type { FindTerminal } from '../terminal/index.js';
 import { findStopChannel, type StopChannel } from './stop-channel.js';
-
-/** The hook name that stands for a plugin's pause point. */
-const PLUGIN_HOOK = '';
 
 export interface ChannelsDeps {
   readonly agent: Agent | undefined;

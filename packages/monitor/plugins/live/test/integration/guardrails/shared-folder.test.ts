@@ -4,14 +4,10 @@ import { existsSync } from 'node:fs';
 import fs, { mkdir, realpath, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
+import { formatTicket } from '@aepkit/adapter-kit';
 import { hookFolder } from '@aepkit/config/folders';
 import { createId } from '@aepkit/envelope';
-import {
-  formatTicket,
-  GUARDED_FILE,
-  TICKET_HEADER,
-  TICKET_TYPE,
-} from '@aepkit/hook-client/protocol';
+import { GUARDED_FILE, TICKET_HEADER, TICKET_TYPE } from '@aepkit/hook-client/protocol';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 import { needs, replaceBuiltins, skipUnless } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
