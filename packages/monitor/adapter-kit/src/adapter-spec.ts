@@ -1,4 +1,3 @@
-// The table of hooks that an adapter passes to `defineAdapter`.
 import type { Decision, TerminalPrompt } from './hook-adapter.js';
 import type { HookCall, PayloadNames } from './hook-call.js';
 import type { EndedCalls, HookEvent } from './hook-event.js';

@@ -299,10 +299,8 @@ export type HookProblemCode =
   | 'missing-program'
   | 'wrong-timeout';
 
-/** A reason why installed hooks do not work. */
 export interface HookProblem {
   readonly code: HookProblemCode;
-  /** A human-readable description. */
   readonly message: string;
   /** A sentence on how to fix it, unless the code makes that obvious. */
   readonly remedy?: string;

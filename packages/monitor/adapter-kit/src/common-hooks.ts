@@ -1,4 +1,3 @@
-// Hook mappings and permission prompts shared by several adapters.
 import { vendorEvent } from '@aepkit/activity/vendor-events';
 import type { JsonValue } from '@aepkit/envelope';
 import type { Obstacle, Rule } from '@aepkit/preview';

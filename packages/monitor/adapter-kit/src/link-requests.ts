@@ -1,4 +1,3 @@
-// Opens and closes requests: an agent's permission prompts and questions.
 import { digest, type JsonObject } from '@aepkit/envelope';
 import { captureRank } from '@aepkit/envelope/internal';
 import { gateData } from '@aepkit/taxonomy';

@@ -11,7 +11,6 @@ import { objects } from './read-json.js';
 
 const KINDS = ['message', 'reasoning', 'plan', 'report'] as const;
 
-/** One finished block of text. */
 export interface AgentMessage {
   /** Unique within the session, and the same whether it comes from a plugin or a transcript. */
   readonly id: string;

@@ -76,7 +76,6 @@ function isWithinLimits(text: string): boolean {
   return ignoreErrors(() => countJsonValues(text, PAYLOAD_LIMITS)) !== undefined;
 }
 
-/** An array or object that's being scanned. */
 interface Container {
   readonly start: number;
   /** How many ranges had been omitted when it opened. */

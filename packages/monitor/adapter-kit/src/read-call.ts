@@ -33,7 +33,6 @@ import { forSession } from './session-secrets.js';
 const WITHOUT_CONTENT = resolveCeilings({ ceiling: 'metadata' });
 const MAX_TYPE_SEGMENT_CHARS = 64;
 
-/** The parts of an adapter that {@link readCall} needs. */
 export interface CallReader {
   readonly spec: AdapterSpec;
   readonly lowering: LowerOptions;

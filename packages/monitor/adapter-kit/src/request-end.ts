@@ -16,7 +16,6 @@ export function findRequestEnd(
   return hasStarted || (state === 'busy' && since > askedAt) ? 'answered' : undefined;
 }
 
-/** What {@link findRequestEnd} needs to know about a request. */
 export interface RequestFacts {
   /** Milliseconds since 1970. */
   readonly askedAt: number;

@@ -104,7 +104,6 @@ export class SessionCalls {
     return this.#turn.state === 'failed';
   }
 
-  /** Whether any turn has started. */
   get hasTurn(): boolean {
     return this.#turnId !== undefined;
   }
@@ -259,7 +258,6 @@ export class SessionCalls {
     return this.#calls.has(id);
   }
 
-  /** Returns the input of an open tool call. */
   inputOf(id: string | undefined): JsonValue | undefined {
     return this.#calls.get(id ?? '')?.tool_input;
   }

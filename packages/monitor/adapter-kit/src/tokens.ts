@@ -107,7 +107,6 @@ export class TokenSums {
     ).filter(({ input, output }) => input + output > 0);
   }
 
-  /** Adds tokens to their models' totals. */
   add(list: readonly ResponseTokens[]): this {
     for (const tokens of list) {
       const hasRoom = this.#models.has(tokens.model) || this.#models.size < MAX_MODELS;

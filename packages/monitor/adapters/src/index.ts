@@ -13,11 +13,8 @@ import type {
 
 /** What an agent's entry point exports. */
 export interface Agent {
-  /** Turns the agent's hook calls into Events. */
   readonly adapter: AdapterDefinition;
-  /** How the agent runs hooks. */
   readonly hookSettings: HookSettings;
-  /** The gaps in aepkit's support for the agent. */
   readonly coverage: Coverage;
   /** Recognizes the agent's calls, if it also runs other agents' hooks. */
   readonly isCaller?: IsCaller;

@@ -1,4 +1,3 @@
-// Helpers for conventions that several agents have in common.
 import type { Cell, ResponseTokens, Sources } from '@aepkit/adapter-kit';
 import { tryParseJson } from '@aepkit/utils';
 

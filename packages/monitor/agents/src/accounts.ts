@@ -17,7 +17,6 @@ import { agentFolder, inHome } from './installed-agent.js';
 export interface Account {
   /** The settings folder. */
   readonly folder: string;
-  /** The transcript folders. */
   readonly transcripts: readonly string[];
 }
 
@@ -27,7 +26,6 @@ interface Layout {
   readonly folders: readonly string[];
 }
 
-/** How many remembered accounts to read per agent. */
 const MAX_SAVED_ACCOUNTS = 100;
 
 /**

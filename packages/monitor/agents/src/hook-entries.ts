@@ -12,7 +12,6 @@ import { appendChild, parseJson, removeAt } from './edit-json.js';
 import { HookError } from './errors.js';
 import { parseHookCommand } from './hook-command.js';
 
-/** A hook to install. */
 export interface HookDefinition extends Pick<InstalledHook, 'event' | 'command' | 'timeout'> {
   /** Extra fields for its entry. */
   readonly members?: Readonly<Record<string, string>>;

@@ -11,7 +11,6 @@ import { makeFolder, replaceFile } from '@aepkit/utils/files';
 import { HookError } from './errors.js';
 import { AGENTS } from './list.js';
 
-/** The hook command's file name. */
 export const PROGRAM_NAME = 'aep.mjs';
 /** The agent plugins, bundled at build time. */
 const PLUGINS = new URL('../dist/plugins/', import.meta.url);

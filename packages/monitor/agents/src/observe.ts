@@ -15,7 +15,6 @@ const MAX_FILE_BYTES = 262_144;
 const MAX_FILES = 1000;
 const MAX_CHARS = 8 * MAX_FILE_BYTES;
 
-/** What we already know about the session to observe. */
 export interface ObservedSession extends Pick<Sources, 'session' | 'pid' | 'turn'> {
   /** Whether a request is open. The agent's child processes are only inspected if so. */
   readonly isAsking: boolean;

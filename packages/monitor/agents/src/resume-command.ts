@@ -8,7 +8,6 @@ import { AGENTS } from './list.js';
 import { readAgentFile } from './observe.js';
 import { accountVariables, findSessionAccount } from './transcripts.js';
 
-/** The parts of a session that {@link resumeCommand} needs. */
 export interface ResumedSession {
   readonly agent: string;
   /** The agent's own id. */

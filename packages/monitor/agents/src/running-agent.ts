@@ -61,7 +61,6 @@ export const AGENT_VARIABLES: readonly string[] = SIGNATURES.flatMap(
   ({ variables, weakVariable }) => variables.concat(weakVariable ?? []),
 );
 
-/** The agent that started this process. */
 export interface RunningAgent {
   /** Its display name. */
   readonly title: string;

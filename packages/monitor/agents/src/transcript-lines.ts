@@ -6,7 +6,6 @@ import zlib from 'node:zlib';
 const CHUNK_BYTES = 262_144;
 const NEWLINE = 0x0a;
 
-/** A batch of transcript lines. */
 export interface TranscriptLines {
   readonly lines: readonly string[];
   /** The byte offset just past these lines. */

@@ -6,7 +6,6 @@ import { OWN_SCOPE, type Span, type SpanLink } from './span.js';
 import { NANOS_PER_MS, writeAttributes, writeValue } from './values.js';
 
 const KIND_INTERNAL = 1;
-/** A failed span's status code. */
 export const STATUS_ERROR = 2;
 
 /** Encodes the body of `POST /v1/traces`. JSON output is a single line. */

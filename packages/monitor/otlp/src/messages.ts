@@ -5,10 +5,8 @@ import { checkProtobufParts, parseOtlpJson } from './count-parts.js';
 import { OtlpError } from './errors.js';
 import { getMessageType, type MessageName } from './schema.js';
 
-/** An encoding of OTLP over HTTP. */
 export type Encoding = 'protobuf' | 'json';
 
-/** The media type of each encoding. */
 export const CONTENT_TYPES: Readonly<Record<Encoding, string>> = {
   protobuf: 'application/x-protobuf',
   json: 'application/json',

@@ -20,7 +20,6 @@ export interface Span extends SpanLink {
   readonly links?: readonly SpanLink[] | undefined;
   /** The sender's attributes, such as `service.name`. */
   readonly resource: JsonObject;
-  /** Name of the instrumentation scope. */
   readonly scope: string;
 }
 
@@ -30,7 +29,6 @@ export interface SpanLink {
   readonly spanId: string;
 }
 
-/** Something that happened during a span. */
 export interface SpanEvent {
   readonly name: string;
   readonly attributes: JsonObject;

@@ -12,20 +12,14 @@ const AGENT_VARIABLES = [
   ...['ANTHROPIC_*', 'CLAUDE_*', 'DISABLE_*', 'API_TIMEOUT_MS', 'MAX_THINKING_TOKENS'],
   ...['MCP_TIMEOUT', 'MCP_TOOL_TIMEOUT', 'BASH_DEFAULT_TIMEOUT_MS', 'BASH_MAX_TIMEOUT_MS'],
 ];
-const GOOGLE_VARIABLES = [
-  'GOOGLE_*',
-  'GCLOUD_PROJECT',
-  'CLOUDSDK_*',
-  'CLOUD_ML_REGION',
-  'VERTEX_*',
-];
+const GOOGLE_ENV = ['GOOGLE_*', 'GCLOUD_PROJECT', 'CLOUDSDK_*', 'CLOUD_ML_REGION', 'VERTEX_*'];
 /** Keyed by the suffix of the `CLAUDE_CODE_USE_*` variable that enables each provider. */
-const PROVIDER_VARIABLES = Object.entries({
+const PROVIDERS = Object.entries({
   BEDROCK: ['AWS_*'],
   MANTLE: ['AWS_*'],
   ANTHROPIC_AWS: ['AWS_*'],
-  VERTEX: GOOGLE_VARIABLES,
-  ANTHROPIC_GOOGLE_CLOUD: GOOGLE_VARIABLES,
+  VERTEX: GOOGLE_ENV,
+  ANTHROPIC_GOOGLE_CLOUD: GOOGLE_ENV,
   FOUNDRY: ['AZURE_*'],
 });
 
@@ -56,14 +50,14 @@ function listVariables({ layers, env }: StartSituation): string[] {
   const environments = [env, ...layers.map(({ settings }) => own(settings, 'env'))];
   const isEnabled = (name: string): boolean =>
     environments.some((vars) => /^"?(?:1|true|yes|on)/i.test(JSON.stringify(own(vars, name) ?? 0)));
-  const providerVariables = PROVIDER_VARIABLES.flatMap(([name, names]) =>
+  const providerEnv = PROVIDERS.flatMap(([name, names]) =>
     isEnabled(`CLAUDE_CODE_USE_${name}`) ? names : [],
   );
   const commands = layers.map(({ settings }) =>
     ['apiKeyHelper', 'mcpServers', 'hooks'].map((name) => own(settings, name)),
   );
-  const referencedVariables = JSON.stringify(commands).match(/(?<=\$\{?)\w+/g) ?? [];
-  return [...AGENT_VARIABLES, ...providerVariables, ...referencedVariables];
+  const references = JSON.stringify(commands).match(/(?<=\$\{?)\w+/g) ?? [];
+  return [...AGENT_VARIABLES, ...providerEnv, ...references];
 }
 
 /** The dialog's rule can be wider than the one it reports: `Bash(python3 *)` for `python3 x.py`. */

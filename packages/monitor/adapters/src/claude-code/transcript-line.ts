@@ -1,10 +1,8 @@
-// Stateless helpers for individual lines of a Claude Code transcript.
 import { type Denial, firstString, messageText, objects, own } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 
 import { findDenial, toRuleDenial } from './denials.js';
 
-/** Returns whether a line sets the session's name. */
 export function isTitle({ type }: JsonObject): boolean {
   return type === 'custom-title' || type === 'ai-title';
 }

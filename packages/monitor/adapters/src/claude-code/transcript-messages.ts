@@ -1,4 +1,3 @@
-// Extracts messages from individual lines of a Claude Code transcript.
 import {
   type AgentMessage,
   findTaskReport,

@@ -41,7 +41,6 @@ import {
 import { findReport, findThinking } from './transcript-messages.js';
 import { TokenCounter } from './transcript-tokens.js';
 
-/** How many in-flight calls a session remembers. */
 const MAX_OPEN_CALLS = 1000;
 /** Prompts that start a turn together are written within this interval. */
 const BATCH_MS = 250;

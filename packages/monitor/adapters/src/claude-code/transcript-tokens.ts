@@ -16,7 +16,6 @@ import { BoundedMap, isObject } from '@aepkit/utils';
 import { withCachedInput } from '../shared.js';
 import { AGENT } from './adapter.js';
 
-/** How many incomplete responses to remember. */
 const MAX_OPEN_RESPONSES = 1000;
 /** Types of `usage.iterations` that are billed on top of `usage` itself. */
 const EXTRA_ITERATIONS: readonly unknown[] = ['advisor_message', 'compaction'];
@@ -82,26 +81,21 @@ export class TokenCounter {
    */
   readTotals(line: JsonObject, time: number): readonly TranscriptStep[] {
     const steps = this.flush();
-    const previousTotals = this.#totals;
+    const previous = this.#totals;
     const responseUsage = this.#sums.models;
     this.#totals = { start: line.startTime, models: readModelUsage(line.modelUsage), time };
     this.#sums = new TokenSums();
-    if (previousTotals === undefined && this.#isFork) return steps;
+    if (previous === undefined && this.#isFork) return steps;
 
-    const carriedOverUsage =
-      previousTotals !== undefined && previousTotals.start === line.startTime
-        ? previousTotals.models
-        : [];
+    const baseline =
+      previous !== undefined && previous.start === line.startTime ? previous.models : [];
     const { models } = new TokenSums()
       .add(this.#totals.models)
-      .subtract(carriedOverUsage)
+      .subtract(baseline)
       .subtract(responseUsage);
     if (models.length === 0) return steps;
     const step = this.#step({ id: `totals ${firstString(line, 'sessionId')} ${time}`, time });
-    return [
-      ...steps,
-      { ...step, events: [], surplus: { models, since: previousTotals?.time ?? 0 } },
-    ];
+    return [...steps, { ...step, events: [], surplus: { models, since: previous?.time ?? 0 } }];
   }
 
   #count(id: string): readonly TranscriptStep[] {

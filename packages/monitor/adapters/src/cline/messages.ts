@@ -49,7 +49,6 @@ export function readResponse(calls: SessionCalls, message: unknown): void {
   }
 }
 
-/** Reports the tool results in a message. */
 export function readResults(calls: SessionCalls, message: unknown): void {
   for (const part of objects(own(message, 'content'))) {
     const id = ownString(part, 'toolCallId') ?? ownString(part, 'tool_use_id');

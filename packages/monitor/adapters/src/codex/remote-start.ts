@@ -26,16 +26,13 @@ export const remote: RemoteStart = {
       settings,
       own(own(settings, 'profiles'), ownString(settings, 'profile') ?? ''),
     ]);
-    const findValues: FindValues = (name) => tables.flatMap((table) => own(table, name) ?? []);
-    const sandbox = chooseSandbox(findValues, situation);
+    const lookUp: FindValues = (name) => tables.flatMap((table) => own(table, name) ?? []);
+    const sandbox = chooseSandbox(lookUp, situation);
     if (typeof sandbox === 'string') return { refusal: sandbox };
 
-    const restoredSettings = situation.isResume
-      ? readPreviousSandbox(situation).settings
-      : undefined;
-    const findAll: FindValues = (name) =>
-      findValues(name).concat(own(restoredSettings, name) ?? []);
-    const policies = [...findAll('approval_policy'), ...findTrustLevels(findValues, situation)];
+    const lastSettings = situation.isResume ? readPreviousSandbox(situation).settings : undefined;
+    const findAll: FindValues = (name) => lookUp(name).concat(own(lastSettings, name) ?? []);
+    const policies = [...findAll('approval_policy'), ...findTrustLevels(lookUp, situation)];
     const isStrict = policies.some((policy) => policy === 'untrusted' || isObject(policy));
     if (isStrict && policies.includes('never')) {
       return { refusal: 'its approval_policy may be "never". Remove that from its config.toml.' };
@@ -46,29 +43,26 @@ export const remote: RemoteStart = {
       ...(isStrict ? [] : ['--ask-for-approval', 'on-request']),
       ...(hasModelReviewer ? ['--config', 'approvals_reviewer=user'] : []),
     ];
-    return { args, variables: listVariables(findValues) };
+    return { args, variables: listVariables(lookUp) };
   },
 };
 
 /** In an `untrusted` project, the approval policy also defaults to `untrusted`. */
-function findTrustLevels(findValues: FindValues, { project, folders }: StartSituation) {
-  return findValues('projects').flatMap((table) =>
+function findTrustLevels(lookUp: FindValues, { project, folders }: StartSituation) {
+  return lookUp('projects').flatMap((table) =>
     [project, ...folders].map((folder) => ownString(own(table, folder), 'trust_level')),
   );
 }
 
 /** Returns the sandbox arguments, or a string with the reason for refusing. */
-function chooseSandbox(
-  findValues: FindValues,
-  situation: StartSituation,
-): readonly string[] | string {
+function chooseSandbox(lookUp: FindValues, situation: StartSituation): readonly string[] | string {
   const { isResume } = situation;
   const previous = readPreviousSandbox(situation);
   if (isResume && previous.settings === undefined) {
     return "its transcript doesn't say which sandbox this session had. Resume it at your computer.";
   }
-  const profiles = findValues('default_permissions');
-  const modes = findValues('sandbox_mode');
+  const profiles = lookUp('default_permissions');
+  const modes = lookUp('sandbox_mode');
   const isUnsandboxed = modes.includes(FULL_ACCESS) || (isResume && previous.isUnsandboxed);
   if (profiles.length > 0 || previous.profile?.startsWith(':') === false) {
     if (isUnsandboxed || profiles.includes(`:${FULL_ACCESS}`)) {
@@ -108,24 +102,20 @@ function readPreviousSandbox({ earlier }: StartSituation) {
   };
 }
 
-function listVariables(findValues: FindValues): string[] {
+function listVariables(lookUp: FindValues): string[] {
   const valuesOf = (table: unknown) => (isObject(table) ? Object.values(table) : []);
-  const services = [...findValues('model_providers'), ...findValues('mcp_servers')].flatMap(
-    valuesOf,
-  );
-  const referencedVariables = services.flatMap((service) => [
+  const services = [...lookUp('model_providers'), ...lookUp('mcp_servers')].flatMap(valuesOf);
+  const references = services.flatMap((service) => [
     own(service, 'env_key'),
     own(service, 'bearer_token_env_var'),
     ...elementsOf(own(service, 'env_vars')),
     ...valuesOf(own(service, 'env_http_headers')),
   ]);
-  const providerVariables = JSON.stringify(findValues('model_provider')).includes('bedrock')
-    ? ['AWS_*']
-    : [];
+  const providerEnv = JSON.stringify(lookUp('model_provider')).includes('bedrock') ? ['AWS_*'] : [];
   return [
     'CODEX_*',
     'OPENAI_*',
-    ...providerVariables,
-    ...referencedVariables.filter((name) => typeof name === 'string'),
+    ...providerEnv,
+    ...references.filter((name) => typeof name === 'string'),
   ];
 }

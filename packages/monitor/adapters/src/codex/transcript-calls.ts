@@ -1,4 +1,3 @@
-// Tracks the tool calls in a Codex transcript from start to result.
 import {
   diffsEvent,
   exitEvent,
@@ -30,7 +29,6 @@ import {
 } from './transcript-line.js';
 import { Scripts, type UnrecordedCall } from './transcript-scripts.js';
 
-/** How many in-flight calls to remember. */
 const MAX_OPEN_CALLS = 1000;
 /** The id prefix for calls made by a script. Hooks use the same ids. */
 const SCRIPT_CALL_PREFIX = 'exec-';
@@ -61,7 +59,6 @@ interface Result {
   readonly diffs?: readonly FileDiff[] | undefined;
 }
 
-/** The tool calls of one thread. */
 export class ToolCalls {
   readonly scripts: Scripts = new Scripts();
   readonly #caller: Caller;
@@ -75,7 +72,6 @@ export class ToolCalls {
     this.#caller = caller;
   }
 
-  /** Returns an open call's tool name. */
   findTool(id: string): string | undefined {
     return this.#openCalls.get(id)?.name;
   }
@@ -221,7 +217,6 @@ export class ToolCalls {
     return this.#caller.step('Status', { id, time, event: { type, subject: name, data } });
   }
 
-  /** Returns the fields common to `PreToolUse` and `PostToolUse`. */
   #toolFields({ call, name, input }: ToolCall): object {
     return {
       tool_use_id: call,

@@ -1,4 +1,3 @@
-// Parses tool calls from individual lines of a Codex transcript.
 import { objects, own, ownString, parseEmbedded } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 

@@ -33,7 +33,6 @@ interface Script {
   hasDeclinedItem: boolean;
 }
 
-/** The running scripts of one thread. */
 export class Scripts {
   /** Whether the file has items for commands. Versions 0.144 to 0.146 didn't write any. */
   hasCommandItems = false;

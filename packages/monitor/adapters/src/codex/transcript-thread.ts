@@ -69,7 +69,6 @@ export interface ThreadHeader {
   readonly isReviewer: boolean;
 }
 
-/** Reads the turns and messages of one thread. */
 export class Thread implements Caller {
   readonly subagent: string | undefined;
   /** Ids of the subagents that it has started. */

@@ -1,4 +1,3 @@
-// Counts the tokens in a Codex transcript, once per response.
 import { own, ownCount, ownString, type StepParts, usageEvent } from '@aepkit/adapter-kit';
 
 import { AGENT } from './adapter.js';

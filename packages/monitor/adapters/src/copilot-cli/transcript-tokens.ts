@@ -10,7 +10,6 @@ import {
   TokenSums,
 } from '@aepkit/adapter-kit';
 
-/** Tracks one session. */
 export class TokenCounter {
   /** The user's selected model, as a fallback for versions whose responses omit it. */
   model: string | undefined;

@@ -36,7 +36,6 @@ const TOOL_NAMES = {
   task: 'Agent',
 };
 
-/** Maximum number of subagents whose last message is remembered. */
 const MAX_SUBAGENTS = 100;
 
 const SESSION_ID_IN_PATH = /([\da-f-]{36})(?:[\\/]events)?\.jsonl$/;

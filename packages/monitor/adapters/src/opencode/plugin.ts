@@ -12,7 +12,6 @@ export interface Plugin {
   readonly setup: (context: PluginContext) => (() => Promise<void>) | undefined;
 }
 
-/** Creates the plugin that OpenCode loads. */
 export function createPlugin(host: PluginHost): Plugin {
   return {
     id: 'aepkit',

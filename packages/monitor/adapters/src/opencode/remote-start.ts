@@ -18,7 +18,7 @@ const MODEL_VENDORS = [
   ...['ANTHROPIC', 'OPENAI', 'OPENROUTER', 'GEMINI', 'GOOGLE_GENERATIVE_AI', 'XAI', 'GROQ'],
   ...['MISTRAL', 'DEEPSEEK', 'CEREBRAS', 'TOGETHER', 'FIREWORKS', 'MOONSHOT', 'MINIMAX', 'ZHIPU'],
 ];
-const PROVIDER_VARIABLES = Object.entries({
+const PROVIDERS = Object.entries({
   'amazon-bedrock': ['AWS_*'],
   'google-vertex': ['GOOGLE_*', 'VERTEX_*'],
   azure: ['AZURE_*'],
@@ -104,18 +104,13 @@ function listVariables({ layers }: StartSituation): string[] {
     ...entriesOf(own(settings, 'provider') ?? own(settings, 'providers')),
     [ownString(settings, 'model')?.split('/')[0] ?? '', {}] as const,
   ]);
-  const providerVariables = providers.flatMap(([id, provider]) => [
+  const providerEnv = providers.flatMap(([id, provider]) => [
     `${id.toUpperCase().replaceAll('-', '_')}_API_KEY`,
-    ...PROVIDER_VARIABLES.flatMap(([cloud, names]) => (id.startsWith(cloud) ? names : [])),
+    ...PROVIDERS.flatMap(([cloud, names]) => (id.startsWith(cloud) ? names : [])),
     ...elementsOf(own(provider, 'env')).filter((name) => typeof name === 'string'),
   ]);
-  const referencedVariables = JSON.stringify(layers).match(/(?<=\{env:)\w+/g) ?? [];
-  return [
-    'OPENCODE_*',
-    ...MODEL_VENDORS.map((name) => `${name}_*`),
-    ...providerVariables,
-    ...referencedVariables,
-  ];
+  const references = JSON.stringify(layers).match(/(?<=\{env:)\w+/g) ?? [];
+  return ['OPENCODE_*', ...MODEL_VENDORS.map((name) => `${name}_*`), ...providerEnv, ...references];
 }
 
 function entriesOf(table: unknown): readonly (readonly [name: string, value: unknown])[] {

@@ -27,7 +27,6 @@ export interface ToolResult {
   readonly metadata: unknown;
 }
 
-/** Reports the end of a tool call. */
 export function endCall(calls: SessionCalls, id: string | undefined, result: ToolResult): void {
   const { isError, text, metadata } = result;
   // OpenCode doesn't treat a failed command as an error. `exit` is null if the command was stopped,

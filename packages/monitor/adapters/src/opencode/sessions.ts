@@ -3,7 +3,6 @@ import type { PluginHost, SessionCalls } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
-/** The size limit for each of the plugin's maps. */
 export const MAX_ITEMS = 1000;
 
 /** An OpenCode session. Subagents have their own sessions, but report to the root session. */

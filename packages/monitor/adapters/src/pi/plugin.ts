@@ -34,7 +34,6 @@ export interface ExtensionApi {
   sendUserMessage(text: string, options: { readonly deliverAs: 'followUp' }): unknown;
 }
 
-/** Creates the extension that pi loads. */
 export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<void> {
   return host.guard((pi: ExtensionApi) => {
     let session: { readonly id: string; readonly calls: SessionCalls } | undefined;

@@ -14,7 +14,6 @@ const SEPARATOR = sep === '/' ? '/' : /[\\/]/;
 /** `/proc/self` would be this process, and Windows sends credentials to a share that it visits. */
 const NOT_FOLLOWED = /^(?:\/proc\/|\\\\)/;
 
-/** Where a path ends up. */
 export interface Destination {
   readonly path: string;
   /** The symlinks that were followed. */

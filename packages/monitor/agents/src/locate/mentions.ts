@@ -6,7 +6,6 @@
 import type { Block } from '@aepkit/preview';
 import { ignoreErrors } from '@aepkit/utils';
 
-/** A possible path. */
 export interface Mention {
   readonly text: string;
   /** `file` is certainly a path. Later mentions may be relative to a `folder`. */

@@ -1,10 +1,8 @@
-// Groups a trace's span tree into turns.
 import type { AgentSpan } from './read-span.js';
 
 /** How many of its nearest ancestors with token counts a span remembers. */
 const MAX_TOTALS = 4;
 
-/** The spans of one turn. */
 export interface TurnSpans {
   /** The agent span, or undefined for tool and model spans that have no such ancestor. */
   readonly span: AgentSpan | undefined;

@@ -75,7 +75,6 @@ export function findAnswer(span: Span): string | undefined {
   );
 }
 
-/** Returns the arguments of a tool span. */
 export function findArguments(span: Span): JsonValue | undefined {
   const { attributes } = span;
   const command = findString(attributes, 'command');
@@ -87,7 +86,6 @@ export function findArguments(span: Span): JsonValue | undefined {
   );
 }
 
-/** Returns the result of a tool span. */
 export function findResult(span: Span): JsonValue | undefined {
   return (
     findValue(span.attributes, 'result') ??

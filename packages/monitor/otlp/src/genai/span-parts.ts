@@ -32,7 +32,6 @@ export function readText(data: JsonValue | undefined, ...names: string[]): strin
   return cutText(typeof value === 'string' ? value : JSON.stringify(value), MAX_TEXT_CHARS);
 }
 
-/** Describes a turn that has ended. */
 export function turnSpan(turn: Turn, agent: string, { input, output }: Texts): SpanParts {
   return {
     name: `invoke_agent ${agent}`,

@@ -57,7 +57,6 @@ export class TraceBuffer<Caller> {
     this.#identify = identify;
   }
 
-  /** Number of spans in the buffer. */
   get size(): number {
     return this.#spanCount;
   }

@@ -11,7 +11,6 @@ import { Slices } from '@aepkit/utils/slices';
 const MAX_SESSIONS = 1000;
 const MAX_BUFFERED_CHARS = 16 * 1024 ** 2;
 
-/** The Events of one session in a batch. */
 interface SessionBatch {
   readonly source: string;
   readonly session: string;

@@ -17,7 +17,6 @@ const BACKOFF_MS = 5000;
 const WARN_EVERY_MS = 60_000;
 const MAX_REPORTED_TURNS = 1000;
 
-/** Why input is not stored. */
 export type Explanation = Pick<IgnoredInput, 'reason' | 'remedy'>;
 
 /** Buffers spans until their trace is due, then stores its turns. */

@@ -1,4 +1,3 @@
-// The plugin for OpenCode 1.
 import { own, ownCount, ownString, type PluginHost, type PluginMessage } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';

@@ -1,4 +1,3 @@
-// Reads sessions from OpenCode 1's database.
 import {
   type DatabaseQueries,
   type LineReader,
@@ -52,7 +51,6 @@ const LINES = `
 
 export const QUERIES_V1: DatabaseQueries = { sessions: SESSIONS, lines: LINES };
 
-/** Creates a line reader for one session. */
 export function createLineReaderV1(): LineReader {
   const turn: TurnState = {};
   return (calls, line) => readMessage(calls, line, turn);

@@ -1,4 +1,3 @@
-// Reads sessions from OpenCode 2's database.
 import {
   type DatabaseQueries,
   type LineReader,
@@ -47,7 +46,6 @@ export const QUERIES_V2: DatabaseQueries = { sessions: SESSIONS, lines: LINES };
 /** Sets the time of the next report to `item.time[name]`. */
 type SetTime = (item: unknown, name: string) => SessionCalls;
 
-/** Creates a line reader for one session. */
 export function createLineReaderV2(): LineReader {
   // Subagents never start turns, so they can all share one instance.
   let trackers: { readonly main: Turns; readonly subagents: Turns } | undefined;
