@@ -24,8 +24,8 @@ const add = (agent: string, name: AddOnName) => (data: string) =>
 it.each<[reason: string, agent: string, text: string, change: (data: string) => Promise<unknown>]>([
   ['was not written by aepkit', 'opencode', '// mine', connect('opencode')],
   ['uses a plugin', 'opencode', '// mine', connect('opencode', { events: ['Stop'] })],
-  ['is at most', 'codex', '{}', connect('codex', { holdS: 10_000_000 })],
-  ['"hooks" that is not an object', 'claude-code', '{"hooks":[]}', connect('claude-code')],
+  ['must be at most', 'codex', '{}', connect('codex', { holdS: 10_000_000 })],
+  ['"hooks" field that is not an object', 'claude-code', '{"hooks":[]}', connect('claude-code')],
   ['without a command', 'claude-code', '{"statusLine":{}}', add('claude-code', 'status-line')],
   ['has no add-on', 'codex', '{}', add('codex', 'notes')],
   ['notes need', 'claude-code', '{}', add('claude-code', 'notes')],

@@ -658,7 +658,7 @@ describe('hookStatus', () => {
       problems: [
         {
           code: 'invalid-settings',
-          message: expect.stringMatching(/^the file is not valid JSON: .* in line 1, column 2$/),
+          message: expect.stringMatching(/^the file is not valid JSON: .* at line 1, column 2$/),
         },
       ],
     });

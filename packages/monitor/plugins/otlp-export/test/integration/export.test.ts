@@ -232,7 +232,7 @@ it.each<[Settings, RegExp]>([
   [{ 'otlp-export': 'http://example.com' }, /Use https/],
   [{ 'otlp-export': `https://example.com/?key=${SECRET}` }, /no query/],
   [{ 'otlp-signals': ['traces', 'metrics'] }, /otlp-signals must be/],
-  [{ 'otlp-filter': '{}' }, /only for logs/],
+  [{ 'otlp-filter': '{}' }, /only applies to logs/],
   [{ 'otlp-headers': `a=b,${SECRET}` }, /header 2 must be name=value/],
   [{ store: 'postgres://127.0.0.1/aep' }, /share a database/],
 ])('does not start with %j', async (settings, message) => {
