@@ -34,7 +34,7 @@ export interface ApprovalRequest {
 /**
  * Returns the question for a call, `true` for the default one, or `false` if it needs no approval.
  */
-export async function findQuestion(
+export async function resolveQuestion(
   ask: Exclude<Ask, false>,
   request: ApprovalRequest,
 ): Promise<NonNullable<ToolOptions['ask']>> {
@@ -57,17 +57,17 @@ async function needsApproval(request: ApprovalRequest): Promise<boolean> {
 }
 
 /** @throws TypeError if a name is misspelled, which would let the real tool run without approval */
-export function checkAsk(ask: Ask, tools: ToolSet | undefined): void {
+export function validateAsk(ask: Ask, tools: ToolSet | undefined): void {
   if (typeof ask === 'boolean' || typeof ask === 'function') return;
   const isList: boolean = Array.isArray(ask);
   if (!isList) {
     throw new TypeError('ask must be a list of tool names, a boolean or a function');
   }
   if (tools === undefined) return;
-  const unknown = ask.find((name) => !Object.hasOwn(tools, name));
-  if (unknown !== undefined) {
+  const unknownName = ask.find((name) => !Object.hasOwn(tools, name));
+  if (unknownName !== undefined) {
     throw new TypeError(
-      `ask names "${unknown}", but the tools are: ${Object.keys(tools).join(', ')}`,
+      `ask names "${unknownName}", but the tools are: ${Object.keys(tools).join(', ')}`,
     );
   }
 }

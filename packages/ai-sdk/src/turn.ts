@@ -12,7 +12,7 @@ export class Turn {
   readonly run: Run;
   readonly #openCalls = new Map<string, ToolCall>();
   /** Calls of the current step. Providers may use the same ids again in the next one. */
-  readonly #reported = new Set<string>();
+  readonly #reportedCallIds = new Set<string>();
 
   constructor(run: Run) {
     this.run = run;
@@ -33,25 +33,25 @@ export class Turn {
   startCall({ toolCallId, toolName, input }: RequestedCall): ToolCall {
     const call = this.#openCalls.get(toolCallId) ?? this.run.startTool(toolName, input, toolCallId);
     this.#openCalls.set(toolCallId, call);
-    this.#reported.add(toolCallId);
+    this.#reportedCallIds.add(toolCallId);
     return call;
   }
 
   async approve(
-    requested: RequestedCall,
+    toolCall: RequestedCall,
     question: true | string | ToolQuestion,
   ): Promise<ToolApprovalStatus> {
     try {
-      await keepAlive(this.startCall(requested).ask(question === true ? undefined : question));
+      await keepAlive(this.startCall(toolCall).ask(question === true ? undefined : question));
       return 'approved';
     } catch (error) {
-      this.#take(requested);
+      this.#removeOpenCall(toolCall);
       return error instanceof Error ? { type: 'denied', reason: error.message } : 'denied';
     }
   }
 
   endCall(output: ToolOutput, durationMs?: number): void {
-    const call = this.#take(output);
+    const call = this.#removeOpenCall(output);
     if (output.type === 'tool-error') call?.fail(output.error, durationMs);
     else call?.complete(output.output, durationMs);
   }
@@ -62,18 +62,19 @@ export class Turn {
    */
   endStep(content: readonly Part[]): void {
     for (const part of content) {
-      if (part.type === 'tool-call' && !this.#reported.has(part.toolCallId)) this.startCall(part);
+      if (part.type === 'tool-call' && !this.#reportedCallIds.has(part.toolCallId))
+        this.startCall(part);
     }
     for (const part of content) {
       if (part.type === 'tool-result' || part.type === 'tool-error') this.endCall(part);
       if (part.type === 'tool-approval-response' && !part.approved) {
-        this.#take(part.toolCall)?.deny();
+        this.#removeOpenCall(part.toolCall)?.deny();
       }
     }
-    this.#reported.clear();
+    this.#reportedCallIds.clear();
   }
 
-  #take({ toolCallId }: { readonly toolCallId: string }): ToolCall | undefined {
+  #removeOpenCall({ toolCallId }: { readonly toolCallId: string }): ToolCall | undefined {
     const call = this.#openCalls.get(toolCallId);
     this.#openCalls.delete(toolCallId);
     return call;
@@ -81,10 +82,10 @@ export class Turn {
 }
 
 /** The connection to the collector doesn't keep the process alive, so waiting for a person must. */
-async function keepAlive(waiting: Promise<void>): Promise<void> {
+async function keepAlive(promise: Promise<void>): Promise<void> {
   const timer = setInterval(() => undefined, MAX_TIMER_MS);
   try {
-    await waiting;
+    await promise;
   } finally {
     clearInterval(timer);
   }

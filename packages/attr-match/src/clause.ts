@@ -51,8 +51,8 @@ export function readMember(event: object, key: string): unknown {
  * filter on `constructor` only matches Events that really have that attribute.
  */
 export function attributeValue(event: object, key: string): FilterScalar | undefined {
-  const own = Object.hasOwn(event, key) ? readMember(event, key) : undefined;
-  return own === undefined ? ATTRIBUTE_DEFAULTS.get(key) : canonicalScalar(own);
+  const value = Object.hasOwn(event, key) ? readMember(event, key) : undefined;
+  return value === undefined ? ATTRIBUTE_DEFAULTS.get(key) : canonicalScalar(value);
 }
 
 /**
@@ -79,9 +79,9 @@ export function createClauseTest(
   prefixes: readonly string[],
 ): EventTest {
   if (prefixes.length > 0) return createTypeTest(values, prefixes);
-  const [only] = values;
-  if (values.size === 1 && typeof only === 'string' && !ATTRIBUTE_DEFAULTS.has(key)) {
-    return (event) => readMember(event, key) === only;
+  const [firstValue] = values;
+  if (values.size === 1 && typeof firstValue === 'string' && !ATTRIBUTE_DEFAULTS.has(key)) {
+    return (event) => readMember(event, key) === firstValue;
   }
   return (event) => {
     const value = attributeValue(event, key);

@@ -153,8 +153,8 @@ function readScalar(key: string, value: unknown, path: string, budget: Budget): 
   return scalar;
 }
 
-function compileList(key: string, given: readonly FilterScalar[]): Clause {
-  const scalars = [...new Set(given)].sort(compareScalars);
+function compileList(key: string, elements: readonly FilterScalar[]): Clause {
+  const scalars = [...new Set(elements)].sort(compareScalars);
   const prefixes: string[] = [];
   const values = new Set<FilterScalar>();
   for (const scalar of scalars) {
@@ -163,8 +163,8 @@ function compileList(key: string, given: readonly FilterScalar[]): Clause {
     else prefixes.push(prefix);
   }
 
-  const [only, ...others] = scalars;
-  const predicate = only !== undefined && others.length === 0 ? only : Object.freeze(scalars);
+  const [first, ...others] = scalars;
+  const predicate = first !== undefined && others.length === 0 ? first : Object.freeze(scalars);
   return { key, predicate, values, prefixes, test: createClauseTest(key, values, prefixes) };
 }
 
@@ -172,12 +172,12 @@ function readBounds(range: Record<string, unknown>, path: string): SeverityRange
   const bounds: { gte?: Severity; lte?: Severity } = {};
   const operators = Reflect.ownKeys(range);
   for (const operator of operators) {
-    const at = typeof operator === 'symbol' ? path : memberPath(operator, path);
+    const operatorPath = typeof operator === 'symbol' ? path : memberPath(operator, path);
     if (operator !== 'gte' && operator !== 'lte') {
-      reject('invalid-comparison', at, 'the operators are gte and lte');
+      reject('invalid-comparison', operatorPath, 'the operators are gte and lte');
     }
     const level = range[operator];
-    if (!isSeverity(level)) reject('invalid-comparison', at, 'unknown severity');
+    if (!isSeverity(level)) reject('invalid-comparison', operatorPath, 'unknown severity');
     bounds[operator] = level;
   }
   if (operators.length === 0) {
@@ -189,15 +189,15 @@ function readBounds(range: Record<string, unknown>, path: string): SeverityRange
 function compileRange(range: Record<string, unknown>, path: string): Clause {
   const { gte, lte } = readBounds(range, path);
   // Use a fixed key order, so that equivalent filters have the same text.
-  const normal: SeverityRange = defined({ gte, lte });
+  const predicate: SeverityRange = defined({ gte, lte });
   // If `gte` is above `lte`, the set is empty. Such a filter is valid and matches nothing (AEP-0003
   // §6).
-  const lowest = severityRank(gte ?? 'debug');
-  const highest = severityRank(lte ?? 'critical');
-  const values = new Set(SEVERITIES.slice(lowest, highest + 1));
+  const minRank = severityRank(gte ?? 'debug');
+  const maxRank = severityRank(lte ?? 'critical');
+  const values = new Set(SEVERITIES.slice(minRank, maxRank + 1));
   return {
     key: 'severity',
-    predicate: Object.freeze(normal),
+    predicate: Object.freeze(predicate),
     values,
     prefixes: [],
     test: createClauseTest('severity', values, []),

@@ -39,10 +39,10 @@ export interface Filter {
 }
 
 /** Keeps each filter's clauses out of its public shape, but available to `FilterIndex`. */
-const compiled = new WeakMap<Filter, readonly Clause[]>();
+const clausesByFilter = new WeakMap<Filter, readonly Clause[]>();
 
-export function createFilter(unordered: readonly Clause[]): Filter {
-  const clauses = unordered.toSorted((a, b) => (a.key < b.key ? -1 : 1));
+export function createFilter(unsortedClauses: readonly Clause[]): Filter {
+  const clauses = unsortedClauses.toSorted((a, b) => (a.key < b.key ? -1 : 1));
   const source = Object.create(null) as Record<string, FilterPredicate>;
   for (const clause of clauses) source[clause.key] = clause.predicate;
   const matches = everyClause(clauses);
@@ -56,7 +56,7 @@ export function createFilter(unordered: readonly Clause[]): Filter {
     source: Object.freeze(source),
     text: stringifyFilter(source),
   });
-  compiled.set(filter, clauses);
+  clausesByFilter.set(filter, clauses);
   return filter;
 }
 
@@ -72,7 +72,7 @@ function namedSessions(clauses: readonly Clause[]): ReadonlySet<string> | undefi
  * @throws TypeError for objects that this module did not create
  */
 export function clausesOf(filter: Filter): readonly Clause[] {
-  const clauses = compiled.get(filter);
+  const clauses = clausesByFilter.get(filter);
   if (clauses === undefined) {
     throw new TypeError('create the filter with compileFilter or parseFilter');
   }
@@ -136,10 +136,17 @@ function explainClause(clause: Clause, event: object): ClauseExplanation {
   const defaulted =
     ATTRIBUTE_DEFAULTS.has(key) &&
     (!Object.hasOwn(event, key) || readMember(event, key) === undefined);
-  return { key, matches, reason: findReason(clause, matches, actual), expected, actual, defaulted };
+  return {
+    key,
+    matches,
+    reason: clauseReason(clause, matches, actual),
+    expected,
+    actual,
+    defaulted,
+  };
 }
 
-function findReason(
+function clauseReason(
   clause: Clause,
   matches: boolean,
   actual: FilterScalar | undefined,

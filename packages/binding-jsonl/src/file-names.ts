@@ -78,9 +78,14 @@ function percentEncode(char: string): string {
 /** Returns the suffix that marks capital letters, or an empty string if there are none. */
 function createCaseMark(name: string): string {
   const letters = name.replace(/%[0-9a-f]{2}/g, '').replace(/[^A-Za-z]/g, '');
-  const toDigit = (four: string): number =>
-    Array.from(four).reduce((sum, letter, bit) => (/[A-Z]/.test(letter) ? sum + 2 ** bit : sum), 0);
-  const mask = letters.replace(/.{1,4}/g, (four) => toDigit(four).toString(16)).replace(/0+$/, '');
+  const toDigit = (group: string): number =>
+    Array.from(group).reduce(
+      (sum, letter, bit) => (/[A-Z]/.test(letter) ? sum + 2 ** bit : sum),
+      0,
+    );
+  const mask = letters
+    .replace(/.{1,4}/g, (group) => toDigit(group).toString(16))
+    .replace(/0+$/, '');
   return mask === '' ? '' : `${CASE_MARK}${mask}`;
 }
 

@@ -12,7 +12,7 @@ import {
   resolveFollowOptions,
 } from './follow-options.js';
 import { type Batches, Tail } from './tail.js';
-import { compareAge, type FoundFile, stableId, Watcher } from './watcher.js';
+import { compareAge, type FileEntry, stableId, Watcher } from './watcher.js';
 
 /**
  * Follows a growing JSONL file (AEP-0003 §3.1). It survives rotation, deletion, truncation and
@@ -58,7 +58,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    * Rotated files, oldest first. A writer that resolved the path just before the rotation may still
    * append to them.
    */
-  #late: Tail[] = [];
+  #lateFiles: Tail[] = [];
   /** File ids from the last two scans, since a single scan can miss a file that's being renamed. */
   #scans: ReadonlySet<string>[] = [];
 
@@ -73,11 +73,11 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    * was found yet.
    */
   position(): JsonlPosition | undefined {
-    const late = this.#late.map((tail) => tail.position());
+    const late = this.#lateFiles.map((tail) => tail.position());
     // Between two files, continue after the earlier one.
-    const own = this.#current?.position() ?? late.pop();
-    if (own === undefined || late.length === 0) return own;
-    return { ...own, late };
+    const position = this.#current?.position() ?? late.pop();
+    if (position === undefined || late.length === 0) return position;
+    return { ...position, late };
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<FollowItem, void, void> {
@@ -101,11 +101,11 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       for await (const reason of this.#watcher.changes()) {
         // This can't run before the loop, because the watcher resolves its paths in the first
         // round.
-        if (this.#scans.length === 0) yield* this.#begin();
+        if (this.#scans.length === 0) yield* this.#openFirstFile();
         yield this.#watcher.failures.splice(0);
         yield* this.#readCurrent();
         yield* this.#readLate();
-        yield* this.#checkPath(reason);
+        yield* this.#followPath(reason);
         if (this.#settings.once === true) return;
       }
     } catch (cause) {
@@ -124,7 +124,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    * Opens the first file. Scans for rotated files first, so that a rotation right after the opening
    * counts as new in the next scan.
    */
-  async *#begin(): Batches {
+  async *#openFirstFile(): Batches {
     const { from } = this.#settings;
     const rotated = await this.#scan();
     if (typeof from === 'object') return yield* this.#resume(from, rotated);
@@ -138,24 +138,24 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    * Locates the files in a saved position, even if they were renamed, and yields whatever has been
    * written to rotated files since.
    */
-  async *#resume(from: JsonlPosition, rotated: readonly FoundFile[]): Batches {
+  async *#resume(from: JsonlPosition, rotated: readonly FileEntry[]): Batches {
     const stats = await this.#stat();
     const files = stats === undefined ? rotated : [...rotated, { path: this.#path, stats }];
     for (const position of from.late ?? []) {
-      const tail = await this.#find(position, files);
+      const tail = await this.#openAtPosition(position, files);
       if (tail !== undefined) yield* this.#readRotated(tail);
     }
 
-    const own = await this.#find(from, files);
-    if (own?.path === this.#path) {
-      this.#current = own;
-      yield own.opened();
-    } else if (own !== undefined) {
-      const listed = rotated.find(({ path }) => path === own.path) ?? own;
-      yield* this.#readRotated(own);
+    const resumedTail = await this.#openAtPosition(from, files);
+    if (resumedTail?.path === this.#path) {
+      this.#current = resumedTail;
+      yield resumedTail.opened();
+    } else if (resumedTail !== undefined) {
+      const resumedFile = rotated.find(({ path }) => path === resumedTail.path) ?? resumedTail;
+      yield* this.#readRotated(resumedTail);
       // Continue with the newer files, including those of the same age: duplicates are better than
       // gaps.
-      yield* this.#switchFile(rotated.filter((file) => compareAge(file, listed) >= 0));
+      yield* this.#switchFile(rotated.filter((file) => compareAge(file, resumedFile) >= 0));
     } else if (from.offset > 0) {
       yield [{ type: 'lost', file: from.file, offset: from.offset }];
     }
@@ -164,7 +164,10 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   /**
    * Opens the file whose content matches a position, trying its inode first and then the newest.
    */
-  async #find(position: JsonlPosition, files: readonly FoundFile[]): Promise<Tail | undefined> {
+  async #openAtPosition(
+    position: JsonlPosition,
+    files: readonly FileEntry[],
+  ): Promise<Tail | undefined> {
     const candidates = files
       .filter((file) => file.stats.size >= position.offset && !this.#isOpen(file))
       .reverse();
@@ -179,14 +182,15 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   }
 
   /** Switches files until the current one is the file at the path. */
-  async *#checkPath(reason: 'poll' | 'change'): Batches {
+  async *#followPath(reason: 'poll' | 'change'): Batches {
     for (let stats = await this.#stat(); stats !== undefined; stats = await this.#stat()) {
       const id = fileId(stats);
       this.#isReportedMissing = false;
       if (id === this.#current?.id) return;
       // A rotated file can be moved back.
-      this.#next = this.#late.find((tail) => tail.id === id) ?? (await this.#openNew(this.#path));
-      this.#late = this.#late.filter((tail) => tail !== this.#next);
+      this.#next =
+        this.#lateFiles.find((tail) => tail.id === id) ?? (await this.#openNew(this.#path));
+      this.#lateFiles = this.#lateFiles.filter((tail) => tail !== this.#next);
       if (this.#next === undefined) {
         // The file has moved since `stat`. Let the caller abort before the next attempt.
         yield [];
@@ -208,7 +212,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    * Reads the current file to its end, then the files that were rotated in between, then the next
    * file. Without a next file, the latest rotated one becomes the current one.
    */
-  async *#switchFile(between: readonly FoundFile[]): Batches {
+  async *#switchFile(rotatedFiles: readonly FileEntry[]): Batches {
     if (this.#current !== undefined) {
       yield* this.#readCurrent();
       yield [{ type: 'rotated', file: this.#current.id, offset: this.#current.offset }];
@@ -216,7 +220,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       this.#current = undefined;
     }
 
-    for (const file of between) {
+    for (const file of rotatedFiles) {
       if (this.#isOpen(file)) continue;
       const tail = await this.#openNew(file.path);
       if (tail === undefined) yield [{ type: 'lost', file: fileId(file.stats), offset: 0 }];
@@ -224,7 +228,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
 
     const next = this.#next;
-    this.#current = next ?? this.#late.pop();
+    this.#current = next ?? this.#lateFiles.pop();
     this.#next = undefined;
     yield* this.#limitLate(this.#settings.maxLateFiles);
     if (next !== undefined) yield next.opened();
@@ -242,7 +246,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
 
   /** Reads late lines from rotated files, and closes the files that have expired. */
   async *#readLate(): Batches {
-    for (const tail of this.#late) {
+    for (const tail of this.#lateFiles) {
       const isExpired = performance.now() >= tail.lateUntil;
       const ending = yield* tail.read();
       if (ending === 'truncated' || isExpired) yield* this.#closeLate(tail);
@@ -252,8 +256,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   /** With copy-and-truncate rotation, the copy has the lines written since our last read. */
   async *#readCopy(position: JsonlPosition): Batches {
     const rotated = await this.#scan();
-    const longer = rotated.filter(({ stats }) => stats.size > position.offset);
-    const copy = await this.#find(position, longer);
+    const longerFiles = rotated.filter(({ stats }) => stats.size > position.offset);
+    const copy = await this.#openAtPosition(position, longerFiles);
     if (copy === undefined) return;
     try {
       yield copy.opened();
@@ -274,33 +278,33 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
 
   #addLate(tail: Tail): void {
     tail.lateUntil = performance.now() + this.#settings.lateMs;
-    this.#late.push(tail);
+    this.#lateFiles.push(tail);
   }
 
   /** Reads and closes the oldest rotated files until `maxFiles` are left. */
   async *#limitLate(maxFiles: number): Batches {
-    const excess = Math.max(0, this.#late.length - maxFiles);
-    for (const tail of this.#late.slice(0, excess)) {
+    const excess = Math.max(0, this.#lateFiles.length - maxFiles);
+    for (const tail of this.#lateFiles.slice(0, excess)) {
       yield* tail.read();
       yield* this.#closeLate(tail);
     }
   }
 
   async *#closeLate(tail: Tail): Batches {
-    this.#late = this.#late.filter((other) => other !== tail);
+    this.#lateFiles = this.#lateFiles.filter((other) => other !== tail);
     await tail.file.close();
     yield tail.rest();
   }
 
   /** Returns the rotated files that appeared since the last scan, oldest first. */
-  async #scan(): Promise<readonly FoundFile[]> {
+  async #scan(): Promise<readonly FileEntry[]> {
     const rotated = await this.#watcher.rotatedFiles();
-    const appeared = rotated.filter(
+    const newFiles = rotated.filter(
       (file) => !this.#isOpen(file) && !this.#scans.some((ids) => ids.has(stableId(file))),
     );
     const ids = new Set([...rotated, ...this.#openFiles()].map(stableId));
     this.#scans = [...this.#scans.slice(-1), ids];
-    return appeared;
+    return newFiles;
   }
 
   /**
@@ -331,10 +335,10 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   }
 
   #openFiles(): Tail[] {
-    return [this.#current, this.#next, ...this.#late].filter((tail) => tail !== undefined);
+    return [this.#current, this.#next, ...this.#lateFiles].filter((tail) => tail !== undefined);
   }
 
-  #isOpen({ stats }: FoundFile): boolean {
+  #isOpen({ stats }: FileEntry): boolean {
     return this.#openFiles().some(({ id }) => id === fileId(stats));
   }
 }

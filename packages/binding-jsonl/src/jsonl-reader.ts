@@ -154,8 +154,8 @@ export class JsonlReader {
         const range = { line: this.#line, start: this.#offset, end: this.#offset + size + 1 };
         const item =
           text === undefined
-            ? this.#unreadable(size, range)
-            : this.#read(this.#trim(text, range, items), range);
+            ? this.#undecodableLine(size, range)
+            : this.#parseLine(this.#trim(text, range, items), range);
         if (item.type === 'skipped-version') this.#skipped += 1;
         if (item.type !== 'skipped-version' || this.#isNewVersion(item.version)) items.push(item);
         this.#line += 1;
@@ -187,7 +187,7 @@ export class JsonlReader {
     return hasCr ? withoutMark.slice(0, -1) : withoutMark;
   }
 
-  #read(text: string, range: JsonlLineRange): CompleteLine {
+  #parseLine(text: string, range: JsonlLineRange): CompleteLine {
     if (BLANK.test(text)) return { type: 'blank', ...range };
     try {
       // The line is already within `maxLineBytes`. `parseEvent` is faster without options, so only
@@ -200,7 +200,7 @@ export class JsonlReader {
     } catch (error) {
       if (!(error instanceof EnvelopeError)) throw error;
       const { code, path, message } = error;
-      const version = findOtherVersion(text, code);
+      const version = unsupportedVersionOf(text, code);
       return version === undefined
         ? { type: 'bad', code, path, message, ...range }
         : { type: 'skipped-version', version, ...range };
@@ -214,7 +214,7 @@ export class JsonlReader {
     return isNew;
   }
 
-  #unreadable(size: number, range: JsonlLineRange): CompleteLine {
+  #undecodableLine(size: number, range: JsonlLineRange): CompleteLine {
     if (size > this.#maxLineBytes) {
       return {
         type: 'bad',
@@ -239,7 +239,7 @@ export class JsonlReader {
  * (AEP-0003 §3.1). Another version may allow deeper nesting or lone surrogates, so these errors
  * count too. A duplicate member is always invalid, because the line could name two versions.
  */
-function findOtherVersion(text: string, code: EnvelopeError['code']): string | undefined {
+function unsupportedVersionOf(text: string, code: EnvelopeError['code']): string | undefined {
   if (code !== 'unsupported-version' && code !== 'too-deep' && code !== 'lone-surrogate') {
     return undefined;
   }
@@ -280,8 +280,8 @@ export async function* readJsonl(
   const reader = new JsonlReader(options);
   const chunks = 'getReader' in source ? readChunks(source) : source;
   for await (const chunk of chunks) {
-    for (let at = 0; at < chunk.length; at += STEP_BYTES) {
-      for (const item of reader.push(chunk.subarray(at, at + STEP_BYTES))) yield item;
+    for (let offset = 0; offset < chunk.length; offset += STEP_BYTES) {
+      for (const item of reader.push(chunk.subarray(offset, offset + STEP_BYTES))) yield item;
     }
   }
   const tail = reader.tail();

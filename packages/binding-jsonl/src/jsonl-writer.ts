@@ -21,9 +21,9 @@ abstract class Appender implements AsyncDisposable {
   protected readonly enqueue: ReturnType<typeof serial> = serial();
   readonly #settings: WriterSettings;
   readonly #maxOpenFiles: number;
-  readonly #waiting: QueuedLine[] = [];
+  readonly #queuedLines: QueuedLine[] = [];
   /** Resolves once the queued lines have been written or have failed. */
-  #written: Promise<void> | undefined;
+  #pendingWrite: Promise<void> | undefined;
   #queuedBytes = 0;
   #cancelSync: (() => void) | undefined;
   #closing: Promise<void> | undefined;
@@ -58,17 +58,20 @@ abstract class Appender implements AsyncDisposable {
     const size = checkCapacity(call, this.#queuedBytes, this.#settings.maxQueuedBytes);
 
     // The first call schedules a write, and later calls join it until it starts.
-    if (this.#waiting.length === 0) this.#written = this.enqueue(() => this.#writeWaiting());
-    for (const line of lines) this.#waiting.push(line);
+    if (this.#queuedLines.length === 0)
+      this.#pendingWrite = this.enqueue(() => this.#writeQueuedLines());
+    for (const line of lines) this.#queuedLines.push(line);
     this.#queuedBytes += size;
-    await this.#written;
+    await this.#pendingWrite;
     this.#queuedBytes -= size;
 
-    const first = lines.find(({ error }) => error !== undefined)?.error;
-    if (first === undefined) return;
+    const firstError = lines.find(({ error }) => error !== undefined)?.error;
+    if (firstError === undefined) return;
     const failed = lines.flatMap(({ error }, index) => (error === undefined ? [] : [index]));
     // Several calls can share an error, but each has its own `failed`.
-    throw Object.assign(new JsonlWriteError(first.code, first.message, first), { failed });
+    throw Object.assign(new JsonlWriteError(firstError.code, firstError.message, firstError), {
+      failed,
+    });
   }
 
   /**
@@ -108,7 +111,7 @@ abstract class Appender implements AsyncDisposable {
   }
 
   /** Returns the file for a path, and makes it the most recently used one. */
-  protected use(path: string): LogFile {
+  protected acquireFile(path: string): LogFile {
     const file = this.#files.get(path) ?? new LogFile(path, this.#settings);
     this.#files.delete(path);
     this.#files.set(path, file);
@@ -119,13 +122,13 @@ abstract class Appender implements AsyncDisposable {
    * Writes the waiting lines, to at most `maxOpenFiles` files at a time. All lines for one file
    * share a write.
    */
-  async #writeWaiting(): Promise<void> {
+  async #writeQueuedLines(): Promise<void> {
     const { fsync, onError } = this.#settings;
-    const byPath = [...groupBy(this.#waiting.splice(0), ({ path }) => path)];
+    const byPath = [...groupBy(this.#queuedLines.splice(0), ({ path }) => path)];
     while (byPath.length > 0) {
       const writes = byPath
         .splice(0, this.#maxOpenFiles)
-        .map(([path, lines]) => ({ file: this.use(path), lines }));
+        .map(([path, lines]) => ({ file: this.acquireFile(path), lines }));
       for (const [path, file] of this.#files) {
         if (this.#files.size <= this.#maxOpenFiles) break;
         this.#files.delete(path);
@@ -174,7 +177,7 @@ export class JsonlWriter extends Appender {
    */
   async rotate(): Promise<string | undefined> {
     this.checkOpen();
-    return this.enqueue(() => this.use(this.path).rotate());
+    return this.enqueue(() => this.acquireFile(this.path).rotate());
   }
 
   protected selectPath(): string {

@@ -42,7 +42,7 @@ interface OpenFile {
 export class LogFile {
   readonly #path: string;
   readonly #settings: WriterSettings;
-  #open: OpenFile | undefined;
+  #openFile: OpenFile | undefined;
   #isSynced = true;
   /** Reused across writes to avoid allocations. */
   #buffer = Buffer.alloc(0);
@@ -82,24 +82,24 @@ export class LogFile {
    * every writer checks before each write which file is at the path.
    */
   async rotate(): Promise<string | undefined> {
-    const to = rotatedPath(this.#path, Date.now(), randomBytes(6).toString('hex'));
+    const newPath = rotatedPath(this.#path, Date.now(), randomBytes(6).toString('hex'));
     try {
       const size = (await statPath(this.#path))?.size ?? 0;
       if (size <= 0) return undefined;
-      const isRenamed = await orMissing(rename(this.#path, to).then(() => true));
+      const isRenamed = await orMissing(rename(this.#path, newPath).then(() => true));
       if (!isRenamed) return undefined;
     } catch (error) {
       throw writeError(error, this.#path, 'rotate-failed');
     }
     this.#rotateAgainAt = 0;
     await this.release();
-    return to;
+    return newPath;
   }
 
   async sync(): Promise<void> {
     if (this.#isSynced) return;
     try {
-      await this.#open?.file.datasync();
+      await this.#openFile?.file.datasync();
     } catch (error) {
       throw writeError(error, this.#path, 'sync-failed');
     }
@@ -107,11 +107,11 @@ export class LogFile {
   }
 
   async close(): Promise<void> {
-    const open = this.#open;
+    const open = this.#openFile;
     try {
       if (this.#settings.fsync !== 'never') await this.sync();
     } finally {
-      this.#open = undefined;
+      this.#openFile = undefined;
       await open?.file.close();
     }
   }
@@ -124,21 +124,21 @@ export class LogFile {
   }
 
   async #writeBatch(lines: readonly QueuedLine[], size: number): Promise<void> {
-    const bytes = this.#render(lines, size);
-    let reached = 0;
+    const bytes = this.#encodeBatch(lines, size);
+    let writtenEnd = 0;
     let failure: JsonlWriteError | undefined;
     try {
-      const { open, end } = await this.#prepare(size);
+      const { open, end } = await this.#openWithCapacity(size);
       // The first byte is a line feed, which terminates an incomplete last line of the file.
-      reached = await this.#writeFrom(open, bytes, end.torn ? 0 : 1);
-      if (reached === bytes.length) {
+      writtenEnd = await this.#writeFrom(open, bytes, end.torn ? 0 : 1);
+      if (writtenEnd === bytes.length) {
         open.end = { size: end.size + size + (end.torn ? 1 : 0), torn: false };
       } else {
         // After a short write, try once more.
-        const retried = await this.#writeFrom(open, bytes, retryStart(bytes, reached));
-        reached = Math.max(reached, retried);
+        const retryEnd = await this.#writeFrom(open, bytes, retryStart(bytes, writtenEnd));
+        writtenEnd = Math.max(writtenEnd, retryEnd);
       }
-      if (reached < bytes.length) {
+      if (writtenEnd < bytes.length) {
         throw new JsonlWriteError('short-write', 'the lines were only partially written', {
           path: this.#path,
         });
@@ -148,24 +148,24 @@ export class LogFile {
     }
 
     // Sync even after a partial write, because its complete lines count as written.
-    if (this.#settings.fsync === 'always' && reached > 0) {
+    if (this.#settings.fsync === 'always' && writtenEnd > 0) {
       await this.sync().catch((error: unknown) => {
         failure = writeError(error, this.#path);
       });
     }
-    if (failure !== undefined) markFailed(lines, failure, reached);
+    if (failure !== undefined) markFailed(lines, failure, writtenEnd);
   }
 
   /** Returns a line feed, followed by the lines. */
-  #render(lines: readonly QueuedLine[], size: number): Buffer {
+  #encodeBatch(lines: readonly QueuedLine[], size: number): Buffer {
     const bytes = size < this.#buffer.length ? this.#buffer : Buffer.allocUnsafe(size + 1);
     if (size <= MAX_BATCH_BYTES) this.#buffer = bytes;
-    let at = bytes.writeUInt8(LF);
+    let offset = bytes.writeUInt8(LF);
     for (const { json } of lines) {
-      at += bytes.write(json, at);
-      at = bytes.writeUInt8(LF, at);
+      offset += bytes.write(json, offset);
+      offset = bytes.writeUInt8(LF, offset);
     }
-    return bytes.subarray(0, at);
+    return bytes.subarray(0, offset);
   }
 
   /** Makes one system call. Returns the offset in `bytes` that it reached. */
@@ -176,16 +176,18 @@ export class LogFile {
   }
 
   /** Returns the file that is at the path now, with room for `size` more bytes. */
-  async #prepare(size: number): Promise<{ readonly open: OpenFile; readonly end: FileEnd }> {
+  async #openWithCapacity(
+    size: number,
+  ): Promise<{ readonly open: OpenFile; readonly end: FileEnd }> {
     const { rotateBytes, onError } = this.#settings;
     // After a rotation, the next round opens the new file.
     for (;;) {
       const stats = await statPath(this.#path);
       const id = stats === undefined ? undefined : fileId(stats);
       // The file was renamed or deleted, so continue in a new one.
-      if (id !== this.#open?.id) await this.release();
-      this.#open ??= await openForAppend(this.#path, this.#settings);
-      const open = this.#open;
+      if (id !== this.#openFile?.id) await this.release();
+      this.#openFile ??= await openForAppend(this.#path, this.#settings);
+      const open = this.#openFile;
 
       // Another process may have died while writing.
       const end = open.end?.size === Number(stats?.size) ? open.end : await fileEnd(open.file);
@@ -202,14 +204,18 @@ export class LogFile {
 }
 
 /**
- * Marks the lines that end after the offset `reached` as failed, or all of them if the sync failed.
+ * Marks the lines that end after `writtenEnd` as failed, or all of them if the sync failed.
  */
-function markFailed(lines: readonly QueuedLine[], failure: JsonlWriteError, reached: number): void {
+function markFailed(
+  lines: readonly QueuedLine[],
+  failure: JsonlWriteError,
+  writtenEnd: number,
+): void {
   // Every batch starts with a line feed.
   let lineEnd = 1;
   for (const line of lines) {
     lineEnd += line.size;
-    if (lineEnd > reached || failure.code === 'sync-failed') line.error = failure;
+    if (lineEnd > writtenEnd || failure.code === 'sync-failed') line.error = failure;
   }
 }
 
@@ -233,8 +239,8 @@ export async function fileEnd(file: FileHandle): Promise<FileEnd> {
  * because another process may have appended after it. If only the line feed is missing, only that
  * is written.
  */
-function retryStart(bytes: Buffer, reached: number): number {
-  return bytes[reached - 1] === LF ? reached : bytes.lastIndexOf(LF, reached);
+function retryStart(bytes: Buffer, writtenEnd: number): number {
+  return bytes[writtenEnd - 1] === LF ? writtenEnd : bytes.lastIndexOf(LF, writtenEnd);
 }
 
 /** Opens a file, creating it and its parent folders if needed. */

@@ -7,7 +7,7 @@ import { orMissing } from '@aepkit/utils/files';
 import { fileId, LF, readRange } from './file-system.js';
 import type { FollowItem, FollowSettings, JsonlPosition } from './follow-options.js';
 import { JsonlReader } from './jsonl-reader.js';
-import type { FoundFile } from './watcher.js';
+import type { FileEntry } from './watcher.js';
 
 /**
  * How many bytes before an offset are compared to identify a file. They usually include Event ids,
@@ -45,7 +45,7 @@ export class Tail {
     window: this.#window,
   };
 
-  private constructor({ path, stats }: FoundFile, file: FileHandle, maxLineBytes: number) {
+  private constructor({ path, stats }: FileEntry, file: FileHandle, maxLineBytes: number) {
     this.path = path;
     this.stats = stats;
     this.file = file;
@@ -62,14 +62,14 @@ export class Tail {
     // which counts as 0.
     const file = await orMissing(open(path, constants.O_RDONLY | constants.O_NONBLOCK));
     if (file === undefined) return undefined;
-    let isFound = false;
+    let isMatch = false;
     try {
       const stats = await file.stat({ bigint: true });
       const tail = new Tail({ path, stats }, file, maxLineBytes);
-      isFound = await tail.#startAt(from);
-      return isFound ? tail : undefined;
+      isMatch = await tail.#startAt(from);
+      return isMatch ? tail : undefined;
     } finally {
-      if (!isFound) await file.close();
+      if (!isMatch) await file.close();
     }
   }
 
@@ -102,11 +102,11 @@ export class Tail {
    */
   async *read(): Batches<'end' | 'truncated'> {
     for (;;) {
-      const known = this.#window.length;
-      const bytes = await readRange(this.file, this.offset - known, this.offset + CHUNK_BYTES);
-      if (!this.#window.equals(bytes.subarray(0, known))) return 'truncated';
-      if (bytes.length === known) return 'end';
-      yield this.#deliver(bytes, known);
+      const overlap = this.#window.length;
+      const bytes = await readRange(this.file, this.offset - overlap, this.offset + CHUNK_BYTES);
+      if (!this.#window.equals(bytes.subarray(0, overlap))) return 'truncated';
+      if (bytes.length === overlap) return 'end';
+      yield this.#deliver(bytes, overlap);
     }
   }
 
@@ -134,12 +134,12 @@ export class Tail {
   }
 
   /**
-   * Yields the items in `bytes`, advancing the position with each. Skips the first `known` bytes,
+   * Yields the items in `bytes`, advancing the position with each. Skips the first `overlap` bytes,
    * which have already been read.
    */
-  *#deliver(bytes: Buffer, known: number): Generator<FollowItem> {
+  *#deliver(bytes: Buffer, overlap: number): Generator<FollowItem> {
     const file = this.id;
-    const start = this.offset - known;
+    const start = this.offset - overlap;
     const moveTo = (offset: number, line: number): void => {
       if (offset <= this.#delivered.offset) return;
       const end = offset - start;
@@ -149,7 +149,7 @@ export class Tail {
 
     this.offset = start + bytes.length;
     this.#window = bytes.subarray(-WINDOW_BYTES);
-    for (const item of this.#reader.push(bytes.subarray(known))) {
+    for (const item of this.#reader.push(bytes.subarray(overlap))) {
       // A note precedes the item for its line, so it must not advance the position past that line.
       if (item.type !== 'note') moveTo(item.end, item.line + 1);
       yield { ...item, file };
@@ -163,8 +163,8 @@ export class Tail {
 async function lastLineStart(file: FileHandle, size: number): Promise<number> {
   for (let end = size; end > 0; end -= CHUNK_BYTES) {
     const start = Math.max(0, end - CHUNK_BYTES);
-    const at = (await readRange(file, start, end)).lastIndexOf(LF);
-    if (at >= 0) return start + at + 1;
+    const index = (await readRange(file, start, end)).lastIndexOf(LF);
+    if (index >= 0) return start + index + 1;
   }
   return 0;
 }

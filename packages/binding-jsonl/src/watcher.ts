@@ -9,7 +9,7 @@ import { isRotatedName } from './file-names.js';
 import { fileId, statPath } from './file-system.js';
 import type { FollowNote, FollowSettings } from './follow-options.js';
 
-export interface FoundFile {
+export interface FileEntry {
   readonly path: string;
   readonly stats: BigIntStats;
 }
@@ -24,7 +24,7 @@ export class Watcher {
   /** The path and, for a symlink, its target. Rotated files can be next to either. */
   #paths: readonly string[] = [];
   /** The watched paths and their folder ids, used to detect a replaced folder or symlink. */
-  #watched = '';
+  #watchKey = '';
   #unwatch = new AbortController();
 
   constructor(path: string, settings: FollowSettings) {
@@ -62,12 +62,12 @@ export class Watcher {
   }
 
   /** Returns the rotated files, oldest first. */
-  async rotatedFiles(): Promise<FoundFile[]> {
+  async rotatedFiles(): Promise<FileEntry[]> {
     const { listSiblings } = this.#settings;
-    const files = new Map<string, FoundFile>();
+    const files = new Map<string, FileEntry>();
     for (const log of this.#paths) {
       const names = (await listSiblings?.(log)) ?? (await orMissing(readdir(dirname(log)))) ?? [];
-      for (const name of names.filter((each) => isRotatedName(each, basename(log))).sort()) {
+      for (const name of names.filter((sibling) => isRotatedName(sibling, basename(log))).sort()) {
         const path = join(dirname(log), name);
         const stats = await statPath(path);
         if (stats?.isFile() === true) files.set(path, { path, stats });
@@ -77,15 +77,15 @@ export class Watcher {
   }
 
   async #watchFolders(): Promise<void> {
-    this.#paths = await findPaths(this.#path);
+    this.#paths = await withLinkTarget(this.#path);
     if (this.#settings.watch === false) return;
 
     const folders = await Promise.all(this.#paths.map((path) => statPath(dirname(path))));
     const folderIds = folders.map((stats) => (stats === undefined ? null : stableId({ stats })));
-    const watched = JSON.stringify([this.#paths, folderIds]);
-    if (watched === this.#watched) return;
+    const watchKey = JSON.stringify([this.#paths, folderIds]);
+    if (watchKey === this.#watchKey) return;
 
-    this.#watched = watched;
+    this.#watchKey = watchKey;
     this.#unwatch.abort();
     this.#unwatch = new AbortController();
     for (const [index, path] of this.#paths.entries()) {
@@ -109,7 +109,7 @@ export class Watcher {
 }
 
 /** Returns the path and, for a symbolic link, its target. */
-async function findPaths(path: string): Promise<string[]> {
+async function withLinkTarget(path: string): Promise<string[]> {
   const [target, folder = ''] = await Promise.all([
     orMissing(realpath(path)),
     orMissing(realpath(dirname(path))),
@@ -119,7 +119,7 @@ async function findPaths(path: string): Promise<string[]> {
 }
 
 /** Like `fileId`, but stays unique when an inode is reused. */
-export function stableId({ stats }: Pick<FoundFile, 'stats'>): string {
+export function stableId({ stats }: Pick<FileEntry, 'stats'>): string {
   return `${fileId(stats)}:${stats.birthtimeNs}`;
 }
 
@@ -127,6 +127,6 @@ export function stableId({ stats }: Pick<FoundFile, 'stats'>): string {
  * Returns a negative number if `a` is older, and 0 if that is unknown. Compares creation times
  * first, because a late line changes the modification time.
  */
-export function compareAge(a: FoundFile, b: FoundFile): number {
+export function compareAge(a: FileEntry, b: FileEntry): number {
   return Number(a.stats.birthtimeNs - b.stats.birthtimeNs || a.stats.mtimeNs - b.stats.mtimeNs);
 }

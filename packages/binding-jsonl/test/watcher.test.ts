@@ -6,7 +6,7 @@ import { needs, replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { resolveFollowOptions } from '../src/follow-options.js';
-import { compareAge, type FoundFile, Watcher } from '../src/watcher.js';
+import { compareAge, type FileEntry, Watcher } from '../src/watcher.js';
 import { systemError } from './support.js';
 
 /** Starts a watcher of `logs/a` with a fake clock, and records its calls of `fs.watch`. */
@@ -82,7 +82,7 @@ it('watcher lists the rotated files next to a symbolic link and next to its targ
 
 it('compareAge compares creation times before modification times, and returns 0 if unknown', () => {
   const file = (birthtimeNs: bigint, mtimeNs: bigint) =>
-    ({ stats: { birthtimeNs, mtimeNs } }) as FoundFile;
+    ({ stats: { birthtimeNs, mtimeNs } }) as FileEntry;
   expect([
     compareAge(file(1n, 9n), file(2n, 3n)),
     compareAge(file(2n, 3n), file(2n, 2n)),

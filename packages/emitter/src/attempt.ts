@@ -10,15 +10,15 @@ const HEARTBEAT_MS = 500;
 export class Attempt {
   readonly done: Promise<void>;
   readonly #controller = new AbortController();
-  #beats = 0;
-  #stopBeating: (() => void) | undefined;
+  #heartbeats = 0;
+  #stopHeartbeat: (() => void) | undefined;
 
   /** Defers `send` to a microtask, so that Events emitted synchronously go out together. */
   constructor(send: (attempt: Attempt) => Promise<void>) {
     this.#beat();
     this.done = Promise.resolve(this)
       .then(send)
-      .finally(() => this.#stopBeating?.());
+      .finally(() => this.#stopHeartbeat?.());
   }
 
   get signal(): AbortSignal {
@@ -26,21 +26,21 @@ export class Attempt {
   }
 
   abort(): void {
-    this.#stopBeating?.();
+    this.#stopHeartbeat?.();
     // A Worker may throw on touching another request's signal.
     ignoreErrors(() => this.#controller.abort());
   }
 
   /** Whether the heartbeat has stopped. Resolves to false early on `progress` or an abort. */
   async isOrphaned(progress: Promise<void>, signal: AbortSignal): Promise<boolean> {
-    const beats = this.#beats;
-    const moved = progress.then(() => true);
-    const hasMoved = await within(systemTimers, 2 * HEARTBEAT_MS, moved, signal);
-    return hasMoved === undefined && !signal.aborted && this.#beats === beats;
+    const heartbeatsBefore = this.#heartbeats;
+    const progressed = progress.then(() => true);
+    const hasProgressed = await within(systemTimers, 2 * HEARTBEAT_MS, progressed, signal);
+    return hasProgressed === undefined && !signal.aborted && this.#heartbeats === heartbeatsBefore;
   }
 
   #beat(): void {
-    this.#beats += 1;
-    this.#stopBeating = after(backgroundTimers, HEARTBEAT_MS, () => this.#beat());
+    this.#heartbeats += 1;
+    this.#stopHeartbeat = after(backgroundTimers, HEARTBEAT_MS, () => this.#beat());
   }
 }

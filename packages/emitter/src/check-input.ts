@@ -20,7 +20,7 @@ const INVISIBLE =
  * @throws {@link EmitterError} `invalid-identifier` if it isn't a well-formed string, is blank or
  * too long, or contains control characters
  */
-export function identifier(
+export function validateIdentifier(
   name: string,
   value: unknown,
   maxLength: number = MAX_IDENTIFIER_LENGTH,
@@ -39,8 +39,8 @@ export function identifier(
  * Validates a subject. It's visible at every capture level, so it must be a short name rather than
  * content (AEP-0001 §12).
  */
-export function subjectIdentifier(value: unknown): string {
-  const subject = identifier('subject', value, MAX_SUBJECT_LENGTH);
+export function validateSubject(value: unknown): string {
+  const subject = validateIdentifier('subject', value, MAX_SUBJECT_LENGTH);
   if (subject.split(/\s+/, MAX_SUBJECT_WORDS + 1).length > MAX_SUBJECT_WORDS) {
     throw new EmitterError(
       'invalid-identifier',
@@ -56,12 +56,12 @@ export function subjectIdentifier(value: unknown): string {
  * validation. Throws `code` if it isn't an object.
  */
 export function copyArgument<T extends object>(
-  given: T | undefined,
+  argument: T | undefined,
   code: EmitterErrorCode,
   path = '$',
 ): Partial<T> {
   const copy = ignoreErrors(() =>
-    given === undefined || isObject(given) ? { ...given } : undefined,
+    argument === undefined || isObject(argument) ? { ...argument } : undefined,
   );
   if (copy === undefined) throw new EmitterError(code, 'must be a plain object', { path });
   return copy as Partial<T>;

@@ -14,7 +14,7 @@ import { typeEntry } from '@aepkit/taxonomy';
 import { categoryOf } from '@aepkit/taxonomy/producer';
 import { isObject, memberPath } from '@aepkit/utils';
 
-import { copyArgument, identifier, subjectIdentifier } from './check-input.js';
+import { copyArgument, validateIdentifier, validateSubject } from './check-input.js';
 import type { SessionEnd } from './emission.js';
 import { EmitterError } from './errors.js';
 import { snapshot } from './snapshot.js';
@@ -56,36 +56,36 @@ export function createDraft(
   type: unknown,
   emission: AnyEmission | undefined,
 ): Draft {
-  const given = copyArgument(emission, 'invalid-payload');
+  const input = copyArgument(emission, 'invalid-payload');
   checkType(scope, type);
-  if (given.capture !== undefined && !isCapture(given.capture)) {
+  if (input.capture !== undefined && !isCapture(input.capture)) {
     throw new EmitterError('invalid-attribute', 'must be none, metadata, redacted or full', {
       path: '$.capture',
     });
   }
-  checkIdentifiers(type, given);
-  const { data, problems } = copyPayload(given);
-  const loss = problems.find(({ code }) => code === 'too-large');
-  if (loss !== undefined && !canTruncate(type)) throw loss;
+  checkIdentifiers(type, input);
+  const { data, problems } = copyPayload(input);
+  const truncation = problems.find(({ code }) => code === 'too-large');
+  if (truncation !== undefined && !canTruncate(type)) throw truncation;
 
   // `attention.*` Events are `notice` by default, so that a full queue does not drop them to make
   // room (AEP-0003 §8.4).
   const defaultSeverity = type.startsWith('attention.') ? 'notice' : undefined;
   return {
     type,
-    subject: given.subject,
-    time: formatTime(given.time),
-    run: given.run,
-    step: given.step,
-    cause: given.cause,
-    traceparent: given.traceparent,
-    severity: given.severity ?? defaultSeverity,
-    capture: given.capture,
-    extensions: copyExtensions(given.extensions),
+    subject: input.subject,
+    time: formatTime(input.time),
+    run: input.run,
+    step: input.step,
+    cause: input.cause,
+    traceparent: input.traceparent,
+    severity: input.severity ?? defaultSeverity,
+    capture: input.capture,
+    extensions: copyExtensions(input.extensions),
     data: type === 'tool.requested' ? withObjectArguments(data) : data,
     problems,
-    late: given.late,
-    requests: given.requests,
+    late: input.late,
+    requests: input.requests,
   };
 }
 
@@ -108,7 +108,7 @@ function checkType(scope: 'agent' | 'session', type: unknown): asserts type is s
 
 function checkIdentifiers(type: string, { subject, run, step, cause }: AnyEmission): void {
   const isAboutRequest = type.startsWith('attention.') && type !== 'attention.requested';
-  if (subject !== undefined) subjectIdentifier(subject);
+  if (subject !== undefined) validateSubject(subject);
   checkIdentifier('run', run, type.startsWith('run.'));
   checkIdentifier('step', step, type.startsWith('run.step.'));
   checkIdentifier('subject', subject, isAboutRequest);
@@ -120,7 +120,7 @@ function checkIdentifier(
   value: unknown,
   isRequired: boolean,
 ): void {
-  if (value !== undefined) identifier(name, value);
+  if (value !== undefined) validateIdentifier(name, value);
   else if (isRequired) {
     throw new EmitterError(`missing-${name}`, 'must be set for this type', { path: `$.${name}` });
   }
@@ -161,21 +161,21 @@ function withObjectArguments(data: JsonObject | undefined): JsonObject | undefin
   return args === undefined || isObject(args) ? data : { ...data, args: { input: args } };
 }
 
-function copyPayload(given: AnyEmission): Pick<Draft, 'data' | 'problems'> {
+function copyPayload(input: AnyEmission): Pick<Draft, 'data' | 'problems'> {
   const problems: EmitterError[] = [];
   const copy = (name: 'data' | 'members'): JsonObject | undefined => {
-    if (given[name] === undefined) return undefined;
-    const result = snapshot(given[name], name, PAYLOAD_LIMITS);
+    if (input[name] === undefined) return undefined;
+    const result = snapshot(input[name], name, PAYLOAD_LIMITS);
     problems.push(...result.problems);
     return result.value;
   };
   const data = copy('data');
   const members = copy('members');
   if (data === undefined || members === undefined) return { data: data ?? members, problems };
-  const twice = Object.keys(members).find((name) => Object.hasOwn(data, name));
-  if (twice !== undefined) {
+  const duplicateName = Object.keys(members).find((name) => Object.hasOwn(data, name));
+  if (duplicateName !== undefined) {
     throw new EmitterError('invalid-payload', 'must not also be in data', {
-      path: memberPath(twice, '$.members'),
+      path: memberPath(duplicateName, '$.members'),
     });
   }
   return { data: { ...data, ...members }, problems };
@@ -185,9 +185,9 @@ function copyPayload(given: AnyEmission): Pick<Draft, 'data' | 'problems'> {
  * Returns a checked copy of extension attributes. Without the check, an extension such as `id`
  * would replace the core attribute (AEP-0001 §5.4).
  */
-export function copyExtensions(given: object | undefined): Record<string, ExtensionValue> {
-  if (given === undefined) return {};
-  const copy = copyArgument(given, 'invalid-extension', '$.extensions') as Record<
+export function copyExtensions(extensions: object | undefined): Record<string, ExtensionValue> {
+  if (extensions === undefined) return {};
+  const copy = copyArgument(extensions, 'invalid-extension', '$.extensions') as Record<
     string,
     ExtensionValue
   >;

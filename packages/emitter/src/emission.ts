@@ -56,7 +56,7 @@ type EmissionData<Type extends PayloadType | VendorType> = Type extends PayloadT
   : DataProperty<JsonObject>;
 
 /** Attributes that a type requires. */
-type EmissionNeeds<Type extends string> = (Type extends `run.${string}`
+type RequiredAttributes<Type extends string> = (Type extends `run.${string}`
   ? { readonly run: string }
   : unknown) &
   (Type extends `run.step.${string}` ? { readonly step: string } : unknown) &
@@ -68,16 +68,18 @@ type EmissionNeeds<Type extends string> = (Type extends `run.${string}`
 /** Attributes and `data` of an Event. */
 export type Emission<Type extends PayloadType | VendorType> = EmissionAttributes &
   EmissionData<Type> &
-  EmissionNeeds<Type>;
+  RequiredAttributes<Type>;
 
 /** Makes the argument optional if all of its properties are. */
-type OneArgument<Value> = object extends Value ? [emission?: Value] : [emission: Value];
+type OptionalIfEmpty<Value> = object extends Value ? [emission?: Value] : [emission: Value];
 
 /** Arguments of `emit` after the type. */
-export type EmissionArguments<Type extends PayloadType | VendorType> = OneArgument<Emission<Type>>;
+export type EmissionArguments<Type extends PayloadType | VendorType> = OptionalIfEmpty<
+  Emission<Type>
+>;
 
 /** Arguments of `emitAgent` after the type. An Event about an agent has no session, run or step. */
-export type AgentEmissionArguments<Type extends AgentType> = OneArgument<
+export type AgentEmissionArguments<Type extends AgentType> = OptionalIfEmpty<
   Omit<EmissionAttributes, 'run' | 'step' | 'late'> & EmissionData<Type>
 >;
 

@@ -107,9 +107,9 @@ async function loadSession(
   source: string,
 ): Promise<Omit<SessionMemory, 'epoch'> | undefined> {
   const text = (await orMissing(readFile(file, 'utf8'))) ?? '';
-  const memory = parseChanges(text, session);
-  const next = compacted(session, memory ?? { source });
-  if (next !== text) await replaceFile(file, next, { sync: true });
+  const memory = parseJournal(text, session);
+  const compactedText = serializeJournal(session, memory ?? { source });
+  if (compactedText !== text) await replaceFile(file, compactedText, { sync: true });
   return memory;
 }
 
@@ -119,22 +119,22 @@ async function loadSession(
 async function prune(
   folder: string,
   maxSessions: number,
-  keep: ReadonlySet<string>,
+  activeFiles: ReadonlySet<string>,
 ): Promise<void> {
   if (maxSessions === Infinity) return;
   const names = await readdir(folder);
   if (names.length <= maxSessions) return;
-  const files = names.map((name) => join(folder, name)).filter((file) => !keep.has(file));
-  const ages = await Promise.all(
+  const files = names.map((name) => join(folder, name)).filter((file) => !activeFiles.has(file));
+  const candidates = await Promise.all(
     files.map(async (file) => ({ file, usedAt: (await orMissing(stat(file)))?.mtimeMs ?? 0 })),
   );
   const surplus = names.length - Math.max(1, Math.floor(maxSessions * KEEP_RATIO));
-  for (const { file } of ages.sort((a, b) => a.usedAt - b.usedAt).slice(0, surplus)) {
+  for (const { file } of candidates.sort((a, b) => a.usedAt - b.usedAt).slice(0, surplus)) {
     await rm(file, { force: true });
   }
 }
 
-function compacted(
+function serializeJournal(
   session: string,
   { source, ended, closedRuns = [], requests = [] }: Omit<SessionMemory, 'epoch'>,
 ): string {
@@ -148,21 +148,23 @@ function compacted(
 }
 
 /** Parses a journal, skipping torn lines. Returns `undefined` if it belongs to another session. */
-function parseChanges(text: string, session: string): Omit<SessionMemory, 'epoch'> | undefined {
+function parseJournal(text: string, session: string): Omit<SessionMemory, 'epoch'> | undefined {
   const changes = text.split('\n').map((line) => ignoreErrors((): unknown => JSON.parse(line)));
-  const ofType = (type: string): unknown[] =>
+  const changesOfType = (type: string): unknown[] =>
     changes.filter((change) => own(change, 'type') === type);
-  const header = ofType('session').findLast((change) => own(change, 'session') === session);
+  const header = changesOfType('session').findLast((change) => own(change, 'session') === session);
   const source = ownString(header, 'source');
   if (source === undefined) return undefined;
 
-  const runs = new Set(ofType('run-closed').flatMap((change) => ownString(change, 'run') ?? []));
+  const runs = new Set(
+    changesOfType('run-closed').flatMap((change) => ownString(change, 'run') ?? []),
+  );
   const closedRuns = [...runs].slice(-MAX_CLOSED_RUNS);
-  const settled = new Set(ofType('settled').map((change) => ownString(change, 'id')));
-  const requests = ofType('requested')
+  const settled = new Set(changesOfType('settled').map((change) => ownString(change, 'id')));
+  const requests = changesOfType('requested')
     .flatMap((change) => readRequest(own(change, 'request')))
     .filter(({ id }) => !settled.has(id));
-  return { source, ended: ofType('ended').length > 0, closedRuns, requests };
+  return { source, ended: changesOfType('ended').length > 0, closedRuns, requests };
 }
 
 function readRequest(value: unknown): RequestMemory[] {
@@ -235,13 +237,13 @@ async function readCounter(folder: string): Promise<number> {
  * processes could each put a counter into it.
  */
 async function createCounter(folder: string): Promise<void> {
-  const draft = await mkdtemp(`${folder}.new-`);
+  const tempFolder = await mkdtemp(`${folder}.new-`);
   try {
-    await replaceFile(join(draft, 'epoch.0'), '', { sync: true });
-    await rename(draft, folder);
+    await replaceFile(join(tempFolder, 'epoch.0'), '', { sync: true });
+    await rename(tempFolder, folder);
     await syncFolder(dirname(folder));
   } catch (error) {
-    await rm(draft, { recursive: true, force: true });
+    await rm(tempFolder, { recursive: true, force: true });
     // These codes mean that another process got there first.
     if (!['ENOTEMPTY', 'EEXIST', 'EPERM'].includes(errorCode(error) ?? '')) throw error;
   }

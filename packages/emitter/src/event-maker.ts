@@ -33,7 +33,7 @@ const REJECTED_WARNINGS: ReadonlySet<string> = new Set([
 ]);
 
 /** Signs of hidden text: a placeholder or an ellipsis. A `~` for the home folder doesn't count. */
-const HIDDEN = /\[REDACTED:|…/;
+const REDACTION_MARK = /\[REDACTED:|…/;
 const QUESTION = 'attention.requested';
 const QUESTION_TEXTS = ['prompt', 'options', 'fields'];
 
@@ -111,13 +111,13 @@ export class EventMaker {
     const { capture, data } = lowerData(QUESTION, request, level, { agent, redactor });
     if (capture !== 'redacted') return ceiling === 'full' ? undefined : 'ceiling';
 
-    const changed = QUESTION_TEXTS.flatMap((name) => {
-      const shown = JSON.stringify(own(data, name) ?? null);
-      return shown === JSON.stringify(own(request, name) ?? null) ? [] : shown;
+    const changedText = QUESTION_TEXTS.flatMap((name) => {
+      const visibleText = JSON.stringify(own(data, name) ?? null);
+      return visibleText === JSON.stringify(own(request, name) ?? null) ? [] : visibleText;
     }).join();
-    if (!HIDDEN.test(changed)) return undefined;
+    if (!REDACTION_MARK.test(changedText)) return undefined;
     if (ceiling === 'full') return 'endpoint';
-    return HIDDEN.test(changed.replaceAll('[REDACTED:pii]', '')) ? 'redaction' : 'pii';
+    return REDACTION_MARK.test(changedText.replaceAll('[REDACTED:pii]', '')) ? 'redaction' : 'pii';
   }
 
   #rulesFor(type: string): Pick<EmitterSettings, 'redactor'> & { readonly ceiling: Capture } {
@@ -167,13 +167,13 @@ export class EventMaker {
     fields: readonly FieldSpec[] | undefined,
   ): LoweredData {
     const { agent, onIssue } = this.#settings;
-    const { ceiling: highest, redactor } = this.#rulesFor(type);
-    const ceiling = lowerLevel(capture, highest);
+    const { ceiling: typeCeiling, redactor } = this.#rulesFor(type);
+    const ceiling = lowerLevel(capture, typeCeiling);
     if (data === undefined) return { capture: lowerLevel(ceiling, 'metadata'), data };
     // Validate before gating, which could otherwise mask a mistake. Tool results are exempt, since
     // `lowerData` coerces them to an object or a string.
-    const checked = type === 'tool.completed' ? { ...data, result: '' } : data;
-    throwIssues(validatePayload({ type, data: checked } as unknown as AepEvent));
+    const dataToValidate = type === 'tool.completed' ? { ...data, result: '' } : data;
+    throwIssues(validatePayload({ type, data: dataToValidate } as unknown as AepEvent));
     const maxBytes = this.#contentLimit(type, data, ceiling);
     const lowered = lowerData(type, data, ceiling, { agent, subject, fields, redactor, maxBytes });
     if (lowered.failure !== undefined) onIssue({ type: 'redaction', error: lowered.failure });
@@ -196,8 +196,8 @@ export class EventMaker {
   }
 }
 
-function throwIssues(all: readonly PayloadIssue[]): void {
-  const issues = all.filter(
+function throwIssues(allIssues: readonly PayloadIssue[]): void {
+  const issues = allIssues.filter(
     ({ severity, code }) => severity === 'error' || REJECTED_WARNINGS.has(code),
   );
   if (issues[0] !== undefined) {

@@ -32,7 +32,7 @@ interface QueueEntry {
 }
 
 /** The queued Events with one priority. */
-class Level {
+class PriorityLane {
   readonly entries = new Fifo<QueueEntry>();
   bytes = 0;
 }
@@ -52,7 +52,7 @@ export class EventQueue {
   newest = 0;
   inFlight: readonly QueueEntry[] = [];
   readonly #limits: QueueLimits;
-  readonly #levels = [new Level(), new Level(), new Level()] as const;
+  readonly #levels = [new PriorityLane(), new PriorityLane(), new PriorityLane()] as const;
 
   constructor(limits: QueueLimits) {
     this.#limits = limits;
@@ -143,7 +143,7 @@ export class EventQueue {
     return dropped;
   }
 
-  #oldestLevel(): Level {
+  #oldestLevel(): PriorityLane {
     return this.#levels.reduce((a, b) =>
       (b.entries.first?.order ?? Infinity) < (a.entries.first?.order ?? Infinity) ? b : a,
     );

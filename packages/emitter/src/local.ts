@@ -75,13 +75,14 @@ export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
   const { url, token, unref, lazy, ...emitterOptions } = options;
   const transport: Transport = {
     ...webSocketTransport({
-      url: async () => findConfigured(url, token) ?? (await findOwnCollector()),
+      url: async () => configuredAddress(url, token) ?? (await discoverLocalCollector()),
       maxBackoffMs: MAX_BACKOFF_MS,
       ...defined({ unref, lazy }),
     }),
     // Only send unredacted text to a collector that proves the agent key, never to a configured
     // URL.
-    preview: (request) => (findConfigured(url, token) === undefined ? preview(request) : undefined),
+    preview: (request) =>
+      configuredAddress(url, token) === undefined ? preview(request) : undefined,
   };
   // Deno needs a permission for the host name.
   const host = ignoreErrors(hostname) ?? '';
@@ -95,7 +96,7 @@ function preview(request: JsonObject): QuestionPreview | undefined {
   let isShown = false;
 
   async function post(query: URLSearchParams, signal: AbortSignal): Promise<void> {
-    const { url, token } = await findOwnCollector();
+    const { url, token } = await discoverLocalCollector();
     const response = await fetch(`${resolveBelow(url, PREVIEW_PATH)}?${query.toString()}`, {
       method: 'POST',
       headers: { 'content-type': 'application/json', ...bearer(token) },
@@ -122,7 +123,10 @@ function preview(request: JsonObject): QuestionPreview | undefined {
   };
 }
 
-function findConfigured(url: string | undefined, token: string | undefined): Address | undefined {
+function configuredAddress(
+  url: string | undefined,
+  token: string | undefined,
+): Address | undefined {
   if (url !== undefined) return { url, token };
   const { AEP_URL = '', AEP_TOKEN = '' } = process.env;
   const address = { url: AEP_URL, token: token ?? AEP_TOKEN };
@@ -130,7 +134,7 @@ function findConfigured(url: string | undefined, token: string | undefined): Add
 }
 
 /** Errors from here are shown to users, so they must not contain secrets. */
-async function findOwnCollector(): Promise<AgentKey> {
+async function discoverLocalCollector(): Promise<AgentKey> {
   const { AEP_URL: url = '' } = process.env;
   const key = await readKey();
   if (url !== '' && !isSameCollector(url, key?.url)) {
@@ -138,7 +142,7 @@ async function findOwnCollector(): Promise<AgentKey> {
       'AEP_URL does not point to your running collector, so this program needs AEP_TOKEN. The owner of that collector creates one: aep access create-token NAME --scope emit',
     );
   }
-  if (key === undefined || !(await isProven(key))) {
+  if (key === undefined || !(await verifyCollector(key))) {
     throw new Error(
       'no collector is running for this user. Start it: aep. If it has its own data folder, set AEP_DATA for this program. For another endpoint, set AEP_URL and AEP_TOKEN',
     );
@@ -150,8 +154,9 @@ async function findOwnCollector(): Promise<AgentKey> {
 async function readKey(): Promise<AgentKey | undefined> {
   const { AEP_DATA = '' } = process.env;
   // Mirrors `hookFolder` in `@aepkit/config`, which this package doesn't depend on.
-  const data = AEP_DATA === '' ? join(homedir(), '.local', 'share', 'aepkit') : resolve(AEP_DATA);
-  const file = agentKeyFile(join(data, 'hook'));
+  const dataFolder =
+    AEP_DATA === '' ? join(homedir(), '.local', 'share', 'aepkit') : resolve(AEP_DATA);
+  const file = agentKeyFile(join(dataFolder, 'hook'));
   const text = await readPrivateFile(file, MAX_KEY_BYTES).catch((error: unknown) => {
     if (errorCode(error) === 'ENOENT') return '';
     throw error;
@@ -163,12 +168,12 @@ async function readKey(): Promise<AgentKey | undefined> {
   return url === undefined || token === undefined ? undefined : { url, token };
 }
 
-function isSameCollector(wanted: string, actual: string | undefined): boolean {
-  const origin = URL.parse(wanted)?.origin.replace('//localhost:', '//127.0.0.1:');
-  return actual !== undefined && origin === URL.parse(actual)?.origin;
+function isSameCollector(configuredUrl: string, keyUrl: string | undefined): boolean {
+  const origin = URL.parse(configuredUrl)?.origin.replace('//localhost:', '//127.0.0.1:');
+  return keyUrl !== undefined && origin === URL.parse(keyUrl)?.origin;
 }
 
-async function isProven({ url, token }: AgentKey): Promise<boolean> {
+async function verifyCollector({ url, token }: AgentKey): Promise<boolean> {
   const nonce = randomUUID();
   try {
     const response = await fetch(`${resolveBelow(url, PROOF_PATH)}?nonce=${nonce}`, {

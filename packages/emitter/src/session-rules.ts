@@ -66,7 +66,7 @@ export class SessionRules extends SessionState {
       throw new EmitterError('second-ack', 'a command can have only one ack', { path: '$.cause' });
     }
     if (type === 'state.delta') this.#checkDelta(event);
-    if (type === 'attention.requested') this.#checkRoom(event);
+    if (type === 'attention.requested') this.#checkRequestCapacity(event);
     else if (type.startsWith('attention.')) this.#checkRequestIsOpen(event);
   }
 
@@ -83,7 +83,7 @@ export class SessionRules extends SessionState {
 
   #checkEnds(event: Draft): void {
     const { type, late } = event;
-    if (this.ended && type === 'session.ended') throw secondEnd('session', '$.type');
+    if (this.ended && type === 'session.ended') throw alreadyEndedError('session', '$.type');
     if (this.ended && late !== true) {
       throw new EmitterError(
         'session-ended',
@@ -93,20 +93,20 @@ export class SessionRules extends SessionState {
     }
     if (isFinal(event) && isFinal(this.findUnit(event))) {
       throw RUN_ENDS.has(type)
-        ? secondEnd('run', '$.run')
-        : secondEnd('tool call', '$.data.tool.call_id');
+        ? alreadyEndedError('run', '$.run')
+        : alreadyEndedError('tool call', '$.data.tool.call_id');
     }
   }
 
   #checkRequestIsOpen({ subject = '' }: EventInfo): void {
     if (this.openRequests.has(subject)) return;
-    if (this.#closedRequests.has(subject)) throw secondEnd('request', '$.subject');
+    if (this.#closedRequests.has(subject)) throw alreadyEndedError('request', '$.subject');
     throw new EmitterError('unknown-request', 'must be the id of an open request of this session', {
       path: '$.subject',
     });
   }
 
-  #checkRoom({ data }: EventInfo): void {
+  #checkRequestCapacity({ data }: EventInfo): void {
     const { size, totalSize } = this.openRequests;
     if (size < MAX_REQUESTS && totalSize + requestSize(data) <= MAX_REQUESTS_LENGTH) return;
     throw new EmitterError(
@@ -121,28 +121,28 @@ export class SessionRules extends SessionState {
    */
   #checkDelta(event: EventInfo): void {
     const delta = own(event.data, 'delta');
-    const invalid = Array.isArray(delta)
+    const invalidIndex = Array.isArray(delta)
       ? delta.findIndex((operation) => !isOperation(operation))
       : -1;
-    if (invalid >= 0) {
+    if (invalidIndex >= 0) {
       throw new EmitterError('invalid-delta', 'must be an RFC 6902 operation', {
-        path: `$.data.delta[${invalid}]`,
+        path: `$.data.delta[${invalidIndex}]`,
       });
     }
     const { key, revision = Infinity } = parseStateKey(event);
-    const reached = this.#revisions.get(key);
-    if (reached === undefined) {
+    const currentRevision = this.#revisions.get(key);
+    if (currentRevision === undefined) {
       throw new EmitterError('invalid-delta', 'emit a state.snapshot with this key first', {
         path: '$.data.key',
       });
     }
-    if (revision <= reached) {
+    if (revision <= currentRevision) {
       throw new EmitterError('invalid-delta', 'must be a later revision', { path: '$.data.rev' });
     }
   }
 }
 
-function secondEnd(unit: string, path: string): EmitterError {
+function alreadyEndedError(unit: string, path: string): EmitterError {
   return new EmitterError('second-terminal', `the ${unit} has already ended`, { path });
 }
 

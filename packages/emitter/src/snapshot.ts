@@ -72,14 +72,14 @@ class Copier {
   }
 
   /** The steps that `JSON.stringify` takes before it looks at the type of a value. */
-  #unwrap(given: unknown, key: string | number): unknown {
-    if (given === null || (typeof given !== 'object' && typeof given !== 'bigint')) return given;
+  #unwrap(input: unknown, key: string | number): unknown {
+    if (input === null || (typeof input !== 'object' && typeof input !== 'bigint')) return input;
     // Check before `toJSON` or `Object.keys` builds a list with an item for every byte.
-    if (ArrayBuffer.isView(given) && given.byteLength * VALUE_LENGTH > this.#limits.maxLength) {
+    if (ArrayBuffer.isView(input) && input.byteLength * VALUE_LENGTH > this.#limits.maxLength) {
       throw OVERFLOW;
     }
-    const { toJSON } = given as { toJSON?: unknown };
-    const value: unknown = typeof toJSON === 'function' ? toJSON.call(given, String(key)) : given;
+    const { toJSON } = input as { toJSON?: unknown };
+    const value: unknown = typeof toJSON === 'function' ? toJSON.call(input, String(key)) : input;
     const isBoxed = value instanceof String || value instanceof Number || value instanceof Boolean;
     return isBoxed ? value.valueOf() : value;
   }

@@ -2,10 +2,10 @@ import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
 import { describe, expect, it } from 'vitest';
 
 import {
-  identifier,
   MAX_SUBJECT_LENGTH,
   MAX_SUBJECT_WORDS,
-  subjectIdentifier,
+  validateIdentifier,
+  validateSubject,
 } from '../src/check-input.js';
 import { collect, emitAny, rejection, thrownCode } from './support.js';
 
@@ -13,7 +13,7 @@ describe('an identifier', () => {
   it.each(['a', 'a/b', '日本', 'a b', '👩‍👩‍👧', '..', 'x'.repeat(MAX_IDENTIFIER_LENGTH)])(
     'an identifier may be %j',
     (value) => {
-      expect(identifier('run', value)).toBe(value);
+      expect(validateIdentifier('run', value)).toBe(value);
     },
   );
 
@@ -39,7 +39,7 @@ describe('an identifier', () => {
     ['a'],
     { toString: () => 'a' },
   ])('an identifier is not %j', (value) => {
-    expect(thrownCode(() => identifier('run', value))).toBe('invalid-identifier');
+    expect(thrownCode(() => validateIdentifier('run', value))).toBe('invalid-identifier');
   });
 
   it('emitter checks subject, run, step, cause and session as identifiers, and sends nothing invalid', async () => {
@@ -86,12 +86,12 @@ describe('a subject', () => {
     'x'.repeat(MAX_SUBJECT_LENGTH),
     'a b c d e f g h',
   ])('a subject may be %j [E-013]', (subject) => {
-    expect(subjectIdentifier(subject)).toBe(subject);
+    expect(validateSubject(subject)).toBe(subject);
   });
 
   it('a subject is never quoted in an error', () => {
     try {
-      subjectIdentifier('hunter2\n');
+      validateSubject('hunter2\n');
       expect.unreachable();
     } catch (error) {
       expect(String(error)).not.toContain('hunter2');

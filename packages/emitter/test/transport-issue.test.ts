@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 
 import { httpTransport } from '../src/http.js';
 import { type Transport, TransportError } from '../src/index.js';
-import { describeFailure } from '../src/transport.js';
+import { toTransportIssue } from '../src/transport.js';
 import { collect } from './support.js';
 
 describe('the error of a flush', () => {
@@ -34,13 +34,13 @@ describe('the error of a flush', () => {
       'the transport failed',
     ],
   ])('the error of a flush can be printed, whatever the error is (%#)', (error, code, detail) => {
-    expect(describeFailure(error)).toEqual({ code, detail });
+    expect(toTransportIssue(error)).toEqual({ code, detail });
   });
 
-  it('describeFailure ends if causes form a loop', () => {
+  it('toTransportIssue ends if causes form a loop', () => {
     const error = new Error('round');
     error.cause = error;
-    expect(describeFailure(error)).toEqual({ code: 'failed', detail: 'round' });
+    expect(toTransportIssue(error)).toEqual({ code: 'failed', detail: 'round' });
   });
 
   it.each([

@@ -24,13 +24,13 @@ export function inspectText(
 ): TextFinding | undefined {
   const path: PathSegment[] = [];
   /** For each open container, the member names seen so far, or `undefined` for an array. */
-  const open: (Set<string> | undefined)[] = [];
+  const containers: (Set<string> | undefined)[] = [];
   /** The names of the current object, if the next string is a name. */
   let names: Set<string> | undefined;
-  for (let at = 0; at < text.length; at += 1) {
-    const char = text.charAt(at);
+  for (let index = 0; index < text.length; index += 1) {
+    const char = text.charAt(index);
     if (char === '"') {
-      const raw = text.slice(at + 1, endOfString(text, at));
+      const raw = text.slice(index + 1, endOfString(text, index));
       const value = raw.includes('\\') ? (JSON.parse(`"${raw}"`) as string) : raw;
       if (names !== undefined) path[path.length - 1] = value;
       if (names?.has(value) === true) return { code: 'duplicate-member', path };
@@ -39,25 +39,25 @@ export function inspectText(
       if (!value.isWellFormed() || !raw.isWellFormed()) return { code: 'lone-surrogate', path };
       names?.add(value);
       names = undefined;
-      at += raw.length + 1;
+      index += raw.length + 1;
     } else if (char === '{' || char === '[') {
-      if (open.length >= maxDepth) return { code: 'too-deep', path };
+      if (containers.length >= maxDepth) return { code: 'too-deep', path };
       names = char === '{' ? new Set() : undefined;
-      open.push(names);
+      containers.push(names);
       // The first index of an array. In an object, the first name replaces it.
       path.push(0);
     } else if (char === '}' || char === ']') {
-      open.pop();
+      containers.pop();
       path.pop();
     } else if (char === ',') {
-      names = open.at(-1);
+      names = containers.at(-1);
       // In an array, a comma moves the path to the next index.
       if (names === undefined) path.push(Number(path.pop()) + 1);
     } else if (onNumber !== undefined && (char === '-' || (char >= '0' && char <= '9'))) {
-      NUMBER_TOKEN.lastIndex = at;
+      NUMBER_TOKEN.lastIndex = index;
       const token = NUMBER_TOKEN.exec(text)?.[0] ?? char;
       onNumber(path, token);
-      at += token.length - 1;
+      index += token.length - 1;
     }
   }
   return undefined;
@@ -67,11 +67,11 @@ export function inspectText(
  * Whether the brackets and braces of a string nest deeper than `maxDepth`. The string need not be
  * valid JSON.
  */
-export function opensDeeperThan(text: string, maxDepth: number): boolean {
+export function nestsDeeperThan(text: string, maxDepth: number): boolean {
   let depth = 0;
-  for (let at = 0; at < text.length && depth <= maxDepth; at += 1) {
-    const char = text[at];
-    if (char === '"') at = endOfString(text, at);
+  for (let index = 0; index < text.length && depth <= maxDepth; index += 1) {
+    const char = text[index];
+    if (char === '"') index = endOfString(text, index);
     else if (char === '{' || char === '[') depth += 1;
     else if (char === '}' || char === ']') depth -= 1;
   }
@@ -87,13 +87,13 @@ interface UnsafeInteger {
 
 /** Returns all numbers of a JSON text that are beyond ±(2^53−1), with their exact values. */
 export function unsafeIntegers(text: string): UnsafeInteger[] {
-  const found: UnsafeInteger[] = [];
+  const integers: UnsafeInteger[] = [];
   inspectText(text, Infinity, (path, token) => {
     const double = Number(token);
     if (!Number.isFinite(double) || Math.abs(double) <= Number.MAX_SAFE_INTEGER) return;
-    found.push({ path: [...path], integer: exactInteger(token) });
+    integers.push({ path: [...path], integer: exactInteger(token) });
   });
-  return found;
+  return integers;
 }
 
 const NUMBER =

@@ -7,17 +7,17 @@ import { type EnvelopeErrorCode, type EnvelopeIssue, issueAt } from './errors.js
  * surrogate.
  *
  * @param origin pass `built` for a value created in code, to also reject things like `NaN`
- * @param at the path prefix to report
+ * @param rootPath the path prefix to report
  */
 export function jsonIssue(
   value: unknown,
   maxDepth: number,
   origin: 'parsed' | 'built',
-  at: readonly PathSegment[] = [],
+  rootPath: readonly PathSegment[] = [],
 ): EnvelopeIssue | undefined {
   const isBuilt = origin === 'built';
   if (isValidJson(value, walkDepth(maxDepth), isBuilt)) return undefined;
-  return new IssueFinder(maxDepth, isBuilt, at).find(value);
+  return new IssueFinder(maxDepth, isBuilt, rootPath).find(value);
 }
 
 /** The fast path, which doesn't track locations. If it fails, `IssueFinder` has the final say. */
@@ -48,7 +48,7 @@ function areValidMembers(object: object, levelsLeft: number, isBuilt: boolean): 
 }
 
 /** An array or object that is being read. */
-interface Level {
+interface StackFrame {
   readonly container: object;
   readonly children: Iterator<[segment: PathSegment, value: unknown], undefined>;
 }
@@ -59,7 +59,7 @@ class IssueFinder {
   readonly #isBuilt: boolean;
   readonly #rootLength: number;
   readonly #path: PathSegment[];
-  readonly #levels: Level[] = [];
+  readonly #levels: StackFrame[] = [];
   readonly #ancestors = new Set<object>();
 
   constructor(maxDepth: number, isBuilt: boolean, rootPath: readonly PathSegment[]) {
@@ -80,7 +80,7 @@ class IssueFinder {
   }
 
   /** Enters the next child of a container, or leaves the container after its last child. */
-  #step({ container, children }: Level): EnvelopeIssue | undefined {
+  #step({ container, children }: StackFrame): EnvelopeIssue | undefined {
     // Go back to the path of this container.
     this.#path.length = this.#rootLength + this.#levels.length - 1;
 

@@ -10,7 +10,7 @@ import {
 } from '@aepkit/utils';
 
 import { EnvelopeError, type EnvelopeErrorCode, issueAt } from './errors.js';
-import { inspectText, opensDeeperThan, type TextFinding, unsafeIntegers } from './inspect-text.js';
+import { inspectText, nestsDeeperThan, type TextFinding, unsafeIntegers } from './inspect-text.js';
 import { walkDepth } from './json-issue.js';
 import { compactLength, isCompact, isProvenByCount } from './proof.js';
 
@@ -135,7 +135,7 @@ export function parseNatively(text: string, maxDepth: number): JsonValue {
     return JSON.parse(text) as JsonValue;
   } catch {
     // Some engines fail on deeply nested JSON. Report the same error code on all of them.
-    if (opensDeeperThan(text, maxDepth)) reject('too-deep', MESSAGES['too-deep']);
+    if (nestsDeeperThan(text, maxDepth)) reject('too-deep', MESSAGES['too-deep']);
     reject('invalid-json', 'the text is not one JSON value');
   }
 }

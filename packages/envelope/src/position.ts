@@ -62,14 +62,14 @@ export function isNextPosition(position: SeqPosition, previous: SeqPosition): bo
  * position is safe: it may repeat Events, but never loses any.
  */
 export function lowestPositions(positions: readonly Position[]): Map<string, Position> {
-  const lowest = new Map<string, Position>();
+  const bySession = new Map<string, Position>();
   for (const position of positions) {
-    const known = lowest.get(position.session);
-    if (known === undefined || comparePositions(position, known) < 0) {
-      lowest.set(position.session, position);
+    const previous = bySession.get(position.session);
+    if (previous === undefined || comparePositions(position, previous) < 0) {
+      bySession.set(position.session, position);
     }
   }
-  return lowest;
+  return bySession;
 }
 
 /** Returns an Event's type, source and position, without parsing it if its store has set `head`. */

@@ -23,21 +23,23 @@ const SURROGATE_ESCAPE = /\\u[dD][89a-fA-F]/;
  * discounted, every string takes exactly its length plus two quotes, so no text for the value can
  * be shorter, and a dropped member would make it longer.
  */
-export function isCompact(text: string, compact: number): boolean {
+export function isCompact(text: string, expectedLength: number): boolean {
   let length = text.length;
   // Backslashes only occur in strings, so each one found here starts an escape. Advancing by two
   // skips over an escaped backslash.
-  for (let at = text.indexOf('\\'); at !== -1; at = text.indexOf('\\', at + 2)) {
-    const isUnicodeEscape = text.charCodeAt(at + 1) === LOWER_U;
-    if (isUnicodeEscape && isSurrogateEscape(text, at)) return false;
+  for (let index = text.indexOf('\\'); index !== -1; index = text.indexOf('\\', index + 2)) {
+    const isUnicodeEscape = text.charCodeAt(index + 1) === LOWER_U;
+    if (isUnicodeEscape && isSurrogateEscape(text, index)) return false;
     length -= isUnicodeEscape ? 5 : 1;
   }
-  return length === compact && text.isWellFormed();
+  return length === expectedLength && text.isWellFormed();
 }
 
-/** Whether the escape `\uXXXX` at `at` is a lone surrogate: it starts with D8 to DF. */
-function isSurrogateEscape(text: string, at: number): boolean {
-  return (text.charCodeAt(at + 2) | LOWER_CASE_BIT) === LOWER_D && text.charCodeAt(at + 3) >= EIGHT;
+/** Whether the escape `\uXXXX` at `index` is a surrogate: it starts with D8 to DF. */
+function isSurrogateEscape(text: string, index: number): boolean {
+  return (
+    (text.charCodeAt(index + 2) | LOWER_CASE_BIT) === LOWER_D && text.charCodeAt(index + 3) >= EIGHT
+  );
 }
 
 /**
@@ -64,8 +66,8 @@ export function isProvenByCount(text: string, value: JsonValue, maxDepth: number
 /** Counts places where a name may end: an unescaped quote, optional whitespace, a colon. */
 function countNameEnds(text: string): number {
   let count = 0;
-  for (let at = text.indexOf(':'); at !== -1; at = text.indexOf(':', at + 1)) {
-    let last = at - 1;
+  for (let index = text.indexOf(':'); index !== -1; index = text.indexOf(':', index + 1)) {
+    let last = index - 1;
     while (last > 0 && text.charCodeAt(last) <= SPACE) last -= 1;
     if (text.charCodeAt(last) === QUOTE && !isEscaped(text, last)) count += 1;
   }

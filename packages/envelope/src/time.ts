@@ -14,16 +14,16 @@ export function isRfc3339(time: string): boolean {
   if (!DATE_TIME.test(time)) return false;
   // The pattern allows 31 days in every month. The string starts with YYYY-MM-DD.
   const day = twoDigits(time, 8);
-  return day <= 28 || day <= daysIn(Number(time.slice(0, 4)), twoDigits(time, 5));
+  return day <= 28 || day <= daysInMonth(Number(time.slice(0, 4)), twoDigits(time, 5));
 }
 
-function daysIn(year: number, month: number): number {
+function daysInMonth(year: number, month: number): number {
   if (month === 2 && year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0)) return 29;
   return DAYS_PER_MONTH[month - 1] ?? 0;
 }
 
-function twoDigits(time: string, at: number): number {
-  return (time.charCodeAt(at) - DIGIT_ZERO) * 10 + time.charCodeAt(at + 1) - DIGIT_ZERO;
+function twoDigits(time: string, index: number): number {
+  return (time.charCodeAt(index) - DIGIT_ZERO) * 10 + time.charCodeAt(index + 1) - DIGIT_ZERO;
 }
 
 /**

@@ -2,7 +2,7 @@ import { isEscaped } from '@aepkit/utils';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { inspectText, opensDeeperThan } from '../src/inspect-text.js';
+import { inspectText, nestsDeeperThan } from '../src/inspect-text.js';
 import { json } from './arbitraries.js';
 import { runs } from './support.js';
 
@@ -39,8 +39,8 @@ describe('inspectText', () => {
   });
 });
 
-describe('opensDeeperThan', () => {
-  it('opensDeeperThan accepts any text and skips strings', () => {
+describe('nestsDeeperThan', () => {
+  it('nestsDeeperThan accepts any text and skips strings', () => {
     for (const [text, depth] of [
       ['', 0],
       ['[', 1],
@@ -51,8 +51,8 @@ describe('opensDeeperThan', () => {
       ['[]]]][[', 1],
       ['"\\\\"[[', 2],
     ] as const) {
-      expect(opensDeeperThan(text, depth)).toBe(false);
-      if (depth > 0) expect(opensDeeperThan(text, depth - 1)).toBe(true);
+      expect(nestsDeeperThan(text, depth)).toBe(false);
+      if (depth > 0) expect(nestsDeeperThan(text, depth - 1)).toBe(true);
     }
   });
 });

@@ -1,25 +1,25 @@
 // Readers for text that can hold several secrets: nested values, tables and multi-line keys. Each
 // reports where it stopped, and the search resumes from there to keep the work linear.
-import { credentialName, isNestedSecret } from './names.js';
+import { classifyCredentialName, isNestedSecret } from './names.js';
 import { type Block, matchAt, readValue, type Span } from './rule.js';
 import { hasBothCases, looksSecret } from './values.js';
 
 /** `name` is empty for a list item. */
 type IsSecret = (name: string, value: string) => boolean;
 
-function lineStart(text: string, at: number): number {
-  return at === 0 ? 0 : text.lastIndexOf('\n', at - 1) + 1;
+function lineStart(text: string, offset: number): number {
+  return offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1;
 }
 
 /** Returns the offset of the next line break, or the end of the text. */
-function lineEnd(text: string, at: number): number {
-  const end = text.indexOf('\n', at);
+function lineEnd(text: string, offset: number): number {
+  const end = text.indexOf('\n', offset);
   if (end < 0) return text.length;
   return text[end - 1] === '\r' ? end - 1 : end;
 }
 
 /** Shrinks a span to exclude surrounding whitespace and quotes. */
-function trim(text: string, { start, end }: Span): Span {
+function trimSpan(text: string, { start, end }: Span): Span {
   const source = text.slice(start, end);
   const value = source.trim();
   const from = start + source.length - source.trimStart().length;
@@ -33,16 +33,17 @@ const YAML_PARENT = /^(?<indent>[ \t-]*)["']?[\w.-]+["']?:[ \t]*$/;
 const YAML_LINE =
   /(?:\r?\n){1,8}(?<indent>[ \t]*)(?<dash>-[ \t]+)?(?:["']?(?<name>[\w.@/-]{1,128})["']?:(?:[ \t]+|(?=\r?\n|$))|(?<comment>#))?/y;
 
-/** Reads the YAML nested under a key. `at` is the end of the key's line. */
-export function readYamlBlock(text: string, at: number, isSecret: IsSecret): Block {
+/** Reads the YAML nested under a key. `offset` is the end of the key's line. */
+export function readYamlBlock(text: string, offset: number, isSecret: IsSecret): Block {
   const secrets: Span[] = [];
-  const depth = YAML_PARENT.exec(text.slice(lineStart(text, at), at))?.groups?.indent?.length;
-  if (depth === undefined) return { secrets, end: at };
+  const depth = YAML_PARENT.exec(text.slice(lineStart(text, offset), offset))?.groups?.indent
+    ?.length;
+  if (depth === undefined) return { secrets, end: offset };
 
-  let end = at;
+  let end = offset;
   for (;;) {
     const line = matchAt(YAML_LINE, text, end)?.groups;
-    if (line === undefined || !isBelow(line, depth)) return { secrets, end };
+    if (line === undefined || !isNestedLine(line, depth)) return { secrets, end };
 
     const value = readYamlValue(text, YAML_LINE.lastIndex);
     const source = line.comment === undefined ? text.slice(value.start, value.end) : '';
@@ -52,17 +53,17 @@ export function readYamlBlock(text: string, at: number, isSecret: IsSecret): Blo
 }
 
 /** Whether a `YAML_LINE` match is nested under a key that's indented by `depth`. */
-function isBelow(line: Readonly<Record<string, string | undefined>>, depth: number): boolean {
+function isNestedLine(line: Readonly<Record<string, string | undefined>>, depth: number): boolean {
   const { indent = '', dash, name, comment } = line;
   // List items may be at the same indentation as their key.
   if (dash !== undefined) return indent.length >= depth;
   return (name ?? comment) !== undefined && indent.length > depth;
 }
 
-function readYamlValue(text: string, at: number): Span {
-  const hasLines = text[at] === '|' || text[at] === '>';
-  const [lines] = hasLines ? readValue(text, at) : [];
-  return lines ?? trim(text, { start: at, end: lineEnd(text, at) });
+function readYamlValue(text: string, offset: number): Span {
+  const isBlockScalar = text[offset] === '|' || text[offset] === '>';
+  const [lines] = isBlockScalar ? readValue(text, offset) : [];
+  return lines ?? trimSpan(text, { start: offset, end: lineEnd(text, offset) });
 }
 
 /** Maximum length of a list or an object in code. */
@@ -71,16 +72,16 @@ const MAX_LITERAL_CHARS = 8000;
 const LITERAL_PART =
   /(?<open>[[{(])|(?<close>[\]})])|(?:(?<quote>["'])(?<string>(?:\\.|(?!\k<quote>)[^\\\n]){0,500})\k<quote>|(?<word>[\w$-]+)|(?<json>\uE000+))(?<colon>[ \t]*[:=])?/g;
 
-/** Reads an array or object literal in source code. `at` is its opening bracket. */
-export function readLiteral(text: string, at: number, isSecret: IsSecret): Block {
+/** Reads an array or object literal in source code. `offset` is its opening bracket. */
+export function readLiteral(text: string, offset: number, isSecret: IsSecret): Block {
   const secrets: Span[] = [];
   // For each open bracket, whether it holds data rather than call arguments or an index.
   const brackets: boolean[] = [];
   let name = '';
-  const source = text.slice(at, at + MAX_LITERAL_CHARS);
+  const source = text.slice(offset, offset + MAX_LITERAL_CHARS);
   for (const { 0: part, index, groups = {} } of source.matchAll(LITERAL_PART)) {
     const { open, close, string, word, json, colon } = groups;
-    const span = { start: at + index, end: at + index + part.length };
+    const span = { start: offset + index, end: offset + index + part.length };
     const value = string ?? json;
     if (open !== undefined) {
       const isArgument = open === '(' || /[\w)\]]/.test(source.charAt(index - 1));
@@ -91,10 +92,10 @@ export function readLiteral(text: string, at: number, isSecret: IsSecret): Block
     } else if (colon !== undefined) {
       name = `${string ?? word}`;
     } else if (value !== undefined && brackets.at(-1) === true && isSecret(name, value)) {
-      secrets.push(trim(text, span));
+      secrets.push(trimSpan(text, span));
     }
   }
-  return { secrets, end: at + source.length };
+  return { secrets, end: offset + source.length };
 }
 
 /** Cell patterns by separator. The first separator found in the header wins. */
@@ -111,11 +112,11 @@ const HEADING = /^[\w "|│,;\t.-]{1,1000}$/;
 const BORDER = /^[ |│+:=─┼├┤-]+$/;
 const NO_VALUE = /^(?:null|\\N|\*+|-+)$/i;
 
-/** Reads a table in SQL or CSV output. `at` is anywhere in its header row. */
-export function readTable(text: string, at: number): Block {
+/** Reads a table in SQL or CSV output. `offset` is anywhere in its header row. */
+export function readTable(text: string, offset: number): Block {
   const secrets: Span[] = [];
-  let end = lineEnd(text, at);
-  const heading = text.slice(lineStart(text, at), end);
+  let end = lineEnd(text, offset);
+  const heading = text.slice(lineStart(text, offset), end);
   const cell = HEADING.test(heading) ? CELLS.find(([mark]) => mark.test(heading))?.[1] : undefined;
   if (cell === undefined) return { secrets, end };
 
@@ -127,7 +128,7 @@ export function readTable(text: string, at: number): Block {
     if (cells !== undefined && cells.length < checks.length) break;
 
     for (const [column, { 0: source, index }] of (cells ?? []).entries()) {
-      const span = trim(text, { start: start + index, end: start + index + source.length });
+      const span = trimSpan(text, { start: start + index, end: start + index + source.length });
       if (checks[column]?.(text.slice(span.start, span.end)) === true) secrets.push(span);
     }
     end = start + row.length;
@@ -140,8 +141,8 @@ type ColumnCheck = ((value: string) => boolean) | undefined;
 
 function columnCheck(heading: string): ColumnCheck {
   const name = heading.trim().replace(/^["`]|["`]$/g, '');
-  const marks = credentialName(name);
-  if (marks !== 'all' && marks !== 'strings') return undefined;
+  const nameKind = classifyCredentialName(name);
+  if (nameKind !== 'all' && nameKind !== 'strings') return undefined;
   // Be stricter for other names: docs and parsers list tokens, and Kubernetes counts secrets.
   return /pass/i.test(name) ? (value) => !NO_VALUE.test(value) : (value) => looksSecret(value, 6);
 }
@@ -149,17 +150,17 @@ function columnCheck(heading: string): ColumnCheck {
 const COLUMNS = /(?<names>[\w\s,"`]{1,2000})\)\s*values\s*/iy;
 const ROW_PART = /\s*(?:'(?<string>(?:''|\\.|[^'\\]){0,4000})'|(?<mark>[(),])|[^\s'(),;]+)/y;
 
-/** Reads the columns and rows of an INSERT statement. `at` is the start of its first column. */
-export function readInsert(text: string, at: number): Block {
-  const checks = matchAt(COLUMNS, text, at)?.groups?.names?.split(',').map(columnCheck);
+/** Reads the columns and rows of an INSERT statement. `offset` is the start of its first column. */
+export function readInsert(text: string, offset: number): Block {
+  const checks = matchAt(COLUMNS, text, offset)?.groups?.names?.split(',').map(columnCheck);
   return checks === undefined
-    ? { secrets: [], end: at }
+    ? { secrets: [], end: offset }
     : readRows(text, COLUMNS.lastIndex, checks);
 }
 
-function readRows(text: string, at: number, checks: readonly ColumnCheck[]): Block {
+function readRows(text: string, offset: number, checks: readonly ColumnCheck[]): Block {
   const secrets: Span[] = [];
-  let end = at;
+  let end = offset;
   let depth = 0;
   let column = 0;
   for (let part = matchAt(ROW_PART, text, end); part !== null; part = ROW_PART.exec(text)) {
@@ -193,7 +194,7 @@ export function readKeyEnd(text: string, end: number): Block {
     start -= line.length;
     lines += 1;
   }
-  return { secrets: lines === 0 ? [] : [trim(text, { start, end })], end };
+  return { secrets: lines === 0 ? [] : [trimSpan(text, { start, end })], end };
 }
 
 /** Returns the test for values nested under a name such as `passwords`. */

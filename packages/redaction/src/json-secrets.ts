@@ -1,5 +1,5 @@
 // Decides which JSON values are secret, based on their keys and siblings.
-import { credentialName, isNestedSecret, isVagueSecret } from './names.js';
+import { classifyCredentialName, isNestedSecret, isVagueSecret } from './names.js';
 import type { Span } from './rule.js';
 
 /** A value in a JSON text. */
@@ -41,7 +41,7 @@ export function secretMembers(members: readonly JsonPart[]): readonly JsonPart[]
   );
   const isPair =
     isAzureStorageKey ||
-    strings.some(({ name, text }) => PAIR_NAME.test(name) && isClearName(text));
+    strings.some(({ name, text }) => PAIR_NAME.test(name) && isUnambiguousName(text));
   const isField = strings.some(
     ({ name, text }) => FIELD_NAME.test(name) && text.length <= 200 && SECRET_FIELD.test(text),
   );
@@ -68,14 +68,14 @@ function secretsInside(member: JsonPart): readonly JsonPart[] {
   if (kind !== 'object' && ENVIRONMENT.test(name)) return parts.flatMap(variableSecret);
   if (!holdsSecrets(name)) return [];
   // A list of strings is redacted whole, so a stray number or null must not exempt its strings.
-  const isListOfValues = kind === 'list' && isClearName(name);
+  const isListOfValues = kind === 'list' && isUnambiguousName(name);
   const values = isListOfValues ? parts.filter((part) => part.kind === 'string') : [];
   return [...values.filter((part) => !isEmpty(part)), ...nestedSecrets(name, '', parts)];
 }
 
 /** A name with a slash is a path, such as `node_modules/jsonwebtoken`. */
 function holdsSecrets(name: string): boolean {
-  return (isClearName(name) || /tokens$/i.test(name)) && !name.includes('/');
+  return (isUnambiguousName(name) || /tokens$/i.test(name)) && !name.includes('/');
 }
 
 function nestedSecrets(parent: string, listName: string, parts: readonly JsonPart[]): JsonPart[] {
@@ -93,7 +93,7 @@ function nestedSecrets(parent: string, listName: string, parts: readonly JsonPar
 /** Returns the whole value of a `NAME=value with spaces` item, if it has a credential name. */
 function variableSecret(item: JsonPart): JsonPart[] {
   const [, name = ''] = /^(\w+)=\S+\s/.exec(item.text) ?? [];
-  if (!isClearName(name)) return [];
+  if (!isUnambiguousName(name)) return [];
   // Escapes make the name's length in the source uncertain.
   const hasEscapes = item.end - item.start - 2 !== item.text.length;
   return [hasEscapes ? item : { ...item, start: item.start + name.length + 1 }];
@@ -104,7 +104,7 @@ export function secretItems(items: readonly JsonPart[]): readonly JsonPart[] {
   return items.filter(({ kind, text }, index) => {
     const before = items[index - 1];
     if (kind !== 'string' || before?.kind !== 'string' || text.startsWith('-')) return false;
-    return FLAG_OR_HEADER.test(before.text) && isClearName(before.text);
+    return FLAG_OR_HEADER.test(before.text) && isUnambiguousName(before.text);
   });
 }
 
@@ -114,7 +114,7 @@ function isEmpty({ kind, text, start, end }: JsonPart): boolean {
 }
 
 function isSecretByName({ name, kind, text }: JsonPart): boolean {
-  switch (credentialName(name)) {
+  switch (classifyCredentialName(name)) {
     case 'all':
       return true;
     case 'strings':
@@ -128,7 +128,7 @@ function isSecretByName({ name, kind, text }: JsonPart): boolean {
 }
 
 /** Whether a name always means a credential, such as `password` but not `key`. */
-function isClearName(name: string): boolean {
-  const marks = credentialName(name);
-  return marks === 'all' || marks === 'strings';
+function isUnambiguousName(name: string): boolean {
+  const nameKind = classifyCredentialName(name);
+  return nameKind === 'all' || nameKind === 'strings';
 }

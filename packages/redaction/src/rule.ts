@@ -1,5 +1,5 @@
 /** How to find one kind of secret or personal data, with examples that double as tests. */
-export type Rule = RuleBase & (Matched | Followed | Nested);
+export type Rule = RuleBase & (MatchRule | PrefixRule | BlockRule);
 
 interface RuleBase {
   /**
@@ -27,14 +27,14 @@ interface RuleBase {
   readonly accepts?: (value: string, context: Context) => boolean;
 }
 
-interface Matched {
+interface MatchRule {
   /** A global pattern for the secret itself. */
   readonly match: RegExp;
   readonly before?: undefined;
   readonly read?: undefined;
 }
 
-interface Followed {
+interface PrefixRule {
   /**
    * A global or sticky pattern for the text before the secret. If sticky, it's only tried where
    * `needs` matches.
@@ -46,11 +46,11 @@ interface Followed {
   readonly read?: undefined;
 }
 
-interface Nested {
+interface BlockRule {
   /** A global or sticky pattern for the start of the block. */
   readonly before: RegExp;
-  /** Finds the block's secrets. `match` is the text that `before` matched, ending at `at`. */
-  readonly read: (text: string, at: number, match: string) => Block;
+  /** Finds the block's secrets. `match` is the text that `before` matched, ending at `offset`. */
+  readonly read: (text: string, offset: number, match: string) => Block;
   readonly match?: undefined;
 }
 
@@ -111,78 +111,80 @@ const MAX_PARTS = 16;
 /**
  * Runs a sticky or global pattern from an offset, leaving its `lastIndex` at the end of the match.
  */
-export function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
-  pattern.lastIndex = at;
+export function matchAt(pattern: RegExp, text: string, offset: number): RegExpExecArray | null {
+  pattern.lastIndex = offset;
   return pattern.exec(text);
 }
 
 /**
- * Reads the value at `at` in a single pass, following the quoting rules of shells, source code and
+ * Reads the value at `offset` in a single pass, following the quoting rules of shells, source code and
  * config files. Returns one span for each concatenated part.
  */
-export function readValue(text: string, at: number): Span[] {
-  const block = matchAt(BLOCK, text, at);
+export function readValue(text: string, offset: number): Span[] {
+  const block = matchAt(BLOCK, text, offset);
   if (block !== null) {
     const indent = block[1] ?? '';
-    const secondLine = text.indexOf('\n', at) + 1;
+    const secondLine = text.indexOf('\n', offset) + 1;
     return [{ start: secondLine + indent.length, end: BLOCK.lastIndex }];
   }
-  let part = partAt(text, at);
+  let part = readPart(text, offset);
   const parts = [part];
   while (
     parts.length < MAX_PARTS &&
     part.next > part.start &&
     matchAt(CONCATENATION, text, part.next) !== null
   ) {
-    part = partAt(text, CONCATENATION.lastIndex);
+    part = readPart(text, CONCATENATION.lastIndex);
     parts.push(part);
   }
   return parts;
 }
 
-function partAt(text: string, at: number): Value {
-  let mark = matchAt(OPENING, text, at)?.[1];
-  if (mark === undefined) return wordAt(text, at, at);
+function readPart(text: string, offset: number): Value {
+  let quote = matchAt(OPENING, text, offset)?.[1];
+  if (quote === undefined) return readWord(text, offset, offset);
   let start = OPENING.lastIndex;
   // Triple quotes start a multi-line string in Python and TOML.
-  if (text.startsWith(mark + mark, start)) {
+  if (text.startsWith(quote + quote, start)) {
     start += 2;
-    mark = mark.repeat(3);
+    quote = quote.repeat(3);
   }
-  const end = closingAt(text, start, mark);
-  const next = end + (text.startsWith(CLOSING[mark] ?? mark, end) ? mark.length : 0);
+  const end = findClosingQuote(text, start, quote);
+  const next = end + (text.startsWith(CLOSING[quote] ?? quote, end) ? quote.length : 0);
   // A shell reads `"a b"c` as one word.
-  const continues = mark.length === 1 && next > end && /[\w$]/.test(text.charAt(next));
-  return continues ? wordAt(text, at, next) : { start, end, next };
+  const continues = quote.length === 1 && next > end && /[\w$]/.test(text.charAt(next));
+  return continues ? readWord(text, offset, next) : { start, end, next };
 }
 
 /** Finds the closing quote, or the end of the line if there isn't one. */
-function closingAt(text: string, from: number, mark: string): number {
-  const close = CLOSING[mark] ?? mark;
-  for (let at = from; at < text.length; at += 1) {
-    if (text[at] === '\\') at += 1;
-    else if (text.startsWith(close, at) || (text[at] === '\n' && mark.length === 1)) return at;
+function findClosingQuote(text: string, from: number, quote: string): number {
+  const close = CLOSING[quote] ?? quote;
+  for (let offset = from; offset < text.length; offset += 1) {
+    if (text[offset] === '\\') offset += 1;
+    else if (text.startsWith(close, offset) || (text[offset] === '\n' && quote.length === 1))
+      return offset;
   }
   return text.length;
 }
 
 /** Reads unquoted text at `from`. `start` is earlier if the value began with a quoted part. */
-function wordAt(text: string, start: number, from: number): Value {
-  let at = from;
-  while (at < text.length && !/[\s\0]/.test(text.charAt(at))) {
-    const character = text.charAt(at);
-    const skipped = matchAt(PLAIN, text, at) ?? matchAt(CONTINUED, text, at);
+function readWord(text: string, start: number, from: number): Value {
+  let offset = from;
+  while (offset < text.length && !/[\s\0]/.test(text.charAt(offset))) {
+    const character = text.charAt(offset);
+    const skipped = matchAt(PLAIN, text, offset) ?? matchAt(CONTINUED, text, offset);
     if (skipped !== null) {
-      at += skipped[0].length;
+      offset += skipped[0].length;
       continue;
     }
-    if ((at > from || character === '\\') && matchAt(STOP, text, at) !== null) break;
+    if ((offset > from || character === '\\') && matchAt(STOP, text, offset) !== null) break;
     // A quoted part inside the value may contain spaces, as in `str("a b")`.
-    const closing = at > from && /["'`]/.test(character) ? closingAt(text, at + 1, character) : -1;
-    at = closing > 0 && text[closing] === character ? closing + 1 : at + 1;
+    const closing =
+      offset > from && /["'`]/.test(character) ? findClosingQuote(text, offset + 1, character) : -1;
+    offset = closing > 0 && text[closing] === character ? closing + 1 : offset + 1;
   }
   // Trailing punctuation belongs to the surrounding text.
-  const tail = text.slice(Math.max(from + 1, at - MAX_TRAILING_CHARS), at);
-  const end = at - (TRAILING.exec(tail)?.[0].length ?? 0);
+  const tail = text.slice(Math.max(from + 1, offset - MAX_TRAILING_CHARS), offset);
+  const end = offset - (TRAILING.exec(tail)?.[0].length ?? 0);
   return { start, end, next: end };
 }

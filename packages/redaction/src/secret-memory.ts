@@ -17,7 +17,7 @@ const MAX_SESSIONS = 1000;
 /** Limit for all sessions together. */
 const MAX_TOTAL_SECRETS = 5000;
 
-interface Remembered {
+interface SecretEntry {
   /** The secret's spellings in plain text and in a JSON string. */
   readonly text: readonly string[];
   readonly json: readonly string[];
@@ -30,7 +30,7 @@ interface Remembered {
  * serializing it shows none of them.
  */
 export class SecretMemory {
-  readonly #secrets = new BoundedMap<Remembered>(MAX_SECRETS);
+  readonly #secrets = new BoundedMap<SecretEntry>(MAX_SECRETS);
   readonly #onAdd: (() => void) | undefined;
 
   /** @param onAdd called after each new secret */
@@ -80,19 +80,19 @@ export class SecretMemory {
  * A {@link SecretMemory} for each session. Beyond 1000 sessions or 5000 secrets, the session that
  * has been idle the longest is forgotten.
  *
- * `stranger` names a sender other than yourself. Each stranger has separate memories, so it can't
- * blank out words in someone else's session. Strangers also have their own limits, so they can't
+ * Pass `sender` for Events from someone else. Each sender has separate memories, so it can't
+ * blank out words in someone else's session. Other senders share separate limits, so they can't
  * make it forget your secrets.
  */
 export class SessionSecrets {
-  readonly #own = createSessionMap();
-  readonly #strangers = createSessionMap();
+  readonly #localSessions = createSessionMap();
+  readonly #remoteSessions = createSessionMap();
 
   /** Returns a session's memory, which doesn't count toward the limits until it holds a secret. */
-  of(session: string, stranger?: string): SecretMemory {
-    const { sessions, prefix } = this.#select(stranger);
-    const known = sessions.touch(prefix + session);
-    if (known !== undefined) return known;
+  of(session: string, sender?: string): SecretMemory {
+    const { sessions, prefix } = this.#select(sender);
+    const existing = sessions.touch(prefix + session);
+    if (existing !== undefined) return existing;
     const memory = new SecretMemory(() => {
       sessions.set(prefix + session, memory, Math.min(memory.added, MAX_SECRETS));
     });
@@ -100,8 +100,8 @@ export class SessionSecrets {
   }
 
   /** Returns a sender's secrets by session, for transfer to another thread. Never persist them. */
-  entries(stranger?: string): [session: string, secrets: string[]][] {
-    const { sessions, prefix } = this.#select(stranger);
+  entries(sender?: string): [session: string, secrets: string[]][] {
+    const { sessions, prefix } = this.#select(sender);
     return [...sessions.keys()]
       .filter((key) => key.startsWith(prefix))
       .map((key) => [key.slice(prefix.length), sessions.get(key)?.values() ?? []]);
@@ -110,18 +110,18 @@ export class SessionSecrets {
   /** Adds the secrets that another thread has found. */
   addAll(
     entries: Iterable<readonly [session: string, secrets: readonly string[]]>,
-    stranger?: string,
+    sender?: string,
   ): void {
     for (const [session, secrets] of entries) {
-      const memory = this.of(session, stranger);
+      const memory = this.of(session, sender);
       for (const secret of secrets) memory.add(secret);
     }
   }
 
-  #select(stranger: string | undefined) {
-    return stranger === undefined
-      ? { sessions: this.#own, prefix: '' }
-      : { sessions: this.#strangers, prefix: JSON.stringify(stranger) };
+  #select(sender: string | undefined) {
+    return sender === undefined
+      ? { sessions: this.#localSessions, prefix: '' }
+      : { sessions: this.#remoteSessions, prefix: JSON.stringify(sender) };
   }
 }
 
@@ -134,9 +134,9 @@ export function remember(memory: SecretMemory, text: string, edits: readonly Edi
   for (const { start, end, text: replacement, confidence } of edits) {
     if (replacement !== SECRET || confidence === 'doubtful') continue;
     if (end - start > MAX_SECRET_CHARS) continue;
-    const found = text.slice(start, end);
+    const match = text.slice(start, end);
     // The secret may have been found in a JSON string or in a URL, and be repeated as plain text.
-    for (const secret of unique(found, decode(found, 'any')?.text)) {
+    for (const secret of unique(match, decode(match, 'any')?.text)) {
       if (confidence === 'certain' || isDistinctive(secret)) memory.add(secret);
     }
   }
@@ -146,22 +146,28 @@ function addOccurrences(
   edits: Edit[],
   text: string,
   secret: string,
-  { isWordLike }: Remembered,
+  { isWordLike }: SecretEntry,
 ): void {
   const mustStandAlone = isWordLike || secret.length < MIN_CHARS_INSIDE_WORD;
-  for (let at = text.indexOf(secret); at >= 0; at = text.indexOf(secret, at + secret.length)) {
-    const end = at + secret.length;
-    if (mustStandAlone && isInsideWord(text, at, end)) continue;
-    if (isWordLike && isJsonKey(text, at, end)) continue;
-    edits.push({ start: startOfEscape(text, at), end, text: SECRET });
+  for (
+    let offset = text.indexOf(secret);
+    offset >= 0;
+    offset = text.indexOf(secret, offset + secret.length)
+  ) {
+    const end = offset + secret.length;
+    if (mustStandAlone && isInsideWord(text, offset, end)) continue;
+    if (isWordLike && isJsonKey(text, offset, end)) continue;
+    edits.push({ start: startOfEscape(text, offset), end, text: SECRET });
   }
 }
 
 /** Moves an offset out of an escape such as `\n` or `\u001b`. Cutting one would break JSON. */
-function startOfEscape(text: string, at: number): number {
-  const escape = /\\(?:[bfnrt/]|u[\da-f]{0,4})$/i.exec(text.slice(Math.max(0, at - 5), at + 1));
-  const start = at + 1 - (escape?.[0].length ?? 1);
-  return escape !== null && isEscaped(text, start + 1) ? start : at;
+function startOfEscape(text: string, offset: number): number {
+  const escape = /\\(?:[bfnrt/]|u[\da-f]{0,4})$/i.exec(
+    text.slice(Math.max(0, offset - 5), offset + 1),
+  );
+  const start = offset + 1 - (escape?.[0].length ?? 1);
+  return escape !== null && isEscaped(text, start + 1) ? start : offset;
 }
 
 function isInsideWord(text: string, start: number, end: number): boolean {

@@ -1,7 +1,7 @@
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
-import { detached, EVICTED_OVERHEAD_BYTES } from './memory.js';
+import { detachString, EVICTED_OVERHEAD_BYTES } from './memory.js';
 
 interface EvictedSession {
   readonly bySource: Map<string, SeqPosition>;
@@ -22,7 +22,7 @@ export class EvictedSessions {
    */
   readonly #sessions = new BoundedMap<EvictedSession>(Infinity);
   /** Number of positions, one for each `(source, session)`. */
-  #size = 0;
+  #positionCount = 0;
   bytes = 0;
   /** Highest offset among the sessions that were dropped from this list. */
   #forgottenOffset = 0;
@@ -52,38 +52,41 @@ export class EvictedSessions {
 
   /** Remembers a position, unless a higher one is known. */
   remember(session: string, source: string, position: SeqPosition, offset = 0): void {
-    const before = this.get(session, source);
-    if (before !== undefined && comparePositions(before, position) >= 0) return;
-    const known = this.#sessions.get(session) ?? {
+    const previous = this.get(session, source);
+    if (previous !== undefined && comparePositions(previous, position) >= 0) return;
+    const entry = this.#sessions.get(session) ?? {
       bySource: new Map<string, SeqPosition>(),
       offset: 0,
     };
-    if (before === undefined) {
-      this.#size += 1;
+    if (previous === undefined) {
+      this.#positionCount += 1;
       this.bytes += positionBytes(session, source);
     }
-    known.bySource.set(detached(source), { epoch: position.epoch, seq: position.seq });
-    known.offset = Math.max(known.offset, offset);
-    this.#sessions.set(detached(session), known);
+    entry.bySource.set(detachString(source), { epoch: position.epoch, seq: position.seq });
+    entry.offset = Math.max(entry.offset, offset);
+    this.#sessions.set(detachString(session), entry);
     // The last position is kept even if it alone exceeds the byte limit.
-    while (this.#size > this.#maxSessions || (this.bytes > this.#maxBytes && this.#size > 1)) {
-      this.#forgetFirst();
+    while (
+      this.#positionCount > this.#maxSessions ||
+      (this.bytes > this.#maxBytes && this.#positionCount > 1)
+    ) {
+      this.#forgetOldest();
     }
   }
 
   /** Removes and returns a position, to hand it over to a session's new buffer. */
   take(session: string, source: string): SeqPosition | undefined {
-    const known = this.#sessions.get(session);
-    const position = known?.bySource.get(source);
-    if (known === undefined || position === undefined) return undefined;
-    known.bySource.delete(source);
-    this.#size -= 1;
+    const entry = this.#sessions.get(session);
+    const position = entry?.bySource.get(source);
+    if (entry === undefined || position === undefined) return undefined;
+    entry.bySource.delete(source);
+    this.#positionCount -= 1;
     this.bytes -= positionBytes(session, source);
-    if (known.bySource.size === 0) this.#sessions.delete(session);
+    if (entry.bySource.size === 0) this.#sessions.delete(session);
     return position;
   }
 
-  #forgetFirst(): void {
+  #forgetOldest(): void {
     const [session = ''] = this.#sessions.keys();
     const [source = ''] = this.#sessions.get(session)?.bySource.keys() ?? [];
     this.#forgottenOffset = this.offset(session);

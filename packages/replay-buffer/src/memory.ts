@@ -32,7 +32,7 @@ const scratch = new Uint8Array(3 * SCRATCH_CHARS);
  * Copies a string so that it shares no memory with the original. Engines represent a substring as a
  * reference to its parent, so one line would otherwise keep its whole batch alive.
  */
-export function detached(text: string): string {
+export function detachString(text: string): string {
   const bytes = text.length <= SCRATCH_CHARS ? scratch : new Uint8Array(3 * text.length);
   const copy = decoder.decode(bytes.subarray(0, encoder.encodeInto(text, bytes).written));
   // Only lone surrogates fail to round-trip through UTF-8, and our parsers reject those.
@@ -51,7 +51,7 @@ export function storeText(
     const text = encoder.encode(json);
     return { text, bytes: text.length + ARRAY_OVERHEAD_BYTES };
   }
-  return { text: copy ? detached(json) : json, bytes: json.length };
+  return { text: copy ? detachString(json) : json, bytes: json.length };
 }
 
 export function restoreText(text: StoredText): string {
@@ -71,11 +71,11 @@ export class TypeNames {
    * too long.
    */
   intern(type: string): string | undefined {
-    const known = this.#names.get(type);
-    if (known !== undefined || this.#names.size >= MAX_TYPES || type.length > MAX_TYPE_CHARS) {
-      return known;
+    const interned = this.#names.get(type);
+    if (interned !== undefined || this.#names.size >= MAX_TYPES || type.length > MAX_TYPE_CHARS) {
+      return interned;
     }
-    const name = detached(type);
+    const name = detachString(type);
     this.#names.set(name, name);
     return name;
   }

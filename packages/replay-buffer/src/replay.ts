@@ -56,11 +56,11 @@ export class Replay {
       if (event?.offset !== last + 1 && !skipEvicted && this.#mayHaveLost(last)) break;
       last = event?.offset ?? this.#upTo;
       if (event !== undefined && this.#sessions?.has(event.owner.session) !== false) {
-        this.#add(event, event.offset);
+        this.#pushEvent(event, event.offset);
       }
-      if (this.#isFull()) yield this.#take();
+      if (this.#isChunkFull()) yield this.#takeChunk();
     }
-    if (this.#steps.length > 0) yield this.#take();
+    if (this.#steps.length > 0) yield this.#takeChunk();
     if (last < this.#upTo) throw new ReplayEvictedError();
   }
 
@@ -77,32 +77,32 @@ export class Replay {
       if (this.#sessions?.has(session) === false) {
         this.#steps.push({ type: 'session-end', session });
       } else {
-        yield* this.#session(session, after);
+        yield* this.#replaySession(session, after);
       }
-      if (this.#isFull()) yield this.#take();
+      if (this.#isChunkFull()) yield this.#takeChunk();
     }
-    if (this.#steps.length > 0) yield this.#take();
+    if (this.#steps.length > 0) yield this.#takeChunk();
   }
 
-  *#session(
+  *#replaySession(
     session: string,
     after: SeqPosition | undefined,
   ): Generator<readonly Replayed[], void, void> {
     const buffers = [...(this.#contents.groups.get(session)?.buffers.values() ?? [])];
-    const compare = (item: SeqPosition): number =>
+    const compareToStart = (item: SeqPosition): number =>
       after === undefined ? 1 : comparePositions(item, after);
-    const events = (upTo: number): SortedRun[] =>
-      buffers.map((buffer) => startRun(buffer.events, (event) => compare(event) <= 0, upTo));
+    const eventRuns = (upTo: number): SortedRun[] =>
+      buffers.map((buffer) => startRun(buffer.events, (event) => compareToStart(event) <= 0, upTo));
 
     const evicted = this.#contents.evicted.positions(session);
     const hasGap =
       after !== undefined &&
       (buffers.some((buffer) => buffer.hasGapAfter(after)) ||
-        evicted.some((position) => compare(position) > 0));
+        evicted.some((position) => compareToStart(position) > 0));
     // The gap marker names the first Event after the gap. If there is none up to the offset
     // `#upTo`, it names one that arrived later.
     const firstRun = hasGap
-      ? (lowestRun(events(this.#upTo)) ?? lowestRun(events(Infinity)))
+      ? (lowestRun(eventRuns(this.#upTo)) ?? lowestRun(eventRuns(Infinity)))
       : undefined;
     const first = firstRun?.next;
     if (first !== undefined) {
@@ -112,9 +112,9 @@ export class Replay {
     // Skip Events up to and including `after`, but anchors only below it: an anchored Event comes
     // after the Event at its position.
     const anchors = buffers.map((buffer) =>
-      startRun(buffer.anchors, (anchor) => compare(anchor) < 0, this.#upTo),
+      startRun(buffer.anchors, (anchor) => compareToStart(anchor) < 0, this.#upTo),
     );
-    yield* this.#merge([...events(this.#upTo), ...anchors]);
+    yield* this.#merge([...eventRuns(this.#upTo), ...anchors]);
 
     const isGapUnreported = hasGap && first === undefined;
     this.#steps.push(this.#sessionEnd(session, after, isGapUnreported));
@@ -135,10 +135,10 @@ export class Replay {
   /** Merges the Events and anchors from each source's buffer by position (AEP-0003 §5). */
   *#merge(runs: SortedRun[]): Generator<readonly Replayed[], void, void> {
     for (let run = lowestRun(runs); run?.next !== undefined; run = lowestRun(runs)) {
-      this.#add('event' in run.next ? run.next.event : run.next);
-      run.next = nextWanted(run.items, this.#upTo);
-      if (!this.#isFull()) continue;
-      yield this.#take();
+      this.#pushEvent('event' in run.next ? run.next.event : run.next);
+      run.next = nextReplayable(run.items, this.#upTo);
+      if (!this.#isChunkFull()) continue;
+      yield this.#takeChunk();
       // Checking the next item of each run is enough: the lowest position is evicted first, and new
       // Events are not part of this replay.
       if (runs.some(({ next }) => next?.isStored === false)) throw new ReplayEvictedError();
@@ -159,7 +159,7 @@ export class Replay {
     return this.#sessions === undefined || [...this.#sessions].some(hasLost);
   }
 
-  #add(stored: StoredEvent, offset?: number): void {
+  #pushEvent(stored: StoredEvent, offset?: number): void {
     const wire = stored.wire();
     this.#steps.push(
       offset === undefined ? { type: 'event', wire } : { type: 'event', wire, offset },
@@ -167,11 +167,11 @@ export class Replay {
     this.#textLength += wire.json.length;
   }
 
-  #isFull(): boolean {
+  #isChunkFull(): boolean {
     return this.#steps.length >= this.#contents.chunk || this.#textLength >= CHUNK_TEXT_LENGTH;
   }
 
-  #take(): readonly Replayed[] {
+  #takeChunk(): readonly Replayed[] {
     this.#textLength = 0;
     return this.#steps.splice(0);
   }
@@ -183,11 +183,11 @@ function startRun(
   upTo: number,
 ): SortedRun {
   const items = list.from(isBefore);
-  return { list, items, next: nextWanted(items, upTo) };
+  return { list, items, next: nextReplayable(items, upTo) };
 }
 
 /** An Event with several anchors is returned at the highest one. */
-function nextWanted(items: SortedRun['items'], upTo: number): SortedRun['next'] {
+function nextReplayable(items: SortedRun['items'], upTo: number): SortedRun['next'] {
   let item = items.next().value;
   while (
     item !== undefined &&

@@ -1,4 +1,4 @@
-import { detached, SOURCE_OVERHEAD_BYTES } from './memory.js';
+import { detachString, SOURCE_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';
 
 /**
@@ -10,36 +10,36 @@ export class SeenIds {
   /** Memory for the sources, in bytes. */
   bytes = 0;
   // Caches the last lookup: consecutive Events usually share a source, and comparing beats hashing.
-  #source = '';
-  #ids: SourceIds | undefined;
+  #cachedSource = '';
+  #cachedIds: SourceIds | undefined;
 
   has(source: string, id: string): boolean {
-    return this.#find(source)?.has(id) === true;
+    return this.#idsOf(source)?.has(id) === true;
   }
 
   add(source: string, id: string): void {
-    if (this.#find(source) === undefined) {
+    if (this.#idsOf(source) === undefined) {
       // Copy the string, which may be a slice that keeps a whole batch alive.
-      this.#bySource.set(detached(source), new SourceIds());
+      this.#bySource.set(detachString(source), new SourceIds());
       this.bytes += sourceBytes(source);
     }
-    this.#find(source)?.add(id);
+    this.#idsOf(source)?.add(id);
   }
 
   delete(source: string, id: string): void {
-    const ids = this.#find(source);
+    const ids = this.#idsOf(source);
     ids?.delete(id);
     if (ids === undefined || ids.size > 0) return;
     this.#bySource.delete(source);
-    this.#ids = undefined;
+    this.#cachedIds = undefined;
     this.bytes -= sourceBytes(source);
   }
 
-  #find(source: string): SourceIds | undefined {
-    if (this.#ids !== undefined && this.#source === source) return this.#ids;
-    this.#source = source;
-    this.#ids = this.#bySource.get(source);
-    return this.#ids;
+  #idsOf(source: string): SourceIds | undefined {
+    if (this.#cachedIds !== undefined && this.#cachedSource === source) return this.#cachedIds;
+    this.#cachedSource = source;
+    this.#cachedIds = this.#bySource.get(source);
+    return this.#cachedIds;
   }
 }
 
@@ -55,16 +55,16 @@ function sourceBytes(source: string): number {
  */
 export class SourceIds {
   readonly #ascending = new SortedList<string>(compareIds);
-  #others: Set<string> | undefined;
+  #outOfOrder: Set<string> | undefined;
 
   get size(): number {
-    return this.#ascending.size + (this.#others?.size ?? 0);
+    return this.#ascending.size + (this.#outOfOrder?.size ?? 0);
   }
 
   has(id: string): boolean {
     const { last } = this.#ascending;
     if (last !== undefined && id <= last && this.#ascending.has(id)) return true;
-    return this.#others?.has(id) === true;
+    return this.#outOfOrder?.has(id) === true;
   }
 
   /** The id must not already be present. */
@@ -73,13 +73,13 @@ export class SourceIds {
     if (last === undefined || id > last) {
       this.#ascending.add(id);
     } else {
-      this.#others ??= new Set();
-      this.#others.add(id);
+      this.#outOfOrder ??= new Set();
+      this.#outOfOrder.add(id);
     }
   }
 
   delete(id: string): void {
-    if (this.#others?.delete(id) !== true) this.#ascending.remove(id);
+    if (this.#outOfOrder?.delete(id) !== true) this.#ascending.remove(id);
   }
 }
 

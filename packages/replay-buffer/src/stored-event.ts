@@ -2,7 +2,7 @@ import type { AepEvent, EventHead, SeqPosition, StoredPosition, WireEvent } from
 import { compareStored, parseStored } from '@aepkit/envelope/internal';
 
 import {
-  detached,
+  detachString,
   EVENT_OVERHEAD_BYTES,
   restoreText,
   type StoredText,
@@ -19,7 +19,7 @@ export interface Owner {
 }
 
 /** Where and how to store an Event. */
-interface Placement {
+interface StoreOptions {
   readonly owner: Owner;
   readonly position: SeqPosition;
   readonly offset: number;
@@ -45,7 +45,7 @@ export class StoredEvent implements StoredPosition {
   #text: StoredText;
   readonly #type: string | undefined;
 
-  constructor(wire: WireEvent, { owner, position, offset, copy, type }: Placement) {
+  constructor(wire: WireEvent, { owner, position, offset, copy, type }: StoreOptions) {
     const { text, bytes } = storeText(wire.json, copy);
     this.owner = owner;
     this.epoch = position.epoch;
@@ -54,11 +54,11 @@ export class StoredEvent implements StoredPosition {
     // Slice the id out of the stored text so that the two share memory. Any occurrence will do,
     // even outside the `id` member.
     const { id } = wire.event;
-    const at =
+    const idIndex =
       copy && typeof text === 'string' && id.length <= MAX_SLICED_ID_CHARS ? text.indexOf(id) : -1;
-    if (at >= 0) this.id = restoreText(text).slice(at, at + id.length);
-    else this.id = copy ? detached(id) : id;
-    this.bytes = bytes + EVENT_OVERHEAD_BYTES + (copy && at < 0 ? 2 * id.length : 0);
+    if (idIndex >= 0) this.id = restoreText(text).slice(idIndex, idIndex + id.length);
+    else this.id = copy ? detachString(id) : id;
+    this.bytes = bytes + EVENT_OVERHEAD_BYTES + (copy && idIndex < 0 ? 2 * id.length : 0);
     this.#text = text;
     this.#type = type;
   }

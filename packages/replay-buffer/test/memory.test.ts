@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { detached, restoreText, storeText } from '../src/memory.js';
+import { detachString, restoreText, storeText } from '../src/memory.js';
 
 it('storeText and detached keep every string as it is', () => {
   const text = fc.oneof(
@@ -13,7 +13,7 @@ it('storeText and detached keep every string as it is', () => {
   fc.assert(
     fc.property(text, fc.boolean(), (json, copy) => {
       expect(restoreText(storeText(json, copy).text)).toBe(json);
-      expect(detached(json)).toBe(json);
+      expect(detachString(json)).toBe(json);
     }),
     { numRuns: 2000, seed: 8 },
   );

@@ -6,8 +6,8 @@ import {
   diskBytes,
   type Entry,
   entryName,
-  takeFitting,
   type Folder,
+  takeFitting,
   totalOf,
 } from './folder.js';
 import { writeWithReserve } from './reserve.js';
@@ -59,7 +59,7 @@ export async function appendLines(
   for (const { text } of lines) checkLine(text, folder.options.maxLineBytes);
 
   const { entries } = await folder.list();
-  const append = new Append(folder, entries, label);
+  const append = new AppendOperation(folder, entries, label);
   let unwritten = lines.length;
   try {
     for (const group of splitIntoGroups(lines)) {
@@ -90,7 +90,7 @@ function checkLine(text: unknown, maxLineBytes: number): void {
 }
 
 /** Tracks the free space during one {@link appendLines} call. */
-class Append {
+class AppendOperation {
   readonly outcome = { stored: 0, dropped: 0 };
   readonly #folder: Folder;
   readonly #label: string;
@@ -110,19 +110,19 @@ class Append {
   /** Writes as many lines of a group as fit, as one entry. */
   async write(group: readonly SpoolLine[]): Promise<void> {
     const expendable = group[0]?.expendable === true;
-    const fitting = takeFitting(group, this.#room(expendable), lineBytes);
-    if (fitting.length > 0) await this.#store(fitting, expendable);
-    this.outcome.stored += fitting.length;
-    this.outcome.dropped += group.length - fitting.length;
+    const lines = takeFitting(group, this.#availableBytes(expendable), lineBytes);
+    if (lines.length > 0) await this.#store(lines, expendable);
+    this.outcome.stored += lines.length;
+    this.outcome.dropped += group.length - lines.length;
   }
 
-  async #store(fitting: readonly SpoolLine[], expendable: boolean): Promise<void> {
-    const content = Buffer.from(fitting.map(({ text }) => `${text}\n`).join(''));
+  async #store(lines: readonly SpoolLine[], expendable: boolean): Promise<void> {
+    const content = Buffer.from(lines.map(({ text }) => `${text}\n`).join(''));
     this.#seq += 1;
     const name = entryName({
       seq: this.#seq,
       expendable,
-      lines: fitting.length,
+      lines: lines.length,
       bytes: content.length,
       label: this.#label,
     });
@@ -135,7 +135,7 @@ class Append {
     if (fsync) await syncFolder(path);
   }
 
-  #room(expendable: boolean): number {
+  #availableBytes(expendable: boolean): number {
     // Essential lines can also displace stored expendable ones.
     const bytes = this.#freeBytes + (expendable ? 0 : totalOf(this.#expendables).bytes);
     // Files take up whole blocks, so round down.
@@ -159,12 +159,12 @@ class Append {
 /** Splits lines into one group per file, never mixing expendable lines with others. */
 function* splitIntoGroups(lines: readonly SpoolLine[]): Generator<readonly SpoolLine[]> {
   for (let start = 0; start < lines.length;) {
-    const next = lines.slice(start, start + MAX_ENTRY_LINES);
+    const candidates = lines.slice(start, start + MAX_ENTRY_LINES);
     // A line of the other kind never fits, so it ends the group.
     const sizeOf = (line: SpoolLine): number =>
-      Boolean(line.expendable) === Boolean(next[0]?.expendable) ? lineBytes(line) : Infinity;
-    const count = Math.max(1, takeFitting(next, MAX_ENTRY_BYTES, sizeOf).length);
-    yield next.slice(0, count);
+      Boolean(line.expendable) === Boolean(candidates[0]?.expendable) ? lineBytes(line) : Infinity;
+    const count = Math.max(1, takeFitting(candidates, MAX_ENTRY_BYTES, sizeOf).length);
+    yield candidates.slice(0, count);
     start += count;
   }
 }

@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { CodedError } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
-import { type Entry, takeFitting, type Folder, type Listing, nonce } from './folder.js';
+import { type Entry, type Folder, type Listing, nonce, takeFitting } from './folder.js';
 
 /** Reads mostly wait for Node's thread pool rather than the disk, so several run at once. */
 const CONCURRENCY = 16;
@@ -53,7 +53,7 @@ export interface DrainOutcome {
   readonly busy: boolean;
 }
 
-type Bounds = Required<Omit<DrainOptions, 'signal'>> & { readonly isStopped: () => boolean };
+type DrainLimits = Required<Omit<DrainOptions, 'signal'>> & { readonly isStopped: () => boolean };
 
 /** An entry's undelivered lines, and how many were lost to corruption. */
 interface EntryContent {
@@ -70,21 +70,21 @@ export async function drainLines(
   folder: Folder,
   lock: string,
   deliver: (lines: readonly string[]) => Promise<void>,
-  bounds: Bounds,
+  limits: DrainLimits,
 ): Promise<DrainOutcome> {
   let delivered = 0;
   for (;;) {
-    const found = await folder.list();
-    await clean(folder, found);
-    const left = found.entries.length > 0;
-    if (!left || bounds.isStopped() || found.locks[0]?.name !== lock) {
+    const listing = await folder.list();
+    await removeStaleFiles(folder, listing);
+    const left = listing.entries.length > 0;
+    if (!left || limits.isStopped() || listing.locks[0]?.name !== lock) {
       return { delivered, left, busy: false };
     }
     await folder.touch(lock);
 
-    const needed = entriesForBatch(found.entries, bounds);
-    const files = (await inParallel(needed, (entry) => readEntry(folder, entry))).flat();
-    const batch = takeBatch(files, bounds);
+    const entries = entriesForBatch(listing.entries, limits);
+    const files = (await mapConcurrently(entries, (entry) => readEntry(folder, entry))).flat();
+    const batch = takeBatch(files, limits);
     if (batch.length > 0) await deliver(batch);
     await removeLines(folder, files, batch.length);
     delivered += batch.length;
@@ -92,14 +92,14 @@ export async function drainLines(
 }
 
 /** Returns the entries that together stay below both limits, and one more to fill the batch. */
-function entriesForBatch(entries: readonly Entry[], { maxLines, maxBytes }: Bounds): Entry[] {
+function entriesForBatch(entries: readonly Entry[], { maxLines, maxBytes }: DrainLimits): Entry[] {
   const withinLines = takeFitting(entries, maxLines - 1, ({ lines, skipped }) => lines - skipped);
   const withinBoth = takeFitting(withinLines, maxBytes - 1, ({ bytes }) => bytes);
   return entries.slice(0, withinBoth.length + 1);
 }
 
 /** Takes as many lines as fit both limits, but always at least one. */
-function takeBatch(files: readonly EntryContent[], { maxLines, maxBytes }: Bounds): string[] {
+function takeBatch(files: readonly EntryContent[], { maxLines, maxBytes }: DrainLimits): string[] {
   const lines = files.flatMap((file) => file.lines).slice(0, maxLines);
   const fitting = takeFitting(lines, maxBytes, (line) => Buffer.byteLength(line) + 1);
   return lines.slice(0, Math.max(1, fitting.length));
@@ -109,13 +109,15 @@ function takeBatch(files: readonly EntryContent[], { maxLines, maxBytes }: Bound
 async function readEntry(folder: Folder, entry: Entry): Promise<EntryContent[]> {
   try {
     const content = await readOwnFile(folder.pathOf(entry.name), entry.bytes);
-    const all = content.toString().split('\n');
-    const unterminated = all.pop();
+    const rawLines = content.toString().split('\n');
+    const unterminated = rawLines.pop();
     const isIntact =
-      unterminated === '' && content.length === entry.bytes && all.length === entry.lines;
+      unterminated === '' && content.length === entry.bytes && rawLines.length === entry.lines;
     // Only a power failure makes an entry disagree with its name. Blocks that never reached the
     // disk read as zeros.
-    const lines = isIntact ? all : all.filter((line) => line !== '' && !line.includes('\0'));
+    const lines = isIntact
+      ? rawLines
+      : rawLines.filter((line) => line !== '' && !line.includes('\0'));
     const lost = Math.max(0, entry.lines - lines.length);
     return [{ entry, lines: lines.slice(entry.skipped), lost }];
   } catch (error) {
@@ -157,24 +159,27 @@ async function removeLines(
   files: readonly EntryContent[],
   count: number,
 ): Promise<void> {
-  const complete = takeFitting(files, count, ({ lines }) => lines.length);
+  const deliveredFiles = takeFitting(files, count, ({ lines }) => lines.length);
   // If a file is gone, an append evicted it mid-delivery and counted its lines as dropped. They did
   // arrive, so subtract them again.
-  await inParallel(complete, async ({ entry, lines, lost }) => {
-    const wasThere = await folder.remove(entry.name);
-    await folder.countDropped(wasThere ? lost : -lines.length);
+  await mapConcurrently(deliveredFiles, async ({ entry, lines, lost }) => {
+    const wasRemoved = await folder.remove(entry.name);
+    await folder.countDropped(wasRemoved ? lost : -lines.length);
   });
 
-  const rest = count - complete.flatMap(({ lines }) => lines).length;
-  const partial = files[complete.length]?.entry;
+  const remainder = count - deliveredFiles.flatMap(({ lines }) => lines).length;
+  const partial = files[deliveredFiles.length]?.entry;
   // Entries are never rewritten, so a marker file records how many lines have been delivered.
-  if (partial !== undefined && rest > 0) {
-    await folder.create(`skip-${partial.skipped + rest}-${partial.name}`);
+  if (partial !== undefined && remainder > 0) {
+    await folder.create(`skip-${partial.skipped + remainder}-${partial.name}`);
   }
 }
 
 /** Removes stale skip markers and abandoned drafts. */
-async function clean(folder: Folder, { entries, skips, drafts }: Listing): Promise<void> {
+async function removeStaleFiles(
+  folder: Folder,
+  { entries, skips, drafts }: Listing,
+): Promise<void> {
   for (const { name, subject, number } of skips) {
     if (entries.find((entry) => entry.name === subject)?.skipped !== number) {
       await folder.remove(name);
@@ -185,10 +190,13 @@ async function clean(folder: Folder, { entries, skips, drafts }: Listing): Promi
   }
 }
 
-async function inParallel<T, R>(items: readonly T[], run: (item: T) => Promise<R>): Promise<R[]> {
+async function mapConcurrently<T, R>(
+  items: readonly T[],
+  run: (item: T) => Promise<R>,
+): Promise<R[]> {
   const results: R[] = [];
-  for (let at = 0; at < items.length; at += CONCURRENCY) {
-    results.push(...(await Promise.all(items.slice(at, at + CONCURRENCY).map(run))));
+  for (let start = 0; start < items.length; start += CONCURRENCY) {
+    results.push(...(await Promise.all(items.slice(start, start + CONCURRENCY).map(run))));
   }
   return results;
 }

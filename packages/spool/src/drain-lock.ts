@@ -13,7 +13,7 @@ import { type Folder, nonce, type StateFile } from './folder.js';
 const LOCK_TIMEOUT_MS = 60_000;
 
 /** Holder names in the locks that this process failed to release. */
-const unreleased = new Set<string>();
+const unreleasedHolders = new Set<string>();
 
 /**
  * Runs a task while holding the lock, or returns `undefined` if another process holds it. The task
@@ -28,34 +28,36 @@ export async function withDrainLock<T>(
   folder: Folder,
   task: (lock: string) => Promise<T>,
 ): Promise<T | undefined> {
-  const lock = await findLock(folder);
+  const lock = await ensureLockFile(folder);
   // A listing can miss a file that's being renamed, which also means that the lock is in use.
   if (lock === undefined || (await isHeld(folder, lock))) return undefined;
 
   const holder = holderName();
-  const mine = `lock-${lock.number + 1}-${holder}`;
-  if (!(await folder.rename(lock.name, mine))) return undefined;
+  const lockName = `lock-${lock.number + 1}-${holder}`;
+  if (!(await folder.rename(lock.name, lockName))) return undefined;
   // Show processes on other machines that this one is alive.
   const heartbeat = setInterval(
-    () => void folder.touch(mine).catch(() => undefined),
+    () => void folder.touch(lockName).catch(() => undefined),
     LOCK_TIMEOUT_MS / 4,
   ).unref();
   try {
-    await folder.touch(mine);
+    await folder.touch(lockName);
     // A process that saw no lock may have created one while ours was being renamed.
     const [newest, ...older] = (await folder.list()).locks;
     for (const { name } of older) await folder.remove(name);
-    return newest?.name === mine ? await task(mine) : undefined;
+    return newest?.name === lockName ? await task(lockName) : undefined;
   } finally {
     clearInterval(heartbeat);
     // A failed release leaves the lock in this live process's name, so remember that we can retake
     // it.
-    await folder.rename(mine, `lock-${lock.number + 2}-free`).catch(() => unreleased.add(holder));
+    await folder
+      .rename(lockName, `lock-${lock.number + 2}-free`)
+      .catch(() => unreleasedHolders.add(holder));
   }
 }
 
 /** Returns the newest lock file, creating one if it has been removed or is being renamed. */
-async function findLock(folder: Folder): Promise<StateFile | undefined> {
+async function ensureLockFile(folder: Folder): Promise<StateFile | undefined> {
   const [lock] = (await folder.list()).locks;
   if (lock !== undefined) return lock;
 
@@ -64,7 +66,7 @@ async function findLock(folder: Folder): Promise<StateFile | undefined> {
 }
 
 async function isHeld(folder: Folder, { name, subject: holder }: StateFile): Promise<boolean> {
-  if (holder === 'free' || unreleased.has(holder)) return false;
+  if (holder === 'free' || unreleasedHolders.has(holder)) return false;
   // Fall back to the lock's age if the process can't be checked.
   return isAlive(holder) ?? !(await folder.isOlder(name, LOCK_TIMEOUT_MS));
 }
@@ -95,9 +97,9 @@ function isAlive(holder: string): boolean | undefined {
 // Process ids are unique only within one boot and one process namespace.
 function machineName(): string {
   const boot = readBootId();
-  const space = readPidNamespace();
-  if (boot !== undefined && space !== undefined) {
-    return `${boot.replace(/[^0-9a-f]/g, '').slice(0, 16)}_${space.replace(/\D/g, '')}`;
+  const pidNamespace = readPidNamespace();
+  if (boot !== undefined && pidNamespace !== undefined) {
+    return `${boot.replace(/[^0-9a-f]/g, '').slice(0, 16)}_${pidNamespace.replace(/\D/g, '')}`;
   }
   // Only Linux has these. Elsewhere, the start time is unknown too, so `isAlive` never trusts a
   // process id alone.

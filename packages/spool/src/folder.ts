@@ -191,8 +191,16 @@ export class Folder {
     const counters = stateFiles(names, /^dropped-(\d{1,15})-([0-9a-f]{12})$/);
     const locks = stateFiles(names, /^lock-(\d{1,15})-(.+)$/);
     const drafts = names.filter((name) => /\.lines\..+\.tmp$/.test(name));
-    const known = entries.length + skips.length + counters.length + locks.length + drafts.length;
-    return { entries, skips, counters, locks, drafts, hasOtherFiles: known < names.length };
+    const recognizedCount =
+      entries.length + skips.length + counters.length + locks.length + drafts.length;
+    return {
+      entries,
+      skips,
+      counters,
+      locks,
+      drafts,
+      hasOtherFiles: recognizedCount < names.length,
+    };
   }
 
   pathOf(name: string): string {
@@ -252,11 +260,11 @@ export class Folder {
 
   /** Resets the number of dropped lines to 0 and returns it. */
   async takeDropped(): Promise<number> {
-    let taken = 0;
+    let total = 0;
     for (const { name, number } of (await this.list()).counters) {
-      if (number > 0 && (await this.rename(name, `dropped-0-${nonce()}`))) taken += number;
+      if (number > 0 && (await this.rename(name, `dropped-0-${nonce()}`))) total += number;
     }
-    return taken;
+    return total;
   }
 }
 
@@ -309,16 +317,16 @@ export function totalOf(entries: readonly Entry[]): {
   };
 }
 
-/** Returns the longest prefix of `items` whose total size is within `room`. */
+/** Returns the longest prefix of `items` whose total size is within `capacity`. */
 export function takeFitting<T>(
   items: readonly T[],
-  room: number,
+  capacity: number,
   sizeOf: (item: T) => number,
 ): readonly T[] {
   let total = 0;
   for (const [index, item] of items.entries()) {
     total += sizeOf(item);
-    if (total > room) return items.slice(0, index);
+    if (total > capacity) return items.slice(0, index);
   }
   return items;
 }

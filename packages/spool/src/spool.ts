@@ -47,7 +47,7 @@ export class Spool {
   append(lines: readonly SpoolLine[], label = ''): Promise<AppendOutcome> {
     // The caller may change its list while this append waits.
     const copy = lines.map((line) => ({ ...line }));
-    const outcome = this.#appends.then(() => this.#use(() => this.#append(copy, label)));
+    const outcome = this.#appends.then(() => this.#guard(() => this.#append(copy, label)));
     this.#appends = outcome.catch(() => undefined);
     return outcome;
   }
@@ -63,9 +63,9 @@ export class Spool {
   ): Promise<DrainOutcome> {
     checkLimits({ maxLines, maxBytes });
     const busy = { delivered: 0, left: true, busy: true };
-    // If the spool is closed, fall through so that `#use` throws.
+    // If the spool is closed, fall through so that `#guard` throws.
     if (this.#draining !== undefined && !this.#isClosed) return busy;
-    const bounds = {
+    const limits = {
       maxLines,
       maxBytes,
       isStopped: () => this.#isClosed || signal?.aborted === true,
@@ -76,12 +76,12 @@ export class Spool {
       return delivery;
     };
     try {
-      this.#draining = this.#use(() =>
-        withDrainLock(this.#folder, (lock) => drainLines(this.#folder, lock, track, bounds)),
+      this.#draining = this.#guard(() =>
+        withDrainLock(this.#folder, (lock) => drainLines(this.#folder, lock, track, limits)),
       );
       return (await this.#draining) ?? busy;
     } catch (error) {
-      // `#use` wraps every error in a SpoolError. If `deliver` failed, rethrow its original error.
+      // `#guard` wraps every error in a SpoolError. If `deliver` failed, rethrow its original error.
       await delivery;
       throw error;
     } finally {
@@ -95,12 +95,12 @@ export class Spool {
    * @throws {@link SpoolError} `no-space`, `unavailable` or `closed`
    */
   reserve(bytes: number): Promise<void> {
-    return this.#use(() => fillReserve(this.#folder, bytes));
+    return this.#guard(() => fillReserve(this.#folder, bytes));
   }
 
   /** Returns the current size. */
   async stats(): Promise<SpoolStats> {
-    const { entries, counters } = await this.#use(() => this.#folder.list());
+    const { entries, counters } = await this.#guard(() => this.#folder.list());
     return { ...totalOf(entries), dropped: counters.reduce((sum, { number }) => sum + number, 0) };
   }
 
@@ -109,14 +109,14 @@ export class Spool {
    * counted under the empty string.
    */
   async linesByLabel(): Promise<ReadonlyMap<string, number>> {
-    const { entries } = await this.#use(() => this.#folder.list());
+    const { entries } = await this.#guard(() => this.#folder.list());
     const groups = groupBy(entries, ({ label }) => label);
     return new Map(Array.from(groups, ([label, group]) => [label, totalOf(group).lines]));
   }
 
   /** Returns the number of dropped lines and resets it to 0. */
   takeDropped(): Promise<number> {
-    return this.#use(() => this.#folder.takeDropped());
+    return this.#guard(() => this.#folder.takeDropped());
   }
 
   /**
@@ -141,7 +141,7 @@ export class Spool {
   }
 
   /** Runs a task if the spool is open, and wraps file system errors. */
-  async #use<T>(task: () => Promise<T>): Promise<T> {
+  async #guard<T>(task: () => Promise<T>): Promise<T> {
     const { path } = this.#folder.options;
     if (this.#isClosed) {
       throw new SpoolError('closed', `the spool ${path} is closed. Open it again`);

@@ -25,8 +25,8 @@ const MAX_NAME_LENGTH = 240;
 /** 64-bit FNV-1a, because `node:crypto` loads too slowly for a hook command. */
 function fnv(text: string): string {
   let hash = 0xcbf29ce484222325n;
-  for (let at = 0; at < text.length; at += 1) {
-    hash = BigInt.asUintN(64, (hash ^ BigInt(text.charCodeAt(at))) * 0x100000001b3n);
+  for (let index = 0; index < text.length; index += 1) {
+    hash = BigInt.asUintN(64, (hash ^ BigInt(text.charCodeAt(index))) * 0x100000001b3n);
   }
   return hash.toString(16).padStart(16, '0');
 }

@@ -88,21 +88,21 @@ function reportAbove(
     // A string node marks a prompt, a label or answers. These members may exist at every level that
     // has `data`.
     if (value === undefined || typeof node === 'string') continue;
-    const at = memberPath(name, path);
+    const childPath = memberPath(name, path);
     if (typeof node === 'number') {
       if (node > rank) {
         report(
           list,
           'above-capture',
-          at,
+          childPath,
           `needs capture ${node === FULL ? 'full' : 'redacted or full'}`,
         );
       }
     } else if ('members' in node) {
-      reportAbove(limit, node.members, value, at);
+      reportAbove(limit, node.members, value, childPath);
     } else {
       elementsOf(value).forEach((element, index) =>
-        reportAbove(limit, node.elements, element, `${at}[${index}]`),
+        reportAbove(limit, node.elements, element, `${childPath}[${index}]`),
       );
     }
   }

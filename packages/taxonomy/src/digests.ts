@@ -22,9 +22,9 @@ export function mayHaveSecret(
   redactor: Redactor,
   redacted?: JsonValue,
 ): boolean {
-  const shown = redacted === undefined ? ELLIPSIS : JSON.stringify(redacted);
-  if (shown.includes(SECRET)) return true;
-  if (!shown.includes(ELLIPSIS)) return false;
+  const redactedJson = redacted === undefined ? ELLIPSIS : JSON.stringify(redacted);
+  if (redactedJson.includes(SECRET)) return true;
+  if (!redactedJson.includes(ELLIPSIS)) return false;
 
   if (JSON.stringify(content).length > MAX_CHARS) return true;
   return ignoreErrors(() => JSON.stringify(redactor.value(content)))?.includes(SECRET) ?? true;

@@ -41,8 +41,8 @@ function checkCost(list: IssueList, data: JsonObject): void {
 }
 
 function checkUsage(list: IssueList, data: JsonObject): void {
-  const nested = own(data, 'usage');
-  if (own(nested, 'input_tokens') !== undefined || own(nested, 'output_tokens') !== undefined) {
+  const usage = own(data, 'usage');
+  if (own(usage, 'input_tokens') !== undefined || own(usage, 'output_tokens') !== undefined) {
     report(
       list,
       'misplaced-member',
@@ -66,15 +66,15 @@ function checkRequest(list: IssueList, data: JsonObject): void {
   elementsOf(fields).forEach((field, index) => checkField(list, field, `$.data.fields[${index}]`));
 }
 
-function checkField(list: IssueList, field: JsonValue, at: string): void {
+function checkField(list: IssueList, field: JsonValue, path: string): void {
   const type = own(field, 'type');
-  for (const [member, owner] of Object.entries(FIELD_MEMBERS)) {
-    if (own(field, member) !== undefined && type !== owner) {
+  for (const [member, fieldType] of Object.entries(FIELD_MEMBERS)) {
+    if (own(field, member) !== undefined && type !== fieldType) {
       report(
         list,
         'misplaced-member',
-        `${at}.${member}`,
-        `is allowed only for fields of type ${owner}`,
+        `${path}.${member}`,
+        `is allowed only for fields of type ${fieldType}`,
       );
     }
   }
@@ -82,12 +82,12 @@ function checkField(list: IssueList, field: JsonValue, at: string): void {
     report(
       list,
       'misplaced-member',
-      `${at}.multi`,
+      `${path}.multi`,
       'has an effect only for fields of type select',
       'warning',
     );
   }
-  checkIds(list, own(field, 'choices'), `${at}.choices`);
+  checkIds(list, own(field, 'choices'), `${path}.choices`);
 }
 
 function checkIds(list: IssueList, items: JsonValue | undefined, path: string): void {
@@ -127,9 +127,9 @@ function checkAnswer(list: IssueList, data: JsonObject): void {
 
 function checkCitations(list: IssueList, data: JsonObject): void {
   elementsOf(own(data, 'citations')).forEach((citation, index) => {
-    const at = `$.data.citations[${index}]`;
+    const path = `$.data.citations[${index}]`;
     if (own(citation, 'source') === undefined) {
-      report(list, 'missing-source', `${at}.source`, 'is missing', 'warning');
+      report(list, 'missing-source', `${path}.source`, 'is missing', 'warning');
     }
     const offset = own(citation, 'offset');
     const variants = ['char', 'page', 'block'].filter((name) => own(offset, name) !== undefined);
@@ -137,7 +137,7 @@ function checkCitations(list: IssueList, data: JsonObject): void {
       report(
         list,
         'several-offsets',
-        `${at}.offset`,
+        `${path}.offset`,
         `has ${variants.join(' and ')}, but only one is allowed`,
       );
     }

@@ -44,7 +44,7 @@ export function parseForm(fields: unknown): ReadonlyMap<string, FormField> {
 }
 
 function parseField(field: JsonValue): FormField | undefined {
-  const type = FIELD_TYPES.find((known) => known === own(field, 'type'));
+  const type = FIELD_TYPES.find((fieldType) => fieldType === own(field, 'type'));
   if (type === undefined) return undefined;
 
   const min = own(field, 'min');

@@ -64,23 +64,23 @@ export function gateData(
   return tree === undefined ? data : prune(tree, data, 0, { rank, context });
 }
 
-interface Pruning {
+interface PruneOptions {
   readonly rank: number;
   readonly context: GateContext;
 }
 
 /** Lowers one object. Its list `index` provides the fallback label if it has no `id`. */
-function prune(tree: GateTree, data: JsonObject, index: number, pruning: Pruning): JsonObject {
+function prune(tree: GateTree, data: JsonObject, index: number, options: PruneOptions): JsonObject {
   const parent = { data, index };
   let changed = false;
-  const kept: [name: string, value: JsonValue][] = [];
+  const entries: [name: string, value: JsonValue][] = [];
   for (const [name, value] of Object.entries(data)) {
     const node = findNode(tree, name);
-    const next = node === undefined ? value : pruneNode(node, value, parent, pruning);
-    if (next !== undefined) kept.push([name, next]);
+    const next = node === undefined ? value : pruneNode(node, value, parent, options);
+    if (next !== undefined) entries.push([name, next]);
     changed ||= next !== value;
   }
-  return changed ? Object.fromEntries(kept) : data;
+  return changed ? Object.fromEntries(entries) : data;
 }
 
 /** Returns the lowered value, or `undefined` to remove it. */
@@ -88,31 +88,31 @@ function pruneNode(
   node: GateNode,
   value: JsonValue,
   parent: { readonly data: JsonObject; readonly index: number },
-  pruning: Pruning,
+  options: PruneOptions,
 ): JsonValue | undefined {
-  const { rank, context } = pruning;
+  const { rank, context } = options;
   // A number is the lowest rank at which the member may appear. A string names a member that is
   // reduced or replaced instead of removed.
   if (typeof node === 'number') return node > rank ? undefined : value;
   if (typeof node === 'string') {
-    if (node === 'values') return pruneValues(value, pruning);
+    if (node === 'values') return pruneValues(value, options);
     if (rank >= REDACTED) return value;
     if (node === 'label') return buildLabel(parent.data, parent.index);
     return context.prompt ?? buildPrompt(context, parent.data);
   }
-  if ('elements' in node) return pruneList(node.elements, value, pruning);
+  if ('elements' in node) return pruneList(node.elements, value, options);
   if (!isObject(value)) return pruneUnexpected(value, rank);
-  return prune(node.members, value, parent.index, pruning);
+  return prune(node.members, value, parent.index, options);
 }
 
-function pruneList(tree: GateTree, value: JsonValue, pruning: Pruning): JsonValue | undefined {
-  if (!Array.isArray(value)) return pruneUnexpected(value, pruning.rank);
+function pruneList(tree: GateTree, value: JsonValue, options: PruneOptions): JsonValue | undefined {
+  if (!Array.isArray(value)) return pruneUnexpected(value, options.rank);
 
   const elements = value as readonly JsonValue[];
   const pruned = elements.map((element, index) =>
     isObject(element)
-      ? prune(tree, element, index, pruning)
-      : pruneUnexpected(element, pruning.rank),
+      ? prune(tree, element, index, options)
+      : pruneUnexpected(element, options.rank),
   );
   const isUnchanged = pruned.every((element, index) => element === elements[index]);
   return isUnchanged ? elements : pruned.filter((element) => element !== undefined);
@@ -123,15 +123,15 @@ function pruneList(tree: GateTree, value: JsonValue, pruning: Pruning): JsonValu
  * answers to unknown fields are dropped, and below `redacted` only numbers, booleans and choices
  * stay. If they are unknown, as in a relay, only numbers and booleans stay.
  */
-function pruneValues(values: JsonValue, { rank, context }: Pruning): JsonValue | undefined {
+function pruneValues(values: JsonValue, { rank, context }: PruneOptions): JsonValue | undefined {
   if (!isObject(values)) return pruneUnexpected(values, rank);
   const form = context.fields === undefined ? undefined : parseForm(context.fields);
-  const kept = Object.entries(values).filter(([id, value]) => {
+  const entries = Object.entries(values).filter(([id, value]) => {
     if (form === undefined) return rank > METADATA || isStructural(value);
     const field = form.get(id);
     return field !== undefined && (rank > METADATA || isStructuralAnswer(field, value));
   });
-  return kept.length === Object.keys(values).length ? values : Object.fromEntries(kept);
+  return entries.length === Object.keys(values).length ? values : Object.fromEntries(entries);
 }
 
 /**

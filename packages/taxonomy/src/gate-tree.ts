@@ -55,8 +55,8 @@ export function buildPrompt(
   { agent, subject }: { readonly agent: string; readonly subject?: string | undefined },
   request: JsonValue | undefined,
 ): string {
-  const asks = `${agent} requests ${ownString(request, 'kind') ?? 'attention'}`;
-  return subject === undefined ? asks : `${asks}: ${subject}`;
+  const summary = `${agent} requests ${ownString(request, 'kind') ?? 'attention'}`;
+  return subject === undefined ? summary : `${summary}: ${subject}`;
 }
 
 /** Builds the content-free label used below `redacted`: the item's `id`, or its one-based index. */

@@ -51,21 +51,23 @@ export function gate(wire: WireEvent, ceiling: Capture): WireEvent {
   // We cannot redact here, so an Event is only ever lowered to `metadata` or `none`.
   if (levelRank(captureOf(event)) > limit) {
     return limit === NONE
-      ? lower(wire, undefined, NONE, 'none')
-      : lower(wire, tree, METADATA, 'metadata');
+      ? lowerEvent(wire, undefined, NONE, 'none')
+      : lowerEvent(wire, tree, METADATA, 'metadata');
   }
 
   // The Event claims an allowed level, but its payload may contain more than that.
   if (event.data === undefined) return wire;
-  if (limit === NONE) return lower(wire, undefined, NONE);
-  return tree !== undefined && hasAbove(tree, event.data, limit) ? lower(wire, tree, limit) : wire;
+  if (limit === NONE) return lowerEvent(wire, undefined, NONE);
+  return tree !== undefined && hasMemberAbove(tree, event.data, limit)
+    ? lowerEvent(wire, tree, limit)
+    : wire;
 }
 
 /**
  * Whether an object contains a member that its schema allows only above a rank. Recursion follows
  * the schema, not the data.
  */
-function hasAbove(tree: GateTree, data: JsonValue, rank: number): boolean {
+function hasMemberAbove(tree: GateTree, data: JsonValue, rank: number): boolean {
   return (
     isObject(data) &&
     tree.some(([name, node]) => Object.hasOwn(data, name) && isAbove(node, data[name], rank))
@@ -78,11 +80,11 @@ function isAbove(node: GateNode, value: JsonValue | undefined, rank: number): bo
   if (value === undefined || typeof node === 'string') return false;
   if (typeof node === 'number') return node > rank;
   return 'members' in node
-    ? hasAbove(node.members, value, rank)
-    : elementsOf(value).some((element) => hasAbove(node.elements, element, rank));
+    ? hasMemberAbove(node.members, value, rank)
+    : elementsOf(value).some((element) => hasMemberAbove(node.elements, element, rank));
 }
 
-interface Lowering {
+interface EditContext {
   readonly editor: JsonEditor;
   readonly event: AepEvent;
   /** Members above this rank are removed. */
@@ -98,7 +100,7 @@ interface Lowering {
  * Edits the text of an Event. If `tree` is undefined, all of `data` is removed. If `capture` is
  * undefined, the Event keeps its level.
  */
-function lower(
+function lowerEvent(
   { event, json }: WireEvent,
   tree: GateTree | undefined,
   rank: number,
@@ -111,8 +113,8 @@ function lower(
       if (name === 'capture' && capture !== undefined) editor.replace(`"${capture}"`);
       if (name !== 'data') return true;
       if (tree === undefined) return false;
-      const lowering = { editor, event, rank, isLevelLowered: capture !== undefined };
-      const edited = editor.edited(() => lowerMembers(lowering, tree, event.data, 0));
+      const context = { editor, event, rank, isLevelLowered: capture !== undefined };
+      const edited = editor.edited(() => lowerMembers(context, tree, event.data, 0));
       data = JSON.parse(edited) as JsonObject;
       return true;
     });
@@ -137,18 +139,18 @@ function withoutData({ data: _, ...attributes }: AepEvent): AepEvent {
 
 /** Lowers the next object in the text. `parsed` and its list `index` are used to build labels. */
 function lowerMembers(
-  lowering: Lowering,
+  context: EditContext,
   tree: GateTree,
   parsed: JsonValue | undefined,
   index: number,
 ): void {
-  const { editor, event, rank, isLevelLowered } = lowering;
+  const { editor, event, rank, isLevelLowered } = context;
   editor.filter('{', (name) => {
     const node = findNode(tree, name);
     if (typeof node === 'number') return node <= rank;
-    if (typeof node === 'object') return lowerContainer(lowering, node, own(parsed, name), 0);
+    if (typeof node === 'object') return lowerContainer(context, node, own(parsed, name), 0);
     if (node === undefined || !isLevelLowered) return true;
-    if (node === 'values') return lowerContainer(lowering, node, undefined, 0);
+    if (node === 'values') return lowerContainer(context, node, undefined, 0);
     const replacement = node === 'label' ? buildLabel(parsed, index) : buildPrompt(event, parsed);
     editor.replace(JSON.stringify(replacement));
     return true;
@@ -157,12 +159,12 @@ function lowerMembers(
 
 /** Lowers the next value, which should be an object or a list, and returns whether to keep it. */
 function lowerContainer(
-  lowering: Lowering,
+  context: EditContext,
   node: Extract<GateNode, object | 'values'>,
   parsed: JsonValue | undefined,
   index: number,
 ): boolean {
-  const { editor, isLevelLowered } = lowering;
+  const { editor, isLevelLowered } = context;
   const open = node !== 'values' && 'elements' in node ? '[' : '{';
   // A string or container of the wrong type can't be classified. Other scalars are safe to keep.
   if (editor.peek() !== open) return !isLevelLowered || !'"{['.includes(editor.peek());
@@ -170,10 +172,15 @@ function lowerContainer(
   // Without the form, any string answer could be free text (AEP-0006). Keep only numbers and
   // booleans, which start with a minus sign, a digit, `t` or `f`.
   if (node === 'values') editor.filter(open, () => /[-\dtf]/.test(editor.peek()));
-  else if ('members' in node) lowerMembers(lowering, node.members, parsed, index);
+  else if ('members' in node) lowerMembers(context, node.members, parsed, index);
   else {
-    editor.filter(open, (_, at) =>
-      lowerContainer(lowering, { members: node.elements }, elementsOf(parsed)[at], at),
+    editor.filter(open, (_, elementIndex) =>
+      lowerContainer(
+        context,
+        { members: node.elements },
+        elementsOf(parsed)[elementIndex],
+        elementIndex,
+      ),
     );
   }
   return true;

@@ -50,13 +50,18 @@ export function lowerData(
 ): LoweredData {
   if (level === 'none') return { capture: 'none', data: undefined };
 
-  const given = context.redactor;
-  const redactor = given?.memory === undefined ? (given?.remembering?.() ?? given) : given;
+  const baseRedactor = context.redactor;
+  const redactor =
+    baseRedactor?.memory === undefined
+      ? (baseRedactor?.remembering?.() ?? baseRedactor)
+      : baseRedactor;
   const lower = (): LoweredData => lowerWithDigest(type, original, level, { ...context, redactor });
-  const known = redactor?.memory?.added;
+  const secretsBefore = redactor?.memory?.added;
   const lowered = lower();
   // A secret that turns up in a later member may also be in one that has been redacted already.
-  return lowered.capture === 'redacted' && redactor?.memory?.added !== known ? lower() : lowered;
+  return lowered.capture === 'redacted' && redactor?.memory?.added !== secretsBefore
+    ? lower()
+    : lowered;
 }
 
 function lowerWithDigest(
@@ -71,11 +76,11 @@ function lowerWithDigest(
   const { redactor } = context;
   if (content === undefined || redactor === undefined) return lowered;
 
-  const { [`${name}_digest`]: _digest, ...others } = lowered.data ?? {};
+  const { [`${name}_digest`]: _digest, ...rest } = lowered.data ?? {};
   // A redacted copy supplied by the caller proves nothing about the original.
   const isRedacted = lowered.capture === 'redacted' && !Object.hasOwn(original, `${name}_redacted`);
-  const redacted = isRedacted ? others[`${name}_redacted`] : undefined;
-  return mayHaveSecret(content, redactor, redacted) ? { ...lowered, data: others } : lowered;
+  const redacted = isRedacted ? rest[`${name}_redacted`] : undefined;
+  return mayHaveSecret(content, redactor, redacted) ? { ...lowered, data: rest } : lowered;
 }
 
 function lowerContent(
@@ -135,8 +140,8 @@ function withDerived(
   const name = DIGESTED_MEMBERS.get(type);
   if (name === undefined || !Object.hasOwn(data, name)) return data;
 
-  const { [name]: content = null, ...others } = data;
-  const derived = { ...others, [`${name}_digest`]: digest(content) };
+  const { [name]: content = null, ...rest } = data;
+  const derived = { ...rest, [`${name}_digest`]: digest(content) };
   // `args` must be an object, and `result` an object or a string (AEP-0002 §8). Agents may send
   // other types. If the content is `null`, or `args` is not an object, only the digest stays.
   // `withValidResult` converts other invalid results after redaction.

@@ -103,7 +103,7 @@ function runPipeline(
  */
 const MAX_DEPTH = 56;
 /** The string length limits to try in turn, in UTF-16 units. */
-const LENGTHS = [Infinity, 65_536, 16_384, 4096, 1024, 256];
+const TRUNCATION_LENGTHS = [Infinity, 65_536, 16_384, 4096, 1024, 256];
 /**
  * How much to drop from the end of a truncated string after redaction, in case it ends in a partial
  * secret that no rule recognizes.
@@ -122,22 +122,22 @@ export function fitContent(
   redactor: Redactor | undefined,
   maxBytes: number,
 ): JsonObject | undefined {
-  for (const length of LENGTHS) {
-    const cutAll = (value: JsonValue): JsonValue =>
+  for (const length of TRUNCATION_LENGTHS) {
+    const truncateStrings = (value: JsonValue): JsonValue =>
       mapStrings(value, (text) => truncate(text, length));
-    const cut = mapContent(content, atMetadata, cutAll) as JsonObject;
-    if (!fits(cut, maxBytes)) continue;
-    if (redactor === undefined) return cut;
+    const truncated = mapContent(content, atMetadata, truncateStrings) as JsonObject;
+    if (!fits(truncated, maxBytes)) continue;
+    if (redactor === undefined) return truncated;
 
-    // `cut` only showed that this length can fit. Redact the original instead, because the cut may
+    // That only showed that this length can fit. Redact the original instead, because the cut may
     // have split a secret.
-    const cutWithMargin = (text: string): string => {
+    const truncateWithMargin = (text: string): string => {
       if (text.length <= length + SAFETY_MARGIN) return text;
       const redacted = redactor.text(truncate(text, length + SAFETY_MARGIN, ''));
       return truncate(redacted, Math.max(0, redacted.length - SAFETY_MARGIN));
     };
     const redacted = mapContent(content, atMetadata, (value, name) =>
-      cutAll(redactMember(mapStrings(value, cutWithMargin), name, redactor)),
+      truncateStrings(redactMember(mapStrings(value, truncateWithMargin), name, redactor)),
     ) as JsonObject;
     // Measure again, because a replacement can be longer than its secret.
     if (fits(redacted, maxBytes)) return redacted;

@@ -17,13 +17,13 @@ export type ShownIn = 'prompt' | 'preview' | 'terminal' | 'nowhere';
  * counts as complete, whatever its emitter claims.
  */
 export function shownIn(payload: unknown): ShownIn | undefined {
-  const place = own(payload, SHOWN_IN);
+  const location = own(payload, SHOWN_IN);
   const isRedacted =
     own(payload, 'kind') === 'permission' &&
     (ownString(payload, 'prompt') ?? '').includes('[REDACTED:');
-  if (place === undefined) return isRedacted ? 'terminal' : undefined;
-  if (place === 'prompt') return isRedacted ? 'preview' : place;
-  return place === 'preview' || place === 'nowhere' ? place : 'terminal';
+  if (location === undefined) return isRedacted ? 'terminal' : undefined;
+  if (location === 'prompt') return isRedacted ? 'preview' : location;
+  return location === 'preview' || location === 'nowhere' ? location : 'terminal';
 }
 
 /**

@@ -61,16 +61,16 @@ export function countJsonValues(
 ): number {
   let values = 1;
   let depth = 0;
-  for (let at = 0; at < text.length; at += 1) {
-    switch (text[at]) {
+  for (let index = 0; index < text.length; index += 1) {
+    switch (text[index]) {
       case '"':
-        at = endOfString(text, at);
+        index = endOfString(text, index);
         break;
       case '{':
       case '[':
         depth += 1;
         // A container has one value more than it has commas, unless it is empty.
-        if (text[at + 1] !== '}' && text[at + 1] !== ']') values += 1;
+        if (text[index + 1] !== '}' && text[index + 1] !== ']') values += 1;
         break;
       case '}':
       case ']':
@@ -101,7 +101,11 @@ const CONTAINER_WEIGHT = 24;
 export function jsonWeight(text: string): number {
   let containers = 0;
   for (const bracket of ['{', '[']) {
-    for (let at = text.indexOf(bracket); at !== -1; at = text.indexOf(bracket, at + 1)) {
+    for (
+      let index = text.indexOf(bracket);
+      index !== -1;
+      index = text.indexOf(bracket, index + 1)
+    ) {
       containers += 1;
     }
   }

@@ -77,12 +77,12 @@ export class BoundedMap<V> {
    * An existing key is always updated, even beyond `maxSize`.
    */
   set(key: string, value: V, size = 0): boolean {
-    const known = this.#entries.get(key);
-    if (known !== undefined) {
-      this.#totalSize += size - known.size;
-      known.value = value;
-      known.size = size;
-      this.#makeNewest(known);
+    const existing = this.#entries.get(key);
+    if (existing !== undefined) {
+      this.#totalSize += size - existing.size;
+      existing.value = value;
+      existing.size = size;
+      this.#makeNewest(existing);
       // The value may have grown.
       this.#makeRoom(0, 0);
       return true;

@@ -18,7 +18,7 @@ import { CodedError } from './errors.js';
 /** The errors that Windows returns for renaming or replacing an open file. */
 const IN_USE_CODES = ['EPERM', 'EACCES', 'EBUSY'];
 const RENAME_ATTEMPTS = 40;
-const RENAME_PAUSE_MS = 50;
+const RENAME_RETRY_MS = 50;
 
 /** Returns the code of a system error, such as `ENOENT`. */
 export function errorCode(error: unknown): string | undefined {
@@ -93,7 +93,7 @@ export async function renameWithRetries(
       const isInUse = process.platform === 'win32' && IN_USE_CODES.includes(errorCode(error) ?? '');
       if (!isInUse || attempt === RENAME_ATTEMPTS) throw error;
     }
-    await new Promise((resume) => setTimeout(resume, RENAME_PAUSE_MS));
+    await new Promise((resume) => setTimeout(resume, RENAME_RETRY_MS));
   }
 }
 
@@ -127,8 +127,8 @@ export async function replaceFile(
   { mode = 0o600, sync = false, check }: ReplaceFileOptions = {},
 ): Promise<void> {
   // `Math.random` is enough: the name is not a secret, and `wx` fails if the file exists.
-  const draft = `${path}.${String(process.pid)}-${Math.random().toString(36).slice(2)}.tmp`;
-  const file = await open(draft, 'wx', mode);
+  const tempPath = `${path}.${String(process.pid)}-${Math.random().toString(36).slice(2)}.tmp`;
+  const file = await open(tempPath, 'wx', mode);
   try {
     try {
       // `open` applies the umask, so set the mode explicitly.
@@ -138,9 +138,9 @@ export async function replaceFile(
     } finally {
       await file.close();
     }
-    await renameWithRetries(draft, path, check);
+    await renameWithRetries(tempPath, path, check);
   } catch (error) {
-    await rm(draft, { force: true }).catch(() => undefined);
+    await rm(tempPath, { force: true }).catch(() => undefined);
     throw error;
   }
 }

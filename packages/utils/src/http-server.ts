@@ -70,9 +70,9 @@ export function queryParameters<Name extends string>(
   const values = new Map<Name, string>();
   const query = /\?([^#]*)/.exec(url)?.[1];
   for (const pair of query?.split('&') ?? []) {
-    const [given = '', ...valueParts] = pair.split('=');
-    const decoded = decode(given);
-    const name = names.find((each) => each === decoded);
+    const [rawName = '', ...valueParts] = pair.split('=');
+    const decoded = decode(rawName);
+    const name = names.find((candidate) => candidate === decoded);
     if (name === undefined) continue;
     if (values.has(name)) {
       throw new RouteError(400, code, `the parameter ${name} must be given only once`);

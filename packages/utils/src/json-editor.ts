@@ -17,10 +17,10 @@ export class JsonEditor {
   readonly #text: string;
   readonly #hasEscapes: boolean;
   /** Index of the next character to read. */
-  #at = 0;
+  #position = 0;
   #output = '';
   /** The text up to here has been copied to the output, or left out. */
-  #copied = 0;
+  #copiedUpTo = 0;
 
   constructor(text: string) {
     this.#text = text;
@@ -39,46 +39,46 @@ export class JsonEditor {
   filter(open: '{' | '[', keep: (name: string, index: number) => boolean): void {
     const close = open === '{' ? '}' : ']';
     this.#expect(open);
-    let start = this.#at;
+    let start = this.#position;
     let hasKept = false;
     for (let index = 0, hasMore = this.peek() !== close; hasMore; index++) {
       const name = open === '{' ? this.#readName() : '';
       this.#peekCode();
-      const valueStart = this.#at;
+      const valueStart = this.#position;
       const isKept = keep(name, index);
-      if (this.#at === valueStart) this.#skip();
+      if (this.#position === valueStart) this.#skipValue();
       hasMore = this.#peekCode() === COMMA;
       // Remove the comma before the value, too. If no earlier value was kept, remove the comma
       // after it instead.
       if (!isKept) {
         const from = hasKept ? start - 1 : start;
-        const to = !hasKept && hasMore ? this.#at + 1 : this.#at;
+        const to = !hasKept && hasMore ? this.#position + 1 : this.#position;
         this.#splice(from, to, '');
       }
       hasKept ||= isKept;
-      if (hasMore) this.#at += 1;
-      start = this.#at;
+      if (hasMore) this.#position += 1;
+      start = this.#position;
     }
     this.#expect(close);
   }
 
   /** Returns the next value's source text. */
   read(): string {
-    const start = this.#at;
-    this.#skip();
-    return this.#text.slice(start, this.#at);
+    const start = this.#position;
+    this.#skipValue();
+    return this.#text.slice(start, this.#position);
   }
 
   /** Replaces the next value with the given JSON. */
   replace(json: string): void {
-    const start = this.#at;
-    this.#skip();
-    this.#splice(start, this.#at, json);
+    const start = this.#position;
+    this.#skipValue();
+    this.#splice(start, this.#position, json);
   }
 
   /** Adds a member to the object that `filter` has just read. The object must not be empty. */
   append(name: string, json: string): void {
-    this.#splice(this.#at - 1, this.#at - 1, `,${JSON.stringify(name)}:${json}`);
+    this.#splice(this.#position - 1, this.#position - 1, `,${JSON.stringify(name)}:${json}`);
   }
 
   /** Runs `edit`, which must consume the next value, and returns that value's edited text. */
@@ -93,18 +93,18 @@ export class JsonEditor {
 
   /** Returns the edited text up to the current position. */
   result(): string {
-    this.#splice(this.#at, this.#at, '');
+    this.#splice(this.#position, this.#position, '');
     return this.#output;
   }
 
   #splice(from: number, to: number, replacement: string): void {
-    this.#output += this.#text.slice(this.#copied, from) + replacement;
-    this.#copied = to;
+    this.#output += this.#text.slice(this.#copiedUpTo, from) + replacement;
+    this.#copiedUpTo = to;
   }
 
   #peekCode(): number {
-    let code = this.#text.charCodeAt(this.#at);
-    while (code <= SPACE) code = this.#text.charCodeAt(++this.#at);
+    let code = this.#text.charCodeAt(this.#position);
+    while (code <= SPACE) code = this.#text.charCodeAt(++this.#position);
     return code;
   }
 
@@ -112,20 +112,20 @@ export class JsonEditor {
     if (this.#peekCode() !== char.charCodeAt(0)) {
       throw new SyntaxError(`expected ${char} in the JSON text`);
     }
-    this.#at += 1;
+    this.#position += 1;
   }
 
   #readName(): string {
     this.#expect('"');
-    const name = this.#text.slice(this.#at, endOfString(this.#text, this.#at - 1));
-    this.#at += name.length + 1;
+    const name = this.#text.slice(this.#position, endOfString(this.#text, this.#position - 1));
+    this.#position += name.length + 1;
     this.#expect(':');
     return this.#hasEscapes && name.includes('\\') ? (JSON.parse(`"${name}"`) as string) : name;
   }
 
   /** Moves past the next value. */
-  #skip(): void {
-    this.#at = endOfValue(this.#text, this.#at);
+  #skipValue(): void {
+    this.#position = endOfValue(this.#text, this.#position);
   }
 }
 
@@ -133,14 +133,14 @@ export class JsonEditor {
 function endOfValue(text: string, start: number): number {
   if (text.charCodeAt(start) === QUOTE) return endOfString(text, start) + 1;
 
-  for (let at = start, depth = 0; at < text.length; at += 1) {
-    const char = text[at];
-    if (char === '"') at = endOfString(text, at);
+  for (let index = start, depth = 0; index < text.length; index += 1) {
+    const char = text[index];
+    if (char === '"') index = endOfString(text, index);
     else if (char === '{' || char === '[') depth += 1;
     // Not an object or array, so `SCALAR` reads it below.
     else if (depth === 0) break;
     else if (char === '}' || char === ']') depth -= 1;
-    if (depth === 0) return at + 1;
+    if (depth === 0) return index + 1;
   }
 
   SCALAR.lastIndex = start;

@@ -1,10 +1,10 @@
 const BACKSLASH = 0x5c;
 
-/** Whether the quote at `at` is escaped: an odd number of backslashes comes before it. */
-export function isEscaped(text: string, at: number): boolean {
-  let first = at;
+/** Whether the quote at `index` is escaped: an odd number of backslashes comes before it. */
+export function isEscaped(text: string, index: number): boolean {
+  let first = index;
   while (first > 0 && text.charCodeAt(first - 1) === BACKSLASH) first -= 1;
-  return (at - first) % 2 === 1;
+  return (index - first) % 2 === 1;
 }
 
 /**
@@ -12,7 +12,7 @@ export function isEscaped(text: string, at: number): boolean {
  * there is none.
  */
 export function endOfString(text: string, from: number): number {
-  let at = text.indexOf('"', from + 1);
-  while (at !== -1 && isEscaped(text, at)) at = text.indexOf('"', at + 1);
-  return at === -1 ? text.length : at;
+  let index = text.indexOf('"', from + 1);
+  while (index !== -1 && isEscaped(text, index)) index = text.indexOf('"', index + 1);
+  return index === -1 ? text.length : index;
 }

@@ -47,11 +47,11 @@ export function serial(): <T>(task: () => T | Promise<T>) => Promise<T> {
 /**
  * Wraps a task so that runs never overlap, and all calls made during one run share the next.
  *
- * @param inOrder a {@link serial} queue, to also keep it from overlapping with other tasks
+ * @param enqueue a {@link serial} queue, to also keep it from overlapping with other tasks
  */
 export function coalesced<T>(
   task: () => Promise<T>,
-  inOrder: ReturnType<typeof serial> = serial(),
+  enqueue: ReturnType<typeof serial> = serial(),
 ): () => Promise<T> {
   let next: Promise<T> | undefined;
   const start = (): Promise<T> => {
@@ -59,7 +59,7 @@ export function coalesced<T>(
     return task();
   };
   return () => {
-    next ??= inOrder(start);
+    next ??= enqueue(start);
     return next;
   };
 }

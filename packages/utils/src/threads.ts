@@ -56,7 +56,7 @@ export function threadUrl(name: string, base: string): URL {
 export class Thread<Tasks extends TaskTable<Tasks>, Notice = never> {
   readonly #url: URL;
   readonly #options: ThreadOptions<Notice>;
-  #running: Running | undefined;
+  #running: ActiveWorker | undefined;
   #isClosed = false;
   #lastId = 0;
 
@@ -106,12 +106,12 @@ export class Thread<Tasks extends TaskTable<Tasks>, Notice = never> {
     return this.stop();
   }
 
-  #start(): Running {
-    leaveRemovedFolder();
+  #start(): ActiveWorker {
+    ensureValidCwd();
     const { onNotice, ...options } = this.#options;
     const resourceLimits = { maxOldGenerationSizeMb: MAX_HEAP_MB, ...options.resourceLimits };
     const worker = new Worker(this.#url, { ...options, resourceLimits });
-    const running: Running = { worker, calls: new Map() };
+    const running: ActiveWorker = { worker, calls: new Map() };
     let cause: unknown = 'it was stopped';
     worker
       .on('message', (message: ThreadMessage) => {
@@ -132,13 +132,16 @@ export class Thread<Tasks extends TaskTable<Tasks>, Notice = never> {
   }
 }
 
-interface Running {
+interface ActiveWorker {
   readonly worker: Worker;
   /** Pending calls by id. */
   readonly calls: Map<number, Resolvers<unknown>>;
 }
 
-function settle({ worker, calls }: Running, message: Extract<ThreadMessage, { id: number }>): void {
+function settle(
+  { worker, calls }: ActiveWorker,
+  message: Extract<ThreadMessage, { id: number }>,
+): void {
   const call = calls.get(message.id);
   calls.delete(message.id);
   if (calls.size === 0) worker.unref();
@@ -151,12 +154,12 @@ function settle({ worker, calls }: Running, message: Extract<ThreadMessage, { id
  *
  * @param createTasks runs on the first call. If it throws, that call rejects and the next one
  * retries
- * @param describeError picks the error properties to send to the caller. Without it, they're the
+ * @param serializeError picks the error properties to send to the caller. Without it, they're the
  * name, message, stack, and any string or number properties such as `code`
  */
 export function serveTasks<Tasks extends TaskTable<Tasks>>(
   createTasks: () => Tasks,
-  describeError: (error: unknown) => object = copyError,
+  serializeError: (error: unknown) => object = copyError,
 ): void {
   let tasks: Tasks | undefined;
 
@@ -165,7 +168,7 @@ export function serveTasks<Tasks extends TaskTable<Tasks>>(
       tasks ??= createTasks();
       send({ id, result: await tasks[task as keyof Tasks](...(values as never[])) });
     } catch (error) {
-      send({ id, error: describeError(error) });
+      send({ id, error: serializeError(error) });
     }
   }
 
@@ -187,14 +190,14 @@ function send(message: ThreadMessage): void {
 function copyError(error: unknown): object {
   if (!(error instanceof Error)) return { message: String(error) };
   const { name, message, stack } = error;
-  const plain = Object.entries(error).filter(([, value]) =>
+  const scalarProperties = Object.entries(error).filter(([, value]) =>
     ['string', 'number'].includes(typeof value),
   );
-  return { ...Object.fromEntries(plain), name, message, stack };
+  return { ...Object.fromEntries(scalarProperties), name, message, stack };
 }
 
 /** Node can't start a thread if the working directory has been deleted. */
-function leaveRemovedFolder(): void {
+function ensureValidCwd(): void {
   try {
     // `process.cwd` is cached, so it wouldn't notice.
     realpathSync.native('.');

@@ -3,7 +3,7 @@ type Defined<T> = { [K in keyof T as undefined extends T[K] ? never : K]: T[K] }
   [K in keyof T as undefined extends T[K] ? K : never]?: Exclude<T[K], undefined>;
 };
 
-const PLAIN = { enumerable: true, writable: true, configurable: true };
+const DATA_DESCRIPTOR = { enumerable: true, writable: true, configurable: true };
 
 /** Returns a copy of an object literal without the properties that are `undefined`. */
 export function defined<const T extends object>(properties: T): Defined<T> {
@@ -14,7 +14,7 @@ export function defined<const T extends object>(properties: T): Defined<T> {
     if (value === undefined) continue;
     // Assignment would set the prototype for `__proto__`, and throw for other inherited names if
     // `Object.prototype` is frozen.
-    if (name in Object.prototype) Object.defineProperty(copy, name, { ...PLAIN, value });
+    if (name in Object.prototype) Object.defineProperty(copy, name, { ...DATA_DESCRIPTOR, value });
     else copy[name] = value;
   }
   return copy as Defined<T>;

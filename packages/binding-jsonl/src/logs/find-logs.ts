@@ -116,7 +116,7 @@ export async function* walkLogs(root: string, options: WalkOptions = {}): AsyncG
     const stats = await stat(realPath).catch(() => undefined);
     const target = { path: realPath, realPath };
     // Anything else may be a pipe or a device, which never ends.
-    if (stats?.isFile() === true && findLogName(basename(link)) !== undefined) {
+    if (stats?.isFile() === true && logNameOf(basename(link)) !== undefined) {
       if (isNew(target)) yield { ...target, files: [realPath] };
     } else if (stats?.isDirectory() === true && !realRoot.startsWith(join(realPath, sep))) {
       yield* walkSubfolder(target);
@@ -138,9 +138,9 @@ async function listFolder(folder: ResolvedPath, onLeftOut: WalkOptions['onLeftOu
     realPath: join(folder.realPath, name),
   });
 
-  const others = entries.filter((entry) => !entry.isDirectory());
-  const byLog = groupBy(others, (entry) =>
-    isRegularFile(folder.path, entry) ? findLogName(entry.name) : undefined,
+  const fileEntries = entries.filter((entry) => !entry.isDirectory());
+  const byLog = groupBy(fileEntries, (entry) =>
+    isRegularFile(folder.path, entry) ? logNameOf(entry.name) : undefined,
   );
   const logs: Log[] = [];
   const links: string[] = [];
@@ -167,7 +167,7 @@ function isRegularFile(folder: string, entry: Dirent): boolean {
 }
 
 /** Returns the name of the log that a file belongs to. */
-function findLogName(file: string): string | undefined {
+function logNameOf(file: string): string | undefined {
   if (file.endsWith(LOG_EXTENSION)) return file;
   const name = /^.*?\.jsonl(?=[.-])/s.exec(file)?.[0];
   return name !== undefined && isRotatedName(file, name) ? name : undefined;

@@ -83,7 +83,7 @@ export async function* followLogs(
 }
 
 /** A log in the followed folder. */
-interface KnownLog {
+interface TrackedLog {
   /** Real paths of its files. */
   readonly files: readonly string[];
   /** When a scan last found it. */
@@ -97,9 +97,9 @@ class LogsFollower {
   readonly #cursor: LogCursor;
   readonly #options: FollowLogsOptions;
   /** Keyed by real path. */
-  readonly #logs = new Map<string, KnownLog>();
+  readonly #logs = new Map<string, TrackedLog>();
   /** Paths that the last scan skipped. */
-  #leftOut = new Set<string>();
+  #skippedPaths = new Set<string>();
   /** Where to begin in a log that has no position. */
   #start: 'start' | 'oldest' | 'end';
   /** Position keys are relative to this path. A symlinked root may be retargeted later. */
@@ -163,7 +163,7 @@ class LogsFollower {
     for (const { path, stats } of changed) {
       if (this.#options.signal?.aborted === true) return;
       const listSiblings: ListSiblings = async (file) =>
-        isContinued(stats, await statFile(path)) ? await index.findSiblings(file) : undefined;
+        hasOnlyGrown(stats, await statFile(path)) ? await index.findSiblings(file) : undefined;
       try {
         yield* this.#readLog(path, { once: true, listSiblings });
       } catch (error) {
@@ -177,18 +177,18 @@ class LogsFollower {
 
   /** Also forgets the logs that are gone. */
   async #findChangedLogs(): Promise<{ path: string; stats: BigIntStats | undefined }[]> {
-    const began = performance.now();
-    await this.#scan(began);
+    const startedAt = performance.now();
+    await this.#scan(startedAt);
     const changed = [];
     for (const [path, log] of this.#logs) {
       if (this.#options.signal?.aborted === true) return [];
-      const all = await Promise.all(log.files.map(statFile));
-      const fingerprint = all.map(toFingerprint).join('');
-      if (log.foundAt < began && (fingerprint === '' || began - log.foundAt > LINGER_MS)) {
+      const fileStats = await Promise.all(log.files.map(statFile));
+      const fingerprint = fileStats.map(toFingerprint).join('');
+      if (log.foundAt < startedAt && (fingerprint === '' || startedAt - log.foundAt > LINGER_MS)) {
         this.#logs.delete(path);
       } else if (fingerprint !== log.fingerprint) {
         this.#logs.set(path, { ...log, fingerprint });
-        changed.push({ path, stats: all[log.files.indexOf(path)] });
+        changed.push({ path, stats: fileStats[log.files.indexOf(path)] });
       }
     }
 
@@ -196,15 +196,15 @@ class LogsFollower {
     for (const name of positions.keys()) {
       if (!this.#logs.has(resolve(this.#base, name))) positions.delete(name);
     }
-    this.#scanMs = performance.now() - began;
+    this.#scanMs = performance.now() - startedAt;
     return changed;
   }
 
   async #scan(foundAt: number): Promise<void> {
-    const reported = this.#leftOut;
-    this.#leftOut = new Set();
+    const reported = this.#skippedPaths;
+    this.#skippedPaths = new Set();
     const report = (path: string, note: LogNote): void => {
-      this.#leftOut.add(path);
+      this.#skippedPaths.add(path);
       if (!reported.has(path)) this.#options.onNote?.(path, note);
     };
     const logs = walkLogs(this.#root, {
@@ -252,17 +252,17 @@ async function takeLast(
   count: number,
   { byTime }: { readonly byTime: boolean },
 ): Promise<WireEvent[]> {
-  let kept: WireEvent[] = [];
-  const last = (): WireEvent[] => {
-    if (byTime) kept.sort((a, b) => Date.parse(a.event.time) - Date.parse(b.event.time));
-    return kept.slice(Math.max(0, kept.length - count));
+  let buffer: WireEvent[] = [];
+  const trimBuffer = (): WireEvent[] => {
+    if (byTime) buffer.sort((a, b) => Date.parse(a.event.time) - Date.parse(b.event.time));
+    return buffer.slice(Math.max(0, buffer.length - count));
   };
   for await (const wire of events) {
-    kept.push(wire);
+    buffer.push(wire);
     // Trimming involves a sort, so do it in batches.
-    if (kept.length >= 2 * count + MIN_TRIM_BATCH) kept = last();
+    if (buffer.length >= 2 * count + MIN_TRIM_BATCH) buffer = trimBuffer();
   }
-  return last();
+  return trimBuffer();
 }
 
 /** Resolves the symlinks in a path, except for its last segment. */
@@ -281,6 +281,6 @@ function toFingerprint(stats: BigIntStats | undefined): string {
 }
 
 /** Whether a file is unchanged or has only grown. */
-function isContinued(before: BigIntStats | undefined, now: BigIntStats | undefined): boolean {
+function hasOnlyGrown(before: BigIntStats | undefined, now: BigIntStats | undefined): boolean {
   return before?.ino === now?.ino && (before?.size ?? 0n) <= (now?.size ?? 0n);
 }

@@ -27,7 +27,7 @@ const LOGS_PER_MS = 10;
 export class LogCursor {
   readonly positions: Map<string, JsonlPosition>;
   readonly #store: LogPositionStore | undefined;
-  readonly #inOrder = serial();
+  readonly #enqueue = serial();
   #timer: NodeJS.Timeout | undefined;
   #failure: Error | undefined;
   /**
@@ -73,7 +73,7 @@ export class LogCursor {
 
     const store = this.#store;
     if (store === undefined || this.positions.size === 0) return;
-    await this.#inOrder(() => store.save(Object.fromEntries(this.positions)));
+    await this.#enqueue(() => store.save(Object.fromEntries(this.positions)));
   }
 
   #saveLater(): NodeJS.Timeout {

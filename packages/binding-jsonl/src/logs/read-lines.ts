@@ -46,10 +46,10 @@ export async function* readLines(
 ): AsyncGenerator<Line, void> {
   for (const file of files) {
     const reader = new JsonlReader({ maxLineBytes });
-    let reported = 0;
+    let reportedCount = 0;
     const toLine = (item: JsonlItem): Line => {
       if (item.type !== 'skipped-version') return { file, ...item };
-      reported += 1;
+      reportedCount += 1;
       const version = JSON.stringify(item.version);
       const message = `unknown protocol version ${version}. Further lines with it are not reported`;
       return { file, ...item, type: 'bad', code: 'unsupported-version', path: '$.aep', message };
@@ -66,7 +66,7 @@ export async function* readLines(
 
     // No more input is coming, so treat any text after the last line feed as a line.
     if (reader.tail() !== undefined) yield* reader.push(Buffer.from('\n')).map(toLine);
-    const count = reader.skipped - reported;
+    const count = reader.skipped - reportedCount;
     if (count > 0) yield { file, type: 'skipped', line: reader.line, count };
   }
 }
@@ -93,7 +93,7 @@ export async function* mergeByTime(
     for (const log of logs) await advance(log);
     while (nextLines.size > 0) {
       const [log, line] = [...nextLines].reduce((first, other) =>
-        rank(other[1]) < rank(first[1]) ? other : first,
+        sortKey(other[1]) < sortKey(first[1]) ? other : first,
       );
       yield line;
       await advance(log);
@@ -107,7 +107,7 @@ export async function* mergeByTime(
  * Returns the sort key of a line. Within a millisecond, Events with a position come first: the
  * others refer to them.
  */
-function rank(line: Line): number {
+function sortKey(line: Line): number {
   if (line.type !== 'event') return -Infinity;
   const { time, seq } = line.event;
   return timeMs(time) + (seq === undefined ? 0.5 : 0);

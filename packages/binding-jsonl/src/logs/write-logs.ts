@@ -42,24 +42,24 @@ export async function writeLogs(
 ): Promise<number> {
   const target = await realpath(folder).catch(() => resolve(folder));
   const id = randomBytes(4).toString('hex');
-  const draft = `${target}.partial-${id}`;
-  await checkTarget(target, replace);
+  const tempFolder = `${target}.partial-${id}`;
+  await assertReplaceable(target, replace);
   for await (const leftover of findLeftovers(target)) onLeftover?.(leftover);
 
-  makeFolder(draft);
-  const log = new JsonlLog({ root: draft, maxLineBytes: Infinity });
+  makeFolder(tempFolder);
+  const log = new JsonlLog({ root: tempFolder, maxLineBytes: Infinity });
   try {
     for await (const batch of batches) await log.append(batch);
     await log.close();
-    const files = await syncTree(draft);
+    const files = await syncTree(tempFolder);
     // Files may have appeared in the meantime.
-    await checkTarget(target, replace);
-    await swapIn(target, draft, `${target}.old-${id}`);
+    await assertReplaceable(target, replace);
+    await swapIn(target, tempFolder, `${target}.old-${id}`);
     await syncFolder(dirname(target));
     return files;
   } finally {
     await log.close().catch(() => undefined);
-    await rm(draft, { recursive: true, force: true });
+    await rm(tempFolder, { recursive: true, force: true });
   }
 }
 
@@ -76,21 +76,21 @@ async function* findLeftovers(target: string): AsyncGenerator<Leftover> {
  * Throws unless the target is missing, empty or, with `replace`, contains only AGENT/SESSION.jsonl
  * files. A typo must never wipe an unrelated folder.
  */
-async function checkTarget(path: string, replace: boolean): Promise<void> {
-  const unusable = (reason: string): JsonlLogsError =>
+async function assertReplaceable(path: string, replace: boolean): Promise<void> {
+  const notReplaceable = (reason: string): JsonlLogsError =>
     new JsonlLogsError('not-replaceable', `cannot replace ${path}: ${reason}`, { path });
   const stats = await lstat(path).catch(() => undefined);
   if (stats === undefined) return;
-  if (!stats.isDirectory()) throw unusable('it is not a folder');
+  if (!stats.isDirectory()) throw notReplaceable('it is not a folder');
   const workingFolder = await realpath('.');
-  if (join(workingFolder, sep).startsWith(join(path, sep))) throw unusable('you are in it');
+  if (join(workingFolder, sep).startsWith(join(path, sep))) throw notReplaceable('you are in it');
 
   for await (const agent of await opendir(path)) {
     if (!replace) throw new JsonlLogsError('not-empty', `${path} is not empty`, { path });
-    if (!agent.isDirectory()) throw unusable(`${agent.name} does not belong to an export`);
+    if (!agent.isDirectory()) throw notReplaceable(`${agent.name} does not belong to an export`);
     for await (const log of await opendir(join(path, agent.name))) {
       if (!log.isFile() || !log.name.endsWith(LOG_EXTENSION)) {
-        throw unusable(`${join(agent.name, log.name)} does not belong to an export`);
+        throw notReplaceable(`${join(agent.name, log.name)} does not belong to an export`);
       }
     }
   }
@@ -118,10 +118,10 @@ async function syncTree(root: string): Promise<number> {
 }
 
 /** A rename cannot replace a folder with files, so the target is moved to `old` first. */
-async function swapIn(target: string, draft: string, old: string): Promise<void> {
-  if (!existsSync(target)) return rename(draft, target);
+async function swapIn(target: string, tempFolder: string, old: string): Promise<void> {
+  if (!existsSync(target)) return rename(tempFolder, target);
   await rename(target, old);
-  await rename(draft, target).catch(async (error: unknown) => {
+  await rename(tempFolder, target).catch(async (error: unknown) => {
     await rename(old, target);
     throw error;
   });

@@ -10,14 +10,14 @@ const { raw } = String;
  * The names whose values must always be redacted (AEP-0003 §9.4a), including quoted names followed
  * by a string. This doesn't cover the operand in `token === x` or `token := x`.
  */
-const FLOOR = raw`(?:passw(?:or)?d|secret|api[_-]?key|token)(?=\s*[=:](?![=>~]+\s)|["']\s*[=:] ?["'])`;
+const REQUIRED_NAMES = raw`(?:passw(?:or)?d|secret|api[_-]?key|token)(?=\s*[=:](?![=>~]+\s)|["']\s*[=:] ?["'])`;
 /** Programs that often follow a variable in a command: `TOKEN=x npm test`. */
 const PROGRAM =
   /^\S+ (?:npm|npx|pnpm|yarn|node|bun|deno|python3?|uv|pytest|go|cargo|make|docker|git|gh|gpg|ssh|curl|psql|mysql|aws|terraform|kubectl|bash|sh|sudo|aep)(?: |$)/;
 const WORDS = /[^\s"'`$=;&|<>#][^\s"'`=;&|<>]*(?: [^\s"'`$=;&|<>#./~\\-][^\s"`=;&|<>]*){1,30}$/my;
 
 /** Returns the full name, since the match only covers its last word. */
-function findName({ match, before }: Context): string {
+function fullName({ match, before }: Context): string {
   const start = /[\w.-]{0,64}$/.exec(before.slice(-64))?.[0] ?? '';
   return start + (/^\w+/.exec(match)?.[0] ?? '');
 }
@@ -43,12 +43,12 @@ function isTestResult(value: string, { lead }: Context): boolean {
  * Reads the value that the specification requires us to redact, leaving any parts after a space to
  * other rules.
  */
-function readRequiredValue(text: string, at: number): Block {
-  const secrets = readValue(text, at).filter(
-    ({ start }, index) => index === 0 || !/\s/.test(text.slice(at, start)),
+function readRequiredValue(text: string, offset: number): Block {
+  const secrets = readValue(text, offset).filter(
+    ({ start }, index) => index === 0 || !/\s/.test(text.slice(offset, start)),
   );
   // After `if password:`, the value can be the name of the next assignment.
-  return { secrets, end: (secrets.at(-1)?.end ?? at) - 'password'.length };
+  return { secrets, end: (secrets.at(-1)?.end ?? offset) - 'password'.length };
 }
 
 /** Secrets assigned to a credential name. {@link Rule} explains the notation. */
@@ -58,7 +58,7 @@ export const ASSIGNMENTS: readonly Rule[] = [
     // The specification makes no exceptions, even for code or a type such as `string`.
     isRequired: true,
     needs: NAMED,
-    before: new RegExp(`${FLOOR}${MARKS}${ASSIGNS}`, 'yi'),
+    before: new RegExp(`${REQUIRED_NAMES}${MARKS}${ASSIGNS}`, 'yi'),
     read: readRequiredValue,
     secret: [
       'password=⟦hunter2⟧',
@@ -160,7 +160,7 @@ export const ASSIGNMENTS: readonly Rule[] = [
     finds: 'values of names such as pass, pin and key that look like a secret',
     before: new RegExp(`${VAGUE}${MARKS}${ASSIGNS}`, 'gi'),
     accepts: (value, context) =>
-      isVagueSecret(findName(context), value, { assigned: /[='"]/.test(context.match) }) &&
+      isVagueSecret(fullName(context), value, { assigned: /[='"]/.test(context.match) }) &&
       !isCode(value, context) &&
       !isTestResult(value, context),
     secret: [
@@ -194,7 +194,7 @@ export const ASSIGNMENTS: readonly Rule[] = [
     finds: 'arguments of flags such as --pass and --key that look like a secret',
     before: new RegExp(raw`${VAGUE}(?<=[\s"']--[\w-]{1,64})${ARGUMENT}`, 'g'),
     accepts: (value, context) =>
-      isArgument(value, context) && isVagueSecret(findName(context), value, { assigned: true }),
+      isArgument(value, context) && isVagueSecret(fullName(context), value, { assigned: true }),
     secret: ['kim 412 0.0 sync --db-pass ⟦swordfish⟧ -v', 'x --auth-key ⟦{a24}⟧'],
     harmless: ['x --pass 2', 'x --bypass cache', 'x --key server.pem', 'the --pass flag'],
   },

@@ -18,8 +18,8 @@ export const BLOCKS: readonly Rule[] = [
   {
     finds: 'YAML values under a credential name',
     ...afterName('', raw`s?["']?:[ \t]*(?=\r?\n)`),
-    read: (text: string, at: number, match: string) =>
-      readYamlBlock(text, at, nestedCheck(nameOf(match))),
+    read: (text: string, offset: number, match: string) =>
+      readYamlBlock(text, offset, nestedCheck(nameOf(match))),
     secret: [
       'passwords:\n  admin: ⟦swordfish⟧\n  # the others\n  guests:\n    - "⟦a b⟧"\nport: x',
       'api_keys:\n- ⟦{a12}⟧\n- ⟦{x12}⟧',
@@ -36,8 +36,8 @@ export const BLOCKS: readonly Rule[] = [
   {
     finds: 'strings in a list or an object under a credential name',
     ...afterName('', raw`s?["']?\]?[ \t]*(?::|=>?)\s{0,64}(?=[[{])`),
-    read: (text: string, at: number, match: string) =>
-      readLiteral(text, at, nestedCheck(nameOf(match))),
+    read: (text: string, offset: number, match: string) =>
+      readLiteral(text, offset, nestedCheck(nameOf(match))),
     secret: [
       "passwords = {'admin': '⟦swordfish⟧', 'guests': ['⟦a⟧', '⟦b⟧']}; x = 'y'",
       "apiKeys: { type: 'live', maps: '⟦abc⟧' }",
@@ -51,7 +51,7 @@ export const BLOCKS: readonly Rule[] = [
   {
     finds: 'plain entries of Kubernetes secrets',
     before: /stringData:[ \t]*(?=\r?\n)/g,
-    read: (text: string, at: number) => readYamlBlock(text, at, () => true),
+    read: (text: string, offset: number) => readYamlBlock(text, offset, () => true),
     secret: ['stringData:\n  url: ⟦a b⟧\n  app.conf: |\n    ⟦one\n    two⟧\ntype: Opaque'],
     harmless: ['stringData:\ntype: Opaque'],
   },

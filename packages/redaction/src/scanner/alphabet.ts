@@ -42,12 +42,12 @@ export class Alphabet {
   }
 
   #tryAllUnits(atom: RegExp): string[] | undefined {
-    const found = new Set<string>();
+    const symbols = new Set<string>();
     for (const { index } of this.#allUnits.matchAll(atom)) {
-      found.add(String.fromCharCode(this.symbols[index] ?? 0));
-      if (found.size > MAX_CHOICES) return undefined;
+      symbols.add(String.fromCharCode(this.symbols[index] ?? 0));
+      if (symbols.size > MAX_CHOICES) return undefined;
     }
-    return [...found];
+    return [...symbols];
   }
 }
 

@@ -1,5 +1,5 @@
 import { Alphabet, SYMBOL_COUNT } from './alphabet.js';
-import { findPrefixes } from './prefixes.js';
+import { derivePrefixes } from './prefixes.js';
 
 /** For each pattern, the offsets at which it can match, in order. Undefined means anywhere. */
 export type Candidates = readonly (readonly number[] | undefined)[];
@@ -13,7 +13,7 @@ interface State {
   readonly ends: { readonly pattern: number; readonly length: number }[];
 }
 
-const NOWHERE: readonly number[] = [];
+const NO_CANDIDATES: readonly number[] = [];
 let sharedAlphabet: Alphabet | undefined;
 
 /** Finds the prefixes of many patterns in one pass over a text (Aho-Corasick). */
@@ -27,12 +27,12 @@ export class Automaton {
   constructor(patterns: readonly RegExp[]) {
     sharedAlphabet ??= new Alphabet();
     const alphabet = sharedAlphabet;
-    const prefixes = patterns.map((pattern) => findPrefixes(pattern, alphabet));
+    const prefixes = patterns.map((pattern) => derivePrefixes(pattern, alphabet));
     const states = buildTrie(prefixes);
     this.#symbols = alphabet.symbols;
     this.#table = buildTable(states);
     this.#ends = states.map(({ ends }) => ends);
-    this.#initial = prefixes.map((list) => list && NOWHERE);
+    this.#initial = prefixes.map((list) => list && NO_CANDIDATES);
   }
 
   findCandidates(text: string): Candidates {
@@ -40,7 +40,7 @@ export class Automaton {
     const cursor = { at: 0, row: 0 };
     while (this.#moveToNextEnd(text, cursor)) {
       for (const { pattern, length } of this.#ends[cursor.row / SYMBOL_COUNT] ?? []) {
-        if (candidates[pattern] === NOWHERE) candidates[pattern] = [cursor.at - length];
+        if (candidates[pattern] === NO_CANDIDATES) candidates[pattern] = [cursor.at - length];
         else insertInOrder(candidates[pattern] as number[], cursor.at - length);
       }
     }
@@ -107,7 +107,8 @@ function buildTable(states: readonly State[]): Int32Array {
 
 /** A long prefix can end after a short one that starts later. */
 function insertInOrder(list: number[], value: number): void {
-  let at = list.length;
-  for (; at > 0 && (list[at - 1] ?? 0) > value; at -= 1) list[at] = list[at - 1] ?? 0;
-  list[at] = value;
+  let index = list.length;
+  for (; index > 0 && (list[index - 1] ?? 0) > value; index -= 1)
+    list[index] = list[index - 1] ?? 0;
+  list[index] = value;
 }

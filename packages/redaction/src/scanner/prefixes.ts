@@ -6,64 +6,69 @@ import { type Node, parse, type Repeat } from './parse.js';
 /** A plain search finds a single character faster. */
 const MIN_LENGTH = 2;
 const MAX_LENGTH = 8;
-/** Once a pattern has fanned out into this many prefixes, they end at `CROWDED_LENGTH`. */
-const CROWDED = 64;
-const CROWDED_LENGTH = 3;
+/** Once a pattern has fanned out into this many prefixes, they end at `HIGH_FANOUT_LENGTH`. */
+const MAX_FANOUT = 64;
+const HIGH_FANOUT_LENGTH = 3;
 
 /**
  * Returns sequences of symbols, such that every match begins with exactly one of them. Returns
  * undefined if the pattern needs a plain search.
  */
-export function findPrefixes(pattern: RegExp, alphabet: Alphabet): string[] | undefined {
+export function derivePrefixes(pattern: RegExp, alphabet: Alphabet): string[] | undefined {
   const root = parse(pattern);
   if (root === undefined) return undefined;
-  const ended: string[] = [];
+  const completePrefixes: string[] = [];
 
-  /** Extends prefixes by a node, and returns those that can still grow. The rest go to `ended`. */
-  function extend(open: readonly string[], node: Node): readonly string[] {
-    if (open.length === 0) return open;
+  /** Extends prefixes by a node, and returns those that can still grow. */
+  function extend(openPrefixes: readonly string[], node: Node): readonly string[] {
+    if (openPrefixes.length === 0) return openPrefixes;
     switch (node.kind) {
       case 'assertion':
-        return open;
+        return openPrefixes;
       case 'atom':
-        return append(open, alphabet.choices(node.source, pattern.ignoreCase));
+        return append(openPrefixes, alphabet.choices(node.source, pattern.ignoreCase));
       case 'group':
-        return [...new Set(node.branches.flatMap((branch) => branch.reduce(extend, open)))];
+        return [...new Set(node.branches.flatMap((branch) => branch.reduce(extend, openPrefixes)))];
       case 'repeat':
-        return [...new Set(repeat(open, node, 0))];
+        return [...new Set(repeat(openPrefixes, node, 0))];
     }
   }
 
-  function append(open: readonly string[], choices: readonly string[] | undefined): string[] {
-    if (choices === undefined) return end(open);
-    const grown = open.flatMap((prefix) => choices.map((symbol) => prefix + symbol));
-    const limit = grown.length > CROWDED ? CROWDED_LENGTH : MAX_LENGTH;
-    end(grown.filter(({ length }) => length >= limit));
-    return grown.filter(({ length }) => length < limit);
+  function append(
+    openPrefixes: readonly string[],
+    choices: readonly string[] | undefined,
+  ): string[] {
+    if (choices === undefined) return complete(openPrefixes);
+    const extended = openPrefixes.flatMap((prefix) => choices.map((symbol) => prefix + symbol));
+    const limit = extended.length > MAX_FANOUT ? HIGH_FANOUT_LENGTH : MAX_LENGTH;
+    complete(extended.filter(({ length }) => length >= limit));
+    return extended.filter(({ length }) => length < limit);
   }
 
-  function repeat(open: readonly string[], loop: Repeat, count: number): readonly string[] {
-    if (count === loop.max || open.length === 0) return open;
-    if (count > MAX_LENGTH) return end(open);
-    const longer = repeat(extend(open, loop.node), loop, count + 1);
-    return count < loop.min ? longer : [...open, ...longer];
+  function repeat(openPrefixes: readonly string[], loop: Repeat, count: number): readonly string[] {
+    if (count === loop.max || openPrefixes.length === 0) return openPrefixes;
+    if (count > MAX_LENGTH) return complete(openPrefixes);
+    const longer = repeat(extend(openPrefixes, loop.node), loop, count + 1);
+    return count < loop.min ? longer : [...openPrefixes, ...longer];
   }
 
-  function end(prefixes: readonly string[]): [] {
-    for (const prefix of prefixes) ended.push(prefix);
+  function complete(prefixes: readonly string[]): [] {
+    for (const prefix of prefixes) completePrefixes.push(prefix);
     return [];
   }
 
-  end(extend([''], root));
-  return ended.some(({ length }) => length < MIN_LENGTH) ? undefined : keepShortest(ended);
+  complete(extend([''], root));
+  return completePrefixes.some(({ length }) => length < MIN_LENGTH)
+    ? undefined
+    : keepShortest(completePrefixes);
 }
 
 /** Drops each prefix that begins with another one. */
 function keepShortest(prefixes: readonly string[]): string[] {
-  const kept: string[] = [];
+  const shortest: string[] = [];
   for (const prefix of prefixes.toSorted()) {
-    const last = kept.at(-1);
-    if (last === undefined || !prefix.startsWith(last)) kept.push(prefix);
+    const last = shortest.at(-1);
+    if (last === undefined || !prefix.startsWith(last)) shortest.push(prefix);
   }
-  return kept;
+  return shortest;
 }

@@ -48,19 +48,19 @@ function ceilingIn({ ceiling, ceilings }: Ceilings, category: string): Capture {
 }
 
 /** Returns the lower of two capture levels. */
-export function lowerLevel(one: Capture, other: Capture): Capture {
-  return captureRank(one) < captureRank(other) ? one : other;
+export function lowerLevel(a: Capture, b: Capture): Capture {
+  return captureRank(a) < captureRank(b) ? a : b;
 }
 
 /** Returns the lower of two ceilings for each category. */
-export function lowerCeilings(one: Ceilings, other: Ceilings): Ceilings {
-  const categories = Object.keys({ ...one.ceilings, ...other.ceilings });
+export function lowerCeilings(a: Ceilings, b: Ceilings): Ceilings {
+  const categories = Object.keys({ ...a.ceilings, ...b.ceilings });
   return {
-    ceiling: lowerLevel(one.ceiling, other.ceiling),
+    ceiling: lowerLevel(a.ceiling, b.ceiling),
     ceilings: Object.fromEntries(
       categories.map((category) => [
         category,
-        lowerLevel(ceilingIn(one, category), ceilingIn(other, category)),
+        lowerLevel(ceilingIn(a, category), ceilingIn(b, category)),
       ]),
     ),
   };

@@ -199,7 +199,7 @@ export class SessionState {
     const { type, id, cause = '' } = event;
     if (type === 'tool.requested') this.calls.set(id, toOpenCall(event));
     else if (TOOL_ENDS.has(type)) this.#endCall(cause, callIdOf(event));
-    else if (type.startsWith('x.') && type.endsWith(`.${UNFINISHED}`)) this.#markCall(cause);
+    else if (type.startsWith('x.') && type.endsWith(`.${UNFINISHED}`)) this.#markUnfinished(cause);
   }
 
   #applyToRequests(event: EventInfo & { readonly id: string }): void {
@@ -248,11 +248,11 @@ export class SessionState {
    * Finds the call by `cause`, but a caller can set that freely, so the call id takes precedence.
    */
   #endCall(cause: string, callId: string | undefined): void {
-    const started = this.calls.get(cause);
+    const causeCall = this.calls.get(cause);
     const isCause =
-      callId === undefined || (started !== undefined && (started.callId ?? callId) === callId);
+      callId === undefined || (causeCall !== undefined && (causeCall.callId ?? callId) === callId);
     const call = isCause
-      ? started
+      ? causeCall
       : [...this.calls.values()].find((open) => open.callId === callId);
     if (call !== undefined) this.calls.delete(call.id);
   }
@@ -261,7 +261,7 @@ export class SessionState {
    * Marks a call as unfinished, and drops it if too many are open. Owners always mark the
    * `overdueCall`, which keeps `calls` bounded.
    */
-  #markCall(id: string): void {
+  #markUnfinished(id: string): void {
     const call = this.calls.get(id);
     if (call !== undefined) call.unfinished = true;
     if (this.calls.size > this.#maxUnits) this.calls.delete(id);
@@ -320,18 +320,18 @@ export function unfinishedCall({
 /** Returns an `attention.requested` without content, so that a store can write it to disk. */
 export function toRequestMemory({ id = '', subject, run, data }: EventInfo): RequestMemory {
   // The agent name only goes into the prompt, which isn't stored.
-  const shown =
+  const metadata =
     data === undefined
       ? undefined
       : gateData('attention.requested', data, 'metadata', { agent: '' });
-  const form = own(shown, 'fields');
+  const form = own(metadata, 'fields');
   const fields = Array.isArray(form) ? (form as unknown as readonly FieldSpec[]) : undefined;
   return defined({
     id,
-    kind: ownString(shown, 'kind') ?? 'other',
+    kind: ownString(metadata, 'kind') ?? 'other',
     subject,
     run,
-    options: optionsOf(shown),
+    options: optionsOf(metadata),
     fields,
   });
 }

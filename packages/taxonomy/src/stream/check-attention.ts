@@ -6,10 +6,10 @@ import { isObject, memberPath, own, ownString } from '@aepkit/utils';
 import { type FormField, isChoice, isStructuralAnswer, parseForm } from '../form.js';
 import type { StreamIssue } from './stream-issue.js';
 import {
-  type Check,
   quote,
   type Report,
   type RequestState,
+  type RuleContext,
   shorten,
   type StreamState,
   toMapKey,
@@ -37,27 +37,30 @@ export function checkAttentionLinks(event: AepEvent, report: Report): void {
 }
 
 /** Checks the lifecycle of a session's attention requests (AEP-0002 §7). */
-export function checkAttention(check: Check): void {
-  const { state, event, session, report } = check;
-  if (event.type === 'attention.requested') recordRequest(check);
+export function checkAttention(context: RuleContext): void {
+  const { state, event, session, report } = context;
+  if (event.type === 'attention.requested') recordRequest(context);
   if (!FOLLOW_UP_TYPES.has(event.type) || event.subject === undefined) return;
 
-  const named = state.events.touch(toMapKey(event.source, event.subject));
-  if (named?.nameKey === session.nameKey && named.type !== 'attention.requested') {
+  const subjectEvent = state.events.touch(toMapKey(event.source, event.subject));
+  if (subjectEvent?.nameKey === session.nameKey && subjectEvent.type !== 'attention.requested') {
     report(
       'wrong-subject',
-      `subject ${quote(event.subject)} is an Event of type ${named.type}`,
+      `subject ${quote(event.subject)} is an Event of type ${subjectEvent.type}`,
       '$.subject',
     );
     return;
   }
 
-  const request = findOrCreateRequest(check, event.subject);
-  if (event.type === 'attention.answered') checkAnswers(check, request);
-  else closeRequest(check, request);
+  const request = findOrCreateRequest(context, event.subject);
+  if (event.type === 'attention.answered') checkAnswers(context, request);
+  else closeRequest(context, request);
 }
 
-function closeRequest({ event, session, position, report }: Check, request: RequestState): void {
+function closeRequest(
+  { event, session, position, report }: RuleContext,
+  request: RequestState,
+): void {
   const { terminal } = request;
   if (terminal === undefined) {
     request.terminal = { type: event.type, at: position };
@@ -72,14 +75,14 @@ function closeRequest({ event, session, position, report }: Check, request: Requ
   report('second-attention-terminal', message, '$.type', isInDiagram ? 'warning' : 'error');
 }
 
-function recordRequest(check: Check): void {
-  const { event, session, position } = check;
+function recordRequest(context: RuleContext): void {
+  const { event, session, position } = context;
   const fields = own(event.data, 'fields');
   const form = Array.isArray(fields) ? parseForm(fields) : undefined;
   let size = 1;
   for (const field of form?.values() ?? []) size += 1 + field.choices.size;
 
-  const request = findOrCreateRequest(check, event.id, size);
+  const request = findOrCreateRequest(context, event.id, size);
   request.raised = position;
   // A request without a `kind` could be a form. `validatePayload` reports the missing member.
   request.isOtherKind = (ownString(event.data, 'kind') ?? 'form') !== 'form';
@@ -91,11 +94,15 @@ function recordRequest(check: Check): void {
 }
 
 /** @param size the request's weight toward `maxRequests` */
-function findOrCreateRequest({ state, session }: Check, id: string, size?: number): RequestState {
+function findOrCreateRequest(
+  { state, session }: RuleContext,
+  id: string,
+  size?: number,
+): RequestState {
   const key = toMapKey(session.key, id);
-  const known = state.requests.touch(key);
-  if (known !== undefined && size === undefined) return known;
-  const request = known ?? { id: shorten(id), sessionKey: session.key };
+  const existing = state.requests.touch(key);
+  if (existing !== undefined && size === undefined) return existing;
+  const request = existing ?? { id: shorten(id), sessionKey: session.key };
   // Cap the size, or the map would reject a huge form outright. This way it's kept until the next
   // request evicts it.
   state.requests.set(key, request, Math.min(size ?? 1, state.options.maxRequests));
@@ -106,7 +113,7 @@ function findOrCreateRequest({ state, session }: Check, id: string, size?: numbe
  * Reports the requests that were open when their session ended. With `order: 'arrival'`, call it at
  * the end of the stream, because Events may arrive late.
  */
-export function* openRequests(state: StreamState): Generator<StreamIssue> {
+export function* openRequestIssues(state: StreamState): Generator<StreamIssue> {
   for (const { id, sessionKey, raised, terminal } of state.requests.values()) {
     const end = state.sessions.touch(sessionKey)?.end;
     if (end === undefined || raised === undefined || comparePositions(raised, end.at) >= 0) {
@@ -127,43 +134,49 @@ export function* openRequests(state: StreamState): Generator<StreamIssue> {
  * Checks the answers to a form (AEP-0002 §5.3, AEP-0006). Answers to required fields may be
  * missing, because free text is removed below `redacted`. Without the request, nothing is checked.
  */
-function checkAnswers(check: Check, request: RequestState): void {
-  const values = own(own(check.event.data, 'answer'), 'values');
+function checkAnswers(context: RuleContext, request: RequestState): void {
+  const values = own(own(context.event.data, 'answer'), 'values');
   if (request.raised === undefined || !isObject(values)) return;
   const path = '$.data.answer.values';
   if (request.isOtherKind === true) {
-    check.report('not-a-form', 'contains answers to fields, but the request has none', path);
+    context.report('not-a-form', 'contains answers to fields, but the request has none', path);
     return;
   }
   if (request.form === undefined) return;
   for (const [id, value] of Object.entries(values)) {
-    const at = memberPath(id, path);
+    const answerPath = memberPath(id, path);
     const field = request.form.get(id);
-    if (field === undefined) check.report('unknown-field', 'the form has no such field', at);
-    else checkAnswer(check, field, value, at);
+    if (field === undefined)
+      context.report('unknown-field', 'the form has no such field', answerPath);
+    else checkAnswer(context, field, value, answerPath);
   }
 }
 
 function checkAnswer(
-  { event, report }: Check,
+  { event, report }: RuleContext,
   field: FormField,
   value: JsonValue,
-  at: string,
+  answerPath: string,
 ): void {
   if (field.type !== 'select') {
-    if (typeof value !== field.type) report('wrong-answer', `must be a ${field.type}`, at);
+    if (typeof value !== field.type) report('wrong-answer', `must be a ${field.type}`, answerPath);
   } else {
-    if (Array.isArray(value) && !field.multi) report('wrong-answer', 'must be a single choice', at);
+    if (Array.isArray(value) && !field.multi)
+      report('wrong-answer', 'must be a single choice', answerPath);
     // With `other`, free text is allowed instead of a choice, but no other type.
     const isAllowed = (element: JsonValue): boolean =>
       isChoice(field, element) || (field.other && typeof element === 'string');
     if (![value].flat().every(isAllowed)) {
-      report('not-a-choice', 'is not one of the choices of its field', at);
+      report('not-a-choice', 'is not one of the choices of its field', answerPath);
     }
   }
 
   const mayHaveText = captureRank(captureOf(event)) >= captureRank('redacted');
   if (!mayHaveText && !isStructuralAnswer(field, value)) {
-    report('ungated-answer', 'contains free text, which needs capture redacted or full', at);
+    report(
+      'ungated-answer',
+      'contains free text, which needs capture redacted or full',
+      answerPath,
+    );
   }
 }

@@ -3,12 +3,12 @@ import { type AepEvent, comparePositions, type JsonValue } from '@aepkit/envelop
 import { isAck } from '@aepkit/envelope/internal';
 import { own } from '@aepkit/utils';
 
-import { type Check, quote, shorten, toMapKey, type UnitState } from './stream-state.js';
+import { quote, type RuleContext, shorten, toMapKey, type UnitState } from './stream-state.js';
 
 /** Checks that positions of a session increase and are never used twice (AEP-0001 §7.1, §7.4). */
-export function checkOrder({ state, session, position, report }: Check): void {
+export function checkOrder({ state, session, position, report }: RuleContext): void {
   const { epoch, seq } = position;
-  const { highest } = session;
+  const { maxPosition } = session;
   // With `arrival`, Events may come in any order, so only a position that is used twice is wrong.
   if (state.options.order === 'arrival') {
     const key = toMapKey(session.key, String(epoch), String(seq));
@@ -16,17 +16,17 @@ export function checkOrder({ state, session, position, report }: Check): void {
       report('position-taken', `another Event has epoch ${epoch}, seq ${seq}`, '$.seq');
     }
     state.positions.set(key, true);
-  } else if (epoch < highest.epoch) {
-    report('epoch-return', `epoch ${epoch} after epoch ${highest.epoch}`, '$.epoch');
-  } else if (epoch === highest.epoch) {
-    if (seq === highest.seq) {
+  } else if (epoch < maxPosition.epoch) {
+    report('epoch-return', `epoch ${epoch} after epoch ${maxPosition.epoch}`, '$.epoch');
+  } else if (epoch === maxPosition.epoch) {
+    if (seq === maxPosition.seq) {
       report('position-taken', `another Event has epoch ${epoch}, seq ${seq}`, '$.seq');
     }
-    if (seq < highest.seq) {
-      report('position-not-increasing', `seq ${seq} after ${highest.seq}`, '$.seq');
+    if (seq < maxPosition.seq) {
+      report('position-not-increasing', `seq ${seq} after ${maxPosition.seq}`, '$.seq');
     }
   }
-  if (comparePositions(position, highest) > 0) session.highest = position;
+  if (comparePositions(position, maxPosition) > 0) session.maxPosition = position;
 }
 
 /** A kind of work with one Event for its start and one for its end. */
@@ -70,8 +70,8 @@ const UNITS: readonly Unit[] = [
  * Checks starts and ends (AEP-0002 §2.1, §2.5). A run can only end once, even across epochs. Units
  * that never end are valid, as are Events after an end.
  */
-export function checkUnits(check: Check): void {
-  const { state, event, session, report } = check;
+export function checkUnits(context: RuleContext): void {
+  const { state, event, session, report } = context;
   const unit = UNITS.find(({ start, ends }) => start === event.type || ends.includes(event.type));
   if (unit === undefined) return;
 
@@ -89,52 +89,55 @@ export function checkUnits(check: Check): void {
   }
 
   // The name of a step is unique only within its run.
-  const inRun = unit.kind === 'step' ? (event.run ?? '') : '';
-  const key = toMapKey(unit.kind, session.key, inRun, id);
-  const known = state.units.touch(key) ?? {};
+  const runScope = unit.kind === 'step' ? (event.run ?? '') : '';
+  const key = toMapKey(unit.kind, session.key, runScope, id);
+  const unitState = state.units.touch(key) ?? {};
   if (unit.start === event.type) {
-    known.start = toMapKey(event.id);
+    unitState.start = toMapKey(event.id);
   } else {
-    checkUnitEnd(check, { kind: unit.kind, id, ...known });
-    known.hasEnded = true;
+    checkUnitEnd(context, { kind: unit.kind, id, ...unitState });
+    unitState.hasEnded = true;
   }
-  state.units.set(key, known);
+  state.units.set(key, unitState);
 }
 
-function checkUnitEnd(check: Check, unit: UnitState & { kind: Unit['kind']; id: string }): void {
+function checkUnitEnd(
+  context: RuleContext,
+  unit: UnitState & { kind: Unit['kind']; id: string },
+): void {
   const { kind, id, start, hasEnded = false } = unit;
   if (hasEnded && kind === 'run') {
-    check.report('second-run-terminal', `run ${quote(id)} has already ended`, '$.type');
+    context.report('second-run-terminal', `run ${quote(id)} has already ended`, '$.type');
   }
   if (hasEnded && kind === 'tool') {
-    check.report(
+    context.report(
       'second-tool-terminal',
       `call ${quote(id)} has already ended`,
       '$.type',
       'warning',
     );
   }
-  if (start !== undefined && !isLinked(check, start)) {
+  if (start !== undefined && !isLinked(context, start)) {
     const message = `cause is not the Event that started ${kind} ${quote(id)}`;
-    check.report('unlinked-terminal', message, '$.cause', 'warning');
+    context.report('unlinked-terminal', message, '$.cause', 'warning');
   }
 }
 
 /** Whether `cause` names the start, or the command or ack that led to the end (AEP-0004 §6). */
-function isLinked({ state, event, session }: Check, start: string): boolean {
+function isLinked({ state, event, session }: RuleContext, start: string): boolean {
   const { cause, source } = event;
   if (cause === undefined) return false;
   if (toMapKey(cause) === start) return true;
   if (state.commands.touch(toMapKey(session.nameKey, cause)) === true) return true;
-  const named = state.events.touch(toMapKey(source, cause))?.type;
-  return named === 'control.accepted' || named === 'control.rejected';
+  const causeType = state.events.touch(toMapKey(source, cause))?.type;
+  return causeType === 'control.accepted' || causeType === 'control.rejected';
 }
 
 /**
  * Checks that a session ends only once, even across epochs, and has no open requests when it does
  * (AEP-0002 §2.5, §7.2).
  */
-export function checkSessionEnd({ state, event, session, position, report }: Check): void {
+export function checkSessionEnd({ state, event, session, position, report }: RuleContext): void {
   if (event.type !== 'session.ended') return;
   if (session.end !== undefined) {
     report('second-session-end', 'the session has already ended', '$.type');
@@ -152,20 +155,20 @@ export function checkSessionEnd({ state, event, session, position, report }: Che
  * Checks that each target has one ack per command, and that it names the command in `cause`
  * (AEP-0004 §3).
  */
-export function checkAck({ state, event, session, report }: Check): void {
+export function checkAck({ state, event, session, report }: RuleContext): void {
   if (!isAck(event.type)) return;
   if (event.cause === undefined) {
     report('missing-cause', 'does not name the command that it answers', '$.cause');
     return;
   }
-  const named = state.events.touch(toMapKey(event.source, event.cause));
+  const causeEvent = state.events.touch(toMapKey(event.source, event.cause));
   // Ids are only unique per source, so a command can share one with an Event from its target. In
   // that case, `cause` refers to the command.
   const isKnownCommand = state.commands.touch(toMapKey(session.nameKey, event.cause)) === true;
-  if (!isKnownCommand && named?.nameKey === session.nameKey && !named.isCommand) {
+  if (!isKnownCommand && causeEvent?.nameKey === session.nameKey && !causeEvent.isCommand) {
     report(
       'wrong-cause',
-      `cause ${quote(event.cause)} is an Event of type ${named.type}`,
+      `cause ${quote(event.cause)} is an Event of type ${causeEvent.type}`,
       '$.cause',
     );
     return;

@@ -59,7 +59,7 @@ export type Report = (
 ) => void;
 
 /** An Event that has a position, with everything that a rule needs to check it. */
-export interface Check {
+export interface RuleContext {
   readonly state: StreamState;
   readonly event: AepEvent;
   readonly session: SessionState;
@@ -84,7 +84,7 @@ interface SessionState {
    */
   readonly nameKey: string;
   /** Highest position so far. */
-  highest: SeqPosition;
+  maxPosition: SeqPosition;
   /** The `session.ended` Event, if there was one. */
   end?: { readonly id: string; readonly source: string; readonly at: SeqPosition };
   /** Requests that are not closed yet. */
@@ -168,7 +168,7 @@ export function findOrCreateSession(
   const session = state.sessions.get(key) ?? {
     key,
     nameKey: toMapKey(name),
-    highest: { epoch: -1, seq: -1 },
+    maxPosition: { epoch: -1, seq: -1 },
   };
   state.sessions.set(key, session);
   return session;

@@ -2,15 +2,15 @@ import { type AepEvent, isCommand, positionOf } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
 import { typeEntry } from '../registry.js';
-import { checkAttention, checkAttentionLinks, openRequests } from './check-attention.js';
+import { checkAttention, checkAttentionLinks, openRequestIssues } from './check-attention.js';
 import { checkAck, checkOrder, checkSessionEnd, checkUnits } from './check-session.js';
 import type { StreamIssue } from './stream-issue.js';
 import {
-  type Check,
   computeFingerprint,
   createStreamState,
   findOrCreateSession,
   type Report,
+  type RuleContext,
   shorten,
   type StreamOptions,
   type StreamState,
@@ -24,15 +24,15 @@ function checkInSession(
   state: StreamState,
   event: AepEvent,
   report: Report,
-): Check['session'] | undefined {
-  const found = positionOf(event);
-  if (found === undefined) return undefined;
+): RuleContext['session'] | undefined {
+  const fullPosition = positionOf(event);
+  if (fullPosition === undefined) return undefined;
 
-  const session = findOrCreateSession(state, event.source, found.session);
+  const session = findOrCreateSession(state, event.source, fullPosition.session);
   // The rules retain the position, so drop the session name, which can be arbitrarily long.
-  const position = { epoch: found.epoch, seq: found.seq };
-  const check = { state, event, session, position, report };
-  for (const rule of SESSION_RULES) rule(check);
+  const position = { epoch: fullPosition.epoch, seq: fullPosition.seq };
+  const context = { state, event, session, position, report };
+  for (const rule of SESSION_RULES) rule(context);
   return session;
 }
 
@@ -71,9 +71,9 @@ export class StreamValidator {
 
     const key = toMapKey(source, id);
     const fingerprint = computeFingerprint(event, state.options);
-    const known = state.events.touch(key);
-    if (known !== undefined) {
-      if (known.fingerprint !== fingerprint) {
+    const firstCopy = state.events.touch(key);
+    if (firstCopy !== undefined) {
+      if (firstCopy.fingerprint !== fingerprint) {
         report('id-collision', 'another Event of this source has the same id', '$.id');
       }
       return issues;
@@ -101,7 +101,7 @@ export class StreamValidator {
    */
   end(): readonly StreamIssue[] {
     const state = this.#state;
-    const issues = state.options.order === 'arrival' ? [...openRequests(state)] : [];
+    const issues = state.options.order === 'arrival' ? [...openRequestIssues(state)] : [];
     const forgotten = this.forgotten;
     if (forgotten > 0) {
       const message = `limits were reached: checks that needed ${forgotten} older Events, sessions, units or requests were skipped`;

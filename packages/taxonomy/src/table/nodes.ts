@@ -101,11 +101,11 @@ export const named = (
 ): PayloadSchema => ({ title, ...object(members, required) });
 
 /** An object with unknown members, at one level. */
-export const open = (level: GatedLevel, note?: string): PayloadSchema =>
+export const openObject = (level: GatedLevel, note?: string): PayloadSchema =>
   node({ type: 'object' }, level, note);
 
 /** An object or string with unknown content, at one level. */
-export const openOrText = (level: GatedLevel, note?: string): PayloadSchema =>
+export const objectOrText = (level: GatedLevel, note?: string): PayloadSchema =>
   node({ type: ['object', 'string'] }, level, note);
 
 /** A list. Its elements have no level of their own, but their members do. */
@@ -122,7 +122,7 @@ export const degraded = (schema: PayloadSchema, kind: Degraded): PayloadSchema =
 });
 
 /** Copies a node with a different description. */
-export const noted = (schema: PayloadSchema, note: string): PayloadSchema => ({
+export const withDescription = (schema: PayloadSchema, note: string): PayloadSchema => ({
   ...schema,
   description: note,
 });

@@ -5,15 +5,15 @@ import {
   integer,
   list,
   named,
-  noted,
   number,
   object,
   oneOf,
-  open,
+  openObject,
   type PayloadSchema,
   text,
   token,
   verbatim,
+  withDescription,
 } from './nodes.js';
 
 // Payload objects shared by several types (AEP-0002 §5.2). nodes.ts explains the building blocks.
@@ -45,7 +45,7 @@ export const usage: Readonly<Record<string, PayloadSchema>> = {
 
 export const usageAndCost: Readonly<Record<string, PayloadSchema>> = {
   ...usage,
-  cost: noted(cost, 'As reported by the emitter. Endpoints never compute or add it.'),
+  cost: withDescription(cost, 'As reported by the emitter. Endpoints never compute or add it.'),
 };
 
 /** A document that a retrieval found. */
@@ -54,7 +54,7 @@ export const document: PayloadSchema = named('SourceDocument', [], {
   score: number('As reported by the emitter; unbounded, may be negative.'),
   content_redacted: text('The text after the redaction pipeline.'),
   content: verbatim('The original text.'),
-  metadata: open('metadata', 'Structure such as a source token or a rank; never content.'),
+  metadata: openObject('metadata', 'Structure such as a source token or a rank; never content.'),
 });
 
 const span = { start: integer(), end: integer() };
@@ -115,7 +115,7 @@ export const answer: PayloadSchema = named('Answer', [], {
   option: token('The id of the chosen option.'),
   text: text(),
   values: degraded(
-    open(
+    openObject(
       'metadata',
       'Form answers by field id. Below `redacted`, only numbers, booleans and choices.',
     ),

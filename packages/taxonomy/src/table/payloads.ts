@@ -7,16 +7,16 @@ import {
   degraded,
   flag,
   list,
-  noted,
   number,
   object,
+  objectOrText,
   oneOf,
-  open,
-  openOrText,
+  openObject,
   payload,
   type PayloadSchema,
   text,
   token,
+  withDescription,
 } from './nodes.js';
 import {
   answer,
@@ -72,8 +72,8 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
     {
       tool: toolRef,
       args_digest: token('Digest of the original arguments.'),
-      args_redacted: open('redacted', 'The arguments after the redaction pipeline.'),
-      args: open('full', 'The original arguments.'),
+      args_redacted: openObject('redacted', 'The arguments after the redaction pipeline.'),
+      args: openObject('full', 'The original arguments.'),
     },
     ['tool'],
   ),
@@ -83,14 +83,14 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
       duration_ms: count(),
       status: token('Defaults to `success`.'),
       result_digest: token('Digest of the original result.'),
-      result_redacted: openOrText('redacted', 'The result after the redaction pipeline.'),
-      result: openOrText('full', 'The original result.'),
+      result_redacted: objectOrText('redacted', 'The result after the redaction pipeline.'),
+      result: objectOrText('full', 'The original result.'),
       ...usageAndCost,
     },
     ['tool'],
   ),
   'tool.failed': payload(
-    { tool: toolRef, error: noted(errorInfo, 'May be empty.'), duration_ms: count() },
+    { tool: toolRef, error: withDescription(errorInfo, 'May be empty.'), duration_ms: count() },
     ['tool', 'error'],
   ),
   'tool.denied': payload(
@@ -115,13 +115,13 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
         { enum: ['control', 'oob'] },
         'How to answer: with a command, or outside of AEP (`oob`).',
       ),
-      context: open('full'),
+      context: openObject('full'),
     },
     ['kind', 'prompt'],
   ),
   'attention.answered': payload(
     {
-      answer: noted(answer, 'The answer that was applied.'),
+      answer: withDescription(answer, 'The answer that was applied.'),
       by: token('Who answered. Any string is allowed.'),
       via: oneOf(['control', 'oob']),
     },
@@ -197,7 +197,7 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
     fatal: flag('Whether it ended the run or session.'),
   }),
   'state.snapshot': payload({
-    state: open('redacted'),
+    state: openObject('redacted'),
     key: token('State channel.'),
     rev: count('Revision of this snapshot.'),
   }),
@@ -275,12 +275,12 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
  * Your validator has to check `format`. The `$id`s are names, not addresses.
  */
 export const payloadSchemas: Readonly<Record<PayloadType, PayloadSchema>> =
-  /* @__PURE__ */ withNames({ ...mandatory, ...optional });
+  /* @__PURE__ */ withSchemaIds({ ...mandatory, ...optional });
 
-function withNames(
+function withSchemaIds(
   schemas: Readonly<Record<string, PayloadSchema>>,
 ): Readonly<Record<PayloadType, PayloadSchema>> {
-  const named = Object.entries(schemas).map(([type, schema]) => [
+  const entries = Object.entries(schemas).map(([type, schema]) => [
     type,
     {
       $schema: 'https://json-schema.org/draft/2020-12/schema',
@@ -288,5 +288,5 @@ function withNames(
       ...schema,
     },
   ]);
-  return Object.freeze(Object.fromEntries(named) as Record<PayloadType, PayloadSchema>);
+  return Object.freeze(Object.fromEntries(entries) as Record<PayloadType, PayloadSchema>);
 }
