@@ -53,6 +53,7 @@ async function needsApproval(request: ApprovalRequest): Promise<boolean> {
   const rule = tools?.[toolName]?.needsApproval ?? false;
   if (typeof rule !== 'function') return rule;
   const context = (toolsContext as Record<string, unknown> | undefined)?.[toolName];
+  // `ToolSet` erases each tool's context type, so no value would satisfy it.
   return await rule(input, { toolCallId, messages, context: context as never });
 }
 

@@ -60,8 +60,10 @@ const NOT_FILTERABLE: ReadonlySet<string> = new Set(['time', 'seq', 'aep', 'trac
  * @throws {@link FilterError} if any part of the filter is invalid, whatever its type says
  *
  * @example
+ * ```ts
  * const filter = compileFilter({ type: ['error.*', 'tool.denied'], severity: { gte: 'warning' } });
  * filter.matches(event);
+ * ```
  */
 export function compileFilter<Extension extends string = never>(
   filter: EventFilter &
@@ -147,7 +149,7 @@ function readScalar(key: string, value: unknown, path: string, budget: Budget): 
       reject('pattern-not-allowed', path, 'only type can have a pattern');
     }
     if (scalar.includes('*') && patternPrefix(scalar) === undefined) {
-      reject('invalid-pattern', path, 'a pattern consists of type tokens and .* at the end');
+      reject('invalid-pattern', path, 'a pattern must be a type prefix followed by .*');
     }
   }
   return scalar;
@@ -174,7 +176,7 @@ function readBounds(range: Record<string, unknown>, path: string): SeverityRange
   for (const operator of operators) {
     const operatorPath = typeof operator === 'symbol' ? path : memberPath(operator, path);
     if (operator !== 'gte' && operator !== 'lte') {
-      reject('invalid-comparison', operatorPath, 'the operators are gte and lte');
+      reject('invalid-comparison', operatorPath, 'the operator must be gte or lte');
     }
     const level = range[operator];
     if (!isSeverity(level)) reject('invalid-comparison', operatorPath, 'unknown severity');

@@ -20,8 +20,10 @@ export const AGENT_LOG_NAME = '%agent.jsonl';
  * @throws {@link JsonlWriteError} `invalid-name` if an id is empty or contains a lone surrogate
  *
  * @example
+ * ```ts
  * logPath('/var/log/agents', { agent: 'claude', session: '../x' })
  * // /var/log/agents/claude/%2e.%2fx.jsonl
+ * ```
  */
 export function logPath(
   root: string,

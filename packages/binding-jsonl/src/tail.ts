@@ -14,6 +14,7 @@ import type { FileEntry } from './watcher.js';
  * which are unique.
  */
 const WINDOW_BYTES = 4_096;
+const CHECK_HEX_DIGITS = 32;
 const CHUNK_BYTES = 65_536;
 
 /** Items are yielded in batches to amortize the overhead of async generators. */
@@ -117,7 +118,7 @@ export class Tail {
       file: this.id,
       offset,
       line,
-      check: createHash('sha256').update(window).digest('hex').slice(0, 32),
+      check: createHash('sha256').update(window).digest('hex').slice(0, CHECK_HEX_DIGITS),
     };
     return this.#delivered.position;
   }

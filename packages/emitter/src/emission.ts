@@ -150,7 +150,9 @@ export interface Session {
    * its result or error unchanged. A string result is reported as the agent's final message.
    *
    * @example
+   * ```ts
    * await session.run('Check the backups', (run) => run.tool('verify', { day: 1 }, verify));
+   * ```
    */
   run<Result>(
     options: string | RunOptions,
@@ -166,8 +168,10 @@ export interface Session {
    * question can't be sent, or any error from `emit`
    *
    * @example
+   * ```ts
    * const { option } = await session.ask('Delete the old backups?');
    * if (option === 'allow') deleteBackups();
+   * ```
    */
   ask(question: string | Question): Promise<Decision>;
   /**
@@ -187,8 +191,10 @@ export interface Session {
    * @throws {@link EmitterError} if the Event is invalid. Nothing is sent, and no position is used
    *
    * @example
+   * ```ts
    * const tool = { name: 'Bash', call_id: 'c1' };
    * const call = session.emit('tool.requested', { run, data: { tool, args } });
+   * ```
    */
   emit<Type extends SessionType | VendorType>(
     type: Type,

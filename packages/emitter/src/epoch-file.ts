@@ -1,14 +1,15 @@
 // An on-disk epoch store: one shared counter, plus a JSONL journal per session that records ended
 // runs, opened and settled requests, and the session's end.
 import { appendFileSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { readdir, readFile, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
 
 import { digest } from '@aepkit/envelope';
 import type { RequestMemory } from '@aepkit/taxonomy/producer';
 import { checkLimit, defined, ignoreErrors, own, ownString } from '@aepkit/utils';
-import { errorCode, makeFolder, orMissing, replaceFile, syncFolder } from '@aepkit/utils/files';
+import { errorCode, makeFolder, orMissing, replaceFile } from '@aepkit/utils/files';
 
+import { nextEpoch } from './epoch-counter.js';
 import type { EpochStore, SessionChange, SessionMemory } from './epoch-store.js';
 import { EpochStoreError } from './errors.js';
 
@@ -40,12 +41,15 @@ export interface FileEpochsOptions {
  * @throws {@link EpochStoreError} when opening a session, if the store is unusable
  *
  * @example
+ * ```ts
  * const epochs = fileEpochs({ path: '/var/lib/me/epochs' });
  * const emitter = createEmitter({ agent, transport, epochs });
+ * ```
  */
 export function fileEpochs(options: FileEpochsOptions): EpochStore {
   const { path, maxSessions = 10_000 } = options;
-  if (typeof path !== 'string' || path === '') throw new TypeError('path must name a folder');
+  if (typeof path !== 'string' || path === '')
+    throw new TypeError('path must be a non-empty string');
   checkLimit('maxSessions', maxSessions);
   const counter = join(path, 'counter');
   const folder = join(path, 'sessions');
@@ -182,69 +186,4 @@ function readRequest(value: unknown): RequestMemory[] {
     fields: Array.isArray(fields) ? fields : undefined,
   });
   return [request];
-}
-
-// Only the canonical form matches, since `nextEpoch` rebuilds the name from the number and couldn't
-// rename `epoch.007`.
-const COUNTER_FILE = /^epoch\.(0|[1-9]\d{0,15})$/;
-
-/** A listing can miss the counter while another process renames it, so retry this many times. */
-const MAX_MISSES = 200;
-
-/**
- * Increments a counter that's shared between processes. Its value is the name of the folder's only
- * file, and renaming that file acts as a compare-and-swap, so there's no lock for a killed process
- * to leave behind.
- *
- * The value is at least the current time, so epochs keep increasing even if the folder is deleted.
- */
-async function nextEpoch(folder: string, above = -1): Promise<number> {
-  for (;;) {
-    const last = await readCounter(folder);
-    const next = Math.max(last + 1, above + 1, Date.now());
-    if (!Number.isSafeInteger(next)) {
-      throw new EpochStoreError(
-        'not-a-store',
-        `the counter in ${folder} has reached its maximum. Use another folder`,
-      );
-    }
-    const isRenamed = await orMissing(
-      rename(join(folder, `epoch.${last}`), join(folder, `epoch.${next}`)).then(() => true),
-    );
-    if (!isRenamed) continue;
-    // Flush before an Event uses the epoch. Otherwise the same value could be returned again after
-    // a power failure.
-    await syncFolder(folder);
-    return next;
-  }
-}
-
-async function readCounter(folder: string): Promise<number> {
-  for (let misses = 0; misses < MAX_MISSES; misses += 1) {
-    const names = await orMissing(readdir(folder));
-    if (names === undefined) await createCounter(folder);
-    const values = names?.flatMap((name) => COUNTER_FILE.exec(name)?.[1] ?? []) ?? [];
-    if (values.length > 0) return Math.max(...values.map(Number));
-  }
-  throw new EpochStoreError(
-    'not-a-store',
-    `${folder} does not contain a counter. Remove it, or use another folder`,
-  );
-}
-
-/**
- * Creates the folder together with its file, in one rename. If the folder were empty at first, two
- * processes could each put a counter into it.
- */
-async function createCounter(folder: string): Promise<void> {
-  const tempFolder = await mkdtemp(`${folder}.new-`);
-  try {
-    await replaceFile(join(tempFolder, 'epoch.0'), '', { sync: true });
-    await rename(tempFolder, folder);
-    await syncFolder(dirname(folder));
-  } catch (error) {
-    await rm(tempFolder, { recursive: true, force: true });
-    // These codes mean that another process got there first.
-    if (!['ENOTEMPTY', 'EEXIST', 'EPERM'].includes(errorCode(error) ?? '')) throw error;
-  }
 }

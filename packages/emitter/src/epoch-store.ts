@@ -64,7 +64,7 @@ export function clockEpochs(): EpochStore {
         return Promise.reject(
           new EmitterError(
             'invalid-epoch',
-            'the clock shows a time before 2026. Set it, or use fileEpochs',
+            'the system clock is set to before 2026. Correct it, or use fileEpochs',
             { path: '$.epoch' },
           ),
         );

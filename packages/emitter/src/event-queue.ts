@@ -9,19 +9,20 @@ export const ENTRY_OVERHEAD_BYTES = 512;
 
 const NOTICE: number = severityRank('notice');
 
-/** A full queue may drop `debug` (0) and `info` (1) Events, but not others (2) (AEP-0003 §8.4). */
-type Priority = 0 | 1 | 2;
+/** A full queue may drop `debug` and `info` Events, but never essential ones (AEP-0003 §8.4). */
+const PRIORITY = { debug: 0, info: 1, essential: 2 } as const;
+type Priority = (typeof PRIORITY)[keyof typeof PRIORITY];
 
 /** `control.*` Events get top priority, because a command's sender is waiting for its ack. */
 export function priorityOf({ event }: WireEvent): Priority {
   const rank = severityRank(severityOf(event));
-  if (rank >= NOTICE || event.type.startsWith('control.')) return 2;
-  return rank === 0 ? 0 : 1;
+  if (rank >= NOTICE || event.type.startsWith('control.')) return PRIORITY.essential;
+  return event.severity === 'debug' ? PRIORITY.debug : PRIORITY.info;
 }
 
 /** Returns whether a full queue or spool may drop an Event. */
 export function isDroppable(wire: WireEvent): boolean {
-  return priorityOf(wire) < 2;
+  return priorityOf(wire) !== PRIORITY.essential;
 }
 
 interface QueueEntry {
@@ -32,7 +33,7 @@ interface QueueEntry {
 }
 
 /** The queued Events with one priority. */
-class PriorityLane {
+class PriorityLevel {
   readonly entries = new Fifo<QueueEntry>();
   bytes = 0;
 }
@@ -52,7 +53,7 @@ export class EventQueue {
   newest = 0;
   inFlight: readonly QueueEntry[] = [];
   readonly #limits: QueueLimits;
-  readonly #levels = [new PriorityLane(), new PriorityLane(), new PriorityLane()] as const;
+  readonly #levels = [new PriorityLevel(), new PriorityLevel(), new PriorityLevel()] as const;
 
   constructor(limits: QueueLimits) {
     this.#limits = limits;
@@ -126,7 +127,7 @@ export class EventQueue {
   /** Drops Events until a new one fits, or drops none if that's impossible. */
   #makeRoom(bytes: number, priority: Priority): QueueEntry[] | undefined {
     const [debug, info] = this.#levels;
-    const levels = priority === 0 ? [debug] : [debug, info];
+    const levels = priority === PRIORITY.debug ? [debug] : [debug, info];
     const droppableCount = levels.reduce((sum, level) => sum + level.entries.length, 0);
     const droppableBytes = levels.reduce((sum, level) => sum + level.bytes, 0);
     if (!this.#hasRoom(1 - droppableCount, bytes - droppableBytes)) return undefined;
@@ -143,7 +144,7 @@ export class EventQueue {
     return dropped;
   }
 
-  #oldestLevel(): PriorityLane {
+  #oldestLevel(): PriorityLevel {
     return this.#levels.reduce((a, b) =>
       (b.entries.first?.order ?? Infinity) < (a.entries.first?.order ?? Infinity) ? b : a,
     );

@@ -30,7 +30,9 @@ export type JsonlTransportOptions =
  * @throws RangeError or TypeError if an option is invalid
  *
  * @example
+ * ```ts
  * const transport = jsonlTransport({ root: 'logs', fsync: 'always' });
+ * ```
  */
 export function jsonlTransport(options: JsonlTransportOptions): Transport {
   watchExit();

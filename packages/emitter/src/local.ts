@@ -67,9 +67,11 @@ const PREVIEW_RETRY_MS = 500;
  * @throws RangeError, TypeError or {@link EmitterError} if an option is invalid
  *
  * @example
+ * ```ts
  * const emitter = createLocalEmitter({ agent: 'night-shift' });
  * const session = await emitter.session();
  * const { option } = await session.ask('Delete the old backups?');
+ * ```
  */
 export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
   const { url, token, unref, lazy, ...emitterOptions } = options;

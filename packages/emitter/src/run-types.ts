@@ -64,7 +64,9 @@ export interface Run {
    * With `ask`, it rejects like {@link ToolCall.ask} unless a person allows the call.
    *
    * @example
+   * ```ts
    * const receipt = await run.tool('refund', { order: 4711 }, refund, { ask: true });
+   * ```
    */
   tool<Args, Result>(
     name: string,
@@ -81,7 +83,9 @@ export interface Run {
    * `run.finished` carries the totals.
    *
    * @example
+   * ```ts
    * run.usage({ model: 'claude-sonnet-4-5', inputTokens: 1200, outputTokens: 80 });
+   * ```
    */
   usage(usage: Usage): void;
   /** Ends the turn, optionally with the agent's final message. */

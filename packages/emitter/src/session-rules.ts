@@ -18,6 +18,8 @@ import { EmitterError } from './errors.js';
 const MAX_REMEMBERED = 10_000;
 /** Maximum total JSON length of the open requests' options and fields. */
 const MAX_REQUESTS_LENGTH = 4_194_304;
+/** RFC 6901. */
+const JSON_POINTER = /^(?:\/(?:[^~/]|~[01])*)*$/;
 
 /** Session state that also rejects Events that contradict earlier ones. */
 export class SessionRules extends SessionState {
@@ -87,7 +89,7 @@ export class SessionRules extends SessionState {
     if (this.ended && late !== true) {
       throw new EmitterError(
         'session-ended',
-        'the session has ended. Set late for Events after that',
+        'the session has ended. Pass late: true to emit anyway',
         { path: '$.session' },
       );
     }
@@ -111,7 +113,7 @@ export class SessionRules extends SessionState {
     if (size < MAX_REQUESTS && totalSize + requestSize(data) <= MAX_REQUESTS_LENGTH) return;
     throw new EmitterError(
       'too-many-requests',
-      `a session can have ${MAX_REQUESTS} open requests with ${MAX_REQUESTS_LENGTH} characters. Resolve some`,
+      `a session is limited to ${MAX_REQUESTS} open requests, totaling ${MAX_REQUESTS_LENGTH} characters. Resolve some first`,
     );
   }
 
@@ -159,9 +161,10 @@ function parseStateKey({ data }: EventInfo): {
 }
 
 function isOperation(operation: unknown): boolean {
-  // The empty string is a valid JSON Pointer (RFC 6901), so it can't stand in for a missing one.
-  const hasPointer = (name: string): boolean =>
-    /^(?:\/(?:[^~/]|~[01])*)*$/.test(ownString(operation, name) ?? 'missing');
+  const hasPointer = (name: string): boolean => {
+    const pointer = ownString(operation, name);
+    return pointer !== undefined && JSON_POINTER.test(pointer);
+  };
   const op = own(operation, 'op');
   if (op === 'add' || op === 'replace' || op === 'test') {
     return hasPointer('path') && own(operation, 'value') !== undefined;

@@ -6,6 +6,8 @@ import { EmitterError } from './errors.js';
 
 /** A fixed cost per value, so that `maxLength` also limits how many there are. */
 const VALUE_LENGTH = 16;
+/** The path length of the root's own members, which are the ones dropped on overflow. */
+const TOP_MEMBER_DEPTH = 2;
 const OVERFLOW = new RangeError('the payload is too large');
 
 interface SnapshotLimits {
@@ -62,7 +64,7 @@ class Copier {
         this.#report('invalid-payload', 'threw when it was read', error);
         return '[Unreadable]';
       }
-      if (depth > 2) throw error;
+      if (depth > TOP_MEMBER_DEPTH) throw error;
       this.#length = lengthBefore;
       this.#report('too-large', 'is too large, and was left out');
       return undefined;

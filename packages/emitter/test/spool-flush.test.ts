@@ -45,7 +45,7 @@ describe('a flush over a spool', () => {
       leftBytes: 0,
       spooled: 2,
       lost: 0,
-      issue: { code: 'failed', detail: 'told to fail' },
+      issue: { code: 'failed', detail: 'simulated failure' },
     });
     expect(emitter.stats()).toMatchObject({ emitted: 3, sent: 1, spooled: 2, queued: 0 });
     inner.fail(undefined);

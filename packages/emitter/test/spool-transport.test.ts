@@ -280,7 +280,7 @@ describe('spoolTransport', () => {
     });
     inner.fail(true);
     await send(wire(0));
-    await expect(transport.flush({ signal })).rejects.toThrow('told to fail');
+    await expect(transport.flush({ signal })).rejects.toThrow('simulated failure');
     await transport.close();
     const spool = await openSpool({ path: dir.file('spool') });
     expect(await spool.stats()).toMatchObject({ lines: 1 });

@@ -47,8 +47,10 @@ export function isExtensionName(name: string): boolean {
  * `not-an-object` for the argument itself.
  *
  * @example
+ * ```ts
  * const issue = checkExtensions(extensions);
  * if (issue !== undefined) throw new EnvelopeError(issue);
+ * ```
  */
 export function checkExtensions(extensions: unknown): EnvelopeIssue | undefined {
   if (!isObject(extensions)) {

@@ -5,7 +5,9 @@ import { EnvelopeError, issueAt } from './errors.js';
  * always have different keys.
  *
  * @example
+ * ```ts
  * dedupeKey(a) === dedupeKey(b)   // the same Event, sent again
+ * ```
  */
 export function dedupeKey(event: { readonly source: string; readonly id: string }): string {
   // Use a length prefix, because any separator could also occur in either string.
@@ -45,8 +47,10 @@ export interface SourceParts {
  * isn't well-formed Unicode
  *
  * @example
+ * ```ts
  * sourceUri({ host: 'laptop', agent: 'claude-code', session: 'a/b' });
  * // aep://laptop/agent/claude-code/session/a%2Fb
+ * ```
  */
 export function sourceUri({ host, agent, session }: SourceParts): string {
   const root = `aep://${encode('host', host)}/agent/${encode('agent', agent)}`;

@@ -28,9 +28,11 @@ import { isCompact } from './proof.js';
  * @throws RangeError if a limit is invalid
  *
  * @example
+ * ```ts
  * const { event, json } = parseEvent(body);
  * console.log(event.type, event.session);
  * socket.write(`${json}\n`);
+ * ```
  */
 export function parseEvent(input: string | Uint8Array, options?: ParseOptions): WireEvent {
   const limits = resolveParseLimits(options);
@@ -95,9 +97,11 @@ function restoreIntegers(event: AepEvent, text: string): void {
  * @throws RangeError if a limit is invalid
  *
  * @example
+ * ```ts
  * const id = createId();
  * const time = new Date().toISOString();
  * const { json } = wireEvent({ aep: '0.1', id, type: 'agent.started', time, source, agent });
+ * ```
  */
 export function wireEvent(event: AepEvent, options?: ParseOptions): WireEvent {
   const { maxDepth } = resolveParseLimits(options);
@@ -146,8 +150,10 @@ function serialize(event: AepEvent): string {
  * `too-deep` and `lone-surrogate`.
  *
  * @example
+ * ```ts
  * const issue = validateEvent(value);
  * if (issue !== undefined) report(issue.code, issue.path);
+ * ```
  */
 export function validateEvent(
   value: unknown,

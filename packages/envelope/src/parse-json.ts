@@ -64,7 +64,9 @@ const MAYBE_UNSAFE = /[0-9]{16}|[0-9][eE]/;
  * @throws RangeError if a limit is invalid
  *
  * @example
+ * ```ts
  * parseJson('{"epoch":18014398509481985}', { bigints: true })   // { epoch: 18014398509481985n }
+ * ```
  */
 export function parseJson(
   input: string | Uint8Array,

@@ -21,7 +21,9 @@ const POSITION_BYTES = 36;
  * `from`.
  *
  * @example
+ * ```ts
  * formatEventId({ session: 'a:b', epoch: 3, seq: 17 }) // 'a:b:3:17'
+ * ```
  */
 export function formatEventId({ session, epoch, seq }: Position): string | undefined {
   const fitsHeader =
@@ -52,7 +54,9 @@ export const CLOSING_COMMENTS = [
  * not a position.
  *
  * @example
+ * ```ts
  * parseEventId('a:b:c:3:17') // { session: 'a:b:c', epoch: 3, seq: 17 }
+ * ```
  */
 export function parseEventId(id: string): Position | undefined {
   return matchedPosition(/^(.+):(\d{1,16}):(\d{1,16})$/s.exec(id));
@@ -65,7 +69,9 @@ export function parseEventId(id: string): Position | undefined {
  * as such an escape.
  *
  * @example
+ * ```ts
  * formatExhausted({ session: 'build 7', epoch: 0, seq: 12 }) // 'replay-exhausted build 7 0:12'
+ * ```
  */
 export function formatExhausted({ session, epoch, seq }: Position): string {
   const escaped = session.replace(/[\0\r\n]|%(?=0[0adAD]|25)/g, encodeURIComponent);

@@ -1,6 +1,9 @@
 /** Grammar of RFC 3339 §5.6, with the range of each part. */
 export const DATE_TIME: Readonly<RegExp> =
   /^[0-9]{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12][0-9]|3[01])[Tt](?:[01][0-9]|2[0-3]):[0-5][0-9]:(?:[0-5][0-9]|60)(?:\.[0-9]+)?(?:[Zz]|[+-](?:[01][0-9]|2[0-3]):[0-5][0-9])$/;
+const MONTH_INDEX = 'YYYY-'.length;
+const DAY_INDEX = 'YYYY-MM-'.length;
+const SECONDS_INDEX = 'YYYY-MM-DDTHH:MM:'.length;
 const DIGIT_ZERO = 0x30;
 const DAYS_PER_MONTH = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31] as const;
 
@@ -12,9 +15,9 @@ const DAYS_PER_MONTH = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31] as const
  */
 export function isRfc3339(time: string): boolean {
   if (!DATE_TIME.test(time)) return false;
-  // The pattern allows 31 days in every month. The string starts with YYYY-MM-DD.
-  const day = twoDigits(time, 8);
-  return day <= 28 || day <= daysInMonth(Number(time.slice(0, 4)), twoDigits(time, 5));
+  // The pattern allows 31 days in every month.
+  const day = twoDigits(time, DAY_INDEX);
+  return day <= 28 || day <= daysInMonth(Number(time.slice(0, 4)), twoDigits(time, MONTH_INDEX));
 }
 
 function daysInMonth(year: number, month: number): number {
@@ -32,8 +35,9 @@ function twoDigits(time: string, index: number): number {
  * because `Date.parse` rejects it.
  */
 export function timeMs(time: string): number {
-  // The seconds start at index 17, after YYYY-MM-DDTHH:MM:.
-  const isLeapSecond = time.startsWith('60', 17);
-  const ms = Date.parse(isLeapSecond ? `${time.slice(0, 17)}59${time.slice(19)}` : time);
+  const isLeapSecond = time.startsWith('60', SECONDS_INDEX);
+  const ms = Date.parse(
+    isLeapSecond ? `${time.slice(0, SECONDS_INDEX)}59${time.slice(SECONDS_INDEX + 2)}` : time,
+  );
   return Number.isNaN(ms) ? 0 : ms;
 }

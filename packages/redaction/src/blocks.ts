@@ -1,7 +1,8 @@
 // Readers for text that can hold several secrets: nested values, tables and multi-line keys. Each
 // reports where it stopped, and the search resumes from there to keep the work linear.
 import { classifyCredentialName, isNestedSecret } from './names.js';
-import { type Block, matchAt, readValue, type Span } from './rule.js';
+import { readValue } from './read-value.js';
+import { type Block, matchAt, type Span } from './rule.js';
 import { hasBothCases, looksSecret } from './values.js';
 
 /** `name` is empty for a list item. */

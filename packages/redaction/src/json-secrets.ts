@@ -19,6 +19,7 @@ const PAIR_NAME = /^(?:name|key|variable|env|id|field|header|param)$/i;
 const PAIR_VALUE = /^(?:value|val|content|default|secretValue|SecretString)$/i;
 /** The keys that browser tools use for a form field, and for the text typed into it. */
 const FIELD_NAME = /^(?:element|selector|locator|label|placeholder|target|field|name)$/i;
+const MAX_FIELD_LABEL_CHARS = 200;
 const FIELD_TEXT = /^(?:text|value)$/i;
 const SECRET_FIELD = /pass(?:word|wd|code|phrase)|\bpwd\b|secret|api[-_ ]?key|\b(?:pin|otp)\b/i;
 /** Private members of a JSON Web Key (RFC 7518 §6). */
@@ -43,7 +44,8 @@ export function secretMembers(members: readonly JsonPart[]): readonly JsonPart[]
     isAzureStorageKey ||
     strings.some(({ name, text }) => PAIR_NAME.test(name) && isUnambiguousName(text));
   const isField = strings.some(
-    ({ name, text }) => FIELD_NAME.test(name) && text.length <= 200 && SECRET_FIELD.test(text),
+    ({ name, text }) =>
+      FIELD_NAME.test(name) && text.length <= MAX_FIELD_LABEL_CHARS && SECRET_FIELD.test(text),
   );
 
   const isSecret = (member: JsonPart): boolean => {

@@ -1,13 +1,16 @@
 // Heuristics that judge a value by its shape alone.
 import { mayBeReference } from './placeholders.js';
 
+const MAX_BASE64_CHARS = 400;
+const MIN_LETTERS_ONLY_LENGTH = 24;
+
 /**
  * Decodes base64, if the result is printable text. Only the first 300 characters are returned,
  * since callers just check its shape.
  */
 export function decodeBase64(word: string): string | undefined {
   if (word.length % 4 !== 0 || !/^[A-Za-z0-9+/]{8,}={0,2}$/.test(word)) return undefined;
-  const text = atob(word.slice(0, 400));
+  const text = atob(word.slice(0, MAX_BASE64_CHARS));
   return /^[\t\n\r\x20-\x7e]{5,}$/.test(text) ? text : undefined;
 }
 
@@ -29,7 +32,7 @@ export function looksSecret(value: string, minLength: number): boolean {
   if (!/[a-zA-Z]/.test(value)) return false;
   if (/[\d!@#$%^&*+=?~]/.test(value)) return true;
   // A letters-only value must be long and mixed-case, and must not look like an identifier.
-  const isLongWord = value.length >= 24 && /^[a-zA-Z]+$/.test(value);
+  const isLongWord = value.length >= MIN_LETTERS_ONLY_LENGTH && /^[a-zA-Z]+$/.test(value);
   return isLongWord && hasBothCases(value) && !CAMEL_CASE.test(value);
 }
 

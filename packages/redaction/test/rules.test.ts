@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { createRedactor } from '../src/index.js';
-import { RULES } from '../src/redactor.js';
+import { RULES } from '../src/pipeline.js';
 import { example } from './examples.js';
 
 const redactor = createRedactor();

@@ -81,7 +81,7 @@ export class Spool {
       );
       return (await this.#draining) ?? busy;
     } catch (error) {
-      // `#guard` wraps every error in a SpoolError. If `deliver` failed, rethrow its original error.
+      // `#guard` wraps every error in a SpoolError. If `deliver` failed, rethrow its own error.
       await delivery;
       throw error;
     } finally {

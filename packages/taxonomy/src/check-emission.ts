@@ -22,7 +22,9 @@ import { typeEntry } from './registry.js';
  * It's meant for emitters and their tests. Endpoints must not reject Events based on these rules.
  *
  * @example
+ * ```ts
  * checkEmission({ ...event, type: 'tool.exploded' })[0]?.code; // 'unregistered-type'
+ * ```
  */
 export function checkEmission(event: AepEvent, options?: IssueOptions): readonly PayloadIssue[] {
   const list = createIssueList(options);

@@ -49,8 +49,10 @@ export interface GateContext {
  * @throws {@link GateError} `unknown-level` if `level` isn't a capture level
  *
  * @example
+ * ```ts
  * const data = { trigger: 'user', prompt: 'Fix it' };
  * gateData('run.started', data, 'metadata', { agent: 'my-agent' }); // { trigger: 'user' }
+ * ```
  */
 export function gateData(
   type: string,

@@ -41,7 +41,9 @@ import { gates } from './generated/gates.js';
  * isn't a JSON object
  *
  * @example
+ * ```ts
  * const { json } = gate(wire, 'metadata');
+ * ```
  */
 export function gate(wire: WireEvent, ceiling: Capture): WireEvent {
   const limit = levelRank(ceiling);

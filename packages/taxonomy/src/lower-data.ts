@@ -35,12 +35,14 @@ export interface LoweredData {
  * goes through the redaction pipeline. At `metadata`, prompts and labels are built from names and
  * ids. If the pipeline finds a secret in content, that content's digest is omitted at every level.
  *
- * @throws {@link GateError} `unknown-level`
+ * @throws {@link GateError} `unknown-level` if `level` isn't a capture level
  *
  * @example
+ * ```ts
  * const data = { tool: { name: 'Bash' }, args: { command: 'ls' } };
  * lowerData('tool.requested', data, 'metadata', { agent: 'my-agent' });
  * // { capture: 'metadata', data: { tool: { name: 'Bash' }, args_digest: '…' } }
+ * ```
  */
 export function lowerData(
   type: string,

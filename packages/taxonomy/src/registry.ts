@@ -124,7 +124,9 @@ const byType: ReadonlyMap<string, TypeEntry> = /* @__PURE__ */ new Map(
  * Consumers have to accept those as well (AEP-0002 §1).
  *
  * @example
+ * ```ts
  * typeEntry('tool.denied')?.status; // 'mandatory'
+ * ```
  */
 export function typeEntry(type: string): TypeEntry | undefined {
   return byType.get(type);

@@ -20,7 +20,9 @@ import {
  * Endpoints must not reject Events because of this check (AEP-0003 §3.2).
  *
  * @example
+ * ```ts
  * validatePayload(event).map((issue) => issue.message); // ['$.data.tool.name: is required']
+ * ```
  */
 export function validatePayload(event: AepEvent, options?: IssueOptions): readonly PayloadIssue[] {
   const list = createIssueList(options);
@@ -76,7 +78,9 @@ function toPath(pointer: string): string {
  * are in the result, too, but without a type.
  *
  * @example
+ * ```ts
  * const tool = payloadOf(event, 'tool.failed')?.tool.name;
+ * ```
  */
 export function payloadOf<Type extends PayloadType>(
   event: AepEvent,

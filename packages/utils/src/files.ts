@@ -150,8 +150,12 @@ export async function replaceFile(
  * permissions.
  */
 export function isPrivate({ mode, uid }: Pick<Stats, 'mode' | 'uid'>): boolean {
+  return process.getuid?.() === undefined || ((mode & 0o077) === 0 && isTrustedOwner(uid));
+}
+
+function isTrustedOwner(uid: number): boolean {
   const user = process.getuid?.();
-  return user === undefined || ((mode & 0o077) === 0 && (uid === user || uid === 0));
+  return user === undefined || uid === user || uid === 0;
 }
 
 /**
@@ -168,8 +172,7 @@ export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promi
   try {
     const stats = fstatSync(file);
     if (!stats.isFile()) throw new CodedError('not-a-file', `${path} is not a file`);
-    // With the fixed mode 0o600, `isPrivate` checks only the owner.
-    if (!isPrivate({ mode: 0o600, uid: stats.uid })) {
+    if (!isTrustedOwner(stats.uid)) {
       throw new CodedError(
         'wrong-owner',
         `${path} belongs to another user. Run as that user, or use a file of your own`,

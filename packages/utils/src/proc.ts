@@ -32,7 +32,7 @@ export function readProcessStat(pid: number): ProcessStat {
   const end = text.lastIndexOf(')');
   const fields = text.slice(end + 2).split(' ');
   const start = Number(fields[FIELD.start]);
-  if (!Number.isInteger(start)) throw new RangeError('the status of a process has no start time');
+  if (!Number.isInteger(start)) throw new RangeError(`/proc/${pid}/stat has no start time`);
   return {
     program: text.slice(text.indexOf('(') + 1, end),
     parent: Number(fields[FIELD.parent]),

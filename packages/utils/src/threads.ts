@@ -50,8 +50,10 @@ export function threadUrl(name: string, base: string): URL {
  * A worker thread whose module calls {@link serveTasks}. It starts with the first call, and
  * restarts if it has exited. An idle thread does not keep the process alive.
  * @example
+ * ```ts
  * const thread = new Thread<{ add(a: number, b: number): number }>(url, { name: 'sums' });
  * await thread.call('add', 1, 2); // 3
+ * ```
  */
 export class Thread<Tasks extends TaskTable<Tasks>, Notice = never> {
   readonly #url: URL;

@@ -1,7 +1,8 @@
 import { isCode } from '../code.js';
 import { isVagueSecret, VAGUE } from '../names.js';
 import { PROSE } from '../placeholders.js';
-import { type Block, type Context, readValue, type Rule } from '../rule.js';
+import { readValue } from '../read-value.js';
+import { type Block, type Context, type Rule } from '../rule.js';
 import { looksSecret } from '../values.js';
 import { afterName, ARGUMENT, ASSIGNS, isArgument, MARKS, NAMED } from './syntax.js';
 

@@ -130,7 +130,7 @@ function isLinked({ state, event, session }: RuleContext, start: string): boolea
   if (toMapKey(cause) === start) return true;
   if (state.commands.touch(toMapKey(session.nameKey, cause)) === true) return true;
   const causeType = state.events.touch(toMapKey(source, cause))?.type;
-  return causeType === 'control.accepted' || causeType === 'control.rejected';
+  return causeType !== undefined && isAck(causeType);
 }
 
 /**

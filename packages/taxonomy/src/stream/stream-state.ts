@@ -175,6 +175,7 @@ export function findOrCreateSession(
 }
 
 const MAX_KEY_CHARS = 256;
+const FINGERPRINT_HEX_DIGITS = 13;
 const MAX_QUOTED_CHARS = 64;
 /** Attributes that are the same on every path that an Event takes. */
 const STABLE_ATTRIBUTES: ReadonlySet<string> = new Set(
@@ -221,5 +222,5 @@ export function computeFingerprint(event: AepEvent, { merged }: Required<StreamO
     typeof value === 'number' ? String(value) : value;
   const hex =
     ignoreErrors(() => digest(comparable)) ?? digest(JSON.stringify(comparable, numberAsString));
-  return Number.parseInt(hex.slice(0, 13), 16);
+  return Number.parseInt(hex.slice(0, FINGERPRINT_HEX_DIGITS), 16);
 }

@@ -50,9 +50,11 @@ function checkInSession(
  * @throws RangeError or TypeError if an option is invalid
  *
  * @example
+ * ```ts
  * const validator = new StreamValidator();
  * for (const event of events) for (const issue of validator.push(event)) report(issue);
  * for (const issue of validator.end()) report(issue);
+ * ```
  */
 export class StreamValidator {
   readonly #state: StreamState;

@@ -102,7 +102,7 @@ describe('aep history export', () => {
     const here = aep.start(['history', 'export', '.', '--url', url], { cwd: home.file('empty') });
     expect(await here.exit).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('you are in it') as string,
+      stderr: expect.stringContaining('it contains the working directory') as string,
     });
     const nowhere = await aep.run([
       'history',
