@@ -5,7 +5,14 @@ import { defined, Fifo } from '@aepkit/utils';
 
 import { SharedBatch, SharedDelivery } from './delivery.js';
 import type { EventLog, LogOffset, Replayed, ReplayFrom, ReplayHint } from './event-log.js';
-import { CEILINGS, type LiveSubscription, lower, type QueuedBatch, widestRank } from './fanout.js';
+import {
+  CEILINGS,
+  type LiveSubscription,
+  lower,
+  type QueuedBatch,
+  soleElement,
+  widestRank,
+} from './fanout.js';
 import type { HubState } from './hub-state.js';
 import { needsPipeline } from './redaction.js';
 
@@ -160,7 +167,7 @@ export async function* readReplay(
   { from, upTo, subscriptions }: ReplaySegment,
 ): AsyncGenerator<ReplayStep> {
   if (from === undefined || subscriptions.every(({ closed }) => closed)) return;
-  const sole = subscriptions.length === 1 ? subscriptions[0] : undefined;
+  const sole = soleElement(subscriptions);
   // Logs may parse Events lazily, so skipping the empty filter avoids parsing altogether.
   const wantsAll = sole?.filter.text === '{}';
   const deliveries: SharedDelivery[] = [];

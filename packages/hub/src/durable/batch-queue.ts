@@ -12,7 +12,7 @@ const MAX_GROUP_CHARS = 4 * 1024 ** 2;
 export const DEFAULT_SENDER: Sender = { name: OWNER, mayAdopt: true, isExempt: () => true };
 
 /** An `append` call that's waiting to be committed. */
-export interface Waiting {
+export interface PendingBatch {
   readonly events: readonly WireEvent[];
   readonly sender: Sender;
   /** Arrival order. */
@@ -29,7 +29,7 @@ export class BatchQueue {
   /** The total number of queued Events. */
   events = 0;
   /** In round-robin order. */
-  readonly #bySender = new Map<string, Fifo<Waiting>>();
+  readonly #bySender = new Map<string, Fifo<PendingBatch>>();
   #batchCount = 0;
 
   /** Adds a batch. The caller of {@link takeGroup} settles the promise. */
@@ -49,8 +49,8 @@ export class BatchQueue {
   }
 
   /** Removes and returns the batches for the next commit. */
-  takeGroup(): readonly Waiting[] {
-    const group: Waiting[] = [];
+  takeGroup(): readonly PendingBatch[] {
+    const group: PendingBatch[] = [];
     let load = 0;
     // A sender that moves to the end of the map is visited again.
     for (const [name, batches] of this.#bySender) {

@@ -19,10 +19,10 @@ export const ANCHORED = 1;
 export const UNANCHORED = 2;
 
 /** An upper bound for any offset, time or position. */
-export const NEWEST: number = Number.MAX_SAFE_INTEGER;
+export const UPPER_BOUND: number = Number.MAX_SAFE_INTEGER;
 
 /** Sorts before every row. */
-export const START: StoredPosition = { epoch: -1, seq: -1, offset: -1 };
+export const MIN_POSITION: StoredPosition = { epoch: -1, seq: -1, offset: -1 };
 
 export interface ReplayBounds {
   /** Replay depth: Events per session. */
@@ -69,13 +69,13 @@ export interface ReplayRun extends StoredPosition {
  */
 export function planRuns(
   { session, first, evicted, evictedForeign }: ReplayWindow,
-  after: SeqPosition = START,
+  after: SeqPosition = MIN_POSITION,
 ): readonly [sequenced: ReplayRun, anchored: ReplayRun] {
-  // A run begins after a row. The offset NEWEST skips all rows at that position, and -1 includes
-  // them.
+  // A run begins after a row. The offset UPPER_BOUND skips all rows at that position, and -1
+  // includes them.
   const firstAnchor = first ? { ...first, offset: -1 } : undefined;
-  const sequencedStart = highest({ ...after, offset: NEWEST }, evicted);
-  const anchoredStart = highest({ ...after, offset: -1 }, evictedForeign, firstAnchor);
+  const sequencedStart = maxPosition({ ...after, offset: UPPER_BOUND }, evicted);
+  const anchoredStart = maxPosition({ ...after, offset: -1 }, evictedForeign, firstAnchor);
   return [
     { session, kind: SEQUENCED, ...sequencedStart },
     { session, kind: ANCHORED, ...anchoredStart },
@@ -91,15 +91,15 @@ export function isExhausted(
   { epoch, seq }: SeqPosition,
 ): boolean {
   return (
-    comparePositions({ epoch, seq }, evicted ?? START) < 0 ||
-    comparePositions({ epoch, seq: seq + 1 }, unknownBefore ?? START) < 0
+    comparePositions({ epoch, seq }, evicted ?? MIN_POSITION) < 0 ||
+    comparePositions({ epoch, seq: seq + 1 }, unknownBefore ?? MIN_POSITION) < 0
   );
 }
 
 /** Returns the highest of the given positions. Missing ones sort first. */
-export function highest(...rows: readonly OptionalPosition[]): StoredPosition {
-  const sorted = rows.map((row) => row ?? START).sort(compareStored);
-  const { epoch, seq, offset } = sorted.at(-1) ?? START;
+export function maxPosition(...rows: readonly OptionalPosition[]): StoredPosition {
+  const sorted = rows.map((row) => row ?? MIN_POSITION).sort(compareStored);
+  const { epoch, seq, offset } = sorted.at(-1) ?? MIN_POSITION;
   return { epoch, seq, offset };
 }
 
@@ -107,7 +107,7 @@ export function highest(...rows: readonly OptionalPosition[]): StoredPosition {
  * Ends the replay of a session with no stored Events. A gap marker needs a position, so the hub
  * waits for the session's next Event.
  */
-export function endOfUnknown(
+export function unknownSessionEnd(
   session: string,
   { epoch, seq }: SeqPosition,
   deleted: SeqPosition | undefined,

@@ -10,7 +10,7 @@ import {
   type Sender,
   sessionTakenError,
 } from '@aepkit/hub';
-import { BatchQueue, DEFAULT_SENDER, type Waiting } from '@aepkit/hub/durable';
+import { BatchQueue, DEFAULT_SENDER, type PendingBatch } from '@aepkit/hub/durable';
 import { Wakeup } from '@aepkit/utils';
 
 import { fromFailure, type HistoryError } from './errors.js';
@@ -76,7 +76,7 @@ export class GroupCommit {
   }
 
   /** Within one tick, the offset advances, listeners run, and then callers of `append` resume. */
-  #settle(group: readonly Waiting[], { batches, offset }: Outcome): void {
+  #settle(group: readonly PendingBatch[], { batches, offset }: Outcome): void {
     this.#inFlight -= 1;
     // The writer gets its next group before this thread is busy with fan-out.
     this.#sendGroups();

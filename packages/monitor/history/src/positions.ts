@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 
 import type { SeqPosition, StoredPosition } from '@aepkit/envelope';
-import { NEWEST, START } from '@aepkit/hub/durable';
+import { MIN_POSITION, UPPER_BOUND } from '@aepkit/hub/durable';
 
 import type { Database } from './database.js';
 
@@ -19,7 +19,7 @@ export interface EventRange {
 export function nthHighest(
   db: Database,
   n: number,
-  { sessionId, kind, floor = START, upTo = NEWEST }: EventRange,
+  { sessionId, kind, floor = MIN_POSITION, upTo = UPPER_BOUND }: EventRange,
 ): StoredPosition | undefined {
   if (n === Infinity) return undefined;
   const sql = `SELECT epoch, seq, offset FROM events WHERE session = ? AND kind = ? AND (epoch, seq) >= (?, ?) AND offset <= ?

@@ -6,16 +6,16 @@ import { lowestPositions } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom } from '@aepkit/hub';
 import {
   ANCHORED,
-  endOfUnknown,
   evictedError,
   isExhausted,
   LogEvent,
+  MIN_POSITION,
   planRuns,
   type ReplayBounds,
   type ReplayRun,
   type ReplayWindow,
   SEQUENCED,
-  START,
+  unknownSessionEnd,
 } from '@aepkit/hub/durable';
 
 import { conditions, type Database, IN_LIST } from './database.js';
@@ -56,7 +56,7 @@ function* replayLog(
   // Unwanted Events are returned without `json`, so the caller can pause. Filtering in WHERE could
   // make SQLite scan the whole log in one go.
   const sql = `SELECT offset, iif(late = 0 AND kind IN (${SEQUENCED}, ${ANCHORED}) AND ${where.sql}, json, NULL), '', 0, 0, type FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
-  const rows = sortedRun({ ...START, offset: after }, 1, ({ offset }) => {
+  const rows = sortedRun({ ...MIN_POSITION, offset: after }, 1, ({ offset }) => {
     // `deleted` has only hashes of names, so this also throws for a session that is not in
     // `wanted`. The consumer then resumes by position.
     if (
@@ -84,7 +84,7 @@ function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): 
     yield* drainMerge(merge, session, bounds);
     const isUnknown = isSelected && sources.length === 0 && after !== undefined;
     yield isUnknown
-      ? endOfUnknown(session, after, deletedPosition(db, session))
+      ? unknownSessionEnd(session, after, deletedPosition(db, session))
       : { type: 'session-end', session };
   }
 }

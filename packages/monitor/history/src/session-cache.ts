@@ -2,7 +2,7 @@
 // none, and is sorted after a sequenced Event, its anchor.
 import { UNKNOWN } from '@aepkit/access/principal';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
-import { SEQUENCED, START } from '@aepkit/hub/durable';
+import { MIN_POSITION, SEQUENCED } from '@aepkit/hub/durable';
 
 import type { Database } from './database.js';
 import { hashName, nthHighest } from './positions.js';
@@ -126,8 +126,8 @@ export class SessionCache {
   findAnchor(name: string): Session | undefined {
     let best: Session | undefined;
     for (const session of this.group(name).bySource.values()) {
-      if (comparePositions(session.maxPosition ?? START, best?.maxPosition ?? START) > 0)
-        best = session;
+      const position = session.maxPosition ?? MIN_POSITION;
+      if (comparePositions(position, best?.maxPosition ?? MIN_POSITION) > 0) best = session;
     }
     return best;
   }

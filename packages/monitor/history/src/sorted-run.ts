@@ -2,7 +2,7 @@
 // `kind`, and reading the session merges them.
 import type { StoredPosition } from '@aepkit/envelope';
 import { compareStored } from '@aepkit/envelope/internal';
-import { START } from '@aepkit/hub/durable';
+import { MIN_POSITION } from '@aepkit/hub/durable';
 
 import { STEP_CHARS, STEP_ITEMS } from './reader.js';
 
@@ -81,7 +81,8 @@ export class Merge {
     let high = this.#heads.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      const order = this.#direction * compareStored(next.value, this.#heads[middle]?.row ?? START);
+      const order =
+        this.#direction * compareStored(next.value, this.#heads[middle]?.row ?? MIN_POSITION);
       if (order < 0) low = middle + 1;
       else high = middle;
     }

@@ -5,7 +5,7 @@ import { UNKNOWN } from '@aepkit/access/principal';
 import { MAX_CLOCK_SKEW_MS, vendorName } from '@aepkit/activity';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import type { Admission, LogOffset } from '@aepkit/hub';
-import { ANCHORED, SEQUENCED, START, UNANCHORED } from '@aepkit/hub/durable';
+import { ANCHORED, MIN_POSITION, SEQUENCED, UNANCHORED } from '@aepkit/hub/durable';
 
 import type { Database } from './database.js';
 import { deriveCommit, type SessionEvent } from './derive.js';
@@ -210,7 +210,7 @@ export class Writer {
     position: SeqPosition,
   ): Admission {
     const [id, type, _time, json, [_uri, _name, agent]] = row;
-    const isHighest = comparePositions(position, existing?.maxPosition ?? START) > 0;
+    const isHighest = comparePositions(position, existing?.maxPosition ?? MIN_POSITION) > 0;
     // On the fast path (a known session and a new highest position), the insert detects duplicates.
     // Otherwise check first, since a duplicate must not open a session (AEP-0003 §5), and `#isLate`
     // is slow.
@@ -298,7 +298,7 @@ export class Writer {
   #isLate(session: Session, { epoch, seq }: SeqPosition): boolean {
     const { buffer } = this.#options;
     if (session.events < buffer) return false;
-    if (comparePositions({ epoch, seq }, session.lateBelow ?? START) < 0) return true;
+    if (comparePositions({ epoch, seq }, session.lateBelow ?? MIN_POSITION) < 0) return true;
 
     const above = { sessionId: session.id, kind: SEQUENCED, floor: { epoch, seq: seq + 1 } };
     const lowestServed = nthHighest(this.#db, buffer, above);

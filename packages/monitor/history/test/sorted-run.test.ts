@@ -1,5 +1,5 @@
 import { compareStored } from '@aepkit/envelope/internal';
-import { START } from '@aepkit/hub/durable';
+import { MIN_POSITION } from '@aepkit/hub/durable';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
@@ -10,7 +10,7 @@ function runOf(
   runs: number,
   onRead?: () => void,
 ): Generator<SortedRow> {
-  return sortedRun(START, runs, function* (after) {
+  return sortedRun(MIN_POSITION, runs, function* (after) {
     for (const { epoch, seq, offset, json, sender, type } of rows
       .filter((row) => compareStored(row, after) > 0)
       .sort(compareStored)) {
