@@ -33,7 +33,7 @@ export function trackCommand({ activity, data, event }: Step, call: Call): void 
   const mayBePartial = stringAt(data, 'status') === 'unknown' && (call.ms ?? 0) >= MIN_POLLED_MS;
   if (task === undefined && !mayBePartial && call.outcome !== 'unfinished') return;
 
-  const command = addBackgroundCommand(activity, call, task);
+  const command = register(activity, call, task);
   const { has, text } = task === undefined ? {} : readReport(data);
   if (has === undefined) return;
   call.outputEvents = JSON.stringify([event.id]);
@@ -44,11 +44,7 @@ export function untrackCommand(activity: SessionActivity, number: number): void 
   activity.background = activity.background.filter(({ call }) => call.number !== number);
 }
 
-function addBackgroundCommand(
-  { background }: SessionActivity,
-  call: Call,
-  task?: string,
-): BackgroundCommand {
+function register({ background }: SessionActivity, call: Call, task?: string): BackgroundCommand {
   if (background.length >= MAX_COMMANDS) {
     const evictIndex = background.findIndex((each) => each.task === null || each.exitCode !== null);
     background.splice(Math.max(0, evictIndex), 1);
@@ -102,7 +98,7 @@ export function endTask(step: Step): void {
   if (openCall !== undefined) {
     activity.openCalls = activity.openCalls.filter((call) => call !== openCall);
     untrackCommand(activity, openCall.number);
-    addBackgroundCommand(activity, openCall);
+    register(activity, openCall);
     openCall.endEvent = event.id;
     step.changed({ kind: 'call', row: openCall });
   }

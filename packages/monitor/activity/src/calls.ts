@@ -4,7 +4,7 @@ import { endPoll, startPoll, trackCommand, untrackCommand } from './background.j
 import { summarizeInput } from './call-details.js';
 import { setDuration } from './call-time.js';
 import { findExitCode, readOutput } from './command-output.js';
-import { applyCommandResult, endCommand, startCommand } from './commands.js';
+import { applyExit, endCommand, startCommand } from './commands.js';
 import { addCommits } from './commits.js';
 import { addEdits, endEdits } from './edits.js';
 import { findErrorLine, findFirstLine } from './error-line.js';
@@ -61,8 +61,8 @@ function closeCall(step: Step, openCall: Call | undefined, outcome: Call['outcom
   const status = stringAt(data, 'status') ?? '';
   const isFailure = outcome === 'completed' && /^(?:error|fail)/.test(status);
   const reported = isFailure ? 'failed' : outcome;
-  const previousOutcome = call.outcome;
-  call.outcome = reconcileOutcome(previousOutcome, reported);
+  const prior = call.outcome;
+  call.outcome = mergeOutcome(prior, reported);
   // The call stays open, because its real end may still come.
   if (outcome === 'unfinished') return call;
 
@@ -77,22 +77,19 @@ function closeCall(step: Step, openCall: Call | undefined, outcome: Call['outcom
   if (call.outcome !== 'denied') setLastDuration(activity.recentInputs, call.inputDigest, call.ms);
   addToTotal(step, call.turn, 'toolMs', call.ms ?? 0);
   // `x.*.tool.status` has already counted this failure.
-  if (previousOutcome === 'failed') return call;
+  if (prior === 'failed') return call;
   if (status === 'unknown') rememberUnclear(step, call, errorLine);
   if (call.outcome === 'failed') addToTotal(step, call.turn, 'failedCalls', 1);
   return call;
 }
 
 /** Reconciles a call's reported outcome with one that a denial or a status set earlier. */
-function reconcileOutcome(
-  previousOutcome: Call['outcome'],
-  reported: Call['outcome'],
-): Call['outcome'] {
+function mergeOutcome(prior: Call['outcome'], reported: Call['outcome']): Call['outcome'] {
   // Agents report a user's denial as a failure, or not at all.
-  if (previousOutcome === 'denied') return reported === 'completed' ? reported : previousOutcome;
-  if (previousOutcome === 'held' && reported === 'unfinished') return 'denied';
-  if (previousOutcome === 'failed') return previousOutcome;
-  return previousOutcome === 'completed' && reported === 'unfinished' ? previousOutcome : reported;
+  if (prior === 'denied') return reported === 'completed' ? reported : prior;
+  if (prior === 'held' && reported === 'unfinished') return 'denied';
+  if (prior === 'failed') return prior;
+  return prior === 'completed' && reported === 'unfinished' ? prior : reported;
 }
 
 /**
@@ -203,7 +200,7 @@ function clarifyCall(step: Step, status: 'success' | 'error'): void {
   activity.unclearCalls = activity.unclearCalls.filter((call) => call !== entry);
   const [_callId, number, turn, errorLine] = entry;
   untrackCommand(activity, number);
-  const verdict = applyCommandResult(step, number, status === 'error' ? 'failure' : status);
+  const verdict = applyExit(step, number, status === 'error' ? 'failure' : status);
   if (status === 'error' || verdict?.removed !== undefined) invalidateCounts(activity, turn);
   if (status === 'success') {
     if (verdict !== undefined) step.changed({ kind: 'correction', row: { number, ...verdict } });

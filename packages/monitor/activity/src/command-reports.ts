@@ -74,13 +74,9 @@ export function findPolledTask(tool: string, input: JsonValue | undefined): stri
 /** Parses the data of `x.*.tool.exited`, or the result of a launch or poll. */
 export function readReport(data: JsonValue | undefined): CommandReport {
   const result = findResult(data);
-  const reportedCode = parseExitCode(memberAt(data, 'exit_code'));
-  if (reportedCode !== undefined) {
-    return {
-      exitCode: reportedCode,
-      has: 'all',
-      text: typeof result === 'string' ? result : undefined,
-    };
+  const exitCode = parseExitCode(memberAt(data, 'exit_code'));
+  if (exitCode !== undefined) {
+    return { exitCode, has: 'all', text: typeof result === 'string' ? result : undefined };
   }
   return readStructuredReport(result) ?? parseTextReport(findText(data));
 }
@@ -109,8 +105,9 @@ function readStructuredReport(result: JsonValue | undefined): CommandReport | un
 function parseTextReport(text: string): CommandReport {
   for (const [has, pattern] of REPORT_PATTERNS) {
     const groups = pattern.exec(text)?.groups;
-    if (groups !== undefined)
+    if (groups !== undefined) {
       return { has, text: groups.text, exitCode: parseExitCode(groups.code) };
+    }
   }
   return text === '' || text.startsWith('[OMITTED:') ? {} : { text: `${text}\n` };
 }

@@ -118,7 +118,7 @@ export function endCommand(step: Step, call: Call, getOutput: () => readonly str
   };
   const isStillRunning = command.isDetached || isDetached(findResult(step.data), output);
   const exit = isStillRunning ? 'unknown' : classifyExit(step, call);
-  Object.assign(call, applyCommandResult(step, call.number, exit));
+  Object.assign(call, applyExit(step, call.number, exit));
   // A call stays open after a transcript's status, since a hook may still deliver its output.
   const isOpen = isStillRunning || activity.openCalls.includes(call);
   if (!isOpen && stringAt(step.data, 'status') !== 'unknown') {
@@ -149,7 +149,7 @@ export function continueCommand(
     tests: earlier?.tests ? mergeTestOutputs(earlier.tests, tests) : tests,
     git: earlier ? mergeGitOutputs(earlier.git, git) : git,
   };
-  return applyCommandResult(step, call.number, toExit(exitCode));
+  return applyExit(step, call.number, toExit(exitCode));
 }
 
 export function toExit(code: number | null): Exit {
@@ -173,11 +173,7 @@ function classifyExit({ data, event }: Step, { outcome, exitCode, tool }: Call):
  * Records a command's effects and returns the changes to its call's row. This runs again if a
  * transcript supplies an exit status that the hook left out.
  */
-export function applyCommandResult(
-  step: Step,
-  call: number,
-  exit: Exit,
-): Partial<Call> | undefined {
+export function applyExit(step: Step, call: number, exit: Exit): Partial<Call> | undefined {
   const command = step.activity.ledger.commands.find((open) => open.call === call);
   if (command?.ended === undefined) return undefined;
 

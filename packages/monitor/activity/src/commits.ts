@@ -29,8 +29,9 @@ export function addCommits(step: Step, call: Call, readOutput: () => readonly st
 
   const newCommits: NewCommit[] = [];
   if (mayCommit === true) newCommits.push(...parseCommits(readOutput()));
-  if (PULL_REQUEST_COMMAND.test(command))
+  if (PULL_REQUEST_COMMAND.test(command)) {
     newCommits.push(...findPullRequests(readOutput(), command));
+  }
   if (PULL_REQUEST_TOOL.test(call.tool) && call.outcome === 'completed') {
     newCommits.push(...findPullRequests(readOutput(), '').slice(0, 1));
   }

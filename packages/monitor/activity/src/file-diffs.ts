@@ -22,17 +22,12 @@ import { findResultDiff, findShellDiffs, MAX_PARTS } from './result-diffs.js';
 import { FILE_MEMBERS } from './texts.js';
 import { findToolAction } from './tools.js';
 
-const OLD_TEXT_FIELDS = ['old_string', 'oldString', 'old_str', 'old_text', 'oldText'];
-const NEW_TEXT_FIELDS = ['new_string', 'newString', 'new_str', 'new_text', 'newText', 'new_source'];
-const CONTENT_FIELDS = ['content', 'contents', 'file_text'];
+const OLD_KEYS = ['old_string', 'oldString', 'old_str', 'old_text', 'oldText'];
+const NEW_KEYS = ['new_string', 'newString', 'new_str', 'new_text', 'newText', 'new_source'];
+const CONTENT = ['content', 'contents', 'file_text'];
 const REPLACE_ALL_FIELDS = ['replace_all', 'replaceAll', 'allow_multiple'];
 /** The input fields that hold an edit's text. */
-export const EDIT_MEMBERS: readonly string[] = [
-  ...OLD_TEXT_FIELDS,
-  ...NEW_TEXT_FIELDS,
-  ...CONTENT_FIELDS,
-  'edits',
-];
+export const EDIT_MEMBERS: readonly string[] = [...OLD_KEYS, ...NEW_KEYS, ...CONTENT, 'edits'];
 const CHANGES = ['added', 'modified', 'deleted'] as const;
 /**
  * A patch is either a tool's whole input or part of an `apply_patch` command. Without the
@@ -116,7 +111,7 @@ export function isShellEdit(tool: string, input: JsonValue | undefined): boolean
 }
 
 function readInput(input: JsonValue | undefined, isNew: boolean): DiffText {
-  const content = findString(input, ...CONTENT_FIELDS, ...(isNew ? NEW_TEXT_FIELDS : []));
+  const content = findString(input, ...CONTENT, ...(isNew ? NEW_KEYS : []));
   if (content !== undefined) {
     const hunks = compareFiles('', content);
     if (isNew) return { form: 'exact', hunks };
@@ -126,14 +121,11 @@ function readInput(input: JsonValue | undefined, isNew: boolean): DiffText {
 
   const nestedEdits = elementsOf(memberAt(input, 'edits')).slice(0, MAX_PARTS);
   const edits = [input, ...nestedEdits].filter(
-    (edit) => findString(edit, ...NEW_TEXT_FIELDS) !== undefined,
+    (edit) => findString(edit, ...NEW_KEYS) !== undefined,
   );
   if (edits.length === 0) return { form: 'unlisted', hunks: [] };
   const hunks = edits.map((edit) =>
-    compareTexts(
-      findString(edit, ...OLD_TEXT_FIELDS) ?? '',
-      findString(edit, ...NEW_TEXT_FIELDS) ?? '',
-    ),
+    compareTexts(findString(edit, ...OLD_KEYS) ?? '', findString(edit, ...NEW_KEYS) ?? ''),
   );
   return { form: edits.some(replacesAll) ? 'replace-all' : 'replace', hunks };
 }

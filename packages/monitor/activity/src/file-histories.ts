@@ -64,8 +64,9 @@ function trackFiles<Row extends FileEdit>(edits: readonly Row[]): Track<Row>[] {
     track.path = edit.change === 'deleted' ? null : edit.path;
     // Keep a deleted file at its original path, where a new file would be its next version.
     const lookupPath = track.path ?? track.first;
-    if (lookupPath !== null && (track.path !== null || !byPath.has(lookupPath)))
+    if (lookupPath !== null && (track.path !== null || !byPath.has(lookupPath))) {
       byPath.set(lookupPath, track);
+    }
   }
   return tracks;
 }

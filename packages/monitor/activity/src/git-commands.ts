@@ -29,7 +29,7 @@ export interface GitAction extends Pick<ShellCommand, 'setsStatus'> {
 type Effect = Pick<GitAction, 'effect' | 'takes' | 'paths'> & Partial<Pick<GitAction, 'isVague'>>;
 
 /** A working folder. After `cd "$DIR"`, the one before is our best guess. */
-interface WorkingFolder {
+interface Cwd {
   readonly folder: string | null;
   readonly isGuessed: boolean;
 }
@@ -77,17 +77,14 @@ const SUBCOMMANDS = new Map<string, (parsedArgs: Arguments) => Effect[]>([
   ['reset', planReset],
   ['restore', planRestore],
   ['checkout', planCheckout],
-  [
-    'switch',
-    ({ has }) => includeIf(has('-f', '--force', '--discard-changes'), discard(TRACKED, [])),
-  ],
+  ['switch', ({ has }) => when(has('-f', '--force', '--discard-changes'), discard(TRACKED, []))],
   ['stash', planStash],
   ['clean', planClean],
   ['rm', planGitRemove],
   ['status', ({ paths }) => [{ effect: 'status', takes: ANY_CHANGE, paths }]],
 ]);
 
-function includeIf<T>(condition: boolean, value: T): T[] {
+function when<T>(condition: boolean, value: T): T[] {
   return condition ? [value] : [];
 }
 
@@ -100,7 +97,7 @@ function planAdd({ has, paths }: Arguments): Effect[] {
   const isTrackedOnly = has('-u', '--update', '-p', '--patch');
   const takes: GitChange[] = isTrackedOnly ? ['unstaged'] : ['unstaged', 'untracked'];
   const takesAny = paths.length > 0 || isTrackedOnly || has('-A', '--all');
-  return includeIf(takesAny, { effect: 'stage', takes, paths });
+  return when(takesAny, { effect: 'stage', takes, paths });
 }
 
 function planCommit({ has, paths }: Arguments): Effect[] {
@@ -120,11 +117,7 @@ function planReset({ has, paths }: Arguments): Effect[] {
   if (has('--hard')) return [discard(TRACKED, [])];
   if (has('--merge')) return [discard(['staged'], [])];
   const files = paths.filter((path) => path !== 'HEAD');
-  return includeIf(!has('--soft', '--keep'), {
-    effect: 'unstage',
-    takes: ['staged'],
-    paths: files,
-  });
+  return when(!has('--soft', '--keep'), { effect: 'unstage', takes: ['staged'], paths: files });
 }
 
 function planRestore({ has, paths }: Arguments): Effect[] {
@@ -149,9 +142,9 @@ function planCheckout({ has, before, after }: Arguments): Effect[] {
 function planStash({ has, before: [action = 'push', ...rest], after }: Arguments): Effect[] {
   if (action !== 'push' && action !== 'save') return [];
   const takes: GitChange[] = [
-    ...includeIf(!has('-k', '--keep-index'), 'staged' as const),
-    ...includeIf(!has('-S', '--staged'), 'unstaged' as const),
-    ...includeIf(has('-u', '--include-untracked', '-a', '--all'), 'untracked' as const),
+    ...when(!has('-k', '--keep-index'), 'staged' as const),
+    ...when(!has('-S', '--staged'), 'unstaged' as const),
+    ...when(has('-u', '--include-untracked', '-a', '--all'), 'untracked' as const),
   ];
   // The words after `save` are its message.
   return [{ effect: 'stash', takes, paths: action === 'save' ? [] : [...rest, ...after] }];
@@ -160,7 +153,7 @@ function planStash({ has, before: [action = 'push', ...rest], after }: Arguments
 /** With `-X` it takes only ignored files, and we can't tell which those are. */
 function planClean({ has, paths }: Arguments): Effect[] {
   const effect = discard(['untracked'], paths.length === 0 ? ['.'] : paths);
-  return includeIf(!has('-n'), { ...effect, isVague: has('-X', '-e', '--exclude') });
+  return when(!has('-n'), { ...effect, isVague: has('-X', '-e', '--exclude') });
 }
 
 function planRemove({ has, paths }: Arguments): Effect[] {
@@ -168,7 +161,7 @@ function planRemove({ has, paths }: Arguments): Effect[] {
   const resolvedPaths = paths
     .flatMap(expandBraces)
     .filter((path) => path !== '' && isResolved(path));
-  return includeIf(resolvedPaths.length > 0 && !has('-i'), {
+  return when(resolvedPaths.length > 0 && !has('-i'), {
     effect: 'remove',
     takes: ['untracked'],
     paths: resolvedPaths,
@@ -179,7 +172,7 @@ function planRemove({ has, paths }: Arguments): Effect[] {
 function planGitRemove(parsedArgs: Arguments): Effect[] {
   const { has, paths } = parsedArgs;
   if (has('-n', '--cached') || paths.length === 0) return [];
-  return [...includeIf(has('-f', '--force'), discard(TRACKED, paths)), ...planRemove(parsedArgs)];
+  return [...when(has('-f', '--force'), discard(TRACKED, paths)), ...planRemove(parsedArgs)];
 }
 
 /** Returns what a command line would do, in order, when run in the folder `start`. */
@@ -195,11 +188,12 @@ export function planGit(commands: readonly ShellCommand[], start: string | null)
   return actions.slice(0, MAX_ACTIONS);
 }
 
-function readCommand({ words, document }: ShellCommand, current: WorkingFolder) {
+function readCommand({ words, document }: ShellCommand, current: Cwd) {
   const [program, ...rest] =
     words[0] === 'xargs' ? [...skipFlags(words.slice(1), XARGS_VALUE_FLAG), ANY_PATH] : words;
-  if (program === 'rm')
+  if (program === 'rm') {
     return planRemove(readArguments(rest)).map((each) => resolveEffectPaths(each, current));
+  }
   if (program !== 'git') return [];
 
   const [name = '', ...args] = skipFlags(rest, GIT_FLAGS);
@@ -213,7 +207,7 @@ function readCommand({ words, document }: ShellCommand, current: WorkingFolder) 
   }));
 }
 
-function resolveEffectPaths(effect: Effect, { folder, isGuessed }: WorkingFolder) {
+function resolveEffectPaths(effect: Effect, { folder, isGuessed }: Cwd) {
   const paths = effect.paths.slice(0, MAX_PATHS + 1).flatMap(expandBraces);
   if (paths.length > MAX_PATHS || !paths.every(isResolved)) {
     return { ...effect, folder, paths: [], isVague: true };
@@ -238,9 +232,9 @@ function findSubject({ get }: Arguments, documentLine: string | undefined): stri
 function followFolders(
   commands: readonly ShellCommand[],
   folder: string | null,
-): [command: ShellCommand, cwd: WorkingFolder][] {
+): [command: ShellCommand, cwd: Cwd][] {
   const start = { folder, isGuessed: false };
-  const moves: { readonly subshell: string; readonly cwd: WorkingFolder }[] = [];
+  const moves: { readonly subshell: string; readonly cwd: Cwd }[] = [];
   return commands.map((command) => {
     const { words, subshell = '' } = command;
     const [program, ...args] = words;
@@ -255,7 +249,7 @@ function followFolders(
   });
 }
 
-function followGitFlags(flags: readonly string[], start: WorkingFolder): WorkingFolder {
+function followGitFlags(flags: readonly string[], start: Cwd): Cwd {
   return flags.reduce((cwd, word, index) => {
     if (word === '-C' || word === '--work-tree') return changeFolder(flags[index + 1], cwd);
     return word.startsWith('--work-tree=')
@@ -264,10 +258,7 @@ function followGitFlags(flags: readonly string[], start: WorkingFolder): Working
   }, start);
 }
 
-function changeFolder(
-  path: string | undefined,
-  { folder, isGuessed }: WorkingFolder,
-): WorkingFolder {
+function changeFolder(path: string | undefined, { folder, isGuessed }: Cwd): Cwd {
   if (path === undefined || !isResolved(path)) return { folder, isGuessed: true };
   return {
     folder: resolvePath(path, folder).slice(0, MAX_TEXT_CHARS),
@@ -291,10 +282,7 @@ function readArguments(words: readonly string[], valueLetters = ''): Arguments {
       for (const [name, value] of wordFlags) flags.set(name, flags.get(name) ?? value);
     }
   }
-  const after = [
-    ...words.slice(end + 1),
-    ...includeIf(flags.has('--pathspec-from-file'), ANY_PATH),
-  ];
+  const after = [...words.slice(end + 1), ...when(flags.has('--pathspec-from-file'), ANY_PATH)];
   return {
     has: (...names) => names.some((name) => flags.has(name)),
     get: (...names) => names.map((name) => flags.get(name)).find(Boolean),

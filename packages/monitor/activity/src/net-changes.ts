@@ -51,14 +51,11 @@ export function isScratch(activity: SessionActivity, path: string): boolean {
   if (folder === null || name.includes('/../')) return false;
   if (!TEMPORARY.test(name) && !AGENT_NOTES.test(name)) return false;
   const roots = [project, worktree, folder, ...earlierFolders];
-  return !roots.some(
-    (root) =>
-      root && !HOME.test(root) && isWithin(stripPrivatePrefix(path), stripPrivatePrefix(root)),
-  );
+  return !roots.some((root) => root && !HOME.test(root) && isWithin(unalias(path), unalias(root)));
 }
 
 /** On macOS, `/tmp` and `/var` are links into `/private`. */
-function stripPrivatePrefix(path: string): string {
+function unalias(path: string): string {
   return path.replace(/^\/private(?=\/)/, '');
 }
 

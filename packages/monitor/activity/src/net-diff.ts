@@ -169,8 +169,9 @@ class Replay {
       // Agents show context, so a hunk without old lines belongs to an empty file.
       const fits = end === start ? this.#setLength(current, 0) : this.#extendTo(current, end);
       const isAligned = hunk.newStart === null || hunk.newStart - 1 === start + growth;
-      if (!fits || start < cursor || !(isAligned || sideOf(lines, '+').length === 0))
+      if (!fits || start < cursor || !(isAligned || sideOf(lines, '+').length === 0)) {
         return undefined;
+      }
 
       const changed = this.#applyLines(current.slice(start, end), lines);
       if (changed === undefined) return undefined;

@@ -218,7 +218,7 @@ export function parseFilePatch(patch: string): FileDiff[] {
  */
 export function formatHunks(hunks: readonly Hunk[]): string[] {
   return hunks.flatMap((hunk) => {
-    const [oldLines, newLines] = measureHunk(hunk);
+    const [oldLines, newLines] = hunkSize(hunk);
     const heading = `@@ -${hunk.oldStart ?? 0},${oldLines} +${hunk.newStart ?? 0},${newLines} @@`;
     return [heading, ...hunk.lines];
   });
@@ -229,18 +229,15 @@ export function parseUnifiedDiff(diff: string): DiffText {
   const lines = diff.replace(/\r?\n$/, '').split(/\r?\n/);
   const first = lines.findIndex((line) => HUNK_HEADING.test(line));
   const hunks = first < 0 ? [] : parseHunks(lines.slice(first));
-  const declaredLengths = lines.flatMap((line) => {
+  const sizes = lines.flatMap((line) => {
     const [heading, , oldLines = 1, , newLines = 1] = HUNK_HEADING.exec(line) ?? [];
     return heading === undefined ? [] : [oldLines, newLines];
   });
-  return {
-    form: declaredLengths.join() === hunks.flatMap(measureHunk).join() ? 'exact' : 'cut',
-    hunks,
-  };
+  return { form: sizes.join() === hunks.flatMap(hunkSize).join() ? 'exact' : 'cut', hunks };
 }
 
 /** Returns how many lines a hunk covers in the old file, and in the new one. */
-function measureHunk({ lines }: Hunk): [oldLines: number, newLines: number] {
+function hunkSize({ lines }: Hunk): [oldLines: number, newLines: number] {
   const count = (sign: RegExp): number => lines.filter((line) => sign.test(line)).length;
   return [count(/^[- ]/), count(/^[+ ]/)];
 }

@@ -140,16 +140,11 @@ class Parser {
     if (program === undefined) return [];
     if (program === 'set' && words.includes('pipefail')) this.#hasPipefail = !words.includes('+o');
 
-    const scriptFlagIndex = SHELLS.test(program)
-      ? words.findIndex((word) => SCRIPT_FLAG.test(word))
-      : -1;
+    const flagAt = SHELLS.test(program) ? words.findIndex((word) => SCRIPT_FLAG.test(word)) : -1;
     const commands =
-      scriptFlagIndex < 0 || this.#depth >= MAX_DEPTH
+      flagAt < 0 || this.#depth >= MAX_DEPTH
         ? [{ words, document, isPiped: false, isConditional: false, setsStatus: true }]
-        : inSubshell(
-            new Parser(words[scriptFlagIndex + 1] ?? '', this.#depth + 1).readList(),
-            offset,
-          );
+        : inSubshell(new Parser(words[flagAt + 1] ?? '', this.#depth + 1).readList(), offset);
     const hasTimeLimit = rawWords.slice(0, -words.length).some((word) => /^g?timeout$/.test(word));
     const timed = hasTimeLimit ? commands.map((each) => ({ ...each, hasTimeLimit })) : commands;
     return start === 0
@@ -202,8 +197,9 @@ class Parser {
       const { delimiter } = document;
       let line = this.#consume(/[^\n]*\n?/y)?.[0] ?? '';
       document.firstLine = line.trim();
-      while (line !== '' && line.trim() !== delimiter)
+      while (line !== '' && line.trim() !== delimiter) {
         line = this.#consume(/[^\n]*\n?/y)?.[0] ?? '';
+      }
     }
     this.#nextDocument = this.#documents.length;
   }

@@ -57,7 +57,7 @@ export function planTests(commands: readonly ShellCommand[]): TestPlan | undefin
   if (tests.length === 0) return undefined;
 
   const fallibleCommands = commands.filter(
-    (command) => command.setsStatus && !isIncidental(command) && !runsAnyOf(command, 'tee', 'tail'),
+    (command) => command.setsStatus && !isIncidental(command) && !runs(command, 'tee', 'tail'),
   );
   return {
     runners: runners.length,
@@ -78,18 +78,16 @@ function analyzeFilters(
   if (tests.some(({ isInBackground }) => isInBackground)) return { output: 'some', maxLines: 0 };
   const after = commands.slice(commands.findIndex((command) => tests.includes(command)));
   const filters = withoutOtherPipelines(after, tests)
-    .filter(
-      (command) => (command.isPiped || runsAnyOf(command, ...FILTERS)) && !tests.includes(command),
-    )
-    .filter((command) => !runsAnyOf(command, 'tee', 'cat') && !dropsOnlyNoise(command));
+    .filter((command) => (command.isPiped || runs(command, ...FILTERS)) && !tests.includes(command))
+    .filter((command) => !runs(command, 'tee', 'cat') && !dropsOnlyNoise(command));
   const [firstFilter, ...otherFilters] = filters;
   if (firstFilter === undefined) return { output: 'all', maxLines: 0 };
   const limit = /^(?:head|tail) -(?:n ?)?(\d+)$/.exec(firstFilter.words.join(' '))?.[1] ?? 0;
   const hasManyRuns = after.some((command) =>
-    tests.includes(command) ? fansOut(command.words) : runsAnyOf(command, 'done'),
+    tests.includes(command) ? fansOut(command.words) : runs(command, 'done'),
   );
   return {
-    output: !hasManyRuns && filters.every((command) => runsAnyOf(command, 'tail')) ? 'end' : 'some',
+    output: !hasManyRuns && filters.every((command) => runs(command, 'tail')) ? 'end' : 'some',
     maxLines: otherFilters.length === 0 && firstFilter === after.at(-1) ? Number(limit) : 0,
   };
 }
@@ -104,8 +102,8 @@ function withoutOtherPipelines(
   const canPassOn = commands.some(
     (each) =>
       each.subshell !== undefined ||
-      runsAnyOf(each, 'tee', 'cat') ||
-      (!each.isPiped && runsAnyOf(each, ...FILTERS)),
+      runs(each, 'tee', 'cat') ||
+      (!each.isPiped && runs(each, ...FILTERS)),
   );
   return end > last + 1 && !canPassOn ? commands.slice(0, end) : commands;
 }
@@ -117,10 +115,7 @@ function dropsOnlyNoise({ words }: ShellCommand): boolean {
   );
 }
 
-function runsAnyOf(
-  { words: [program = ''] }: ShellCommand,
-  ...programs: readonly string[]
-): boolean {
+function runs({ words: [program = ''] }: ShellCommand, ...programs: readonly string[]): boolean {
   return programs.includes(program);
 }
 

@@ -61,12 +61,9 @@ export function recordCommandEffects(
 ): void {
   const { activity } = step;
   const { ledger } = activity;
-  const previousRun = ledger.testRuns.find(({ turn }) => turn === moment.turn);
-  if (
-    tests !== undefined &&
-    (previousRun === undefined || compareMoments(previousRun, moment) <= 0)
-  ) {
-    const others = ledger.testRuns.filter((run) => run !== previousRun);
+  const lastRun = ledger.testRuns.find(({ turn }) => turn === moment.turn);
+  if (tests !== undefined && (lastRun === undefined || compareMoments(lastRun, moment) <= 0)) {
+    const others = ledger.testRuns.filter((run) => run !== lastRun);
     ledger.testRuns = [...others, { ...tests, ...moment }]
       .sort(compareMoments)
       .slice(-MAX_TEST_RUNS);

@@ -48,8 +48,9 @@ export async function waitForDecision(call: HookCall, request: HookRequest): Pro
       try {
         return await post();
       } catch (error) {
-        if (holdCount > previousHoldCount)
+        if (holdCount > previousHoldCount) {
           retryDeadline = Math.min(deadline, Date.now() + call.retryWindowMs);
+        }
         // A request that never reached a collector is spooled, so the agent doesn't have to wait.
         if (holdCount === 0 || isFinal(error) || Date.now() >= retryDeadline) throw error;
       }

@@ -56,8 +56,9 @@ async function confirmWorktrees(project: string): Promise<string[] | undefined> 
   for (const path of await listWorktrees(project)) {
     if (worktrees.length === MAX_WORKTREES) break;
     const checkout = isInFolder(path, project) ? undefined : await findProject(path);
-    if (checkout?.project === project && checkout.worktree === path)
+    if (checkout?.project === project && checkout.worktree === path) {
       worktrees.push(toStoredPath(path));
+    }
   }
   return worktrees.length === 0 ? undefined : worktrees;
 }

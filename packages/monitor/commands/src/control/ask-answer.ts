@@ -23,7 +23,7 @@ export interface Dialogue {
 export type AskResult = JsonObject | 'skip' | 'quit';
 
 /** A request as it was displayed to the user. */
-export interface DisplayedRequest {
+export interface RequestView {
   /** Unredacted, if the caller may see that. */
   readonly event: AepEvent;
   readonly preview?: Preview | undefined;
@@ -56,7 +56,7 @@ const GUARDRAIL_KEYS = Object.entries({ 'go-on': 'c', deny: 'n', stop: 'x' });
 const NOTE_KEY = 'm';
 
 /** Prompts until the user gives a valid answer to a request. There's no default answer. */
-export async function askAnswer(request: DisplayedRequest, dialogue: Dialogue): Promise<AskResult> {
+export async function askAnswer(request: RequestView, dialogue: Dialogue): Promise<AskResult> {
   const { event, allowProblem } = request;
   const { question, keys, read } = createPrompt(request, dialogue);
   const prompt = `${paint.bold(question)} ${[...keys, '[s] skip'].join('  ')}, then Enter: `;
@@ -74,7 +74,7 @@ export async function askAnswer(request: DisplayedRequest, dialogue: Dialogue): 
   }
 }
 
-function createPrompt(request: DisplayedRequest, dialogue: Dialogue): Prompt {
+function createPrompt(request: RequestView, dialogue: Dialogue): Prompt {
   const { data } = request.event;
   const options = parseChoices(data?.options);
   if (options.length > 0) return createOptionPrompt(request, options, dialogue);
@@ -98,10 +98,7 @@ function createPrompt(request: DisplayedRequest, dialogue: Dialogue): Prompt {
   };
 }
 
-function findShortcuts({
-  event: { data },
-  preview,
-}: DisplayedRequest): ReadonlyMap<string, Shortcut> {
+function findShortcuts({ event: { data }, preview }: RequestView): ReadonlyMap<string, Shortcut> {
   if (data?.kind === 'permission') {
     return preview?.blocks[0]?.type === 'plan' ? PLAN_KEYS : PERMISSION_KEYS;
   }
@@ -114,7 +111,7 @@ function findShortcuts({
 
 /** Options without a shortcut are listed with numbers. */
 function createOptionPrompt(
-  request: DisplayedRequest,
+  request: RequestView,
   options: readonly Choice[],
   dialogue: Dialogue,
 ): Prompt {

@@ -88,8 +88,9 @@ async function reviewHandoff(
   const question = `Send this to ${title} and its model provider? Known secrets are removed.`;
   const choices = { send: `Start ${title}`, edit: 'Edit it first', cancel: 'Cancel' };
   const choice = await choose(context, question, choices, 'cancel');
-  if (choice === 'edit')
+  if (choice === 'edit') {
     return reviewHandoff(context, await openInEditor(context, text), title, notes);
+  }
   return choice === 'send' ? text : undefined;
 }
 

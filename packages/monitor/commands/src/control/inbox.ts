@@ -24,7 +24,7 @@ import { connect } from '../client/api.js';
 import { hasTerminal, type MonitorContext } from '../context.js';
 import { terminalWidth } from '../sessions/table.js';
 import { openInput } from './answer-input.js';
-import { askAnswer, type Dialogue, type DisplayedRequest } from './ask-answer.js';
+import { askAnswer, type Dialogue, type RequestView } from './ask-answer.js';
 import { allowCommand, answerCommand, denyCommand } from './inbox-answer.js';
 import { outcomeText } from './outcome-text.js';
 import { loadPreview } from './preview-text.js';
@@ -82,7 +82,7 @@ async function runInbox(context: MonitorContext, flags: InboxFlags): Promise<voi
   }
 }
 
-type PrintedCard = DisplayedRequest & { readonly title: string };
+type PrintedCard = RequestView & { readonly title: string };
 
 /** Prints a request's card. */
 async function printCard(
@@ -91,25 +91,17 @@ async function printCard(
   requests: Requests,
   { event, position }: { readonly event: AepEvent; readonly position: string },
 ): Promise<PrintedCard> {
-  const requestContext = await loadContext(connect(context, endpoint), event);
+  const origin = await loadContext(connect(context, endpoint), event);
   const preview = await loadPreview(context, endpoint, event);
   const problem = findAllowProblem(shownIn(event.data), preview !== undefined);
   const allowProblem = problem && `${capitalize(problem)}.`;
-  const unredactedEvent = event.data
-    ? { ...event, data: withRealText(event.data, preview) }
-    : event;
-  const card = {
-    ...requestContext,
-    preview,
-    position,
-    now: Date.now(),
-    width: terminalWidth(context),
-  };
-  await context.print(requestLines(unredactedEvent, card));
+  const request = event.data ? { ...event, data: withRealText(event.data, preview) } : event;
+  const card = { ...origin, preview, position, now: Date.now(), width: terminalWidth(context) };
+  await context.print(requestLines(request, card));
   if (requests.isDisputed(event)) await context.print(paint.red(DISPUTED));
   if (isAnswerable(event) === false) await context.print("Answer this in the agent's terminal.");
   else if (allowProblem !== undefined) await context.print(paint.red(allowProblem));
-  return { event: unredactedEvent, preview, allowProblem, title: requestContext.title };
+  return { event: request, preview, allowProblem, title: origin.title };
 }
 
 /** Moves the keys to a line of their own, rather than letting the terminal break one of them. */

@@ -163,8 +163,9 @@ function promptLines(prompt: string): string[] {
     );
   }
   const hiddenCount = allLines.length - MAX_PROMPT_LINES;
-  if (hiddenCount > 0)
+  if (hiddenCount > 0) {
     lines.push(paint.dim(`… ${hiddenCount} more lines. To read them, add --json`));
+  }
   return lines;
 }
 

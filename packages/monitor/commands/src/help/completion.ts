@@ -70,13 +70,8 @@ Add one line to your shell profile.
       // The first word before the cursor is `aep` itself.
       .action(async (shell, [, ...before], { word }, self): Promise<void> => {
         if (word === undefined) return context.print(SCRIPTS[shell]);
-        for (const [value, description] of await suggest(
-          context,
-          self.parent ?? self,
-          before,
-          word,
-        )) {
-          const firstSentence = description.replace(/\.(?: .*)?$/s, '');
+        for (const [value, help] of await suggest(context, self.parent ?? self, before, word)) {
+          const firstSentence = help.replace(/\.(?: .*)?$/s, '');
           // bash inserts suggestions unquoted, so skip any value with special characters, which
           // could run a command.
           if (value.startsWith(word) && /^[\w.-]+$/.test(value)) {

@@ -205,8 +205,9 @@ async function* collectorEvents(
       count += 1;
       yield item;
     }
-    if (parseInteger(headers['aep-count']) !== count)
+    if (parseInteger(headers['aep-count']) !== count) {
       throw exportError('the response is incomplete');
+    }
 
     if (headers['aep-next'] === undefined) return;
     const next = parseInteger(headers['aep-next']);

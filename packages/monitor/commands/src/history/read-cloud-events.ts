@@ -20,7 +20,7 @@ interface CloudEventOptions {
   readonly onDropped: (name: string) => void;
 }
 
-type LineLocation = Pick<Extract<Line, { type: 'event' }>, 'file' | 'line' | 'start' | 'end'>;
+type LineSpan = Pick<Extract<Line, { type: 'event' }>, 'file' | 'line' | 'start' | 'end'>;
 
 /**
  * Yields the Events in a file of CloudEvents, or in standard input for `-`. Each line is a
@@ -32,16 +32,11 @@ export async function* readCloudEvents(
   file: string,
   options: CloudEventOptions,
 ): AsyncGenerator<Line, void> {
-  let location: LineLocation = { file, line: 0, start: 0, end: 0 };
+  let span: LineSpan = { file, line: 0, start: 0, end: 0 };
   try {
     for await (const value of readValues(context, file, options)) {
-      location = {
-        file,
-        line: location.line + 1,
-        start: location.end,
-        end: location.end + value.size + 1,
-      };
-      yield* toLines(value, location, options);
+      span = { file, line: span.line + 1, start: span.end, end: span.end + value.size + 1 };
+      yield* toLines(value, span, options);
     }
   } catch (error) {
     if (options.signal.aborted) return;
@@ -72,12 +67,12 @@ async function* readValues(
 
 function* toLines(
   { bytes, size }: BufferedLine,
-  location: LineLocation,
+  span: LineSpan,
   { onForeign, onDropped }: CloudEventOptions,
 ): Generator<Line> {
   if (size > MAX_LINE_BYTES) {
     const message = `the line is longer than ${MAX_LINE_BYTES} bytes`;
-    yield { ...location, type: 'bad', code: 'line-too-long', path: '$', message };
+    yield { ...span, type: 'bad', code: 'line-too-long', path: '$', message };
     return;
   }
 
@@ -86,29 +81,23 @@ function* toLines(
     const text = decodeUtf8(bytes).trim();
     if (text !== '') texts = splitBatch(text, { maxBytes: MAX_LINE_BYTES });
   } catch (error) {
-    yield toBadLine(error, location);
+    yield toBadLine(error, span);
   }
   for (const text of texts) {
     try {
       const event = fromCloudEvent(text, { maxBytes: MAX_LINE_BYTES, onDropped });
       if (event === undefined) onForeign();
-      else yield { ...location, type: 'event', ...event };
+      else yield { ...span, type: 'event', ...event };
     } catch (error) {
-      yield toBadLine(error, location);
+      yield toBadLine(error, span);
     }
   }
 }
 
-function toBadLine(error: unknown, location: LineLocation): Line {
+function toBadLine(error: unknown, span: LineSpan): Line {
   if (error instanceof CloudEventError) {
-    return {
-      ...location,
-      type: 'bad',
-      code: 'invalid-attribute',
-      path: '$',
-      message: error.message,
-    };
+    return { ...span, type: 'bad', code: 'invalid-attribute', path: '$', message: error.message };
   }
   if (!(error instanceof EnvelopeError)) throw error;
-  return { ...location, type: 'bad', code: error.code, path: error.path, message: error.message };
+  return { ...span, type: 'bad', code: error.code, path: error.path, message: error.message };
 }

@@ -227,8 +227,9 @@ function sparkline(days: Insights['cost']['days'], width: number): string[] {
   const maxUsd = Math.max(...amounts);
   const [first] = visibleDays;
   const peak = visibleDays[amounts.indexOf(maxUsd)];
-  if (first === undefined || peak === undefined || visibleDays.length < 2 || maxUsd === 0)
+  if (first === undefined || peak === undefined || visibleDays.length < 2 || maxUsd === 0) {
     return [];
+  }
   const sparks = amounts.map((usd) =>
     usd === 0 ? '·' : SPARKS.charAt(Math.ceil((usd / maxUsd) * SPARKS.length) - 1),
   );

@@ -22,10 +22,7 @@ export function createChannels(
     channels.push({
       name: 'desktop',
       send: (message, signal) =>
-        runNotifyCommand(desktopCommand(platform, message), message, {
-          signal,
-          remedy: DESKTOP_REMEDY,
-        }),
+        runCommand(desktopCommand(platform, message), message, { signal, remedy: DESKTOP_REMEDY }),
     });
   }
   if (topicUrl !== undefined) {
@@ -36,8 +33,7 @@ export function createChannels(
     channels.push({
       name: 'command',
       hasButtons: true,
-      send: (message, signal) =>
-        runNotifyCommand(command, message, { signal, remedy: COMMAND_REMEDY }),
+      send: (message, signal) => runCommand(command, message, { signal, remedy: COMMAND_REMEDY }),
     });
   }
   return [...channels, ...createChatChannels(values)];
@@ -94,7 +90,7 @@ const DESKTOP_REMEDY =
  * Runs a program without a shell, passing the message as JSON on standard input and its main fields
  * in the environment.
  */
-async function runNotifyCommand(
+async function runCommand(
   [program = '', ...args]: readonly string[],
   message: Message,
   { signal, remedy }: { readonly signal: AbortSignal; readonly remedy: string },

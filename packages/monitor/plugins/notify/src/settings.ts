@@ -126,22 +126,22 @@ const MIN_SECRET_CHARS = 16;
  */
 export function checkNotifySettings(values: NotifyValues): void {
   const { 'notify-ntfy': ntfy, 'notify-buttons': buttons, 'notify-quiet': quiet } = values;
-  assertSetting(
+  ensure(
     'notify-on',
     values['notify-on'].every((reason) => REASONS.includes(reason)),
     `can list only ${REASONS.join(', ')}`,
   );
-  assertSetting(
+  ensure(
     'notify-quiet',
     quiet === undefined || QUIET_HOURS.test(quiet),
     'must be a time range, such as 22:00-07:00',
   );
-  assertSetting(
+  ensure(
     'notify-buttons',
     buttons !== 'ntfy' || ntfy !== undefined,
     'needs a topic: set notify-ntfy',
   );
-  assertSetting(
+  ensure(
     'notify-buttons',
     buttons !== 'public-url' || values['public-url'].length > 0,
     'needs an address that your phone can reach: set public-url',
@@ -155,12 +155,12 @@ export function checkNotifySettings(values: NotifyValues): void {
 function checkChats(values: NotifyValues): void {
   const matches = (setting: ChatSetting, pattern: RegExp): boolean =>
     values[setting] === undefined || pattern.test(values[setting]);
-  assertSetting(
+  ensure(
     'notify-slack',
     matches('notify-slack', /^https:\/\/hooks\.slack(?:-gov)?\.com\/services\/[\w/]+$/),
     'must be the URL of an incoming webhook, which begins with https://hooks.slack.com/services/',
   );
-  assertSetting(
+  ensure(
     'notify-discord',
     matches(
       'notify-discord',
@@ -168,13 +168,13 @@ function checkChats(values: NotifyValues): void {
     ),
     'must be the URL of a webhook, which begins with https://discord.com/api/webhooks/',
   );
-  assertSetting(
+  ensure(
     'notify-telegram-token',
     matches('notify-telegram-token', /^\d+:[\w-]+$/),
     'must be a bot token from BotFather',
   );
   const hasBot = values['notify-telegram-token'] !== undefined;
-  assertSetting(
+  ensure(
     'notify-telegram-chat',
     !hasBot || /^-?\d+$/.test(values['notify-telegram-chat'] ?? ''),
     'must be a numeric chat id, such as 123456789',
@@ -185,7 +185,7 @@ function checkNtfy(values: NotifyValues): void {
   const { 'notify-ntfy': ntfy, 'notify-ntfy-token': token } = values;
   const hasButtons = values['notify-buttons'] !== 'off';
   // Only check that the token is safe in a header, and leave the rest to the server.
-  assertSetting(
+  ensure(
     'notify-ntfy-token',
     token === undefined || /^[\w.~+/=-]+$/.test(token),
     'must be an ntfy access token, which begins with tk_',
@@ -193,13 +193,13 @@ function checkNtfy(values: NotifyValues): void {
   if (ntfy === undefined) return;
 
   const topic = TOPIC_URL.exec(ntfy)?.[1] ?? '';
-  assertSetting(
+  ensure(
     'notify-ntfy',
     topic !== '',
     'must be the URL of a topic with up to 56 letters, digits and dashes, such as https://ntfy.sh/TOPIC',
   );
   checkUrl('notify-ntfy', ntfy, { getsSecrets: hasButtons || token !== undefined });
-  assertSetting(
+  ensure(
     'notify-ntfy',
     !hasButtons || topic.length >= MIN_SECRET_CHARS,
     `needs a topic of at least ${MIN_SECRET_CHARS} random characters, since its readers can press the buttons`,
@@ -211,7 +211,7 @@ function checkWebhook(values: NotifyValues): void {
   if (webhook === undefined) return;
 
   checkUrl('notify-webhook', webhook, { getsSecrets: values['notify-buttons'] !== 'off' });
-  assertSetting(
+  ensure(
     'notify-webhook-secret',
     readSigningKey(values).length >= MIN_SECRET_CHARS,
     `must have at least ${MIN_SECRET_CHARS} bytes. Create one with: openssl rand -hex 16`,
@@ -224,26 +224,21 @@ function checkUrl(
   { getsSecrets }: { getsSecrets: boolean },
 ): void {
   const url = URL.parse(text);
-  assertSetting(
+  ensure(
     setting,
     url !== null && /^https?:$/.test(url.protocol) && url.username === '' && url.password === '',
     'must be an http or https URL without a username or password',
   );
-  assertSetting(
+  ensure(
     setting,
     !getsSecrets || url.protocol === 'https:' || isLoopbackHost(url.hostname),
     'must use https, because tokens are sent to it',
   );
 }
 
-function assertSetting(
-  setting: SettingName,
-  isValid: boolean,
-  requirement: string,
-): asserts isValid {
+function ensure(setting: SettingName, isValid: boolean, rule: string): asserts isValid {
   // Flags, variables and the file are merged by now, so the value's origin is unknown.
-  if (!isValid)
-    throw new ConfigError('invalid-value', setting, undefined, `${setting} ${requirement}`);
+  if (!isValid) throw new ConfigError('invalid-value', setting, undefined, `${setting} ${rule}`);
 }
 
 /** Returns the webhook signing key. Standard Webhooks writes it as `whsec_` followed by base64. */

@@ -39,8 +39,9 @@ export const tailscalePlugin = definePlugin({
 
     async function open(): Promise<void> {
       const existingTunnel = tunnelState.value;
-      if (existingTunnel?.target === target && (await isServed(existingTunnel)))
+      if (existingTunnel?.target === target && (await isServed(existingTunnel))) {
         return replaceUrl(undefined, existingTunnel.url);
+      }
 
       await close();
       const tunnel = { url: await findFreeUrl(), target };

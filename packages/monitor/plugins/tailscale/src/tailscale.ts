@@ -56,8 +56,9 @@ export function isInstalled(): Promise<boolean> {
  */
 export async function findFreeUrl(): Promise<string> {
   const { BackendState, Self, CertDomains } = await runJson<Status>(STATUS);
-  if (BackendState !== 'Running')
+  if (BackendState !== 'Running') {
     throw tailscaleError('Tailscale is not connected. Run: tailscale up');
+  }
   const host = Self?.DNSName?.replace(/\.$/, '') ?? '';
   // Otherwise, `tailscale serve` would hang until an administrator enables HTTPS.
   if (CertDomains?.includes(host) !== true) {

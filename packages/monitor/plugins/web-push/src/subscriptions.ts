@@ -49,17 +49,10 @@ export class Subscriptions {
   }
 
   /** Removes the entries that match, and adds others. */
-  async replace(
-    matches: (entry: Entry) => boolean,
-    ...newEntries: readonly Entry[]
-  ): Promise<void> {
+  async replace(matches: (entry: Entry) => boolean, ...items: readonly Entry[]): Promise<void> {
     await this.#state.update((saved) => {
-      const otherEntries = Object.entries(saved?.subscriptions ?? {}).filter(
-        (entry) => !matches(entry),
-      );
-      return (
-        saved && { ...saved, subscriptions: Object.fromEntries([...otherEntries, ...newEntries]) }
-      );
+      const rest = Object.entries(saved?.subscriptions ?? {}).filter((entry) => !matches(entry));
+      return saved && { ...saved, subscriptions: Object.fromEntries([...rest, ...items]) };
     });
   }
 }
