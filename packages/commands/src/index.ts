@@ -37,9 +37,9 @@ export { type LoadCommand, type Program, runProgram } from './program.js';
 export { loadRelayCommand, protocolCommands } from './protocol-commands.js';
 export {
   clip,
-  column,
+  clipOrPad,
   escapeText,
-  exactJson,
+  formatJson,
   formatTime,
   oneLine,
   paint,

@@ -46,7 +46,7 @@ export function clip(text: string, columns: number): string {
 /**
  * Truncates or pads a string to exactly this many columns. Chinese characters and emoji take two.
  */
-export function column(text: string, columns: number): string {
+export function clipOrPad(text: string, columns: number): string {
   const clipped = clip(text, columns);
   return clipped + ' '.repeat(Math.max(0, columns - stringWidth(clipped)));
 }
@@ -64,7 +64,7 @@ export const paint = {
 };
 
 /** Like `JSON.stringify`, but writes `bigint` values as exact numbers. */
-export function exactJson(value: object): string {
+export function formatJson(value: object): string {
   // `JSON.rawJSON` exists since Node 21, but is missing from TypeScript's types.
   const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
   return JSON.stringify(value, (_name, member: unknown) =>

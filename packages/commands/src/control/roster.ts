@@ -4,7 +4,7 @@ import { elementsOf, own } from '@aepkit/utils';
 import { clientCommand, TOKEN_FLAG } from '../command.js';
 import type { Context } from '../context.js';
 import { findEndpoint } from '../endpoint.js';
-import { escapeText, exactJson, paint } from '../terminal.js';
+import { escapeText, formatJson, paint } from '../terminal.js';
 import { openLink } from './control-link.js';
 
 export function rosterCommand(context: Context) {
@@ -22,7 +22,7 @@ export function rosterCommand(context: Context) {
       if (entries.length === 0) {
         context.say('no agent with a session is connected');
       } else if (flags.json === true) {
-        await context.print(entries.map(exactJson));
+        await context.print(entries.map(formatJson));
       } else {
         if (context.stdout.isTTY) {
           await context.print(paint.dim('session  agent  instance  accepts'));

@@ -2,7 +2,7 @@ import { formatTime } from '@aepkit/activity';
 import type { BrowserKeyInfo } from '@aepkit/api';
 import {
   CliError,
-  column,
+  clipOrPad,
   type EndpointFlags,
   escapeText,
   EXIT,
@@ -60,7 +60,7 @@ export async function printBrowsers(
     await context.print(
       json === true
         ? JSON.stringify(key)
-        : `${escapeText(key.id)}  ${column(escapeText(key.name), 20)}  last used ${formatTime(key.usedAt, Date.now())}`,
+        : `${escapeText(key.id)}  ${clipOrPad(escapeText(key.name), 20)}  last used ${formatTime(key.usedAt, Date.now())}`,
     );
   }
 }

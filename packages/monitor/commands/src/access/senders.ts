@@ -1,6 +1,6 @@
 import { formatTime } from '@aepkit/activity';
 import type { SenderInfo } from '@aepkit/api';
-import { clientCommand, column, escapeText, findEndpoint } from '@aepkit/commands';
+import { clientCommand, clipOrPad, escapeText, findEndpoint } from '@aepkit/commands';
 import { defined, formatCount } from '@aepkit/utils';
 
 import { connect } from '../client/api.js';
@@ -22,7 +22,9 @@ export function listSendersCommand(context: MonitorContext) {
       }
       const width = Math.max(...activeSenders.map((each) => formatSender(each).length));
       await context.print(
-        activeSenders.map((each) => `${column(formatSender(each), width)}  ${formatUsage(each)}`),
+        activeSenders.map(
+          (each) => `${clipOrPad(formatSender(each), width)}  ${formatUsage(each)}`,
+        ),
       );
     });
 }

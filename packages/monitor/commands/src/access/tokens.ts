@@ -16,7 +16,7 @@ import { formatTime } from '@aepkit/activity';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import {
   CliError,
-  column,
+  clipOrPad,
   DATA_FLAG,
   escapeText,
   EXIT,
@@ -218,7 +218,7 @@ export async function printTokens(
 
 function formatTokenRow(entry: TokenEntry, nameWidth: number): string {
   const scopes = entry.scopes.join(',').padEnd(20);
-  return `${column(entry.name, nameWidth)}  ${scopes}  ${escapeText(formatLimits(entry))}`;
+  return `${clipOrPad(entry.name, nameWidth)}  ${scopes}  ${escapeText(formatLimits(entry))}`;
 }
 
 function formatExpiry(expiresAt: number | undefined): string {

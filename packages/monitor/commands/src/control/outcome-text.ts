@@ -1,5 +1,5 @@
 import type { CommandOutcome } from '@aepkit/client/control';
-import { escapeText, exactJson } from '@aepkit/commands';
+import { escapeText, formatJson } from '@aepkit/commands';
 import type { AepEvent } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
 
@@ -61,5 +61,5 @@ export function outcomeJson(
   session: string,
   { type, ...rest }: CommandOutcome,
 ): string {
-  return exactJson({ command: id, session, result: type, ...rest });
+  return formatJson({ command: id, session, result: type, ...rest });
 }

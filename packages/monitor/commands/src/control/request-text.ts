@@ -8,7 +8,7 @@ import {
   readGuardrailReason,
   readPermission,
 } from '@aepkit/activity';
-import { clip, column, escapeText, oneLine, paint, stringWidth } from '@aepkit/commands';
+import { clip, clipOrPad, escapeText, oneLine, paint, stringWidth } from '@aepkit/commands';
 import { type AepEvent, captureOf, type JsonValue, timeMs } from '@aepkit/envelope';
 import { findRule, HAS_DETOURS, type Preview } from '@aepkit/preview';
 import { type Choice, parseChoices } from '@aepkit/taxonomy';
@@ -94,7 +94,7 @@ function titleLine(event: AepEvent, { title, position, now, width }: Card): stri
     MIN_TITLE_COLUMNS,
     Math.min(width, MAX_CARD_COLUMNS) - state.length - 2,
   );
-  return `${paint.bold(column(oneLine(title), titleWidth))}  ${paint.dim(state)}`;
+  return `${paint.bold(clipOrPad(oneLine(title), titleWidth))}  ${paint.dim(state)}`;
 }
 
 function originLine({ data, subject }: AepEvent, card: Card): string {

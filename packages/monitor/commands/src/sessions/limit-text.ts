@@ -11,7 +11,7 @@ import {
   roundPercent,
 } from '@aepkit/activity';
 import type { AgentLimits, Limits, Session, SessionGauges } from '@aepkit/api';
-import { column, oneLine, paint } from '@aepkit/commands';
+import { clipOrPad, oneLine, paint } from '@aepkit/commands';
 
 /** Anything older is shown with its age. */
 const FRESH_MS = 60_000;
@@ -23,7 +23,7 @@ export function limitLines({ agents, now }: Pick<Limits, 'agents' | 'now'>): str
     const cells = limits.map((limit) => formatLimit(limit, now));
     const ageMs = now - updatedAt;
     if (ageMs >= FRESH_MS) cells.push(paint.dim(`${formatAge(ageMs)} ago`));
-    return `${column(oneLine(title), width)}  ${cells.join('   ')}`;
+    return `${clipOrPad(oneLine(title), width)}  ${cells.join('   ')}`;
   });
   return lines.length === 0 ? [] : ['', paint.dim('Limits used'), ...lines];
 }

@@ -1,6 +1,6 @@
 // Renders an agent's Markdown for a terminal. Web links show their URL, and unsupported syntax is
 // printed as written.
-import { column, paint, stringWidth } from '@aepkit/commands';
+import { clipOrPad, paint, stringWidth } from '@aepkit/commands';
 import {
   isFileLink,
   type MarkedToken,
@@ -76,7 +76,7 @@ function renderTable({ header, rows, raw }: Tokens.Table, width: number): string
   );
   if (widths.reduce((sum, each) => sum + each + 2, -2) > width) return raw.trimEnd().split('\n');
   const [heading = '', ...lines] = cells.map((row) =>
-    row.map((cell, index) => column(cell, widths[index] ?? 0)).join('  '),
+    row.map((cell, index) => clipOrPad(cell, widths[index] ?? 0)).join('  '),
   );
   const rule = widths.map((each) => '─'.repeat(each)).join('  ');
   return [paint.bold(heading), paint.dim(rule), ...lines];

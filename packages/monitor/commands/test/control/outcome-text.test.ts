@@ -1,4 +1,4 @@
-import { exactJson } from '@aepkit/commands';
+import { formatJson } from '@aepkit/commands';
 import { parseEvent } from '@aepkit/envelope';
 import { parseJson } from '@aepkit/envelope/internal';
 import { buildWire } from '@aepkit/testkit';
@@ -25,6 +25,6 @@ describe('output with --json', () => {
 
   it('output with --json has a roster entry with all digits of large integers', () => {
     const entry = `{"session":"s1","control":{"accepts":[],"ack_window_ms":${BIG}},"emits":[1.5,-${BIG},null]}`;
-    expect(exactJson(parseJson(entry, { bigints: true }) as object)).toBe(entry);
+    expect(formatJson(parseJson(entry, { bigints: true }) as object)).toBe(entry);
   });
 });

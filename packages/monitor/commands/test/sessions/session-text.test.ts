@@ -1,6 +1,6 @@
 import { buildActivity, toOverview } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
-import { clip, column } from '@aepkit/commands';
+import { clip, clipOrPad } from '@aepkit/commands';
 import { createTestHost } from '@aepkit/commands/testing';
 import { buildEvent } from '@aepkit/testkit';
 import stringWidth from 'string-width';
@@ -55,5 +55,5 @@ it('the list of sessions does not treat localhost as another machine', async () 
 
 it('long text is cut between characters', () => {
   expect(clip('代码审查', 5)).toBe('代码…');
-  expect(column('ab', 4)).toBe('ab  ');
+  expect(clipOrPad('ab', 4)).toBe('ab  ');
 });
