@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 
 import {
   type Comment,
-  findPlace,
+  locateQuote,
   formatReview,
   quoteLines,
   REVIEW_HEADING,
@@ -80,10 +80,10 @@ it('a comment follows its lines, and never moves to others that look alike', () 
   const onName = comment('a.ts', before, 2);
   const onBrace = comment('a.ts', before, 3);
   const moved = diff(1, '+// New', '+', ' function a() {', ' }', ' function b() {', ' }');
-  expect(findPlace(onName, [[], moved])).toEqual({ part: 1, start: 4, end: 4 });
-  expect(findPlace(onBrace, [moved])).toEqual({ part: 0, start: 5, end: 5 });
+  expect(locateQuote(onName, [[], moved])).toEqual({ part: 1, start: 4, end: 4 });
+  expect(locateQuote(onBrace, [moved])).toEqual({ part: 0, start: 5, end: 5 });
   const rewritten = diff(1, '+function a() {', '+}', '-function b() {');
-  expect([onName, onBrace].map((each) => findPlace(each, [rewritten]))).toEqual([
+  expect([onName, onBrace].map((each) => locateQuote(each, [rewritten]))).toEqual([
     undefined,
     undefined,
   ]);

@@ -15,7 +15,7 @@ import { projectName } from '../ui/labels.js';
 /** The minimum interval between screen reader announcements. */
 const ANNOUNCE_INTERVAL_MS = 5000;
 /** The highest number that the tab's icon can show. */
-const MAX_ICON = 9;
+const MAX_BADGE_COUNT = 9;
 
 export function announceRequests(): void {
   updateTab();
@@ -28,64 +28,68 @@ function updateTab(): void {
     const { length } = openRequests.value;
     const count = length === 0 ? '' : `(${length}) `;
     document.title = count + joinParts([pageTitle.value, 'aepkit']);
-    const icon = length === 0 ? 'icon' : `icon-${Math.min(MAX_ICON, length)}`;
+    const icon = length === 0 ? 'icon' : `icon-${Math.min(MAX_BADGE_COUNT, length)}`;
     document.querySelector('link[rel=icon]')?.setAttribute('href', `assets/${icon}.svg`);
   });
 }
 
 function watchRequests(): void {
-  let known: ReadonlySet<string> | undefined;
+  let seenEvents: ReadonlySet<string> | undefined;
   let announcedAt = 0;
   const report = (added: readonly SessionRequest[]): void => {
     const [first] = added;
     if (first === undefined) return;
     if (Date.now() - announcedAt >= ANNOUNCE_INTERVAL_MS) {
       announcedAt = Date.now();
-      announce(added.length === 1 ? describe(first) : `${added.length} new requests`);
+      announce(added.length === 1 ? summarizeRequest(first) : `${added.length} new requests`);
     }
     for (const request of added) {
       const { sessionId, name, text, event } = request;
-      notify(sessionId, { name, lines: [describe(request), text && visible(text)], tag: event });
+      notify(sessionId, {
+        name,
+        lines: [summarizeRequest(request), text && visible(text)],
+        tag: event,
+      });
     }
   };
   effect(() => {
     if (!hasLoaded.value) return;
     // Don't announce requests that were already waiting when the page opened.
-    const added = openRequests.value.filter(({ event }) => known?.has(event) === false);
-    known = new Set(openRequests.value.map(({ event }) => event));
+    const added = openRequests.value.filter(({ event }) => seenEvents?.has(event) === false);
+    seenEvents = new Set(openRequests.value.map(({ event }) => event));
     untracked(() => report(added));
   });
 }
 
 function watchCrashes(): void {
-  let before = sessions.peek();
+  let previousSessions = sessions.peek();
   sessions.subscribe((latest) => {
     for (const { sessionId, name, project, outcome, turns } of latest.values()) {
-      const known = before.get(sessionId);
-      if (outcome !== 'crashed' || known === undefined || known.outcome === outcome) continue;
+      const previous = previousSessions.get(sessionId);
+      if (outcome !== 'crashed' || previous === undefined || previous.outcome === outcome) continue;
       const lines = [project === null ? 'Crashed' : `${projectName(project)} · Crashed`];
       notify(sessionId, { name, lines, tag: `crashed ${sessionId} ${turns}` });
     }
-    before = latest;
+    previousSessions = latest;
   });
 }
 
 /** Returns a summary such as `shop wants to edit a file`. */
-function describe(request: SessionRequest): string {
+function summarizeRequest(request: SessionRequest): string {
   const project = sessions.value.get(request.sessionId)?.project;
   const { verb, object } = describeWant(request);
-  const who = project ? projectName(project) : visible(request.name);
-  return `${who} ${verb.charAt(0).toLowerCase()}${verb.slice(1)} ${object}`.trim();
+  const subject = project ? projectName(project) : visible(request.name);
+  return `${subject} ${verb.charAt(0).toLowerCase()}${verb.slice(1)} ${object}`.trim();
 }
 
-interface Notice {
+interface NotificationContent {
   readonly name: string;
   readonly lines: readonly (string | null)[];
   /** All tabs use the same tag, so the browser shows the notification once. */
   readonly tag: string;
 }
 
-function notify(sessionId: number, { name, lines, tag }: Notice): void {
+function notify(sessionId: number, { name, lines, tag }: NotificationContent): void {
   if (!preferences.value.notify || document.hasFocus()) return;
   if (!isTrusted(sessions.value.get(sessionId)?.sender ?? '')) return;
   try {

@@ -18,7 +18,7 @@ import { useTerminal } from '../steering/terminal.js';
 import { Icon } from '../ui/icon.js';
 import * as icons from '../ui/icons.js';
 import { ProjectLabel } from '../ui/labels.js';
-import { findState, StateMark } from '../ui/marks.js';
+import { getDisplayState, StateMark } from '../ui/marks.js';
 import { LineCounts } from '../ui/work.js';
 import { SECTIONS } from './sections.js';
 
@@ -37,93 +37,98 @@ export interface Command {
 
 type Group = readonly [title: string, commands: readonly Command[]];
 
-export function useGroups(text: string) {
+export function useCommandGroups(text: string) {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   const matches = (name: string): boolean =>
     words.every((word) => name.toLowerCase().includes(word));
-  const { found, isLoading, error } = useSessions(text, matches);
-  const [best] = text === '' ? [] : found;
-  const terminal = useTerminal(best?.sessionId);
-  const launchActions = useLaunchActions(best);
-  const start = startableAgents.value.length > 0 ? [NEW_SESSION] : [];
-  const open = (session: Session): Command => openSession(session, words);
-  const asking = [...sessions.value.values()].filter(({ state }) => state === 'asks-you');
-  const named = (all: readonly Named[]): Named[] => all.filter(({ name }) => matches(name));
+  const { matchingSessions, isLoading, error } = useSessionSearch(text, matches);
+  const [topMatch] = text === '' ? [] : matchingSessions;
+  const terminal = useTerminal(topMatch?.sessionId);
+  const launchActions = useLaunchActions(topMatch);
+  const startCommands = startableAgents.value.length > 0 ? [NEW_SESSION] : [];
+  const toCommand = (session: Session): Command => sessionCommand(session, words);
+  const waitingSessions = [...sessions.value.values()].filter(({ state }) => state === 'asks-you');
+  const filterByName = (all: readonly NamedCommand[]): NamedCommand[] =>
+    all.filter(({ name }) => matches(name));
   // Pages with a word that starts with the query rank above sessions.
-  const places = named([...GO_TO, ...SETTINGS_PAGES]).filter(({ name }) =>
+  const matchingPages = filterByName([...GO_TO, ...SETTINGS_PAGES]).filter(({ name }) =>
     ` ${name}`.toLowerCase().includes(` ${words[0] ?? ''}`),
   );
 
-  const recent = found.filter(
-    ({ sessionId }) => !asking.some((each) => each.sessionId === sessionId),
+  const recent = matchingSessions.filter(
+    ({ sessionId }) => !waitingSessions.some((each) => each.sessionId === sessionId),
   );
   const matchingProjects = projects.value.filter(({ name }) => matches(name));
-  const bestActions = best
-    ? [...findActions(best, terminal.open), ...launchCommands(launchActions)]
+  const topMatchActions = topMatch
+    ? [...sessionActionCommands(topMatch, terminal.open), ...launchCommands(launchActions)]
     : [];
 
   const suggestions: Group[] = [
-    ['Needs you', asking.sort((a, b) => a.since - b.since).map(open)],
-    ['Recent sessions', recent.slice(0, MAX_SESSIONS).map(open)],
+    ['Needs you', waitingSessions.sort((a, b) => a.since - b.since).map(toCommand)],
+    ['Recent sessions', recent.slice(0, MAX_SESSIONS).map(toCommand)],
     ['Go to', GO_TO],
-    ['Actions', start],
+    ['Actions', startCommands],
   ];
   const results: Group[] = [
-    ['Go to', places],
-    ['Sessions', found.slice(0, MAX_SESSIONS).map(open)],
-    [`Actions for “${visible(best?.name ?? '')}”`, bestActions],
-    ['Projects', matchingProjects.slice(0, MAX_PROJECTS).map(openProject)],
-    ['Actions', named([...start, ...ACTIONS])],
-    ['Settings', named(SETTINGS).slice(0, MAX_SETTINGS)],
-    ['Search', isPaired() ? findSearches(text) : []],
+    ['Go to', matchingPages],
+    ['Sessions', matchingSessions.slice(0, MAX_SESSIONS).map(toCommand)],
+    [`Actions for “${visible(topMatch?.name ?? '')}”`, topMatchActions],
+    ['Projects', matchingProjects.slice(0, MAX_PROJECTS).map(projectCommand)],
+    ['Actions', filterByName([...startCommands, ...ACTIONS])],
+    ['Settings', filterByName(SETTINGS).slice(0, MAX_SETTINGS)],
+    ['Search', isPaired() ? searchCommands(text) : []],
   ];
   const groups = text === '' ? suggestions : results;
-  const shown = groups.filter(([, commands]) => commands.length > 0);
+  const visibleGroups = groups.filter(([, commands]) => commands.length > 0);
   const note = (
     <>
       {error !== undefined && <p>Only current sessions are listed. {errorText(error)}</p>}
-      {shown.length === 0 && !isLoading && <p>No results</p>}
+      {visibleGroups.length === 0 && !isLoading && <p>No results</p>}
       {terminal.feedback}
     </>
   );
-  return { groups: shown, isLoading: isLoading && places.length === 0, note };
+  return { groups: visibleGroups, isLoading: isLoading && matchingPages.length === 0, note };
 }
 
 /** Finds sessions by the words in their title, or by their number. */
-function useSessions(text: string, matches: (name: string) => boolean) {
+function useSessionSearch(text: string, matches: (name: string) => boolean) {
   const title = isSearchable(text) && isPaired() ? text : undefined;
   const list = useLoad('GET /api/sessions', { title, limit: 2 * MAX_SESSIONS, pinnedFirst: false });
-  const numbered = useNumbered(text);
-  const { data: { sessions: listed = [] } = {}, error, isStale } = list;
+  const idMatches = useSessionById(text);
+  const { data: { sessions: serverMatches = [] } = {}, error, isStale } = list;
 
   // Filter the sessions that we already have until the response arrives.
-  const known = [...listed, ...sessions.value.values()].filter(({ name }) => matches(name));
-  const titled =
-    isStale || title === undefined ? known.sort((a, b) => b.lastAt - a.lastAt) : listed;
-  const all = [...(numbered ?? []), ...titled];
+  const localMatches = [...serverMatches, ...sessions.value.values()].filter(({ name }) =>
+    matches(name),
+  );
+  const titleMatches =
+    isStale || title === undefined
+      ? localMatches.sort((a, b) => b.lastAt - a.lastAt)
+      : serverMatches;
+  const all = [...(idMatches ?? []), ...titleMatches];
   return {
-    found: uniqueSessions(all),
-    isLoading: error === undefined && (isStale || numbered === undefined),
+    matchingSessions: uniqueSessions(all),
+    isLoading: error === undefined && (isStale || idMatches === undefined),
     error: isStale ? error : undefined,
   };
 }
 
 /** Looks up a query like `#12`. Returns at most one session, or undefined while loading. */
-function useNumbered(text: string): readonly Session[] | undefined {
+function useSessionById(text: string): readonly Session[] | undefined {
   const number = Number(/^#?([1-9]\d{0,8})$/.exec(text)?.[1]);
   const list = useLoad('GET /api/sessions', number ? { sessionId: [number] } : undefined);
   if (!number || list.error !== undefined) return [];
   return list.isStale ? undefined : list.data?.sessions;
 }
 
-type Named = Command & { readonly name: string };
+type NamedCommand = Command & { readonly name: string };
 
 function command(
   icon: string,
   name: string,
   action: Command['action'],
   detail?: ComponentChildren,
-): Named {
+): NamedCommand {
   const content = (
     <>
       <Icon svg={icon} />
@@ -159,10 +164,10 @@ function highlight(text: string, words: readonly string[]): ComponentChildren {
   return parts.map((part, index) => (index % 2 === 1 ? <b>{part}</b> : part));
 }
 
-function openSession(session: Session, words: readonly string[]): Command {
+function sessionCommand(session: Session, words: readonly string[]): Command {
   const content = (
     <>
-      <StateMark state={findState(session)} />
+      <StateMark state={getDisplayState(session)} />
       <span class="cut">{highlight(session.name, words)}</span>{' '}
       <span class="end inline dim where">
         <ProjectLabel path={session.project} />
@@ -174,7 +179,7 @@ function openSession(session: Session, words: readonly string[]): Command {
   return { id: href, content, action: href };
 }
 
-function openProject({ path }: { path: string }): Command {
+function projectCommand({ path }: { path: string }): Command {
   return {
     id: `project ${path}`,
     content: <ProjectLabel path={path} />,
@@ -182,7 +187,10 @@ function openProject({ path }: { path: string }): Command {
   };
 }
 
-function findActions(session: Session, openTerminal: (() => void) | undefined): Command[] {
+function sessionActionCommands(
+  session: Session,
+  openTerminal: (() => void) | undefined,
+): Command[] {
   const { sessionId, state, changedFiles } = session;
   const toTab = (tab: string): string => sessionHref(sessionId, { tab });
   return [
@@ -203,15 +211,15 @@ function launchCommands({ resume, handOff }: LaunchActions): Command[] {
   ].filter((each) => each !== undefined);
 }
 
-function findSearches(text: string): Command[] {
-  const everywhere = command(
+function searchCommands(text: string): Command[] {
+  const fullTextSearch = command(
     icons.textSearch,
     `Search all conversations for “${visible(text)}”`,
     withQuery('sessions', { q: text }),
   );
-  if (!/^\S*[./]\S+$/.test(text)) return [everywhere];
+  if (!/^\S*[./]\S+$/.test(text)) return [fullTextSearch];
   return [
-    everywhere,
+    fullTextSearch,
     command(
       icons.file,
       `Sessions that changed ${visible(text)}`,

@@ -10,18 +10,18 @@ import { Key } from '../ui/button.js';
 import { Modal } from '../ui/dialog.js';
 import { Icon } from '../ui/icon.js';
 import * as icons from '../ui/icons.js';
-import { nameKey } from '../ui/keys.js';
-import { type Command, useGroups } from './palette-commands.js';
+import { getKeyName } from '../ui/keys.js';
+import { type Command, useCommandGroups } from './palette-commands.js';
 
 export function Palette({ onClose }: { onClose: () => void }) {
   const id = useId();
   const [text, setText] = useState('');
   // Track the selection by id, since late results can shift the indexes.
-  const [chosen, setChosen] = useState<string>();
+  const [selectedId, setSelectedId] = useState<string>();
   const [isEnterPending, setEnterPending] = useState(false);
-  const { groups, isLoading, note } = useGroups(text.trim());
+  const { groups, isLoading, note } = useCommandGroups(text.trim());
   const commands = groups.flatMap(([, members]) => members);
-  const selected = commands.find((each) => each.id === chosen) ?? commands[0];
+  const selected = commands.find((each) => each.id === selectedId) ?? commands[0];
   const index = selected === undefined ? -1 : commands.indexOf(selected);
 
   const run = ({ action, staysOpen }: Command): void => {
@@ -30,18 +30,18 @@ export function Palette({ onClose }: { onClose: () => void }) {
     else action();
   };
   // If Enter is pressed while results are loading, wait for them and run the best match.
-  const isWaiting = isLoading && chosen === undefined;
+  const isAwaitingResults = isLoading && selectedId === undefined;
   const runSelected = useLatest(() => selected && run(selected));
   useLayoutEffect(() => {
-    if (!isEnterPending || isWaiting) return;
+    if (!isEnterPending || isAwaitingResults) return;
     setEnterPending(false);
     runSelected.current();
-  }, [isEnterPending, isWaiting, runSelected]);
+  }, [isEnterPending, isAwaitingResults, runSelected]);
 
   const onKeyDown = (event: KeyboardEvent): void => {
-    const key = nameKey(event);
-    if (key === 'ArrowDown') setChosen(commands[(index + 1) % commands.length]?.id);
-    else if (key === 'ArrowUp') setChosen(commands.at(index - 1)?.id);
+    const key = getKeyName(event);
+    if (key === 'ArrowDown') setSelectedId(commands[(index + 1) % commands.length]?.id);
+    else if (key === 'ArrowUp') setSelectedId(commands.at(index - 1)?.id);
     else if (key === 'Enter' && !event.isComposing) setEnterPending(true);
     else if (key === 'Mod+k') onClose();
     else return;
@@ -64,7 +64,7 @@ export function Palette({ onClose }: { onClose: () => void }) {
           value={text}
           onInput={({ currentTarget }) => {
             setText(currentTarget.value);
-            setChosen(undefined);
+            setSelectedId(undefined);
             setEnterPending(false);
           }}
           onKeyDown={onKeyDown}
@@ -86,7 +86,7 @@ export function Palette({ onClose }: { onClose: () => void }) {
                   class="item"
                   role="option"
                   aria-selected={position === index}
-                  onPointerMove={() => setChosen(command.id)}
+                  onPointerMove={() => setSelectedId(command.id)}
                   onClick={() => run(command)}
                 >
                   {command.content}

@@ -61,20 +61,20 @@ function SectionLink({ section, isCurrent }: { section: Section; isCurrent: bool
 
 function Projects() {
   const { isInUse, handlers } = useInUse();
-  const all = useHeld(projects.value, isInUse);
-  const rest = all.length - MAX_PROJECTS;
+  const stableProjects = useHeld(projects.value, isInUse);
+  const hiddenCount = stableProjects.length - MAX_PROJECTS;
   return (
     <div class="projects" {...handlers}>
-      {all.length > 0 && <h2 class="caption">Projects</h2>}
-      {all.slice(0, MAX_PROJECTS).map(({ path }) => (
+      {stableProjects.length > 0 && <h2 class="caption">Projects</h2>}
+      {stableProjects.slice(0, MAX_PROJECTS).map(({ path }) => (
         <a key={path} href={withQuery('sessions', { project: path })}>
           <ProjectLabel path={path} />
         </a>
       ))}
-      {rest > 0 && (
+      {hiddenCount > 0 && (
         <a class="more" href="sessions?group=project">
           <Icon svg={icons.ellipsis} />
-          {rest} more
+          {hiddenCount} more
         </a>
       )}
     </div>

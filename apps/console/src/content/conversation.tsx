@@ -34,7 +34,7 @@ export type StepItem = Exclude<ConversationItem, MessageItem>;
 
 const MESSAGE_KINDS = new Set(['prompt', 'text', 'plan', 'question', 'end']);
 /** A prompt up to this long is its own heading. */
-const SHORT_CHARS = 160;
+const MAX_HEADING_CHARS = 160;
 const MAX_NAMES = 3;
 
 export function isStep(item: ConversationItem): item is StepItem {
@@ -52,7 +52,7 @@ interface MessageProps {
   readonly children: ComponentChildren;
 }
 
-export function Message({ item, approver, children, ...end }: MessageProps) {
+export function Message({ item, approver, children, ...outcomeProps }: MessageProps) {
   switch (item.kind) {
     case 'prompt':
       return <Prompt item={item}>{children}</Prompt>;
@@ -61,7 +61,7 @@ export function Message({ item, approver, children, ...end }: MessageProps) {
     case 'question':
       return <Questions item={item} />;
     case 'end':
-      return <Outcome item={item} {...end} />;
+      return <Outcome item={item} {...outcomeProps} />;
     case 'plan':
       return (
         <div class="card record">
@@ -79,7 +79,7 @@ export function Message({ item, approver, children, ...end }: MessageProps) {
 /** Each prompt has a heading, so that screen readers can jump between turns. */
 function Prompt({ item, children }: { item: Item<'prompt'>; children: ComponentChildren }) {
   const { text, chars, turn, time } = item;
-  const isShort = text === null || (chars <= SHORT_CHARS && !text.includes('\n'));
+  const isShort = text === null || (chars <= MAX_HEADING_CHARS && !text.includes('\n'));
   return (
     <div class="prompt">
       <h2 class={isShort ? undefined : 'sr-only'}>
@@ -146,7 +146,7 @@ const PLAN_DECISIONS = new Map<string | null, string>([
   ['always-allow', 'approved and accepted edits'],
   ['deny', 'requested changes'],
 ]);
-const UNANSWERED: Partial<Record<Request['outcome'], string>> = {
+const UNANSWERED_LABELS: Partial<Record<Request['outcome'], string>> = {
   open: 'Needs you',
   sent: 'Sending…',
   unconfirmed: 'Answer not confirmed',
@@ -163,9 +163,10 @@ interface DecisionProps {
 export function Decision({ request, approver, isPlan = false }: DecisionProps) {
   if (!request) return null;
   const decision = (isPlan ? PLAN_DECISIONS : DECISIONS).get(request.decision) ?? 'answered';
-  const answered = approver ? `${sentence(decision)} ${approver}` : `You ${decision}`;
+  const answeredLabel = approver ? `${sentence(decision)} ${approver}` : `You ${decision}`;
   const rule = !isPlan && request.decision === 'always-allow' ? ', rule saved' : '';
-  const label = request.outcome === 'answered' ? answered + rule : UNANSWERED[request.outcome];
+  const label =
+    request.outcome === 'answered' ? answeredLabel + rule : UNANSWERED_LABELS[request.outcome];
   return label === undefined ? null : <span class="tag">{label}</span>;
 }
 

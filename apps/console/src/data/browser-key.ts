@@ -30,7 +30,7 @@ const browserKey = signal<BrowserKey | undefined>(undefined);
 export const pairingError = signal<string | undefined>(undefined);
 /** The access token is short-lived, so it's only kept in memory. */
 let token: string | undefined;
-let signingIn: Promise<string | undefined> | undefined;
+let pendingSignIn: Promise<string | undefined> | undefined;
 /** The nonce for the first sign-in, prefetched while the browser key loads. */
 let firstNonce: Promise<string> | undefined;
 const fragment = new URLSearchParams(location.hash.slice(1));
@@ -99,10 +99,10 @@ async function redeemCode(code: string): Promise<void> {
 export async function accessToken(): Promise<string | undefined> {
   if (token !== undefined || browserKey.value === undefined) return token;
 
-  signingIn ??= signIn(browserKey.value).finally(() => {
-    signingIn = undefined;
+  pendingSignIn ??= signIn(browserKey.value).finally(() => {
+    pendingSignIn = undefined;
   });
-  token = await signingIn;
+  token = await pendingSignIn;
   return token;
 }
 
@@ -110,26 +110,26 @@ export async function accessToken(): Promise<string | undefined> {
  * Discards a rejected token so that the next request signs in again, unless it has already been
  * replaced.
  */
-export function forgetToken(old: string): void {
-  if (token === old) token = undefined;
+export function forgetToken(rejectedToken: string): void {
+  if (token === rejectedToken) token = undefined;
 }
 
 /** Proves possession of the browser key by signing a nonce, so the request can't be replayed. */
 async function signIn({ id, privateKey }: BrowserKey): Promise<string | undefined> {
-  const requested = firstNonce ?? createNonce();
+  const pendingNonce = firstNonce ?? createNonce();
   firstNonce = undefined;
-  const nonce = await requested;
+  const nonce = await pendingNonce;
 
   const text = new TextEncoder().encode([id, nonce, location.origin].join('\n'));
-  const signed = await crypto.subtle.sign(
+  const signature = await crypto.subtle.sign(
     { name: ALGORITHM.name, hash: 'SHA-256' },
     privateKey,
     text,
   );
-  const body = { nonce, signature: base64(signed) };
+  const body = { nonce, signature: base64(signature) };
   try {
-    const granted = await anonymousApi.call('POST /api/browser-keys/{id}/tokens', { id, body });
-    return granted.token;
+    const response = await anonymousApi.call('POST /api/browser-keys/{id}/tokens', { id, body });
+    return response.token;
   } catch (error) {
     // Only delete the browser key if the collector no longer recognizes it.
     if (!hasCode(error, 'unknown-key')) throw error;

@@ -7,11 +7,15 @@ import { computed, signal } from '@preact/signals';
 import { onChange } from './live.js';
 import { api, asErrorResponse, isPaired } from './source.js';
 
-const RELOAD_MS = 10_000;
+const RELOAD_INTERVAL_MS = 10_000;
 /**
  * Obstacles that the user can fix, so a dialog explains how. Any other obstacle hides the button.
  */
-const FIXABLE: readonly LaunchObstacle['code'][] = ['starting-off', 'no-tmux', 'too-many'];
+const FIXABLE_OBSTACLES: readonly LaunchObstacle['code'][] = [
+  'starting-off',
+  'no-tmux',
+  'too-many',
+];
 
 export type LaunchDialog =
   | { readonly kind: 'new' | 'reopen' }
@@ -30,7 +34,7 @@ export const startableAgents = computed(() => {
 });
 
 export function isOffered(obstacle: LaunchObstacle | null): boolean {
-  return obstacle === null || FIXABLE.includes(obstacle.code);
+  return obstacle === null || FIXABLE_OBSTACLES.includes(obstacle.code);
 }
 
 export function showLaunchDialog(dialog: LaunchDialog | null): void {
@@ -53,7 +57,7 @@ export function followLaunchOptions(): void {
   onChange(
     coalesced(async () => {
       await loadLaunchOptions();
-      await delay(systemTimers, RELOAD_MS);
+      await delay(systemTimers, RELOAD_INTERVAL_MS);
     }),
   );
 }

@@ -31,9 +31,9 @@ export const sessions = signal<ReadonlyMap<number, Session>>(new Map());
 /** Requests that are waiting for a decision, oldest first. */
 export const openRequests = signal<readonly SessionRequest[]>([]);
 /** Requests whose decision the agent hasn't confirmed yet. */
-export const sent = signal<readonly SessionRequest[]>([]);
+export const sentRequests = signal<readonly SessionRequest[]>([]);
 /** Recently settled requests, newest first. */
-export const settled = signal<readonly SessionRequest[]>([]);
+export const settledRequests = signal<readonly SessionRequest[]>([]);
 export const connection = signal<Connection>({ live: false, since: Date.now() });
 /** The supported agents, by id. */
 export const agents = signal<ReadonlyMap<string, KnownAgent>>(new Map());
@@ -131,10 +131,10 @@ export async function loadAll(): Promise<void> {
   const updates: Changes[] = [];
   updatesDuringLoads.add(updates);
   const loading = Promise.all([api.call('GET /api/agents'), fetchSessionsAndRequests()]);
-  const [known, list] = await loading.finally(() => updatesDuringLoads.delete(updates));
+  const [agentList, list] = await loading.finally(() => updatesDuringLoads.delete(updates));
 
-  agents.value = new Map(known.agents.map((each) => [each.agent, each]));
-  lostCalls.value = known.lost;
+  agents.value = new Map(agentList.agents.map((each) => [each.agent, each]));
+  lostCalls.value = agentList.lost;
   listError.value = undefined;
   setSessions(list, []);
   hasLoaded.value = true;
@@ -191,35 +191,35 @@ export async function applyUpdate(update: Changes): Promise<void> {
 
 function setSessions(
   list: Changes | SessionList,
-  known: readonly Session[],
+  existing: readonly Session[],
   deleted = new Set<number>(),
 ): void {
   clockOffsetMs = list.now - Date.now();
   now.value = list.now;
   appliedRevision = list.revision;
-  const all = [...known, ...list.sessions].filter(({ sessionId }) => !deleted.has(sessionId));
+  const all = [...existing, ...list.sessions].filter(({ sessionId }) => !deleted.has(sessionId));
   registerSenders(list.sessions.map(({ sender }) => sender));
   sessions.value = new Map(all.map((session) => [session.sessionId, session]));
 }
 
 /** Loads are numbered because their responses can arrive out of order. */
-const requestLoads = { started: 0, shown: 0 };
+const requestLoads = { started: 0, applied: 0 };
 
 async function loadRequests(): Promise<void> {
   requestLoads.started += 1;
-  const number = requestLoads.started;
-  const [waiting, unconfirmed, past] = await Promise.all([
+  const loadId = requestLoads.started;
+  const [open, unconfirmed, recentlySettled] = await Promise.all([
     fetchRequests({ limit: REQUESTS_PER_PAGE }, MAX_PAGES),
     fetchRequests({ state: 'sent' }),
     fetchRequests({ state: 'settled', limit: MAX_SETTLED }),
   ]);
-  if (number < requestLoads.shown) return;
+  if (loadId < requestLoads.applied) return;
 
-  requestLoads.shown = number;
-  registerSenders(past.map(({ approver }) => approver));
-  settled.value = past;
-  sent.value = unconfirmed;
-  openRequests.value = waiting.reverse();
+  requestLoads.applied = loadId;
+  registerSenders(recentlySettled.map(({ approver }) => approver));
+  settledRequests.value = recentlySettled;
+  sentRequests.value = unconfirmed;
+  openRequests.value = open.reverse();
 }
 
 async function fetchRequests(

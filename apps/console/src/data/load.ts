@@ -48,9 +48,9 @@ export function useResource<T>(
   const [state, setState] = useState<{ data?: T; error?: unknown; key?: string }>({});
   const latestLoad = useLatest(load);
 
-  const job = useMemo(() => {
-    const stop = new AbortController();
-    const isActive = (): boolean => !stop.signal.aborted;
+  const loader = useMemo(() => {
+    const controller = new AbortController();
+    const isActive = (): boolean => !controller.signal.aborted;
     const run: () => Promise<void> = coalesced(async () => {
       await untilVisible();
       if (key === undefined || !isActive()) return;
@@ -64,19 +64,19 @@ export function useResource<T>(
       }
       await delay(systemTimers, throttleMs);
     });
-    return { run, stop };
+    return { run, controller };
   }, [key, throttleMs, latestLoad]);
 
-  useEffect(() => () => job.stop.abort(), [job]);
-  useEffect(() => void job.run(), [job, revision]);
+  useEffect(() => () => loader.controller.abort(), [loader]);
+  useEffect(() => void loader.run(), [loader, revision]);
 
   const isLive = connection.value.live;
   const hasFailed = useLatest(state.error !== undefined);
   useEffect(() => {
-    if (isLive && hasFailed.current) void job.run();
-  }, [isLive, hasFailed, job]);
+    if (isLive && hasFailed.current) void loader.run();
+  }, [isLive, hasFailed, loader]);
 
-  return { data: state.data, error: state.error, isStale: state.key !== key, reload: job.run };
+  return { data: state.data, error: state.error, isStale: state.key !== key, reload: loader.run };
 }
 
 async function untilVisible(): Promise<void> {

@@ -6,7 +6,7 @@ import { connection, deletions, sessions } from './live.js';
 import { type Loaded, useResource } from './load.js';
 
 /** A list reloads at most this often, however busy the agents are. */
-const RELOAD_MS = 2000;
+const RELOAD_INTERVAL_MS = 2000;
 /** Beyond this many pages, the user is browsing old sessions, so live updates stop. */
 const MAX_LIVE_PAGES = 2;
 
@@ -59,27 +59,27 @@ export function usePages<Page extends { readonly next?: string | undefined }>(
 
 /** Returns a throttled counter that increments when sessions change. */
 export function useChangeCount(isHeld = false): number {
-  const [seen, setSeen] = useState({ count: 0, sessions: sessions.peek() });
+  const [snapshot, setSnapshot] = useState({ count: 0, sessions: sessions.peek() });
   const latest = useLatest(sessions.value);
-  const isDue = latest.current !== seen.sessions && !isHeld;
+  const isDue = latest.current !== snapshot.sessions && !isHeld;
   useEffect(() => {
     if (!isDue) return undefined;
     const timer = setTimeout(
-      () => setSeen({ count: seen.count + 1, sessions: latest.current }),
-      RELOAD_MS,
+      () => setSnapshot({ count: snapshot.count + 1, sessions: latest.current }),
+      RELOAD_INTERVAL_MS,
     );
     return () => clearTimeout(timer);
-  }, [isDue, seen, latest]);
-  return seen.count;
+  }, [isDue, snapshot, latest]);
+  return snapshot.count;
 }
 
 /** Returns a counter that increments whenever the page reconnects. */
 export function useReconnections(): number {
   const { live, hasFailed } = connection.value;
-  const seen = useRef({ count: 0, wasOffline: false });
-  if (live && seen.current.wasOffline) seen.current.count += 1;
-  seen.current.wasOffline = hasFailed === true;
-  return seen.current.count;
+  const state = useRef({ count: 0, wasOffline: false });
+  if (live && state.current.wasOffline) state.current.count += 1;
+  state.current.wasOffline = hasFailed === true;
+  return state.current.count;
 }
 
 /** Whether a query has any search terms, rather than just whitespace and quotes. */

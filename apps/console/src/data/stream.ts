@@ -58,9 +58,9 @@ export function followChanges(): void {
 
 /** Follows the leader tab, and takes over when there isn't one. Abort the result to disconnect. */
 function connect(tabs: BroadcastChannel): AbortController {
-  const stop = new AbortController();
+  const controller = new AbortController();
   tabs.addEventListener('message', ({ data }) => void receive(data as Message), {
-    signal: stop.signal,
+    signal: controller.signal,
   });
   const firstLoad = loadAll();
   firstLoad.then(
@@ -69,14 +69,14 @@ function connect(tabs: BroadcastChannel): AbortController {
     },
     () => undefined,
   );
-  const read = (): Promise<void> => readForAllTabs(tabs, firstLoad, stop.signal);
+  const read = (): Promise<void> => readForAllTabs(tabs, firstLoad, controller.signal);
   // Web Locks are only available in secure contexts.
   if ('locks' in navigator) {
-    navigator.locks.request(tabs.name, { signal: stop.signal }, read).catch(() => undefined);
+    navigator.locks.request(tabs.name, { signal: controller.signal }, read).catch(() => undefined);
   } else {
     void read();
   }
-  return stop;
+  return controller;
 }
 
 async function receive(message: Message): Promise<void> {
@@ -133,22 +133,22 @@ async function readForAllTabs(
  */
 async function* streamBlocks(stop: AbortSignal): AsyncGenerator<string, void> {
   const timeout = new AbortController();
-  const withTimeout = <T>(waiting: Promise<T>): Promise<T> => {
+  const withTimeout = <T>(promise: Promise<T>): Promise<T> => {
     const timer = setTimeout(() => timeout.abort(), IDLE_TIMEOUT_MS);
-    return waiting.finally(() => clearTimeout(timer));
+    return promise.finally(() => clearTimeout(timer));
   };
   const signal = AbortSignal.any([stop, timeout.signal]);
   const opening = api.send('GET /api/changes', { after: appliedRevision }, { signal });
   const response = await withTimeout(opening);
 
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
-  let rest = '';
+  let buffer = '';
   try {
     while (reader !== undefined) {
       const { done, value } = await withTimeout(reader.read());
       if (done) return;
-      const blocks = (rest + value).split('\n\n');
-      rest = blocks.pop() ?? '';
+      const blocks = (buffer + value).split('\n\n');
+      buffer = blocks.pop() ?? '';
       yield* blocks;
     }
   } finally {

@@ -6,7 +6,7 @@ import { signal } from '@preact/signals';
 import { changePreferences, preferences } from './preferences.js';
 import { api } from './source.js';
 
-const NAMES = new Map([
+const BUILT_IN_NAMES = new Map([
   [OWNER, 'the owner'],
   [UNKNOWN, 'an unknown sender'],
   ['plugin:follow', 'a log file'],
@@ -17,13 +17,13 @@ const NAMES = new Map([
 
 const senders = signal<readonly SenderInfo[]>([]);
 /** Senders that were already looked up, including revoked tokens, which are never listed. */
-const asked = new Set<string | null>();
+const resolvedSenders = new Set<string | null>();
 
 /** Reloads the list of senders, unless all of these have already been looked up. */
-export async function loadPeople(wanted: readonly (string | null)[]): Promise<void> {
-  if (senders.value.length > 0 && wanted.every((sender) => asked.has(sender))) return;
+export async function loadPeople(senderIds: readonly (string | null)[]): Promise<void> {
+  if (senders.value.length > 0 && senderIds.every((sender) => resolvedSenders.has(sender))) return;
   senders.value = (await api.call('GET /api/senders')).senders;
-  for (const sender of wanted) asked.add(sender);
+  for (const sender of senderIds) resolvedSenders.add(sender);
 }
 
 /**
@@ -32,23 +32,25 @@ export async function loadPeople(wanted: readonly (string | null)[]): Promise<vo
  */
 export function labelSender(sender: string): string | undefined {
   const hasTokens = senders.value.some(
-    (each) => !NAMES.has(each.sender) && !isKeyless(each.sender),
+    (each) => !BUILT_IN_NAMES.has(each.sender) && !isAnonymous(each.sender),
   );
   return sender === UNKNOWN || (sender === OWNER && !hasTokens) ? undefined : nameSender(sender);
 }
 
-function isKeyless(sender: string): boolean {
+function isAnonymous(sender: string): boolean {
   return sender.split('@', 1)[0] === ANONYMOUS;
 }
 
 /** Returns the name of the person behind a sender, falling back to a description. */
 export function nameSender(sender: string): string {
-  if (isKeyless(sender)) {
+  if (isAnonymous(sender)) {
     const deliverer = findDeliverer(sender);
     return deliverer === sender ? ANONYMOUS : `${ANONYMOUS} at ${deliverer}`;
   }
   return (
-    NAMES.get(sender) ?? senders.value.find((each) => each.sender === sender)?.person ?? sender
+    BUILT_IN_NAMES.get(sender) ??
+    senders.value.find((each) => each.sender === sender)?.person ??
+    sender
   );
 }
 
@@ -56,23 +58,25 @@ export function nameSender(sender: string): string {
 export function describeSender(sender: string): string | undefined {
   const name = labelSender(sender);
   if (name === undefined) return undefined;
-  if (isKeyless(sender)) return `sent ${name.replace(ANONYMOUS, 'anonymously')}`;
-  return name === sender || NAMES.has(sender) ? `sent by ${name}` : `sent by ${name} (${sender})`;
+  if (isAnonymous(sender)) return `sent ${name.replace(ANONYMOUS, 'anonymously')}`;
+  return name === sender || BUILT_IN_NAMES.has(sender)
+    ? `sent by ${name}`
+    : `sent by ${name} (${sender})`;
 }
 
 /** Filters every view by person. It's hidden if there's only one. */
 export function PersonFilter() {
-  const chosen = preferences.value.person;
+  const selectedPerson = preferences.value.person;
   const withSessions = senders.value.filter(({ sessions }) => sessions > 0);
   const people = new Set(withSessions.map(({ sender, person }) => person ?? sender));
-  if (chosen !== '') people.add(chosen);
+  if (selectedPerson !== '') people.add(selectedPerson);
   else if (people.size < 2) return null;
 
   return (
     <select
       class="field"
       aria-label="Show the sessions of"
-      value={chosen}
+      value={selectedPerson}
       onChange={({ currentTarget }) => changePreferences({ person: currentTarget.value })}
     >
       <option value="">Everyone</option>

@@ -19,9 +19,9 @@ export async function playAgents(api: AddRoute, history: MemoryHistory): Promise
   const start = Date.now();
   const scripts = [...createPastSessions(), ...createTodaysSessions()];
   const play = async (): Promise<void> => {
-    const due = scripts.flatMap((script) => script.takeDue(Date.now()));
+    const dueEvents = scripts.flatMap((script) => script.takeDue(Date.now()));
     await history.append(
-      due.sort((a, b) => a.time.localeCompare(b.time)).map((event) => wireOwnEvent(event)),
+      dueEvents.sort((a, b) => a.time.localeCompare(b.time)).map((event) => wireOwnEvent(event)),
     );
   };
   await history.setCheckpoint('seenAt', start - SEEN_MS);
@@ -36,7 +36,7 @@ export async function playAgents(api: AddRoute, history: MemoryHistory): Promise
     });
   });
 
-  const find = async (sessionId: number): Promise<Script> => {
+  const requireScript = async (sessionId: number): Promise<Script> => {
     const [summary] = await history.sessions({ sessionId });
     const script = scripts.find(({ session }) => session === summary?.session);
     if (script === undefined) throw new RouteError(404, 'unknown-session', 'no such session');
@@ -51,7 +51,7 @@ export async function playAgents(api: AddRoute, history: MemoryHistory): Promise
     preview: scripts.find((script) => script.session === session)?.preview ?? null,
   }));
   api(ROUTES['POST /api/sessions/{sessionId}/requests/{event}/decision'], async (input) => {
-    (await find(input.sessionId)).decide(input.body.decision as unknown as Decision);
+    (await requireScript(input.sessionId)).decide(input.body.decision as unknown as Decision);
     return accepted;
   });
   api(ROUTES['GET /api/sessions/{sessionId}/commands'], () => ({
@@ -59,18 +59,18 @@ export async function playAgents(api: AddRoute, history: MemoryHistory): Promise
     pause: false,
   }));
   api(ROUTES['POST /api/sessions/{sessionId}/commands'], async ({ sessionId }) => {
-    (await find(sessionId)).stop();
+    (await requireScript(sessionId)).stop();
     return accepted;
   });
   api(ROUTES['GET /api/sessions/{sessionId}/replies'], async ({ sessionId }) => {
-    const { state, turn } = await find(sessionId);
+    const { state, turn } = await requireScript(sessionId);
     const obstacle = OBSTACLES[state];
     const channel = obstacle === null ? ({ kind: 'prompt', when: 'now' } as const) : null;
     return { turn, channel, obstacle, latest: replies.get(sessionId) ?? null };
   });
   api(ROUTES['POST /api/sessions/{sessionId}/replies'], async ({ sessionId, body }) => {
     const { id, text, kind } = body;
-    (await find(sessionId))
+    (await requireScript(sessionId))
       .resume()
       .prompt(text)
       .wait(2)

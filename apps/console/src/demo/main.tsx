@@ -10,13 +10,13 @@ import * as icons from '../ui/icons.js';
 import { Banner } from '../ui/states.js';
 
 // Rewrite links to hash URLs, so that they also work when opened in a new tab.
-const next = options.vnode?.bind(options);
+const previousHook = options.vnode?.bind(options);
 options.vnode = (vnode) => {
   const props = vnode.props as { href?: string; target?: string };
   if (vnode.type === 'a' && props.href !== undefined && props.target === undefined) {
     props.href = toLocation(props.href);
   }
-  next?.(vnode);
+  previousHook?.(vnode);
 };
 
 extraBanner.value = (

@@ -57,8 +57,8 @@ function withDefaults({ parameters = {} }: Contract, input: object) {
     ([name, schema]) => [name, (schema as { default?: unknown }).default] as const,
   );
   // A query can't carry an empty list, so handlers never get one.
-  const given = Object.entries(input).filter(([, value]) => !isEmptyList(value));
-  return { ...defined(Object.fromEntries(defaults)), ...defined(Object.fromEntries(given)) };
+  const inputEntries = Object.entries(input).filter(([, value]) => !isEmptyList(value));
+  return { ...defined(Object.fromEntries(defaults)), ...defined(Object.fromEntries(inputEntries)) };
 }
 
 function isEmptyList(value: unknown): boolean {

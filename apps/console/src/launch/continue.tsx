@@ -11,7 +11,7 @@ import { Await } from '../ui/states.js';
 import { useStarter } from './launches.js';
 import {
   AgentChoice,
-  openStarted,
+  openStartedSession,
   PromptField,
   rankAgents,
   SessionSummary,
@@ -22,26 +22,32 @@ import {
 /**
  * The dialog for handing a session off to another agent. `agent` is preselected if it's available.
  */
-export function Continue({ session, agent: wanted }: { session: Session; agent?: string }) {
+export function ContinueDialog({
+  session,
+  agent: preferredAgent,
+}: {
+  session: Session;
+  agent?: string;
+}) {
   const { sessionId } = session;
   const id = useId();
   const [quotas] = useState(() => {
     const isCurrent = (quota: Quota): number => Number(quota.agent === session.agent);
     return rankAgents(startableAgents.value).sort((a, b) => isCurrent(a) - isCurrent(b));
   });
-  const first = quotas.find((each) => each.agent === wanted) ?? quotas[0];
-  const [agent, setAgent] = useState(first?.agent ?? '');
+  const initialQuota = quotas.find((each) => each.agent === preferredAgent) ?? quotas[0];
+  const [agent, setAgent] = useState(initialQuota?.agent ?? '');
   const name = agentName(agent);
 
   const { worktree, canEnd } =
     useLoad('GET /api/sessions/{sessionId}/launch', { sessionId }).data ?? {};
   const handoff = useLoad('GET /api/sessions/{sessionId}/handoff', { sessionId, agent });
-  const [edited, setEdited] = useDraft(`continue ${sessionId}`);
-  const prompt = edited ?? handoff.data?.text ?? '';
+  const [draft, setDraft] = useDraft(`continue ${sessionId}`);
+  const prompt = draft ?? handoff.data?.text ?? '';
 
-  const starter = useStarter((started) => {
-    setEdited();
-    openStarted(started, agent);
+  const starter = useStarter((startedId) => {
+    setDraft();
+    openStartedSession(startedId, agent);
   });
   const isReady = !handoff.isStale && prompt.trim() !== '';
   const body = isReady && worktree ? { agent, worktree, prompt, continues: sessionId } : null;
@@ -75,13 +81,13 @@ export function Continue({ session, agent: wanted }: { session: Session; agent?:
               spellcheck={false}
               readOnly={starter.isBusy}
               value={prompt}
-              onText={setEdited}
+              onText={setDraft}
             />
             {!hasConversation && (
               <p class="dim">This conversation wasn’t saved, so add what {name} needs to know.</p>
             )}
-            {edited !== undefined && !starter.isBusy && (
-              <Button variant="ghost" onClick={() => setEdited()}>
+            {draft !== undefined && !starter.isBusy && (
+              <Button variant="ghost" onClick={() => setDraft()}>
                 Discard edits
               </Button>
             )}

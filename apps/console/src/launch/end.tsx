@@ -7,14 +7,14 @@ import { useAction } from '../ui/action.js';
 import { announce } from '../ui/announce.js';
 import { Button } from '../ui/button.js';
 import { Dialog } from '../ui/dialog.js';
-import { close } from './start-dialog.js';
+import { closeLaunchDialog } from './start-dialog.js';
 
-export function End({ session }: { session: Session }) {
+export function EndDialog({ session }: { session: Session }) {
   const { sessionId, agent, name } = session;
   const { run, isBusy, alert } = useAction();
   const end = async (): Promise<void> => {
     await api.call('POST /api/sessions/{sessionId}/end', { sessionId });
-    close();
+    closeLaunchDialog();
     announce('Session ended');
   };
   const confirm = (
@@ -23,7 +23,7 @@ export function End({ session }: { session: Session }) {
     </Button>
   );
   return (
-    <Dialog title={`End “${visible(name)}”`} actions={confirm} onClose={close}>
+    <Dialog title={`End “${visible(name)}”`} actions={confirm} onClose={closeLaunchDialog}>
       <p>
         This {isMidTurn(session) && 'stops the current turn and '}quits {agentName(agent)}. Changed
         files stay as they are, and you can resume the session later.

@@ -18,11 +18,11 @@ import { useAction } from '../ui/action.js';
 import { Button } from '../ui/button.js';
 import * as icons from '../ui/icons.js';
 import { Banner } from '../ui/states.js';
-import { Continue } from './continue.js';
-import { End } from './end.js';
+import { ContinueDialog } from './continue.js';
+import { EndDialog } from './end.js';
 import { forgetLaunch, launches } from './launches.js';
-import { NewSession } from './new-session.js';
-import { Reopen, Resume } from './resume.js';
+import { NewSessionDialog } from './new-session.js';
+import { ReopenDialog, ResumeDialog } from './resume.js';
 import { LaunchReport } from './start-dialog.js';
 
 export function Host() {
@@ -32,29 +32,29 @@ export function Host() {
   const unsettled = [...launches.value.values()].filter(({ state }) => state !== 'started');
   return (
     <>
-      {currentUrl.value.pathname === '/' && <Interrupted />}
+      {currentUrl.value.pathname === '/' && <InterruptedBanner />}
       {dialog ? (
         <OpenDialog dialog={dialog} />
       ) : (
-        unsettled.map((launch) => <Progress key={launch.id} launch={launch} />)
+        unsettled.map((launch) => <ProgressBanner key={launch.id} launch={launch} />)
       )}
     </>
   );
 }
 
 function OpenDialog({ dialog }: { dialog: LaunchDialog }) {
-  if (dialog.kind === 'continue') return <Continue {...dialog} />;
-  if (dialog.kind === 'resume') return <Resume {...dialog} />;
-  if (dialog.kind === 'end') return <End {...dialog} />;
-  return dialog.kind === 'new' ? <NewSession /> : <Reopen />;
+  if (dialog.kind === 'continue') return <ContinueDialog {...dialog} />;
+  if (dialog.kind === 'resume') return <ResumeDialog {...dialog} />;
+  if (dialog.kind === 'end') return <EndDialog {...dialog} />;
+  return dialog.kind === 'new' ? <NewSessionDialog /> : <ReopenDialog />;
 }
 
-function Progress({ launch }: { launch: Launch }) {
-  const what = `${agentName(launch.agent)} in ${visible(splitPath(launch.folder).base)}`;
+function ProgressBanner({ launch }: { launch: Launch }) {
+  const label = `${agentName(launch.agent)} in ${visible(splitPath(launch.folder).base)}`;
   if (launch.state === 'starting') {
     return (
       <Banner icon={icons.play} isActive>
-        Starting {what}…
+        Starting {label}…
       </Banner>
     );
   }
@@ -66,14 +66,16 @@ function Progress({ launch }: { launch: Launch }) {
   return (
     <Banner icon={icons.warning} role="alert" action={dismiss}>
       <div class="report">
-        <b>{launch.state === 'failed' ? `Couldn’t start ${what}` : `${what} hasn’t started yet`}</b>
+        <b>
+          {launch.state === 'failed' ? `Couldn’t start ${label}` : `${label} hasn’t started yet`}
+        </b>
         <LaunchReport launch={launch} />
       </div>
     </Banner>
   );
 }
 
-function Interrupted() {
+function InterruptedBanner() {
   const count = launchOptions.value?.interrupted.length ?? 0;
   const { run, alert } = useAction();
   if (count === 0) return null;

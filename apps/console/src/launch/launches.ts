@@ -13,7 +13,7 @@ import { useAction } from '../ui/action.js';
 const POLL_INTERVAL_MS = 500;
 /** Outlasts the collector's own ten-minute timeout. */
 const MAX_POLLS = 1500;
-const LOST = 'aepkit lost track of this agent. Check Now before you start it again.';
+const LOST_MESSAGE = 'aepkit lost track of this agent. Check Now before you start it again.';
 
 export const launches = signal<ReadonlyMap<string, Launch>>(new Map());
 
@@ -30,18 +30,23 @@ function storeLaunch(launch: Launch): void {
 }
 
 /** Polls a launch until it settles or is forgotten. Never rejects. */
-export async function pollLaunch(first: Launch): Promise<void> {
-  const { id } = first;
-  const lost: Launch = { ...first, state: 'failed', message: LOST, attachCommand: null };
-  let launch = first;
+export async function pollLaunch(initial: Launch): Promise<void> {
+  const { id } = initial;
+  const lostLaunch: Launch = {
+    ...initial,
+    state: 'failed',
+    message: LOST_MESSAGE,
+    attachCommand: null,
+  };
+  let launch = initial;
   storeLaunch(launch);
   for (let polls = 1; isUnderway(launch); polls += 1) {
     await delay(systemTimers, POLL_INTERVAL_MS);
     const latest = await api
       .call('GET /api/launches/{id}', { id })
-      .catch((error: unknown) => (asErrorResponse(error)?.status === 404 ? lost : undefined));
+      .catch((error: unknown) => (asErrorResponse(error)?.status === 404 ? lostLaunch : undefined));
     if (!launches.peek().has(id)) return;
-    launch = polls < MAX_POLLS ? (latest ?? launch) : lost;
+    launch = polls < MAX_POLLS ? (latest ?? launch) : lostLaunch;
     storeLaunch(launch);
   }
   await loadLaunchOptions();
@@ -72,9 +77,9 @@ export function useStarter(onStarted: (sessionId: number) => void) {
   /**
    * Reuses the id for the same input, so retrying after a lost response can't start a second agent.
    */
-  const start = (given: object, post: (id: string) => Promise<Launch>): void =>
+  const start = (body: object, post: (id: string) => Promise<Launch>): void =>
     run(async () => {
-      const input = JSON.stringify(given);
+      const input = JSON.stringify(body);
       if (input !== attempt.current.input || launch?.state === 'failed') {
         forgetLaunch(id);
         attempt.current = { id: randomId(), input };

@@ -15,7 +15,7 @@ import { projectName } from '../ui/labels.js';
 import { useStarter } from './launches.js';
 import {
   AgentChoice,
-  openStarted,
+  openStartedSession,
   PromptField,
   rankAgents,
   StartDialog,
@@ -24,20 +24,21 @@ import {
 
 type Worktree = LaunchOptions['worktrees'][number];
 
-export function NewSession() {
+export function NewSessionDialog() {
   const worktrees = launchOptions.value?.worktrees ?? [];
   const [prompt = '', setPrompt] = useDraft('new');
   const [quotas] = useState(() => rankAgents(startableAgents.value));
   const [agent, setAgent] = useState(quotas[0]?.agent ?? '');
   // Pin the initial choice, since the list can load late and is reordered as agents work.
-  const first = worktrees.find(({ project }) => project === readQuery('project')) ?? worktrees[0];
-  const [chosen, setChosen] = useState(first?.id);
-  if (chosen === undefined && first !== undefined) setChosen(first.id);
-  const worktree = worktrees.find(({ id }) => id === chosen);
+  const defaultWorktree =
+    worktrees.find(({ project }) => project === readQuery('project')) ?? worktrees[0];
+  const [worktreeId, setWorktreeId] = useState(defaultWorktree?.id);
+  if (worktreeId === undefined && defaultWorktree !== undefined) setWorktreeId(defaultWorktree.id);
+  const worktree = worktrees.find(({ id }) => id === worktreeId);
 
   const starter = useStarter((sessionId) => {
     setPrompt();
-    openStarted(sessionId, agent);
+    openStartedSession(sessionId, agent);
   });
   const body = worktree && prompt.trim() !== '' ? { agent, worktree: worktree.id, prompt } : null;
   const onStart = body
@@ -66,7 +67,7 @@ export function NewSession() {
           <code>{aep.value} new</code> in its folder once, and it shows up here.
         </p>
       ) : (
-        <WorktreePicker {...{ worktrees, worktree, disabled }} onChoose={setChosen} />
+        <WorktreePicker {...{ worktrees, worktree, disabled }} onChoose={setWorktreeId} />
       )}
       <AgentChoice quotas={quotas} disabled={disabled} value={agent} onChoose={setAgent} />
     </StartDialog>

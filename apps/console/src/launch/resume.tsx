@@ -13,8 +13,8 @@ import { announce } from '../ui/announce.js';
 import { Await } from '../ui/states.js';
 import { pollLaunch, useStarter } from './launches.js';
 import {
-  close,
-  openStarted,
+  closeLaunchDialog,
+  openStartedSession,
   PromptField,
   SessionSummary,
   StartDialog,
@@ -25,12 +25,12 @@ function resume(sessionId: number, body: { id: string; prompt?: string }): Promi
   return api.call('POST /api/sessions/{sessionId}/launch', { sessionId, body });
 }
 
-export function Resume({ session }: { session: Session }) {
+export function ResumeDialog({ session }: { session: Session }) {
   const { sessionId, agent } = session;
   const [text = '', setText] = useDraft(`resume ${sessionId}`);
-  const starter = useStarter((started) => {
+  const starter = useStarter((startedId) => {
     setText();
-    openStarted(started, agent);
+    openStartedSession(startedId, agent);
   });
   const body = text.trim() === '' ? {} : { prompt: text };
   const start = (): void => starter.start(body, (id) => resume(sessionId, { id, ...body }));
@@ -59,32 +59,36 @@ export function Resume({ session }: { session: Session }) {
 /**
  * Each session gets its own progress banner, since one may stall at a login while the rest start.
  */
-export function Reopen() {
+export function ReopenDialog() {
   const interrupted = launchOptions.value?.interrupted ?? [];
-  const [listed] = useState(interrupted);
-  const list = useLoad('GET /api/sessions', { sessionId: listed });
-  const [skipped, setSkipped] = useState<readonly number[]>([]);
-  const [ids] = useState(() => new Map(listed.map((sessionId) => [sessionId, randomId()])));
+  const [sessionIds] = useState(interrupted);
+  const list = useLoad('GET /api/sessions', { sessionId: sessionIds });
+  const [skippedIds, setSkippedIds] = useState<readonly number[]>([]);
+  const [launchIds] = useState(
+    () => new Map(sessionIds.map((sessionId) => [sessionId, randomId()])),
+  );
   const { run, isBusy, alert } = useAction();
 
-  const shown = list.data?.sessions.map(({ sessionId }) => sessionId) ?? [];
-  const chosen = [...ids].filter(([each]) => shown.includes(each) && !skipped.includes(each));
+  const loadedIds = list.data?.sessions.map(({ sessionId }) => sessionId) ?? [];
+  const selection = [...launchIds].filter(
+    ([each]) => loadedIds.includes(each) && !skippedIds.includes(each),
+  );
   const reopen = async (): Promise<void> => {
     // Resume in parallel, so that one failure doesn't block the others.
     await Promise.all(
-      chosen.map(async ([sessionId, id]) => void pollLaunch(await resume(sessionId, { id }))),
+      selection.map(async ([sessionId, id]) => void pollLaunch(await resume(sessionId, { id }))),
     );
     await api.call('DELETE /api/launch-options/interrupted');
-    close();
-    announce(`Reopening ${formatCount(chosen.length, 'session')}`);
+    closeLaunchDialog();
+    announce(`Reopening ${formatCount(selection.length, 'session')}`);
   };
   return (
     <StartDialog
       title="Reopen interrupted sessions"
       note="Each opens in tmux and waits for your next prompt."
-      action={`Reopen ${formatCount(chosen.length, 'session')}`}
+      action={`Reopen ${formatCount(selection.length, 'session')}`}
       starter={{ launch: undefined, isBusy, alert }}
-      onStart={chosen.length === 0 ? undefined : () => run(reopen)}
+      onStart={selection.length === 0 ? undefined : () => run(reopen)}
     >
       <Await what="these sessions" loaded={list}>
         {({ sessions }) => (
@@ -94,8 +98,8 @@ export function Reopen() {
                 <SessionSummary session={session} />
                 <input
                   type="checkbox"
-                  checked={!skipped.includes(session.sessionId)}
-                  onChange={() => setSkipped(toggleItem(skipped, session.sessionId))}
+                  checked={!skippedIds.includes(session.sessionId)}
+                  onChange={() => setSkippedIds(toggleItem(skippedIds, session.sessionId))}
                 />
               </label>
             ))}

@@ -43,14 +43,14 @@ function listActions(session: Session, launch: SessionLaunch): LaunchActions {
   const { agent, state, outcome, continuedIn } = session;
   const agents = startableAgents.value;
   const canResume = state === 'ended' && agents.includes(agent) && isOffered(launch.resumeObstacle);
-  const isStranded = outcome === 'limited' && continuedIn === undefined;
+  const needsHandoff = outcome === 'limited' && continuedIn === undefined;
   const quotas = rankByQuota(agents, limits.value?.agents ?? [], minute.value);
   const handOff = (to?: string): void =>
     showLaunchDialog({ kind: 'continue', session, ...(to && { agent: to }) });
   return {
     resume: canResume ? () => showLaunchDialog({ kind: 'resume', session }) : undefined,
     handOff: agents.some((each) => each !== agent) ? handOff : undefined,
-    suggested: isStranded ? suggestAgent(quotas, agent)?.agent : undefined,
+    suggested: needsHandoff ? suggestAgent(quotas, agent)?.agent : undefined,
   };
 }
 
@@ -138,11 +138,11 @@ export function HandoffBanner({ session }: { session: Session }) {
  * Handles a notification's `?continue=codex` link, which opens the dialog once but starts nothing.
  */
 function useContinueLink({ handOff, suggested }: LaunchActions): void {
-  const wanted = suggested === undefined ? undefined : readQuery('continue');
+  const requestedAgent = suggested === undefined ? undefined : readQuery('continue');
   const open = useLatest(handOff);
   useEffect(() => {
-    if (wanted === undefined) return;
+    if (requestedAgent === undefined) return;
     setQuery({ continue: undefined });
-    open.current?.(wanted);
-  }, [wanted, open]);
+    open.current?.(requestedAgent);
+  }, [requestedAgent, open]);
 }

@@ -32,12 +32,12 @@ export function useDraft(name: string): [text: string | undefined, write: (text?
   return [drafts.value[name], write];
 }
 
-export function close(): void {
+export function closeLaunchDialog(): void {
   showLaunchDialog(null);
 }
 
-export function openStarted(sessionId: number, agent: string): void {
-  close();
+export function openStartedSession(sessionId: number, agent: string): void {
+  closeLaunchDialog();
   navigate(sessionHref(sessionId));
   announce(`Started ${agentName(agent)}`);
 }
@@ -62,7 +62,8 @@ export function StartDialog({ title, note, action, starter, onStart, children }:
   const { launch, isBusy, alert } = starter;
   const obstacle = launchOptions.value?.obstacle;
   // Ignore obstacles once a launch is underway, since it may have used up the last slot itself.
-  if (obstacle && !isBusy && launch === undefined) return <Blocked {...{ title, obstacle }} />;
+  if (obstacle && !isBusy && launch === undefined)
+    return <BlockedDialog {...{ title, obstacle }} />;
 
   const actions = (
     <>
@@ -85,7 +86,7 @@ export function StartDialog({ title, note, action, starter, onStart, children }:
       class="launch"
       actions={actions}
       cancelLabel={isBusy ? 'Close' : 'Cancel'}
-      onClose={close}
+      onClose={closeLaunchDialog}
     >
       {children}
       {launch?.message && (
@@ -113,16 +114,16 @@ export function LaunchReport({ launch: { state, message, attachCommand } }: { la
   );
 }
 
-function Blocked({ title, obstacle }: { title: string; obstacle: LaunchObstacle }) {
+function BlockedDialog({ title, obstacle }: { title: string; obstacle: LaunchObstacle }) {
   if (obstacle.code !== 'starting-off') {
     return (
-      <Dialog title={title} onClose={close}>
+      <Dialog title={title} onClose={closeLaunchDialog}>
         <p>{sentence(obstacle.message)}</p>
       </Dialog>
     );
   }
   const openSettings = (): void => {
-    close();
+    closeLaunchDialog();
     navigate(settingHref('Start sessions from here'));
   };
   // A paired phone comes through a proxy, and can't change settings.
@@ -133,7 +134,7 @@ function Blocked({ title, obstacle }: { title: string; obstacle: LaunchObstacle 
     </Button>
   );
   return (
-    <Dialog title={title} actions={isLocal ? action : undefined} onClose={close}>
+    <Dialog title={title} actions={isLocal ? action : undefined} onClose={closeLaunchDialog}>
       <p>
         Starting sessions from here is off, because it lets any paired browser run an agent on your
         machine. Turn on <b>Start sessions from here</b> in Settings
@@ -165,8 +166,9 @@ export function PromptField(
   const { onText, ...rest } = props;
   const field = useRef<HTMLTextAreaElement>(null);
   const grow = (): void => {
-    const box = field.current;
-    if (box && box.scrollHeight > box.clientHeight) box.style.height = `${box.scrollHeight}px`;
+    const textarea = field.current;
+    if (textarea && textarea.scrollHeight > textarea.clientHeight)
+      textarea.style.height = `${textarea.scrollHeight}px`;
   };
   useLayoutEffect(grow);
   useListener('resize', grow);

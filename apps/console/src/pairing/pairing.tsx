@@ -24,7 +24,7 @@ function redeemHere(code: string): void {
   location.hash = `code=${code}&here`;
 }
 
-function findCode(address: string): string | undefined {
+function parsePairingCode(address: string): string | undefined {
   return /#code=([\w-]+)/.exec(address)?.[1];
 }
 
@@ -43,7 +43,7 @@ function InstallFirst() {
         <li>Open aepkit there. If it asks for the link, paste it.</li>
       </ol>
       <p>
-        <Button variant="ghost" onClick={() => redeemHere(findCode(location.href) ?? '')}>
+        <Button variant="ghost" onClick={() => redeemHere(parsePairingCode(location.href) ?? '')}>
           Continue here, without notifications
         </Button>
       </p>
@@ -54,11 +54,11 @@ function InstallFirst() {
 function EnterCode() {
   const [isInvalid, setInvalid] = useState(false);
   const submit = withValues((values) => {
-    const code = findCode(values.get('address') as string);
+    const code = parsePairingCode(values.get('address') as string);
     setInvalid(code === undefined);
     if (code !== undefined) redeemHere(code);
   });
-  const problem = isInvalid
+  const error = isInvalid
     ? 'That link has no code. Copy the whole link and try again.'
     : pairingError.value;
   return (
@@ -78,9 +78,9 @@ function EnterCode() {
         />
         <Button type="submit">Pair</Button>
       </form>
-      {problem && (
+      {error && (
         <p class="bad" role="alert">
-          {problem}
+          {error}
         </p>
       )}
       <p>

@@ -52,16 +52,16 @@ export function ReplyBox({ session, takesFocus = false, onArrival }: ReplyBoxPro
         {reply.delivery !== 'foreign' && latest && STATE_NAMES[latest.state]}
       </span>
       {latest && (
-        <Pending
+        <PendingReply
           reply={latest}
           sessionId={session.sessionId}
           onWithdraw={(mode) => run(() => reply.withdraw(latest, mode))}
         />
       )}
       {isClosed ? (
-        <Closed obstacle={obstacle} session={session} />
+        <UnavailableNotice obstacle={obstacle} session={session} />
       ) : (
-        <Field
+        <ReplyField
           session={session}
           text={text}
           takesFocus={takesFocus}
@@ -76,7 +76,7 @@ export function ReplyBox({ session, takesFocus = false, onArrival }: ReplyBoxPro
   );
 }
 
-interface FieldProps {
+interface ReplyFieldProps {
   readonly session: Session;
   readonly state: ReplyState;
   readonly text: string;
@@ -86,7 +86,15 @@ interface FieldProps {
   readonly onSend: () => void;
 }
 
-function Field({ session, state, text, takesFocus, onInput, onFocus, onSend }: FieldProps) {
+function ReplyField({
+  session,
+  state,
+  text,
+  takesFocus,
+  onInput,
+  onFocus,
+  onSend,
+}: ReplyFieldProps) {
   const field = useRef<HTMLTextAreaElement>(null);
   const id = useId();
   useKeys({ r: () => field.current?.focus() });
@@ -127,7 +135,7 @@ function Field({ session, state, text, takesFocus, onInput, onFocus, onSend }: F
           onBlur={() => onFocus(false)}
         />
         <span id={`${id}-when`} class="when not-phone">
-          {describeWhen(state, session)}
+          {getTimingHint(state, session)}
         </span>
         <Button
           variant="primary"
@@ -137,9 +145,9 @@ function Field({ session, state, text, takesFocus, onInput, onFocus, onSend }: F
           onClick={send}
         />
       </div>
-      {text !== '' && <p class="warning phone-only">{describeWhen(state, session)}</p>}
+      {text !== '' && <p class="warning phone-only">{getTimingHint(state, session)}</p>}
       <p id={`${id}-warning`} class="warning">
-        {describeWarning(state, agentName(session.agent))}
+        {getWarning(state, agentName(session.agent))}
       </p>
     </>
   );
@@ -149,7 +157,7 @@ function Field({ session, state, text, takesFocus, onInput, onFocus, onSend }: F
  * Returns a timing hint: that the reply will be queued, or that the prompt cache is about to
  * expire.
  */
-function describeWhen({ channel }: ReplyState, session: Session): string | undefined {
+function getTimingHint({ channel }: ReplyState, session: Session): string | undefined {
   if (channel?.when === 'after-turn') return 'Sent when this turn ends';
   const cache = findGauges(session)?.cache;
   if (channel && cache && isCacheEnding(cache, now.value)) {
@@ -159,7 +167,7 @@ function describeWhen({ channel }: ReplyState, session: Session): string | undef
   return undefined;
 }
 
-function describeWarning({ channel, obstacle, latest }: ReplyState, agent: string): string {
+function getWarning({ channel, obstacle, latest }: ReplyState, agent: string): string {
   if (!connection.value.live) return 'Reconnect to reply. Your draft is kept.';
   if (channel === null) return obstacle?.message ?? '';
   const warnings = [
@@ -171,14 +179,18 @@ function describeWarning({ channel, obstacle, latest }: ReplyState, agent: strin
   return warnings.filter(Boolean).join(' ');
 }
 
-interface PendingProps {
+interface PendingReplyProps {
   readonly reply: Reply;
   readonly sessionId: number;
   readonly onWithdraw: (mode: WithdrawMode) => void;
 }
 
 /** Shows a reply that hasn't reached the agent yet. */
-function Pending({ reply: { state, text, obstacle }, sessionId, onWithdraw }: PendingProps) {
+function PendingReply({
+  reply: { state, text, obstacle },
+  sessionId,
+  onWithdraw,
+}: PendingReplyProps) {
   if (state === 'arrived' || state === 'taken-back') return null;
   const hasFailed = state === 'unconfirmed' || state === 'not-sent';
   const action = (icon: string, label: string, mode: WithdrawMode) => (
@@ -202,9 +214,9 @@ function Pending({ reply: { state, text, obstacle }, sessionId, onWithdraw }: Pe
   );
 }
 
-function Closed({ obstacle, session }: { obstacle: ReplyObstacle; session: Session }) {
+function UnavailableNotice({ obstacle, session }: { obstacle: ReplyObstacle; session: Session }) {
   const { code, message } = obstacle;
-  if (code === 'ended') return <Ended session={session} />;
+  if (code === 'ended') return <EndedNotice session={session} />;
   return (
     <div class="closed">
       <p>{message}</p>
@@ -213,7 +225,7 @@ function Closed({ obstacle, session }: { obstacle: ReplyObstacle; session: Sessi
   );
 }
 
-function Ended({ session }: { session: Session }) {
+function EndedNotice({ session }: { session: Session }) {
   const { resumeCommand } = useTerminal(session.sessionId);
   const { resume } = useLaunchActions(session);
 

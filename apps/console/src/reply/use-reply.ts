@@ -27,7 +27,7 @@ type Polling = 'fast' | 'slow' | 'off';
 /** Whether a withdrawn reply's text goes back into the draft. */
 export type WithdrawMode = 'restore' | 'discard';
 
-const OWN_DELIVERY: Readonly<Record<Reply['state'], Delivery>> = {
+const DELIVERY_BY_STATE: Readonly<Record<Reply['state'], Delivery>> = {
   queued: 'pending',
   sending: 'pending',
   unconfirmed: 'pending',
@@ -99,7 +99,8 @@ function useDelivery(sessionId: number, reply: Reply | undefined, onArrival?: ()
   // Remember the id, so that our own reply doesn't turn foreign once it's untracked.
   const ownId = useRef<string | undefined>(undefined);
   if (reply !== undefined && isTracked(reply.id)) ownId.current = reply.id;
-  const delivery = reply && (reply.id === ownId.current ? OWN_DELIVERY[reply.state] : 'foreign');
+  const delivery =
+    reply && (reply.id === ownId.current ? DELIVERY_BY_STATE[reply.state] : 'foreign');
 
   const onArrivalRef = useLatest(onArrival);
   useEffect(() => {

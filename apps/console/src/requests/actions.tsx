@@ -19,10 +19,10 @@ interface CardState {
   readonly note: ComponentChildren;
 }
 
-export const Card = createContext<CardState | undefined>(undefined);
+export const CardContext = createContext<CardState | undefined>(undefined);
 
 export function useCard(): CardState {
-  const card = useContext(Card);
+  const card = useContext(CardContext);
   if (card === undefined) throw new Error('useCard() must be called inside a request card');
   return card;
 }
@@ -33,22 +33,22 @@ export function useCard(): CardState {
  */
 export function Actions({ step, children }: { step: string; children?: ComponentChildren }) {
   const { arm, result, note } = useCard();
-  const box = useRef<HTMLDivElement>(null);
+  const footer = useRef<HTMLDivElement>(null);
   useLayoutEffect(arm, [arm, step]);
   // If the focused button disappears, focus the card so that keyboard users keep their place,
   // unless a new field has already taken focus.
   const focused = document.activeElement;
-  const hadFocus = box.current?.contains(focused) === true;
+  const hadFocus = footer.current?.contains(focused) === true;
   useLayoutEffect(() => {
-    const isTaken = ![focused, document.body, null].includes(document.activeElement);
-    const isLost = hadFocus && (focused?.isConnected === false || result !== undefined);
-    if (isLost && !isTaken) {
-      box.current?.closest<HTMLElement>('[data-keys]')?.focus({ preventScroll: true });
+    const hasFocusMoved = ![focused, document.body, null].includes(document.activeElement);
+    const isFocusLost = hadFocus && (focused?.isConnected === false || result !== undefined);
+    if (isFocusLost && !hasFocusMoved) {
+      footer.current?.closest<HTMLElement>('[data-keys]')?.focus({ preventScroll: true });
     }
   });
 
   return (
-    <div ref={box} class="request-footer">
+    <div ref={footer} class="request-footer">
       <div key={step} class="actions" hidden={result !== undefined}>
         {children}
         {note}
@@ -59,7 +59,7 @@ export function Actions({ step, children }: { step: string; children?: Component
 }
 
 /** A card's primary button. Without `onClick`, it submits the form. */
-export function Primary({ onClick, children }: { onClick?: () => void; children: string }) {
+export function PrimaryButton({ onClick, children }: { onClick?: () => void; children: string }) {
   return (
     <Button variant="primary" {...(onClick ? { onClick } : { type: 'submit' })}>
       {children}

@@ -25,7 +25,7 @@ import { Fields, readItems } from './fields.js';
 import { Options, type ShowMore } from './options.js';
 import { type Part, toParts, truncateParts } from './parts.js';
 import { Argument, PreviewView } from './preview-view.js';
-import { mayDecide, toRealRequest } from './use-preview.js';
+import { mayDecide, toUnredactedRequest } from './use-preview.js';
 
 /** The agent controls this text, and could use a long reason to push the input out of view. */
 const MAX_REASON_CHARS = 400;
@@ -45,15 +45,15 @@ export function AgentRequest({
 }) {
   const [isExpanded, setExpanded] = useState(false);
   // Expand automatically while offline, since the "Show more" button is disabled then.
-  const isWhole = isExpanded || connection.value.hasFailed === true;
-  const request = useMemo(() => toRealRequest(stored, preview), [stored, preview]);
-  const all = useMemo(() => toParts(findBlocks(request, preview)), [request, preview]);
-  const { parts, rest } = isWhole ? { parts: all, rest: undefined } : truncateParts(all);
+  const showsAll = isExpanded || connection.value.hasFailed === true;
+  const request = useMemo(() => toUnredactedRequest(stored, preview), [stored, preview]);
+  const allParts = useMemo(() => toParts(getBlocks(request, preview)), [request, preview]);
+  const { parts, rest } = showsAll ? { parts: allParts, rest: undefined } : truncateParts(allParts);
   const more =
     rest === undefined ? undefined : { label: `Show ${rest}`, show: () => setExpanded(true) };
 
   const canAnswer = mayDecide(stored);
-  const blocker = canAnswer ? findBlocker(stored, preview) : undefined;
+  const blocker = canAnswer ? getDenyOnlyReason(stored, preview) : undefined;
   const showsBlocker = blocker !== undefined && preview !== undefined;
   return (
     <>
@@ -93,14 +93,14 @@ function Answers({ request, preview, isBlocked, more }: AnswersProps) {
   const { payload } = request;
   const { blocks } = preview ?? { blocks: [] };
   const isFromHook = shownIn(payload) !== undefined;
-  const offered = readItems(payload?.options).filter(
+  const offeredOptions = readItems(payload?.options).filter(
     ({ id }) => !isFromHook || id !== ALWAYS_ALLOW,
   );
   const fields = readItems(payload?.fields);
   const isPlan = blocks[0]?.type === 'plan';
 
   if (isBlocked || more !== undefined) {
-    const options = offered.filter(({ id }) => id === 'deny');
+    const options = offeredOptions.filter(({ id }) => id === 'deny');
     return (
       <Options options={options} isPlan={isPlan} more={isBlocked ? undefined : more}>
         {isBlocked && preview !== undefined && <OpenTerminal sessionId={request.sessionId} />}
@@ -110,7 +110,7 @@ function Answers({ request, preview, isBlocked, more }: AnswersProps) {
   if (fields.length > 0) {
     return (
       <Fields fields={fields} blocks={blocks} onSubmit={(values) => decide({ values })}>
-        {offered.map(({ id, label }) => (
+        {offeredOptions.map(({ id, label }) => (
           <Button key={id} onClick={() => decide({ option: id })}>
             <Text text={label} />
           </Button>
@@ -118,19 +118,19 @@ function Answers({ request, preview, isBlocked, more }: AnswersProps) {
       </Fields>
     );
   }
-  if (offered.length === 0 && request.kind !== 'permission') {
+  if (offeredOptions.length === 0 && request.kind !== 'permission') {
     return <Fields fields={FREE_TEXT} blocks={[]} onSubmit={decide} />;
   }
   // A rule can only be saved through the collector that holds the preview.
   const rule = isFromHook && preview ? findRule(payload) : undefined;
-  return <Options options={offered} isPlan={isPlan} rule={rule} more={more} />;
+  return <Options options={offeredOptions} isPlan={isPlan} rule={rule} more={more} />;
 }
 
 /** Explains why a request can't be shown in full, in which case it can only be denied. */
-function findBlocker(stored: SessionRequest, preview: MaybePreview): string | undefined {
+function getDenyOnlyReason(stored: SessionRequest, preview: MaybePreview): string | undefined {
   const { kind, command, payload } = stored;
   if (kind !== 'permission') {
-    const isStored = findPrompt(stored) !== undefined || readItems(payload?.fields).length > 0;
+    const isStored = getPrompt(stored) !== undefined || readItems(payload?.fields).length > 0;
     return isStored
       ? undefined
       : 'Your privacy setting hides the question. Answer it in the terminal.';
@@ -139,24 +139,24 @@ function findBlocker(stored: SessionRequest, preview: MaybePreview): string | un
   if (preview?.obstacle !== undefined) {
     return describeObstacle(preview.obstacle).replace(/\.$/, `, ${IN_TERMINAL}`);
   }
-  const place = shownIn(payload);
-  if (place === 'nowhere') {
+  const location = shownIn(payload);
+  if (location === 'nowhere') {
     return 'Part of this is hidden, so you can only deny it. To show email addresses and phone numbers, set piiInQuestions in the program that asks.';
   }
-  if (place === 'terminal') return `Part of this is hidden, ${IN_TERMINAL}`;
-  if (place !== 'preview' || preview) return undefined;
+  if (location === 'terminal') return `Part of this is hidden, ${IN_TERMINAL}`;
+  if (location !== 'preview' || preview) return undefined;
   return 'This is only part of the call. Allow it in the terminal, or in aepkit on the agent’s machine.';
 }
 
-function findPrompt({ payload, text }: SessionRequest): string | undefined {
+function getPrompt({ payload, text }: SessionRequest): string | undefined {
   return ownString(payload, 'prompt') ?? text ?? undefined;
 }
 
 /** Returns a permission prompt's preview, falling back to the stored text. */
-function findBlocks(request: SessionRequest, preview: MaybePreview): readonly Block[] {
+function getBlocks(request: SessionRequest, preview: MaybePreview): readonly Block[] {
   const isPermission = request.kind === 'permission';
   if (isPermission && preview && preview.blocks.length > 0) return preview.blocks;
-  const text = isPermission ? request.command : findPrompt(request);
+  const text = isPermission ? request.command : getPrompt(request);
   return typeof text === 'string' && isPaired() ? [{ type: 'command', name: '', text }] : [];
 }
 
@@ -167,11 +167,13 @@ interface PromptProps {
 }
 
 function Prompt({ request, parts, hasForm }: PromptProps) {
-  const text = parts.flatMap(({ shown }) => shown.map((line) => line.text)).join('\n');
+  const text = parts
+    .flatMap(({ visibleLines }) => visibleLines.map((line) => line.text))
+    .join('\n');
   // Skip a prompt that would only repeat the form's labels.
   const labels = readItems(request.payload?.fields).map(({ label }) => label);
-  const addsNothing = text === labels[0] || isGeneralPrompt(text, request.agent);
-  if (text === '' || (hasForm && labels.length > 0 && addsNothing)) return null;
+  const isRedundant = text === labels[0] || isGeneralPrompt(text, request.agent);
+  if (text === '' || (hasForm && labels.length > 0 && isRedundant)) return null;
   return (
     <p class="request-prompt">
       <Text text={withAgentName(text, request.agent)} />
@@ -197,10 +199,10 @@ function Warnings({ request, preview }: { request: SessionRequest; preview: Mayb
 
 function Reason({ request: { reason } }: { request: SessionRequest }) {
   if (reason === null) return null;
-  const isCut = reason.length > MAX_REASON_CHARS;
+  const isTruncated = reason.length > MAX_REASON_CHARS;
   return (
     <p class="dim">
-      Agent’s reason: <Text text={isCut ? `${reason.slice(0, MAX_REASON_CHARS)}…` : reason} />
+      Agent’s reason: <Text text={isTruncated ? `${reason.slice(0, MAX_REASON_CHARS)}…` : reason} />
     </p>
   );
 }

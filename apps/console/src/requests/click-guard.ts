@@ -21,16 +21,20 @@ export function useClickGuard() {
     state.timer = window.setTimeout(() => ref.current?.removeAttribute('aria-disabled'), GUARD_MS);
   }, [state]);
   const hasMoved = useCallback(() => {
-    const before = state.rect;
+    const previousRect = state.rect;
     state.rect = JSON.stringify(ref.current?.getBoundingClientRect());
-    return state.rect !== before;
+    return state.rect !== previousRect;
   }, [state]);
 
   useLayoutEffect(() => {
     // Any layout shift that moves the element also resizes one of its ancestors.
     const observer = new ResizeObserver(() => hasMoved() && arm());
-    for (let box: Element | null = ref.current; box !== null; box = box.parentElement) {
-      observer.observe(box);
+    for (
+      let element: Element | null = ref.current;
+      element !== null;
+      element = element.parentElement
+    ) {
+      observer.observe(element);
     }
     arm();
     return () => {

@@ -27,7 +27,7 @@ export function useRecentWork({ sessionId, turn }: SessionRequest) {
   };
 }
 
-export function Context({ request }: { request: SessionRequest }) {
+export function RequestContext({ request }: { request: SessionRequest }) {
   const { message, command } = useRecentWork(request);
   if (message === undefined && command === undefined) return null;
   return (

@@ -10,7 +10,7 @@ import { focusOnMount, withValues } from '../ui/action.js';
 import { Button } from '../ui/button.js';
 import { MarkedText } from '../ui/marked-text.js';
 import { Text } from '../ui/text.js';
-import { Actions, Primary } from './actions.js';
+import { Actions, PrimaryButton } from './actions.js';
 
 /** A request option, a form field, or one of a field's choices. */
 export type Item = Payload & { readonly id: string; readonly label: string };
@@ -75,7 +75,7 @@ export function Fields({ fields, blocks, onSubmit, children }: FieldsProps) {
         </p>
       )}
       <Actions step={String(index)}>
-        <Primary>{isLast ? 'Answer' : 'Next'}</Primary>
+        <PrimaryButton>{isLast ? 'Answer' : 'Next'}</PrimaryButton>
         {index > 0 && <Button onClick={() => setIndex(index - 1)}>Back</Button>}
         {children}
       </Actions>
@@ -172,8 +172,8 @@ function readField({ id, type, multi, choices }: Item, form: FormData): unknown 
   // A value that matches a choice id selects that choice (AEP-0006), so add a trailing space to
   // free text that happens to match one.
   const ids = readItems(choices).map((choice) => choice.id);
-  const typed = form.getAll(`other-${id}`) as string[];
-  const texts = typed.map((text) => (ids.includes(text) ? `${text} ` : text));
+  const freeTexts = form.getAll(`other-${id}`) as string[];
+  const texts = freeTexts.map((text) => (ids.includes(text) ? `${text} ` : text));
   const values = [...form.getAll(inputName(id)), ...texts].filter((value) => value !== '');
 
   if (type === 'boolean') return values.length > 0;

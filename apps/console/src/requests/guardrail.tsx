@@ -32,8 +32,8 @@ interface GuardrailProps {
 }
 
 export function Guardrail({ request, reason, hasTitle }: GuardrailProps) {
-  const offered = isPaired() ? readItems(request.payload?.options).map(({ id }) => id) : [];
-  const options = GUARDRAIL_OPTIONS.filter((id) => offered.includes(id)).map((id) => ({
+  const offeredIds = isPaired() ? readItems(request.payload?.options).map(({ id }) => id) : [];
+  const options = GUARDRAIL_OPTIONS.filter((id) => offeredIds.includes(id)).map((id) => ({
     id,
     label: nameGuardrailOption(id, reason),
   }));
@@ -41,7 +41,7 @@ export function Guardrail({ request, reason, hasTitle }: GuardrailProps) {
     <>
       <div class="request-input">
         {!hasTitle && <b>{describeGuardrail(reason)}</b>}
-        {reason.rule === 'failures' && <Failure request={request} reason={reason} />}
+        {reason.rule === 'failures' && <RepeatedFailure request={request} reason={reason} />}
         {reason.rule === 'shared-folder' && <SharedFolder request={request} reason={reason} />}
         {'usd' in reason && (
           <p class="dim">Estimated at API prices.{'guessedUsd' in reason && ` ${GUESS_NOTE}`}</p>
@@ -52,12 +52,12 @@ export function Guardrail({ request, reason, hasTitle }: GuardrailProps) {
   );
 }
 
-interface FailureProps {
+interface RepeatedFailureProps {
   readonly request: SessionRequest;
   readonly reason: GuardrailReason & { rule: 'failures' };
 }
 
-function Failure({ request, reason }: FailureProps) {
+function RepeatedFailure({ request, reason }: RepeatedFailureProps) {
   const { failure } = useRecentWork(request);
   const { failedBefore } = request;
   const text = failedBefore?.times === reason.times ? failedBefore.text : null;
@@ -79,23 +79,23 @@ interface SharedFolderProps {
 }
 
 function SharedFolder({ request, reason: { effect, files, sessionId } }: SharedFolderProps) {
-  const [command, ...lists] = usePreview(request, isPaired())?.blocks ?? [];
-  const other = sessions.value.get(sessionId);
-  const title = other ? `“${visible(other.name)}”` : 'another session';
+  const [command, ...fileLists] = usePreview(request, isPaired())?.blocks ?? [];
+  const otherSession = sessions.value.get(sessionId);
+  const title = otherSession ? `“${visible(otherSession.name)}”` : 'another session';
   return (
     <>
       {command && <PreviewView parts={toParts([command])} />}
       <p>
         {command ? 'This' : 'A Git command'} could {effect} {formatCount(files, 'file')} that{' '}
-        {other ? agentName(other.agent) : 'another agent'} changed in{' '}
+        {otherSession ? agentName(otherSession.agent) : 'another agent'} changed in{' '}
         <a class="address" href={sessionHref(sessionId, { tab: 'changes' })}>
           {title}
         </a>
         .
       </p>
-      {lists.map(({ name, text }) => (
+      {fileLists.map(({ name, text }) => (
         <pre key={name} class="bad">
-          {visible(lists.length > 1 ? `${name}:\n${text}` : text)}
+          {visible(fileLists.length > 1 ? `${name}:\n${text}` : text)}
         </pre>
       ))}
     </>

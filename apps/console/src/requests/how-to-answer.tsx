@@ -1,7 +1,7 @@
 import type { GuardrailReason } from '@aepkit/activity';
 import type { ComponentChildren } from 'preact';
 
-import { agents, connection, type SessionRequest, settled } from '../data/live.js';
+import { agents, connection, type SessionRequest, settledRequests } from '../data/live.js';
 import { isPaired } from '../data/source.js';
 import { readItems } from './fields.js';
 import { mayDecide } from './use-preview.js';
@@ -13,7 +13,7 @@ interface HowToAnswerProps {
 
 /** Says where else a request can be answered, or why it can't be answered here. */
 export function HowToAnswer({ request, reason }: HowToAnswerProps) {
-  const hint = describe(request, reason);
+  const hint = getHint(request, reason);
   if (hint !== undefined) return <p class="how">{hint}</p>;
   // Other programs may not have a terminal prompt to fall back on.
   if (!agents.value.has(request.agent)) return null;
@@ -26,7 +26,7 @@ export function HowToAnswer({ request, reason }: HowToAnswerProps) {
   );
 }
 
-function describe(request: SessionRequest, reason: GuardrailReason | undefined): ComponentChildren {
+function getHint(request: SessionRequest, reason: GuardrailReason | undefined): ComponentChildren {
   if (!isPaired()) return 'This browser is view-only';
   if (!connection.value.live) return 'Reconnect to answer';
   if (reason !== undefined) {
@@ -34,7 +34,7 @@ function describe(request: SessionRequest, reason: GuardrailReason | undefined):
     return `If nobody answers in time, ${canStop ? 'the agent stops' : 'the call is denied'}`;
   }
   if (mayDecide(request)) return undefined;
-  if (!couldHold(request)) return 'Answer this in the terminal';
+  if (!isHoldTurnedOff(request)) return 'Answer this in the terminal';
   return (
     <>
       Answer this in the terminal. To answer here next time,{' '}
@@ -46,7 +46,9 @@ function describe(request: SessionRequest, reason: GuardrailReason | undefined):
 }
 
 /** Whether the agent supports "Approve from here", but appears to have it turned off. */
-function couldHold({ agent, kind }: SessionRequest): boolean {
-  const isOn = settled.value.some((each) => each.agent === agent && each.respondVia === 'control');
+function isHoldTurnedOff({ agent, kind }: SessionRequest): boolean {
+  const isOn = settledRequests.value.some(
+    (each) => each.agent === agent && each.respondVia === 'control',
+  );
   return kind === 'permission' && agents.value.get(agent)?.needsHold === true && !isOn;
 }

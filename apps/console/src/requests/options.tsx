@@ -8,7 +8,7 @@ import { visible } from '../lib/format.js';
 import { focusOnMount, withValues } from '../ui/action.js';
 import { Button } from '../ui/button.js';
 import { MarkedText } from '../ui/marked-text.js';
-import { Actions, Primary, useCard } from './actions.js';
+import { Actions, PrimaryButton, useCard } from './actions.js';
 import type { Item } from './fields.js';
 
 const CALL_LABELS = {
@@ -73,7 +73,7 @@ export function Options(props: OptionsProps) {
         />
       )}
       <Actions step={[step, ...buttons].join()}>
-        {step === 'note' && <Primary>{labels.send}</Primary>}
+        {step === 'note' && <PrimaryButton>{labels.send}</PrimaryButton>}
         {isRuleStep && (
           <Button onClick={() => decide({ option: ALWAYS_ALLOW })}>Save rule and allow</Button>
         )}
@@ -92,14 +92,14 @@ function Choices(props: OptionsProps & { onStep: (step: Step) => void }) {
   return (
     <>
       {children}
-      {more && <Primary onClick={more.show}>{more.label}</Primary>}
+      {more && <PrimaryButton onClick={more.show}>{more.label}</PrimaryButton>}
       {options.map(({ id, label }) => {
         const choose = (): void => decide({ option: id });
         if (id === 'allow') {
           return (
-            <Primary key={id} onClick={choose}>
+            <PrimaryButton key={id} onClick={choose}>
               {isPlan ? 'Approve' : visible(label)}
-            </Primary>
+            </PrimaryButton>
           );
         }
         // Hard-code "Deny", since labels aren't stored at the `metadata` capture level.

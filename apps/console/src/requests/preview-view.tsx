@@ -21,8 +21,8 @@ export function PreviewView({ parts }: { parts: readonly Part[] }) {
   return parts.map((part, index) => <PartView key={index} {...part} />);
 }
 
-function PartView({ block: { type, name }, lines, shown }: Part) {
-  const text = shown.map((line) => line.text).join('\n');
+function PartView({ block: { type, name }, lines, visibleLines }: Part) {
+  const text = visibleLines.map((line) => line.text).join('\n');
   if (type === 'plan') return <Plan text={text} />;
   if (type === 'command') {
     return (
@@ -38,10 +38,13 @@ function PartView({ block: { type, name }, lines, shown }: Part) {
         <FilePath path={name} />
         {type in FILE_TAGS && <span class="tag">{FILE_TAGS[type]}</span>}
         <span class="end small">
-          <LineCounts linesAdded={count(lines, 'added')} linesRemoved={count(lines, 'removed')} />
+          <LineCounts
+            linesAdded={countLines(lines, 'added')}
+            linesRemoved={countLines(lines, 'removed')}
+          />
         </span>
       </header>
-      <Diff lines={shown} path={name} />
+      <Diff lines={visibleLines} path={name} />
     </div>
   );
 }
@@ -61,7 +64,7 @@ export function Argument({ name, value }: { name: string; value: string }) {
   );
 }
 
-function count(lines: readonly Line[], type: Line['type']): number {
+function countLines(lines: readonly Line[], type: Line['type']): number {
   return lines.filter((line) => line.type === type).length;
 }
 

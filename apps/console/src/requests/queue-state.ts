@@ -4,7 +4,13 @@ import { ownString } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-import { minute, openRequests, sent, type SessionRequest, settled } from '../data/live.js';
+import {
+  minute,
+  openRequests,
+  sentRequests,
+  type SessionRequest,
+  settledRequests,
+} from '../data/live.js';
 import { api, type Payload } from '../data/source.js';
 import { currentUrl, navigate } from '../lib/route.js';
 import { randomId } from '../lib/utils.js';
@@ -33,25 +39,25 @@ interface Entry {
 }
 
 /** The requests that this page has answered, so that it never answers one twice. */
-const ownAnswers = new Set<string>();
+const answeredIds = new Set<string>();
 /** The collector scopes idempotency keys to a request and decision, so one per page is enough. */
 const IDEMPOTENCY_KEY = randomId();
 
-function identify({ sessionId, event }: SessionRequest): string {
+function getRequestId({ sessionId, event }: SessionRequest): string {
   return `${sessionId} ${event}`;
 }
 
 /** Sends at most one decision per request. If it rejects, the request can be answered again. */
 export async function decide(request: SessionRequest, decision: Payload): Promise<void> {
-  const id = identify(request);
-  if (ownAnswers.has(id)) return;
-  ownAnswers.add(id);
+  const id = getRequestId(request);
+  if (answeredIds.has(id)) return;
+  answeredIds.add(id);
   try {
     const input = { sessionId: request.sessionId, event: request.event, body: { decision } };
     const headers = { 'idempotency-key': IDEMPOTENCY_KEY };
     await api.call('POST /api/sessions/{sessionId}/requests/{event}/decision', input, { headers });
   } catch (error) {
-    ownAnswers.delete(id);
+    answeredIds.delete(id);
     throw error;
   }
 }
@@ -60,69 +66,71 @@ export async function decide(request: SessionRequest, decision: Payload): Promis
 export function useSlots(sessionId?: number): Slot[] {
   const isInScope = (each: SessionRequest): boolean =>
     sessionId === undefined || each.sessionId === sessionId;
-  const waiting = openRequests.value.filter(isInScope);
+  const open = openRequests.value.filter(isInScope);
   // Drop old unconfirmed decisions, or an unresponsive agent would clutter the list forever.
-  const unconfirmed = sent.value.filter(
+  const unconfirmed = sentRequests.value.filter(
     (each) => isInScope(each) && minute.value - (each.settledAt ?? 0) < QUIET_AFTER_MS,
   );
 
   const entries = useRef<readonly Entry[]>([]);
-  entries.current = updateEntries(entries.current, waiting, unconfirmed);
+  entries.current = updateEntries(entries.current, open, unconfirmed);
 
   // Re-render when the next result expires.
   const [, rerender] = useState({});
   const isFresh = (time: number | undefined): boolean => Date.now() - (time ?? 0) < RESULT_MS;
   const times = entries.current.flatMap(({ answeredAt, settledAt }) => [answeredAt, settledAt]);
-  const oldestFresh = Math.min(...times.filter(isFresh).map(Number));
+  const oldestResultAt = Math.min(...times.filter(isFresh).map(Number));
   useEffect(() => {
-    if (oldestFresh === Infinity) return undefined;
-    const timer = setTimeout(() => rerender({}), oldestFresh + RESULT_MS - Date.now() + 1);
+    if (oldestResultAt === Infinity) return undefined;
+    const timer = setTimeout(() => rerender({}), oldestResultAt + RESULT_MS - Date.now() + 1);
     return () => clearTimeout(timer);
-  }, [oldestFresh]);
+  }, [oldestResultAt]);
 
   return entries.current.map(({ key, request, answeredAt }) => {
     if (answeredAt === undefined) return { key, request, result: undefined, isActive: true };
-    const id = identify(request);
-    const ended = [...unconfirmed, ...settled.value].find((each) => identify(each) === id);
-    const result = describeResult(ended, ownAnswers.has(id));
+    const id = getRequestId(request);
+    const finalRequest = [...unconfirmed, ...settledRequests.value].find(
+      (each) => getRequestId(each) === id,
+    );
+    const result = describeResult(finalRequest, answeredIds.has(id));
     return { key, request, result, isActive: isFresh(answeredAt) };
   });
 }
 
 /** Keeps existing entries in order, and appends new ones. */
 function updateEntries(
-  known: readonly Entry[],
-  waiting: readonly SessionRequest[],
+  previousEntries: readonly Entry[],
+  open: readonly SessionRequest[],
   unconfirmed: readonly SessionRequest[],
 ): Entry[] {
   const time = Date.now();
-  const unplaced = new Map(waiting.map((each) => [identify(each), each]));
-  const unplacedSent = new Map(unconfirmed.map((each) => [identify(each), each]));
-  const knownIds = new Set(known.map(({ request }) => identify(request)));
+  const newRequests = new Map(open.map((each) => [getRequestId(each), each]));
+  const newSentRequests = new Map(unconfirmed.map((each) => [getRequestId(each), each]));
+  const previousIds = new Set(previousEntries.map(({ request }) => getRequestId(request)));
   // When a request times out, the collector replaces it with a copy, which inherits its slot.
-  const findCopy = ({ sessionId, event }: SessionRequest): SessionRequest | undefined =>
-    [...unplaced.values()].find(
+  const findReplacement = ({ sessionId, event }: SessionRequest): SessionRequest | undefined =>
+    [...newRequests.values()].find(
       (each) =>
         each.sessionId === sessionId &&
         ownString(each.payload, 'replaces') === event &&
-        !knownIds.has(identify(each)),
+        !previousIds.has(getRequestId(each)),
     );
 
-  const entries = known.flatMap((entry): Entry | [] => {
+  const entries = previousEntries.flatMap((entry): Entry | [] => {
     const { key, answeredAt = time, settledAt = time } = entry;
-    const id = identify(entry.request);
-    const isSent = unplacedSent.delete(id);
-    const request = unplaced.get(id) ?? findCopy(entry.request);
+    const id = getRequestId(entry.request);
+    const isSent = newSentRequests.delete(id);
+    const request = newRequests.get(id) ?? findReplacement(entry.request);
     if (request !== undefined) {
-      unplaced.delete(identify(request));
+      newRequests.delete(getRequestId(request));
       return { key, request };
     }
     if (isSent) return { key, request: entry.request, answeredAt };
     return time - settledAt < RESULT_MS ? { ...entry, answeredAt, settledAt } : [];
   });
-  for (const [key, request] of unplaced) entries.push({ key, request });
-  for (const [key, request] of unplacedSent) {
-    if (!unplaced.has(key)) entries.push({ key, request, answeredAt: 0 });
+  for (const [key, request] of newRequests) entries.push({ key, request });
+  for (const [key, request] of newSentRequests) {
+    if (!newRequests.has(key)) entries.push({ key, request, answeredAt: 0 });
   }
   return entries;
 }

@@ -13,14 +13,14 @@ import { classes } from '../lib/utils.js';
 import { useAction } from '../ui/action.js';
 import { OnCard } from '../ui/marked-text.js';
 import { Boundary } from '../ui/states.js';
-import { Card } from './actions.js';
+import { CardContext } from './actions.js';
 import { AgentRequest } from './agent-request.js';
 import { useClickGuard } from './click-guard.js';
-import { Context } from './context.js';
+import { RequestContext } from './context.js';
 import { describeGuardrail, Guardrail } from './guardrail.js';
 import { HowToAnswer } from './how-to-answer.js';
 import { decide, type Slot } from './queue-state.js';
-import { describeAction, findFileVerb, mayDecide, usePreview } from './use-preview.js';
+import { getCardTitle, findFileVerb, mayDecide, usePreview } from './use-preview.js';
 
 interface RequestBodyProps {
   readonly slot: Slot;
@@ -68,18 +68,18 @@ function Body({ slot, header, hasContext = false, onVerb, children }: RequestBod
   const showsContext = hasContext && reason?.rule !== 'failures';
   return (
     <OnCard value>
-      {header?.(reason ? describeGuardrail(reason) : describeAction(request, preview))}
+      {header?.(reason ? describeGuardrail(reason) : getCardTitle(request, preview))}
       <div class={classes('request-body', showsContext && 'has-context')} {...guard.props}>
-        {showsContext && <Context request={request} />}
+        {showsContext && <RequestContext request={request} />}
         <fieldset class="request-form" disabled={!connection.value.live || result !== undefined}>
           <Sender sessionId={request.sessionId} />
-          <Card value={card}>
+          <CardContext value={card}>
             {reason ? (
               <Guardrail request={request} reason={reason} hasTitle={header !== undefined} />
             ) : (
               <AgentRequest stored={request} preview={preview} />
             )}
-          </Card>
+          </CardContext>
           {alert}
         </fieldset>
       </div>

@@ -13,10 +13,10 @@ import { Agent, ProjectLabel } from '../ui/labels.js';
 import { StateMark } from '../ui/marks.js';
 import type { Slot } from './queue-state.js';
 import { RequestBody } from './request-body.js';
-import { describeDeadline } from './wording.js';
+import { formatTimeLeft } from './wording.js';
 
-function describeTime({ request }: Slot, prefix = ''): string {
-  const deadline = describeDeadline(request);
+function formatWaitTime({ request }: Slot, prefix = ''): string {
+  const deadline = formatTimeLeft(request);
   if (deadline !== undefined) return `${deadline} to answer here`;
   return prefix + formatAge(now.value - request.askedAt);
 }
@@ -26,7 +26,7 @@ export function RequestCard({ slot }: { slot: Slot }) {
     <header>
       <StateMark state="needs-you" />
       <h2>{title}</h2>
-      <span class="number end small ask">{slot.result === undefined && describeTime(slot)}</span>
+      <span class="number end small ask">{slot.result === undefined && formatWaitTime(slot)}</span>
     </header>
   );
   return (
@@ -54,7 +54,7 @@ export function RequestSheet({ slot, session, onClose }: RequestSheetProps) {
           <ProjectLabel path={session?.project ?? null} />
           {session?.branch && <span class="cut">{visible(session.branch)}</span>}
           <Agent agent={slot.request.agent} />
-          <span>{describeTime(slot, 'Waiting ')}</span>
+          <span>{formatWaitTime(slot, 'Waiting ')}</span>
         </p>
       </div>
       <Button variant="ghost" class="end" icon={icons.x} label="Close" onClick={onClose} />

@@ -21,22 +21,22 @@ export function usePreview(
   isEnabled: boolean,
 ): Preview | null | undefined {
   const { session, event } = request;
-  const found = useRef<Preview | undefined>(undefined);
+  const firstPreview = useRef<Preview | undefined>(undefined);
   // Keep polling, since a preview arrives after its request, and is resent after a restart.
-  const isMissing = found.current === undefined && shownIn(request.payload) === 'preview';
+  const isMissing = firstPreview.current === undefined && shownIn(request.payload) === 'preview';
   const { data, error } = useLoad(
     'GET /api/preview',
     isEnabled && session !== undefined ? { session, event } : undefined,
     { revision: isMissing && Math.floor(now.value / RETRY_MS) },
   );
   // Keep the first preview, so that the card can't change while the user is reading it.
-  found.current ??= data?.preview ?? undefined;
+  firstPreview.current ??= data?.preview ?? undefined;
   const hasResponse = data !== undefined || error !== undefined;
-  return found.current ?? (hasResponse ? null : undefined);
+  return firstPreview.current ?? (hasResponse ? null : undefined);
 }
 
 /** Replaces a request's redacted text with the original from its preview. */
-export function toRealRequest(
+export function toUnredactedRequest(
   stored: SessionRequest,
   preview: Preview | null | undefined,
 ): SessionRequest {
@@ -60,10 +60,7 @@ export function findFileVerb(preview: Preview | null | undefined): string | unde
 const COMMAND_TITLE = 'Allow this command?';
 
 /** Returns a card's title, falling back to the tool's name if there's no preview. */
-export function describeAction(
-  request: SessionRequest,
-  preview: Preview | null | undefined,
-): string {
+export function getCardTitle(request: SessionRequest, preview: Preview | null | undefined): string {
   const blocks = request.kind === 'permission' ? (preview?.blocks ?? []) : [];
   const title = describeBlocks(blocks);
   const { verb, object } = describeWant(request);

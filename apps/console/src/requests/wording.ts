@@ -7,13 +7,13 @@ import { team } from '../data/senders.js';
 import { formatAge } from '../lib/format.js';
 
 /** Returns the time left to answer, such as `42s left`, or undefined if no deadline is pending. */
-export function describeDeadline({ expiresAt }: SessionRequest): string | undefined {
-  const left = (expiresAt ?? 0) - now.value;
-  return left > 0 ? `${formatAge(left)} left` : undefined;
+export function formatTimeLeft({ expiresAt }: SessionRequest): string | undefined {
+  const remainingMs = (expiresAt ?? 0) - now.value;
+  return remainingMs > 0 ? `${formatAge(remainingMs)} left` : undefined;
 }
 
 /** Where a decision was made, by client name. */
-const PLACES = new Map<string | null, string>([
+const CLIENT_LOCATIONS = new Map<string | null, string>([
   ['aep-cli', 'in the terminal'],
   ['aepkit-notification', 'from a notification'],
 ]);
@@ -33,10 +33,10 @@ export function describeResult(request: Request | undefined, isFromHere: boolean
   if (request === undefined || outcome !== 'answered') return 'No longer waiting';
 
   const decision = nameDecision(request.decision, request.tool);
-  const browser = isFromHere ? '' : 'elsewhere';
-  const place =
+  const browserLocation = isFromHere ? '' : 'elsewhere';
+  const location =
     request.decidedVia === 'control'
-      ? (PLACES.get(request.decidedBy) ?? browser)
+      ? (CLIENT_LOCATIONS.get(request.decidedBy) ?? browserLocation)
       : 'in the terminal';
-  return `${decision} ${describeApprover(request) ?? place}`.trim();
+  return `${decision} ${describeApprover(request) ?? location}`.trim();
 }

@@ -12,34 +12,36 @@ import { Meter } from '../ui/marks.js';
 type Limit = AgentLimits['limits'][number];
 
 /** The fraction of a limit's window that has to pass before we extrapolate from its usage. */
-const MIN_ELAPSED = 0.2;
+const MIN_ELAPSED_FRACTION = 0.2;
 
 /** After its reset, a limit is unknown until the agent reports again. */
-function findPercent({ usedPercent, resetsAt }: Limit): number | undefined {
+function getUsedPercent({ usedPercent, resetsAt }: Limit): number | undefined {
   return resetsAt > minute.value ? roundPercent(usedPercent) : undefined;
 }
 
 /** Returns the limit that's closest to full. */
-export function findTightest({ limits: all }: AgentLimits): Limit | undefined {
-  const running = all.filter((limit) => findPercent(limit) !== undefined);
-  return running.toSorted((a, b) => b.usedPercent - a.usedPercent)[0];
+export function findFullestLimit({ limits: all }: AgentLimits): Limit | undefined {
+  const activeLimits = all.filter((limit) => getUsedPercent(limit) !== undefined);
+  return activeLimits.toSorted((a, b) => b.usedPercent - a.usedPercent)[0];
 }
 
 /** Predicts when a limit will be reached at the current rate, unless it resets first. */
-function predictFull({ windowMs, usedPercent, resetsAt }: Limit, updatedAt: number) {
+function predictExhaustion({ windowMs, usedPercent, resetsAt }: Limit, updatedAt: number) {
   const start = resetsAt - windowMs;
   const elapsed = updatedAt - start;
-  if (elapsed < MIN_ELAPSED * windowMs || usedPercent >= 100) return undefined;
+  if (elapsed < MIN_ELAPSED_FRACTION * windowMs || usedPercent >= 100) return undefined;
   const fullAt = start + (elapsed * 100) / usedPercent;
   return fullAt > minute.value && fullAt < resetsAt ? fullAt : undefined;
 }
 
-function describeNext(agent: AgentLimits): string | undefined {
-  const running = agent.limits.filter((limit) => findPercent(limit) !== undefined);
-  const full = running.findLast(({ usedPercent }) => usedPercent >= 100);
-  const fullAt = Math.min(...running.map((each) => predictFull(each, agent.updatedAt) ?? Infinity));
-  if (!full && fullAt < Infinity) return `full by ${formatReset(fullAt, minute.value)}`;
-  const next = full ?? running[0];
+function formatForecast(agent: AgentLimits): string | undefined {
+  const activeLimits = agent.limits.filter((limit) => getUsedPercent(limit) !== undefined);
+  const exhaustedLimit = activeLimits.findLast(({ usedPercent }) => usedPercent >= 100);
+  const fullAt = Math.min(
+    ...activeLimits.map((each) => predictExhaustion(each, agent.updatedAt) ?? Infinity),
+  );
+  if (!exhaustedLimit && fullAt < Infinity) return `full by ${formatReset(fullAt, minute.value)}`;
+  const next = exhaustedLimit ?? activeLimits[0];
   return next && `resets ${formatReset(next.resetsAt, minute.value)}`;
 }
 
@@ -53,14 +55,14 @@ export function Limits() {
           <p class="inline">
             <Agent agent={each.agent} isDecorative />
             <b class="cut">{each.title}</b>
-            <span class={classes('number end', isFull(findTightest(each)) ? 'bad' : 'dim')}>
-              {describeNext(each)}
+            <span class={classes('number end', isFull(findFullestLimit(each)) ? 'bad' : 'dim')}>
+              {formatForecast(each)}
             </span>
           </p>
           {each.limits.map((limit) => (
             <p key={limit.windowMs} class="limit">
               {formatWindow(limit.windowMs)}
-              <Meter percent={findPercent(limit) ?? 0} class={isFull(limit) && 'bad'} />
+              <Meter percent={getUsedPercent(limit) ?? 0} class={isFull(limit) && 'bad'} />
               <Percent limit={limit} />
             </p>
           ))}
@@ -71,11 +73,11 @@ export function Limits() {
 }
 
 function isFull(limit: Limit | undefined): boolean {
-  return limit !== undefined && findPercent(limit) === 100;
+  return limit !== undefined && getUsedPercent(limit) === 100;
 }
 
 export function Percent({ limit }: { limit: Limit }) {
-  const percent = findPercent(limit);
+  const percent = getUsedPercent(limit);
   if (percent === undefined) return <span title="Not reported since the reset">–</span>;
   if (percent < NEARLY_FULL_PERCENT) return <span class="number">{percent}%</span>;
   return <b class={classes('number', isFull(limit) && 'bad')}>{percent}%</b>;

@@ -21,9 +21,13 @@ export function useSteering(session: Session) {
   const { run, alert } = useAction();
 
   /** Each command names its turn, so that a late click can't affect the next one. */
-  const send = (command: 'stop' | 'pause' | 'resume', number: number, onSent?: () => void): void =>
+  const send = (
+    command: 'stop' | 'pause' | 'resume',
+    turnNumber: number,
+    onSent?: () => void,
+  ): void =>
     run(async () => {
-      const body = { command, turn: number };
+      const body = { command, turn: turnNumber };
       await api.call('POST /api/sessions/{sessionId}/commands', { sessionId, body });
       onSent?.();
     });
@@ -45,8 +49,8 @@ export function isOverdue({ phase }: Session, abilities: Abilities | undefined):
 }
 
 export function describeStop(session: Session, abilities: Abilities): string {
-  const rest = 'Changed files stay as they are, and the session stays open.';
-  if (waitsForCall(session, abilities)) return `The running call finishes first. ${rest}`;
-  const isLater = abilities.stop === 'after-call' && session.phase?.name !== 'paused';
-  return isLater ? `It stops before its next tool call. ${rest}` : rest;
+  const consequences = 'Changed files stay as they are, and the session stays open.';
+  if (waitsForCall(session, abilities)) return `The running call finishes first. ${consequences}`;
+  const isDeferred = abilities.stop === 'after-call' && session.phase?.name !== 'paused';
+  return isDeferred ? `It stops before its next tool call. ${consequences}` : consequences;
 }

@@ -20,10 +20,16 @@ interface BaseProps {
   readonly children?: ComponentChildren;
 }
 
-function toAttributes({ variant = 'secondary', icon, label, class: name, children }: BaseProps) {
+function toAttributes({
+  variant = 'secondary',
+  icon,
+  label,
+  class: className,
+  children,
+}: BaseProps) {
   const isSquare = children === undefined;
   return {
-    class: classes('button', variant, isSquare && 'square', name),
+    class: classes('button', variant, isSquare && 'square', className),
     title: isSquare ? label : undefined,
     'aria-label': label,
     'data-primary': variant === 'primary' || undefined,
@@ -39,11 +45,11 @@ type ButtonProps = BaseProps &
   };
 
 export function Button(props: ButtonProps) {
-  const { variant, icon, label, class: name, children, disabledReason, ...rest } = props;
+  const { variant, icon, label, class: className, children, disabledReason, ...rest } = props;
   return (
     <button
       type="button"
-      {...toAttributes({ variant, icon, label, class: name, children })}
+      {...toAttributes({ variant, icon, label, class: className, children })}
       {...rest}
       {...(disabledReason !== undefined && { disabled: true, title: disabledReason })}
     />

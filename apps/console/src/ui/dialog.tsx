@@ -18,16 +18,16 @@ interface ModalProps {
  * A bare modal, shown as a bottom sheet on phones. It's open while mounted, calls `onClose` on
  * Escape or a backdrop click, and restores focus when it's unmounted.
  */
-export function Modal({ label, class: name, onClose, children }: ModalProps) {
+export function Modal({ label, class: className, onClose, children }: ModalProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   // Unmounting also fires `close`, which shouldn't call `onClose` again.
-  const isRemoved = useRef(false);
+  const isUnmounted = useRef(false);
   useLayoutEffect(() => {
     const element = dialog.current;
     const opener = document.activeElement as HTMLElement | null;
     element?.showModal();
     return () => {
-      isRemoved.current = true;
+      isUnmounted.current = true;
       // After Escape, the browser has already restored focus, and the user may have moved it since.
       if (element?.open !== true) return;
       element.close();
@@ -47,11 +47,11 @@ export function Modal({ label, class: name, onClose, children }: ModalProps) {
   return (
     <dialog
       ref={dialog}
-      class={classes('dialog', name)}
+      class={classes('dialog', className)}
       aria-label={label}
       data-keys
       onClose={() => {
-        if (!isRemoved.current) onClose();
+        if (!isUnmounted.current) onClose();
       }}
       onClickCapture={onClickCapture}
       // The content fills the dialog, so only a press on the backdrop has the dialog as its target.

@@ -14,7 +14,7 @@ import { Text } from './text.js';
 
 const SIGNS: Partial<Record<Line['type'], string>> = { added: '+', removed: '−' };
 /** Some grammars take quadratic time, so long hunks are highlighted in pieces. */
-const PIECE_LINES = 100;
+const CHUNK_LINES = 100;
 const REDACTION = /\[REDACTED:[^\]]*\]/;
 
 /** Shows a path with its file name in bold. Long paths wrap instead of being truncated. */
@@ -43,19 +43,20 @@ export function Diff({ lines, path, annotate }: DiffProps) {
   const language = /[^./\\]*$/.exec(path)?.[0].toLowerCase();
   const tokenize = useTokenizer(language);
   const tokens = useMemo(() => tokenize && highlight(lines, tokenize), [lines, tokenize]);
-  const highest = lines.reduce(
-    (most, line) => Math.max(most, line.number ?? 0, line.oldNumber ?? 0),
+  const maxLineNumber = lines.reduce(
+    (max, line) => Math.max(max, line.number ?? 0, line.oldNumber ?? 0),
     0,
   );
-  const width = highest === 0 ? '0px' : `${Math.max(3, String(highest).length) + 1.5}ch`;
-  const hasOld = lines.some((line) => 'oldNumber' in line);
+  const width =
+    maxLineNumber === 0 ? '0px' : `${Math.max(3, String(maxLineNumber).length) + 1.5}ch`;
+  const hasOldNumbers = lines.some((line) => 'oldNumber' in line);
   // Memoized, because every keystroke in a comment re-renders the rows.
   const cells = useMemo(
     () => lines.map((line, index) => <Cells key={index} line={line} tokens={tokens?.get(line)} />),
     [lines, tokens],
   );
   return (
-    <div class="diff" style={{ '--new': width, '--old': hasOld ? width : '0px' }}>
+    <div class="diff" style={{ '--new': width, '--old': hasOldNumbers ? width : '0px' }}>
       {lines.map(({ type }, index) => {
         const { attributes, below } = annotate?.(index) ?? {};
         return (
@@ -90,15 +91,15 @@ function Cells({ line, tokens }: { line: Line; tokens: readonly Token[] | undefi
  * Highlights each hunk's old and new sides separately, since interleaved they aren't valid code.
  */
 function highlight(lines: readonly Line[], tokenize: Tokenize): Map<Line, readonly Token[]> {
-  const pieces: Line[][] = [[]];
+  const chunks: Line[][] = [[]];
   for (const line of lines) {
-    if (line.type === 'hunk' || pieces.at(-1)?.length === PIECE_LINES) pieces.push([]);
-    if (line.type !== 'hunk') pieces.at(-1)?.push(line);
+    if (line.type === 'hunk' || chunks.at(-1)?.length === CHUNK_LINES) chunks.push([]);
+    if (line.type !== 'hunk') chunks.at(-1)?.push(line);
   }
   const result = new Map<Line, readonly Token[]>();
-  for (const piece of pieces) {
+  for (const chunk of chunks) {
     for (const otherSide of ['added', 'removed']) {
-      const side = piece.filter(({ type }) => type !== otherSide);
+      const side = chunk.filter(({ type }) => type !== otherSide);
       const tokens = tokenize(side.map(({ text }) => text).join('\n'));
       side.forEach((line, index) => result.set(line, tokens?.[index] ?? [{ text: line.text }]));
     }
@@ -117,14 +118,14 @@ function LineText({ line, tokens }: { line: Line; tokens: readonly Token[] | und
   // Only use the tokens if they reproduce the line exactly.
   const isExact = tokens?.map((token) => token.text).join('') === text;
 
-  const all = isExact ? tokens : [{ text }];
-  if (change === undefined) return renderRange(all, 0, text.length);
+  const safeTokens = isExact ? tokens : [{ text }];
+  if (change === undefined) return renderRange(safeTokens, 0, text.length);
   const Changed = type === 'added' ? 'ins' : 'del';
   return (
     <>
-      {renderRange(all, 0, change.start)}
-      <Changed>{renderRange(all, change.start, change.end)}</Changed>
-      {renderRange(all, change.end, text.length)}
+      {renderRange(safeTokens, 0, change.start)}
+      <Changed>{renderRange(safeTokens, change.start, change.end)}</Changed>
+      {renderRange(safeTokens, change.end, text.length)}
     </>
   );
 }

@@ -23,11 +23,11 @@ interface IconProps {
   readonly class?: string | undefined;
 }
 
-export function Icon({ svg, label, class: name }: IconProps) {
+export function Icon({ svg, label, class: className }: IconProps) {
   if (!cache.has(svg)) cache.set(svg, toShapes(svg));
   return (
     <svg
-      class={classes('icon', name)}
+      class={classes('icon', className)}
       viewBox="0 0 24 24"
       role="img"
       aria-label={label}

@@ -17,7 +17,7 @@ const TABBABLE = ':is(a[href], button, input, textarea):not(:disabled, [tabindex
 
 /** Adds shortcuts while a component is shown. They take precedence over the global ones. */
 export function useKeys(keys: Keys): void {
-  useListener('keydown', (event) => runKey(keys, event));
+  useListener('keydown', (event) => runShortcut(keys, event));
 }
 
 /** Registers the global shortcuts, along with keyboard handling for lists and cards. */
@@ -27,10 +27,10 @@ export function listenForKeys(keys: Keys): void {
 
   addEventListener('keydown', (event) => {
     const target = event.target as HTMLElement;
-    if (target.matches('[data-row]')) runKey({ ArrowDown: next, ArrowUp: previous }, event);
+    if (target.matches('[data-row]')) runShortcut({ ArrowDown: next, ArrowUp: previous }, event);
     if (event.key === 'Tab') skipRestOfList(target, event.shiftKey);
-    if (nameKey(event) === 'Mod+Enter') pressPrimary(target, event);
-    runKey({ ...keys, j: next, k: previous }, event);
+    if (getKeyName(event) === 'Mod+Enter') pressPrimary(target, event);
+    runShortcut({ ...keys, j: next, k: previous }, event);
     if (event.key === 'Escape' && target.matches(TEXT_BOX) && !target.closest(OVERLAY)) {
       target.blur();
     }
@@ -38,16 +38,22 @@ export function listenForKeys(keys: Keys): void {
 }
 
 /** Returns a key press's name in the format that {@link Keys} uses. */
-export function nameKey({ key: typed, ctrlKey, metaKey, altKey, shiftKey }: KeyboardEvent): string {
+export function getKeyName({
+  key: rawKey,
+  ctrlKey,
+  metaKey,
+  altKey,
+  shiftKey,
+}: KeyboardEvent): string {
   // Caps Lock must not turn the shortcuts off.
-  const key = typed.length === 1 && !shiftKey ? typed.toLowerCase() : typed;
+  const key = rawKey.length === 1 && !shiftKey ? rawKey.toLowerCase() : rawKey;
   // Windows reports AltGr, which many layouts need for [ and ], as Ctrl Alt.
   if (altKey) return ctrlKey ? key : `Alt+${key}`;
   return ctrlKey || metaKey ? `Mod+${key}` : key;
 }
 
-function runKey(keys: Keys, event: KeyboardEvent): void {
-  const name = nameKey(event);
+function runShortcut(keys: Keys, event: KeyboardEvent): void {
+  const name = getKeyName(event);
   const action = keys[name];
   if (action === undefined || event.defaultPrevented || event.isComposing) return;
   if (document.querySelector(OVERLAY) !== null) return;

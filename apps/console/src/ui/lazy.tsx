@@ -8,19 +8,17 @@ import { Failure } from './states.js';
 export function lazy<Props extends object>(
   load: () => Promise<ComponentType<Props>>,
 ): ComponentType<Props> {
-  const script = signal<{ readonly Component?: ComponentType<Props>; readonly error?: unknown }>(
-    {},
-  );
+  const state = signal<{ readonly Component?: ComponentType<Props>; readonly error?: unknown }>({});
   const start = async (): Promise<void> => {
     try {
-      script.value = { Component: script.peek().Component ?? (await load()) };
+      state.value = { Component: state.peek().Component ?? (await load()) };
     } catch (error) {
-      script.value = { error };
+      state.value = { error };
     }
   };
 
   return function Lazy(props) {
-    const { Component, error } = script.value;
+    const { Component, error } = state.value;
     useLayoutEffect(() => void start(), []);
     if (Component !== undefined) return <Component {...props} />;
     // Retry by reloading, since browsers cache failed imports and an upgrade renames the chunks.

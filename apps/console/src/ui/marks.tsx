@@ -16,7 +16,7 @@ export const STATE_NAMES = {
 export type State = keyof typeof STATE_NAMES;
 
 /** Returns the state to display for a session, which is `idle` or `ended` if it has no turns. */
-export function findState(session: Session): State {
+export function getDisplayState(session: Session): State {
   const state = findListState(session) ?? (session.state === 'ended' ? 'ended' : 'idle');
   return state === 'working' && session.phase?.name === 'paused' ? 'paused' : state;
 }
@@ -30,7 +30,7 @@ const STATE_TONES: Partial<Record<State, string>> = {
 };
 
 /** Returns the color class for a state's label. */
-export function findTone(state: State): string | undefined {
+export function getStateTone(state: State): string | undefined {
   return STATE_TONES[state];
 }
 
@@ -78,6 +78,6 @@ export function AgentMark({ agent, name }: { agent: string; name: string }) {
 }
 
 /** A decorative bar for a percentage that's also shown as text. */
-export function Meter({ percent, class: name }: { percent: number; class?: string | false }) {
-  return <span class={classes('meter', name)} style={{ '--value': `${percent}%` }} />;
+export function Meter({ percent, class: className }: { percent: number; class?: string | false }) {
+  return <span class={classes('meter', className)} style={{ '--value': `${percent}%` }} />;
 }

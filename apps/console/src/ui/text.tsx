@@ -23,7 +23,7 @@ interface Renderers {
 }
 
 /** Renders a pattern's matches and the text between them. The pattern needs one capture group. */
-function split(text: string, pattern: RegExp, render: Renderers): VNode {
+function renderMatches(text: string, pattern: RegExp, render: Renderers): VNode {
   const parts = text.split(pattern);
   return (
     <>{parts.map((part, index) => (index % 2 === 1 ? render.match(part) : render.between(part)))}</>
@@ -45,7 +45,7 @@ export function Text({ text }: { text: string }) {
       <wbr />
     </>
   );
-  return split(visible(text), LONG_WORD, { match, between: (part) => part });
+  return renderMatches(visible(text), LONG_WORD, { match, between: (part) => part });
 }
 
 export interface Size {
@@ -88,11 +88,11 @@ export function ShowMore({ rest, missing = 0, onClick }: ShowMoreProps) {
 /** Shows a call's input or output a page at a time, with error lines highlighted. */
 export function Output({ text }: { text: string }) {
   const [pages, setPages] = useState(0);
-  const shown = truncate(text, sizeAfter(pages, FIRST_PAGE));
+  const visibleText = truncate(text, sizeAfter(pages, FIRST_PAGE));
   return (
     <>
-      <pre>{split(shown, ERROR_LINE, { match: errorLine, between: plainText })}</pre>
-      <ShowMore rest={text.slice(shown.length)} onClick={() => setPages(pages + 1)} />
+      <pre>{renderMatches(visibleText, ERROR_LINE, { match: errorLine, between: plainText })}</pre>
+      <ShowMore rest={text.slice(visibleText.length)} onClick={() => setPages(pages + 1)} />
     </>
   );
 }

@@ -10,7 +10,7 @@ import { clamp } from '../lib/utils.js';
 /** Extra rows rendered on each side of the viewport, so that short scrolls don't re-render. */
 const OVERSCAN = 16;
 /** Browsers can't lay out much taller elements, so longer lists scale their scroll position. */
-const MAX_PX = 8_000_000;
+const MAX_HEIGHT_PX = 8_000_000;
 
 interface VirtualListProps {
   readonly label: string;
@@ -33,11 +33,11 @@ export function VirtualList(props: VirtualListProps) {
     0,
     2 * OVERSCAN,
   ]);
-  const [focused, setFocused] = useState<number>();
+  const [focusedIndex, setFocusedIndex] = useState<number>();
   const [skippedPx, setSkippedPx] = useState(0);
-  const excessPx = Math.max(0, total * rowHeight - MAX_PX);
+  const excessPx = Math.max(0, total * rowHeight - MAX_HEIGHT_PX);
   /** Pixels of rows that are skipped for each pixel of scrolling. */
-  const skipRate = excessPx / (MAX_PX - innerHeight);
+  const skipRate = excessPx / (MAX_HEIGHT_PX - innerHeight);
 
   const measure = (): void => {
     if (list.current === null || scroller.current === null) return;
@@ -75,12 +75,12 @@ export function VirtualList(props: VirtualListProps) {
     if (target !== undefined) reveal.current(target);
   }, [target, reveal]);
 
-  const shown = new Set<number>();
+  const renderedIndexes = new Set<number>();
   for (let index = Math.max(0, first); index <= Math.min(total - 1, last); index += 1) {
-    shown.add(index);
+    renderedIndexes.add(index);
   }
   // Keep the focused row mounted, so that scrolling doesn't lose keyboard focus.
-  if (focused !== undefined && focused < total) shown.add(focused);
+  if (focusedIndex !== undefined && focusedIndex < total) renderedIndexes.add(focusedIndex);
   return (
     <ol
       ref={list}
@@ -88,9 +88,9 @@ export function VirtualList(props: VirtualListProps) {
       aria-label={label}
       data-list
       style={{ height: `${total * rowHeight - excessPx}px`, '--row-height': `${rowHeight}px` }}
-      onFocusOut={() => setFocused(undefined)}
+      onFocusOut={() => setFocusedIndex(undefined)}
     >
-      {[...shown]
+      {[...renderedIndexes]
         .sort((a, b) => a - b)
         .map((index) => (
           <li
@@ -98,7 +98,7 @@ export function VirtualList(props: VirtualListProps) {
             aria-setsize={total}
             aria-posinset={index + 1}
             style={{ top: `${index * rowHeight - skippedPx}px` }}
-            onFocusIn={() => setFocused(index)}
+            onFocusIn={() => setFocusedIndex(index)}
           >
             {row(index)}
           </li>

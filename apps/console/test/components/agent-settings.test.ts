@@ -4,7 +4,7 @@ import { screen } from '@testing-library/dom';
 import { describe, expect, onTestFinished } from 'vitest';
 
 import { preferences } from '../../src/data/preferences.js';
-import { Waiting } from '../../src/views/insights/waiting.js';
+import { WaitingSection } from '../../src/views/insights/waiting.js';
 import { Agents } from '../../src/views/settings/agents.js';
 import { buildAgent } from './support/builders.js';
 import {
@@ -183,7 +183,7 @@ describe('allow rules', () => {
   it('"Always allow" in Insights shows the rule first, and then adds it for that command', async ({
     collector,
   }) => {
-    await show(Waiting, { data });
+    await show(WaitingSection, { data });
     await click('Always allow…');
     await click('Cancel');
     await click('Always allow…');
@@ -198,7 +198,7 @@ describe('allow rules', () => {
 
   it('a rule that the collector refuses is not reported as added', async ({ collector }) => {
     collector.refuse(ADD_RULE, 'only the owner can do that');
-    await show(Waiting, { data });
+    await show(WaitingSection, { data });
     await click('Always allow…');
     await click('Save rule');
     expect(alertText()).toMatch(/^Only the owner/);
@@ -209,7 +209,7 @@ describe('allow rules', () => {
     const before = preferences.value;
     onTestFinished(() => void (preferences.value = before));
     preferences.value = { ...before, person: 'ann' };
-    await show(Waiting, { data });
+    await show(WaitingSection, { data });
     expect(pageText()).not.toContain('npm test');
   });
 });

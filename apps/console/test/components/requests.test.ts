@@ -18,10 +18,10 @@ import {
   agents,
   now,
   openRequests,
-  sent,
+  sentRequests,
   type SessionRequest,
   sessions,
-  settled,
+  settledRequests,
 } from '../../src/data/live.js';
 import { currentUrl, navigate } from '../../src/lib/route.js';
 import { focusOldest, useSlots } from '../../src/requests/queue-state.js';
@@ -519,7 +519,10 @@ describe('the result', () => {
     ['No longer waiting', { outcome: 'dismissed' }],
   ] as const)('an answered card says "%s" for %j', async ([text, end]) => {
     await ask({});
-    settled.value = [buildRequest({ event: 'other' }), buildRequest({ ...end, settledAt: NOW })];
+    settledRequests.value = [
+      buildRequest({ event: 'other' }),
+      buildRequest({ ...end, settledAt: NOW }),
+    ];
     openRequests.value = [];
     await settle();
     expect(pageText()).toContain(text);
@@ -532,7 +535,7 @@ describe('the queue', () => {
 
   it('the next card opens two seconds after an answer, and an unconfirmed one stays as a row', async () => {
     await ask({ event: 'one', name: 'One' }, { event: 'two', name: 'Two' });
-    sent.value = [buildRequest({ event: 'one', outcome: 'sent', settledAt: NOW })];
+    sentRequests.value = [buildRequest({ event: 'one', outcome: 'sent', settledAt: NOW })];
     openRequests.value = openRequests.value.slice(1);
     await settle(1000);
     expect(enabledButtons()).toEqual(['Answer']);
@@ -548,13 +551,13 @@ describe('the queue', () => {
 
   it('an unconfirmed decision keeps its place, and shows its result once confirmed', async () => {
     await ask({});
-    sent.value = [buildRequest({ outcome: 'sent', settledAt: NOW })];
+    sentRequests.value = [buildRequest({ outcome: 'sent', settledAt: NOW })];
     openRequests.value = [];
     await settle(5000);
     expect(pageText()).toContain('Sending…');
 
-    settled.value = [buildRequest({ outcome: 'answered', decision: 'allow' })];
-    sent.value = [];
+    settledRequests.value = [buildRequest({ outcome: 'answered', decision: 'allow' })];
+    sentRequests.value = [];
     await settle();
     expect(pageText()).toContain('Allowed');
     await settle(2500);

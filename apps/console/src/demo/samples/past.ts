@@ -62,14 +62,14 @@ function createSession(
   const minutesAgo = 130 + index * 700 + index ** 2 * 76;
   const tokens = 60_000 + ((index * 37) % 9) * 12_000;
   const [command, seconds, error] = COMMANDS[project];
-  const slow = run(command, seconds + index * 3);
-  const trouble: Call[] = index % 7 === 5 ? [] : [failing(command, seconds / 3, error)];
+  const slowCall = run(command, seconds + index * 3);
+  const failedCalls: Call[] = index % 7 === 5 ? [] : [failing(command, seconds / 3, error)];
   const script = new Script({ ...agent, project, branch, title, minutesAgo, tokens })
     .prompt(`${title}.`)
     .call(grep(before), ...read(file, 'README.md', 'package.json').slice(0, 1 + (index % 3)))
     .wait(40 + (index % 5) * 50)
-    .call(edit(file, 10 + index, `-${before}`, `+${after}`), ...trouble)
-    .askAndWait(slow, 20 + ((index * 47) % 260))
+    .call(edit(file, 10 + index, `-${before}`, `+${after}`), ...failedCalls)
+    .askAndWait(slowCall, 20 + ((index * 47) % 260))
     .call(tests(40 + index))
     .done(summary);
   if (index % 5 === 4) return script.end();

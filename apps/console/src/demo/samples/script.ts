@@ -42,7 +42,7 @@ const OPTIONS = [
   { id: 'allow', label: 'Allow' },
   { id: 'deny', label: 'Deny' },
 ];
-const CACHE_MS = 5 * MINUTE_MS;
+const PROMPT_CACHE_TTL_MS = 5 * MINUTE_MS;
 
 export class Script {
   readonly session = createId().toLowerCase();
@@ -87,8 +87,8 @@ export class Script {
     const count = this.#unsent.findLastIndex(({ time }) => time <= now) + 1;
     return this.#unsent.splice(0, count).map(({ time, draft }) => {
       this.#seq += 1;
-      const head = { time: new Date(time).toISOString(), source, agent, session };
-      return { aep: '0.1', ...head, seq: this.#seq - 1, capture: 'redacted', ...draft };
+      const envelope = { time: new Date(time).toISOString(), source, agent, session };
+      return { aep: '0.1', ...envelope, seq: this.#seq - 1, capture: 'redacted', ...draft };
     });
   }
 
@@ -123,8 +123,8 @@ export class Script {
   /** Asks for permission, and waits for {@link decide}. */
   ask(call: Call, endings: Endings): this {
     const callId = this.#startCall(call);
-    const what = call.input.command ?? call.input.file_path;
-    const prompt = `Permission requested: ${call.tool}\n${what as string}`;
+    const target = call.input.command ?? call.input.file_path;
+    const prompt = `Permission requested: ${call.tool}\n${target as string}`;
     const id = this.#add(
       'attention.requested',
       { kind: 'permission', prompt, options: OPTIONS, respond_via: ['control'] },
@@ -169,8 +169,8 @@ export class Script {
     this.drop();
     this.resume();
     if (request !== undefined) {
-      const about = { subject: request.id, cause: request.id };
-      this.#add('attention.resolved', { resolution: 'dismissed' }, about);
+      const attributes = { subject: request.id, cause: request.id };
+      this.#add('attention.resolved', { resolution: 'dismissed' }, attributes);
     }
     this.#add('run.cancelled', { by: 'control' }, { cause: this.#turnStart });
   }
@@ -185,8 +185,12 @@ export class Script {
     if (this.#request === undefined) return this;
     const { id, callId, call, endings } = this.#request;
     this.#request = undefined;
-    const about = { subject: id, cause: id };
-    const cause = this.#add('attention.answered', { answer: { ...answer }, via: 'control' }, about);
+    const attributes = { subject: id, cause: id };
+    const cause = this.#add(
+      'attention.answered',
+      { answer: { ...answer }, via: 'control' },
+      attributes,
+    );
     this.#add('attention.resolved', { resolution: 'answered' }, { subject: id, cause });
     if (answer.option === 'allow') this.#finishCall(call, callId);
     endings[answer.option]();
@@ -201,17 +205,17 @@ export class Script {
 
   #finishCall({ tool, seconds, result = {}, error }: Call, cause: string): void {
     const data = { tool: { name: tool }, duration_ms: Math.round(seconds * 1000) };
-    const about = { subject: tool, cause };
+    const attributes = { subject: tool, cause };
     this.wait(seconds);
     if (error === undefined) {
-      this.#add('tool.completed', { ...data, result_redacted: result }, about);
-    } else this.#add('tool.failed', { ...data, error: { message: error } }, about);
+      this.#add('tool.completed', { ...data, result_redacted: result }, attributes);
+    } else this.#add('tool.failed', { ...data, error: { message: error } }, attributes);
   }
 
   /** Simulates one model request, which takes time and uses tokens. */
   #think(): void {
     const { tokens, time } = this.#context;
-    const cached = this.#time - time < CACHE_MS ? tokens : 0;
+    const cached = this.#time - time < PROMPT_CACHE_TTL_MS ? tokens : 0;
     const input = tokens + 2600;
     this.wait(2);
     this.#context = { tokens: input, time: this.#time };
@@ -224,10 +228,10 @@ export class Script {
     this.#add(vendorType(this.#options.agent, name), data as JsonObject);
   }
 
-  #add(type: string, data: JsonObject, more: Partial<Draft> = {}): string {
+  #add(type: string, data: JsonObject, attributes: Partial<Draft> = {}): string {
     const isInTurn = this.turn > 0 && !type.startsWith('session.');
     const run = isInTurn ? { run: `turn-${this.turn}` } : {};
-    const draft = { id: createId(), type, ...run, ...more, data };
+    const draft = { id: createId(), type, ...run, ...attributes, data };
     this.#unsent.push({ time: this.#time, draft });
     return draft.id;
   }

@@ -31,7 +31,7 @@ import { Agent } from '../../ui/labels.js';
 import { Await, Empty } from '../../ui/states.js';
 import { type Entry, type Feed, useFeed, withGaps } from './feed.js';
 
-const SEVERE = ['error', 'critical'];
+const ERROR_SEVERITIES = ['error', 'critical'];
 const MAX_SUMMARY_CHARS = 200;
 
 function validateFilter(filter: string): string | undefined {
@@ -47,13 +47,13 @@ function validateFilter(filter: string): string | undefined {
  * Quotes JSON for any shell. A link from any site can set the filter, so quotes and characters
  * that a terminal would act on become JSON escapes.
  */
-function quote(json: string): string {
+function quoteForShell(json: string): string {
   const escape = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return `'${JSON.stringify(JSON.parse(json)).replace(/[^ -&(-~]/g, escape)}'`;
 }
 
 /** Indents JSON without parsing it, which would round large numbers and reorder members. */
-function indent(json: string): string {
+function indentJson(json: string): string {
   let depth = 0;
   const newLine = (change: number): string => {
     depth += change;
@@ -69,25 +69,26 @@ function indent(json: string): string {
 
 export function Events() {
   const [isPaused, setPaused] = useState(false);
-  const given = readQuery('filter');
-  const filter = given !== undefined && validateFilter(given) === undefined ? given : undefined;
+  const rawFilter = readQuery('filter');
+  const filter =
+    rawFilter !== undefined && validateFilter(rawFilter) === undefined ? rawFilter : undefined;
   const feed = useFeed(filter, { isPaused });
   const { isInUse, handlers } = useInUse();
-  const { shown, waiting } = useShown(feed.data, isInUse, isPaused);
-  const held = waiting > 0 && `${formatNumber(waiting)} new, shown when you leave the list`;
+  const { heldFeed, newCount } = useHeldFeed(feed.data, isInUse, isPaused);
+  const heldNote = newCount > 0 && `${formatNumber(newCount)} new, shown when you leave the list`;
   return (
     <>
-      <PageHeader title="Events" summary={isPaused ? 'Paused' : held}>
+      <PageHeader title="Events" summary={isPaused ? 'Paused' : heldNote}>
         <Button icon={isPaused ? icons.play : icons.pause} onClick={() => setPaused(!isPaused)}>
           {isPaused ? 'Resume' : 'Pause'}
         </Button>
       </PageHeader>
-      <FilterBar given={given} filter={filter} />
+      <FilterBar rawFilter={rawFilter} filter={filter} />
       <div class="scroll" aria-busy={feed.isStale}>
         <div {...handlers}>
           <Await what="Events" loaded={feed}>
             {(latest) => {
-              const { key, entries, hasOlder } = shown ?? latest;
+              const { key, entries, hasOlder } = heldFeed ?? latest;
               if (entries.length === 0) {
                 return <NoEvents isFiltered={!!filter} hasOlder={hasOlder} />;
               }
@@ -100,7 +101,7 @@ export function Events() {
                       <Row key={entry.key} entry={entry} />
                     ))}
                   </ol>
-                  {hasOlder && !IS_DEMO && <Older />}
+                  {hasOlder && !IS_DEMO && <OlderEventsHint />}
                 </>
               );
             }}
@@ -128,7 +129,7 @@ export function SessionEvents({ session: { source, session } }: { session: Sessi
               <Row key={entry.key} entry={entry} />
             ))}
           </ol>
-          {hasOlder && entries[0]?.event.seq !== 0 && <Older />}
+          {hasOlder && entries[0]?.event.seq !== 0 && <OlderEventsHint />}
           {!isPaired() && (
             <p class="aside">Text in these Events may be hidden until you pair this browser.</p>
           )}
@@ -138,7 +139,7 @@ export function SessionEvents({ session: { source, session } }: { session: Sessi
   );
 }
 
-function Older() {
+function OlderEventsHint() {
   return (
     <p class="older dim">
       For older Events, run <code>{aep.value} history export</code>.
@@ -150,35 +151,38 @@ function Older() {
  * Freezes the list while it's paused or in use, and counts new arrivals. A new filter still
  * applies.
  */
-function useShown(latest: Feed | undefined, isInUse: boolean, isPaused: boolean) {
-  const shown = useRef(latest);
-  const findTop = (feed: Feed | undefined): number => feed?.entries[0]?.key ?? 0;
-  const isHeld = isPaused || (isInUse && findTop(shown.current) > 0);
-  if (!isHeld || shown.current?.key !== latest?.key) shown.current = latest;
-  return { shown: shown.current, waiting: findTop(latest) - findTop(shown.current) };
+function useHeldFeed(latest: Feed | undefined, isInUse: boolean, isPaused: boolean) {
+  const heldFeed = useRef(latest);
+  const getNewestKey = (feed: Feed | undefined): number => feed?.entries[0]?.key ?? 0;
+  const isHeld = isPaused || (isInUse && getNewestKey(heldFeed.current) > 0);
+  if (!isHeld || heldFeed.current?.key !== latest?.key) heldFeed.current = latest;
+  return {
+    heldFeed: heldFeed.current,
+    newCount: getNewestKey(latest) - getNewestKey(heldFeed.current),
+  };
 }
 
-/** `given` is the raw filter from the URL, and `filter` is only set if that's valid. */
-function FilterBar({ given = '', filter }: Record<'given' | 'filter', string | undefined>) {
+/** `rawFilter` is the raw filter from the URL, and `filter` is only set if that's valid. */
+function FilterBar({ rawFilter = '', filter }: Record<'rawFilter' | 'filter', string | undefined>) {
   const id = useId();
   // Discard the draft if something else changes the URL's filter.
-  const [draft, setDraft] = useState({ text: given, given });
-  const text = draft.given === given ? draft.text : given;
-  const problem = validateFilter(text);
-  const onInput = (typed: string): void => {
-    const next = validateFilter(typed) === undefined ? typed.trim() : given;
-    setDraft({ text: typed, given: next });
+  const [draft, setDraft] = useState({ text: rawFilter, rawFilter });
+  const text = draft.rawFilter === rawFilter ? draft.text : rawFilter;
+  const error = validateFilter(text);
+  const onInput = (value: string): void => {
+    const next = validateFilter(value) === undefined ? value.trim() : rawFilter;
+    setDraft({ text: value, rawFilter: next });
     setQuery({ filter: next });
   };
-  const tail = `${aep.value} tail ${ROOT}${filter ? ` --filter ${quote(filter)}` : ''}`;
-  const curl = `curl -NG ${ROOT}stream${filter ? ` --data-urlencode filter=${quote(filter)}` : ''}`;
+  const tail = `${aep.value} tail ${ROOT}${filter ? ` --filter ${quoteForShell(filter)}` : ''}`;
+  const curl = `curl -NG ${ROOT}stream${filter ? ` --data-urlencode filter=${quoteForShell(filter)}` : ''}`;
   return (
     <div class="page-bar events-bar">
       <label class="field">
         <Icon svg={icons.filter} />
         <input
           aria-label="Filter"
-          aria-invalid={problem !== undefined}
+          aria-invalid={error !== undefined}
           aria-describedby={id}
           placeholder='{"type": "tool.*"}'
           autoComplete="off"
@@ -198,7 +202,7 @@ function FilterBar({ given = '', filter }: Record<'given' | 'filter', string | u
         </>
       )}
       <p id={id} class="small bad">
-        {problem}
+        {error}
       </p>
     </div>
   );
@@ -223,14 +227,14 @@ function Row({ entry }: { entry: Entry }) {
     );
   }
   const { time, type, agent, session, severity = 'info' } = entry.event;
-  const at = Date.parse(time);
-  const isToday = startOfDay(at) === startOfDay(minute.value);
+  const timestamp = Date.parse(time);
+  const isToday = startOfDay(timestamp) === startOfDay(minute.value);
   return (
     <li>
       <button aria-expanded={isOpen} data-row onClick={() => setOpen(!isOpen)}>
         <time class="cut dim" title={time}>
-          {!isToday && <span class="day not-phone">{formatDate(at)} </span>}
-          {formatSeconds(at)}
+          {!isToday && <span class="day not-phone">{formatDate(timestamp)} </span>}
+          {formatSeconds(timestamp)}
         </time>{' '}
         <span class="cut">
           <code>{visible(type)}</code> <span class="dim">{visible(summarize(entry.event))}</span>
@@ -240,11 +244,13 @@ function Row({ entry }: { entry: Entry }) {
           <span class="cut">{visible(agent)}</span>
         </span>{' '}
         <code class="cut dim not-phone">{visible(session ?? '')}</code>{' '}
-        <span class={classes('small', SEVERE.includes(severity) ? 'bad' : 'dim')}>{severity}</span>
+        <span class={classes('small', ERROR_SEVERITIES.includes(severity) ? 'bad' : 'dim')}>
+          {severity}
+        </span>
       </button>
       {isOpen && (
         <div class="markdown">
-          <CodeBlock code={indent(entry.json)} info="json" />
+          <CodeBlock code={indentJson(entry.json)} info="json" />
         </div>
       )}
     </li>

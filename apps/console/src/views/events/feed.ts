@@ -11,18 +11,18 @@ import { useHeld } from '../../lib/hooks.js';
 
 const MAX_ENTRIES = 1000;
 /** The initial load looks for this many matches among the last {@link MAX_SEARCHED} Events. */
-const FIRST_ENTRIES = 200;
+const INITIAL_ENTRIES = 200;
 const MAX_SEARCHED = 100_000;
 const UPDATE_MS = 250;
 
-interface Stored {
+interface EventEntry {
   /** Increases in log order. */
   readonly key: number;
   readonly event: AepEvent;
   readonly json: string;
 }
 
-export type Entry = Stored | { readonly key: number; readonly gap: string };
+export type Entry = EventEntry | { readonly key: number; readonly gap: string };
 
 export interface Feed {
   readonly key: string;
@@ -37,10 +37,10 @@ export interface Feed {
 /** Returns the latest Events that pass a filter. */
 export function useFeed(filter: string | undefined, { isPaused = false } = {}) {
   const key = `${deletions.value} ${filter ?? ''}`;
-  const latest = useMemo((): { key: string; feed?: Feed } => ({ key }), [key]);
+  const cache = useMemo((): { key: string; feed?: Feed } => ({ key }), [key]);
   const load = async (): Promise<Feed> => {
-    const feed = await (latest.feed ? readNew(latest.feed, filter) : readLatest(key, filter));
-    latest.feed = feed;
+    const feed = await (cache.feed ? readNew(cache.feed, filter) : readLatest(key, filter));
+    cache.feed = feed;
     return feed;
   };
   // Every stream message replaces this map, even if no session has changed.
@@ -71,27 +71,27 @@ async function readRange(filter: string | undefined, after: number, through: num
 /** Reads backward in growing steps, since a filter may match few Events. */
 async function readLatest(key: string, filter: string | undefined): Promise<Feed> {
   const { through } = await readPage(undefined, Number.MAX_SAFE_INTEGER);
-  const oldest = Math.max(0, through - MAX_SEARCHED);
+  const minOffset = Math.max(0, through - MAX_SEARCHED);
   let lines: string[] = [];
   let start = through;
-  for (let step = FIRST_ENTRIES; start > oldest && lines.length < FIRST_ENTRIES; step *= 4) {
+  for (let step = INITIAL_ENTRIES; start > minOffset && lines.length < INITIAL_ENTRIES; step *= 4) {
     const end = start;
-    start = Math.max(oldest, end - step);
+    start = Math.max(minOffset, end - step);
     lines = [...(await readRange(filter, start, end)), ...lines];
   }
-  return { key, entries: append([], lines), through, hasOlder: start > 0 };
+  return { key, entries: addEntries([], lines), through, hasOlder: start > 0 };
 }
 
 async function readNew(feed: Feed, filter: string | undefined): Promise<Feed> {
   const { lines, through, next } = await readPage(filter, feed.through);
   if (through === feed.through) return feed;
-  let entries = append(feed.entries, lines);
+  let entries = addEntries(feed.entries, lines);
   if (next !== undefined) {
     // After a long pause or in a flood, catching up matters more than seeing everything.
-    const start = Math.max(next, through - FIRST_ENTRIES);
+    const start = Math.max(next, through - INITIAL_ENTRIES);
     const gap = `Skipped ${formatNumber(start - next)} Events to catch up`;
     if (start > next) entries = [{ key: nextKey(entries), gap }, ...entries];
-    entries = append(entries, await readRange(filter, start, through));
+    entries = addEntries(entries, await readRange(filter, start, through));
   }
   return { ...feed, entries, through, hasOlder: feed.hasOlder || entries.length >= MAX_ENTRIES };
 }
@@ -100,12 +100,12 @@ function nextKey(entries: readonly Entry[]): number {
   return (entries[0]?.key ?? 0) + 1;
 }
 
-function append(entries: readonly Entry[], lines: readonly string[]): Entry[] {
-  const first = nextKey(entries);
-  const added = lines
+function addEntries(entries: readonly Entry[], lines: readonly string[]): Entry[] {
+  const firstKey = nextKey(entries);
+  const newEntries = lines
     .slice(-MAX_ENTRIES)
-    .map((json, index) => ({ key: first + index, event: JSON.parse(json) as AepEvent, json }));
-  return [...added.reverse(), ...entries].slice(0, MAX_ENTRIES);
+    .map((json, index) => ({ key: firstKey + index, event: JSON.parse(json) as AepEvent, json }));
+  return [...newEntries.reverse(), ...entries].slice(0, MAX_ENTRIES);
 }
 
 /**
@@ -114,12 +114,12 @@ function append(entries: readonly Entry[], lines: readonly string[]): Entry[] {
  */
 export function withGaps(entries: readonly Entry[]): Entry[] {
   // Only check the Events since the last skip, because skipped ones aren't really missing.
-  const skip = entries.findIndex((entry) => 'gap' in entry);
-  const compared = entries
-    .slice(0, skip < 0 ? undefined : skip)
+  const skipIndex = entries.findIndex((entry) => 'gap' in entry);
+  const recentEvents = entries
+    .slice(0, skipIndex < 0 ? undefined : skipIndex)
     .filter((entry) => 'event' in entry);
   const sequences = Map.groupBy(
-    compared.filter(({ event }) => event.seq !== undefined),
+    recentEvents.filter(({ event }) => event.seq !== undefined),
     ({ event }) => JSON.stringify([event.source, event.session, event.epoch]),
   );
 

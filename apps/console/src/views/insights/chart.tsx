@@ -38,33 +38,34 @@ interface ChartProps {
 }
 
 function toBars(days: readonly Period[], series: readonly Series[]) {
-  const size = days.length <= MAX_BARS ? 1 : 7 * Math.ceil(days.length / (7 * MAX_BARS));
-  return Array.from({ length: Math.ceil(days.length / size) }, (_, index) => {
-    const cut = <T,>(all: readonly T[]): T[] => all.slice(index * size, (index + 1) * size);
-    const since = cut(days)[0]?.since ?? 0;
-    const until = cut(days).at(-1)?.until ?? 0;
+  const daysPerBar = days.length <= MAX_BARS ? 1 : 7 * Math.ceil(days.length / (7 * MAX_BARS));
+  return Array.from({ length: Math.ceil(days.length / daysPerBar) }, (_, index) => {
+    const sliceBar = <T,>(all: readonly T[]): T[] =>
+      all.slice(index * daysPerBar, (index + 1) * daysPerBar);
+    const since = sliceBar(days)[0]?.since ?? 0;
+    const until = sliceBar(days).at(-1)?.until ?? 0;
     const dates = new Set([since, until - 1].map((time) => formatDate(time, minute.value)));
-    const values = series.map((each) => sum(cut(each.values)));
+    const values = series.map((each) => sum(sliceBar(each.values)));
     return { since, until, name: [...dates].join(' – '), values, total: sum(values) };
   });
 }
 
-/** Returns round numbers from 0 to just above `highest`. */
-function findTicks(highest: number): number[] {
-  const rough = (highest || 1) / TICKS;
-  const power = 10 ** Math.floor(Math.log10(rough));
-  const step = power * ([1, 2, 5].find((factor) => factor * power >= rough) ?? 10);
-  return Array.from({ length: Math.ceil((highest || 1) / step) + 1 }, (_, index) => index * step);
+/** Returns round numbers from 0 to just above `max`. */
+function computeTicks(max: number): number[] {
+  const roughStep = (max || 1) / TICKS;
+  const power = 10 ** Math.floor(Math.log10(roughStep));
+  const step = power * ([1, 2, 5].find((factor) => factor * power >= roughStep) ?? 10);
+  return Array.from({ length: Math.ceil((max || 1) / step) + 1 }, (_, index) => index * step);
 }
 
 export function Chart({ label, days, series, format, formatTick, average, href }: ChartProps) {
-  const [chosen, setChosen] = useState<number>();
+  const [activeIndex, setActiveIndex] = useState<number>();
   const bars = toBars(days, series);
-  const line = bars.length === days.length ? average : undefined;
-  const ticks = findTicks(Math.max(line ?? 0, ...bars.map(({ total }) => total)));
+  const averageLine = bars.length === days.length ? average : undefined;
+  const ticks = computeTicks(Math.max(averageLine ?? 0, ...bars.map(({ total }) => total)));
   const toPercent = (value: number): string => `${(100 * value) / (ticks.at(-1) ?? 1)}%`;
   const labelEvery = bars.length > 14 ? 7 * Math.ceil(bars.length / (7 * DATE_LABELS)) : 2;
-  const index = Math.min(chosen ?? Infinity, bars.length - 1);
+  const index = Math.min(activeIndex ?? Infinity, bars.length - 1);
   const bar = bars[index];
 
   const onKeyDown = (event: KeyboardEvent): void => {
@@ -74,7 +75,7 @@ export function Chart({ label, days, series, format, formatTick, average, href }
       ['Home', 0],
       ['End', Infinity],
     ]).get(event.key);
-    if (next !== undefined) setChosen(clamp(next, 0, bars.length - 1));
+    if (next !== undefined) setActiveIndex(clamp(next, 0, bars.length - 1));
     else if (event.key === 'Enter' && bar) navigate(href(bar));
     else return;
     event.preventDefault();
@@ -91,9 +92,9 @@ export function Chart({ label, days, series, format, formatTick, average, href }
         aria-valuenow={index}
         aria-valuetext={bar && `${bar.name}: ${format(bar.total)}`}
         onKeyDown={onKeyDown}
-        onFocus={() => setChosen(index)}
-        onBlur={() => setChosen(undefined)}
-        onPointerLeave={() => setChosen(undefined)}
+        onFocus={() => setActiveIndex(index)}
+        onBlur={() => setActiveIndex(undefined)}
+        onPointerLeave={() => setActiveIndex(undefined)}
       >
         {ticks.map((tick) => (
           <div key={tick} class="tick" style={{ bottom: toPercent(tick) }}>
@@ -103,17 +104,17 @@ export function Chart({ label, days, series, format, formatTick, average, href }
         {bars.map((each, position) => (
           <div
             key={each.since}
-            class={classes('bar', position === chosen && 'chosen')}
-            onPointerEnter={() => setChosen(position)}
+            class={classes('bar', position === activeIndex && 'chosen')}
+            onPointerEnter={() => setActiveIndex(position)}
             onClick={() => navigate(href(each))}
           >
             {each.values.map(
-              (value, part) =>
+              (value, seriesIndex) =>
                 value > NEGLIGIBLE && (
                   <i
-                    key={part}
-                    class={classes(series[part]?.isPale && 'pale')}
-                    data-color={series[part]?.color}
+                    key={seriesIndex}
+                    class={classes(series[seriesIndex]?.isPale && 'pale')}
+                    data-color={series[seriesIndex]?.color}
                     style={{ height: toPercent(value) }}
                   />
                 ),
@@ -123,28 +124,32 @@ export function Chart({ label, days, series, format, formatTick, average, href }
             )}
           </div>
         ))}
-        {line !== undefined && <div class="average" style={{ bottom: toPercent(line) }} />}
-        {chosen !== undefined && bar && (
+        {averageLine !== undefined && (
+          <div class="average" style={{ bottom: toPercent(averageLine) }} />
+        )}
+        {activeIndex !== undefined && bar && (
           <div class={classes('tooltip', index < bars.length / 2 && 'at-end')}>
             <b class="inline">
               {bar.name} <span class="end">{format(bar.total)}</span>
             </b>
             {series.map(
-              ({ name, color, isPale }, part) =>
+              ({ name, color, isPale }, seriesIndex) =>
                 series.length > 1 &&
-                (bar.values[part] ?? 0) > NEGLIGIBLE && (
+                (bar.values[seriesIndex] ?? 0) > NEGLIGIBLE && (
                   <p key={name} class="inline">
                     <span class={classes('project', isPale && 'pale')} data-color={color}>
                       <span class="cut">{name}</span>
                     </span>
-                    <span class="end number">{format(bar.values[part] ?? 0)}</span>
+                    <span class="end number">{format(bar.values[seriesIndex] ?? 0)}</span>
                   </p>
                 ),
             )}
           </div>
         )}
       </div>
-      {line !== undefined && <p class="legend">Daily average, previous {days.length} days</p>}
+      {averageLine !== undefined && (
+        <p class="legend">Daily average, previous {days.length} days</p>
+      )}
       <div class="sr-only">
         <table aria-label={label}>
           <tbody>

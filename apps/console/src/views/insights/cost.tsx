@@ -10,7 +10,7 @@ import { Segmented } from '../../ui/button.js';
 import { projectName } from '../../ui/labels.js';
 import { Meter } from '../../ui/marks.js';
 import { Chart } from './chart.js';
-import { Section, Table, toSessions, useMoreRows } from './section.js';
+import { Section, Table, sessionsHref, useMoreRows } from './section.js';
 
 const GROUPINGS = {
   project: { label: 'Project', table: 'byProject' },
@@ -35,13 +35,13 @@ export function CostSection({ data }: { data: Insights }) {
   const { days, previous, byProject } = data.cost;
   const hasProjects = byProject.rows.some(({ project }) => project !== null);
   const grouping = hasProjects ? readChoice('by', ['project', 'model', 'branch']) : 'model';
-  const { rows: named, others } = data.cost[GROUPINGS[grouping].table];
-  const [shown, more] = useMoreRows(data, 'cost', others?.groups ?? 0);
+  const { rows: topRows, others } = data.cost[GROUPINGS[grouping].table];
+  const [report, moreButton] = useMoreRows(data, 'cost', others?.groups ?? 0);
   // The chart still lumps the expanded rows into "others", so give them that color.
-  const rows = toRows(shown.cost, grouping).map((row, index) =>
-    index < named.length ? row : { ...row, color: undefined, isPale: false },
+  const rows = toRows(report.cost, grouping).map((row, index) =>
+    index < topRows.length ? row : { ...row, color: undefined, isPale: false },
   );
-  const highest = Math.max(...rows.map(({ cost }) => cost.usd ?? 0));
+  const maxUsd = Math.max(...rows.map(({ cost }) => cost.usd ?? 0));
   const choices = Object.entries(GROUPINGS).map(([id, { label }]) => [id, label] as const);
   const control = hasProjects && (
     <Segmented
@@ -53,7 +53,7 @@ export function CostSection({ data }: { data: Insights }) {
   );
   const comparison = [
     { title: 'Previous', kind: 'extra', cell: (row: Row) => formatCost(row.previous) },
-    { title: 'Change', cell: (row: Row) => formatChange(findChange(row.cost, row.previous)) },
+    { title: 'Change', cell: (row: Row) => formatChange(percentChange(row.cost, row.previous)) },
   ] as const;
 
   return (
@@ -68,7 +68,7 @@ export function CostSection({ data }: { data: Insights }) {
             formatTick={(usd) => `$${Number(usd.toFixed(2))}`}
             average={previous?.usd ? previous.usd / days.length : undefined}
             href={(period) =>
-              toSessions(period, { finding: data.cost.finding, about: 'Had costs' })
+              sessionsHref(period, { finding: data.cost.finding, about: 'Had costs' })
             }
           />
         )}
@@ -77,7 +77,7 @@ export function CostSection({ data }: { data: Insights }) {
             label={`Cost by ${grouping}`}
             rows={rows}
             href={({ finding, name, sessions }) =>
-              sessions === 0 ? undefined : toSessions(data, { finding, about: `Cost of ${name}` })
+              sessions === 0 ? undefined : sessionsHref(data, { finding, about: `Cost of ${name}` })
             }
             columns={[
               {
@@ -93,7 +93,7 @@ export function CostSection({ data }: { data: Insights }) {
                 kind: 'bar',
                 cell: ({ cost, color, isPale }) => (
                   <span class={classes('series', isPale && 'pale')} data-color={color}>
-                    <Meter percent={(100 * (cost.usd ?? 0)) / (highest || 1)} />
+                    <Meter percent={(100 * (cost.usd ?? 0)) / (maxUsd || 1)} />
                   </span>
                 ),
               },
@@ -101,7 +101,7 @@ export function CostSection({ data }: { data: Insights }) {
               ...(previous === null ? [] : comparison),
             ]}
           />
-          {more}
+          {moreButton}
         </div>
       </div>
     </Section>
@@ -113,29 +113,29 @@ function toRows(cost: Insights['cost'], grouping: Grouping): Row[] {
   const colors = rows.map(({ project }, index) =>
     grouping === 'project' ? findProject(project ?? '')?.color : index,
   );
-  const named = rows.map((row, index) => ({
+  const topRows = rows.map((row, index) => ({
     ...row,
-    name: nameRow(row, grouping),
+    name: getRowName(row, grouping),
     color: colors[index],
     isPale: colors.indexOf(colors[index]) < index,
     values: row.dailyUsd,
   }));
-  if (others === null) return named;
+  if (others === null) return topRows;
   const values = cost.days.map((day, index) => {
-    const namedUsd = sum(rows.map((row) => row.dailyUsd[index] ?? 0));
-    return Math.max(0, (day.cost.usd ?? 0) - namedUsd);
+    const topRowsUsd = sum(rows.map((row) => row.dailyUsd[index] ?? 0));
+    return Math.max(0, (day.cost.usd ?? 0) - topRowsUsd);
   });
-  return [...named, { ...others, name: formatCount(others.groups, 'other'), values }];
+  return [...topRows, { ...others, name: formatCount(others.groups, 'other'), values }];
 }
 
-function nameRow({ project, branch, model }: CostFinding, grouping: Grouping): string {
+function getRowName({ project, branch, model }: CostFinding, grouping: Grouping): string {
   if (grouping === 'model') return model === null ? 'Unknown model' : visible(nameModel(model));
   const name = project === null ? 'No project' : projectName(project);
   return grouping === 'branch' && branch !== null ? `${name} · ${visible(branch)}` : name;
 }
 
 /** Returns the change as a rounded percentage, or undefined if there's no baseline. */
-function findChange({ usd }: Cost, previous: Cost | null): number | undefined {
+function percentChange({ usd }: Cost, previous: Cost | null): number | undefined {
   return usd !== null && previous?.usd ? Math.round(100 * (usd / previous.usd - 1)) : undefined;
 }
 
@@ -146,7 +146,7 @@ function formatChange(percent: number | undefined): string {
 
 function Finding({ total, previous }: Insights['cost']) {
   if (total.usd === null) return <>aepkit has no prices for these models.</>;
-  const change = findChange(total, previous);
+  const change = percentChange(total, previous);
   return (
     <>
       {total.unpricedTokens > 0 && 'At least '}

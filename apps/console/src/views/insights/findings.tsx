@@ -17,11 +17,11 @@ import { currentUrl, readQuery, sessionHref, setQuery, withQuery } from '../../l
 import { Dialog } from '../../ui/dialog.js';
 import { ProjectLabel, projectName } from '../../ui/labels.js';
 import { Meter } from '../../ui/marks.js';
-import { Section, Table, toSessions, useMoreRows } from './section.js';
+import { Section, Table, sessionsHref, useMoreRows } from './section.js';
 
 const ACTION_VERBS = { command: '', edit: 'Edit ', read: 'Read ', tool: '' };
 
-function nameFailure({ action, name }: FailureFinding): string {
+function getFailureName({ action, name }: FailureFinding): string {
   return action === 'tool' ? nameTool(name ?? '') : visible(name ?? '');
 }
 
@@ -29,20 +29,20 @@ function countHidden({ groups, rows }: { groups: number; rows: readonly unknown[
   return groups - rows.length;
 }
 
-function toFailure({ finding }: FailureFinding): string {
+function failureHref({ finding }: FailureFinding): string {
   return withQuery(`insights${currentUrl.value.search}`, { failure: finding });
 }
 
 export function Failures({ data }: { data: Insights }) {
-  const [shown, more] = useMoreRows(data, 'failures', countHidden(data.failures));
-  const { rows, failedCalls } = shown.failures;
-  const opened = rows.find((row) => row.finding === readQuery('failure'));
-  const covered = rows.reduce((sum, row) => sum + row.failures, 0);
+  const [report, moreButton] = useMoreRows(data, 'failures', countHidden(data.failures));
+  const { rows, failedCalls } = report.failures;
+  const selectedRow = rows.find((row) => row.finding === readQuery('failure'));
+  const coveredFailures = rows.reduce((sum, row) => sum + row.failures, 0);
   const finding = (
     <>
       {rows.length === 1 ? 'One error accounts' : `${rows.length} errors account`} for{' '}
       <b>
-        {formatNumber(covered)} of {formatNumber(failedCalls)}
+        {formatNumber(coveredFailures)} of {formatNumber(failedCalls)}
       </b>{' '}
       failed tool calls.
     </>
@@ -54,14 +54,14 @@ export function Failures({ data }: { data: Insights }) {
         class="failures"
         rows={rows}
         title={({ error }) => visible(error ?? '')}
-        href={toFailure}
+        href={failureHref}
         columns={[
           {
             title: 'What failed',
             cell: (row) => (
               <>
                 {ACTION_VERBS[row.action]}
-                <code>{nameFailure(row)}</code>
+                <code>{getFailureName(row)}</code>
                 {row.otherNames > 0 && <span class="dim"> and {row.otherNames} more</span>}
               </>
             ),
@@ -85,15 +85,15 @@ export function Failures({ data }: { data: Insights }) {
           },
         ]}
       />
-      {more}
-      {opened && <FailedCalls data={data} row={opened} />}
+      {moreButton}
+      {selectedRow && <FailedCalls data={data} row={selectedRow} />}
     </Section>
   );
 }
 
 function FailedCalls({ data, row }: { data: Insights; row: FailureFinding }) {
   const { finding, error, calls, failures, sessions } = row;
-  const about = `${ACTION_VERBS[row.action]}${nameFailure(row)} failed`;
+  const about = `${ACTION_VERBS[row.action]}${getFailureName(row)} failed`;
   return (
     <Dialog title={about} class="failed-calls" onClose={() => setQuery({ failure: null })}>
       {error !== null && <code class="bad">{visible(error)}</code>}
@@ -106,7 +106,7 @@ function FailedCalls({ data, row }: { data: Insights; row: FailureFinding }) {
             title: 'Call',
             cell: ({ text, sessionTitle }) => (
               <>
-                <code class="cut">{visible(text ?? nameFailure(row))}</code>
+                <code class="cut">{visible(text ?? getFailureName(row))}</code>
                 <span class="cut dim">{visible(sessionTitle ?? '')}</span>
               </>
             ),
@@ -116,7 +116,7 @@ function FailedCalls({ data, row }: { data: Insights; row: FailureFinding }) {
       />
       <p class="dim">
         {calls.length < failures && `The latest ${calls.length} of ${formatNumber(failures)}. `}
-        <a class="address" href={toSessions(data, { finding, about })}>
+        <a class="address" href={sessionsHref(data, { finding, about })}>
           List the {formatCount(sessions, 'session')}
         </a>
       </p>
@@ -125,9 +125,9 @@ function FailedCalls({ data, row }: { data: Insights; row: FailureFinding }) {
 }
 
 export function Commands({ data }: { data: Insights }) {
-  const [shown, more] = useMoreRows(data, 'commands', countHidden(data.commands));
-  const { rows } = shown.commands;
-  const { name = '', runs = 0, medianMs = 0, totalMs: longest = 0 } = rows[0] ?? {};
+  const [report, moreButton] = useMoreRows(data, 'commands', countHidden(data.commands));
+  const { rows } = report.commands;
+  const { name = '', runs = 0, medianMs = 0, totalMs: maxTotalMs = 0 } = rows[0] ?? {};
   const finding = (
     <>
       <b>{visible(name ?? '')}</b> ran {formatNumber(runs)} times, and typically took{' '}
@@ -139,42 +139,44 @@ export function Commands({ data }: { data: Insights }) {
       <Table
         label="Slowest commands"
         rows={rows}
-        href={(row) => toSessions(data, { finding: row.finding, about: `Ran ${row.name ?? ''}` })}
+        href={(row) => sessionsHref(data, { finding: row.finding, about: `Ran ${row.name ?? ''}` })}
         columns={[
           { title: 'Command', cell: (row) => <code>{visible(row.name ?? '')}</code> },
           {
             title: 'Share',
             kind: 'bar',
-            cell: (row) => <Meter percent={(100 * row.totalMs) / longest} />,
+            cell: (row) => <Meter percent={(100 * row.totalMs) / maxTotalMs} />,
           },
           { title: 'Est. total', cell: (row) => formatDuration(row.totalMs) },
           { title: 'Typical', cell: (row) => formatCallDuration(row.medianMs) },
           { title: 'Runs', kind: 'extra', cell: (row) => formatNumber(row.runs) },
         ]}
       />
-      {more}
+      {moreButton}
     </Section>
   );
 }
 
 export function CacheMisses({ data }: { data: Insights }) {
-  const [shown, more] = useMoreRows(data, 'cache', countHidden(data.cacheMisses));
-  const { rows, extraUsd, unpricedReplies, replies } = shown.cacheMisses;
-  const highest = Math.max(...rows.map((row) => row.extraUsd));
+  const [report, moreButton] = useMoreRows(data, 'cache', countHidden(data.cacheMisses));
+  const { rows, extraUsd, unpricedReplies, replies } = report.cacheMisses;
+  const maxExtraUsd = Math.max(...rows.map((row) => row.extraUsd));
   const finding = (
     <>
       {replies === 1 ? 'One reply' : `${formatNumber(replies)} replies`} sent after the prompt cache
       had expired cost {unpricedReplies > 0 && 'at least'} an extra <b>{formatCost(extraUsd)}</b>.
     </>
   );
-  const about = (project: string | null): string =>
+  const getFilterLabel = (project: string | null): string =>
     `Cache misses${project === null ? '' : ` in ${projectName(project)}`}`;
   return (
     <Section title="Cache misses" finding={finding}>
       <Table
         label="Cache misses"
         rows={rows}
-        href={(row) => toSessions(data, { finding: row.finding, about: about(row.project) })}
+        href={(row) =>
+          sessionsHref(data, { finding: row.finding, about: getFilterLabel(row.project) })
+        }
         columns={[
           {
             title: 'Project',
@@ -188,7 +190,7 @@ export function CacheMisses({ data }: { data: Insights }) {
           {
             title: 'Share',
             kind: 'bar',
-            cell: (row) => <Meter percent={(100 * row.extraUsd) / highest} />,
+            cell: (row) => <Meter percent={(100 * row.extraUsd) / maxExtraUsd} />,
           },
           { title: 'Extra cost', cell: (row) => formatCost(row.extraUsd) },
           { title: 'Replies', cell: (row) => formatNumber(row.replies) },
@@ -201,7 +203,7 @@ export function CacheMisses({ data }: { data: Insights }) {
           },
         ]}
       />
-      {more}
+      {moreButton}
     </Section>
   );
 }

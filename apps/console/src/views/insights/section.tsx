@@ -14,35 +14,42 @@ import { readFilter, ZONE } from '../sessions/filter.js';
 const MAX_ROWS = 100;
 
 /** Returns the link to the sessions that a row or bar counts. */
-export function toSessions(
+export function sessionsHref(
   { since, until }: Pick<Insights, 'since' | 'until'>,
-  more: QueryChanges,
+  extraQuery: QueryChanges,
 ): string {
   const { project, agent, person } = readFilter();
-  return withQuery('sessions', { project, agent, person, since: since || null, until, ...more });
+  return withQuery('sessions', {
+    project,
+    agent,
+    person,
+    since: since || null,
+    until,
+    ...extraQuery,
+  });
 }
 
 /**
  * Returns the report to display, which has more rows once expanded, and the "Show more" button.
  *
- * @param hidden how many of the section's rows `data` omits
+ * @param hiddenCount how many of the section's rows `data` omits
  */
-export function useMoreRows(data: Insights, section: string, hidden: number) {
-  const isOpen = hidden > 0 && showsMore(section);
+export function useMoreRows(data: Insights, section: string, hiddenCount: number) {
+  const isOpen = hiddenCount > 0 && isExpanded(section);
   const { project, agent, person } = readFilter();
   const { since, until } = data;
   const input = { project, agent, person, since, until, zone: ZONE, limit: MAX_ROWS };
-  const all = useLoad('GET /api/insights', isOpen ? input : undefined);
-  const shown = isOpen && !all.isStale ? (all.data ?? data) : data;
-  return [shown, hidden > 0 && <ShowMore section={section} />] as const;
+  const fullReport = useLoad('GET /api/insights', isOpen ? input : undefined);
+  const report = isOpen && !fullReport.isStale ? (fullReport.data ?? data) : data;
+  return [report, hiddenCount > 0 && <ExpandButton section={section} />] as const;
 }
 
-export function showsMore(section: string): boolean {
+export function isExpanded(section: string): boolean {
   return readQuery(section) === 'all';
 }
 
-export function ShowMore({ section }: { section: string }) {
-  const isOpen = showsMore(section);
+export function ExpandButton({ section }: { section: string }) {
+  const isOpen = isExpanded(section);
   return (
     <Button variant="ghost" onClick={() => setQuery({ [section]: isOpen ? null : 'all' })}>
       {isOpen ? 'Show fewer' : 'Show more'}
@@ -96,10 +103,10 @@ interface TableProps<Row> {
 }
 
 export function Table<Row>(props: TableProps<Row>) {
-  const { label, rows, columns, href, title: toTooltip, class: name } = props;
-  const [first, ...others] = columns;
+  const { label, rows, columns, href, title: toTooltip, class: className } = props;
+  const [firstColumn, ...otherColumns] = columns;
   return (
-    <table class={classes('findings', name)} aria-label={label}>
+    <table class={classes('findings', className)} aria-label={label}>
       <thead>
         <tr>
           {columns.map(({ title, kind }) => (
@@ -116,9 +123,9 @@ export function Table<Row>(props: TableProps<Row>) {
         {rows.map((row, index) => (
           <tr key={index} title={toTooltip?.(row)}>
             <th scope="row">
-              <RowLink href={href(row)}>{first?.cell(row)}</RowLink>
+              <RowLink href={href(row)}>{firstColumn?.cell(row)}</RowLink>
             </th>
-            {others.map(({ title, kind, cell }) => (
+            {otherColumns.map(({ title, kind, cell }) => (
               <td key={title} data-kind={kind}>
                 {cell(row)}
               </td>

@@ -19,11 +19,11 @@ import { Agent } from '../../ui/labels.js';
 import { readFilter } from '../sessions/filter.js';
 import { ChangeDialog } from '../settings/change-dialog.js';
 import { Chart } from './chart.js';
-import { Section, ShowMore, showsMore, Table, toSessions } from './section.js';
+import { Section, ExpandButton, isExpanded, Table, sessionsHref } from './section.js';
 
 const MAX_ROWS = 5;
 
-export function Waiting({ data }: { data: Insights }) {
+export function WaitingSection({ data }: { data: Insights }) {
   const { days, waitedMs, previousWaitedMs, medianMs, finding: id } = data.waiting;
   const finding = (
     <>
@@ -35,8 +35,8 @@ export function Waiting({ data }: { data: Insights }) {
     </>
   );
   // Pick the unit that gives round axis ticks.
-  const longest = Math.max(...days.map((day) => day.waitedMs));
-  const unit = [HOUR_MS, MINUTE_MS].find((each) => longest > 2 * each) ?? 1000;
+  const maxWaitedMs = Math.max(...days.map((day) => day.waitedMs));
+  const unit = [HOUR_MS, MINUTE_MS].find((each) => maxWaitedMs > 2 * each) ?? 1000;
   const format = (units: number): string => formatDuration(units * unit);
   return (
     <Section title="Time waiting on you" finding={finding} isWide>
@@ -47,30 +47,30 @@ export function Waiting({ data }: { data: Insights }) {
           series={[{ name: 'Waited', values: days.map((day) => day.waitedMs / unit) }]}
           format={format}
           formatTick={format}
-          href={(period) => toSessions(period, { finding: id, about: 'Waited on you' })}
+          href={(period) => sessionsHref(period, { finding: id, about: 'Waited on you' })}
         />
-        <Approved data={data} />
+        <AlwaysApprovedTable data={data} />
       </div>
     </Section>
   );
 }
 
 /** The requests that the collector's owner has always allowed. */
-function Approved({ data }: { data: Insights }) {
+function AlwaysApprovedTable({ data }: { data: Insights }) {
   const { project, agent = [], person = preferences.value.person } = readFilter();
   const input = ['', OWNER].includes(person) ? { since: data.since, folder: project } : undefined;
-  const all = useLoad('GET /api/allowed', input).data?.rows ?? [];
-  const rows = all.filter((row) => agent.length === 0 || agent.includes(row.agent));
+  const allRows = useLoad('GET /api/allowed', input).data?.rows ?? [];
+  const rows = allRows.filter((row) => agent.length === 0 || agent.includes(row.agent));
   if (input === undefined || rows.length === 0) return null;
   return (
     <div>
       <Table
         label="Approved every time"
-        rows={showsMore('approved') ? rows : rows.slice(0, MAX_ROWS)}
+        rows={isExpanded('approved') ? rows : rows.slice(0, MAX_ROWS)}
         href={({ text, agent: name }) =>
           text === null
             ? undefined
-            : toSessions(data, {
+            : sessionsHref(data, {
                 agent: name,
                 place: 'request',
                 q: `"${text.replaceAll('"', ' ')}"`,
@@ -94,7 +94,7 @@ function Approved({ data }: { data: Insights }) {
           },
         ]}
       />
-      {rows.length > MAX_ROWS && <ShowMore section="approved" />}
+      {rows.length > MAX_ROWS && <ExpandButton section="approved" />}
     </div>
   );
 }

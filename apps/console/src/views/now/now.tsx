@@ -14,7 +14,7 @@ import { NewSessionButton } from '../../launch/entry.js';
 import { formatCost, HOUR_MS, MINUTE_MS, startOfDay } from '../../lib/format.js';
 import { useHeld, useInUse } from '../../lib/hooks.js';
 import { useSlots } from '../../requests/queue-state.js';
-import { findTightest, Percent } from '../../shell/limits.js';
+import { findFullestLimit, Percent } from '../../shell/limits.js';
 import { PageHeader } from '../../shell/page.js';
 import { Button } from '../../ui/button.js';
 import * as icons from '../../ui/icons.js';
@@ -33,8 +33,8 @@ const LimitsSheet = lazy(async () => (await import('./limits-sheet.js')).LimitsS
 export function Now() {
   const slots = useSlots();
   const { isInUse, handlers } = useInUse();
-  const asking = new Set(slots.map(({ request }) => request.sessionId));
-  const { yourTurn, working, programs } = useGroups(asking, isInUse);
+  const queuedIds = new Set(slots.map(({ request }) => request.sessionId));
+  const { yourTurn, working, programs } = useGroups(queuedIds, isInUse);
   const isClear = slots.length + yourTurn.length + working.length === 0;
 
   return (
@@ -65,7 +65,7 @@ export function Now() {
 }
 
 /** Groups and sorts the sessions without a request. Rows don't move while `isHeld` is true. */
-function useGroups(asking: ReadonlySet<number>, isHeld: boolean) {
+function useGroups(queuedIds: ReadonlySet<number>, isHeld: boolean) {
   // `minute` is rounded up, so that no session stays longer than it should.
   const groups = Map.groupBy(sessions.value.values(), (session) => {
     const group = findGroup(session, minute.value + MINUTE_MS, agents.value);
@@ -74,28 +74,32 @@ function useGroups(asking: ReadonlySet<number>, isHeld: boolean) {
   });
   const endOf = ({ turn, since }: Session): number => turn?.endedAt ?? since;
   const startOf = ({ turn, since }: Session): number => turn?.startedAt ?? since;
-  const latest = {
+  const latestGroups = {
     yourTurn: (groups.get('your-turn') ?? []).sort((a, b) => endOf(b) - endOf(a)),
     working: (groups.get('working') ?? []).sort((a, b) => startOf(a) - startOf(b)),
     programs: (groups.get('programs') ?? []).sort((a, b) => a.startedAt - b.startedAt),
   };
 
-  const held = useHeld(latest, isHeld);
-  const placed = new Set(
-    Object.values(held)
+  const heldGroups = useHeld(latestGroups, isHeld);
+  const heldIds = new Set(
+    Object.values(heldGroups)
       .flat()
       .map(({ sessionId }) => sessionId),
   );
-  const update = (group: keyof typeof latest): Session[] => {
-    const kept = held[group].flatMap((before) => {
-      const session = sessions.value.get(before.sessionId) ?? before;
+  const getRows = (group: keyof typeof latestGroups): Session[] => {
+    const heldRows = heldGroups[group].flatMap((previous) => {
+      const session = sessions.value.get(previous.sessionId) ?? previous;
       // Remove a dismissed row immediately, even while the list is held.
-      return session.seenAt > before.seenAt && !findGroup(session, minute.value) ? [] : session;
+      return session.seenAt > previous.seenAt && !findGroup(session, minute.value) ? [] : session;
     });
-    const added = latest[group].filter(({ sessionId }) => !placed.has(sessionId));
-    return [...kept, ...added].filter(({ sessionId }) => !asking.has(sessionId));
+    const newRows = latestGroups[group].filter(({ sessionId }) => !heldIds.has(sessionId));
+    return [...heldRows, ...newRows].filter(({ sessionId }) => !queuedIds.has(sessionId));
   };
-  return { yourTurn: update('yourTurn'), working: update('working'), programs: update('programs') };
+  return {
+    yourTurn: getRows('yourTurn'),
+    working: getRows('working'),
+    programs: getRows('programs'),
+  };
 }
 
 function Group(props: { name: string; count: number; children: ComponentChildren }) {
@@ -138,16 +142,16 @@ function useCostToday(): string | undefined {
 /** A phone has no sidebar, so the limits are in the header. */
 function LimitsButton() {
   const [isOpen, setOpen] = useState(false);
-  const figures = (limits.value?.agents ?? []).flatMap((each) => {
-    const limit = findTightest(each);
+  const fullestLimits = (limits.value?.agents ?? []).flatMap((each) => {
+    const limit = findFullestLimit(each);
     return limit ? { agent: each.agent, limit } : [];
   });
-  if (figures.length === 0) return null;
+  if (fullestLimits.length === 0) return null;
   return (
     <>
       <Button variant="ghost" class="phone-only quotas" onClick={() => setOpen(true)}>
         <span class="sr-only">Usage limits</span>
-        {figures.slice(0, 2).map(({ agent, limit }) => (
+        {fullestLimits.slice(0, 2).map(({ agent, limit }) => (
           <span key={agent} class="with-icon">
             <Agent agent={agent} />
             <Percent limit={limit} />

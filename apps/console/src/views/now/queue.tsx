@@ -9,7 +9,7 @@ import { formatAge, visible } from '../../lib/format.js';
 import { isPhone } from '../../lib/hooks.js';
 import { classes } from '../../lib/utils.js';
 import { shouldFocusOldest, type Slot } from '../../requests/queue-state.js';
-import { describeDeadline } from '../../requests/wording.js';
+import { formatTimeLeft } from '../../requests/wording.js';
 import { Button } from '../../ui/button.js';
 import { lazy } from '../../ui/lazy.js';
 import { toPlainLine } from '../../ui/text.js';
@@ -46,21 +46,21 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
   const { request, result, isActive } = slot;
   const session = sessions.value.get(request.sessionId);
   const card = useRef<HTMLElement>(null);
-  const [isChosen, setChosen] = useState(false);
+  const [isExpanded, setExpanded] = useState(false);
   const [fileVerb, setFileVerb] = useState<string>();
-  const isOpen = isActive && !isPhone.value && (isFirst || isChosen);
+  const isOpen = isActive && !isPhone.value && (isFirst || isExpanded);
 
   // Focus the card rather than a button, so that a stray Enter can't answer it.
   const shouldFocus = isOldest && shouldFocusOldest.value;
   useEffect(() => {
     if (!shouldFocus) return;
     shouldFocusOldest.value = false;
-    setChosen(true);
+    setExpanded(true);
     card.current?.focus();
   }, [shouldFocus]);
-  const review = (click: Event): void => {
+  const expand = (click: Event): void => {
     click.preventDefault();
-    setChosen(true);
+    setExpanded(true);
     card.current?.focus();
   };
 
@@ -79,24 +79,24 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
         state={isActive ? 'needs-you' : 'working'}
         time={<Time slot={slot} />}
         summary={<Summary slot={slot} isOpen={isOpen} fileVerb={fileVerb} />}
-        onOpen={isPhone.value && isActive ? review : undefined}
+        onOpen={isPhone.value && isActive ? expand : undefined}
       >
         {!isOpen && result === undefined && (
-          <Button class="not-phone" onClick={review}>
+          <Button class="not-phone" onClick={expand}>
             Answer
           </Button>
         )}
       </Row>
       {isOpen && <RequestBody slot={slot} hasContext onVerb={setFileVerb} />}
-      {isPhone.value && isChosen && isActive && (
-        <RequestSheet slot={slot} session={session} onClose={() => setChosen(false)} />
+      {isPhone.value && isExpanded && isActive && (
+        <RequestSheet slot={slot} session={session} onClose={() => setExpanded(false)} />
       )}
     </article>
   );
 }
 
 function Time({ slot: { request, result } }: { slot: Slot }) {
-  const deadline = result === undefined ? describeDeadline(request) : undefined;
+  const deadline = result === undefined ? formatTimeLeft(request) : undefined;
   return deadline ? <span class="ask">{deadline}</span> : formatAge(now.value - request.askedAt);
 }
 
@@ -109,7 +109,7 @@ interface SummaryProps {
 function Summary({ slot: { request, result }, isOpen, fileVerb }: SummaryProps) {
   if (!isOpen && result === undefined && !connection.value.live) return 'Reconnect to answer';
   const { verb, object } = describeWant(request);
-  const input = object === '' ? undefined : findInput(request, isOpen);
+  const input = object === '' ? undefined : formatInput(request, isOpen);
   return (
     <>
       {result !== undefined && !isOpen ? (
@@ -126,9 +126,9 @@ function Summary({ slot: { request, result }, isOpen, fileVerb }: SummaryProps) 
   );
 }
 
-function findInput({ command, text, folder = null }: SessionRequest, isOpen: boolean) {
-  const stored = command ?? text;
+function formatInput({ command, text, folder = null }: SessionRequest, isOpen: boolean) {
+  const input = command ?? text;
   // An expanded card shows the original text, so a redacted copy above it would be confusing.
-  if (stored === null || (isOpen && stored.includes('[REDACTED:'))) return undefined;
-  return visible(shortenPaths(stored.slice(0, MAX_SUMMARY_CHARS), folder));
+  if (input === null || (isOpen && input.includes('[REDACTED:'))) return undefined;
+  return visible(shortenPaths(input.slice(0, MAX_SUMMARY_CHARS), folder));
 }

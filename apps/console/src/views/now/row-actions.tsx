@@ -22,12 +22,13 @@ const ReplyDialog = lazy(async () => (await import('../../reply/reply-dialog.js'
 const DIALOGS = { Stop: StopDialog, Resume: StopDialog, Reply: ReplyDialog };
 type Action = keyof typeof DIALOGS;
 
-function findAction({ agent, state, inferred, sender, phase }: Session): Action | undefined {
+function getAction({ agent, state, inferred, sender, phase }: Session): Action | undefined {
   // Only the owner's sessions run on the collector's machine.
-  const known = sender === OWNER ? agents.value.get(agent) : undefined;
-  if (state === 'working' && known?.canStop) return phase?.name === 'paused' ? 'Resume' : 'Stop';
+  const agentInfo = sender === OWNER ? agents.value.get(agent) : undefined;
+  if (state === 'working' && agentInfo?.canStop)
+    return phase?.name === 'paused' ? 'Resume' : 'Stop';
   const isIdle = state === 'your-turn' || state === 'failed' || (state === 'quiet' && !inferred);
-  return isIdle && known ? 'Reply' : undefined;
+  return isIdle && agentInfo ? 'Reply' : undefined;
 }
 
 /**
@@ -35,7 +36,7 @@ function findAction({ agent, state, inferred, sender, phase }: Session): Action 
  */
 function useRowAction(session: Session): Action | undefined {
   const { sessionId, lastAt } = session;
-  const action = findAction(session);
+  const action = getAction(session);
   const input = action === 'Reply' && isPaired() && !isPhone.value ? { sessionId } : undefined;
   const revision = `${lastAt} ${minute.value}`;
   const { data } = useLoad('GET /api/sessions/{sessionId}/replies', input, { revision });
@@ -50,13 +51,13 @@ function needsReview({ turn, review }: Session): boolean {
 
 export function RowActions({ session }: { session: Session }) {
   // Stored separately from `action`, so that the dialog stays open if the session's state changes.
-  const [open, setOpen] = useState<Action>();
+  const [openDialog, setOpenDialog] = useState<Action>();
   const { run, alert } = useAction();
   const action = useRowAction(session);
   if (!isPaired()) return null;
 
   const { sessionId, name, lastAt } = session;
-  const Dialog = open && DIALOGS[open];
+  const Dialog = openDialog && DIALOGS[openDialog];
   const body = { seenAt: Math.max(now.peek(), lastAt) };
   const dismiss = () => api.call('PUT /api/sessions/{sessionId}/marks', { sessionId, body });
   return (
@@ -75,7 +76,7 @@ export function RowActions({ session }: { session: Session }) {
           <Button
             label={`${action}: ${visible(name)}`}
             disabledReason={offlineReason()}
-            onClick={() => setOpen(action)}
+            onClick={() => setOpenDialog(action)}
           >
             {action}
           </Button>
@@ -97,7 +98,7 @@ export function RowActions({ session }: { session: Session }) {
         )}
       </div>
       <RowLaunchButton session={session} />
-      {Dialog && <Dialog session={session} onClose={() => setOpen(undefined)} />}
+      {Dialog && <Dialog session={session} onClose={() => setOpenDialog(undefined)} />}
     </>
   );
 }

@@ -17,13 +17,15 @@ interface DeleteDialogProps {
 
 export function DeleteDialog({ sessions, onClose, onDeleted }: DeleteDialogProps) {
   const { run, isBusy, alert } = useAction();
-  const [only] = sessions.length === 1 ? sessions : [];
-  const what = only ? `“${visible(only.name)}”` : formatCount(sessions.length, 'session');
+  const [singleSession] = sessions.length === 1 ? sessions : [];
+  const label = singleSession
+    ? `“${visible(singleSession.name)}”`
+    : formatCount(sessions.length, 'session');
   const turns = sessions.reduce((total, session) => total + session.turns, 0);
   const remove = async (): Promise<void> => {
     const sessionIds = sessions.map(({ sessionId }) => sessionId);
     await api.call('POST /api/delete', { body: { sessionIds } });
-    announce(`Deleted ${what}`);
+    announce(`Deleted ${label}`);
     onDeleted();
   };
 
@@ -33,7 +35,7 @@ export function DeleteDialog({ sessions, onClose, onDeleted }: DeleteDialogProps
     </Button>
   );
   return (
-    <Dialog title={`Delete ${what}`} actions={confirm} onClose={onClose}>
+    <Dialog title={`Delete ${label}`} actions={confirm} onClose={onClose}>
       <p>
         This permanently deletes {formatCount(turns, 'turn')} from aepkit, including text, tool
         calls and costs. Your files and the agent’s own transcripts aren’t touched.

@@ -51,11 +51,13 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
   const onClose = (): void => setDialog(undefined);
   return (
     <header class="page-header session-header">
-      <Back />
+      <BackButton />
       <Title session={session} />
       {steering.alert}
       {terminal.feedback}
-      {canStop && <Stop session={session} steering={steering} onAsk={() => setDialog('stop')} />}
+      {canStop && (
+        <StopButton session={session} steering={steering} onConfirm={() => setDialog('stop')} />
+      )}
       {!canStop && terminal.open && (
         <Button
           class="not-phone"
@@ -87,7 +89,7 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
 }
 
 /** The session view hides a phone's tab bar, so it needs a back button. */
-export function Back() {
+export function BackButton() {
   return (
     <Button
       variant="ghost"
@@ -126,14 +128,14 @@ function Title({ session: { name, project, branch, pinned } }: { session: Sessio
 }
 
 /** Stops immediately, but asks for confirmation on phones, where it's easy to tap by mistake. */
-function Stop(props: { session: Session; steering: Steering; onAsk: () => void }) {
-  const { session, steering, onAsk } = props;
+function StopButton(props: { session: Session; steering: Steering; onConfirm: () => void }) {
+  const { session, steering, onConfirm } = props;
   const { abilities, openTurn, disabledReason, send } = steering;
   if (abilities === undefined || openTurn === undefined) return null;
   const isStopping = session.phase?.name === 'cancelling' && !isOverdue(session, abilities);
   const onClick = (): void => {
     if (isStopping) return;
-    if (isPhone.value) onAsk();
+    if (isPhone.value) onConfirm();
     else send('stop', openTurn);
   };
   const label =

@@ -16,7 +16,7 @@ import { lazy } from '../../ui/lazy.js';
 import { Await, Boundary, Empty } from '../../ui/states.js';
 import { LineCounts } from '../../ui/work.js';
 import { Conversation } from './conversation/conversation.js';
-import { Back, Header } from './header.js';
+import { BackButton, Header } from './header.js';
 import { MAX_CHANGED_FILES } from './shared/tab.js';
 
 const Changes = lazy(async () => (await import('./changes/changes.js')).Changes);
@@ -51,7 +51,7 @@ export function SessionPage({ sessionId }: { sessionId: number }) {
     <>
       {details.data === undefined && (
         <header class="page-header session-header">
-          <Back />
+          <BackButton />
         </header>
       )}
       <Await what="this session" loaded={details}>
@@ -84,7 +84,7 @@ function listTabs(session: Session): readonly Tab[] {
 }
 
 /** Without a tab in the URL, a session that has no text opens on Timeline. */
-function findTab(tabs: readonly Tab[], { session, turns }: SessionDetails): Tab {
+function resolveTab(tabs: readonly Tab[], { session, turns }: SessionDetails): Tab {
   const hasText = turns.some(({ prompt, answer }) => (prompt ?? answer) !== null);
   const hasOnlyEvents = session.calls === 0 && isOtherProgram(session);
   const fallback = hasText || hasOnlyEvents || turns.length === 0 ? 'conversation' : 'timeline';
@@ -95,8 +95,8 @@ function SessionView({ details, reload }: { details: SessionDetails; reload: () 
   const { session, turns } = details;
   const { sessionId } = session;
   const tabs = listTabs(session);
-  const tab = findTab(tabs, details);
-  const toHref = (wanted: Tab): string => sessionHref(sessionId, { tab: wanted });
+  const tab = resolveTab(tabs, details);
+  const toHref = (target: Tab): string => sessionHref(sessionId, { tab: target });
   useKeys({ v: () => navigate(toHref(tabs[tabs.indexOf(tab) + 1] ?? TABS[0]), { replace: true }) });
 
   // `toolMs` catches edits and commits that leave the net line counts unchanged.

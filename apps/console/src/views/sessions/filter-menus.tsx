@@ -61,13 +61,13 @@ function Filter({ label, value, clear, children }: FilterProps) {
       <span class="dim">{label}</span> <span class="cut">{value}</span>
     </>
   );
-  const closed = [label, <Icon svg={icons.chevronDown} />];
+  const placeholder = [label, <Icon svg={icons.chevronDown} />];
   return (
     <div class="filter" data-chosen={value !== '' || undefined}>
       {children === undefined ? (
         <p>{summary}</p>
       ) : (
-        <Menu label={label} button={{ children: value === '' ? closed : summary }}>
+        <Menu label={label} button={{ children: value === '' ? placeholder : summary }}>
           {children}
         </Menu>
       )}
@@ -91,19 +91,25 @@ interface ListFilterProps {
 }
 
 function ListFilter({ name, label, choices, toName }: ListFilterProps) {
-  const chosen = readList(name);
+  const selectedValues = readList(name);
   // With one value, there's nothing to choose.
-  if (chosen.length === 0 && choices.length < 2) return null;
+  if (selectedValues.length === 0 && choices.length < 2) return null;
   const toggle = (value: string): void => {
-    const others = name === 'person' ? [] : chosen.filter((each) => each !== value);
-    setQuery({ [name]: chosen.includes(value) ? others : [...others, value] });
+    const others = name === 'person' ? [] : selectedValues.filter((each) => each !== value);
+    setQuery({ [name]: selectedValues.includes(value) ? others : [...others, value] });
   };
-  const missing = chosen.filter((value) => !choices.some((each) => each.value === value));
+  const unlistedValues = selectedValues.filter(
+    (value) => !choices.some((each) => each.value === value),
+  );
   return (
-    <Filter label={label} value={chosen.map(toName).join(', ')} clear={{ [name]: null }}>
-      {[...choices, ...missing.map((value) => ({ value, sessions: undefined }))].map(
+    <Filter label={label} value={selectedValues.map(toName).join(', ')} clear={{ [name]: null }}>
+      {[...choices, ...unlistedValues.map((value) => ({ value, sessions: undefined }))].map(
         ({ value, sessions }) => (
-          <MenuItem key={value} isChecked={chosen.includes(value)} onChoose={() => toggle(value)}>
+          <MenuItem
+            key={value}
+            isChecked={selectedValues.includes(value)}
+            onChoose={() => toggle(value)}
+          >
             <span class="cut">{toName(value)}</span>{' '}
             {sessions !== undefined && <span class="end number dim">{formatNumber(sessions)}</span>}
           </MenuItem>
@@ -140,11 +146,14 @@ export function PlaceFilter() {
 
 export function DateFilter({ facets, hasCounts = true }: FacetProps) {
   const clear = { days: null, since: null, until: null };
-  const value = describeDates();
+  const value = formatDateRange();
   // Like the other filters, this one doesn't narrow its own choices.
-  const undated = { ...readFilter(), since: undefined, until: undefined, zone: ZONE };
-  const all = useLoad('GET /api/facets', value === '' ? undefined : undated).data;
-  const days = (value === '' ? facets : all)?.day ?? [];
+  const filterWithoutDates = { ...readFilter(), since: undefined, until: undefined, zone: ZONE };
+  const undatedFacets = useLoad(
+    'GET /api/facets',
+    value === '' ? undefined : filterWithoutDates,
+  ).data;
+  const days = (value === '' ? facets : undatedFacets)?.day ?? [];
   const count = (period: number): number =>
     days
       .filter(({ lastAt }) => lastAt >= startOfPeriod(period))
@@ -162,7 +171,7 @@ export function DateFilter({ facets, hasCounts = true }: FacetProps) {
   );
 }
 
-function describeDates(): string {
+function formatDateRange(): string {
   const days = readNumber('days');
   if (days !== undefined) return PERIODS.get(days) ?? `Last ${days} days`;
   const [since, until] = ['since', 'until'].map(readNumber);

@@ -17,7 +17,7 @@ import { ProjectLabel } from '../../ui/labels.js';
 import { Await, Empty, Failure } from '../../ui/states.js';
 import { VirtualList } from '../../ui/virtual-list.js';
 import { isFiltered, NO_FILTERS, readList } from './filter.js';
-import { findColumns, Line } from './line.js';
+import { getVisibleColumns, SessionLine } from './line.js';
 import { useScrollRestoration } from './scroll-restoration.js';
 import type { Selection } from './selection.js';
 
@@ -79,10 +79,12 @@ export function History({ query, facets, selection, isImporting, onSummary }: Hi
 
   const scroll = useScrollRestoration(pages.isStale ? undefined : key);
   const columns = useMemo(
-    () => findColumns(rows).filter((column) => !isByProject || column !== 'in-project'),
+    () => getVisibleColumns(rows).filter((column) => !isByProject || column !== 'in-project'),
     [rows, isByProject],
   );
-  const listed = entries.flatMap((entry) => (entry.kind === 'session' ? entry.session : []));
+  const listedSessions = entries.flatMap((entry) =>
+    entry.kind === 'session' ? entry.session : [],
+  );
   const renderRow = (index: number) => {
     const entry = entries[index];
     if (entry?.kind !== 'session') return entry && <Heading entry={entry} />;
@@ -90,9 +92,9 @@ export function History({ query, facets, selection, isImporting, onSummary }: Hi
     const live = liveSessions.value.get(entry.session.sessionId);
     const session = live && live.lastAt >= entry.session.lastAt ? live : entry.session;
     return (
-      <Line
+      <SessionLine
         session={session}
-        among={listed}
+        siblings={listedSessions}
         selection={selection}
         columns={columns}
         showsDay={isByProject || session.pinned}
@@ -144,16 +146,16 @@ function groupByDay(rows: readonly Session[], facets: Facets | undefined, today:
   return [...groups].flatMap(([day, sessions], index): Entry[] => {
     const facet = day === 'pinned' ? undefined : days.get(day);
     // The last group may continue on the next page.
-    const isOpen = facet !== undefined && index === groups.size - 1;
-    const count = isOpen
+    const isPartial = facet !== undefined && index === groups.size - 1;
+    const count = isPartial
       ? Math.max(sessions.length, facet.sessions - facet.pinned)
       : sessions.length;
-    const name = day === 'pinned' ? 'Pinned' : nameDay(day, today);
+    const name = day === 'pinned' ? 'Pinned' : formatDayHeading(day, today);
     return [{ kind: 'day', name, count, cost: facet?.cost }, ...sessions.map(toEntry)];
   });
 }
 
-function nameDay(day: number, today: number): string {
+function formatDayHeading(day: number, today: number): string {
   if (day === today) return 'Today';
   if (day === startOfDay(today, -1)) return 'Yesterday';
   return `${WEEKDAY.format(day)}, ${formatDate(day, today)}`;
@@ -161,14 +163,14 @@ function nameDay(day: number, today: number): string {
 
 function groupByProject(rows: readonly Session[], facets: Facets | undefined, total = 0): Entry[] {
   const projects = new Map(facets?.project.map((project) => [project.value, project]));
-  const chosen = readList('project');
-  const inProjects = [...projects.values()]
-    .filter(({ value }) => chosen.length === 0 || chosen.includes(value))
+  const selectedProjects = readList('project');
+  const sessionsInProjects = [...projects.values()]
+    .filter(({ value }) => selectedProjects.length === 0 || selectedProjects.includes(value))
     .reduce((sum, { sessions }) => sum + sessions, 0);
-  const without = { sessions: facets && total - inProjects, cost: undefined };
+  const noProjectFacet = { sessions: facets && total - sessionsInProjects, cost: undefined };
 
   return [...Map.groupBy(rows, ({ project }) => project)].flatMap(([path, sessions]): Entry[] => {
-    const facet = path === null ? without : projects.get(path);
+    const facet = path === null ? noProjectFacet : projects.get(path);
     const count = Math.max(sessions.length, facet?.sessions ?? 0);
     const more = { kind: 'more', path: path ?? NO_PROJECT, count } as const;
     return [

@@ -9,12 +9,18 @@ import { sessionHref } from '../../lib/route.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { Agent, ProjectLabel } from '../../ui/labels.js';
-import { findState, findTone, type State, STATE_NAMES, StateMark } from '../../ui/marks.js';
+import {
+  getDisplayState,
+  getStateTone,
+  type State,
+  STATE_NAMES,
+  StateMark,
+} from '../../ui/marks.js';
 import { LineCounts, Tests } from '../../ui/work.js';
 import type { Selection } from './selection.js';
 
 /** States that are shown as just an icon, without a label. */
-const ORDINARY: readonly State[] = ['needs-you', 'working', 'done', 'idle', 'ended'];
+const UNLABELED_STATES: readonly State[] = ['needs-you', 'working', 'done', 'idle', 'ended'];
 
 /** The columns between the title and the time. Each returns false if it has nothing to show. */
 const CELLS = {
@@ -35,16 +41,16 @@ const CELLS = {
 type Column = keyof typeof CELLS;
 
 /** Returns the columns that have any content. */
-export function findColumns(sessions: readonly Session[]): Column[] {
+export function getVisibleColumns(sessions: readonly Session[]): Column[] {
   return (Object.keys(CELLS) as Column[]).filter((column) =>
     sessions.some((session) => CELLS[column](session) !== false),
   );
 }
 
-interface LineProps {
+interface SessionLineProps {
   readonly session: Session;
   /** All sessions in the list, in order, for range selection. */
-  readonly among: readonly Session[];
+  readonly siblings: readonly Session[];
   readonly selection: Selection;
   readonly columns: readonly Column[];
   /** False under a day heading, where the time alone is enough. */
@@ -53,16 +59,23 @@ interface LineProps {
   readonly children?: ComponentChildren;
 }
 
-export function Line({ session, among, selection, columns, showsDay, children }: LineProps) {
+export function SessionLine({
+  session,
+  siblings,
+  selection,
+  columns,
+  showsDay,
+  children,
+}: SessionLineProps) {
   const { sessionId, name, lastAt, sender } = session;
-  const state = findState(session);
+  const state = getDisplayState(session);
   const isSelected = selection.has(session);
   const person = team.value?.labelSender(sender);
   const onClick = (click: MouseEvent): void => {
     const isSelecting = click.shiftKey || (selection.sessions.length > 0 && click.detail > 0);
-    if (!isSelecting || !selection.isPossible) return;
+    if (!isSelecting || !selection.isEnabled) return;
     click.preventDefault();
-    selection.toggle(session, click.shiftKey ? among : undefined);
+    selection.toggle(session, click.shiftKey ? siblings : undefined);
   };
   return (
     <div class="session-line" data-selected={isSelected || undefined}>
@@ -87,8 +100,8 @@ export function Line({ session, among, selection, columns, showsDay, children }:
         >
           {children ?? visible(name)}
         </a>
-        {!ORDINARY.includes(state) && (
-          <span class={`number small ${findTone(state) ?? 'dim'}`}>{STATE_NAMES[state]}</span>
+        {!UNLABELED_STATES.includes(state) && (
+          <span class={`number small ${getStateTone(state) ?? 'dim'}`}>{STATE_NAMES[state]}</span>
         )}
         {session.pinned && <Icon svg={icons.pin} label="Pinned" class="dim" />}
         {person !== undefined && <span class="tag">{person}</span>}

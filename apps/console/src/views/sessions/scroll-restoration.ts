@@ -1,7 +1,7 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 
 /** The most recent list's scroll position, and the link that was clicked in it. */
-let last = { key: '', top: 0, href: '' };
+let savedPosition = { key: '', top: 0, href: '' };
 
 /**
  * Restores a list's scroll position and focus when the user returns from a session. Spread the
@@ -13,8 +13,8 @@ export function useScrollRestoration(key: string | undefined) {
   const ref = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     if (key === undefined) return undefined;
-    if (last.key !== key) last = { key, top: 0, href: '' };
-    const { top, href } = last;
+    if (savedPosition.key !== key) savedPosition = { key, top: 0, href: '' };
+    const { top, href } = savedPosition;
     ref.current?.scrollTo(0, top);
 
     // Wait for the link to appear, since a virtual list only renders it after scrolling.
@@ -30,17 +30,17 @@ export function useScrollRestoration(key: string | undefined) {
       observer.observe(ref.current, { childList: true, subtree: true });
       focus();
     }
-    last.href = '';
+    savedPosition.href = '';
     return () => observer.disconnect();
   }, [key]);
 
   return {
     ref,
     onScroll(): void {
-      if (key === last.key) last.top = ref.current?.scrollTop ?? 0;
+      if (key === savedPosition.key) savedPosition.top = ref.current?.scrollTop ?? 0;
     },
     onClick({ target, defaultPrevented }: MouseEvent): void {
-      if (!defaultPrevented) last.href = (target as Element).closest('a')?.href ?? '';
+      if (!defaultPrevented) savedPosition.href = (target as Element).closest('a')?.href ?? '';
     },
   };
 }

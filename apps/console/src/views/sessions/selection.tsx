@@ -9,7 +9,7 @@ import { currentUrl } from '../../lib/route.js';
 import { useAction } from '../../ui/action.js';
 import { Button } from '../../ui/button.js';
 import * as icons from '../../ui/icons.js';
-import { nameKey, useKeys } from '../../ui/keys.js';
+import { getKeyName, useKeys } from '../../ui/keys.js';
 import { DeleteDialog } from '../session/delete-dialog.js';
 import { exportAsMarkdown } from '../session/export.js';
 
@@ -23,25 +23,25 @@ export function useSelection() {
   const has = ({ sessionId }: Session): boolean =>
     sessions.some((each) => each.sessionId === sessionId);
 
-  /** With `among`, it also selects the rows between this one and the last one selected. */
-  const toggle = (session: Session, among: readonly Session[] = []): void => {
+  /** With `siblings`, it also selects the rows between this one and the last one selected. */
+  const toggle = (session: Session, siblings: readonly Session[] = []): void => {
     if (has(session)) {
       setSessions(sessions.filter((each) => each.sessionId !== session.sessionId));
       return;
     }
     const ends = [sessions.at(-1), session].map((end) =>
-      among.findIndex((each) => each.sessionId === end?.sessionId),
+      siblings.findIndex((each) => each.sessionId === end?.sessionId),
     );
-    const range = ends.includes(-1) ? [] : among.slice(Math.min(...ends), Math.max(...ends) + 1);
+    const range = ends.includes(-1) ? [] : siblings.slice(Math.min(...ends), Math.max(...ends) + 1);
     const between = range.filter((each) => !has(each) && each.sessionId !== session.sessionId);
     setSessions([...sessions, ...between, session]);
   };
-  const isPossible = isPaired();
+  const isEnabled = isPaired();
   const onKey = (event: KeyboardEvent, session: Session): void => {
     // Shift Enter is a click, so selecting also works with single keys turned off.
-    if (nameKey(event) === 'x' && preferences.value.keys && isPossible) toggle(session);
+    if (getKeyName(event) === 'x' && preferences.value.keys && isEnabled) toggle(session);
   };
-  return { sessions, isPossible, has, toggle, onKey, clear: () => setSessions([]) };
+  return { sessions, isEnabled, has, toggle, onKey, clear: () => setSessions([]) };
 }
 
 export function SelectionBar({ selection: { sessions, clear } }: { selection: Selection }) {

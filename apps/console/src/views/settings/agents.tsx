@@ -57,7 +57,11 @@ export function Agents() {
   // Reload along with the settings, which refresh whenever the window regains focus.
   const setup = useLoad('GET /api/setup', {}, { revision: settingStates.value });
   // The `agents` signal also has the hook status, but can be up to a minute stale.
-  const known = useLoad('GET /api/agents', {}, { revision: sessions.value, throttleMs: RELOAD_MS });
+  const agentList = useLoad(
+    'GET /api/agents',
+    {},
+    { revision: sessions.value, throttleMs: RELOAD_MS },
+  );
   return (
     <>
       <Card title="All agents">
@@ -70,21 +74,21 @@ export function Agents() {
       </Card>
       <Await what="agents" loaded={setup}>
         {({ agents }) => {
-          const found = agents.filter((each) => each.found || each.connected);
-          const others = agents.filter((each) => !found.includes(each));
+          const localAgents = agents.filter((each) => each.found || each.connected);
+          const missingAgents = agents.filter((each) => !localAgents.includes(each));
           return (
             <>
-              {(found.length === 0 ? agents : found).map((each) => (
+              {(localAgents.length === 0 ? agents : localAgents).map((each) => (
                 <AgentCard
                   key={each.agent}
                   setup={each}
-                  known={known.data?.agents.find(({ agent }) => agent === each.agent)}
+                  info={agentList.data?.agents.find(({ agent }) => agent === each.agent)}
                   onChange={setup.reload}
                 />
               ))}
-              {found.length > 0 && others.length > 0 && (
+              {localAgents.length > 0 && missingAgents.length > 0 && (
                 <p class="dim">
-                  Not found on this machine: {others.map(({ title }) => title).join(', ')}.
+                  Not found on this machine: {missingAgents.map(({ title }) => title).join(', ')}.
                 </p>
               )}
             </>
@@ -97,16 +101,16 @@ export function Agents() {
 
 interface AgentProps {
   readonly setup: AgentSetup;
-  readonly known: KnownAgent | undefined;
+  readonly info: KnownAgent | undefined;
   readonly onChange: () => Promise<void>;
 }
 
 function AgentCard(props: AgentProps) {
-  const { setup, known } = props;
+  const { setup, info } = props;
   const { agent, title, connected, problems, notes } = setup;
   const [change, setChange] = useState<Change>();
   const disabledReason = offlineReason();
-  const waiting = known?.hooks?.waiting ?? 0;
+  const spooledCalls = info?.hooks?.waiting ?? 0;
 
   const control = connected ? (
     <Menu label={title} button={{ icon: icons.ellipsis, label: `More actions for ${title}` }}>
@@ -138,8 +142,8 @@ function AgentCard(props: AgentProps) {
           {sentence(text)}
         </p>
       ))}
-      {waiting > 0 && (
-        <Row label={`${formatCount(waiting, 'hook call')} waiting on disk`}>
+      {spooledCalls > 0 && (
+        <Row label={`${formatCount(spooledCalls, 'hook call')} waiting on disk`}>
           If this doesn’t clear up, run <code>{aep.value} doctor</code>.
         </Row>
       )}
@@ -158,20 +162,20 @@ function HooksDialog(props: AgentProps & { change: Change; onClose: () => void }
   const { setup, change, onChange, onClose } = props;
   const { agent, title, isHidden } = setup;
   const canHide = change === CHANGES.connect && isHidden === false;
-  const [hides, setHides] = useState(canHide);
+  const [shouldHide, setShouldHide] = useState(canHide);
   const apply = async (): Promise<void> => {
     await api.call(`POST ${SETUP}/${change.route}`, { agent });
-    if (hides) await api.call(`POST ${SETUP}/hide`, { agent });
+    if (shouldHide) await api.call(`POST ${SETUP}/hide`, { agent });
     await onChange();
   };
   const rules = useLoad(`GET ${SETUP}/hide`, canHide ? { agent } : undefined).data;
   const extra = canHide && (
     <>
       <label class="inline">
-        <input type="checkbox" checked={hides} onChange={() => setHides(!hides)} />
+        <input type="checkbox" checked={shouldHide} onChange={() => setShouldHide(!shouldHide)} />
         Also add rules that keep {title} out of aepkit’s data folder
       </label>
-      {hides && rules && <FileChangeView {...rules} />}
+      {shouldHide && rules && <FileChangeView {...rules} />}
     </>
   );
   return (
@@ -189,9 +193,9 @@ function HooksDialog(props: AgentProps & { change: Change; onClose: () => void }
 }
 
 /** Only says "Connected" once a hook call has arrived, since installed hooks may not be running. */
-function Status({ setup: { title, found, connected, problems }, known }: AgentProps) {
-  const lastCallAt = known?.hooks?.lastCallAt ?? null;
-  const untested = known?.untried ? ' · untested' : '';
+function Status({ setup: { title, found, connected, problems }, info }: AgentProps) {
+  const lastCallAt = info?.hooks?.lastCallAt ?? null;
+  const untested = info?.untried ? ' · untested' : '';
   if (!connected) {
     return <p class="status">{(found ? 'Found on this machine' : 'Not found') + untested}</p>;
   }
@@ -211,7 +215,7 @@ function Status({ setup: { title, found, connected, problems }, known }: AgentPr
 
 function Extras({
   setup,
-  known,
+  info,
   onChange,
   onPropose,
 }: AgentProps & { onPropose: (change: Change) => void }) {
@@ -237,7 +241,7 @@ function Extras({
           They’re from an older version of aepkit.
         </Row>
       )}
-      {connected && known?.needsHold && (
+      {connected && info?.needsHold && (
         <Switch
           label="Approve from here"
           isOn={holdS !== undefined}

@@ -25,7 +25,7 @@ interface Code {
   readonly address: string;
   readonly expiresAt: number;
   /** The ids of the browsers that were already paired when the code was created. */
-  readonly known: readonly string[];
+  readonly pairedIds: readonly string[];
 }
 
 export function Devices() {
@@ -35,8 +35,8 @@ export function Devices() {
   const refresh = { revision: isPairing && now.value, throttleMs: RELOAD_MS };
   const browsers = useLoad('GET /api/browser-keys', {}, refresh);
   const pushIds = useLoad('GET /api/push/browsers', {}, refresh).data?.ids ?? [];
-  const all = browsers.data?.browserKeys ?? [];
-  const isUnused = isPairing && all.every(({ id }) => code.known.includes(id));
+  const browserKeys = browsers.data?.browserKeys ?? [];
+  const isUnused = isPairing && browserKeys.every(({ id }) => code.pairedIds.includes(id));
   return (
     <>
       <Card title="Your phone">
@@ -45,7 +45,7 @@ export function Devices() {
       </Card>
       <Card title="Paired browsers">
         <Failure what="browsers" {...browsers} />
-        {all.map((browser) => (
+        {browserKeys.map((browser) => (
           <Browser
             key={browser.id}
             browser={browser}
@@ -59,13 +59,13 @@ export function Devices() {
 }
 
 function readAddresses() {
-  const all = (findSetting('public-url')?.value ?? []) as readonly string[];
-  const forwarded = all.filter((url) => LOOPBACK.test(url));
-  return { urls: all.filter((url) => !forwarded.includes(url)), forwarded };
+  const publicUrls = (findSetting('public-url')?.value ?? []) as readonly string[];
+  const loopbackUrls = publicUrls.filter((url) => LOOPBACK.test(url));
+  return { urls: publicUrls.filter((url) => !loopbackUrls.includes(url)), forwarded: loopbackUrls };
 }
 
 function PhoneAccess({ onCode }: { onCode: (code: Code | undefined) => void }) {
-  const { urls, forwarded } = readAddresses();
+  const { urls, forwarded: loopbackUrls } = readAddresses();
   const [url] = urls;
   const tailscale = useLoad('GET /api/tailscale', {}, { revision: urls.join() }).data;
   const usesTailscale =
@@ -76,14 +76,14 @@ function PhoneAccess({ onCode }: { onCode: (code: Code | undefined) => void }) {
   const pair = async (): Promise<void> => {
     if (usesTailscale) await api.call('PUT /api/tailscale').finally(() => loadSettings());
     const { browserKeys } = await api.call('GET /api/browser-keys');
-    const created = await api.call('POST /api/browser-keys/phone-codes');
-    onCode({ ...created, known: browserKeys.map(({ id }) => id) });
+    const code = await api.call('POST /api/browser-keys/phone-codes');
+    onCode({ ...code, pairedIds: browserKeys.map(({ id }) => id) });
   };
   const turnOff = async (): Promise<void> => {
     onCode(undefined);
     await (usesTailscale
       ? api.call('DELETE /api/tailscale').finally(() => loadSettings())
-      : saveSettings({ 'public-url': forwarded.length === 0 ? null : forwarded }));
+      : saveSettings({ 'public-url': loopbackUrls.length === 0 ? null : loopbackUrls }));
   };
   const canPair = url !== undefined || usesTailscale;
   const pairButton = () =>

@@ -73,7 +73,7 @@ export function General() {
     <>
       <Card title="This computer">
         <KeepRunning />
-        <Command />
+        <InstallCommand />
       </Card>
       {[...byPlugin].map(
         ([plugin, settings]) =>
@@ -103,11 +103,11 @@ function KeepRunning() {
   const isOn = findSetting('autostart')?.value === true || isInstalled;
   const hasService = isInstalled || service.data?.text !== undefined;
   // Change the service first. It's more likely to fail, and then nothing has changed yet.
-  const change = async (wanted: boolean): Promise<void> => {
-    if (hasService && isInstalled !== wanted) {
-      await api.call(`${wanted ? 'PUT' : 'DELETE'} /api/setup/service`).then(service.reload);
+  const change = async (shouldRun: boolean): Promise<void> => {
+    if (hasService && isInstalled !== shouldRun) {
+      await api.call(`${shouldRun ? 'PUT' : 'DELETE'} /api/setup/service`).then(service.reload);
     }
-    await saveSettings({ autostart: wanted });
+    await saveSettings({ autostart: shouldRun });
   };
   const atLogin = hasService && (isInstalled || !isOn) ? 'when you log in, and ' : '';
   return (
@@ -129,7 +129,7 @@ const COMMAND_STATES: Readonly<Record<CommandSetup['state'], string>> = {
   missing: 'For any terminal.',
 };
 
-function Command() {
+function InstallCommand() {
   const { data: command, reload } = useLoad('GET /api/setup/command', {});
   const saving = useSaving();
   if (command === undefined) return null;

@@ -18,7 +18,7 @@ import { Dialog } from '../../ui/dialog.js';
 import {
   Card,
   disabledProps,
-  findDisabledReason,
+  getDisabledReason,
   Row,
   SettingChoice,
   SettingField,
@@ -161,7 +161,7 @@ export function Notifications() {
         <Switch
           label="This computer"
           isOn={findSetting('notify-desktop')?.value === true}
-          disabledReason={findDisabledReason(findSetting('notify-desktop'))}
+          disabledReason={getDisabledReason(findSetting('notify-desktop'))}
           onChange={toggleDesktop}
         >
           Desktop notifications, even while this page is closed.
@@ -179,7 +179,7 @@ export function Notifications() {
             key={reason}
             label={label}
             isOn={reasons.includes(reason)}
-            disabledReason={findDisabledReason(findSetting('notify-on'))}
+            disabledReason={getDisabledReason(findSetting('notify-on'))}
             onChange={(isOn) => toggle(reason, isOn)}
           >
             {text}

@@ -15,7 +15,7 @@ import { ImportStatus, useImport } from '../sessions/import-banner.js';
 import {
   Card,
   disabledProps,
-  findDisabledReason,
+  getDisabledReason,
   Row,
   SettingField,
   SettingSwitch,
@@ -50,7 +50,7 @@ function Capture() {
   if (state === undefined) return null;
   return (
     <Card title="What’s saved">
-      <fieldset {...disabledProps(findDisabledReason(state))}>
+      <fieldset {...disabledProps(getDisabledReason(state))}>
         {LEVELS.map((level) => (
           <Level key={level[0]} level={level} current={state.value} />
         ))}
@@ -81,13 +81,13 @@ function Level({
     <Row
       label={label}
       saving={saving}
-      control={(names) => (
+      control={(aria) => (
         <input
           type="radio"
           name="capture"
           checked={current === capture}
           onClick={choose}
-          {...names}
+          {...aria}
         />
       )}
     >
@@ -96,27 +96,30 @@ function Level({
   );
 }
 
-export function countNew(found: Transcripts | undefined): number {
-  return found?.agents.reduce((sum, { newFiles }) => sum + newFiles, 0) ?? 0;
+export function countNewTranscripts(transcripts: Transcripts | undefined): number {
+  return transcripts?.agents.reduce((sum, { newFiles }) => sum + newFiles, 0) ?? 0;
 }
 
-function describeTranscripts(found: Transcripts | undefined): string {
-  if (found === undefined) return 'Looking for past sessions…';
-  if (found.agents.every(({ files }) => files === 0)) return 'No past sessions were found.';
-  if (countNew(found) === 0) return 'All past sessions have been imported.';
-  const text = ['redacted', 'full'].includes(found.capture) ? '' : ' Their text won’t be saved.';
-  return `Found ${formatCount(countNew(found), 'past session')}. The newest are imported first.${text}`;
+function describeTranscripts(transcripts: Transcripts | undefined): string {
+  if (transcripts === undefined) return 'Looking for past sessions…';
+  if (transcripts.agents.every(({ files }) => files === 0)) return 'No past sessions were found.';
+  if (countNewTranscripts(transcripts) === 0) return 'All past sessions have been imported.';
+  const text = ['redacted', 'full'].includes(transcripts.capture)
+    ? ''
+    : ' Their text won’t be saved.';
+  return `Found ${formatCount(countNewTranscripts(transcripts), 'past session')}. The newest are imported first.${text}`;
 }
 
 function Import() {
   const saving = useSaving();
-  const latest = useImport();
-  const state = latest.job?.state;
+  const latestImport = useImport();
+  const state = latestImport.job?.state;
   const revision = `${state} ${String(findSetting('capture')?.value)}`;
-  const found = useLoad('GET /api/transcripts', {}, { revision });
-  const start = () => api.call('POST /api/import', { body: {} }).then(() => void latest.reload());
+  const transcripts = useLoad('GET /api/transcripts', {}, { revision });
+  const start = () =>
+    api.call('POST /api/import', { body: {} }).then(() => void latestImport.reload());
   const control = () =>
-    countNew(found.data) > 0 &&
+    countNewTranscripts(transcripts.data) > 0 &&
     state !== 'running' && (
       <Button disabledReason={offlineReason()} onClick={() => saving.save(start, 'Started')}>
         Import
@@ -125,10 +128,10 @@ function Import() {
   return (
     <Card title="Import">
       <Row label="Import history" saving={saving} control={control}>
-        {found.error === undefined && describeTranscripts(found.data)}
+        {transcripts.error === undefined && describeTranscripts(transcripts.data)}
       </Row>
-      <Failure what="past sessions" {...found} />
-      <ImportStatus {...latest} />
+      <Failure what="past sessions" {...transcripts} />
+      <ImportStatus {...latestImport} />
       <SettingSwitch setting="keep-importing" label="Import new sessions">
         After an import, sessions that ran without hooks appear too.
       </SettingSwitch>
@@ -140,11 +143,11 @@ function Storage() {
   const { data } = useLoad('GET /api/storage', {}, { revision: deletions.value });
   const saving = useSaving();
   const [isConfirming, setConfirming] = useState(false);
-  const [deleted, setDeleted] = useState<number>();
+  const [deletedCount, setDeletedCount] = useState<number>();
   const hasLimit = ['keep-days', 'keep-mb'].some((key) => findSetting(key)?.value);
   const prune = (): void => {
     setConfirming(false);
-    saving.save(async () => setDeleted((await api.call('POST /api/prune')).sessions), 'Done');
+    saving.save(async () => setDeletedCount((await api.call('POST /api/prune')).sessions), 'Done');
   };
   const size = data && `${formatBytes(data.bytes)} in ${formatCount(data.sessions, 'session')}`;
   return (
@@ -165,9 +168,9 @@ function Storage() {
             </Button>
           )}
         >
-          {deleted === undefined
+          {deletedCount === undefined
             ? 'Otherwise, they’re applied once an hour.'
-            : `Deleted ${formatCount(deleted, 'session')}.`}
+            : `Deleted ${formatCount(deletedCount, 'session')}.`}
         </Row>
       )}
       {isConfirming && (
@@ -191,20 +194,20 @@ function Storage() {
  * Returns a function that replaces browser ids with names. The log records ids because browsers
  * choose their own names. A removed browser's name is recovered from the entry that added it.
  */
-function nameDevices(
+function createAuditFormatter(
   entries: readonly { text: string }[],
   browsers: readonly BrowserKeyInfo[] = [],
 ) {
-  const added = entries.flatMap(({ text }) => {
+  const loggedBrowsers = entries.flatMap(({ text }) => {
     const [, name, id] = /browser key of (.*) \((\w{26})\)$/.exec(text) ?? [];
     return name === undefined ? [] : [{ id, name }];
   });
-  const names = new Map([...added, ...browsers].map(({ id, name }) => [id, name]));
+  const names = new Map([...loggedBrowsers, ...browsers].map(({ id, name }) => [id, name]));
   return (text: string): string =>
     visible(
       text
         .replace(/ \(\w{26}\)$/, '')
-        .replace(/^browser (\w{26})$/, (all, id: string) => names.get(id) ?? all)
+        .replace(/^browser (\w{26})$/, (match, id: string) => names.get(id) ?? match)
         .replace(/(?<=browser key )\w{26}$/, (id) => (names.has(id) ? `of ${names.get(id)}` : id)),
     );
 }
@@ -214,8 +217,8 @@ function AuditLog() {
   const [showsAll, setShowsAll] = useState(false);
   const browsers = useLoad('GET /api/browser-keys', {}).data?.browserKeys;
   const entries = log.data?.entries ?? [];
-  const withNames = nameDevices(entries, browsers);
-  const shown = showsAll ? entries : entries.slice(0, FIRST_ENTRIES);
+  const withNames = createAuditFormatter(entries, browsers);
+  const visibleEntries = showsAll ? entries : entries.slice(0, FIRST_ENTRIES);
   return (
     <Card
       title="Audit log"
@@ -224,7 +227,7 @@ function AuditLog() {
       <Failure what="the audit log" {...log} />
       {log.data && entries.length === 0 && <p class="setting dim">Nothing has changed yet.</p>}
       <ul>
-        {shown.map(({ at, outcome, by, text }, index) => (
+        {visibleEntries.map(({ at, outcome, by, text }, index) => (
           <li key={index} class="setting">
             <p>
               {outcome === 'rejected' && <span class="bad">Rejected: </span>}
@@ -237,10 +240,10 @@ function AuditLog() {
           </li>
         ))}
       </ul>
-      {shown.length < entries.length && (
+      {visibleEntries.length < entries.length && (
         <div class="setting">
           <Button variant="ghost" onClick={() => setShowsAll(true)}>
-            Show {entries.length - shown.length} more
+            Show {entries.length - visibleEntries.length} more
           </Button>
         </div>
       )}

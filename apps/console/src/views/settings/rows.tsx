@@ -98,20 +98,20 @@ interface SwitchProps extends RowProps {
 /** Updates optimistically, and reverts if saving fails. */
 export function Switch({ isOn, disabledReason, onChange, ...row }: SwitchProps) {
   const saving = useSaving();
-  const [wanted, setWanted] = useState(isOn);
+  const [pendingValue, setPendingValue] = useState(isOn);
   const toggle = (event: Event): void => {
     if (saving.isBusy) {
       event.preventDefault();
       return;
     }
-    setWanted(!isOn);
+    setPendingValue(!isOn);
     saving.save(() => onChange(!isOn));
   };
   const control = (aria: AriaProps) => (
     <input
       type="checkbox"
       role="switch"
-      checked={saving.isBusy ? wanted : isOn}
+      checked={saving.isBusy ? pendingValue : isOn}
       {...disabledProps(disabledReason)}
       onClick={toggle}
       {...aria}
@@ -125,7 +125,7 @@ interface SettingProps extends RowProps {
   readonly setting: string;
 }
 
-export function findDisabledReason(state: SettingState | undefined): string | undefined {
+export function getDisabledReason(state: SettingState | undefined): string | undefined {
   const isFixed = state?.origin === 'flag' || state?.origin === 'environment';
   return isFixed ? 'A flag or environment variable sets this.' : offlineReason();
 }
@@ -142,7 +142,7 @@ export function SettingSwitch({ setting, ...row }: SettingProps) {
     <Switch
       {...row}
       isOn={state.value === true}
-      disabledReason={findDisabledReason(state)}
+      disabledReason={getDisabledReason(state)}
       onChange={(isOn) => saveSettings({ [setting]: isOn })}
     />
   );
@@ -156,7 +156,7 @@ export function SettingChoice(
   const state = findSetting(setting);
   if (state === undefined) return null;
   const control = () => (
-    <fieldset {...disabledProps(findDisabledReason(state))}>
+    <fieldset {...disabledProps(getDisabledReason(state))}>
       <Segmented
         label={row.label}
         choices={choices}
@@ -183,7 +183,7 @@ export function SettingField({
   if (state === undefined) return null;
 
   const isNumber = typeof state.value === 'number';
-  const saved = state.value === 0 && placeholder !== undefined ? '' : formatValue(state);
+  const savedText = state.value === 0 && placeholder !== undefined ? '' : formatValue(state);
   const save = (event: Event): void => {
     event.preventDefault();
     if (draft === undefined) return;
@@ -205,8 +205,8 @@ export function SettingField({
         inputMode={isNumber ? 'decimal' : undefined}
         autoComplete="off"
         placeholder={state.isSecret && state.origin !== 'default' ? 'Set' : placeholder}
-        {...disabledProps(findDisabledReason(state))}
-        value={draft ?? saved}
+        {...disabledProps(getDisabledReason(state))}
+        value={draft ?? savedText}
         onInput={({ currentTarget }) => setDraft(currentTarget.value)}
         onKeyDown={(event) => {
           // Discard the draft on Escape, which would otherwise blur the field and save it.
@@ -217,7 +217,7 @@ export function SettingField({
         onBlur={save}
         {...aria}
       />
-      <span class="number dim">{(draft ?? saved) !== '' && state.unit}</span>
+      <span class="number dim">{(draft ?? savedText) !== '' && state.unit}</span>
     </form>
   );
   return <Row {...row} saving={saving} control={control} />;

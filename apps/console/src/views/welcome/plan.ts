@@ -8,7 +8,7 @@ import { api } from '../../data/source.js';
 import { formatList } from '../../lib/format.js';
 import type { FileChange } from '../settings/change-dialog.js';
 import { toggleDesktop } from '../settings/notifications.js';
-import { countNew } from '../settings/privacy.js';
+import { countNewTranscripts } from '../settings/privacy.js';
 import { findSetting, loadSettings, saveSettings } from '../settings/values.js';
 import { notes } from './next-steps.js';
 
@@ -23,7 +23,7 @@ export interface Step {
   readonly settings?: Readonly<Record<string, string | boolean>>;
   readonly run?: (agents: readonly AgentSetup[]) => Promise<unknown>;
   /** The settings to save if it's unchecked. */
-  readonly otherwise?: Step['settings'];
+  readonly optOutSettings?: Step['settings'];
 }
 
 export interface PlannedFile {
@@ -56,7 +56,7 @@ export function toAgentStep({ agent, title, file }: AgentSetup): Step {
 
 /** Builds the plan, leaving out any steps that this collector doesn't support. */
 export async function loadPlan(): Promise<Plan> {
-  const [{ agents }, known, transcripts, service, command] = await Promise.all([
+  const [{ agents }, agentList, transcripts, service, command] = await Promise.all([
     api.call('GET /api/setup'),
     api.call('GET /api/agents'),
     api.call('GET /api/transcripts').catch(() => undefined),
@@ -64,10 +64,10 @@ export async function loadPlan(): Promise<Plan> {
     api.call('GET /api/setup/command').catch(() => undefined),
     loadSettings(),
   ]);
-  const found = agents.filter((each) => each.found);
-  const limited = found.filter((agent) => findStatusLines([agent]).length > 0);
-  const exposed = findExposed(found).map(({ title }) => title);
-  const past = countNew(transcripts);
+  const localAgents = agents.filter((each) => each.found);
+  const statusLineAgents = localAgents.filter((agent) => findStatusLines([agent]).length > 0);
+  const exposedNames = findExposed(localAgents).map(({ title }) => title);
+  const transcriptCount = countNewTranscripts(transcripts);
 
   const extras: (Step | false)[] = [
     {
@@ -75,16 +75,16 @@ export async function loadPlan(): Promise<Plan> {
       label: 'Save conversations',
       text: 'Prompts, commands and diffs, with known secrets removed.',
       settings: { capture: 'redacted' },
-      otherwise: { capture: 'default' },
+      optOutSettings: { capture: 'default' },
     },
-    exposed.length > 0 && {
+    exposedNames.length > 0 && {
       ...HIDE_FILES,
-      text: `Adds rules that keep ${formatList(exposed)} out of aepkit’s data folder.`,
+      text: `Adds rules that keep ${formatList(exposedNames)} out of aepkit’s data folder.`,
     },
-    past > 0 && {
+    transcriptCount > 0 && {
       id: 'import',
       label: 'Import history',
-      text: `${formatCount(past, 'past session')}, and new ones as they appear.`,
+      text: `${formatCount(transcriptCount, 'past session')}, and new ones as they appear.`,
       settings: { 'keep-importing': true },
       run: () => api.call('POST /api/import', { body: {} }),
     },
@@ -94,9 +94,9 @@ export async function loadPlan(): Promise<Plan> {
       text: 'Browsers you pair can send prompts, which can run commands.',
       settings: { replies: true },
     },
-    limited.length > 0 && {
+    statusLineAgents.length > 0 && {
       ...TRACK_LIMITS,
-      text: `Reads them from ${limited.length === 1 ? limited[0]?.title : 'each agent'}’s status line, and leaves yours intact.`,
+      text: `Reads them from ${statusLineAgents.length === 1 ? statusLineAgents[0]?.title : 'each agent'}’s status line, and leaves yours intact.`,
     },
     {
       id: 'notify',
@@ -114,10 +114,10 @@ export async function loadPlan(): Promise<Plan> {
     keepRunningStep(service, command),
   ];
   return {
-    agents: found,
-    untried: known.agents.filter(({ untried }) => untried).map(({ agent }) => agent),
+    agents: localAgents,
+    untried: agentList.agents.filter(({ untried }) => untried).map(({ agent }) => agent),
     supported: agents.map(({ title }) => title),
-    extras: extras.filter((step) => step !== false).filter(isPossible),
+    extras: extras.filter((step) => step !== false).filter(isSupported),
   };
 }
 
@@ -134,12 +134,12 @@ function keepRunningStep(service?: Output<'GET /api/setup/service'>, command?: C
     settings: { autostart: true },
     files: () =>
       [
-        service && newService !== undefined && addLines(service.file, newService),
+        service && newService !== undefined && planAddedLines(service.file, newService),
         needsCommand && {
           file: command.file,
           preview: () => Promise.resolve('A small script that runs aepkit.'),
         },
-        command?.profile && addLines(command.profile.file, command.profile.line),
+        command?.profile && planAddedLines(command.profile.file, command.profile.line),
       ].filter((each) => typeof each === 'object'),
     async run() {
       if (needsCommand) {
@@ -151,14 +151,14 @@ function keepRunningStep(service?: Output<'GET /api/setup/service'>, command?: C
   };
 }
 
-function isPossible({ settings = {} }: Step): boolean {
+function isSupported({ settings = {} }: Step): boolean {
   return Object.keys(settings).every((key) => {
     const origin = findSetting(key)?.origin;
     return origin === 'default' || origin === 'file';
   });
 }
 
-export function addLines(file: string, text: string): PlannedFile {
+export function planAddedLines(file: string, text: string): PlannedFile {
   const diff = text.trimEnd().replace(/^/gm, '+');
   return { file, preview: () => Promise.resolve({ file, diff }) };
 }

@@ -30,7 +30,7 @@ import { saveSettings } from '../settings/values.js';
 import { FirstEvent } from './first-event.js';
 import { remindOfNextSteps } from './next-steps.js';
 import {
-  addLines,
+  planAddedLines,
   loadPlan,
   type Plan,
   type PlannedFile,
@@ -101,17 +101,17 @@ function NoAgents({ plan, onRetry }: { plan: Plan; onRetry: () => unknown }) {
 }
 
 function Form({ plan }: { plan: Plan }) {
-  const [unchecked, setUnchecked] = useState(plan.untried);
+  const [uncheckedIds, setUncheckedIds] = useState(plan.untried);
   const [results, setResults] = useState<Results>({});
   const { run, isBusy, alert } = useAction();
-  const agents = plan.agents.filter(({ agent }) => !unchecked.includes(agent));
+  const agents = plan.agents.filter(({ agent }) => !uncheckedIds.includes(agent));
   const steps = [
     ...agents.map(toAgentStep),
-    ...plan.extras.filter(({ id }) => !unchecked.includes(id)),
+    ...plan.extras.filter(({ id }) => !uncheckedIds.includes(id)),
   ];
-  const declined = Object.fromEntries(
-    plan.extras.flatMap(({ id, otherwise = {} }) =>
-      unchecked.includes(id) ? Object.entries(otherwise) : [],
+  const optOuts = Object.fromEntries(
+    plan.extras.flatMap(({ id, optOutSettings = {} }) =>
+      uncheckedIds.includes(id) ? Object.entries(optOutSettings) : [],
     ),
   );
   const hasFailed = steps.some(({ id }) => typeof results[id] === 'string');
@@ -119,36 +119,38 @@ function Form({ plan }: { plan: Plan }) {
   const action = hasFailed ? 'Retry' : `Connect ${formatCount(agents.length, 'agent')}`;
 
   const connect = async (): Promise<void> => {
-    const next: Record<string, true | string | undefined> = { ...results };
-    if (Object.keys(declined).length > 0) await saveSettings(declined);
-    for (const step of steps.filter(({ id }) => next[id] !== true)) {
+    const nextResults: Record<string, true | string | undefined> = { ...results };
+    if (Object.keys(optOuts).length > 0) await saveSettings(optOuts);
+    for (const step of steps.filter(({ id }) => nextResults[id] !== true)) {
       // Skip the import if saving the capture level failed, since it would store too little.
       const isBlocked =
-        step.id === 'import' && !unchecked.includes('capture') && typeof next.capture === 'string';
+        step.id === 'import' &&
+        !uncheckedIds.includes('capture') &&
+        typeof nextResults.capture === 'string';
       if (!isBlocked) {
-        next[step.id] = await runStep(step, agents).then(() => true as const, errorText);
+        nextResults[step.id] = await runStep(step, agents).then(() => true as const, errorText);
       }
-      setResults({ ...next });
+      setResults({ ...nextResults });
     }
-    if (steps.some(({ id }) => next[id] !== true)) return;
+    if (steps.some(({ id }) => nextResults[id] !== true)) return;
     announce(`Connected ${formatCount(agents.length, 'agent')}`);
     remindOfNextSteps();
     navigate('./', { replace: true });
   };
-  const checkbox = (id: string) =>
+  const renderCheckbox = (id: string) =>
     results[id] === true ? (
       <Icon svg={icons.check} label="Done" class="good" />
     ) : (
       <input
         type="checkbox"
-        checked={!unchecked.includes(id)}
+        checked={!uncheckedIds.includes(id)}
         disabled={isBusy}
-        onChange={() => setUnchecked(toggleItem(unchecked, id))}
+        onChange={() => setUncheckedIds(toggleItem(uncheckedIds, id))}
       />
     );
-  const problem = ({ id, label }: Step) =>
+  const renderError = ({ id, label }: Step) =>
     typeof results[id] === 'string' &&
-    !unchecked.includes(id) && (
+    !uncheckedIds.includes(id) && (
       <p class="bad" role="alert">
         {label}: {results[id]}
       </p>
@@ -164,23 +166,23 @@ function Form({ plan }: { plan: Plan }) {
               <Agent agent={agent} isDecorative />
               <b>{title}</b>
               {plan.untried.includes(agent) && <span class="small dim">Untested</span>}
-              {checkbox(agent)}
+              {renderCheckbox(agent)}
             </label>
           ))}
         </div>
-        {plan.agents.map(toAgentStep).map(problem)}
+        {plan.agents.map(toAgentStep).map(renderError)}
       </fieldset>
       <fieldset>
         <legend>Recommended</legend>
         {plan.extras.map((step) => (
           <div key={step.id}>
             <label class="pick">
-              {checkbox(step.id)}
+              {renderCheckbox(step.id)}
               <span>
                 <b>{step.label}</b> <span class="dim">{step.text}</span>
               </span>
             </label>
-            {problem(step)}
+            {renderError(step)}
           </div>
         ))}
       </fieldset>
@@ -199,7 +201,7 @@ function Form({ plan }: { plan: Plan }) {
           {hasFailed ? 'Continue anyway' : 'Skip for now'}
         </Button>
       </div>
-      <Changes steps={steps} agents={agents} declined={declined} />
+      <Changes steps={steps} agents={agents} optOuts={optOuts} />
     </form>
   );
 }
@@ -208,17 +210,17 @@ interface ChangesProps {
   readonly steps: readonly Step[];
   readonly agents: readonly AgentSetup[];
   /** The settings to save for unchecked steps. */
-  readonly declined: Step['settings'];
+  readonly optOuts: Step['settings'];
 }
 
-function Changes({ steps, agents, declined }: ChangesProps) {
+function Changes({ steps, agents, optOuts }: ChangesProps) {
   const [isOpen, setOpen] = useState(false);
-  const settings = [declined, ...steps.map((step) => step.settings)]
+  const settings = [optOuts, ...steps.map((step) => step.settings)]
     .flatMap((each) => Object.entries(each ?? {}))
     .map(([key, value]) => `${key} = ${JSON.stringify(value)}`);
   const files = [
     ...steps.flatMap((step) => step.files?.(agents) ?? []),
-    ...(settings.length > 0 ? [addLines('aepkit/config.toml', settings.join('\n'))] : []),
+    ...(settings.length > 0 ? [planAddedLines('aepkit/config.toml', settings.join('\n'))] : []),
   ];
   const byFile = [...Map.groupBy(files, ({ file }) => file)];
   const count = formatCount(byFile.length, 'file');

@@ -3,7 +3,7 @@ import type { Line } from '@aepkit/preview/lines';
 import { cutText } from '@aepkit/utils';
 
 /** A range of diff lines. `part` selects the diff if the file's edits are shown separately. */
-export interface Place {
+export interface LineRange {
   readonly part: number;
   readonly start: number;
   readonly end: number;
@@ -17,7 +17,7 @@ export interface Quote {
   readonly lines: readonly QuotedLine[];
   /** The preceding line, used to tell identical matches apart. */
   readonly above: string | undefined;
-  readonly place: Place;
+  readonly place: LineRange;
 }
 
 export interface Comment extends Quote {
@@ -35,7 +35,7 @@ const DISTINCT_CHARS = 12;
 /**
  * The indent makes it a Markdown code block. Otherwise, `+` and `-` would both render as bullets.
  */
-const QUOTE = '>     ';
+const QUOTE_PREFIX = '>     ';
 const SIGNS = { added: '+', removed: '-', same: ' ', hunk: '…' };
 
 /** Terminals interpret control characters, and invisible ones could hide an instruction. */
@@ -48,7 +48,7 @@ const MENTION = /(?<![\w'"])@/g;
 const IMAGE =
   /\.(?=\\?(?:p\\?n\\?g|j\\?p\\?(?:e\\?)?g|g\\?i\\?f|w\\?e\\?b\\?p)['"]?(?:\s*$| \/| [a-z]:\\))/gi;
 
-export function quoteLines(file: string, diff: readonly Line[], place: Place): Quote {
+export function quoteLines(file: string, diff: readonly Line[], place: LineRange): Quote {
   const lines = diff
     .slice(place.start, place.end + 1)
     .map(({ type, text, number, oldNumber }) => ({ type, text, number, oldNumber }));
@@ -58,10 +58,10 @@ export function quoteLines(file: string, diff: readonly Line[], place: Place): Q
 /**
  * Locates the quoted lines in the current diffs, or returns undefined if they're no longer there.
  */
-export function findPlace(
+export function locateQuote(
   { lines, above, place }: Quote,
   diffs: readonly (readonly Line[])[],
-): Place | undefined {
+): LineRange | undefined {
   const matches = diffs.flatMap((diff, part) =>
     [...diff.keys()]
       .filter((start) => lines.every((line, offset) => isSameLine(line, diff[start + offset])))
@@ -69,7 +69,8 @@ export function findPlace(
   );
   const isDistinct = lines.some(({ text }) => text.trim().length >= DISTINCT_CHARS);
   if (matches.length === 1 && isDistinct) return matches[0];
-  const distance = (match: Place, axis: keyof Place): number => Math.abs(match[axis] - place[axis]);
+  const distance = (match: LineRange, axis: keyof LineRange): number =>
+    Math.abs(match[axis] - place[axis]);
   return matches
     .filter(({ part, start }) => diffs[part]?.[start - 1]?.text === above)
     .sort(
@@ -84,13 +85,14 @@ function isSameLine(quoted: QuotedLine, line: Line | undefined): boolean {
 }
 
 /** Returns `line 19`, `lines 18-20` or `removed line 14`, or undefined without line numbers. */
-export function describeLines({ lines }: Pick<Quote, 'lines'>): string | undefined {
-  const kept = lines.flatMap(({ number }) => number ?? []);
-  const numbers = kept.length > 0 ? kept : lines.flatMap(({ oldNumber }) => oldNumber ?? []);
+export function formatLineNumbers({ lines }: Pick<Quote, 'lines'>): string | undefined {
+  const newNumbers = lines.flatMap(({ number }) => number ?? []);
+  const numbers =
+    newNumbers.length > 0 ? newNumbers : lines.flatMap(({ oldNumber }) => oldNumber ?? []);
   if (numbers.length === 0) return undefined;
   const range =
     numbers.length === 1 ? `line ${numbers[0]}` : `lines ${numbers[0]}-${numbers.at(-1)}`;
-  return kept.length > 0 ? range : `removed ${range}`;
+  return newNumbers.length > 0 ? range : `removed ${range}`;
 }
 
 /** Formats a review as a single reply, with its comments in diff order. */
@@ -103,28 +105,28 @@ export function formatReview(message: string, comments: readonly Comment[]): str
   );
   const parts = sorted.map(
     (comment, index) =>
-      `${index + 1}. ${cite(comment)}:\n${formatQuote(comment)}\n\n${comment.text.trim()}`,
+      `${index + 1}. ${formatLocation(comment)}:\n${formatQuote(comment)}\n\n${comment.text.trim()}`,
   );
   return [REVIEW_HEADING, message.trim(), ...parts].filter(Boolean).join('\n\n');
 }
 
 /** Escapes agent-written lines so that they can't break out of the quote and pose as the user. */
 export function formatQuote({ file, lines }: Quote): string {
-  const all = lines.map((line) => {
+  const quotedLines = lines.map((line) => {
     // The agent would mistake a redaction marker for real code.
     const text = line.text.includes('[REDACTED:')
-      ? `… ${cite({ file, lines: [line] })} (redacted)`
+      ? `… ${formatLocation({ file, lines: [line] })} (redacted)`
       : `${SIGNS[line.type]} ${escapeCode(line.text)}`;
-    return `${QUOTE}${text}`.trimEnd();
+    return `${QUOTE_PREFIX}${text}`.trimEnd();
   });
-  if (all.length <= MAX_QUOTED_LINES) return all.join('\n');
+  if (quotedLines.length <= MAX_QUOTED_LINES) return quotedLines.join('\n');
   const half = (MAX_QUOTED_LINES - 1) / 2;
-  const gap = `${QUOTE}… ${all.length - 2 * half} more lines`;
-  return [...all.slice(0, half), gap, ...all.slice(-half)].join('\n');
+  const gap = `${QUOTE_PREFIX}… ${quotedLines.length - 2 * half} more lines`;
+  return [...quotedLines.slice(0, half), gap, ...quotedLines.slice(-half)].join('\n');
 }
 
-function cite(quote: Pick<Quote, 'file' | 'lines'>): string {
-  return [escapePath(quote.file), describeLines(quote)].filter(Boolean).join(', ');
+function formatLocation(quote: Pick<Quote, 'file' | 'lines'>): string {
+  return [escapePath(quote.file), formatLineNumbers(quote)].filter(Boolean).join(', ');
 }
 
 /** The agent also controls file names, so quote any that could pass for the user's own words. */
@@ -133,10 +135,13 @@ function escapePath(path: string): string {
 }
 
 function escapeCode(text: string): string {
-  const safe = text.replace(UNSAFE, toCode).replace(MENTION, '\\@').replace(IMAGE, toCode);
+  const safe = text
+    .replace(UNSAFE, toUnicodeEscape)
+    .replace(MENTION, '\\@')
+    .replace(IMAGE, toUnicodeEscape);
   return safe.length > MAX_LINE_CHARS ? `${cutText(safe, MAX_LINE_CHARS)}…` : safe;
 }
 
-function toCode(char: string): string {
+function toUnicodeEscape(char: string): string {
   return `\\u${(char.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`;
 }

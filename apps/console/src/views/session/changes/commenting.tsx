@@ -12,11 +12,17 @@ import { Button } from '../../../ui/button.js';
 import { Diff } from '../../../ui/diff.js';
 import { Icon } from '../../../ui/icon.js';
 import * as icons from '../../../ui/icons.js';
-import { type Comment, describeLines, formatQuote, type Place, quoteLines } from './comment.js';
-import { editing, type OpenDraft } from './draft.js';
+import {
+  type Comment,
+  formatLineNumbers,
+  formatQuote,
+  type LineRange,
+  quoteLines,
+} from './comment.js';
+import { editingId, type OpenDraft } from './draft.js';
 
 /** Line indexes in selection order, so `from` can be greater than `to`. */
-type Range = readonly [from: number, to: number];
+type LineSelection = readonly [from: number, to: number];
 
 const MIN_ROWS = 2;
 const MAX_ROWS = 8;
@@ -27,31 +33,35 @@ interface CommentedDiffProps {
   readonly file: string;
   readonly part: number;
   readonly lines: readonly Line[];
-  readonly comments: readonly { readonly comment: Comment; readonly place: Place }[];
+  readonly comments: readonly { readonly comment: Comment; readonly range: LineRange }[];
 }
 
 /** A diff that can be commented on. It's a single tab stop, navigated with the arrow keys. */
 export function CommentedDiff({ review, file, part, lines, comments }: CommentedDiffProps) {
-  const box = useRef<HTMLDivElement>(null);
-  const [range, setRange] = useState<Range>();
+  const container = useRef<HTMLDivElement>(null);
+  const [selection, setSelection] = useState<LineSelection>();
   const isDragging = useRef(false);
   const isTouchInput = useRef(false);
-  const open = comments.find(({ comment }) => comment.id === editing.value);
+  const openComment = comments.find(({ comment }) => comment.id === editingId.value);
 
   const findLine = (element: EventTarget | null): number | undefined => {
     const row = (element as Element | null)?.closest<HTMLElement>('[data-index]');
-    return row && box.current?.contains(row) ? Number(row.dataset.index) : undefined;
+    return row && container.current?.contains(row) ? Number(row.dataset.index) : undefined;
   };
   const focusLine = (index: number): void =>
-    box.current?.querySelector<HTMLElement>(`[data-index="${index}"]`)?.focus();
-  const comment = (chosen: readonly number[]): void => {
-    setRange(undefined);
-    const place = { part, start: Math.min(...chosen), end: Math.max(...chosen) };
-    review.add(quoteLines(file, lines, place));
+    container.current?.querySelector<HTMLElement>(`[data-index="${index}"]`)?.focus();
+  const comment = (indexes: readonly number[]): void => {
+    setSelection(undefined);
+    const range = { part, start: Math.min(...indexes), end: Math.max(...indexes) };
+    review.add(quoteLines(file, lines, range));
   };
   /** While the open comment is still empty, selecting another line extends its range. */
-  const extend = (index: number): void =>
-    comment(open?.comment.text === '' ? [open.place.start, open.place.end, index] : [index]);
+  const extendComment = (index: number): void =>
+    comment(
+      openComment?.comment.text === ''
+        ? [openComment.range.start, openComment.range.end, index]
+        : [index],
+    );
 
   const onPointerDown = (event: TargetedPointerEvent<HTMLElement>): void => {
     const index = findLine(event.target);
@@ -59,28 +69,29 @@ export function CommentedDiff({ review, file, part, lines, comments }: Commented
     // Only drag from the gutter, so that the code can still be selected and scrolled.
     const isInGutter = (event.target as Element).closest('code') === null;
     isDragging.current = index !== undefined && isInGutter && event.button === 0;
-    setRange(isDragging.current && index !== undefined ? [index, index] : undefined);
+    setSelection(isDragging.current && index !== undefined ? [index, index] : undefined);
     if (isDragging.current) event.currentTarget.setPointerCapture(event.pointerId);
   };
   const onPointerMove = ({ clientX, clientY }: PointerEvent): void => {
     if (!isDragging.current) return;
     const index = findLine(document.elementFromPoint(clientX, clientY));
-    if (range && index !== undefined && index !== range[1]) setRange([range[0], index]);
+    if (selection && index !== undefined && index !== selection[1])
+      setSelection([selection[0], index]);
   };
   const onPointerUp = (): void => {
     // Leave a press without a drag to `onClick`, which fires late enough for the editor to keep
     // focus.
-    if (!isDragging.current || range === undefined || range[0] === range[1]) return;
+    if (!isDragging.current || selection === undefined || selection[0] === selection[1]) return;
     isDragging.current = false;
-    comment(range);
+    comment(selection);
   };
   const onClick = ({ target, shiftKey, detail }: TargetedMouseEvent<HTMLElement>): void => {
     // Screen readers click without a pointer.
     const isTap = isTouchInput.current || detail === 0;
-    const index = isDragging.current ? range?.[0] : findLine(isTap ? target : null);
+    const index = isDragging.current ? selection?.[0] : findLine(isTap ? target : null);
     isDragging.current = false;
     if (index === undefined) return;
-    if (shiftKey || isTouchInput.current) extend(index);
+    if (shiftKey || isTouchInput.current) extendComment(index);
     else comment([index]);
   };
   const onKeyDown = (event: TargetedKeyboardEvent<HTMLElement>): void => {
@@ -88,19 +99,20 @@ export function CommentedDiff({ review, file, part, lines, comments }: Commented
     if (index === undefined) return;
     const step = ARROWS[event.key];
     if (event.key === 'Enter' && !event.ctrlKey && !event.metaKey) {
-      comment(range ?? [index]);
+      comment(selection ?? [index]);
     } else if (event.shiftKey && step !== undefined) {
       const next = lines[index + step]?.type === 'hunk' ? index + 2 * step : index + step;
-      if (next in lines) setRange([range?.[0] ?? index, next]);
+      if (next in lines) setSelection([selection?.[0] ?? index, next]);
       focusLine(next);
     } else {
-      if (event.key !== 'Shift') setRange(undefined);
+      if (event.key !== 'Shift') setSelection(undefined);
       return;
     }
     event.preventDefault();
   };
 
-  const marked = range ?? (open && [open.place.start, open.place.end]) ?? [];
+  const selectedLines =
+    selection ?? (openComment && [openComment.range.start, openComment.range.end]) ?? [];
   const firstChange = Math.max(
     0,
     lines.findIndex(({ type }) => type === 'added' || type === 'removed'),
@@ -109,21 +121,22 @@ export function CommentedDiff({ review, file, part, lines, comments }: Commented
     attributes: lines[index]?.type !== 'hunk' && {
       'data-index': index,
       'data-row': true,
-      'data-chosen': (index >= Math.min(...marked) && index <= Math.max(...marked)) || undefined,
+      'data-chosen':
+        (index >= Math.min(...selectedLines) && index <= Math.max(...selectedLines)) || undefined,
       tabIndex: index === firstChange ? 0 : -1,
     },
     below: comments
-      .filter(({ place }) => place.end === index)
+      .filter(({ range }) => range.end === index)
       .map(({ comment: each }) => (
         <CommentBox key={each.id} review={review} comment={each} onDone={() => focusLine(index)} />
       )),
   });
   return (
     <div
-      ref={box}
+      ref={container}
       class="commented"
       {...{ onPointerDown, onPointerMove, onPointerUp, onClick, onKeyDown }}
-      onPointerCancel={() => setRange(undefined)}
+      onPointerCancel={() => setSelection(undefined)}
     >
       <Diff lines={lines} path={file} annotate={annotate} />
     </div>
@@ -150,8 +163,8 @@ interface CommentBoxProps {
 
 export function CommentBox({ review, comment, onDone }: CommentBoxProps) {
   const { id, text, file } = comment;
-  const where = describeLines(comment) ?? 'these lines';
-  const isEditing = editing.value === id;
+  const lineLabel = formatLineNumbers(comment) ?? 'these lines';
+  const isEditing = editingId.value === id;
   if (!isEditing && text === '') return null;
   const thenDone = (action: () => void) => (): void => {
     action();
@@ -159,11 +172,11 @@ export function CommentBox({ review, comment, onDone }: CommentBoxProps) {
   };
   const remove = thenDone(() => review.remove(id));
   return (
-    <fieldset class="comment" aria-label={`Comment on ${where}`}>
+    <fieldset class="comment" aria-label={`Comment on ${lineLabel}`}>
       {onDone === undefined && (
         <>
           <p class="small dim">
-            {visible(file)}, {where}, as it was when you commented
+            {visible(file)}, {lineLabel}, as it was when you commented
           </p>
           <pre>{formatQuote(comment)}</pre>
         </>
@@ -171,7 +184,7 @@ export function CommentBox({ review, comment, onDone }: CommentBoxProps) {
       {isEditing ? (
         <Editor
           text={text}
-          where={where}
+          lineLabel={lineLabel}
           onInput={(value) => review.write(id, value)}
           onClose={thenDone(() => review.closeEditor())}
           onDelete={remove}
@@ -195,14 +208,14 @@ export function CommentBox({ review, comment, onDone }: CommentBoxProps) {
 
 interface EditorProps {
   readonly text: string;
-  readonly where: string;
+  readonly lineLabel: string;
   readonly onInput: (text: string) => void;
   readonly onClose: () => void;
   readonly onDelete: () => void;
 }
 
 /** Saves on every keystroke, so closing the editor never loses text. */
-function Editor({ text, where, onInput, onClose, onDelete }: EditorProps) {
+function Editor({ text, lineLabel, onInput, onClose, onDelete }: EditorProps) {
   const field = useRef<HTMLTextAreaElement>(null);
   useLayoutEffect(() => field.current?.focus(), []);
   const onKeyDown = (event: KeyboardEvent): void => {
@@ -219,8 +232,8 @@ function Editor({ text, where, onInput, onClose, onDelete }: EditorProps) {
         <textarea
           ref={field}
           rows={clamp(text.split('\n').length, MIN_ROWS, MAX_ROWS)}
-          aria-label={`Comment on ${where}`}
-          placeholder={`Comment on ${where}…`}
+          aria-label={`Comment on ${lineLabel}`}
+          placeholder={`Comment on ${lineLabel}…`}
           value={text}
           onInput={({ currentTarget }) => onInput(currentTarget.value)}
           onKeyDown={onKeyDown}

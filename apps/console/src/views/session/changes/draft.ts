@@ -25,7 +25,7 @@ type Drafts = Readonly<Record<string, Draft | undefined>>;
 
 const STORAGE_KEY = `reviews ${ROOT}`;
 /** Drafts contain code, so abandoned ones expire. */
-const KEEP_MS = 14 * 24 * HOUR_MS;
+const DRAFT_TTL_MS = 14 * 24 * HOUR_MS;
 const EMPTY: Draft = { id: '', changedAt: 0, message: '', comments: [] };
 
 const drafts = signal(readDrafts());
@@ -34,7 +34,7 @@ addEventListener('storage', ({ key }) => {
 });
 
 /** The id of the comment that's being edited. */
-export const editing = signal<string>();
+export const editingId = signal<string>();
 
 function readDrafts(): Drafts {
   const read = () => prune(JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '{}') as Drafts);
@@ -43,7 +43,7 @@ function readDrafts(): Drafts {
 
 function prune(all: Drafts): Drafts {
   const isKept = ({ changedAt, message, comments, sent }: Draft): boolean =>
-    Date.now() - changedAt < KEEP_MS && (message !== '' || comments.length > 0 || !!sent);
+    Date.now() - changedAt < DRAFT_TTL_MS && (message !== '' || comments.length > 0 || !!sent);
   return Object.fromEntries(Object.entries(all).filter(([, draft]) => draft && isKept(draft)));
 }
 
@@ -51,9 +51,9 @@ function prune(all: Drafts): Drafts {
 export function openDraft({ sessionId, session }: Pick<Session, 'sessionId' | 'session'>) {
   // The numeric id isn't enough, since it can be reused after a backup is restored.
   const key = `${sessionId} ${session}`;
-  const change = (toChanges: (draft: Draft) => Partial<Draft>): void => {
-    const before = drafts.peek()[key] ?? EMPTY;
-    const draft = { ...before, ...toChanges(before), id: randomId(), changedAt: Date.now() };
+  const update = (toChanges: (draft: Draft) => Partial<Draft>): void => {
+    const previous = drafts.peek()[key] ?? EMPTY;
+    const draft = { ...previous, ...toChanges(previous), id: randomId(), changedAt: Date.now() };
     drafts.value = prune({ ...drafts.peek(), [key]: draft });
     ignoreErrors(() => localStorage.setItem(STORAGE_KEY, JSON.stringify(drafts.peek())));
   };
@@ -66,43 +66,44 @@ export function openDraft({ sessionId, session }: Pick<Session, 'sessionId' | 's
     /** Adds an empty comment, and opens its editor. */
     add(quote: Quote): void {
       const id = randomId();
-      change((draft) => ({ comments: [...dropEmpty(draft), { ...quote, id, text: '' }] }));
-      editing.value = id;
+      update((draft) => ({ comments: [...dropEmpty(draft), { ...quote, id, text: '' }] }));
+      editingId.value = id;
     },
     write(id: string, text: string): void {
-      change(({ comments }) => ({
+      update(({ comments }) => ({
         comments: comments.map((each) => (each.id === id ? { ...each, text } : each)),
       }));
     },
     openEditor(id: string): void {
-      editing.value = id;
+      editingId.value = id;
     },
     closeEditor(): void {
-      change((draft) => ({ comments: dropEmpty(draft) }));
-      editing.value = undefined;
+      update((draft) => ({ comments: dropEmpty(draft) }));
+      editingId.value = undefined;
     },
     remove(id: string): void {
-      change(({ comments }) => ({ comments: comments.filter((each) => each.id !== id) }));
+      update(({ comments }) => ({ comments: comments.filter((each) => each.id !== id) }));
     },
-    writeMessage: (message: string): void => change(() => ({ message })),
-    clear: (): void => change(() => ({ message: '', comments: [] })),
+    writeMessage: (message: string): void => update(() => ({ message })),
+    clear: (): void => update(() => ({ message: '', comments: [] })),
     /** Moves a review to `sent`. Anything written while it was being posted stays in the draft. */
     markSent(review: Review, reply: { id: string; turn: number }): void {
-      change(({ message, comments, sent }) => ({
+      update(({ message, comments, sent }) => ({
         message: message === review.message ? '' : message,
         comments: comments.filter((each) => !review.comments.includes(each)),
-        sent: { ...join(sent, review), ...reply },
+        sent: { ...mergeReviews(sent, review), ...reply },
       }));
     },
-    clearSent: (): void => change(() => ({ sent: undefined })),
+    clearSent: (): void => update(() => ({ sent: undefined })),
     /** Moves an undelivered review back into the draft. */
-    restoreSent: (): void => change((draft) => ({ ...join(draft.sent, draft), sent: undefined })),
+    restoreSent: (): void =>
+      update((draft) => ({ ...mergeReviews(draft.sent, draft), sent: undefined })),
   };
 }
 
 export type OpenDraft = ReturnType<typeof openDraft>;
 
-function join(first: Review | undefined, second: Review): Review {
+function mergeReviews(first: Review | undefined, second: Review): Review {
   return {
     message: [first?.message, second.message].filter(Boolean).join(' '),
     comments: [...(first?.comments ?? []), ...second.comments],

@@ -12,7 +12,7 @@ import { sum } from '../../../lib/utils.js';
 import { Button, CopyButton } from '../../../ui/button.js';
 import * as icons from '../../../ui/icons.js';
 import { Failure } from '../../../ui/states.js';
-import { findPlace } from './comment.js';
+import { locateQuote } from './comment.js';
 import { CommentBox, CommentedDiff } from './commenting.js';
 import type { OpenDraft } from './draft.js';
 
@@ -44,42 +44,48 @@ interface FileProps {
 function useDiffs({ scope, until, file }: FileProps, hasComments: boolean) {
   const size = file.linesAdded + file.linesRemoved;
   const isFolded = !hasComments && (size > FOLD_LINES || LOCKFILE.test(file.name ?? ''));
-  const [count, setCount] = useState(isFolded ? 0 : PAGE_LINES);
-  const { box, isNear } = useIsNear();
-  const input = { ...scope, path: file.path ?? '', lines: count };
+  const [lineLimit, setLineLimit] = useState(isFolded ? 0 : PAGE_LINES);
+  const { ref, isNear } = useNearViewport();
+  const input = { ...scope, path: file.path ?? '', lines: lineLimit };
   // `until` is left out of the key, or editing one file would reload all of them.
   const loaded = useResource(
-    isNear && count > 0 ? JSON.stringify(input) : undefined,
+    isNear && lineLimit > 0 ? JSON.stringify(input) : undefined,
     () => api.call('GET /api/sessions/{sessionId}/files', { ...input, until }),
     { revision: `${file.edits} ${size}` },
   );
-  const shown = loaded.data?.files.find(({ path }) => path === file.path);
-  const diffs = useMemo(() => shown?.diffs.map(toLines) ?? [], [shown]);
-  const showMore = (): void => setCount(Math.min(MAX_LINES, count + PAGE_LINES));
-  return { box, size, count, loaded, shown, diffs, showMore };
+  const loadedFile = loaded.data?.files.find(({ path }) => path === file.path);
+  const diffs = useMemo(() => loadedFile?.diffs.map(toLines) ?? [], [loadedFile]);
+  const showMore = (): void => setLineLimit(Math.min(MAX_LINES, lineLimit + PAGE_LINES));
+  return { ref, size, lineLimit, loaded, loadedFile, diffs, showMore };
 }
 
-export function File(props: FileProps) {
+export function FileSection(props: FileProps) {
   const { file, review } = props;
   const name = file.name ?? '';
   const comments = review.draft.comments.filter((comment) => comment.file === name);
-  const { box, size, count, loaded, shown, diffs, showMore } = useDiffs(props, comments.length > 0);
-  const found = comments.map((comment) => ({ comment, place: findPlace(comment, diffs) }));
-  const isLoading = !shown && count > 0 && loaded.error === undefined;
-  const missing = sum(shown?.diffs.map(countMissingLines) ?? []);
+  const { ref, size, lineLimit, loaded, loadedFile, diffs, showMore } = useDiffs(
+    props,
+    comments.length > 0,
+  );
+  const anchoredComments = comments.map((comment) => ({
+    comment,
+    range: locateQuote(comment, diffs),
+  }));
+  const isLoading = !loadedFile && lineLimit > 0 && loaded.error === undefined;
+  const missingLines = sum(loadedFile?.diffs.map(countMissingLines) ?? []);
   const renderDiff = (part: number) => (
     <CommentedDiff
       review={review}
       part={part}
       file={name}
       lines={diffs[part] ?? []}
-      comments={found.flatMap(({ comment, place }) =>
-        place?.part === part ? { comment, place } : [],
+      comments={anchoredComments.flatMap(({ comment, range }) =>
+        range?.part === part ? { comment, range } : [],
       )}
     />
   );
   return (
-    <section ref={box} class="file" aria-label={visible(name)}>
+    <section ref={ref} class="file" aria-label={visible(name)}>
       <header>
         <FileTitle file={file} />
         <CopyButton text={name} icon={icons.copy} class="not-phone">
@@ -87,36 +93,37 @@ export function File(props: FileProps) {
         </CopyButton>
       </header>
       {isLoading ? (
-        <div aria-busy="true" style={{ height: `${Math.min(size, count) * LINE_PX}px` }} />
+        <div aria-busy="true" style={{ height: `${Math.min(size, lineLimit) * LINE_PX}px` }} />
       ) : (
-        found.map(
-          ({ comment, place }) =>
-            !place && <CommentBox key={comment.id} review={review} comment={comment} />,
+        anchoredComments.map(
+          ({ comment, range }) =>
+            !range && <CommentBox key={comment.id} review={review} comment={comment} />,
         )
       )}
-      {shown && <FileDiffs file={shown} renderDiff={renderDiff} />}
+      {loadedFile && <FileDiffs file={loadedFile} renderDiff={renderDiff} />}
       <Failure what="this diff" {...loaded} />
-      {(count === 0 || (missing > 0 && count < MAX_LINES)) && (
+      {(lineLimit === 0 || (missingLines > 0 && lineLimit < MAX_LINES)) && (
         <Button variant="ghost" onClick={showMore}>
-          Show {count === 0 ? formatCount(size, 'line') : formatCount(missing, 'more line')}
+          Show{' '}
+          {lineLimit === 0 ? formatCount(size, 'line') : formatCount(missingLines, 'more line')}
         </Button>
       )}
     </section>
   );
 }
 
-function useIsNear() {
-  const box = useRef<HTMLElement>(null);
+function useNearViewport() {
+  const ref = useRef<HTMLElement>(null);
   const [isNear, setNear] = useState(false);
   useEffect(() => {
-    const root = box.current?.closest('[role=region]');
-    if (!root || box.current === null || isNear) return undefined;
+    const root = ref.current?.closest('[role=region]');
+    if (!root || ref.current === null || isNear) return undefined;
     const observer = new IntersectionObserver(
       (entries) => setNear(entries.some((entry) => entry.isIntersecting)),
       { root, rootMargin: '100% 0px' },
     );
-    observer.observe(box.current);
+    observer.observe(ref.current);
     return () => observer.disconnect();
   }, [isNear]);
-  return { box, isNear };
+  return { ref, isNear };
 }

@@ -31,16 +31,16 @@ export function SendBar({ session, turns, review, onSent }: SendBarProps) {
   const { data, error, reload, withdraw } = useReply(session);
   const { run, isBusy, alert } = useAction();
   const [showsPreview, setPreview] = useState(false);
-  const [problem, setProblem] = useDelivery(review, { data, reload }, turns);
-  const { id, message, sent, comments: all } = review.draft;
+  const [deliveryError, setDeliveryError] = useReviewDelivery(review, { data, reload }, turns);
+  const { id, message, sent, comments: allComments } = review.draft;
 
-  const comments = all.filter(({ text }) => text.trim() !== '');
+  const comments = allComments.filter(({ text }) => text.trim() !== '');
   const text = formatReview(message, comments);
   const send = async (): Promise<void> => {
     if (!data?.channel) return;
     const { channel, turn, latest } = data;
     setPreview(false);
-    setProblem(undefined);
+    setDeliveryError(undefined);
     try {
       const body = { id, text, kind: channel.kind, turn, after: latest?.id ?? null };
       await api.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
@@ -52,7 +52,7 @@ export function SendBar({ session, turns, review, onSent }: SendBarProps) {
   };
 
   const count = formatCount(comments.length, 'comment');
-  const copyReason = findCopyReason(data, error, text);
+  const copyReason = getCopyOnlyReason(data, error, text);
   const action =
     copyReason === undefined ? (
       <Button
@@ -72,7 +72,7 @@ export function SendBar({ session, turns, review, onSent }: SendBarProps) {
   return (
     <section class="send-bar" aria-label="Your review" aria-busy={isBusy}>
       {sent && (
-        <Pending
+        <PendingReview
           count={sent.comments.length}
           reply={data?.latest?.id === sent.id ? data.latest : undefined}
           onWithdraw={(reply) => run(() => withdraw(reply, 'discard'))}
@@ -82,7 +82,7 @@ export function SendBar({ session, turns, review, onSent }: SendBarProps) {
       {comments.length > 0 && (
         <>
           <p class="small dim" role="status">
-            {problem && <span class="bad">{problem} </span>}
+            {deliveryError && <span class="bad">{deliveryError} </span>}
             {offlineReason() ?? copyReason ?? describeChannel(data, agentName(session.agent))}
           </p>
           <input
@@ -134,38 +134,39 @@ function CopyOnly({ reason }: { reason: string | undefined }) {
 }
 
 /** Tracks a sent review. If it isn't delivered, restores the draft and returns the reason. */
-function useDelivery(
+function useReviewDelivery(
   review: OpenDraft,
   { data, reload }: Pick<Loaded<ReplyState>, 'data' | 'reload'>,
   turns: readonly Turn[],
 ) {
   const { sent } = review.draft;
   const sentId = sent?.id;
-  const [problem, setProblem] = useState<string>();
+  const [deliveryError, setDeliveryError] = useState<string>();
   // Ignore any state that was loaded before the review was sent, possibly from another tab.
-  const [loadedFor, setLoadedFor] = useState<string>();
+  const [refreshedId, setRefreshedId] = useState<string>();
   useEffect(() => {
-    if (sentId !== undefined) void reload().then(() => setLoadedFor(sentId));
+    if (sentId !== undefined) void reload().then(() => setRefreshedId(sentId));
   }, [sentId, reload]);
 
-  const end = sent && data && loadedFor === sentId ? findFinalState(sent, data, turns) : undefined;
+  const finalState =
+    sent && data && refreshedId === sentId ? getFinalState(sent, data, turns) : undefined;
   useEffect(() => {
-    if (end === undefined) return;
-    if (end === 'arrived') {
+    if (finalState === undefined) return;
+    if (finalState === 'arrived') {
       review.clearSent();
       announce('Comments sent');
     } else {
       review.restoreSent();
     }
-    setProblem(describeFailure(end, data?.latest));
-  }, [end, review, data]);
-  return [problem, setProblem] as const;
+    setDeliveryError(describeFailure(finalState, data?.latest));
+  }, [finalState, review, data]);
+  return [deliveryError, setDeliveryError] as const;
 }
 
 type FinalState = Exclude<Reply['state'], 'queued' | 'sending'>;
 
 /** Returns a reply's final state, or undefined while it's in flight. */
-function findFinalState(
+function getFinalState(
   sent: NonNullable<Draft['sent']>,
   { latest }: ReplyState,
   turns: readonly Turn[],
@@ -181,12 +182,15 @@ function findFinalState(
   return hasTurn ? 'arrived' : 'unconfirmed';
 }
 
-function describeFailure(end: FinalState, latest: Reply | null | undefined): string | undefined {
-  if (end === 'not-sent') return `Not sent. ${latest?.obstacle?.message ?? ''}`;
-  return end === 'unconfirmed' ? UNCONFIRMED : undefined;
+function describeFailure(
+  finalState: FinalState,
+  latest: Reply | null | undefined,
+): string | undefined {
+  if (finalState === 'not-sent') return `Not sent. ${latest?.obstacle?.message ?? ''}`;
+  return finalState === 'unconfirmed' ? UNCONFIRMED : undefined;
 }
 
-function findCopyReason(state: ReplyState | undefined, error: unknown, text: string) {
+function getCopyOnlyReason(state: ReplyState | undefined, error: unknown, text: string) {
   if (state === undefined && error !== undefined) return 'Replies aren’t available here.';
   if (text.length > MAX_REPLY_CHARS) {
     return 'This review is too long for one reply. Copy it, and paste it into the terminal.';
@@ -204,13 +208,13 @@ function describeChannel(state: ReplyState | undefined, agent: string): string |
     : state?.obstacle?.message;
 }
 
-interface PendingProps {
+interface PendingReviewProps {
   readonly count: number;
   readonly reply: Reply | undefined;
   readonly onWithdraw: (reply: Reply) => void;
 }
 
-function Pending({ count, reply, onWithdraw }: PendingProps) {
+function PendingReview({ count, reply, onWithdraw }: PendingReviewProps) {
   const isQueued = reply?.state === 'queued';
   return (
     <div class="inline">

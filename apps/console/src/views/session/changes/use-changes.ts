@@ -11,7 +11,7 @@ import { announce } from '../../../ui/announce.js';
 import { MAX_CHANGED_FILES } from '../shared/tab.js';
 import type { Scope } from './file.js';
 
-export interface View {
+export interface ChangesView {
   readonly scope: Scope;
   readonly changes: ChangedFiles;
   /** The files that haven't changed since the last review, if the view leaves them out. */
@@ -25,35 +25,42 @@ export interface View {
   readonly markReviewed: () => Promise<void>;
 }
 
-/** @param all the session's latest changes */
-export function useChanges(session: Session, all: Loaded<ChangedFiles>): Loaded<View> {
+/** @param allChanges the session's latest changes */
+export function useChanges(
+  session: Session,
+  allChanges: Loaded<ChangedFiles>,
+): Loaded<ChangesView> {
   const { review, mark } = useReviewMark(session);
-  const wanted = readScope(session.sessionId, review?.lastEdit);
-  const key = JSON.stringify(wanted);
-  const [held, setHeld] = useState<{ key: string; until: string }>();
-  const until = held?.key === key ? held.until : undefined;
-  const loaded = useResource(all.data && `${key} ${until}`, () => loadChanges(wanted, until), {
-    revision: all.data,
-  });
-  if (loaded.data === undefined || all.data === undefined) {
-    return { ...(all.data ? loaded : all), data: undefined };
+  const requestedScope = readScope(session.sessionId, review?.lastEdit);
+  const key = JSON.stringify(requestedScope);
+  const [snapshot, setSnapshot] = useState<{ key: string; until: string }>();
+  const until = snapshot?.key === key ? snapshot.until : undefined;
+  const loaded = useResource(
+    allChanges.data && `${key} ${until}`,
+    () => loadChanges(requestedScope, until),
+    {
+      revision: allChanges.data,
+    },
+  );
+  if (loaded.data === undefined || allChanges.data === undefined) {
+    return { ...(allChanges.data ? loaded : allChanges), data: undefined };
   }
 
   const { scope, changes } = loaded.data;
   // A turn is never marked as reviewed, so its changes stay live.
   const lastEdit = scope.turn === undefined && changes.total > 0 ? changes.lastEdit : null;
   const canMark = lastEdit !== null && lastEdit !== review?.lastEdit;
-  const view: View = {
+  const view: ChangesView = {
     ...loaded.data,
     reviewedAt: review?.time,
-    isBehind: until !== undefined && until !== all.data.lastEdit,
+    isBehind: until !== undefined && until !== allChanges.data.lastEdit,
     canMark,
     hold() {
       if (until === undefined && lastEdit !== null && !loaded.isStale) {
-        setHeld({ key, until: lastEdit });
+        setSnapshot({ key, until: lastEdit });
       }
     },
-    release: () => setHeld(undefined),
+    release: () => setSnapshot(undefined),
     markReviewed: () => (canMark ? mark(lastEdit) : Promise.resolve()),
   };
   return { ...loaded, data: view };
@@ -68,29 +75,36 @@ function readScope(sessionId: number, reviewedEdit: string | undefined): Scope {
 async function loadChanges(
   scope: Scope,
   until: string | undefined,
-): Promise<Pick<View, 'scope' | 'changes' | 'reviewedFiles'>> {
+): Promise<Pick<ChangesView, 'scope' | 'changes' | 'reviewedFiles'>> {
   const read = (input: Scope & { until?: string | undefined }) =>
     api.call('GET /api/sessions/{sessionId}/files', { ...input, count: MAX_CHANGED_FILES });
-  const whole = { ...scope, after: undefined };
+  const fullScope = { ...scope, after: undefined };
   const changes = await read({ ...scope, until }).catch(ignoreNotFound);
   // A session that was imported again may no longer have these edits.
-  if (changes === undefined) return { scope: whole, changes: await read(whole), reviewedFiles: [] };
+  if (changes === undefined)
+    return { scope: fullScope, changes: await read(fullScope), reviewedFiles: [] };
   if (scope.after === undefined) return { scope, changes, reviewedFiles: [] };
 
-  const { files } = await read({ ...whole, until: scope.after });
-  const shown = new Set(changes.files.map(({ path }) => path));
-  return { scope, changes, reviewedFiles: files.filter(({ path }) => !shown.has(path)) };
+  const { files } = await read({ ...fullScope, until: scope.after });
+  const changedPaths = new Set(changes.files.map(({ path }) => path));
+  return { scope, changes, reviewedFiles: files.filter(({ path }) => !changedPaths.has(path)) };
 }
 
 /** Keeps a local copy of the review mark, since old sessions don't get live updates. */
 function useReviewMark({ sessionId, review }: Session) {
-  const [own, setOwn] = useState<{ review: Session['review']; replaces: number | undefined }>();
+  const [localMark, setLocalMark] = useState<{
+    review: Session['review'];
+    replaces: number | undefined;
+  }>();
   const mark = async (lastEdit: string): Promise<void> => {
     const body = { reviewed: lastEdit };
     await api.call('PUT /api/sessions/{sessionId}/marks', { sessionId, body });
-    setOwn({ review: { lastEdit, time: Date.now() }, replaces: review?.time });
+    setLocalMark({ review: { lastEdit, time: Date.now() }, replaces: review?.time });
     setQuery({ all: null, file: null });
     announce('Marked as reviewed');
   };
-  return { review: own && own.replaces === review?.time ? own.review : review, mark };
+  return {
+    review: localMark && localMark.replaces === review?.time ? localMark.review : review,
+    mark,
+  };
 }

@@ -43,7 +43,7 @@ export function Items({
   const [openFolds, setOpenFolds] = useState<readonly string[]>([]);
   const costs = useTurnCosts(session);
   const targetFold = items.find(({ id }) => id === start.id)?.fold?.id;
-  const marksTarget = start.place.turn === undefined;
+  const marksTarget = start.target.turn === undefined;
   const isAsking = openRequests.value.some((each) => each.sessionId === sessionId);
 
   const seenFolds = new Set<string>();
@@ -98,38 +98,38 @@ function Item({ sessionId, item, cost }: ItemProps & { cost: Cost | undefined })
     if (isStep(item)) return <Step sessionId={sessionId} item={item} />;
     const changes = sessionHref(sessionId, { tab: 'changes', turn: item.turn });
     return (
-      <Message item={item} cost={cost} approver={findApprover(item)} changesHref={changes}>
+      <Message item={item} cost={cost} approver={getApproverLabel(item)} changesHref={changes}>
         {'text' in item && <LongText sessionId={sessionId} item={item} />}
       </Message>
     );
   }, [sessionId, item, cost]);
 }
 
-function findApprover(item: ConversationItem): string | undefined {
+function getApproverLabel(item: ConversationItem): string | undefined {
   return 'request' in item && item.request !== null ? describeApprover(item.request) : undefined;
 }
 
 function LongText({ sessionId, item }: ItemProps<Extract<ConversationItem, { chars: number }>>) {
   const [clicks, setClicks] = useState(0);
   const size = sizeAfter(clicks, FIRST_TEXT);
-  const isCut = item.chars > FIRST_CHARS;
+  const isTruncated = item.chars > FIRST_CHARS;
   const chars = Math.min(size.chars, WHOLE_TEXT_CHARS);
   const input = { sessionId, item: item.id, count: 1, chars };
-  const longer = useLoad(CONVERSATION, isCut && clicks > 0 ? input : undefined);
+  const expansion = useLoad(CONVERSATION, isTruncated && clicks > 0 ? input : undefined);
 
-  const loaded = longer.data?.items.find(({ id }) => id === item.id);
-  const text = loaded !== undefined && 'text' in loaded ? loaded.text : item.text;
+  const expandedItem = expansion.data?.items.find(({ id }) => id === item.id);
+  const text = expandedItem !== undefined && 'text' in expandedItem ? expandedItem.text : item.text;
   if (text === null) return null;
-  const shown = truncate(text, size);
+  const visibleText = truncate(text, size);
   return (
     <>
-      <Markdown text={shown} />
+      <Markdown text={visibleText} />
       <ShowMore
-        rest={text.slice(shown.length)}
+        rest={text.slice(visibleText.length)}
         missing={Math.max(0, item.chars - text.length)}
         onClick={() => setClicks(clicks + 1)}
       />
-      <Failure what="the rest" {...longer} />
+      <Failure what="the rest" {...expansion} />
     </>
   );
 }
@@ -156,7 +156,7 @@ function Disclosure({ line, teaser, children }: DisclosureProps) {
 function Step({ sessionId, item }: ItemProps<StepItem>) {
   const isRunning = 'call' in item && item.call.outcome === 'running';
   const time = isRunning ? formatDuration(now.value - item.call.startedAt) : undefined;
-  const line = <StepLine item={item} approver={findApprover(item)} time={time} />;
+  const line = <StepLine item={item} approver={getApproverLabel(item)} time={time} />;
   if (item.kind === 'commit' || item.kind === 'pull-request') return <p class="step">{line}</p>;
   return (
     <Disclosure line={line} teaser={item.kind === 'call' && <StepError call={item.call} />}>

@@ -21,12 +21,12 @@ const CHANGING_ITEMS = 20;
 /** How many items to load before a target. */
 const LEAD_ITEMS = 10;
 
-/** A place to scroll to. An empty object means the end of the conversation. */
-export type Place = Pick<Input<typeof CONVERSATION>, 'turn' | 'call' | 'at'>;
+/** A position to scroll to. An empty object means the end of the conversation. */
+export type ScrollTarget = Pick<Input<typeof CONVERSATION>, 'turn' | 'call' | 'at'>;
 
 export interface ItemWindow extends Conversation {
   /** Where the window was opened, and the id of the item there, which is undefined for the end. */
-  readonly start: { readonly place: Place; readonly id: string | undefined };
+  readonly start: { readonly target: ScrollTarget; readonly id: string | undefined };
 }
 
 /** What to load next. Steps run one at a time, so each builds on the previous result. */
@@ -37,12 +37,12 @@ export function hasEnd({ from, items, total }: ItemWindow): boolean {
 }
 
 /**
- * Loads the items around a place and keeps them up to date. Old items stay visible while loading.
+ * Loads the items around a target and keeps them up to date. Old items stay visible while loading.
  *
- * @param place compared by identity, so a new object starts over
+ * @param target compared by identity, so a new object starts over
  * @param revision changing this value refreshes the loaded items
  */
-export function useWindow(sessionId: number, place: Place, revision: unknown) {
+export function useItemWindow(sessionId: number, target: ScrollTarget, revision: unknown) {
   const [state, setState] = useState<{ readonly loaded?: ItemWindow; readonly error?: unknown }>(
     {},
   );
@@ -52,11 +52,11 @@ export function useWindow(sessionId: number, place: Place, revision: unknown) {
     let isBusy = false;
     let isStopped = false;
 
-    const work = async (): Promise<void> => {
+    const drain = async (): Promise<void> => {
       // Iterating a Set also visits steps that are added during the loop.
       for (const step of steps) {
         steps.delete(step);
-        const next = await loadStep({ sessionId, place, step }, loaded);
+        const next = await loadStep({ sessionId, target, step }, loaded);
         if (isStopped) return;
         if (next !== loaded) setState({ loaded: next });
         loaded = next;
@@ -66,9 +66,9 @@ export function useWindow(sessionId: number, place: Place, revision: unknown) {
       steps.add(step);
       if (isBusy) return;
       isBusy = true;
-      work()
+      drain()
         .catch((error: unknown) => {
-          if (!isStopped) setState((old) => ({ ...old, error }));
+          if (!isStopped) setState((previous) => ({ ...previous, error }));
         })
         .finally(() => {
           isBusy = false;
@@ -78,7 +78,7 @@ export function useWindow(sessionId: number, place: Place, revision: unknown) {
       isStopped = true;
     };
     return { load, stop };
-  }, [sessionId, place]);
+  }, [sessionId, target]);
 
   useLayoutEffect(() => loader.stop, [loader]);
   const isLive = connection.value.live;
@@ -87,48 +87,48 @@ export function useWindow(sessionId: number, place: Place, revision: unknown) {
 }
 
 async function loadStep(
-  { sessionId, place, step }: { sessionId: number; place: Place; step: Step },
-  known: ItemWindow | undefined,
+  { sessionId, target, step }: { sessionId: number; target: ScrollTarget; step: Step },
+  current: ItemWindow | undefined,
 ): Promise<ItemWindow> {
   const fetchItems = (query: Omit<Input<typeof CONVERSATION>, 'sessionId'>) =>
     api.call(CONVERSATION, { ...query, sessionId, chars: FIRST_CHARS });
 
-  if (known === undefined) {
-    const page = await fetchItems({ ...place, lead: LEAD_ITEMS, count: FIRST_ITEMS });
-    const target = page.target === undefined ? undefined : page.items[page.target - page.from];
-    return { ...page, start: { place, id: target?.id } };
+  if (current === undefined) {
+    const page = await fetchItems({ ...target, lead: LEAD_ITEMS, count: FIRST_ITEMS });
+    const targetItem = page.target === undefined ? undefined : page.items[page.target - page.from];
+    return { ...page, start: { target, id: targetItem?.id } };
   }
 
-  const { from, items, start } = known;
+  const { from, items, start } = current;
   if (step === 'earlier') {
-    if (from === 0) return known;
-    const count = Math.min(from, findStepSize(items[0]));
+    if (from === 0) return current;
+    const count = Math.min(from, getPageSize(items[0]));
     const page = await fetchItems({ from: from - count, count });
-    return { ...page, ...prepend(known, page), start };
+    return { ...page, ...prepend(current, page), start };
   }
 
-  if (step === 'later' && hasEnd(known)) return known;
-  const first = step === 'later' ? Math.max(0, items.length - 1) : findFirstChanging(items);
+  if (step === 'later' && hasEnd(current)) return current;
+  const firstIndex = step === 'later' ? Math.max(0, items.length - 1) : findFirstChanging(items);
   // Limit a refresh, so that new items don't evict the ones being read.
-  const room = step === 'later' ? findStepSize(items.at(-1)) : countRoom(known);
-  const count = Math.min(MAX_PAGE_ROWS, items.length - first + room) || 1;
-  const page = await fetchItems({ from: from + first, count });
-  return { ...page, ...append(known, page), start };
+  const extraCount = step === 'later' ? getPageSize(items.at(-1)) : countFreeSlots(current);
+  const count = Math.min(MAX_PAGE_ROWS, items.length - firstIndex + extraCount) || 1;
+  const page = await fetchItems({ from: from + firstIndex, count });
+  return { ...page, ...append(current, page), start };
 }
 
-function findStepSize(edge: ConversationItem | undefined): number {
+function getPageSize(edge: ConversationItem | undefined): number {
   return edge?.fold === undefined ? STEP_ITEMS : FOLDED_STEP_ITEMS;
 }
 
 function findFirstChanging(items: readonly ConversationItem[]): number {
   const nearEnd = Math.max(0, items.length - CHANGING_ITEMS);
-  const running = items.findIndex(
+  const runningIndex = items.findIndex(
     (item) => 'call' in item && /running|held/.test(item.call?.outcome ?? ''),
   );
   // A call that ends can join the item before it.
-  return running < 0 ? nearEnd : Math.min(nearEnd, Math.max(0, running - 1));
+  return runningIndex < 0 ? nearEnd : Math.min(nearEnd, Math.max(0, runningIndex - 1));
 }
 
-function countRoom(known: ItemWindow): number {
-  return hasEnd(known) ? Math.min(FIRST_ITEMS, MAX_ITEMS - countUnfolded(known.items)) : 0;
+function countFreeSlots(current: ItemWindow): number {
+  return hasEnd(current) ? Math.min(FIRST_ITEMS, MAX_ITEMS - countUnfolded(current.items)) : 0;
 }

@@ -22,7 +22,7 @@ export function CallDetails({ call }: { call: Call }) {
   return (
     <div class="call-details">
       {hasEdits && <Edits call={call} />}
-      {(!hasEdits || call.exitCode !== null) && <Texts call={call} />}
+      {(!hasEdits || call.exitCode !== null) && <InputAndOutput call={call} />}
     </div>
   );
 }
@@ -54,19 +54,19 @@ function Edits({ call: { sessionId, number } }: { call: Call }) {
   );
 }
 
-function Texts({ call: { sessionId, number, outcome } }: { call: Call }) {
+function InputAndOutput({ call: { sessionId, number, outcome } }: { call: Call }) {
   const input = { sessionId, call: number, count: MAX_CHARS };
   const loaded = useLoad('GET /api/sessions/{sessionId}/calls/{call}', input, {
     revision: outcome,
   });
   return (
     <Await what="this tool call" loaded={loaded}>
-      {(details) => <Parts {...details} />}
+      {(details) => <Sections {...details} />}
     </Await>
   );
 }
 
-function Parts({ call, input, error, output, missing }: Details) {
+function Sections({ call, input, error, output, missing }: Details) {
   const command = ownString(input, 'command');
   const inputText = command ?? (typeof input === 'string' ? input : JSON.stringify(input, null, 2));
   const message = ownString(error, 'message') ?? call.error;
@@ -74,12 +74,12 @@ function Parts({ call, input, error, output, missing }: Details) {
   return (
     <>
       {input !== null && input !== undefined && (
-        <Part title={command === undefined ? 'Input' : 'Command'} text={inputText} />
+        <Section title={command === undefined ? 'Input' : 'Command'} text={inputText} />
       )}
       {message !== null && (
-        <Part title={`Error${exit}`} text={message.replace(/^Exit code \d+\n/, '')} />
+        <Section title={`Error${exit}`} text={message.replace(/^Exit code \d+\n/, '')} />
       )}
-      {output !== null && <OutputPart {...output} />}
+      {output !== null && <OutputSection {...output} />}
       {missing.length > 0 && (
         <p class="dim">
           The {missing.join(' and ')} of this call {missing.length > 1 ? 'weren’t' : 'wasn’t'}{' '}
@@ -90,16 +90,16 @@ function Parts({ call, input, error, output, missing }: Details) {
   );
 }
 
-function OutputPart({ text, next }: NonNullable<Details['output']>) {
+function OutputSection({ text, next }: NonNullable<Details['output']>) {
   return (
     <>
-      {text === '' ? <p class="dim">No output</p> : <Part title="Output" text={text} />}
+      {text === '' ? <p class="dim">No output</p> : <Section title="Output" text={text} />}
       {next !== undefined && <p class="dim">The output is longer than the page can show.</p>}
     </>
   );
 }
 
-function Part({ title, text }: { title: string; text: string }) {
+function Section({ title, text }: { title: string; text: string }) {
   return (
     <section aria-label={title}>
       <h3 class="caption">

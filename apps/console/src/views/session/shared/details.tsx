@@ -13,7 +13,7 @@ import { classes } from '../../../lib/utils.js';
 import { Icon } from '../../../ui/icon.js';
 import * as icons from '../../../ui/icons.js';
 import { Agent } from '../../../ui/labels.js';
-import { findState, findTone, Meter, STATE_NAMES, StateMark } from '../../../ui/marks.js';
+import { getDisplayState, getStateTone, Meter, STATE_NAMES, StateMark } from '../../../ui/marks.js';
 import { Text, toPlainLine } from '../../../ui/text.js';
 import { LineCounts, TestResult } from '../../../ui/work.js';
 import type { TabProps } from './tab.js';
@@ -75,13 +75,13 @@ function Section(props: { title: string; note?: string | undefined; children: Co
 
 function Facts({ session }: { session: Session }) {
   const { agent, model, branch, worktree, project, folder, tests, cost } = session;
-  const state = findState(session);
+  const state = getDisplayState(session);
   const context = findGauges(session)?.contextPercent ?? undefined;
   const facts = {
     Status: (
       <>
         <StateMark state={state} isDecorative />
-        <b class={findTone(state)}>{STATE_NAMES[state]}</b>
+        <b class={getStateTone(state)}>{STATE_NAMES[state]}</b>
       </>
     ),
     Agent: (

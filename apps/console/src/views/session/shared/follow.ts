@@ -26,15 +26,15 @@ export function useFollow(
   const state = useRef({ isFollowing, top: 0 }).current;
 
   const hasScrolledUp = useCallback(
-    (box: Element) => box.scrollTop < state.top && !isAtEnd(box),
+    (element: Element) => element.scrollTop < state.top && !isAtEnd(element),
     [state],
   );
   const keepAtEnd = useCallback(() => {
-    const box = scroller.current;
+    const element = scroller.current;
     // Check for an upward scroll here too, since the scroll event only fires on the next frame.
-    if (box === null || !state.isFollowing || hasScrolledUp(box)) return;
-    box.scrollTo(0, box.scrollHeight);
-    state.top = box.scrollTop;
+    if (element === null || !state.isFollowing || hasScrolledUp(element)) return;
+    element.scrollTo(0, element.scrollHeight);
+    state.top = element.scrollTop;
   }, [scroller, state, hasScrolledUp]);
   const follow = useCallback(
     (value: boolean) => {
@@ -54,16 +54,16 @@ export function useFollow(
   useLayoutEffect(keepAtEnd);
   useEffect(() => {
     const observer = new ResizeObserver(keepAtEnd);
-    for (const box of [scroller.current, scroller.current?.firstElementChild]) {
-      if (box) observer.observe(box);
+    for (const element of [scroller.current, scroller.current?.firstElementChild]) {
+      if (element) observer.observe(element);
     }
     return () => observer.disconnect();
   }, [scroller, keepAtEnd]);
 
   const props = {
     onScroll({ currentTarget }: { currentTarget: Element }) {
-      const stays = state.isFollowing && !hasScrolledUp(currentTarget);
-      state.isFollowing = stays || (hasEnd && isAtEnd(currentTarget));
+      const keepsFollowing = state.isFollowing && !hasScrolledUp(currentTarget);
+      state.isFollowing = keepsFollowing || (hasEnd && isAtEnd(currentTarget));
       state.top = currentTarget.scrollTop;
       setFollowing(state.isFollowing);
     },
@@ -77,7 +77,7 @@ export function useFollow(
 
 /** Returns how much a count has grown since the view stopped following. */
 export function useNewCount(count: number, isFollowing: boolean): number {
-  const seen = useRef(count);
-  if (isFollowing || seen.current === 0) seen.current = count;
-  return count - seen.current;
+  const seenCount = useRef(count);
+  if (isFollowing || seenCount.current === 0) seenCount.current = count;
+  return count - seenCount.current;
 }

@@ -65,7 +65,7 @@ export function RequestLink({ sessionId, onJump }: RequestLinkProps) {
 }
 
 /** A button that scrolls to the newest content. */
-export function Latest({ count, onClick }: { count: number; onClick: () => void }) {
+export function LatestButton({ count, onClick }: { count: number; onClick: () => void }) {
   return (
     <Button icon={icons.arrowDown} onClick={onClick}>
       {count > 0 ? `${count} new` : 'Latest'}

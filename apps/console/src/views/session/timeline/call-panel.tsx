@@ -81,20 +81,20 @@ function Repeats({ call }: { call: Call }) {
   const input =
     inputDigest === null ? undefined : { sessionId, input: inputDigest, limit: MAX_REPEATS };
   // Different tools can have the same input.
-  const same = useLoad(CALLS, input, { revision: outcome }).data?.rows.filter(
+  const repeats = useLoad(CALLS, input, { revision: outcome }).data?.rows.filter(
     (each) => each.tool === tool,
   );
-  if (same === undefined || same.length < 2) return null;
+  if (repeats === undefined || repeats.length < 2) return null;
 
-  const isSameError = same.every((each) => each.outcome === 'failed' && each.error === error);
+  const isSameError = repeats.every((each) => each.outcome === 'failed' && each.error === error);
   return (
     <div class="well">
       <b>
-        Same input{isSameError && ' and error'}, {same.length}
-        {same.length === MAX_REPEATS && ' or more'} times
+        Same input{isSameError && ' and error'}, {repeats.length}
+        {repeats.length === MAX_REPEATS && ' or more'} times
       </b>
       <p class="wrap repeats">
-        {same.map((each) => (
+        {repeats.map((each) => (
           <a
             key={each.number}
             href={callHref(each)}

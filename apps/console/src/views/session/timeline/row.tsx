@@ -43,7 +43,7 @@ export function RowView({ row, ...props }: RowProps) {
     <div class="call-row">
       <time>{formatSeconds(row.at)}</time>
       <span class="step">
-        {row.kind === 'request' && <Asked request={row.request} />}
+        {row.kind === 'request' && <RequestLabel request={row.request} />}
         {row.kind === 'pause' && `No tool calls for ${formatDuration(row.ms)}`}
         {row.kind === 'gap' && (
           <>
@@ -56,7 +56,7 @@ export function RowView({ row, ...props }: RowProps) {
   );
 }
 
-function Asked({ request }: { request: Request }) {
+function RequestLabel({ request }: { request: Request }) {
   return (
     <>
       <Icon svg={icons.question} />

@@ -24,14 +24,14 @@ interface Page {
   error?: unknown;
 }
 
-/** The totals from the latest successful request. `subject` identifies its selection. */
+/** The totals from the latest successful request. `key` identifies its selection. */
 interface Totals extends Partial<Pick<TurnRows, 'total' | 'counts'>> {
   readonly request: number;
-  readonly subject?: string;
+  readonly key?: string;
 }
 
 /** Requests are numbered because their responses can arrive out of order. */
-let requests = 0;
+let lastRequestId = 0;
 
 /**
  * Loads the visible rows, and keeps showing them while they reload. No page is ever final, since an
@@ -41,52 +41,52 @@ let requests = 0;
  * @param revision changing this value reloads the rows
  */
 export function useRows(selection: RowSelection, open: readonly number[], revision: unknown) {
-  const subject = JSON.stringify(selection);
+  const key = JSON.stringify(selection);
   // The viewport never fits more than `PAGE_ROWS` rows, so at most two pages are visible.
   const cache = useMemo(
-    () => ({ subject, pages: new Map<number, Page>(), visible: new Set([0]) }),
-    [subject],
+    () => ({ key, pages: new Map<number, Page>(), visible: new Set([0]) }),
+    [key],
   );
   const { pages } = cache;
   const [totals, setTotals] = useState<Totals>({ request: 0 });
 
   const evictDownTo = (size: number): void => {
-    for (const number of pages.keys()) {
-      if (pages.size > size && !cache.visible.has(number)) pages.delete(number);
+    for (const pageIndex of pages.keys()) {
+      if (pages.size > size && !cache.visible.has(pageIndex)) pages.delete(pageIndex);
     }
   };
 
-  const load = async (number: number): Promise<void> => {
-    requests += 1;
-    const request = requests;
+  const load = async (pageIndex: number): Promise<void> => {
+    lastRequestId += 1;
+    const request = lastRequestId;
     // Keep the entry after an error too, or rendering the error would retry in an endless loop.
-    const page = pages.get(number) ?? { rows: [], request };
-    pages.set(number, page);
+    const page = pages.get(pageIndex) ?? { rows: [], request };
+    pages.set(pageIndex, page);
     evictDownTo(MAX_PAGES);
 
-    const input = { ...selection, open, from: number * PAGE_ROWS, count: PAGE_ROWS };
+    const input = { ...selection, open, from: pageIndex * PAGE_ROWS, count: PAGE_ROWS };
     const result = await api.call(ROWS_ROUTE, input).catch((error: unknown) => ({ error }));
     // Accept a response even if a newer request is in flight, or a busy session would never render.
     if (request < page.request) return;
     Object.assign(page, { error: undefined, ...result, request });
 
-    setTotals((known) => {
+    setTotals((previous) => {
       // Return a copy to force a re-render, since the page was mutated in place.
-      if ('error' in result || request < known.request) return { ...known };
-      return { ...result, request, subject };
+      if ('error' in result || request < previous.request) return { ...previous };
+      return { ...result, request, key };
     });
   };
 
   const reload = (): void => {
     // Rows out of view may have changed as well.
     evictDownTo(0);
-    for (const number of cache.visible) void load(number);
+    for (const pageIndex of cache.visible) void load(pageIndex);
   };
 
   const setVisibleRange = (first: number, last: number): void => {
     cache.visible = new Set([first, last].map((index) => Math.floor(index / PAGE_ROWS)));
-    for (const number of cache.visible) {
-      if (!pages.has(number)) void load(number);
+    for (const pageIndex of cache.visible) {
+      if (!pages.has(pageIndex)) void load(pageIndex);
     }
   };
 
@@ -94,9 +94,9 @@ export function useRows(selection: RowSelection, open: readonly number[], revisi
     pages.get(Math.floor(index / PAGE_ROWS))?.rows[index % PAGE_ROWS];
 
   const latestReload = useLatest(reload);
-  useLayoutEffect(() => latestReload.current(), [latestReload, subject, open, revision]);
+  useLayoutEffect(() => latestReload.current(), [latestReload, key, open, revision]);
   const error = [...pages.values()].find((page) => page.error !== undefined)?.error;
   // Unlike the counts, the total depends on the filter.
-  const total = totals.subject === subject ? totals.total : undefined;
+  const total = totals.key === key ? totals.total : undefined;
   return { total, counts: totals.counts, error, reload, at, setVisibleRange };
 }

@@ -62,9 +62,9 @@ export function Strip({ session, turns, turn, visibleSpan, onSeek, onStep }: Str
 
   const seek = ({ currentTarget, clientX, pointerId }: TargetedPointerEvent<Element>): void => {
     currentTarget.setPointerCapture(pointerId);
-    const box = currentTarget.getBoundingClientRect();
-    const timeByPlace = axis.map(([time, x]) => [x, time] as const);
-    onSeek(interpolate(timeByPlace, (clientX - box.left) / box.width));
+    const rect = currentTarget.getBoundingClientRect();
+    const timeByX = axis.map(([time, x]) => [x, time] as const);
+    onSeek(interpolate(timeByX, (clientX - rect.left) / rect.width));
   };
   const step = (event: KeyboardEvent): void => {
     const count = TURNS_BY_KEY.get(event.key);
@@ -131,11 +131,11 @@ function Marker(props: Pick<StripProps, 'visibleSpan'> & { draw: (span: Span) =>
 
 /** Labels the start of each turn, skipping any that would overlap a neighbor or the edge. */
 function TurnTimes({ turns, axis }: { turns: readonly Turn[]; axis: Timeline['axis'] }) {
-  const room = isPhone.value ? 0.2 : 0.12;
+  const minGap = isPhone.value ? 0.2 : 0.12;
   let lastX = -1;
   return turns.toReversed().map(({ number, startedAt }) => {
     const x = interpolate(axis, startedAt);
-    if (Math.min(x - lastX, 1 - x) < room) return null;
+    if (Math.min(x - lastX, 1 - x) < minGap) return null;
     lastX = x;
     return (
       <time key={number} style={{ left: `${x * 100}%` }} aria-hidden="true">
@@ -146,8 +146,8 @@ function TurnTimes({ turns, axis }: { turns: readonly Turn[]; axis: Timeline['ax
 }
 
 /** Returns the turn that was current at a given time. `turns` must be sorted newest first. */
-export function turnAt(turns: readonly Turn[], moment: number): Turn | undefined {
-  return turns.find(({ startedAt }) => startedAt <= moment) ?? turns.at(-1);
+export function turnAt(turns: readonly Turn[], time: number): Turn | undefined {
+  return turns.find(({ startedAt }) => startedAt <= time) ?? turns.at(-1);
 }
 
 /** Interpolates linearly between points sorted by x, clamping at both ends. */
