@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 
 import {
   type Comment,
-  locateQuote,
   formatReview,
+  locateQuote,
   quoteLines,
   REVIEW_HEADING,
 } from '../src/views/session/changes/comment.js';

@@ -1,4 +1,5 @@
 // The demo's entry point, which runs the real page against an in-memory source.
+import type { Output } from '@aepkit/api';
 import { options } from 'preact';
 
 import { startPage } from '../app/start.js';
@@ -40,7 +41,7 @@ const name = `aepkit demo ${Math.random()}`;
 const source: Source = {
   async call(route, ...rest) {
     const response = await source.send(route, ...rest);
-    return (await response.json()) as never;
+    return (await response.json()) as Output<typeof route>;
   },
   async send(route, ...[input, init]) {
     const handle = await loading;

@@ -25,7 +25,7 @@ const REQUEST = { req: { header: () => undefined } } as unknown as Parameters<Ha
 export async function startServer(): Promise<Send> {
   const routes = new Map<string, { contract: Contract; handler: Handler<Contract> }>();
   const api: AddRoute = (contract, handler) =>
-    void routes.set(contract.name, { contract, handler: handler as never });
+    void routes.set(contract.name, { contract, handler: handler as unknown as Handler<Contract> });
   const history = openMemoryHistory();
   await Promise.all([addHistoryRoutes(api, history), playAgents(api, history)]);
 
@@ -34,11 +34,8 @@ export async function startServer(): Promise<Send> {
       const route = routes.get(name);
       if (route === undefined) throw new RouteError(404, 'not-found', 'the demo can’t do this');
       const { contract, handler } = route;
-      const result: unknown = await handler(
-        withDefaults(contract, input) as never,
-        VISITOR,
-        REQUEST,
-      );
+      const fullInput = withDefaults(contract, input) as Parameters<typeof handler>[0];
+      const result: unknown = await handler(fullInput, VISITOR, REQUEST);
       if (typeof result === 'function') return toStream(result as EventStream<unknown>, signal);
       return result instanceof Response ? result : Response.json(result);
     } catch (error) {

@@ -2,18 +2,17 @@ import type { Quota } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
 import { useId, useState } from 'preact/hooks';
 
-import { startableAgents } from '../data/launch.js';
 import { agentName } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { api } from '../data/source.js';
 import { Button } from '../ui/button.js';
 import { Await } from '../ui/states.js';
 import { useStarter } from './launches.js';
+import { rankAgents } from './quotas.js';
 import {
   AgentChoice,
   openStartedSession,
   PromptField,
-  rankAgents,
   SessionSummary,
   StartDialog,
   useDraft,
@@ -33,7 +32,7 @@ export function ContinueDialog({
   const id = useId();
   const [quotas] = useState(() => {
     const isCurrent = (quota: Quota): number => Number(quota.agent === session.agent);
-    return rankAgents(startableAgents.value).sort((a, b) => isCurrent(a) - isCurrent(b));
+    return rankAgents().sort((a, b) => isCurrent(a) - isCurrent(b));
   });
   const initialQuota = quotas.find((each) => each.agent === preferredAgent) ?? quotas[0];
   const [agent, setAgent] = useState(initialQuota?.agent ?? '');

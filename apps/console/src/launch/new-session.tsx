@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { useId, useState } from 'preact/hooks';
 
 import { aep } from '../data/aep-command.js';
-import { launchOptions, startableAgents } from '../data/launch.js';
+import { launchOptions } from '../data/launch.js';
 import { agentName } from '../data/live.js';
 import { findProject } from '../data/projects.js';
 import { api } from '../data/source.js';
@@ -13,11 +13,11 @@ import { Icon } from '../ui/icon.js';
 import * as icons from '../ui/icons.js';
 import { projectName } from '../ui/labels.js';
 import { useStarter } from './launches.js';
+import { rankAgents } from './quotas.js';
 import {
   AgentChoice,
   openStartedSession,
   PromptField,
-  rankAgents,
   StartDialog,
   useDraft,
 } from './start-dialog.js';
@@ -27,7 +27,7 @@ type Worktree = LaunchOptions['worktrees'][number];
 export function NewSessionDialog() {
   const worktrees = launchOptions.value?.worktrees ?? [];
   const [prompt = '', setPrompt] = useDraft('new');
-  const [quotas] = useState(() => rankAgents(startableAgents.value));
+  const [quotas] = useState(rankAgents);
   const [agent, setAgent] = useState(quotas[0]?.agent ?? '');
   // Pin the initial choice, since the list can load late and is reordered as agents work.
   const defaultWorktree =

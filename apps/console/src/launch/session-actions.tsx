@@ -1,13 +1,12 @@
 // The Resume, End and "Continue in…" actions, each of which only appears when it's available.
 import './session-actions.css';
 
-import { rankByQuota, suggestAgent } from '@aepkit/activity';
+import { suggestAgent } from '@aepkit/activity';
 import type { Session, SessionLaunch } from '@aepkit/api';
 import { useEffect, useMemo } from 'preact/hooks';
 
 import { isOffered, launchOptions, showLaunchDialog, startableAgents } from '../data/launch.js';
-import { limits } from '../data/limits.js';
-import { agentName, isMidTurn, minute, offlineReason } from '../data/live.js';
+import { agentName, isMidTurn, offlineReason } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { visible } from '../lib/format.js';
 import { isPhone, useLatest } from '../lib/hooks.js';
@@ -17,6 +16,7 @@ import * as icons from '../ui/icons.js';
 import { Agent } from '../ui/labels.js';
 import { MenuItem } from '../ui/menu.js';
 import { Banner } from '../ui/states.js';
+import { rankAgents } from './quotas.js';
 
 /** The actions available for a session. Each function opens a dialog. */
 export interface LaunchActions {
@@ -44,7 +44,7 @@ function listActions(session: Session, launch: SessionLaunch): LaunchActions {
   const agents = startableAgents.value;
   const canResume = state === 'ended' && agents.includes(agent) && isOffered(launch.resumeObstacle);
   const needsHandoff = outcome === 'limited' && continuedIn === undefined;
-  const quotas = rankByQuota(agents, limits.value?.agents ?? [], minute.value);
+  const quotas = rankAgents();
   const handOff = (to?: string): void =>
     showLaunchDialog({ kind: 'continue', session, ...(to && { agent: to }) });
   return {

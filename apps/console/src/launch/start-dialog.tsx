@@ -1,14 +1,13 @@
 // Shared components for the dialogs that start an agent.
 import './launch.css';
 
-import { formatReset, type Quota, rankByQuota } from '@aepkit/activity';
+import { formatReset, type Quota } from '@aepkit/activity';
 import type { Launch, LaunchObstacle, Session } from '@aepkit/api';
 import { signal } from '@preact/signals';
 import type { ComponentChildren, TextareaHTMLAttributes } from 'preact';
 import { useId, useLayoutEffect, useRef } from 'preact/hooks';
 
 import { launchOptions, showLaunchDialog } from '../data/launch.js';
-import { limits } from '../data/limits.js';
 import { agentName, minute, offlineReason } from '../data/live.js';
 import { sentence, visible } from '../lib/format.js';
 import { isTouch, useListener } from '../lib/hooks.js';
@@ -40,10 +39,6 @@ export function openStartedSession(sessionId: number, agent: string): void {
   closeLaunchDialog();
   navigate(sessionHref(sessionId));
   announce(`Started ${agentName(agent)}`);
-}
-
-export function rankAgents(agents: readonly string[]): Quota[] {
-  return rankByQuota(agents, limits.value?.agents ?? [], minute.value);
 }
 
 interface StartDialogProps {
@@ -144,11 +139,8 @@ function BlockedDialog({ title, obstacle }: { title: string; obstacle: LaunchObs
   );
 }
 
-export function SessionSummary({
-  session: { name, project, branch, agent },
-}: {
-  session: Session;
-}) {
+export function SessionSummary({ session }: { session: Session }) {
+  const { name, project, branch, agent } = session;
   return (
     <span class="about">
       <b class="cut">{visible(name)}</b>

@@ -9,9 +9,3 @@ export async function copy(text: string | Promise<string>): Promise<boolean> {
     return false;
   }
 }
-
-export function download(name: string, type: string, text: string): void {
-  const href = URL.createObjectURL(new Blob([text], { type }));
-  Object.assign(document.createElement('a'), { href, download: name }).click();
-  URL.revokeObjectURL(href);
-}

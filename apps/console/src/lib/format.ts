@@ -60,3 +60,12 @@ export function joinParts(parts: readonly (string | false | null | undefined)[])
 export function shortHash(hash: string): string {
   return visible(hash.slice(0, SHORT_HASH_CHARS));
 }
+
+/** The browser doesn't know the home folder, so this recognizes the usual ones. */
+export function withTilde(file: string): string {
+  return file.replace(/^\/(?:home\/[^/]+|Users\/[^/]+|root)(?=\/)/, '~');
+}
+
+export function toUnicodeEscape(char: string): string {
+  return `\\u${(char.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`;
+}

@@ -19,7 +19,9 @@ export function useRecentWork({ sessionId, turn }: SessionRequest) {
   const items = data?.items.filter((item) => item.turn === turn) ?? [];
   const calls = items.flatMap((item) => (item.kind === 'call' ? item.call : []));
   const hasRun = ({ tool, text, outcome }: Call): boolean =>
-    findToolAction(tool) === 'command' && text !== null && /completed|failed/.test(outcome);
+    findToolAction(tool) === 'command' &&
+    text !== null &&
+    ['completed', 'failed'].includes(outcome);
   return {
     message: items.findLast((item) => item.kind === 'text')?.text ?? undefined,
     command: calls.findLast(hasRun),

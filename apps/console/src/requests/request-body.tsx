@@ -20,7 +20,7 @@ import { RequestContext } from './context.js';
 import { describeGuardrail, Guardrail } from './guardrail.js';
 import { HowToAnswer } from './how-to-answer.js';
 import { decide, type Slot } from './queue-state.js';
-import { getCardTitle, findFileVerb, mayDecide, usePreview } from './use-preview.js';
+import { findFileVerb, getCardTitle, mayDecide, usePreview } from './use-preview.js';
 
 interface RequestBodyProps {
   readonly slot: Slot;

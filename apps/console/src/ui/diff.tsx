@@ -136,13 +136,8 @@ function renderRange(tokens: readonly Token[], start: number, end: number): Comp
     const part = text.slice(Math.max(0, start - offset), Math.max(0, end - offset));
     offset += text.length;
     if (part === '') return null;
-    return kind === undefined ? (
-      <Text text={part} />
-    ) : (
-      <span class={kind}>
-        <Text text={part} />
-      </span>
-    );
+    const content = <Text text={part} />;
+    return kind === undefined ? content : <span class={kind}>{content}</span>;
   });
 }
 

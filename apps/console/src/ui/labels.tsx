@@ -21,9 +21,8 @@ export function ProjectLabel({ path }: { path: string | null }) {
 export function Agent({ agent, isDecorative = false }: { agent: string; isDecorative?: boolean }) {
   const name = agentName(agent);
   const mark = <AgentMark agent={agent} name={name} />;
-  return isDecorative ? (
-    mark
-  ) : (
+  if (isDecorative) return mark;
+  return (
     <span class="agent-label">
       {mark}
       <span class="cut">{name}</span>

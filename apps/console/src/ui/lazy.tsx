@@ -8,7 +8,7 @@ import { Failure } from './states.js';
 export function lazy<Props extends object>(
   load: () => Promise<ComponentType<Props>>,
 ): ComponentType<Props> {
-  const state = signal<{ readonly Component?: ComponentType<Props>; readonly error?: unknown }>({});
+  const state = signal<{ Component?: ComponentType<Props>; error?: unknown }>({});
   const start = async (): Promise<void> => {
     try {
       state.value = { Component: state.peek().Component ?? (await load()) };

@@ -39,17 +39,19 @@ interface FailureProps {
   /** Completes "Couldn't load …". */
   readonly what: string;
   readonly error?: unknown;
+  /** Replaces the message that's derived from `error`. */
+  readonly message?: string;
   readonly reload: () => unknown;
 }
 
 /** Shows a load error with a retry button, or nothing if there's no error. */
-export function Failure({ what, error, reload }: FailureProps) {
+export function Failure({ what, error, message, reload }: FailureProps) {
   if (error === undefined) return null;
   const retry = <Button onClick={() => void reload()}>Try again</Button>;
   return (
     <div role="alert">
       <Empty title={`Couldn’t load ${what}`} action={retry}>
-        {errorText(error)}
+        {message ?? errorText(error)}
       </Empty>
     </div>
   );
@@ -61,11 +63,9 @@ export function Boundary({ what, children }: { what: string; children: Component
     error: unknown,
     reset: () => void,
   ];
-  return error === undefined ? (
-    <>{children}</>
-  ) : (
-    <Failure what={what} error={error} reload={reset} />
-  );
+  if (error === undefined) return <>{children}</>;
+  const message = 'Something went wrong while displaying it. The browser console has the details.';
+  return <Failure what={what} error={error} message={message} reload={reset} />;
 }
 
 interface AwaitProps<T> {

@@ -437,6 +437,7 @@ it('a card that fails to render says so, offers no Allow, and leaves its row', a
   collector.respond(PREVIEW, buildPreview('', { blocks: [null as never] }));
   await ask(offeringRule());
   expect(alertText()).toContain('Couldn’t load this request');
+  expect(alertText()).toContain('Something went wrong while displaying it');
   expect(enabledButtons()).toEqual(['Try again']);
   expect(pageText()).toContain('Wants to run');
   expect(reportError).toHaveBeenCalled();

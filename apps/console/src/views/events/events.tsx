@@ -17,6 +17,7 @@ import {
   joinParts,
   sentence,
   startOfDay,
+  toUnicodeEscape,
   visible,
 } from '../../lib/format.js';
 import { useInUse } from '../../lib/hooks.js';
@@ -48,8 +49,7 @@ function validateFilter(filter: string): string | undefined {
  * that a terminal would act on become JSON escapes.
  */
 function quoteForShell(json: string): string {
-  const escape = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  return `'${JSON.stringify(JSON.parse(json)).replace(/[^ -&(-~]/g, escape)}'`;
+  return `'${JSON.stringify(JSON.parse(json)).replace(/[^ -&(-~]/g, toUnicodeEscape)}'`;
 }
 
 /** Indents JSON without parsing it, which would round large numbers and reorder members. */
@@ -162,7 +162,7 @@ function useHeldFeed(latest: Feed | undefined, isInUse: boolean, isPaused: boole
   };
 }
 
-/** `rawFilter` is the raw filter from the URL, and `filter` is only set if that's valid. */
+/** `rawFilter` comes from the URL, and `filter` is only set if that's valid. */
 function FilterBar({ rawFilter = '', filter }: Record<'rawFilter' | 'filter', string | undefined>) {
   const id = useId();
   // Discard the draft if something else changes the URL's filter.

@@ -12,6 +12,7 @@ const MAX_BARS = 92;
 const NEGLIGIBLE = 1e-6;
 const TICKS = 4;
 const DATE_LABELS = 5;
+const WEEK_DAYS = 7;
 
 interface Period {
   readonly since: number;
@@ -37,8 +38,12 @@ interface ChartProps {
   readonly href: (period: Period) => string;
 }
 
+function roundUpToWeeks(days: number): number {
+  return WEEK_DAYS * Math.ceil(days / WEEK_DAYS);
+}
+
 function toBars(days: readonly Period[], series: readonly Series[]) {
-  const daysPerBar = days.length <= MAX_BARS ? 1 : 7 * Math.ceil(days.length / (7 * MAX_BARS));
+  const daysPerBar = days.length <= MAX_BARS ? 1 : roundUpToWeeks(days.length / MAX_BARS);
   return Array.from({ length: Math.ceil(days.length / daysPerBar) }, (_, index) => {
     const sliceBar = <T,>(all: readonly T[]): T[] =>
       all.slice(index * daysPerBar, (index + 1) * daysPerBar);
@@ -64,7 +69,7 @@ export function Chart({ label, days, series, format, formatTick, average, href }
   const averageLine = bars.length === days.length ? average : undefined;
   const ticks = computeTicks(Math.max(averageLine ?? 0, ...bars.map(({ total }) => total)));
   const toPercent = (value: number): string => `${(100 * value) / (ticks.at(-1) ?? 1)}%`;
-  const labelEvery = bars.length > 14 ? 7 * Math.ceil(bars.length / (7 * DATE_LABELS)) : 2;
+  const labelEvery = bars.length > 2 * WEEK_DAYS ? roundUpToWeeks(bars.length / DATE_LABELS) : 2;
   const index = Math.min(activeIndex ?? Infinity, bars.length - 1);
   const bar = bars[index];
 
@@ -132,18 +137,7 @@ export function Chart({ label, days, series, format, formatTick, average, href }
             <b class="inline">
               {bar.name} <span class="end">{format(bar.total)}</span>
             </b>
-            {series.map(
-              ({ name, color, isPale }, seriesIndex) =>
-                series.length > 1 &&
-                (bar.values[seriesIndex] ?? 0) > NEGLIGIBLE && (
-                  <p key={name} class="inline">
-                    <span class={classes('project', isPale && 'pale')} data-color={color}>
-                      <span class="cut">{name}</span>
-                    </span>
-                    <span class="end number">{format(bar.values[seriesIndex] ?? 0)}</span>
-                  </p>
-                ),
-            )}
+            {series.length > 1 && <Breakdown series={series} values={bar.values} format={format} />}
           </div>
         )}
       </div>
@@ -163,5 +157,28 @@ export function Chart({ label, days, series, format, formatTick, average, href }
         </table>
       </div>
     </div>
+  );
+}
+
+type BreakdownProps = Pick<ChartProps, 'series' | 'format'> & { values: readonly number[] };
+
+function Breakdown({ series, values, format }: BreakdownProps) {
+  return series.map((each, index) => {
+    const value = values[index] ?? 0;
+    if (value <= NEGLIGIBLE) return null;
+    return (
+      <p key={each.name} class="inline">
+        <SeriesLabel {...each} />
+        <span class="end number">{format(value)}</span>
+      </p>
+    );
+  });
+}
+
+export function SeriesLabel({ name, color, isPale }: Series) {
+  return (
+    <span class={classes('project', isPale && 'pale')} data-color={color}>
+      <span class="cut">{name}</span>
+    </span>
   );
 }

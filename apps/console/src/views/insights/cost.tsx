@@ -9,8 +9,8 @@ import { classes, sum } from '../../lib/utils.js';
 import { Segmented } from '../../ui/button.js';
 import { projectName } from '../../ui/labels.js';
 import { Meter } from '../../ui/marks.js';
-import { Chart } from './chart.js';
-import { Section, Table, sessionsHref, useMoreRows } from './section.js';
+import { Chart, SeriesLabel } from './chart.js';
+import { Section, sessionsHref, Table, useMoreRows } from './section.js';
 
 const GROUPINGS = {
   project: { label: 'Project', table: 'byProject' },
@@ -80,14 +80,7 @@ export function CostSection({ data }: { data: Insights }) {
               sessions === 0 ? undefined : sessionsHref(data, { finding, about: `Cost of ${name}` })
             }
             columns={[
-              {
-                title: GROUPINGS[grouping].label,
-                cell: ({ name, color, isPale }) => (
-                  <span class={classes('project', isPale && 'pale')} data-color={color}>
-                    <span class="cut">{name}</span>
-                  </span>
-                ),
-              },
+              { title: GROUPINGS[grouping].label, cell: (row) => <SeriesLabel {...row} /> },
               {
                 title: 'Share',
                 kind: 'bar',

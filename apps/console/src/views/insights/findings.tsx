@@ -14,10 +14,11 @@ import {
   visible,
 } from '../../lib/format.js';
 import { currentUrl, readQuery, sessionHref, setQuery, withQuery } from '../../lib/route.js';
+import { sum } from '../../lib/utils.js';
 import { Dialog } from '../../ui/dialog.js';
 import { ProjectLabel, projectName } from '../../ui/labels.js';
 import { Meter } from '../../ui/marks.js';
-import { Section, Table, sessionsHref, useMoreRows } from './section.js';
+import { Section, sessionsHref, Table, useMoreRows } from './section.js';
 
 const ACTION_VERBS = { command: '', edit: 'Edit ', read: 'Read ', tool: '' };
 
@@ -37,7 +38,7 @@ export function Failures({ data }: { data: Insights }) {
   const [report, moreButton] = useMoreRows(data, 'failures', countHidden(data.failures));
   const { rows, failedCalls } = report.failures;
   const selectedRow = rows.find((row) => row.finding === readQuery('failure'));
-  const coveredFailures = rows.reduce((sum, row) => sum + row.failures, 0);
+  const coveredFailures = sum(rows.map((row) => row.failures));
   const finding = (
     <>
       {rows.length === 1 ? 'One error accounts' : `${rows.length} errors account`} for{' '}

@@ -9,6 +9,7 @@ import { classes } from '../../lib/utils.js';
 import { Button } from '../../ui/button.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
+import { Failure } from '../../ui/states.js';
 import { readFilter, ZONE } from '../sessions/filter.js';
 
 const MAX_ROWS = 100;
@@ -41,7 +42,13 @@ export function useMoreRows(data: Insights, section: string, hiddenCount: number
   const input = { project, agent, person, since, until, zone: ZONE, limit: MAX_ROWS };
   const fullReport = useLoad('GET /api/insights', isOpen ? input : undefined);
   const report = isOpen && !fullReport.isStale ? (fullReport.data ?? data) : data;
-  return [report, hiddenCount > 0 && <ExpandButton section={section} />] as const;
+  const footer = (
+    <>
+      {isOpen && <Failure what="more rows" {...fullReport} />}
+      {hiddenCount > 0 && <ExpandButton section={section} />}
+    </>
+  );
+  return [report, footer] as const;
 }
 
 export function isExpanded(section: string): boolean {
@@ -139,9 +146,8 @@ export function Table<Row>(props: TableProps<Row>) {
 }
 
 function RowLink({ href, children }: { href: string | undefined; children: ComponentChildren }) {
-  return href === undefined ? (
-    <>{children}</>
-  ) : (
+  if (href === undefined) return <>{children}</>;
+  return (
     <a href={href} data-row>
       {children}
     </a>

@@ -19,7 +19,7 @@ import { Agent } from '../../ui/labels.js';
 import { readFilter } from '../sessions/filter.js';
 import { ChangeDialog } from '../settings/change-dialog.js';
 import { Chart } from './chart.js';
-import { Section, ExpandButton, isExpanded, Table, sessionsHref } from './section.js';
+import { ExpandButton, isExpanded, Section, sessionsHref, Table } from './section.js';
 
 const MAX_ROWS = 5;
 

@@ -4,6 +4,7 @@ import { formatCount } from '@aepkit/utils';
 import { isMidTurn } from '../../data/live.js';
 import { api } from '../../data/source.js';
 import { visible } from '../../lib/format.js';
+import { sum } from '../../lib/utils.js';
 import { useAction } from '../../ui/action.js';
 import { announce } from '../../ui/announce.js';
 import { Button } from '../../ui/button.js';
@@ -21,7 +22,7 @@ export function DeleteDialog({ sessions, onClose, onDeleted }: DeleteDialogProps
   const label = singleSession
     ? `“${visible(singleSession.name)}”`
     : formatCount(sessions.length, 'session');
-  const turns = sessions.reduce((total, session) => total + session.turns, 0);
+  const turns = sum(sessions.map((session) => session.turns));
   const remove = async (): Promise<void> => {
     const sessionIds = sessions.map(({ sessionId }) => sessionId);
     await api.call('POST /api/delete', { body: { sessionIds } });

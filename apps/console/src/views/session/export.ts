@@ -1,7 +1,6 @@
 import type { Session } from '@aepkit/api';
 
 import { api } from '../../data/source.js';
-import { download } from '../../lib/clipboard.js';
 
 export async function fetchMarkdown({ sessionId }: Session): Promise<string> {
   const { markdown } = await api.call('GET /api/sessions/{sessionId}/markdown', { sessionId });
@@ -19,4 +18,10 @@ export async function exportAsMarkdown(sessions: readonly Session[]): Promise<vo
   const documents: string[] = [];
   for (const session of sessions) documents.push(await fetchMarkdown(session));
   download('sessions.md', 'text/markdown', documents.join('\n\n---\n\n'));
+}
+
+function download(name: string, type: string, text: string): void {
+  const href = URL.createObjectURL(new Blob([text], { type }));
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  URL.revokeObjectURL(href);
 }

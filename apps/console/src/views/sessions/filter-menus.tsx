@@ -11,6 +11,7 @@ import { useLoad } from '../../data/load.js';
 import { team } from '../../data/senders.js';
 import { formatDate, formatNumber, visible } from '../../lib/format.js';
 import { type QueryChanges, readNumber, readQuery, setQuery } from '../../lib/route.js';
+import { sum } from '../../lib/utils.js';
 import { Button } from '../../ui/button.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
@@ -155,9 +156,7 @@ export function DateFilter({ facets, hasCounts = true }: FacetProps) {
   ).data;
   const days = (value === '' ? facets : undatedFacets)?.day ?? [];
   const count = (period: number): number =>
-    days
-      .filter(({ lastAt }) => lastAt >= startOfPeriod(period))
-      .reduce((sum, { sessions }) => sum + sessions, 0);
+    sum(days.filter((day) => day.lastAt >= startOfPeriod(period)).map((day) => day.sessions));
   const periods = [...PERIODS].filter(([period]) => count(period) > 0);
   if (value === '' && periods.length === 0) return null;
   return (

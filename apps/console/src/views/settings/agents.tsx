@@ -13,7 +13,7 @@ import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { Agent } from '../../ui/labels.js';
 import { Menu, MenuItem } from '../../ui/menu.js';
-import { Await } from '../../ui/states.js';
+import { Await, Failure } from '../../ui/states.js';
 import { ChangeDialog, FileChangeView } from './change-dialog.js';
 import { Card, Row, SettingSwitch, Switch } from './rows.js';
 import { settingStates } from './values.js';
@@ -168,14 +168,15 @@ function HooksDialog(props: AgentProps & { change: Change; onClose: () => void }
     if (shouldHide) await api.call(`POST ${SETUP}/hide`, { agent });
     await onChange();
   };
-  const rules = useLoad(`GET ${SETUP}/hide`, canHide ? { agent } : undefined).data;
+  const rules = useLoad(`GET ${SETUP}/hide`, canHide ? { agent } : undefined);
   const extra = canHide && (
     <>
       <label class="inline">
         <input type="checkbox" checked={shouldHide} onChange={() => setShouldHide(!shouldHide)} />
         Also add rules that keep {title} out of aepkit’s data folder
       </label>
-      {shouldHide && rules && <FileChangeView {...rules} />}
+      {shouldHide && rules.data && <FileChangeView {...rules.data} />}
+      {shouldHide && <Failure what="the rules" {...rules} />}
     </>
   );
   return (

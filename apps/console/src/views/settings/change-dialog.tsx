@@ -4,6 +4,7 @@ import type { ComponentChildren } from 'preact';
 
 import { offlineReason } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
+import { withTilde } from '../../lib/format.js';
 import { useAction } from '../../ui/action.js';
 import { Button } from '../../ui/button.js';
 import { Dialog } from '../../ui/dialog.js';
@@ -20,11 +21,6 @@ export interface FileChange {
   readonly file: string;
   /** A unified diff. */
   readonly diff: string;
-}
-
-/** The browser doesn't know the home folder, so this recognizes the usual ones. */
-export function withTilde(file: string): string {
-  return file.replace(/^\/(?:home\/[^/]+|Users\/[^/]+|root)(?=\/)/, '~');
 }
 
 export function FileChangeView({ file, diff }: FileChange) {

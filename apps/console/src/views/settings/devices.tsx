@@ -61,11 +61,11 @@ export function Devices() {
 function readAddresses() {
   const publicUrls = (findSetting('public-url')?.value ?? []) as readonly string[];
   const loopbackUrls = publicUrls.filter((url) => LOOPBACK.test(url));
-  return { urls: publicUrls.filter((url) => !loopbackUrls.includes(url)), forwarded: loopbackUrls };
+  return { urls: publicUrls.filter((url) => !loopbackUrls.includes(url)), loopbackUrls };
 }
 
 function PhoneAccess({ onCode }: { onCode: (code: Code | undefined) => void }) {
-  const { urls, forwarded: loopbackUrls } = readAddresses();
+  const { urls, loopbackUrls } = readAddresses();
   const [url] = urls;
   const tailscale = useLoad('GET /api/tailscale', {}, { revision: urls.join() }).data;
   const usesTailscale =
@@ -179,11 +179,8 @@ interface BrowserProps {
   readonly onChange: () => Promise<void>;
 }
 
-function Browser({
-  browser: { id, name, origin, createdAt, usedAt },
-  hasPush,
-  onChange,
-}: BrowserProps) {
+function Browser({ browser, hasPush, onChange }: BrowserProps) {
+  const { id, name, origin, createdAt, usedAt } = browser;
   const saving = useSaving();
   const remove = () => api.call('DELETE /api/browser-keys/{id}', { id }).then(onChange);
   const control = () => (

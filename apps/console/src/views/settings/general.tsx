@@ -5,11 +5,10 @@ import { offlineReason } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { changePreferences, preferences } from '../../data/preferences.js';
 import { api } from '../../data/source.js';
-import { sentence, visible } from '../../lib/format.js';
+import { sentence, visible, withTilde } from '../../lib/format.js';
 import { isPhone } from '../../lib/hooks.js';
 import { showOverlay } from '../../shell/overlays.js';
 import { Button, LinkButton, Segmented } from '../../ui/button.js';
-import { withTilde } from './change-dialog.js';
 import { Card, Row, SettingField, SettingSwitch, Switch, useSaving } from './rows.js';
 import { findSetting, saveSettings, settingStates } from './values.js';
 

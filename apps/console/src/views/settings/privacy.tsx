@@ -8,6 +8,7 @@ import { deletions, minute, offlineReason } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api } from '../../data/source.js';
 import { formatTime, visible } from '../../lib/format.js';
+import { sum } from '../../lib/utils.js';
 import { Button } from '../../ui/button.js';
 import { Dialog } from '../../ui/dialog.js';
 import { Failure } from '../../ui/states.js';
@@ -64,13 +65,8 @@ function Capture() {
   );
 }
 
-function Level({
-  level: [capture, label, text],
-  current,
-}: {
-  level: (typeof LEVELS)[number];
-  current: unknown;
-}) {
+function Level({ level, current }: { level: (typeof LEVELS)[number]; current: unknown }) {
+  const [capture, label, text] = level;
   const saving = useSaving();
   // Don't check the radio button until the level has been saved.
   const choose = (click: Event): void => {
@@ -97,7 +93,7 @@ function Level({
 }
 
 export function countNewTranscripts(transcripts: Transcripts | undefined): number {
-  return transcripts?.agents.reduce((sum, { newFiles }) => sum + newFiles, 0) ?? 0;
+  return sum(transcripts?.agents.map(({ newFiles }) => newFiles) ?? []);
 }
 
 function describeTranscripts(transcripts: Transcripts | undefined): string {

@@ -70,13 +70,7 @@ export async function loadPlan(): Promise<Plan> {
   const transcriptCount = countNewTranscripts(transcripts);
 
   const extras: (Step | false)[] = [
-    {
-      id: 'capture',
-      label: 'Save conversations',
-      text: 'Prompts, commands and diffs, with known secrets removed.',
-      settings: { capture: 'redacted' },
-      optOutSettings: { capture: 'default' },
-    },
+    SAVE_CONVERSATIONS,
     exposedNames.length > 0 && {
       ...HIDE_FILES,
       text: `Adds rules that keep ${formatList(exposedNames)} out of aepkit’s data folder.`,
@@ -88,29 +82,12 @@ export async function loadPlan(): Promise<Plan> {
       settings: { 'keep-importing': true },
       run: () => api.call('POST /api/import', { body: {} }),
     },
-    {
-      id: 'replies',
-      label: 'Reply from here',
-      text: 'Browsers you pair can send prompts, which can run commands.',
-      settings: { replies: true },
-    },
+    ENABLE_REPLIES,
     statusLineAgents.length > 0 && {
       ...TRACK_LIMITS,
       text: `Reads them from ${statusLineAgents.length === 1 ? statusLineAgents[0]?.title : 'each agent'}’s status line, and leaves yours intact.`,
     },
-    {
-      id: 'notify',
-      label: 'Notify me when an agent needs me',
-      text: 'On this computer. You can add your phone later.',
-      settings: { 'notify-desktop': true },
-      // Don't fail the setup on a headless machine.
-      run: () =>
-        toggleDesktop(true).catch(() => {
-          notes.value = [
-            'Desktop notifications don’t work here. Settings has other ways to notify you',
-          ];
-        }),
-    },
+    NOTIFY_DESKTOP,
     keepRunningStep(service, command),
   ];
   return {
@@ -162,6 +139,35 @@ export function planAddedLines(file: string, text: string): PlannedFile {
   const diff = text.trimEnd().replace(/^/gm, '+');
   return { file, preview: () => Promise.resolve({ file, diff }) };
 }
+
+const SAVE_CONVERSATIONS: Step = {
+  id: 'capture',
+  label: 'Save conversations',
+  text: 'Prompts, commands and diffs, with known secrets removed.',
+  settings: { capture: 'redacted' },
+  optOutSettings: { capture: 'default' },
+};
+
+const ENABLE_REPLIES: Step = {
+  id: 'replies',
+  label: 'Reply from here',
+  text: 'Browsers you pair can send prompts, which can run commands.',
+  settings: { replies: true },
+};
+
+const NOTIFY_DESKTOP: Step = {
+  id: 'notify',
+  label: 'Notify me when an agent needs me',
+  text: 'On this computer. You can add your phone later.',
+  settings: { 'notify-desktop': true },
+  // Don't fail the setup on a headless machine.
+  run: () =>
+    toggleDesktop(true).catch(() => {
+      notes.value = [
+        'Desktop notifications don’t work here. Settings has other ways to notify you',
+      ];
+    }),
+};
 
 function findStatusLines(agents: readonly AgentSetup[]) {
   return agents.flatMap(({ agent, addOns }) =>

@@ -9,7 +9,7 @@ import { connection, offlineReason } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
 import { changePreferences } from '../../data/preferences.js';
 import { errorText } from '../../data/source.js';
-import { formatList, visible } from '../../lib/format.js';
+import { formatList, visible, withTilde } from '../../lib/format.js';
 import { navigate } from '../../lib/route.js';
 import { toggleItem } from '../../lib/utils.js';
 import { Banners } from '../../shell/banners.js';
@@ -25,14 +25,14 @@ import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { Agent } from '../../ui/labels.js';
 import { Await } from '../../ui/states.js';
-import { FileChangeView, withTilde } from '../settings/change-dialog.js';
+import { FileChangeView } from '../settings/change-dialog.js';
 import { saveSettings } from '../settings/values.js';
 import { FirstEvent } from './first-event.js';
 import { remindOfNextSteps } from './next-steps.js';
 import {
-  planAddedLines,
   loadPlan,
   type Plan,
+  planAddedLines,
   type PlannedFile,
   runStep,
   type Step,
@@ -100,10 +100,10 @@ function NoAgents({ plan, onRetry }: { plan: Plan; onRetry: () => unknown }) {
   );
 }
 
-function Form({ plan }: { plan: Plan }) {
+/** Tracks which steps are checked. `connect` runs those that haven't succeeded yet. */
+function useSetup(plan: Plan) {
   const [uncheckedIds, setUncheckedIds] = useState(plan.untried);
   const [results, setResults] = useState<Results>({});
-  const { run, isBusy, alert } = useAction();
   const agents = plan.agents.filter(({ agent }) => !uncheckedIds.includes(agent));
   const steps = [
     ...agents.map(toAgentStep),
@@ -114,9 +114,6 @@ function Form({ plan }: { plan: Plan }) {
       uncheckedIds.includes(id) ? Object.entries(optOutSettings) : [],
     ),
   );
-  const hasFailed = steps.some(({ id }) => typeof results[id] === 'string');
-
-  const action = hasFailed ? 'Retry' : `Connect ${formatCount(agents.length, 'agent')}`;
 
   const connect = async (): Promise<void> => {
     const nextResults: Record<string, true | string | undefined> = { ...results };
@@ -137,6 +134,17 @@ function Form({ plan }: { plan: Plan }) {
     remindOfNextSteps();
     navigate('./', { replace: true });
   };
+  const toggle = (id: string): void => setUncheckedIds(toggleItem(uncheckedIds, id));
+  return { agents, steps, optOuts, results, uncheckedIds, toggle, connect };
+}
+
+function Form({ plan }: { plan: Plan }) {
+  const { agents, steps, optOuts, results, uncheckedIds, toggle, connect } = useSetup(plan);
+  const { run, isBusy, alert } = useAction();
+  const hasFailed = steps.some(({ id }) => typeof results[id] === 'string');
+
+  const action = hasFailed ? 'Retry' : `Connect ${formatCount(agents.length, 'agent')}`;
+
   const renderCheckbox = (id: string) =>
     results[id] === true ? (
       <Icon svg={icons.check} label="Done" class="good" />
@@ -145,7 +153,7 @@ function Form({ plan }: { plan: Plan }) {
         type="checkbox"
         checked={!uncheckedIds.includes(id)}
         disabled={isBusy}
-        onChange={() => setUncheckedIds(toggleItem(uncheckedIds, id))}
+        onChange={() => toggle(id)}
       />
     );
   const renderError = ({ id, label }: Step) =>

@@ -2,6 +2,8 @@
 import type { Line } from '@aepkit/preview/lines';
 import { cutText } from '@aepkit/utils';
 
+import { toUnicodeEscape } from '../../../lib/format.js';
+
 /** A range of diff lines. `part` selects the diff if the file's edits are shown separately. */
 export interface LineRange {
   readonly part: number;
@@ -140,8 +142,4 @@ function escapeCode(text: string): string {
     .replace(MENTION, '\\@')
     .replace(IMAGE, toUnicodeEscape);
   return safe.length > MAX_LINE_CHARS ? `${cutText(safe, MAX_LINE_CHARS)}…` : safe;
-}
-
-function toUnicodeEscape(char: string): string {
-  return `\\u${(char.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`;
 }

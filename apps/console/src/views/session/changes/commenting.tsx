@@ -1,9 +1,8 @@
-// Inline review comments, and line selection by mouse, touch or keyboard.
+// Inline review comments.
 import './review.css';
 
 import type { Line } from '@aepkit/preview/lines';
-import type { TargetedKeyboardEvent, TargetedMouseEvent, TargetedPointerEvent } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 
 import { visible } from '../../../lib/format.js';
 import { isTouch } from '../../../lib/hooks.js';
@@ -20,13 +19,10 @@ import {
   quoteLines,
 } from './comment.js';
 import { editingId, type OpenDraft } from './draft.js';
-
-/** Line indexes in selection order, so `from` can be greater than `to`. */
-type LineSelection = readonly [from: number, to: number];
+import { type OnSelect, useLineSelection } from './line-selection.js';
 
 const MIN_ROWS = 2;
 const MAX_ROWS = 8;
-const ARROWS: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1 };
 
 interface CommentedDiffProps {
   readonly review: OpenDraft;
@@ -38,78 +34,17 @@ interface CommentedDiffProps {
 
 /** A diff that can be commented on. It's a single tab stop, navigated with the arrow keys. */
 export function CommentedDiff({ review, file, part, lines, comments }: CommentedDiffProps) {
-  const container = useRef<HTMLDivElement>(null);
-  const [selection, setSelection] = useState<LineSelection>();
-  const isDragging = useRef(false);
-  const isTouchInput = useRef(false);
   const openComment = comments.find(({ comment }) => comment.id === editingId.value);
 
-  const findLine = (element: EventTarget | null): number | undefined => {
-    const row = (element as Element | null)?.closest<HTMLElement>('[data-index]');
-    return row && container.current?.contains(row) ? Number(row.dataset.index) : undefined;
+  const onSelect: OnSelect = (indexes, mode) => {
+    // The open comment's range can only be extended while its text is empty.
+    const isExtending = mode === 'extend' && openComment?.comment.text === '';
+    const ends = isExtending
+      ? [openComment.range.start, openComment.range.end, ...indexes]
+      : indexes;
+    review.add(quoteLines(file, lines, { part, start: Math.min(...ends), end: Math.max(...ends) }));
   };
-  const focusLine = (index: number): void =>
-    container.current?.querySelector<HTMLElement>(`[data-index="${index}"]`)?.focus();
-  const comment = (indexes: readonly number[]): void => {
-    setSelection(undefined);
-    const range = { part, start: Math.min(...indexes), end: Math.max(...indexes) };
-    review.add(quoteLines(file, lines, range));
-  };
-  /** While the open comment is still empty, selecting another line extends its range. */
-  const extendComment = (index: number): void =>
-    comment(
-      openComment?.comment.text === ''
-        ? [openComment.range.start, openComment.range.end, index]
-        : [index],
-    );
-
-  const onPointerDown = (event: TargetedPointerEvent<HTMLElement>): void => {
-    const index = findLine(event.target);
-    isTouchInput.current = event.pointerType !== 'mouse';
-    // Only drag from the gutter, so that the code can still be selected and scrolled.
-    const isInGutter = (event.target as Element).closest('code') === null;
-    isDragging.current = index !== undefined && isInGutter && event.button === 0;
-    setSelection(isDragging.current && index !== undefined ? [index, index] : undefined);
-    if (isDragging.current) event.currentTarget.setPointerCapture(event.pointerId);
-  };
-  const onPointerMove = ({ clientX, clientY }: PointerEvent): void => {
-    if (!isDragging.current) return;
-    const index = findLine(document.elementFromPoint(clientX, clientY));
-    if (selection && index !== undefined && index !== selection[1])
-      setSelection([selection[0], index]);
-  };
-  const onPointerUp = (): void => {
-    // Leave a press without a drag to `onClick`, which fires late enough for the editor to keep
-    // focus.
-    if (!isDragging.current || selection === undefined || selection[0] === selection[1]) return;
-    isDragging.current = false;
-    comment(selection);
-  };
-  const onClick = ({ target, shiftKey, detail }: TargetedMouseEvent<HTMLElement>): void => {
-    // Screen readers click without a pointer.
-    const isTap = isTouchInput.current || detail === 0;
-    const index = isDragging.current ? selection?.[0] : findLine(isTap ? target : null);
-    isDragging.current = false;
-    if (index === undefined) return;
-    if (shiftKey || isTouchInput.current) extendComment(index);
-    else comment([index]);
-  };
-  const onKeyDown = (event: TargetedKeyboardEvent<HTMLElement>): void => {
-    const index = findLine(event.target);
-    if (index === undefined) return;
-    const step = ARROWS[event.key];
-    if (event.key === 'Enter' && !event.ctrlKey && !event.metaKey) {
-      comment(selection ?? [index]);
-    } else if (event.shiftKey && step !== undefined) {
-      const next = lines[index + step]?.type === 'hunk' ? index + 2 * step : index + step;
-      if (next in lines) setSelection([selection?.[0] ?? index, next]);
-      focusLine(next);
-    } else {
-      if (event.key !== 'Shift') setSelection(undefined);
-      return;
-    }
-    event.preventDefault();
-  };
+  const { selection, focusLine, props } = useLineSelection(lines, onSelect);
 
   const selectedLines =
     selection ?? (openComment && [openComment.range.start, openComment.range.end]) ?? [];
@@ -132,12 +67,7 @@ export function CommentedDiff({ review, file, part, lines, comments }: Commented
       )),
   });
   return (
-    <div
-      ref={container}
-      class="commented"
-      {...{ onPointerDown, onPointerMove, onPointerUp, onClick, onKeyDown }}
-      onPointerCancel={() => setSelection(undefined)}
-    >
+    <div class="commented" {...props}>
       <Diff lines={lines} path={file} annotate={annotate} />
     </div>
   );

@@ -32,13 +32,8 @@ const MAX_TURN_COSTS = 1000;
 const COSTS_RELOAD_MS = 5000;
 
 /** Renders exactly one element per item, which is empty if the item is folded or hidden. */
-export function Items({
-  session,
-  loaded: { items, start },
-}: {
-  session: Session;
-  loaded: ItemWindow;
-}) {
+export function Items({ session, loaded }: { session: Session; loaded: ItemWindow }) {
+  const { items, start } = loaded;
   const { sessionId } = session;
   const [openFolds, setOpenFolds] = useState<readonly string[]>([]);
   const costs = useTurnCosts(session);

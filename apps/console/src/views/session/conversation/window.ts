@@ -1,7 +1,7 @@
 // Loads a sliding window of a conversation, since a session can have thousands of items.
 import type { Conversation, ConversationItem } from '@aepkit/api';
 import { type Input, MAX_PAGE_ROWS } from '@aepkit/api/client';
-import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { type Dispatch, type StateUpdater, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 
 import { connection } from '../../../data/live.js';
 import { api } from '../../../data/source.js';
@@ -29,8 +29,13 @@ export interface ItemWindow extends Conversation {
   readonly start: { readonly target: ScrollTarget; readonly id: string | undefined };
 }
 
-/** What to load next. Steps run one at a time, so each builds on the previous result. */
+/** What to load next. */
 type Step = 'earlier' | 'later' | 'changes';
+
+interface State {
+  readonly loaded?: ItemWindow;
+  readonly error?: unknown;
+}
 
 export function hasEnd({ from, items, total }: ItemWindow): boolean {
   return from + items.length >= total;
@@ -43,47 +48,51 @@ export function hasEnd({ from, items, total }: ItemWindow): boolean {
  * @param revision changing this value refreshes the loaded items
  */
 export function useItemWindow(sessionId: number, target: ScrollTarget, revision: unknown) {
-  const [state, setState] = useState<{ readonly loaded?: ItemWindow; readonly error?: unknown }>(
-    {},
-  );
-  const loader = useMemo(() => {
-    const steps = new Set<Step>();
-    let loaded: ItemWindow | undefined;
-    let isBusy = false;
-    let isStopped = false;
-
-    const drain = async (): Promise<void> => {
-      // Iterating a Set also visits steps that are added during the loop.
-      for (const step of steps) {
-        steps.delete(step);
-        const next = await loadStep({ sessionId, target, step }, loaded);
-        if (isStopped) return;
-        if (next !== loaded) setState({ loaded: next });
-        loaded = next;
-      }
-    };
-    const load = (step: Step): void => {
-      steps.add(step);
-      if (isBusy) return;
-      isBusy = true;
-      drain()
-        .catch((error: unknown) => {
-          if (!isStopped) setState((previous) => ({ ...previous, error }));
-        })
-        .finally(() => {
-          isBusy = false;
-        });
-    };
-    const stop = (): void => {
-      isStopped = true;
-    };
-    return { load, stop };
-  }, [sessionId, target]);
-
+  const [state, setState] = useState<State>({});
+  const loader = useMemo(() => createLoader(sessionId, target, setState), [sessionId, target]);
   useLayoutEffect(() => loader.stop, [loader]);
   const isLive = connection.value.live;
   useLayoutEffect(() => loader.load('changes'), [loader, revision, isLive]);
   return { ...state, load: loader.load };
+}
+
+/** Runs steps one at a time, so that each builds on the previous result. */
+function createLoader(
+  sessionId: number,
+  target: ScrollTarget,
+  setState: Dispatch<StateUpdater<State>>,
+) {
+  const steps = new Set<Step>();
+  let loaded: ItemWindow | undefined;
+  let isBusy = false;
+  let isStopped = false;
+
+  const drain = async (): Promise<void> => {
+    // Iterating a Set also visits steps that are added during the loop.
+    for (const step of steps) {
+      steps.delete(step);
+      const next = await loadStep({ sessionId, target, step }, loaded);
+      if (isStopped) return;
+      if (next !== loaded) setState({ loaded: next });
+      loaded = next;
+    }
+  };
+  const load = (step: Step): void => {
+    steps.add(step);
+    if (isBusy) return;
+    isBusy = true;
+    drain()
+      .catch((error: unknown) => {
+        if (!isStopped) setState((previous) => ({ ...previous, error }));
+      })
+      .finally(() => {
+        isBusy = false;
+      });
+  };
+  const stop = (): void => {
+    isStopped = true;
+  };
+  return { load, stop };
 }
 
 async function loadStep(
@@ -123,7 +132,7 @@ function getPageSize(edge: ConversationItem | undefined): number {
 function findFirstChanging(items: readonly ConversationItem[]): number {
   const nearEnd = Math.max(0, items.length - CHANGING_ITEMS);
   const runningIndex = items.findIndex(
-    (item) => 'call' in item && /running|held/.test(item.call?.outcome ?? ''),
+    (item) => 'call' in item && ['running', 'held'].includes(item.call?.outcome ?? ''),
   );
   // A call that ends can join the item before it.
   return runningIndex < 0 ? nearEnd : Math.min(nearEnd, Math.max(0, runningIndex - 1));

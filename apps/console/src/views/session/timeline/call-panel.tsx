@@ -4,7 +4,7 @@ import type { Call, Session } from '@aepkit/api';
 import { useLoad } from '../../../data/load.js';
 import { formatCallDuration, formatSeconds, nameTool } from '../../../lib/format.js';
 import { isNarrow } from '../../../lib/hooks.js';
-import { ROOT, sessionHref, setQuery } from '../../../lib/route.js';
+import { ROOT, sessionHref, setQuery, toLocation } from '../../../lib/route.js';
 import { Button, CopyButton, LinkButton } from '../../../ui/button.js';
 import { Dialog } from '../../../ui/dialog.js';
 import * as icons from '../../../ui/icons.js';
@@ -69,7 +69,7 @@ function Content({ call }: { call: Call }) {
         <LinkButton href={sessionHref(sessionId, { tab: 'conversation', call: number })}>
           Show in conversation
         </LinkButton>
-        <CopyButton text={new URL(callHref(call), ROOT).href}>Copy link</CopyButton>
+        <CopyButton text={new URL(toLocation(callHref(call)), ROOT).href}>Copy link</CopyButton>
       </div>
     </>
   );

@@ -104,11 +104,8 @@ function CallRow({ row: { call, sameAs, request }, folder, span }: RowProps<'cal
   );
 }
 
-function FoldRow({
-  row: { at, until, number, count, calls, ms },
-  span,
-  openFolds,
-}: RowProps<'fold'>) {
+function FoldRow({ row, span, openFolds }: RowProps<'fold'>) {
+  const { at, until, number, count, calls, ms } = row;
   const isOpen = openFolds.value.includes(number);
   const toggle = (): void => {
     openFolds.value = toggleItem(openFolds.value, number);

@@ -13,6 +13,8 @@ export type Span = readonly [from: number, to: number];
 
 const RELOAD_MS = 5000;
 /** These sizes are in SVG user units. */
+const VIEW = { top: -52, height: 72 };
+const MARKER = { top: -32, bottom: 12 };
 const BAR_WIDTH = 4;
 const BAR_HEIGHT = 26;
 const MIN_SPAN_WIDTH = 6;
@@ -88,12 +90,19 @@ export function Strip({ session, turns, turn, visibleSpan, onSeek, onStep }: Str
         if (event.currentTarget.hasPointerCapture(event.pointerId)) seek(event);
       }}
     >
-      <svg viewBox={`0 -52 ${width} 72`} preserveAspectRatio="none" aria-hidden="true">
+      <svg
+        viewBox={`0 ${VIEW.top} ${width} ${VIEW.height}`}
+        preserveAspectRatio="none"
+        aria-hidden="true"
+      >
         <path
           class="axis"
-          d={`M0 .5h${width}${turns.map(({ startedAt }) => `M${toX(startedAt)} 0v-52`).join('')}`}
+          d={`M0 .5h${width}${turns.map(({ startedAt }) => `M${toX(startedAt)} 0v${VIEW.top}`).join('')}`}
         />
-        <Marker visibleSpan={visibleSpan} draw={(span) => toBlock(span, -32, 12)} />
+        <Marker
+          visibleSpan={visibleSpan}
+          draw={(span) => toBlock(span, MARKER.top, MARKER.bottom)}
+        />
         <path class="waits" d={waitPath(waits.filter(([, until]) => until !== null))} />
         <path class="waiting" d={waitPath(waits.filter(([, until]) => until === null))} />
         <path
