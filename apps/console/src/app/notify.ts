@@ -45,11 +45,8 @@ function watchRequests(): void {
     }
     for (const request of added) {
       const { sessionId, name, text, event } = request;
-      notify(sessionId, {
-        name,
-        lines: [summarizeRequest(request), text && visible(text)],
-        tag: event,
-      });
+      const lines = [summarizeRequest(request), text && visible(text)];
+      notify(sessionId, { name, lines, tag: event });
     }
   };
   effect(() => {

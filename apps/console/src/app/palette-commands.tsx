@@ -60,7 +60,7 @@ export function useCommandGroups(text: string) {
   );
   const matchingProjects = projects.value.filter(({ name }) => matches(name));
   const topMatchActions = topMatch
-    ? [...sessionActionCommands(topMatch, terminal.open), ...launchCommands(launchActions)]
+    ? [...actionCommands(topMatch, terminal.open), ...launchCommands(launchActions)]
     : [];
 
   const suggestions: Group[] = [
@@ -187,10 +187,7 @@ function projectCommand({ path }: { path: string }): Command {
   };
 }
 
-function sessionActionCommands(
-  session: Session,
-  openTerminal: (() => void) | undefined,
-): Command[] {
+function actionCommands(session: Session, openTerminal: (() => void) | undefined): Command[] {
   const { sessionId, state, changedFiles } = session;
   const toTab = (tab: string): string => sessionHref(sessionId, { tab });
   return [

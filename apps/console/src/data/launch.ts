@@ -11,11 +11,7 @@ const RELOAD_INTERVAL_MS = 10_000;
 /**
  * Obstacles that the user can fix, so a dialog explains how. Any other obstacle hides the button.
  */
-const FIXABLE_OBSTACLES: readonly LaunchObstacle['code'][] = [
-  'starting-off',
-  'no-tmux',
-  'too-many',
-];
+const FIXABLE_CODES: readonly LaunchObstacle['code'][] = ['starting-off', 'no-tmux', 'too-many'];
 
 export type LaunchDialog =
   | { readonly kind: 'new' | 'reopen' }
@@ -34,7 +30,7 @@ export const startableAgents = computed(() => {
 });
 
 export function isOffered(obstacle: LaunchObstacle | null): boolean {
-  return obstacle === null || FIXABLE_OBSTACLES.includes(obstacle.code);
+  return obstacle === null || FIXABLE_CODES.includes(obstacle.code);
 }
 
 export function showLaunchDialog(dialog: LaunchDialog | null): void {

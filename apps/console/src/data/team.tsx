@@ -6,7 +6,7 @@ import { signal } from '@preact/signals';
 import { changePreferences, preferences } from './preferences.js';
 import { api } from './source.js';
 
-const BUILT_IN_NAMES = new Map([
+const LABELS = new Map([
   [OWNER, 'the owner'],
   [UNKNOWN, 'an unknown sender'],
   ['plugin:follow', 'a log file'],
@@ -32,7 +32,7 @@ export async function loadPeople(senderIds: readonly (string | null)[]): Promise
  */
 export function labelSender(sender: string): string | undefined {
   const hasTokens = senders.value.some(
-    (each) => !BUILT_IN_NAMES.has(each.sender) && !isAnonymous(each.sender),
+    (each) => !LABELS.has(each.sender) && !isAnonymous(each.sender),
   );
   return sender === UNKNOWN || (sender === OWNER && !hasTokens) ? undefined : nameSender(sender);
 }
@@ -48,9 +48,7 @@ export function nameSender(sender: string): string {
     return deliverer === sender ? ANONYMOUS : `${ANONYMOUS} at ${deliverer}`;
   }
   return (
-    BUILT_IN_NAMES.get(sender) ??
-    senders.value.find((each) => each.sender === sender)?.person ??
-    sender
+    LABELS.get(sender) ?? senders.value.find((each) => each.sender === sender)?.person ?? sender
   );
 }
 
@@ -59,9 +57,7 @@ export function describeSender(sender: string): string | undefined {
   const name = labelSender(sender);
   if (name === undefined) return undefined;
   if (isAnonymous(sender)) return `sent ${name.replace(ANONYMOUS, 'anonymously')}`;
-  return name === sender || BUILT_IN_NAMES.has(sender)
-    ? `sent by ${name}`
-    : `sent by ${name} (${sender})`;
+  return name === sender || LABELS.has(sender) ? `sent by ${name}` : `sent by ${name} (${sender})`;
 }
 
 /** Filters every view by person. It's hidden if there's only one. */

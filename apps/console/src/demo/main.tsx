@@ -1,5 +1,5 @@
 // The demo's entry point, which runs the real page against an in-memory source.
-import type { Output } from '@aepkit/api';
+import type { Output } from '@aepkit/api/client';
 import { options } from 'preact';
 
 import { startPage } from '../app/start.js';

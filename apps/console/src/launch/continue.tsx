@@ -21,13 +21,8 @@ import {
 /**
  * The dialog for handing a session off to another agent. `agent` is preselected if it's available.
  */
-export function ContinueDialog({
-  session,
-  agent: preferredAgent,
-}: {
-  session: Session;
-  agent?: string;
-}) {
+export function ContinueDialog(props: { session: Session; agent?: string }) {
+  const { session, agent: preferredAgent } = props;
   const { sessionId } = session;
   const id = useId();
   const [quotas] = useState(() => {

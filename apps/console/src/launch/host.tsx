@@ -17,7 +17,7 @@ import { currentUrl } from '../lib/route.js';
 import { useAction } from '../ui/action.js';
 import { Button } from '../ui/button.js';
 import * as icons from '../ui/icons.js';
-import { Banner } from '../ui/states.js';
+import { Banner, BannerAction } from '../ui/states.js';
 import { ContinueDialog } from './continue.js';
 import { EndDialog } from './end.js';
 import { forgetLaunch, launches } from './launches.js';
@@ -58,11 +58,7 @@ function ProgressBanner({ launch }: { launch: Launch }) {
       </Banner>
     );
   }
-  const dismiss = (
-    <Button variant="ghost" onClick={() => forgetLaunch(launch.id)}>
-      Dismiss
-    </Button>
-  );
+  const dismiss = <BannerAction label="Dismiss" onClick={() => forgetLaunch(launch.id)} />;
   return (
     <Banner icon={icons.warning} role="alert" action={dismiss}>
       <div class="report">

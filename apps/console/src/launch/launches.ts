@@ -14,6 +14,7 @@ const POLL_INTERVAL_MS = 500;
 /** Outlasts the collector's own ten-minute timeout. */
 const MAX_POLLS = 1500;
 const LOST_MESSAGE = 'aepkit lost track of this agent. Check Now before you start it again.';
+const LOST_STATUS = { state: 'failed', message: LOST_MESSAGE, attachCommand: null } as const;
 
 export const launches = signal<ReadonlyMap<string, Launch>>(new Map());
 
@@ -32,12 +33,7 @@ function storeLaunch(launch: Launch): void {
 /** Polls a launch until it settles or is forgotten. Never rejects. */
 export async function pollLaunch(initial: Launch): Promise<void> {
   const { id } = initial;
-  const lostLaunch: Launch = {
-    ...initial,
-    state: 'failed',
-    message: LOST_MESSAGE,
-    attachCommand: null,
-  };
+  const lostLaunch: Launch = { ...initial, ...LOST_STATUS };
   let launch = initial;
   storeLaunch(launch);
   for (let polls = 1; isUnderway(launch); polls += 1) {

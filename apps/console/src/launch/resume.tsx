@@ -64,9 +64,7 @@ export function ReopenDialog() {
   const [sessionIds] = useState(interrupted);
   const list = useLoad('GET /api/sessions', { sessionId: sessionIds });
   const [skippedIds, setSkippedIds] = useState<readonly number[]>([]);
-  const [launchIds] = useState(
-    () => new Map(sessionIds.map((sessionId) => [sessionId, randomId()])),
-  );
+  const [launchIds] = useState(() => new Map(sessionIds.map((id) => [id, randomId()])));
   const { run, isBusy, alert } = useAction();
 
   const loadedIds = list.data?.sessions.map(({ sessionId }) => sessionId) ?? [];

@@ -10,7 +10,7 @@ import { extraBanner } from '../shell/banners.js';
 import { useAction } from '../ui/action.js';
 import { Button } from '../ui/button.js';
 import * as icons from '../ui/icons.js';
-import { Banner } from '../ui/states.js';
+import { Banner, BannerAction } from '../ui/states.js';
 
 /** The subset of the Trusted Types API that we use. */
 interface TrustedTypes {
@@ -100,9 +100,7 @@ function PushOffer() {
   const { run, isBusy, alert } = useAction();
   const actions = (
     <>
-      <Button variant="ghost" onClick={() => run(turnPushOff)}>
-        No, thanks
-      </Button>
+      <BannerAction label="No, thanks" onClick={() => run(turnPushOff)} />
       <Button disabled={isBusy} onClick={() => run(turnPushOn)}>
         Turn on
       </Button>

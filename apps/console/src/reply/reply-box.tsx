@@ -86,15 +86,8 @@ interface ReplyFieldProps {
   readonly onSend: () => void;
 }
 
-function ReplyField({
-  session,
-  state,
-  text,
-  takesFocus,
-  onInput,
-  onFocus,
-  onSend,
-}: ReplyFieldProps) {
+function ReplyField(props: ReplyFieldProps) {
+  const { session, state, text, takesFocus, onInput, onFocus, onSend } = props;
   const field = useRef<HTMLTextAreaElement>(null);
   const id = useId();
   useKeys({ r: () => field.current?.focus() });
@@ -186,11 +179,8 @@ interface PendingReplyProps {
 }
 
 /** Shows a reply that hasn't reached the agent yet. */
-function PendingReply({
-  reply: { state, text, obstacle },
-  sessionId,
-  onWithdraw,
-}: PendingReplyProps) {
+function PendingReply({ reply, sessionId, onWithdraw }: PendingReplyProps) {
+  const { state, text, obstacle } = reply;
   if (state === 'arrived' || state === 'taken-back') return null;
   const hasFailed = state === 'unconfirmed' || state === 'not-sent';
   const action = (icon: string, label: string, mode: WithdrawMode) => (

@@ -36,13 +36,8 @@ const IN_TERMINAL = 'so it can’t be allowed from here. Review it in the termin
 /** Undefined while loading, and null if the collector has no preview. */
 type MaybePreview = Preview | null | undefined;
 
-export function AgentRequest({
-  stored,
-  preview,
-}: {
-  stored: SessionRequest;
-  preview: MaybePreview;
-}) {
+export function AgentRequest(props: { stored: SessionRequest; preview: MaybePreview }) {
+  const { stored, preview } = props;
   const [isExpanded, setExpanded] = useState(false);
   // Expand automatically while offline, since the "Show more" button is disabled then.
   const showsAll = isExpanded || connection.value.hasFailed === true;
@@ -167,9 +162,7 @@ interface PromptProps {
 }
 
 function Prompt({ request, parts, hasForm }: PromptProps) {
-  const text = parts
-    .flatMap(({ visibleLines }) => visibleLines.map((line) => line.text))
-    .join('\n');
+  const text = parts.flatMap((part) => part.visibleLines.map((line) => line.text)).join('\n');
   // Skip a prompt that would only repeat the form's labels.
   const labels = readItems(request.payload?.fields).map(({ label }) => label);
   const isRedundant = text === labels[0] || isGeneralPrompt(text, request.agent);

@@ -29,12 +29,8 @@ export function useClickGuard() {
   useLayoutEffect(() => {
     // Any layout shift that moves the element also resizes one of its ancestors.
     const observer = new ResizeObserver(() => hasMoved() && arm());
-    for (
-      let element: Element | null = ref.current;
-      element !== null;
-      element = element.parentElement
-    ) {
-      observer.observe(element);
+    for (let node: Element | null = ref.current; node !== null; node = node.parentElement) {
+      observer.observe(node);
     }
     arm();
     return () => {

@@ -9,9 +9,8 @@ import { dismissNotice, notices } from '../data/notices.js';
 import { isPaired } from '../data/source.js';
 import { retryNow } from '../data/stream.js';
 import { formatTime, sentence } from '../lib/format.js';
-import { Button } from '../ui/button.js';
 import * as icons from '../ui/icons.js';
-import { Banner } from '../ui/states.js';
+import { Banner, BannerAction } from '../ui/states.js';
 import { TryDemo } from './try-demo.js';
 
 /** A slot for a banner from a lazy-loaded module. */
@@ -27,7 +26,7 @@ export function Banners() {
           key={id}
           icon={icons.warning}
           role="alert"
-          action={<Action label="Dismiss" onClick={() => dismissNotice(id)} />}
+          action={<BannerAction label="Dismiss" onClick={() => dismissNotice(id)} />}
         >
           {text} {remedy}
         </Banner>
@@ -36,7 +35,7 @@ export function Banners() {
       {isOutdated.value && (
         <Banner
           icon={icons.refresh}
-          action={<Action label="Reload" onClick={() => location.reload()} />}
+          action={<BannerAction label="Reload" onClick={() => location.reload()} />}
         >
           aepkit was updated.
         </Banner>
@@ -45,20 +44,12 @@ export function Banners() {
   );
 }
 
-function Action({ label, onClick }: { label: string; onClick: () => void }) {
-  return (
-    <Button variant="ghost" onClick={onClick}>
-      {label}
-    </Button>
-  );
-}
-
 function Offline() {
   const { live, since, hasFailed } = connection.value;
   const error = listError.value;
   if (error === undefined && (live || !hasFailed)) return null;
   return (
-    <Banner icon={icons.unplug} action={<Action label="Retry" onClick={retryNow} />}>
+    <Banner icon={icons.unplug} action={<BannerAction label="Retry" onClick={retryNow} />}>
       <b>Reconnecting…</b> {error && `${sentence(error.message)}. `}
       {hasLoaded.value && `Last updated ${formatTime(since, Date.now())}`}
     </Banner>

@@ -21,11 +21,7 @@ export function useSteering(session: Session) {
   const { run, alert } = useAction();
 
   /** Each command names its turn, so that a late click can't affect the next one. */
-  const send = (
-    command: 'stop' | 'pause' | 'resume',
-    turnNumber: number,
-    onSent?: () => void,
-  ): void =>
+  const send = (command: 'stop' | 'pause' | 'resume', turnNumber: number, onSent?: () => void) =>
     run(async () => {
       const body = { command, turn: turnNumber };
       await api.call('POST /api/sessions/{sessionId}/commands', { sessionId, body });

@@ -20,13 +20,8 @@ interface BaseProps {
   readonly children?: ComponentChildren;
 }
 
-function toAttributes({
-  variant = 'secondary',
-  icon,
-  label,
-  class: className,
-  children,
-}: BaseProps) {
+function toAttributes(props: BaseProps) {
+  const { variant = 'secondary', icon, label, class: className, children } = props;
   const isSquare = children === undefined;
   return {
     class: classes('button', variant, isSquare && 'square', className),

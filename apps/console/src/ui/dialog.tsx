@@ -72,13 +72,8 @@ interface DialogProps extends Omit<ModalProps, 'label'> {
   readonly cancelLabel?: string;
 }
 
-export function Dialog({
-  title,
-  actions,
-  cancelLabel = 'Cancel',
-  children,
-  ...modal
-}: DialogProps) {
+export function Dialog(props: DialogProps) {
+  const { title, actions, cancelLabel = 'Cancel', children, ...modal } = props;
   return (
     <Modal label={title} {...modal}>
       <header>

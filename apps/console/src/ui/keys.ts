@@ -38,13 +38,8 @@ export function listenForKeys(keys: Keys): void {
 }
 
 /** Returns a key press's name in the format that {@link Keys} uses. */
-export function getKeyName({
-  key: rawKey,
-  ctrlKey,
-  metaKey,
-  altKey,
-  shiftKey,
-}: KeyboardEvent): string {
+export function getKeyName(event: KeyboardEvent): string {
+  const { key: rawKey, ctrlKey, metaKey, altKey, shiftKey } = event;
   // Caps Lock must not turn the shortcuts off.
   const key = rawKey.length === 1 && !shiftKey ? rawKey.toLowerCase() : rawKey;
   // Windows reports AltGr, which many layouts need for [ and ], as Ctrl Alt.

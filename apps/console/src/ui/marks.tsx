@@ -30,7 +30,7 @@ const STATE_TONES: Partial<Record<State, string>> = {
 };
 
 /** Returns the color class for a state's label. */
-export function getStateTone(state: State): string | undefined {
+export function getTone(state: State): string | undefined {
   return STATE_TONES[state];
 }
 

@@ -104,3 +104,11 @@ export function Banner({ icon, role = 'status', isActive, action, children }: Ba
     </div>
   );
 }
+
+export function BannerAction({ label, onClick }: { label: string; onClick: () => void }) {
+  return (
+    <Button variant="ghost" onClick={onClick}>
+      {label}
+    </Button>
+  );
+}

@@ -169,8 +169,8 @@ export class Script {
     this.drop();
     this.resume();
     if (request !== undefined) {
-      const attributes = { subject: request.id, cause: request.id };
-      this.#add('attention.resolved', { resolution: 'dismissed' }, attributes);
+      const attrs = { subject: request.id, cause: request.id };
+      this.#add('attention.resolved', { resolution: 'dismissed' }, attrs);
     }
     this.#add('run.cancelled', { by: 'control' }, { cause: this.#turnStart });
   }
@@ -185,12 +185,8 @@ export class Script {
     if (this.#request === undefined) return this;
     const { id, callId, call, endings } = this.#request;
     this.#request = undefined;
-    const attributes = { subject: id, cause: id };
-    const cause = this.#add(
-      'attention.answered',
-      { answer: { ...answer }, via: 'control' },
-      attributes,
-    );
+    const attrs = { subject: id, cause: id };
+    const cause = this.#add('attention.answered', { answer: { ...answer }, via: 'control' }, attrs);
     this.#add('attention.resolved', { resolution: 'answered' }, { subject: id, cause });
     if (answer.option === 'allow') this.#finishCall(call, callId);
     endings[answer.option]();
@@ -205,11 +201,11 @@ export class Script {
 
   #finishCall({ tool, seconds, result = {}, error }: Call, cause: string): void {
     const data = { tool: { name: tool }, duration_ms: Math.round(seconds * 1000) };
-    const attributes = { subject: tool, cause };
+    const attrs = { subject: tool, cause };
     this.wait(seconds);
     if (error === undefined) {
-      this.#add('tool.completed', { ...data, result_redacted: result }, attributes);
-    } else this.#add('tool.failed', { ...data, error: { message: error } }, attributes);
+      this.#add('tool.completed', { ...data, result_redacted: result }, attrs);
+    } else this.#add('tool.failed', { ...data, error: { message: error } }, attrs);
   }
 
   /** Simulates one model request, which takes time and uses tokens. */
@@ -228,10 +224,10 @@ export class Script {
     this.#add(vendorType(this.#options.agent, name), data as JsonObject);
   }
 
-  #add(type: string, data: JsonObject, attributes: Partial<Draft> = {}): string {
+  #add(type: string, data: JsonObject, attrs: Partial<Draft> = {}): string {
     const isInTurn = this.turn > 0 && !type.startsWith('session.');
     const run = isInTurn ? { run: `turn-${this.turn}` } : {};
-    const draft = { id: createId(), type, ...run, ...attributes, data };
+    const draft = { id: createId(), type, ...run, ...attrs, data };
     this.#unsent.push({ time: this.#time, draft });
     return draft.id;
   }

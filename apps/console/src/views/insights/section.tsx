@@ -17,17 +17,10 @@ const MAX_ROWS = 100;
 /** Returns the link to the sessions that a row or bar counts. */
 export function sessionsHref(
   { since, until }: Pick<Insights, 'since' | 'until'>,
-  extraQuery: QueryChanges,
+  query: QueryChanges,
 ): string {
   const { project, agent, person } = readFilter();
-  return withQuery('sessions', {
-    project,
-    agent,
-    person,
-    since: since || null,
-    until,
-    ...extraQuery,
-  });
+  return withQuery('sessions', { project, agent, person, since: since || null, until, ...query });
 }
 
 /**

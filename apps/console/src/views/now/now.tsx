@@ -86,7 +86,7 @@ function useGroups(queuedIds: ReadonlySet<number>, isHeld: boolean) {
       .flat()
       .map(({ sessionId }) => sessionId),
   );
-  const getRows = (group: keyof typeof latestGroups): Session[] => {
+  const rowsOf = (group: keyof typeof latestGroups): Session[] => {
     const heldRows = heldGroups[group].flatMap((previous) => {
       const session = sessions.value.get(previous.sessionId) ?? previous;
       // Remove a dismissed row immediately, even while the list is held.
@@ -95,11 +95,7 @@ function useGroups(queuedIds: ReadonlySet<number>, isHeld: boolean) {
     const newRows = latestGroups[group].filter(({ sessionId }) => !heldIds.has(sessionId));
     return [...heldRows, ...newRows].filter(({ sessionId }) => !queuedIds.has(sessionId));
   };
-  return {
-    yourTurn: getRows('yourTurn'),
-    working: getRows('working'),
-    programs: getRows('programs'),
-  };
+  return { yourTurn: rowsOf('yourTurn'), working: rowsOf('working'), programs: rowsOf('programs') };
 }
 
 function Group(props: { name: string; count: number; children: ComponentChildren }) {

@@ -92,25 +92,19 @@ interface ListFilterProps {
 }
 
 function ListFilter({ name, label, choices, toName }: ListFilterProps) {
-  const selectedValues = readList(name);
+  const values = readList(name);
   // With one value, there's nothing to choose.
-  if (selectedValues.length === 0 && choices.length < 2) return null;
+  if (values.length === 0 && choices.length < 2) return null;
   const toggle = (value: string): void => {
-    const others = name === 'person' ? [] : selectedValues.filter((each) => each !== value);
-    setQuery({ [name]: selectedValues.includes(value) ? others : [...others, value] });
+    const others = name === 'person' ? [] : values.filter((each) => each !== value);
+    setQuery({ [name]: values.includes(value) ? others : [...others, value] });
   };
-  const unlistedValues = selectedValues.filter(
-    (value) => !choices.some((each) => each.value === value),
-  );
+  const unlistedValues = values.filter((value) => !choices.some((each) => each.value === value));
   return (
-    <Filter label={label} value={selectedValues.map(toName).join(', ')} clear={{ [name]: null }}>
+    <Filter label={label} value={values.map(toName).join(', ')} clear={{ [name]: null }}>
       {[...choices, ...unlistedValues.map((value) => ({ value, sessions: undefined }))].map(
         ({ value, sessions }) => (
-          <MenuItem
-            key={value}
-            isChecked={selectedValues.includes(value)}
-            onChoose={() => toggle(value)}
-          >
+          <MenuItem key={value} isChecked={values.includes(value)} onChoose={() => toggle(value)}>
             <span class="cut">{toName(value)}</span>{' '}
             {sessions !== undefined && <span class="end number dim">{formatNumber(sessions)}</span>}
           </MenuItem>
@@ -149,11 +143,8 @@ export function DateFilter({ facets, hasCounts = true }: FacetProps) {
   const clear = { days: null, since: null, until: null };
   const value = formatDateRange();
   // Like the other filters, this one doesn't narrow its own choices.
-  const filterWithoutDates = { ...readFilter(), since: undefined, until: undefined, zone: ZONE };
-  const undatedFacets = useLoad(
-    'GET /api/facets',
-    value === '' ? undefined : filterWithoutDates,
-  ).data;
+  const undatedFilter = { ...readFilter(), since: undefined, until: undefined, zone: ZONE };
+  const undatedFacets = useLoad('GET /api/facets', value === '' ? undefined : undatedFilter).data;
   const days = (value === '' ? facets : undatedFacets)?.day ?? [];
   const count = (period: number): number =>
     sum(days.filter((day) => day.lastAt >= startOfPeriod(period)).map((day) => day.sessions));

@@ -9,13 +9,7 @@ import { sessionHref } from '../../lib/route.js';
 import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { Agent, ProjectLabel } from '../../ui/labels.js';
-import {
-  getDisplayState,
-  getStateTone,
-  type State,
-  STATE_NAMES,
-  StateMark,
-} from '../../ui/marks.js';
+import { getDisplayState, getTone, type State, STATE_NAMES, StateMark } from '../../ui/marks.js';
 import { LineCounts, Tests } from '../../ui/work.js';
 import type { Selection } from './selection.js';
 
@@ -59,14 +53,8 @@ interface SessionLineProps {
   readonly children?: ComponentChildren;
 }
 
-export function SessionLine({
-  session,
-  siblings,
-  selection,
-  columns,
-  showsDay,
-  children,
-}: SessionLineProps) {
+export function SessionLine(props: SessionLineProps) {
+  const { session, siblings, selection, columns, showsDay, children } = props;
   const { sessionId, name, lastAt, sender } = session;
   const state = getDisplayState(session);
   const isSelected = selection.has(session);
@@ -101,7 +89,7 @@ export function SessionLine({
           {children ?? visible(name)}
         </a>
         {!UNLABELED_STATES.includes(state) && (
-          <span class={`number small ${getStateTone(state) ?? 'dim'}`}>{STATE_NAMES[state]}</span>
+          <span class={`number small ${getTone(state) ?? 'dim'}`}>{STATE_NAMES[state]}</span>
         )}
         {session.pinned && <Icon svg={icons.pin} label="Pinned" class="dim" />}
         {person !== undefined && <span class="tag">{person}</span>}

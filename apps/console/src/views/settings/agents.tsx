@@ -57,11 +57,8 @@ export function Agents() {
   // Reload along with the settings, which refresh whenever the window regains focus.
   const setup = useLoad('GET /api/setup', {}, { revision: settingStates.value });
   // The `agents` signal also has the hook status, but can be up to a minute stale.
-  const agentList = useLoad(
-    'GET /api/agents',
-    {},
-    { revision: sessions.value, throttleMs: RELOAD_MS },
-  );
+  const refresh = { revision: sessions.value, throttleMs: RELOAD_MS };
+  const agentList = useLoad('GET /api/agents', {}, refresh);
   return (
     <>
       <Card title="All agents">

@@ -53,15 +53,8 @@ interface ChangeDialogProps {
   readonly children: ComponentChildren;
 }
 
-export function ChangeDialog({
-  title,
-  action,
-  preview,
-  apply,
-  onClose,
-  extra,
-  children,
-}: ChangeDialogProps) {
+export function ChangeDialog(props: ChangeDialogProps) {
+  const { title, action, preview, apply, onClose, extra, children } = props;
   const change = useResource(title, preview);
   const { run, alert } = useAction();
   const confirm = (

@@ -6,9 +6,8 @@ import { sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { sentence } from '../../lib/format.js';
 import { extraBanner } from '../../shell/banners.js';
-import { Button } from '../../ui/button.js';
 import * as icons from '../../ui/icons.js';
-import { Banner } from '../../ui/states.js';
+import { Banner, BannerAction } from '../../ui/states.js';
 
 const RELOAD_MS = 5000;
 
@@ -25,11 +24,8 @@ function dismiss(): void {
 }
 
 function NextSteps() {
-  const { data } = useLoad(
-    'GET /api/setup',
-    {},
-    { revision: sessions.value, throttleMs: RELOAD_MS },
-  );
+  const refresh = { revision: sessions.value, throttleMs: RELOAD_MS };
+  const { data } = useLoad('GET /api/setup', {}, refresh);
   const problems = data?.agents.flatMap((agent) => (agent.connected ? agent.problems : []));
   const steps = (problems ?? []).map(sentence);
   const lines = [...steps, ...notes.value];
@@ -38,11 +34,7 @@ function NextSteps() {
     if (isDone) dismiss();
   }, [isDone]);
   if (lines.length === 0) return null;
-  const action = (
-    <Button variant="ghost" onClick={dismiss}>
-      Dismiss
-    </Button>
-  );
+  const action = <BannerAction label="Dismiss" onClick={dismiss} />;
   return (
     <Banner icon={icons.info} action={action}>
       <b>{steps.length > 0 ? 'Almost there' : 'Connected'}</b> {lines.join('. ')}.

@@ -87,7 +87,7 @@ function isSameLine(quoted: QuotedLine, line: Line | undefined): boolean {
 }
 
 /** Returns `line 19`, `lines 18-20` or `removed line 14`, or undefined without line numbers. */
-export function formatLineNumbers({ lines }: Pick<Quote, 'lines'>): string | undefined {
+export function formatRange({ lines }: Pick<Quote, 'lines'>): string | undefined {
   const newNumbers = lines.flatMap(({ number }) => number ?? []);
   const numbers =
     newNumbers.length > 0 ? newNumbers : lines.flatMap(({ oldNumber }) => oldNumber ?? []);
@@ -128,7 +128,7 @@ export function formatQuote({ file, lines }: Quote): string {
 }
 
 function formatLocation(quote: Pick<Quote, 'file' | 'lines'>): string {
-  return [escapePath(quote.file), formatLineNumbers(quote)].filter(Boolean).join(', ');
+  return [escapePath(quote.file), formatRange(quote)].filter(Boolean).join(', ');
 }
 
 /** The agent also controls file names, so quote any that could pass for the user's own words. */

@@ -11,13 +11,7 @@ import { Button } from '../../../ui/button.js';
 import { Diff } from '../../../ui/diff.js';
 import { Icon } from '../../../ui/icon.js';
 import * as icons from '../../../ui/icons.js';
-import {
-  type Comment,
-  formatLineNumbers,
-  formatQuote,
-  type LineRange,
-  quoteLines,
-} from './comment.js';
+import { type Comment, formatQuote, formatRange, type LineRange, quoteLines } from './comment.js';
 import { editingId, type OpenDraft } from './draft.js';
 import { type OnSelect, useLineSelection } from './line-selection.js';
 
@@ -93,7 +87,7 @@ interface CommentBoxProps {
 
 export function CommentBox({ review, comment, onDone }: CommentBoxProps) {
   const { id, text, file } = comment;
-  const lineLabel = formatLineNumbers(comment) ?? 'these lines';
+  const lineLabel = formatRange(comment) ?? 'these lines';
   const isEditing = editingId.value === id;
   if (!isEditing && text === '') return null;
   const thenDone = (action: () => void) => (): void => {

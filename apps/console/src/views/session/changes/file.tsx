@@ -63,14 +63,12 @@ export function FileSection(props: FileProps) {
   const { file, review } = props;
   const name = file.name ?? '';
   const comments = review.draft.comments.filter((comment) => comment.file === name);
+  const hasComments = comments.length > 0;
   const { ref, size, lineLimit, loaded, loadedFile, diffs, showMore } = useDiffs(
     props,
-    comments.length > 0,
+    hasComments,
   );
-  const anchoredComments = comments.map((comment) => ({
-    comment,
-    range: locateQuote(comment, diffs),
-  }));
+  const anchors = comments.map((comment) => ({ comment, range: locateQuote(comment, diffs) }));
   const isLoading = !loadedFile && lineLimit > 0 && loaded.error === undefined;
   const missingLines = sum(loadedFile?.diffs.map(countMissingLines) ?? []);
   const renderDiff = (part: number) => (
@@ -79,7 +77,7 @@ export function FileSection(props: FileProps) {
       part={part}
       file={name}
       lines={diffs[part] ?? []}
-      comments={anchoredComments.flatMap(({ comment, range }) =>
+      comments={anchors.flatMap(({ comment, range }) =>
         range?.part === part ? { comment, range } : [],
       )}
     />
@@ -95,7 +93,7 @@ export function FileSection(props: FileProps) {
       {isLoading ? (
         <div aria-busy="true" style={{ height: `${Math.min(size, lineLimit) * LINE_PX}px` }} />
       ) : (
-        anchoredComments.map(
+        anchors.map(
           ({ comment, range }) =>
             !range && <CommentBox key={comment.id} review={review} comment={comment} />,
         )

@@ -103,8 +103,6 @@ function useReviewMark({ sessionId, review }: Session) {
     setQuery({ all: null, file: null });
     announce('Marked as reviewed');
   };
-  return {
-    review: localMark && localMark.replaces === review?.time ? localMark.review : review,
-    mark,
-  };
+  const isLocalNewer = localMark !== undefined && localMark.replaces === review?.time;
+  return { review: isLocalNewer ? localMark.review : review, mark };
 }

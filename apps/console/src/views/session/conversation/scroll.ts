@@ -28,10 +28,8 @@ export function findVisibleTurn(
   selectedTurn: number | undefined,
 ): number | undefined {
   const visibleItems = items.slice(findChildAt(list, top + 1), findChildAt(list, bottom - 1) + 1);
-  return (
-    (visibleItems.find(({ turn }) => turn === selectedTurn) ?? visibleItems.at(-1))?.turn ??
-    undefined
-  );
+  const item = visibleItems.find(({ turn }) => turn === selectedTurn) ?? visibleItems.at(-1);
+  return item?.turn ?? undefined;
 }
 
 interface ScrollAnchorOptions {

@@ -13,7 +13,7 @@ import { classes } from '../../../lib/utils.js';
 import { Icon } from '../../../ui/icon.js';
 import * as icons from '../../../ui/icons.js';
 import { Agent } from '../../../ui/labels.js';
-import { getDisplayState, getStateTone, Meter, STATE_NAMES, StateMark } from '../../../ui/marks.js';
+import { getDisplayState, getTone, Meter, STATE_NAMES, StateMark } from '../../../ui/marks.js';
 import { Text, toPlainLine } from '../../../ui/text.js';
 import { LineCounts, TestResult } from '../../../ui/work.js';
 import type { TabProps } from './tab.js';
@@ -81,7 +81,7 @@ function Facts({ session }: { session: Session }) {
     Status: (
       <>
         <StateMark state={state} isDecorative />
-        <b class={getStateTone(state)}>{STATE_NAMES[state]}</b>
+        <b class={getTone(state)}>{STATE_NAMES[state]}</b>
       </>
     ),
     Agent: (
