@@ -22,10 +22,10 @@ if (context.proxyVariable() !== undefined) {
   const { fetch } = globalThis;
   globalThis.fetch = async (input, init) => {
     const { hostname } = new URL(input instanceof Request ? input.url : input);
-    const direct = process.env.no_proxy ?? process.env.NO_PROXY ?? '';
+    const noProxy = process.env.no_proxy ?? process.env.NO_PROXY ?? '';
     // `*` only matches all hosts when it stands alone, so leave it as it is.
-    if (isLoopback(hostname) && direct !== '*' && !direct.split(',').includes(hostname)) {
-      process.env.no_proxy = `${hostname},${direct}`;
+    if (isLoopback(hostname) && noProxy !== '*' && !noProxy.split(',').includes(hostname)) {
+      process.env.no_proxy = `${hostname},${noProxy}`;
     }
     return await fetch(input, init);
   };

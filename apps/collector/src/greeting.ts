@@ -14,13 +14,13 @@ interface Greeting {
 }
 
 /** Returns the next steps: open the page or the demo, send an Event and read it back. */
-export function describeNextSteps(greeting: Greeting): string {
+export function formatNextSteps(greeting: Greeting): string {
   const { url, address } = greeting;
   const tunnel = tunnelCommand(url, process.env);
-  const [send, read] = findExample(greeting);
+  const [send, read] = exampleCommands(greeting);
   const lines = [
     `  Page  ${address ?? `${url}/`}`,
-    address === undefined && `        ${describePairing(greeting)}`,
+    address === undefined && `        ${formatPairingHint(greeting)}`,
     `  Demo  ${url}/demo/`,
     tunnel !== undefined && `  SSH   To open these links on your own computer: ${tunnel}`,
     '\nSend an Event, then read it back:\n',
@@ -31,12 +31,15 @@ export function describeNextSteps(greeting: Greeting): string {
 }
 
 /** Returns how to pair a browser. It contains no secret, so it's safe to log. */
-export function describePairing({ aep, isForAgent }: Pick<Greeting, 'aep' | 'isForAgent'>): string {
+export function formatPairingHint({
+  aep,
+  isForAgent,
+}: Pick<Greeting, 'aep' | 'isForAgent'>): string {
   return `To pair a browser, ${isForAgent ? 'ask your user to run' : 'run'}: ${aep} access pair`;
 }
 
 /** Falls back to `aep` where plain curl would need a token, a certificate or a POSIX shell. */
-function findExample({ url, aep, isOpen }: Greeting): string[] {
+function exampleCommands({ url, aep, isOpen }: Greeting): string[] {
   if (!isOpen || !url.startsWith('http://127.') || process.platform === 'win32') {
     return [
       `${aep} emit --type progress.status --session example`,

@@ -45,7 +45,7 @@ async function openByRedirect(program: string, address: string): Promise<void> {
   const done = Promise.withResolvers<undefined>();
   let isUsed = false;
   const server = createServer(({ url, socket }, response) => {
-    const getsCode = url === path && !isUsed && findUser(socket) === process.getuid?.();
+    const getsCode = url === path && !isUsed && readPeerUid(socket) === process.getuid?.();
     const location = getsCode ? address : new URL('.', address).href;
     response.writeHead(302, { location, 'cache-control': 'no-store', connection: 'close' }).end();
     if (!getsCode) return;
@@ -69,13 +69,13 @@ async function openByRedirect(program: string, address: string): Promise<void> {
 }
 
 /** Returns the user id at the other end of a connection on 127.0.0.1. */
-function findUser({ remoteAddress, remotePort = 0, localPort = 0 }: Socket): number | undefined {
+function readPeerUid({ remoteAddress, remotePort = 0, localPort = 0 }: Socket): number | undefined {
   if (remoteAddress !== '127.0.0.1') return undefined;
   const toHex = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0');
-  const ends = `0100007F:${toHex(remotePort)} 0100007F:${toHex(localPort)}`;
+  const endpoints = `0100007F:${toHex(remotePort)} 0100007F:${toHex(localPort)}`;
   const table = ignoreErrors(() => readFileSync('/proc/net/tcp', 'utf8')) ?? '';
   // State 01 is ESTABLISHED. Linux reports root as the owner of any closing connection.
-  const row = table.split('\n').find((line) => line.includes(`: ${ends} 01 `));
+  const row = table.split('\n').find((line) => line.includes(`: ${endpoints} 01 `));
   return row === undefined ? undefined : Number(row.trim().split(/ +/)[7]);
 }
 

@@ -43,10 +43,10 @@ export function changeSettings(
   resolveSome(settings, { file: { text, name: file.name } });
 
   // The patterns cover only part of TOML, so verify that nothing else changed.
-  const wanted = Object.entries({ ...parse(file.text), ...changes }).filter(
+  const expectedEntries = Object.entries({ ...parse(file.text), ...changes }).filter(
     ([, value]) => value !== null,
   );
-  if (isDeepStrictEqual({ ...parse(text) }, Object.fromEntries(wanted))) return text;
+  if (isDeepStrictEqual({ ...parse(text) }, Object.fromEntries(expectedEntries))) return text;
   throw new ConfigError(
     'invalid-file',
     '',
@@ -62,8 +62,8 @@ function changeLine(text: string, key: string, value: SettingChanges[string]): s
   if (value === null) return text.replace(new RegExp(assignment + lineEnd, 'm'), '');
 
   const line = stringify({ [key]: value }).trim();
-  const old = new RegExp(`${assignment}(?=${lineEnd})`, 'm');
-  if (old.test(text)) return text.replace(old, () => line);
+  const existingLine = new RegExp(`${assignment}(?=${lineEnd})`, 'm');
+  if (existingLine.test(text)) return text.replace(existingLine, () => line);
   const eol = text.includes('\r\n') ? '\r\n' : '\n';
   return `${text}${text === '' || text.endsWith('\n') ? '' : eol}${line}${eol}`;
 }

@@ -40,10 +40,12 @@ export function settingsFile({ platform, env, home }: UserEnvironment = userEnvi
  */
 export function privateFolders(data: string): readonly string[] {
   const folders = [data, dirname(settingsFile()), hookFolder(data), stateFolder(), spoolFolder()];
-  const all = [
+  const paths = [
     ...new Set(folders.flatMap((folder) => (folder === undefined ? [] : resolve(folder)))),
   ];
-  return all.filter((inner) => !all.some((outer) => outer !== inner && isInFolder(inner, outer)));
+  return paths.filter(
+    (inner) => !paths.some((outer) => outer !== inner && isInFolder(inner, outer)),
+  );
 }
 
 /**

@@ -22,23 +22,23 @@ export interface RedactionValues {
  *
  * @throws the file system's error if `redact-file` can't be read
  */
-export function redactorOptions(...all: readonly RedactionValues[]): {
+export function redactorOptions(...valueSets: readonly RedactionValues[]): {
   secretValues: string[];
   homes: string[];
   pii: boolean;
   tokenPrefixes: string[];
 } {
   return {
-    secretValues: all.flatMap(readSecrets),
-    homes: [homedir(), ...all.flatMap((values) => values['redact-home'])],
-    pii: all.some((values) => values['redact-pii']),
-    tokenPrefixes: all.flatMap((values) => values['redact-prefix']),
+    secretValues: valueSets.flatMap(readSecrets),
+    homes: [homedir(), ...valueSets.flatMap((values) => values['redact-home'])],
+    pii: valueSets.some((values) => values['redact-pii']),
+    tokenPrefixes: valueSets.flatMap((values) => values['redact-prefix']),
   };
 }
 
 function readSecrets({ 'redact-env': variables, 'redact-file': file }: RedactionValues): string[] {
-  const inFile = file === undefined ? [] : readFileSync(file, 'utf8').split(/\r?\n/);
-  return [...variables.map((name) => process.env[name] ?? ''), ...inFile].filter(
+  const fileSecrets = file === undefined ? [] : readFileSync(file, 'utf8').split(/\r?\n/);
+  return [...variables.map((name) => process.env[name] ?? ''), ...fileSecrets].filter(
     (value) => value !== '',
   );
 }

@@ -31,10 +31,10 @@ export function flagUsage(key: string, setting: Setting): string {
 
 /** Returns a flag's help text, including its default. */
 export function flagHelp(setting: Setting): string {
-  const shown =
+  const valueText =
     typeof setting.default === 'boolean' ? '' : defaultText(setting).replaceAll('`', '');
   const help = setting.help.replace(/\.$/, '');
-  return shown === '' ? help : `${help} (default: ${withUnit(shown, setting)})`;
+  return valueText === '' ? help : `${help} (default: ${withUnit(valueText, setting)})`;
 }
 
 const withUnit = (amount: string, { unit }: Setting): string =>
@@ -52,8 +52,8 @@ export function describeSettings<T extends Settings>(
     .map(([key, setting]) => {
       const value: unknown = values[key];
       const isSecret = setting.secret === true || [value].flat().some(hasCredentials);
-      const shown = isSecret ? '(set)' : JSON.stringify(value);
-      return `${key} = ${value === undefined ? '(none)' : shown} (${origins[key] ?? 'default'})`;
+      const valueText = isSecret ? '(set)' : JSON.stringify(value);
+      return `${key} = ${value === undefined ? '(none)' : valueText} (${origins[key] ?? 'default'})`;
     })
     .join('\n');
 }

@@ -38,7 +38,7 @@ export interface Resolved<T extends Settings> {
 
 const PREFIX = 'AEP_';
 /** Only this many characters of a misspelled name are compared. */
-const MAX_LENGTH = 64;
+const MAX_NAME_CHARS = 64;
 
 /** In order of precedence. */
 const ORIGINS = ['flag', 'environment', 'file'] as const;
@@ -64,7 +64,7 @@ export function resolveSome<const T extends Settings>(
   settings: T,
   { options, flags, env = {}, file }: Sources,
 ): Omit<Resolved<T>, 'warnings'> {
-  const given = {
+  const valuesByOrigin = {
     flag: { ...flags, ...options },
     environment: readVariables(settings, env),
     file: parseFile(file),
@@ -72,12 +72,12 @@ export function resolveSome<const T extends Settings>(
   const values: Record<string, unknown> = {};
   const origins: Record<string, ConfigOrigin> = {};
   for (const [key, setting] of Object.entries(settings)) {
-    const origin = ORIGINS.find((each) => given[each][key] !== undefined);
+    const origin = ORIGINS.find((each) => valuesByOrigin[each][key] !== undefined);
     origins[key] = origin ?? 'default';
     values[key] =
       origin === undefined
         ? setting.default
-        : readValue(given[origin][key], { key, setting, origin, file });
+        : readValue(valuesByOrigin[origin][key], { key, setting, origin, file });
   }
   return { values: values as Values<T>, origins: origins as Resolved<T>['origins'] };
 }
@@ -87,16 +87,17 @@ function checkKeys(
   { options = {}, flags = {}, file, foreign = {} }: Sources,
 ): void {
   for (const key of Object.keys(options)) {
-    if (!Object.hasOwn(settings, key)) throw unknownKey(settings, key, 'flag', `option ${key}`);
+    if (!Object.hasOwn(settings, key))
+      throw unknownKeyError(settings, key, 'flag', `option ${key}`);
   }
   for (const key of Object.keys(flags)) {
     const hasFlag = Object.hasOwn(settings, key) && settings[key]?.flag !== false;
-    if (!hasFlag) throw unknownKey(settings, key, 'flag', `flag --${key}`);
+    if (!hasFlag) throw unknownKeyError(settings, key, 'flag', `flag --${key}`);
   }
   for (const key of Object.keys(parseFile(file))) {
     const isKnown = Object.hasOwn(settings, key) || Object.hasOwn(foreign, key);
     if (!isKnown) {
-      throw unknownKey(settings, key, 'file', `setting ${key}${describePlace(key, file)}`);
+      throw unknownKeyError(settings, key, 'file', `setting ${key}${formatLocation(key, file)}`);
     }
   }
 }
@@ -117,29 +118,29 @@ function findTypos(env: NonNullable<Sources['env']>, settings: Settings): string
   // `AEP_STATE` isn't a setting, but `stateFolder` reads it, so don't flag it as a typo of
   // `AEP_STORE`.
   const names = Object.entries(settings).map(([key, setting]) => variableName(key, setting));
-  const known = ['STATE', ...names.map((name) => name.slice(PREFIX.length))];
+  const knownNames = ['STATE', ...names.map((name) => name.slice(PREFIX.length))];
   return Object.keys(env).flatMap((name) => {
     const word = name.slice(PREFIX.length);
-    if (!name.startsWith(PREFIX) || known.includes(word)) return [];
-    const suggestion = nearest(word, known);
+    if (!name.startsWith(PREFIX) || knownNames.includes(word)) return [];
+    const suggestion = suggestName(word, knownNames);
     return suggestion === undefined
       ? []
       : [`${name} is not a setting; did you mean ${PREFIX}${suggestion}?`];
   });
 }
 
-function unknownKey(
+function unknownKeyError(
   settings: Settings,
   key: string,
   origin: ConfigOrigin,
-  place: string,
+  label: string,
 ): ConfigError {
-  const suggestion = nearest(key, Object.keys(settings));
+  const suggestion = suggestName(key, Object.keys(settings));
   return new ConfigError(
     'unknown-key',
     key,
     origin,
-    `unknown ${place}${suggestion === undefined ? '' : `; did you mean ${suggestion}?`}`,
+    `unknown ${label}${suggestion === undefined ? '' : `; did you mean ${suggestion}?`}`,
     suggestion,
   );
 }
@@ -163,7 +164,7 @@ function parseFile(file: Sources['file']): Readonly<Record<string, unknown>> {
 }
 
 /** Returns where a setting is in the file: ` in NAME:LINE`. */
-function describePlace(key: string, file: Sources['file']): string {
+function formatLocation(key: string, file: Sources['file']): string {
   if (file === undefined) return '';
   const line = file.text
     .split('\n')
@@ -172,7 +173,7 @@ function describePlace(key: string, file: Sources['file']): string {
 }
 
 /** A setting, and where its value was found. */
-interface Place {
+interface ValueSource {
   readonly key: string;
   readonly setting: Setting;
   readonly origin: ConfigOrigin;
@@ -180,21 +181,23 @@ interface Place {
 }
 
 /** TOML values are already typed, while flags and variables need parsing. */
-function readValue(given: unknown, { key, setting, origin, file }: Place): unknown {
-  const value = origin === 'file' || typeof given !== 'string' ? given : setting.parseText(given);
+function readValue(raw: unknown, { key, setting, origin, file }: ValueSource): unknown {
+  const value = origin === 'file' || typeof raw !== 'string' ? raw : setting.parseText(raw);
   if (setting.isValid(value)) return value;
   const name = {
     flag: `--${key}`,
     environment: variableName(key, setting),
-    file: `${key}${describePlace(key, file)}`,
+    file: `${key}${formatLocation(key, file)}`,
     default: key,
   }[origin];
   throw new ConfigError('invalid-value', key, origin, `${name} must be ${setting.expected}`);
 }
 
-/** Returns the closest name if `given` looks like a typo. */
-function nearest(given: string, names: readonly string[]): string | undefined {
-  const wanted = given.slice(0, MAX_LENGTH);
+/** Returns the closest name if `input` looks like a typo. */
+function suggestName(input: string, names: readonly string[]): string | undefined {
+  const truncated = input.slice(0, MAX_NAME_CHARS);
   // Allow up to a third of the characters to differ, or two in a short name.
-  return closestMatch(wanted, names, { maxDistance: Math.max(2, Math.floor(wanted.length / 3)) });
+  return closestMatch(truncated, names, {
+    maxDistance: Math.max(2, Math.floor(truncated.length / 3)),
+  });
 }

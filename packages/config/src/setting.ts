@@ -146,14 +146,14 @@ export function string(row: Row): Setting {
 }
 
 /**
- * A folder whose default depends on the user. `findDefault` runs at each use, because the
+ * A folder whose default depends on the user. `getDefault` runs at each use, because the
  * environment can change.
  */
-export function folder(findDefault: () => string, row: Row): Setting<string> {
+export function folder(getDefault: () => string, row: Row): Setting<string> {
   return Object.defineProperty(
     string({ ...row, default: '', defaultText: 'a folder per user' }),
     'default',
-    { get: findDefault },
+    { get: getDefault },
   );
 }
 

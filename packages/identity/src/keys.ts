@@ -44,9 +44,10 @@ export async function createKeyPair(operator: string): Promise<KeyPair> {
 export function parseKeys(text: string): [OperatorKey, ...OperatorKey[]] {
   // A `JSON.parse` error would quote the text, which may be a private key.
   const parse = (json: string): unknown => ignoreErrors((): unknown => JSON.parse(json));
-  const whole = parse(text);
+  const document = parse(text);
   const lines = text.split('\n').filter((line) => line.trim() !== '');
-  const keys = whole === undefined ? lines.map(parse) : [own(whole, 'keys') ?? whole].flat();
+  const keys =
+    document === undefined ? lines.map(parse) : [own(document, 'keys') ?? document].flat();
   if (keys.length > 0 && keys.every(isObject)) return keys as unknown as [OperatorKey];
   throw new IdentityError('invalid-key', 'expected a JSON Web Key on each line, or a key set');
 }

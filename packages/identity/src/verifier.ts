@@ -49,10 +49,10 @@ export async function createVerifier(publicKeys: readonly OperatorKey[]): Promis
   const keys = await Promise.all(publicKeys.map((jwk) => importKey(jwk, 'public')));
   return {
     async verify(card, expected = {}) {
-      const signed = toCompact(card);
+      const signatures = toCompact(card);
       // Until the signature is checked, the claims only select the keys.
-      const claims = readClaims(readPayload(signed[0]));
-      await checkSignature(signed, keys, claims.operator);
+      const claims = readClaims(readPayload(signatures[0]));
+      await checkSignature(signatures, keys, claims.operator);
       if (timeMs(claims.valid_until) <= Date.now()) {
         throw new IdentityError(
           'card-expired',
@@ -92,17 +92,17 @@ function readPayload(jws = ''): unknown {
 }
 
 async function checkSignature(
-  signed: readonly string[],
+  signatures: readonly string[],
   keys: readonly ImportedKey[],
   operator: string,
 ): Promise<void> {
-  const ownKeys = keys.filter((key) => key.operator === operator);
-  if (ownKeys.length === 0) {
+  const operatorKeys = keys.filter((key) => key.operator === operator);
+  if (operatorKeys.length === 0) {
     const message = 'no trusted key belongs to the operator of the identity document. Add its key';
     throw new IdentityError('unknown-operator', message);
   }
-  for (const jws of signed) {
-    for (const { key, alg } of ownKeys) {
+  for (const jws of signatures) {
+    for (const { key, alg } of operatorKeys) {
       // Take the algorithm from the trusted key, never from the document.
       const result = await compactVerify(jws, key, { algorithms: [alg] }).catch(() => undefined);
       if (result !== undefined) return;

@@ -56,17 +56,17 @@ export async function checkCollector(
 function checkLinks(
   context: MonitorContext,
   path: string,
-  seen = new Set<string>(),
+  visited = new Set<string>(),
 ): string | undefined {
   const folder = realPath(resolve(context.findCwd() ?? '/', path));
-  if (seen.has(folder)) return undefined;
-  seen.add(folder);
+  if (visited.has(folder)) return undefined;
+  visited.add(folder);
   for (const entry of ignoreErrors(() => readdirSync(folder, { withFileTypes: true })) ?? []) {
     if (entry.isFile()) continue;
-    const inner = join(folder, entry.name);
+    const child = join(folder, entry.name);
     const problem =
-      (entry.isSymbolicLink() ? checkPath(context, inner) : undefined) ??
-      checkLinks(context, inner, seen);
+      (entry.isSymbolicLink() ? checkPath(context, child) : undefined) ??
+      checkLinks(context, child, visited);
     if (problem !== undefined) return problem;
   }
   return undefined;

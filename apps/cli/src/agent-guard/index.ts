@@ -49,7 +49,7 @@ export async function rejectAgent(
   if (problem === undefined) return;
 
   // Leave out the arguments, which are untrusted and may contain secrets.
-  await log(context, undefined, { outcome: 'rejected', by: agent.title, text: `aep ${name}` });
+  await audit(context, undefined, { outcome: 'rejected', by: agent.title, text: `aep ${name}` });
   throw new CliError(
     `run-by-agent: only a person may ${problem}, and ${agent.title} has started this command (${agent.evidence}). ` +
       `If you're the agent, ${ALTERNATIVES.get(name) ?? 'ask your user'}. If you're the user, open a terminal outside the agent`,
@@ -72,7 +72,7 @@ export async function logChange(
   if (name === 'uninstall' && ignoreErrors(hasHistory) !== true) return;
   // None of these commands takes a secret as an argument.
   const text = `Ran aep ${args.join(' ')}`;
-  await log(context, data, { outcome: 'done', by: 'your terminal or a script', text });
+  await audit(context, data, { outcome: 'done', by: 'your terminal or a script', text });
 }
 
 async function checkRule(
@@ -80,13 +80,13 @@ async function checkRule(
   command: CommandUnknownOpts,
   { flags, args: kinds = [], settings, isLocal }: Rule,
 ): Promise<string | undefined> {
-  const given: Record<string, unknown> = {};
+  const flagValues: Record<string, unknown> = {};
   for (const option of command.options) {
     if (command.getOptionValueSource(option.attributeName()) !== 'cli') continue;
     const name = option.name();
     if (!isListed(flags, name)) return `use --${name}`;
-    given[name] = command.getOptionValue(option.attributeName());
-    const problem = checkArgument(context, FLAG_KINDS[name] ?? 'text', String(given[name]));
+    flagValues[name] = command.getOptionValue(option.attributeName());
+    const problem = checkArgument(context, FLAG_KINDS[name] ?? 'text', String(flagValues[name]));
     if (problem !== undefined) return problem;
   }
 
@@ -98,13 +98,13 @@ async function checkRule(
     if (problem !== undefined) return problem;
   }
 
-  if (isLocal === true) return await checkCollector(context, ownString(given, 'url'));
+  if (isLocal === true) return await checkCollector(context, ownString(flagValues, 'url'));
   if (settings === undefined) return undefined;
   const { checkSettings } = await import('./settings.js');
-  return await checkSettings(context, settings, given);
+  return await checkSettings(context, settings, flagValues);
 }
 
-async function log(
+async function audit(
   context: MonitorContext,
   data: string | undefined,
   entry: Parameters<typeof appendAudit>[1],

@@ -41,28 +41,28 @@ interface Choice {
   readonly value: unknown;
   readonly isFromFile: boolean;
   /** Where it was set, such as `AEP_PORT`. */
-  readonly place: string;
+  readonly source: string;
 }
 
 /** Returns why an agent can't use these settings, phrased to follow "only a person may". */
 export async function checkSettings(
   context: MonitorContext,
-  use: NonNullable<Rule['settings']>,
+  purpose: NonNullable<Rule['settings']>,
   flags: Readonly<Record<string, unknown>>,
 ): Promise<string | undefined> {
   const { collector, relay } = await context.servers();
-  if (use === 'inspect') {
+  if (purpose === 'inspect') {
     const choices = [collector, relay].flatMap((server) => listChoices(server, {}));
     return checkChoices(context, choices, INSPECTED_SETTINGS) ?? checkPlugins(choices);
   }
-  if (use === 'relay') {
+  if (purpose === 'relay') {
     // A relay reads only a file that `AEP_CONFIG` names, so the user's doesn't get a pass.
     const choices = listChoices(relay, flags).map((choice) => ({ ...choice, isFromFile: false }));
     return checkChoices(context, choices, RELAY_SETTINGS) ?? (await checkStore(context, choices));
   }
 
   const choices = listChoices(collector, flags);
-  const data = findData(collector, flags);
+  const data = resolveDataFolder(collector, flags);
   if (isInWorkspace(context, data)) {
     return (
       checkChoices(context, choices, SCRATCH_SETTINGS) ??
@@ -70,10 +70,10 @@ export async function checkSettings(
     );
   }
   return (
-    checkPlaces(context, data, chosenByAgent(context, choices)) ??
+    checkLocations(context, data, chosenByAgent(context, choices)) ??
     checkChoices(context, choices, COLLECTOR_SETTINGS) ??
     checkPlugins(choices) ??
-    checkCommand(choices)
+    checkNotifyCommand(choices)
   );
 }
 
@@ -81,23 +81,23 @@ export async function checkSettings(
  * Returns the settings for a scratch collector, which an agent starts on a folder of its own, or
  * undefined for any other collector. It gets none of the user's secrets, stores or channels.
  */
-export async function findScratchSources(
+export async function prepareScratchSources(
   context: MonitorContext,
   collector: Server,
   flags: Readonly<Record<string, unknown>>,
 ): Promise<SettingSources | undefined> {
   if (findAgent() === undefined) return undefined;
-  const named = findData(collector, flags);
-  if (!isInWorkspace(context, named)) return undefined;
-  const data = await openScratch(named);
+  const requestedFolder = resolveDataFolder(collector, flags);
+  if (!isInWorkspace(context, requestedFolder)) return undefined;
+  const data = await openScratch(requestedFolder);
 
-  const kept = chosenByAgent(context, listChoices(collector, flags));
-  const chosen = Object.fromEntries(kept.map(({ key, value }) => [key, value]));
-  const apart = { ...NOT_AS_OWNER, spool: 'off', 'disable-plugins': ['tailscale'] };
-  return { flags: { data }, options: { port: 0, ...chosen, ...apart, data } };
+  const agentChoices = chosenByAgent(context, listChoices(collector, flags));
+  const agentValues = Object.fromEntries(agentChoices.map(({ key, value }) => [key, value]));
+  const isolation = { ...NOT_AS_OWNER, spool: 'off', 'disable-plugins': ['tailscale'] };
+  return { flags: { data }, options: { port: 0, ...agentValues, ...isolation, data } };
 }
 
-function findData(collector: Server, flags: Readonly<Record<string, unknown>>): string {
+function resolveDataFolder(collector: Server, flags: Readonly<Record<string, unknown>>): string {
   const { values } = loadSomeSettings(collectSettings(collector), { ...collector.sources, flags });
   return String(values.data);
 }
@@ -108,12 +108,12 @@ function listChoices(server: Server, flags: Readonly<Record<string, unknown>>): 
   return Object.entries(settings).flatMap(([key, setting]) => {
     const origin = origins[key] ?? 'default';
     if (origin === 'default') return [];
-    const place = {
+    const source = {
       flag: `--${key}`,
       environment: variableName(key, setting),
       file: `${key} in ${configPath(server.sources) ?? ''}`,
     }[origin];
-    return { key, value: values[key], isFromFile: origin === 'file', place };
+    return { key, value: values[key], isFromFile: origin === 'file', source };
   });
 }
 
@@ -122,8 +122,8 @@ function checkChoices(
   choices: readonly Choice[],
   allowed: string,
 ): string | undefined {
-  for (const { key, value, place } of chosenByAgent(context, choices)) {
-    if (!isListed(allowed, key)) return `use ${place}`;
+  for (const { key, value, source } of chosenByAgent(context, choices)) {
+    if (!isListed(allowed, key)) return `use ${source}`;
     if (key !== 'weida') continue;
     for (const address of value as readonly string[]) {
       if (address.includes('://') || !isInWorkspace(context, address)) {
@@ -140,33 +140,33 @@ function checkChoices(
  */
 function chosenByAgent(context: MonitorContext, choices: readonly Choice[]): readonly Choice[] {
   const file = context.settingsFile;
-  const isUsers =
+  const isUserOwned =
     file === context.sources.userConfig && isHiddenInHome(file) && isUsersPlace(context, file);
-  return isUsers ? choices.filter(({ isFromFile }) => !isFromFile) : choices;
+  return isUserOwned ? choices.filter(({ isFromFile }) => !isFromFile) : choices;
 }
 
 /** Even the user's own plugins are refused, since the agent may be editing one. */
 function checkPlugins(choices: readonly Choice[]): string | undefined {
-  const found = choices.find(({ key, value }) => key === 'plugins' && String(value) !== '');
-  return found && `use ${found.place}`;
+  const choice = choices.find(({ key, value }) => key === 'plugins' && String(value) !== '');
+  return choice && `use ${choice.source}`;
 }
 
 /** An agent that overrides the home folder may have written the "user's" settings itself. */
-function checkCommand(choices: readonly Choice[]): string | undefined {
+function checkNotifyCommand(choices: readonly Choice[]): string | undefined {
   const isRealHome = isSamePath(ignoreErrors(() => userInfo().homedir) ?? '', homedir());
-  const found = isRealHome ? undefined : choices.find(({ key }) => key === 'notify-command');
-  return found && `use ${found.place}`;
+  const choice = isRealHome ? undefined : choices.find(({ key }) => key === 'notify-command');
+  return choice && `use ${choice.source}`;
 }
 
 /** The collector keeps trusting its data folder and settings file long after this check. */
-function checkPlaces(
+function checkLocations(
   context: MonitorContext,
   data: string,
   choices: readonly Choice[],
 ): string | undefined {
   const isNew = choices.some(({ key }) => key === 'data') && !existsSync(historyFile(data));
-  const isUsers = isSamePath(data, context.settings().data) && isUsersPlace(context, data);
-  if (isNew || !isUsers) return 'use this data folder outside the project';
+  const isUserOwned = isSamePath(data, context.settings().data) && isUsersPlace(context, data);
+  if (isNew || !isUserOwned) return 'use this data folder outside the project';
   return isUsersPlace(context, context.settingsFile)
     ? undefined
     : `run their collector with the settings in ${context.settingsFile}`;
@@ -192,9 +192,9 @@ async function checkScratch(
 ): Promise<string | undefined> {
   // Hooks report to whichever collector has their port, and take its decisions.
   const { port } = endpointSettings;
-  const own = loadSomeSettings({ port }, { ...context.sources, env: {} }).values.port;
-  const wanted = choices.find(({ key }) => key === 'port')?.value;
-  if (wanted !== 0 && (wanted === port.default || wanted === own)) {
+  const userPort = loadSomeSettings({ port }, { ...context.sources, env: {} }).values.port;
+  const requestedPort = choices.find(({ key }) => key === 'port')?.value;
+  if (requestedPort !== 0 && (requestedPort === port.default || requestedPort === userPort)) {
     return 'put another collector on the port of their own';
   }
   return (await isOccupied(data))

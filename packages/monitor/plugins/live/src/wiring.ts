@@ -34,8 +34,8 @@ interface WiringDeps extends IngestDeps {
 export async function wireHooks(deps: WiringDeps, values: HookValues) {
   const { host, api, agents, history, data, program } = deps;
   const ingest = createIngest(deps, values);
-  const armed = new MarkerFile(ARMED_FILE);
-  const live = wireSessions(deps, ingest, armed);
+  const armedMarker = new MarkerFile(ARMED_FILE);
+  const live = wireSessions(deps, ingest, armedMarker);
   const { sessions, reconciler } = live;
   const { approvals, serverPrompts, times } = wireApprovals(deps, ingest, live);
   const limits = toBatchLimits(values);
@@ -51,8 +51,8 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   server.addRoutes();
 
   async function start(url: string): Promise<void> {
-    armed.folders = hookFolders(data, url);
-    armed.set(false);
+    armedMarker.folders = hookFolders(data, url);
+    armedMarker.set(false);
     server.watchSpools(url);
     void reconciler.watch();
     await server.listen(url);
@@ -60,8 +60,8 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   }
 
   /** The steps that can fail come first, so that a failure leaves the old settings in effect. */
-  async function reload(changed: HookValues): Promise<void> {
-    const config = ingest.adapters.loadConfig(changed);
+  async function reload(newValues: HookValues): Promise<void> {
+    const config = ingest.adapters.loadConfig(newValues);
     await server.writeSettings(config.values);
     ingest.adapters.apply(config);
     ingest.traces.reload();
@@ -78,10 +78,14 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   return { ingest, sessions, reconciler, server, start, reload, stop };
 }
 
-function wireSessions({ host, agents, history }: WiringDeps, ingest: Ingest, armed: MarkerFile) {
+function wireSessions(
+  { host, agents, history }: WiringDeps,
+  ingest: Ingest,
+  armedMarker: MarkerFile,
+) {
   const { id: instance, hub, state, log } = host;
   const { adapters, hookIngest, largeCalls, spools } = ingest;
-  const markArmed = (isArmed: boolean): void => armed.set(isArmed);
+  const markArmed = (isArmed: boolean): void => armedMarker.set(isArmed);
   const sessions = new Sessions({ hub, hookIngest, history, instance, markArmed, log });
   const reconciler = new Reconciler({
     sessions,

@@ -87,9 +87,10 @@ export class Approvals {
   }
 
   findPreview(session: string, request: string): HeldPreview | undefined {
-    for (const each of this.#deps.sessions.all()) {
-      const held = each.name.session === session && each.part(this.#holds).findPreview(request);
-      if (held) return { ...held, folder: each.tracker?.saved.startFolder };
+    for (const liveSession of this.#deps.sessions.all()) {
+      const held =
+        liveSession.name.session === session && liveSession.part(this.#holds).findPreview(request);
+      if (held) return { ...held, folder: liveSession.tracker?.saved.startFolder };
     }
     return undefined;
   }

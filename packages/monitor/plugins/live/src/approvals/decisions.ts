@@ -13,7 +13,7 @@ const BARE_REQUEST = {
   data: { kind: 'permission', options: ['allow', 'deny'].map((id) => ({ id, label: id })) },
 };
 
-interface Accepted {
+interface AcceptedAnswer {
   /** For the hook command. */
   readonly decision: Decision;
   /** For the `attention.answered` Event. */
@@ -23,16 +23,16 @@ interface Accepted {
 /** Validates an answer against its request. Returns the decision, or an error message. */
 export function checkDecision(
   request: AepEvent,
-  given: unknown,
+  input: unknown,
   sender: Principal,
-): Accepted | string {
+): AcceptedAnswer | string {
   // Free text that matches no option counts as a denial, with the text as its reason.
-  const checked = checkAnswer(request.data === undefined ? BARE_REQUEST : request, given, {
+  const result = checkAnswer(request.data === undefined ? BARE_REQUEST : request, input, {
     refusing: 'deny',
   });
-  if (checked.type === 'invalid') return checked.detail;
+  if (result.type === 'invalid') return result.detail;
 
-  const { option, text, values } = checked.answer;
+  const { option, text, values } = result.answer;
   if (values !== undefined) return { decision: { behavior: 'allow', values }, answer: { values } };
   if (option === ALWAYS_ALLOW) {
     const decision = { behavior: 'allow', keepsRule: true } as const;

@@ -42,17 +42,17 @@ export function fitsRequest(record: HookRecord, request: AepEvent): boolean {
 
   let offset = start.length;
   for (const part of others) {
-    const found = text.indexOf(part, offset);
-    if (found === -1) return false;
-    offset = found + part.length;
+    const index = text.indexOf(part, offset);
+    if (index === -1) return false;
+    offset = index + part.length;
   }
   return text.slice(offset).endsWith(end);
 }
 
 /** Returns undefined if the call makes no request. */
 function readPrompt({ events }: HookRecord): string | undefined {
-  const asked = events.find(({ type }) => type === 'attention.requested');
-  return asked && (ownString(asked.data, 'prompt') ?? '');
+  const request = events.find(({ type }) => type === 'attention.requested');
+  return request && (ownString(request.data, 'prompt') ?? '');
 }
 
 /**

@@ -101,10 +101,15 @@ export class Holds implements SessionPart {
     const firstInput = this.#holds.get(request.id)?.input;
     if (firstInput === undefined ? !call.fits : input !== firstInput) return undefined;
 
-    const hold = this.#hold(call, 'waiting', Math.min(deadline, readExpiry(request)), expire);
+    const hold = this.#addHold(call, 'waiting', Math.min(deadline, readExpiry(request)), expire);
     const abandon = (): void => {
       if (!this.#isWaiting(hold)) return;
-      this.#hold({ request, input }, 'detached', Date.now() + RECONNECT_MS, this.#closeAbandoned);
+      this.#addHold(
+        { request, input },
+        'detached',
+        Date.now() + RECONNECT_MS,
+        this.#closeAbandoned,
+      );
     };
     return { request, result: hold.result.promise, abandon };
   }
@@ -126,12 +131,12 @@ export class Holds implements SessionPart {
     const hold = this.#holds.get(command.subject ?? '');
     if (hold?.state !== 'waiting') return undefined;
     // A hook can outlive its dialog, and even its agent.
-    const checked = mayStillWait(hold.request, this.#session.observe())
+    const result = mayStillWait(hold.request, this.#session.observe())
       ? checkDecision(hold.request, command.data?.answer, sender)
       : "this request is no longer open. Check the agent's terminal";
-    if (typeof checked === 'string') return rejectCommand(received, 'invalid', checked);
+    if (typeof result === 'string') return rejectCommand(received, 'invalid', result);
 
-    const { decision, answer } = checked;
+    const { decision, answer } = result;
     const accepted = { request: hold.request.id, command: command.id, answer, by: command.agent };
     const ack = adapter.acceptAnswer(this.#session.name.session, accepted);
     hold.state = 'decided';
@@ -160,7 +165,12 @@ export class Holds implements SessionPart {
         // Without data, there's no telling which collector held the request.
         const mayBeOurs = request.data === undefined || request.data.held_by === instance;
         if (!mayBeOurs || this.#holds.has(request.id)) continue;
-        this.#hold({ request }, 'detached', Date.now() + RECONNECT_AFTER_START_MS, closeLeftOver);
+        this.#addHold(
+          { request },
+          'detached',
+          Date.now() + RECONNECT_AFTER_START_MS,
+          closeLeftOver,
+        );
       }
       return [];
     });
@@ -174,7 +184,7 @@ export class Holds implements SessionPart {
   }
 
   /** Replaces any earlier hold, since a hook can reconnect before we notice that it was gone. */
-  #hold(call: HeldCall, state: Hold['state'], deadline: number, close: CloseRequest): Hold {
+  #addHold(call: HeldCall, state: Hold['state'], deadline: number, close: CloseRequest): Hold {
     const previous = this.#holds.get(call.request.id);
     if (previous !== undefined) this.#remove(previous, { outcome: 'released' });
     const ms = Math.max(0, deadline - Date.now());
@@ -208,8 +218,9 @@ export class Holds implements SessionPart {
     hold.result.resolve({ outcome: 'expired' });
     try {
       await this.#session.store((adapter) => {
-        const open = adapter.requests(session).find(({ id }) => id === hold.request.id);
-        const isOrphan = open !== undefined && open.sent === undefined && this.#isCurrent(hold);
+        const openRequest = adapter.requests(session).find(({ id }) => id === hold.request.id);
+        const isOrphan =
+          openRequest !== undefined && openRequest.sent === undefined && this.#isCurrent(hold);
         return isOrphan ? close(adapter, hold.request) : [];
       });
     } catch (error) {
@@ -238,8 +249,8 @@ export class Holds implements SessionPart {
 
 /** Returns false only if the agent has definitely stopped waiting for a decision. */
 export function mayStillWait(request: AepEvent, observation: Observation): boolean {
-  const asked = { askedAt: timeMs(request.time), isHeldBack: isHeldBack(request) };
-  return findRequestEnd(observation, asked) === undefined;
+  const timing = { askedAt: timeMs(request.time), isHeldBack: isHeldBack(request) };
+  return findRequestEnd(observation, timing) === undefined;
 }
 
 /** Returns whether the agent may be holding back its own dialog until the hook exits. */

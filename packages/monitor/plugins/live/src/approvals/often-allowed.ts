@@ -40,7 +40,7 @@ export async function findRepeatedApprovals(
     order: 'descending',
     limit: MAX_REQUESTS,
   });
-  const agents = await findAgents(history, requests, selection);
+  const agents = await readSessionAgents(history, requests, selection);
   const groups = Map.groupBy(
     requests.filter(({ kind, sessionId }) => kind === 'permission' && agents.has(sessionId)),
     ({ sessionId, tool, text }) => JSON.stringify([agents.get(sessionId), tool, text]),
@@ -50,7 +50,7 @@ export async function findRepeatedApprovals(
   for (const group of groups.values()) {
     const [latest] = group;
     if (group.length < MIN_TIMES || !latest?.tool || !latest.text) continue;
-    const decisions = await Promise.all(group.map((request) => findDecision(history, request)));
+    const decisions = await Promise.all(group.map((request) => inferDecision(history, request)));
     const allowed = group.filter((_, index) => decisions[index] === 'allow');
     if (allowed.length < MIN_TIMES || decisions.includes('deny')) continue;
     approvals.push({
@@ -70,7 +70,7 @@ function waitedMs({ askedAt, settledAt }: Request): number {
 }
 
 /** Returns the agent of each selected session, by session id. */
-async function findAgents(
+async function readSessionAgents(
   history: HistoryReader,
   requests: readonly Request[],
   { agent, folder: folders }: Selection,
@@ -80,9 +80,9 @@ async function findAgents(
     const [summary] = await history.sessions({ sessionId });
     if (summary === undefined) continue;
     if (agent !== undefined && agent !== summary.agent) continue;
-    const places = [summary.activity?.folder, summary.activity?.project];
+    const paths = [summary.activity?.folder, summary.activity?.project];
     const contains = (folder: string): boolean =>
-      places.some((place) => isInFolder(withTilde(place ?? ''), withTilde(folder)));
+      paths.some((path) => isInFolder(withTilde(path ?? ''), withTilde(folder)));
     const isSelected = folders?.some(contains) ?? true;
     if (isSelected) agents.set(sessionId, summary.agent);
   }
@@ -90,7 +90,7 @@ async function findAgents(
 }
 
 /** Agents don't report decisions made in the terminal, so infer them from the call's outcome. */
-async function findDecision(
+async function inferDecision(
   history: HistoryReader,
   { sessionId, answer, outcome, call }: Request,
 ): Promise<'allow' | 'deny' | undefined> {

@@ -23,18 +23,20 @@ const MAX_WAIT_MS = 1000;
  * @param folder where the session was started
  */
 export async function withFileInfo(preview: Preview, folder = ''): Promise<Preview> {
-  const blocks = await within(systemTimers, MAX_WAIT_MS, describeFiles(preview.blocks, folder));
+  const blocks = await within(systemTimers, MAX_WAIT_MS, enrichBlocks(preview.blocks, folder));
   return { ...preview, blocks: blocks ?? preview.blocks };
 }
 
-async function describeFiles(blocks: readonly Block[], folder: string): Promise<Block[]> {
+async function enrichBlocks(blocks: readonly Block[], folder: string): Promise<Block[]> {
   const worktree = isAbsolute(folder) ? (await findProject(folder)).worktree : undefined;
   const lookups = blocks.map(async (block, index) => {
     if (block.type === 'argument' || block.type === 'description' || !isAbsolute(block.name)) {
       return block;
     }
-    const found = index < MAX_LOOKUPS ? await lookUp(block, worktree) : block;
-    return worktree === undefined ? found : { ...found, name: toRelative(block.name, worktree) };
+    const enrichedBlock = index < MAX_LOOKUPS ? await enrichBlock(block, worktree) : block;
+    return worktree === undefined
+      ? enrichedBlock
+      : { ...enrichedBlock, name: toRelative(block.name, worktree) };
   });
   return await Promise.all(lookups);
 }
@@ -46,7 +48,7 @@ function toRelative(path: string, worktree: string): string {
   return isInside && /^[^~]/.test(rest) ? rest : path;
 }
 
-async function lookUp(block: Block, worktree: string | undefined): Promise<Block> {
+async function enrichBlock(block: Block, worktree: string | undefined): Promise<Block> {
   const { type, name: path, before = '' } = block;
   try {
     if (type === 'edit') return { ...block, line: await findLine(path, before) };

@@ -25,7 +25,7 @@ import type { PreviewSource } from './previews.js';
 
 const MAX_HELD_REQUESTS = 64;
 
-interface Held {
+interface PreviewEntry {
   readonly request: AepEvent;
   readonly preview: Preview;
   readonly release: () => void;
@@ -38,22 +38,22 @@ export function serveProgramPreviews(
 ): PreviewSource & { close(): void } {
   const bodies = bodyReader({ maxBodyBytes: MAX_PREVIEW_BYTES });
   /** By {@link requestKey}. */
-  const held = new Map<string, Held>();
+  const entries = new Map<string, PreviewEntry>();
 
   /** Returns a response that stays open, and keeps the preview until either side closes it. */
   function hold(request: AepEvent, preview: Preview, signal: AbortSignal): Response {
     const key = requestKey(request);
-    if (!held.has(key) && held.size >= MAX_HELD_REQUESTS) {
+    if (!entries.has(key) && entries.size >= MAX_HELD_REQUESTS) {
       throw new RouteError(503, 'overloaded', 'too many requests are waiting. Answer some first');
     }
     const { promise: result, resolve } = Promise.withResolvers<undefined>();
     const release = (): void => resolve(undefined);
     const entry = { request, preview, release };
-    held.get(key)?.release();
-    held.set(key, entry);
+    entries.get(key)?.release();
+    entries.set(key, entry);
     addAbortListener(signal, release);
     void result.then(() => {
-      if (held.get(key) === entry) held.delete(key);
+      if (entries.get(key) === entry) entries.delete(key);
     });
 
     const body = new ReadableStream<Uint8Array>({
@@ -72,22 +72,22 @@ export function serveProgramPreviews(
     if (request?.type !== 'attention.requested' || !isOwn) {
       throw new RouteError(404, 'unknown-request', 'no local program has made this request');
     }
-    const real = await bodies.take(c, caller, (bytes) => {
+    const fullRequest = await bodies.take(c, caller, (bytes) => {
       // Any agent can read the agent key, and could post harmless text for someone else's request.
       if (digestPreview(bytes) !== own(request.data, PREVIEW_DIGEST)) return undefined;
       const body = ignoreErrors(() => parsePayload(bytes));
       return own(body, 'request');
     });
-    if (!isObject(real)) {
+    if (!isObject(fullRequest)) {
       throw new RouteError(400, 'invalid-body', "this isn't the text that the request announced");
     }
-    return hold(request, { blocks: [], request: real }, c.req.raw.signal);
+    return hold(request, { blocks: [], request: fullRequest }, c.req.raw.signal);
   });
 
   /** The program can't tell who has answered, or whether they have seen the preview. */
   function checkCommand({ event }: WireEvent, { principal, via }: Ingress): void {
     if (event.type !== RESPOND || via !== 'connection') return;
-    const { request } = held.get(requestKey({ ...event, id: event.subject ?? '' })) ?? {};
+    const { request } = entries.get(requestKey({ ...event, id: event.subject ?? '' })) ?? {};
     if (request === undefined) return;
     const checked = checkAnswer(request, event.data?.answer);
     if (checked.type === 'invalid' || !needsWholeText(request.data, checked.answer.option)) return;
@@ -102,11 +102,11 @@ export function serveProgramPreviews(
 
   return {
     findPreview(session, id) {
-      const preview = held.get(requestKey({ session, id }))?.preview;
+      const preview = entries.get(requestKey({ session, id }))?.preview;
       return preview && { preview, sender: LOCAL_PROGRAMS };
     },
     close() {
-      for (const { release } of held.values()) release();
+      for (const { release } of entries.values()) release();
     },
   };
 }

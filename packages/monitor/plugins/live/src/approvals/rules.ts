@@ -28,7 +28,7 @@ export const rulesPlugin = definePlugin({
         const rows: OftenAllowed[] = [];
         for (const approval of approvals) {
           if (rows.length === MAX_ROWS) break;
-          if (!(await isSettled(approval))) rows.push(await viewApproval(approval));
+          if (!(await hasAllowRule(approval))) rows.push(await toRow(approval));
         }
         return { rows };
       },
@@ -48,15 +48,12 @@ export const rulesPlugin = definePlugin({
 });
 
 /** Returns whether the agent already has a rule for this command. */
-async function isSettled({ agent, text, hasRule }: RepeatedApproval): Promise<boolean> {
+async function hasAllowRule({ agent, text, hasRule }: RepeatedApproval): Promise<boolean> {
   const rules = AGENTS.has(agent) ? await findAllowRules(agent) : [];
   return hasRule || rules.some(({ command }) => command === text);
 }
 
-async function viewApproval({
-  hasRule: _hasRule,
-  ...approval
-}: RepeatedApproval): Promise<OftenAllowed> {
+async function toRow({ hasRule: _hasRule, ...approval }: RepeatedApproval): Promise<OftenAllowed> {
   const agent = await tryLoadAgent(approval.agent);
   const allow = agent?.hookSettings.permissions?.allow;
   if (agent === undefined || allow?.tool !== approval.tool) return { ...approval, offer: null };

@@ -206,7 +206,7 @@ export class ServerPrompts implements SessionPart {
       return { state: 'listed', id, request: await this.#store(payload, { idempotencyKey }) };
     }
 
-    const record = this.#read(payload, { idempotencyKey, isWaiting: true });
+    const record = this.#toRecord(payload, { idempotencyKey, isWaiting: true });
     const { pending } = await approvals.take(record, deadline, HOOKS);
     if (pending === undefined) return { state: 'listed', id, request: undefined };
     void pending.result
@@ -235,8 +235,8 @@ export class ServerPrompts implements SessionPart {
   /** Turns hints into requests that only the terminal can answer. */
   async #promoteHints(isAsked: (hint: Hint) => boolean): Promise<void> {
     this.#remove(this.#inState('hinted').filter(({ time }) => Date.now() - time >= MAX_HINT_MS));
-    const asked = this.#remove(this.#inState('hinted').filter(({ hint }) => isAsked(hint)));
-    for (const { hint } of asked) {
+    const hints = this.#remove(this.#inState('hinted').filter(({ hint }) => isAsked(hint)));
+    for (const { hint } of hints) {
       const request = await this.#store(hint.payload);
       if (request !== undefined) this.#prompts.add({ state: 'unlisted', request });
     }
@@ -253,10 +253,10 @@ export class ServerPrompts implements SessionPart {
       example: error instanceof Error ? error.message : undefined,
       remedy: 'Answer permission prompts in the terminal. If this keeps happening, update aepkit.',
     });
-    const held = this.#inState('held').map(({ pending }) => pending.request);
+    const heldRequests = this.#inState('held').map(({ pending }) => pending.request);
     this.#remove(this.#inState('held', 'listed'));
     this.#cancelTimer?.();
-    await this.#closeAll(held, askInTerminal);
+    await this.#closeAll(heldRequests, askInTerminal);
     if (this.#session.observe().isReviewed !== true) await this.#promoteHints(() => true);
     this.#remove(this.#inState('unlisted'));
     this.#serverState = 'working';
@@ -276,20 +276,22 @@ export class ServerPrompts implements SessionPart {
   async #closeAll(requests: readonly AepEvent[], close: CloseRequest): Promise<void> {
     if (requests.length === 0) return;
     await this.#session.store((adapter): readonly WireEvent[] => {
-      const open = adapter.requests(this.#session.name.session);
+      const openRequests = adapter.requests(this.#session.name.session);
       return requests
-        .filter((request) => open.some(({ id, sent }) => id === request.id && sent === undefined))
+        .filter((request) =>
+          openRequests.some(({ id, sent }) => id === request.id && sent === undefined),
+        )
         .flatMap((request) => close(adapter, request));
     });
   }
 
   /** Stores a prompt that only the terminal can answer. */
   async #store(payload: unknown, options: ReadOptions = {}): Promise<AepEvent | undefined> {
-    const events = await this.#deps.hookIngest.take(this.#read(payload, options), FROM_HOOKS);
+    const events = await this.#deps.hookIngest.take(this.#toRecord(payload, options), FROM_HOOKS);
     return events.find(({ event }) => event.type === 'attention.requested')?.event;
   }
 
-  #read(payload: unknown, options: ReadOptions): HookRecord {
+  #toRecord(payload: unknown, options: ReadOptions): HookRecord {
     const { name, tracker } = this.#session;
     const adapter = this.#deps.adapters.get(name.agent);
     if (adapter === undefined || tracker === undefined) throw new Error('the session is gone');

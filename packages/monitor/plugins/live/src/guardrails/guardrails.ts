@@ -104,34 +104,34 @@ export class Guardrails implements SessionPart {
     if (summary === undefined || turn === undefined || turn.run === null) return;
 
     const findCommandDigest = (id: string) => running.findCommandDigest(id);
-    const open = { sessionId: summary.sessionId, turn, findCommandDigest };
-    const violation = await this.#findViolation(open, turn.run);
+    const openTurn = { sessionId: summary.sessionId, turn, findCommandDigest };
+    const violation = await this.#findViolation(openTurn, turn.run);
     // Another pause may have begun in the meantime. The rules are rechecked when it ends.
     if (violation === undefined || !pauses.canAsk(name)) return;
     pauses.ask(name, turn.run, toPauseRequest(violation.reason, violation.onContinue));
   }
 
-  async #findViolation(open: OpenTurn, run: string): Promise<Violation | undefined> {
+  async #findViolation(openTurn: OpenTurn, run: string): Promise<Violation | undefined> {
     const { values, history, prices, blindSpots } = this.#context;
     if (this.#allowance?.run !== run) this.#allowance = { run, afterCall: 0, usd: 0 };
     const allowance = this.#allowance;
     const spending = hasCostLimit(values)
-      ? await sumTurn(history, open, await prices())
+      ? await sumTurn(history, openTurn, await prices())
       : undefined;
-    if (spending?.isReported === false && open.turn.calls >= CALLS_WITHOUT_TOKENS) {
+    if (spending?.isReported === false && openTurn.turn.calls >= CALLS_WITHOUT_TOKENS) {
       blindSpots.addAgentWithoutTokens(this.#session.name.agent);
     }
     return (
-      (await this.#checkFailures(open, allowance)) ??
+      (await this.#checkFailures(openTurn, allowance)) ??
       (spending && this.#checkTurnCost(spending, allowance)) ??
       (await this.#checkDayCost())
     );
   }
 
-  async #checkFailures(open: OpenTurn, allowance: Allowance): Promise<Violation | undefined> {
+  async #checkFailures(openTurn: OpenTurn, allowance: Allowance): Promise<Violation | undefined> {
     const limit = this.#context.values['guardrail-failures'];
-    if (limit === 0 || open.turn.failedCalls < limit) return undefined;
-    const loop = await findLoop(this.#context.history, open, allowance.afterCall);
+    if (limit === 0 || openTurn.turn.failedCalls < limit) return undefined;
+    const loop = await findLoop(this.#context.history, openTurn, allowance.afterCall);
     if (loop === undefined || loop.newTimes < limit) return undefined;
     const { tool, times, lastCall } = loop;
     return {

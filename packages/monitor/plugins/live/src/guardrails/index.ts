@@ -31,25 +31,25 @@ export const guardrailsPlugin = definePlugin({
   check: (values) => checkSharedStore(guardrailSettings, values),
   setup({ log, notices }, values, { history, sessions, pauses, prices = createPrices(), data }) {
     const blindSpots = new BlindSpots(notices);
-    const shared = { values, day: { since: 0, usd: 0 }, history, pauses, prices, blindSpots, log };
-    sessions.addPart({ create: (session) => new Guardrails(session, shared) });
+    const context = { values, day: { since: 0, usd: 0 }, history, pauses, prices, blindSpots, log };
+    sessions.addPart({ create: (session) => new Guardrails(session, context) });
     const guards: PartDefinition<SharedFolderGuard> = sessions.addPart({
       create: (session) =>
-        new SharedFolderGuard(session, shared, () =>
+        new SharedFolderGuard(session, context, () =>
           sessions.all().map((each) => each.part(guards)),
         ),
     });
-    const guarded = new MarkerFile(GUARDED_FILE);
+    const marker = new MarkerFile(GUARDED_FILE);
     return {
       start(url) {
-        if (data !== undefined) guarded.folders = hookFolders(data, url);
-        guarded.set(shared.values['guardrail-shared-folder']);
+        if (data !== undefined) marker.folders = hookFolders(data, url);
+        marker.set(context.values['guardrail-shared-folder']);
       },
-      stop: () => guarded.set(false),
-      reload(changed) {
-        shared.values = changed;
+      stop: () => marker.set(false),
+      reload(newValues) {
+        context.values = newValues;
         blindSpots.clear();
-        guarded.set(changed['guardrail-shared-folder']);
+        marker.set(newValues['guardrail-shared-folder']);
       },
     };
   },

@@ -38,7 +38,7 @@ export async function findLoop(
   const query = { sessionId, turn: turn.number, order: 'descending', limit: RECENT_CALLS } as const;
   const loops = new Map<string, Loop>();
   for (const call of (await history.rows('calls', query)).toReversed()) {
-    const key = identify(call, findCommandDigest);
+    const key = callKey(call, findCommandDigest);
     if (key === undefined) continue;
     if (call.outcome === 'completed') loops.delete(key);
     if (call.outcome !== 'failed') continue;
@@ -55,7 +55,7 @@ export async function findLoop(
 }
 
 /** An input that contains a secret has no digest, so fall back to its stored text. */
-function identify(call: Call, findCommandDigest: OpenTurn['findCommandDigest']) {
+function callKey(call: Call, findCommandDigest: OpenTurn['findCommandDigest']) {
   const input = findCommandDigest(call.callId ?? '') ?? call.inputDigest ?? call.text;
   return input === null ? undefined : `${call.tool} ${input}`;
 }

@@ -39,7 +39,7 @@ interface Edit {
   readonly path: string;
   state: FileState;
   /** The file's real path and enclosing worktree, resolved lazily. */
-  place?: { readonly file: string; readonly worktree: string };
+  location?: { readonly file: string; readonly worktree: string };
 }
 
 /** A changed file that a command covers. */
@@ -98,13 +98,13 @@ export class SharedFolderGuard implements SessionPart {
   /** A commit settles every session's files, no matter which session made it. */
   async #settle(actions: readonly GitAction[]): Promise<void> {
     for (const action of actions) {
-      for (const { edit } of await this.#findCovered(action, [this, ...this.#findOthers()])) {
+      for (const { edit } of await this.#findCoveredFiles(action, [this, ...this.#otherGuards()])) {
         edit.state = stateAfterGit(action, edit.state);
       }
     }
   }
 
-  #findOthers(): SharedFolderGuard[] {
+  #otherGuards(): SharedFolderGuard[] {
     return this.#listGuards().filter((other) => other !== this && other.#session.running);
   }
 
@@ -136,20 +136,20 @@ export class SharedFolderGuard implements SessionPart {
       if (effect === 'stage') for (const { edit } of atRisk) this.#staged.set(edit, run);
     });
     const hasText = this.#session.running?.allowsPreviews === true;
-    return hasText ? { ...request, preview: await this.#describe(input, atRisk) } : request;
+    return hasText ? { ...request, preview: await this.#buildPreview(input, atRisk) } : request;
   }
 
   async #findThreats(actions: readonly GitAction[], run: string): Promise<Threat[]> {
     const threats: Threat[] = [];
     // After a handoff, the previous session's work belongs to this one.
     const continues = (await this.#readSummary())?.activity?.continues;
-    const others = this.#findOthers().filter((other) => other.#session.name.session !== continues);
+    const others = this.#otherGuards().filter((other) => other.#session.name.session !== continues);
     for (const action of actions) {
       const effect = THREATS.find((each) => each === action.effect);
       if (effect === undefined) continue;
       // A person may have staged anything, but asking before every plain commit would be useless.
       const takesAny = action.takes.some((change) => change !== 'staged');
-      const files = (await this.#findCovered(action, others)).filter(
+      const files = (await this.#findCoveredFiles(action, others)).filter(
         ({ edit }) =>
           (takesAny || edit.state === 'staged') &&
           !(effect === 'commit' && this.#staged.get(edit) === run),
@@ -159,7 +159,10 @@ export class SharedFolderGuard implements SessionPart {
     return threats;
   }
 
-  async #findCovered(action: GitAction, owners: readonly SharedFolderGuard[]): Promise<OpenFile[]> {
+  async #findCoveredFiles(
+    action: GitAction,
+    owners: readonly SharedFolderGuard[],
+  ): Promise<OpenFile[]> {
     const { worktree, gitDir, exists } = await findProject(expandPath(action.folder ?? ''));
     // The command line itself may be about to create that folder, as a clone or a worktree.
     if (gitDir === undefined || !exists) return [];
@@ -169,9 +172,10 @@ export class SharedFolderGuard implements SessionPart {
     for (const owner of owners) {
       await owner.#addStoredEdits();
       for (const edit of [...owner.#edits.values()].filter(({ state }) => state !== 'settled')) {
-        edit.place ??= await locate(edit.path);
-        const { file } = edit.place;
-        if (edit.place.worktree !== worktree || !coversFile({ ...action, paths }, file)) continue;
+        edit.location ??= await locate(edit.path);
+        const { file } = edit.location;
+        if (edit.location.worktree !== worktree || !coversFile({ ...action, paths }, file))
+          continue;
         files.push({ name: relative(worktree, file).replaceAll(sep, '/'), owner, edit });
       }
     }
@@ -204,7 +208,7 @@ export class SharedFolderGuard implements SessionPart {
   }
 
   /** Builds the preview: the command, plus each session's files if its capture level allows. */
-  async #describe(input: JsonValue, atRisk: readonly OpenFile[]) {
+  async #buildPreview(input: JsonValue, atRisk: readonly OpenFile[]) {
     const lists = Array.from(
       Map.groupBy(atRisk, ({ owner }) => owner),
       async ([owner, files]) => ({
@@ -218,7 +222,7 @@ export class SharedFolderGuard implements SessionPart {
   }
 }
 
-async function locate(path: string): Promise<NonNullable<Edit['place']>> {
+async function locate(path: string): Promise<NonNullable<Edit['location']>> {
   const file = await followExisting(path);
   return { file, worktree: (await findProject(dirname(file))).worktree };
 }

@@ -41,7 +41,7 @@ interface HandoffOptions {
   readonly hideSecrets: (text: string) => string;
 }
 
-type Clean = (text: string) => string;
+type Sanitize = (text: string) => string;
 
 /** Returns the prompt for the agent that takes over. */
 export function writeHandoff(recap: Recap, options: HandoffOptions): string {
@@ -49,7 +49,7 @@ export function writeHandoff(recap: Recap, options: HandoffOptions): string {
   const { from, searchableId, hideSecrets } = options;
   const opening = `You're taking over from ${from}${ENDINGS[activity.outcome ?? 'done'] ?? ''}.`;
   // Redact before truncating, which could leave a fragment of a secret that no rule recognizes.
-  const clean: Clean = (text) => {
+  const sanitize: Sanitize = (text) => {
     const normalized = text.toWellFormed().replace(LINE_BREAK, '\n').replace(INVISIBLE, '');
     return escapeAttachments(visibleText(hideSecrets(normalized))).trim();
   };
@@ -61,10 +61,10 @@ export function writeHandoff(recap: Recap, options: HandoffOptions): string {
   const sections = {
     // A handoff quotes an agent, so it must not come back as the user's own request.
     [activity.continues === undefined ? 'My original request' : `The handoff that ${from} got`]:
-      request && quote(clean(request), BUDGETS.request),
-    'Latest messages': writeMessages(messages, from, clean),
-    [`Remaining tasks, according to ${from}`]: writeTasks(recap, clean),
-    'Changed files': writeChanges(recap, clean),
+      request && quote(sanitize(request), BUDGETS.request),
+    'Latest messages': formatMessages(messages, from, sanitize),
+    [`Remaining tasks, according to ${from}`]: formatTasks(recap, sanitize),
+    'Changed files': formatChanges(recap, sanitize),
     'Last test run': tests,
   };
   return [
@@ -86,31 +86,31 @@ function escapeAttachments(text: string): string {
 }
 
 /** Keeps as many of the latest messages as fit. */
-function writeMessages(messages: Recap['messages'], from: string, clean: Clean): string {
+function formatMessages(messages: Recap['messages'], from: string, sanitize: Sanitize): string {
   const blocks = messages.map(
     ({ kind, text }) =>
-      `${kind === 'prompt' ? 'Me' : from}:\n${quote(clean(text), MAX_MESSAGE_CHARS)}`,
+      `${kind === 'prompt' ? 'Me' : from}:\n${quote(sanitize(text), MAX_MESSAGE_CHARS)}`,
   );
   return takeWithin(blocks.reverse(), BUDGETS.messages).reverse().join('\n\n');
 }
 
-function writeTasks({ todos }: Recap, clean: Clean): string {
-  const open = todos.filter(({ status }) => status === 'pending' || status === 'in-progress');
-  const items = open.map(({ text }) => clean(text));
-  return writeList(items, { total: items.length, noun: 'task', budget: BUDGETS.tasks });
+function formatTasks({ todos }: Recap, sanitize: Sanitize): string {
+  const openTasks = todos.filter(({ status }) => status === 'pending' || status === 'in-progress');
+  const items = openTasks.map(({ text }) => sanitize(text));
+  return formatList(items, { total: items.length, noun: 'task', budget: BUDGETS.tasks });
 }
 
-function writeChanges({ changes: { files, total } }: Recap, clean: Clean): string {
-  const names = files.map(({ name }) => clean(name ?? ''));
-  return writeList(names, { total, noun: 'file', budget: BUDGETS.files });
+function formatChanges({ changes: { files, total } }: Recap, sanitize: Sanitize): string {
+  const names = files.map(({ name }) => sanitize(name ?? ''));
+  return formatList(names, { total, noun: 'file', budget: BUDGETS.files });
 }
 
-function writeList(
+function formatList(
   items: readonly string[],
   { total, noun, budget }: { total: number; noun: string; budget: number },
 ): string {
-  const all = items.map((item) => `> - ${shorten(item.replace(/\s+/g, ' '), MAX_ITEM_CHARS)}`);
-  const lines = takeWithin(all, budget);
+  const bullets = items.map((item) => `> - ${shorten(item.replace(/\s+/g, ' '), MAX_ITEM_CHARS)}`);
+  const lines = takeWithin(bullets, budget);
   const rest = total - lines.length;
   if (rest > 0) lines.push(`> - and ${formatCount(rest, `more ${noun}`)}`);
   return lines.join('\n');

@@ -53,7 +53,7 @@ export class HookServer {
     host.route('/hooks/:agent', ['GET'], 'open', (c) => this.#prove(c));
     // The owner's calls must have the same sender whether they arrive by socket, port or spool.
     host.route('/hooks/:agent', ['POST'], 'emit', (c, caller) =>
-      route.handle(c, this.#proofs.isHook(findConnection(c)) ? HOOKS : caller),
+      route.handle(c, this.#proofs.isHook(socketOf(c)) ? HOOKS : caller),
     );
     this.socketRoutes.set('/hooks/:agent', (c, caller) => route.handle(c, caller));
   }
@@ -106,7 +106,7 @@ export class HookServer {
   /** Before a hook command sends a call to the port, it checks that its own collector is there. */
   #prove(c: Context): Response {
     const challenge = c.req.header(PROOF_HEADER) ?? '';
-    const proof = this.#proofs.respond(challenge, c.req.header('host') ?? '', findConnection(c));
+    const proof = this.#proofs.respond(challenge, c.req.header('host') ?? '', socketOf(c));
     if (proof === undefined) {
       const advice = `${PROOF_HEADER} must prove that the sender knows one of this collector's secrets, and name its port. List other ports in public-url`;
       throw new RouteError(403, 'not-proven', advice);
@@ -116,6 +116,6 @@ export class HookServer {
   }
 }
 
-function findConnection(c: Context): object {
+function socketOf(c: Context): object {
   return (c.env as { readonly incoming: IncomingMessage }).incoming.socket;
 }

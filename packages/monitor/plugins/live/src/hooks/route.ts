@@ -107,17 +107,17 @@ export class HookRoute {
     }
 
     // Wait for the decision afterwards, once the body no longer counts toward the byte budget.
-    const taken = await this.#readAndTake({ c, adapter, principal }, type);
-    if (taken instanceof Response) return taken;
+    const result = await this.#ingestBody({ c, adapter, principal }, type);
+    if (result instanceof Response) return result;
 
-    const accepted = taken.events.length;
-    if (taken.pending === undefined) return json({ accepted }, 202);
-    const { outcome, decision } = await waitForDecision(c, taken.pending);
+    const accepted = result.events.length;
+    if (result.pending === undefined) return json({ accepted }, 202);
+    const { outcome, decision } = await waitForDecision(c, result.pending);
     return json({ accepted, held: outcome, decision }, 200);
   }
 
   /** Any local user can send without a key, and must not receive what the owner types. */
-  #findDeadline({ agent }: HookAdapter, caller: Principal, waitMs: number) {
+  #deadlineFor({ agent }: HookAdapter, caller: Principal, waitMs: number) {
     return caller.authenticated ? this.#deps.approvals.deadline(agent, waitMs, caller) : undefined;
   }
 
@@ -163,7 +163,7 @@ export class HookRoute {
     await report;
   }
 
-  async #takePayload(request: HookRequest, bytes: Uint8Array): Promise<BodyResult> {
+  async #ingestPayload(request: HookRequest, bytes: Uint8Array): Promise<BodyResult> {
     const { c, principal } = request;
     const hooksOf = request.adapter.agent;
     const isLarge = bytes.length > LARGE_CALL_BYTES;
@@ -176,7 +176,7 @@ export class HookRoute {
     // A large call hasn't been parsed yet, so it might be a request.
     const mayWait = isLarge || adapter.terminalPrompt(payload) !== undefined;
     const waitMs = Number(c.req.header(WAIT_HEADER));
-    const deadline = mayWait ? this.#findDeadline(adapter, principal, waitMs) : undefined;
+    const deadline = mayWait ? this.#deadlineFor(adapter, principal, waitMs) : undefined;
 
     const options = {
       idempotencyKey: c.req.header(IDEMPOTENCY_KEY_HEADER),
@@ -197,7 +197,7 @@ export class HookRoute {
       request,
     );
 
-    const taken: StoredCall =
+    const result: StoredCall =
       deadline === undefined || isTakenOver
         ? { events: await this.#deps.hookIngest.take(record, { principal, via: 'adapter' }) }
         : await this.#deps.approvals.take(record, deadline, principal);
@@ -206,11 +206,11 @@ export class HookRoute {
       this.#deps.reconciler.setPaths(record, read);
       await this.#reportWork(record, read, payload);
     }
-    if (taken.pending !== undefined) return taken;
-    return this.#accept({ accepted: taken.events.length }, record, principal);
+    if (result.pending !== undefined) return result;
+    return this.#accept({ accepted: result.events.length }, record, principal);
   }
 
-  async #takeRecords(
+  async #ingestRecords(
     { c, adapter, principal }: HookRequest,
     bytes: Uint8Array,
   ): Promise<BodyResult> {
@@ -220,7 +220,7 @@ export class HookRoute {
 
     const waitMs = Number(c.req.header(WAIT_HEADER));
     if (waitMs > 0 && records.length === 1) {
-      const deadline = this.#findDeadline(adapter, principal, waitMs);
+      const deadline = this.#deadlineFor(adapter, principal, waitMs);
       // The record already advertises that aepkit can answer it, so it can't be stored as an
       // ordinary call.
       if (deadline === undefined) {
@@ -244,18 +244,18 @@ export class HookRoute {
     return this.#accept(body, readPausePoint(records.at(-1)), principal);
   }
 
-  #readAndTake(request: HookRequest, type: string): Promise<BodyResult> {
+  #ingestBody(request: HookRequest, type: string): Promise<BodyResult> {
     /** Distinguishes read errors from storage errors. */
     let isBodyRead = false;
-    const taken = this.#bodies.take(request.c, request.principal, (bytes) => {
+    const result = this.#bodies.take(request.c, request.principal, (bytes) => {
       isBodyRead = true;
       return this.#queue.run(request.principal, () =>
         type === RECORDS_TYPE
-          ? this.#takeRecords(request, bytes)
-          : this.#takePayload(request, bytes),
+          ? this.#ingestRecords(request, bytes)
+          : this.#ingestPayload(request, bytes),
       );
     });
-    return taken.catch((error: unknown) => {
+    return result.catch((error: unknown) => {
       if (isUnreadable(error)) this.#deps.stats.onUnreadable(request.adapter.agent, error.message);
       throw !isBodyRead && error instanceof RouteError ? toBodyError(error) : error;
     });

@@ -54,8 +54,8 @@ export async function respondAfterWait(
   const pausePoint = parseTicket(body);
   if (pausePoint === undefined) throw invalid;
   writeProcessing(c);
-  const wantedMs = Math.max(0, Number(c.req.header(WAIT_HEADER)) || 0);
-  const waitMs = Math.min(wantedMs, 1000 * MAX_PAUSE_S);
+  const requestedMs = Math.max(0, Number(c.req.header(WAIT_HEADER)) || 0);
+  const waitMs = Math.min(requestedMs, 1000 * MAX_PAUSE_S);
   const response = await sessions
     .get(pausePoint)
     ?.pausePoints?.arrive({ ...pausePoint, waitMs, signal });

@@ -57,7 +57,7 @@ export class Adapters {
 
   /** In a transcript, a call belongs to the turn that it names, even if another one is open. */
   createForTranscript(agent: string, levels?: Ceilings): HookAdapter | undefined {
-    const found = this.#deps.agents.find(({ adapter }) => adapter.agent === agent);
-    return found?.adapter.create({ ...this.#config.options, ...levels, namedRuns: true });
+    const definition = this.#deps.agents.find(({ adapter }) => adapter.agent === agent);
+    return definition?.adapter.create({ ...this.#config.options, ...levels, namedRuns: true });
   }
 }

@@ -18,16 +18,16 @@ serveTasks<CallTasks>(() => ({ read: (...args) => inOrder(() => readCall(...args
 async function readCall(
   call: LargeCall | LargeRecord,
   settings: CaptureSettings,
-  known: Secrets,
+  knownSecrets: Secrets,
 ): ReturnType<CallTasks['read']> {
   const secrets = new SessionSecrets();
   const { stranger } = call.options;
-  secrets.addAll(known, stranger);
+  secrets.addAll(knownSecrets, stranger);
   // A record has no host, so any name works here.
   const options = { host: 'localhost', ...captureOptions(settings), secrets };
   const read = await ('json' in call ? readRecord(call, options) : readLargeCall(call, options));
   const session = read?.record.session ?? '';
-  return { read, found: [[session, secrets.of(session, stranger).values()]] };
+  return { read, sessionSecrets: [[session, secrets.of(session, stranger).values()]] };
 }
 
 async function readRecord(call: LargeRecord, options: AdapterOptions): Promise<ReadCall> {

@@ -28,8 +28,8 @@ export class DuplicateCalls {
   isCopy({ agent, hooksOf = agent, session, hook, run, time, events }: HookRecord): boolean {
     if (!runsForeignHooks(agent)) return false;
     const digest = hash('sha256', JSON.stringify([agent, session, hook, run, events]));
-    const equal = this.#seen.get(digest) ?? [];
-    const recent = equal.filter((call) => Math.abs(time - call.time) <= MAX_GAP_MS);
+    const identicalCalls = this.#seen.get(digest) ?? [];
+    const recent = identicalCalls.filter((call) => Math.abs(time - call.time) <= MAX_GAP_MS);
 
     const original = recent.find((call) => !call.hooksOf.has(hooksOf));
     if (original !== undefined) {

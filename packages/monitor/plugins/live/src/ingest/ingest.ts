@@ -92,7 +92,7 @@ export class HookIngest {
   readonly #deps: HookIngestDeps;
   readonly #queues = new Map<string, Promise<unknown>>();
   readonly #knownCalls = new BoundedMap<true>(MAX_KNOWN_CALLS);
-  readonly #copies = new DuplicateCalls();
+  readonly #duplicates = new DuplicateCalls();
   readonly #owners = new BoundedMap<PeerConnection>(MAX_CLAIMED_SESSIONS);
   #observer: IngestObserver = {};
 
@@ -113,7 +113,7 @@ export class HookIngest {
     if (typeof record !== 'object' || record === null) {
       throw new AdapterError('invalid-record', '$', 'must be an object');
     }
-    const adapter = this.#findAdapter('agent' in record ? record.agent : undefined);
+    const adapter = this.#requireAdapter('agent' in record ? record.agent : undefined);
     // `stringify` throws on very deep nesting. The adapter rejects such a record right away.
     const json = ignoreErrors(() => JSON.stringify(record)) ?? '';
     const { largeCalls } = this.#deps;
@@ -128,7 +128,7 @@ export class HookIngest {
    * or the hub's error.
    */
   async take(record: HookRecord, from: Ingress): Promise<readonly WireEvent[]> {
-    const { events, rejected } = await this.#takeCalls([{ index: 0, record }], from);
+    const { events, rejected } = await this.#ingestCalls([{ index: 0, record }], from);
     if (rejected[0] !== undefined) throw rejected[0].error;
     return events;
   }
@@ -136,7 +136,7 @@ export class HookIngest {
   /** Like {@link takeAll}, for records that this process has created and needn't validate. */
   takeRead(records: readonly HookRecord[], from: Ingress): Promise<BatchResult> {
     const calls = records.map((record, index) => ({ index, record }));
-    return this.#takeCalls(calls, from);
+    return this.#ingestCalls(calls, from);
   }
 
   /**
@@ -156,8 +156,8 @@ export class HookIngest {
         invalid.push({ index, error });
       }
     }
-    const taken = await this.#takeCalls(calls, from);
-    const rejected = [...invalid, ...taken.rejected].sort((a, b) => a.index - b.index);
+    const batch = await this.#ingestCalls(calls, from);
+    const rejected = [...invalid, ...batch.rejected].sort((a, b) => a.index - b.index);
     for (const { index, error } of rejected) {
       this.#deps.stats?.onRejected(
         ownString(records[index], 'agent') ?? '',
@@ -165,7 +165,7 @@ export class HookIngest {
         from.principal,
       );
     }
-    return { ...taken, rejected };
+    return { ...batch, rejected };
   }
 
   /**
@@ -177,7 +177,7 @@ export class HookIngest {
     create: CreateEvents,
     from?: Ingress,
   ): Promise<readonly WireEvent[]> {
-    const adapter = this.#findAdapter(agent);
+    const adapter = this.#requireAdapter(agent);
     return this.#inOrder(session, async () => {
       const events = await this.#store(adapter, create, {
         session,
@@ -188,7 +188,7 @@ export class HookIngest {
     });
   }
 
-  #findAdapter(agent: unknown): HookAdapter {
+  #requireAdapter(agent: unknown): HookAdapter {
     const adapter = this.#deps.adapters.get(agent as string);
     if (adapter === undefined) {
       throw new AdapterError(
@@ -200,8 +200,8 @@ export class HookIngest {
     return adapter;
   }
 
-  #inOrder<T>(session: string, take: () => Promise<T>): Promise<T> {
-    const result = (this.#queues.get(session) ?? Promise.resolve()).then(take, take).finally(() => {
+  #inOrder<T>(session: string, task: () => Promise<T>): Promise<T> {
+    const result = (this.#queues.get(session) ?? Promise.resolve()).then(task, task).finally(() => {
       if (this.#queues.get(session) === result) this.#queues.delete(session);
     });
     this.#queues.set(session, result);
@@ -212,7 +212,7 @@ export class HookIngest {
    * The hub rejects other senders' Events too, but by then the adapter would have changed the
    * session's state, and a call without Events would never reach the hub.
    */
-  #findTakenError(session: string, { principal }: Ingress): HubError | undefined {
+  #checkOwnership(session: string, { principal }: Ingress): HubError | undefined {
     const sender = this.#deps.history.findSender?.(session) ?? UNKNOWN;
     const isTaken = sender !== UNKNOWN && sender !== emitsAs(principal);
     return isTaken ? sessionTakenError([session]) : undefined;
@@ -246,7 +246,7 @@ export class HookIngest {
       const events = await create(adapter);
       if (events.length === 0) return events;
 
-      const agentSession = withSession(adapter.agent, session);
+      const agentSession = scopedKey(adapter.agent, session);
       if (from.connection !== undefined) this.#owners.set(agentSession, from.connection);
       const connection = this.#owners.touch(agentSession);
       const sender: Ingress =
@@ -269,7 +269,7 @@ export class HookIngest {
 
   async #isKnown(adapter: HookAdapter, record: HookRecord): Promise<boolean> {
     if (record.key === undefined) return false;
-    if (this.#knownCalls.has(withSession(record.key, record.session))) return true;
+    if (this.#knownCalls.has(scopedKey(record.key, record.session))) return true;
     const first = adapter.identify(record);
     return first !== undefined && (await this.#deps.history.has(first.source, first.id));
   }
@@ -278,7 +278,7 @@ export class HookIngest {
     adapter: HookAdapter,
     calls: readonly IndexedRecord[],
   ): Promise<readonly IndexedRecord[]> {
-    const fresh = new Map<string | IndexedRecord, IndexedRecord>();
+    const newCalls = new Map<string | IndexedRecord, IndexedRecord>();
     let hasLaterStored = false;
     for (const call of calls.toReversed()) {
       const { record } = call;
@@ -293,10 +293,10 @@ export class HookIngest {
       if (hasLaterStored && mayBeSilent(record)) continue;
 
       // The earlier of two copies wins. `set` alone would keep the later copy's position.
-      fresh.delete(record.key ?? call);
-      fresh.set(record.key ?? call, call);
+      newCalls.delete(record.key ?? call);
+      newCalls.set(record.key ?? call, call);
     }
-    return [...fresh.values()].reverse();
+    return [...newCalls.values()].reverse();
   }
 
   #markStored(record: HookRecord, from: Ingress): void {
@@ -306,7 +306,7 @@ export class HookIngest {
   }
 
   #markKnown({ key, session }: HookRecord): void {
-    if (key !== undefined) this.#knownCalls.set(withSession(key, session), true);
+    if (key !== undefined) this.#knownCalls.set(scopedKey(key, session), true);
   }
 
   /** Drops copies, and any leading unknown hooks, which must not open a session by themselves. */
@@ -314,7 +314,7 @@ export class HookIngest {
     const selected: IndexedRecord[] = [];
     for (const call of calls) {
       const isStray = selected.length === 0 && adapter.isStray(call.record);
-      if (isStray || this.#copies.isCopy(call.record)) this.#markKnown(call.record);
+      if (isStray || this.#duplicates.isCopy(call.record)) this.#markKnown(call.record);
       else selected.push(call);
     }
     return selected;
@@ -324,7 +324,7 @@ export class HookIngest {
   async #storeCalls(
     adapter: HookAdapter,
     calls: readonly IndexedRecord[],
-    { from, taken }: { readonly from: Ingress; readonly taken: BatchResult },
+    { from, batch }: { readonly from: Ingress; readonly batch: BatchResult },
   ): Promise<void> {
     const [first] = calls;
     if (first === undefined) return;
@@ -339,19 +339,19 @@ export class HookIngest {
       const events = await this.#store(adapter, create, { session, from: sender });
       for (const { record } of calls) this.#markStored(record, from);
       this.#observer.onEvents?.(first.record, events);
-      for (const event of events) taken.events.push(event);
+      for (const event of events) batch.events.push(event);
     } catch (error) {
       if (!isPermanent(error)) throw error;
       if (calls.length === 1) {
-        taken.rejected.push({ index: first.index, error });
+        batch.rejected.push({ index: first.index, error });
         return;
       }
-      for (const call of calls) await this.#storeCalls(adapter, [call], { from, taken });
+      for (const call of calls) await this.#storeCalls(adapter, [call], { from, batch });
     }
   }
 
-  async #takeCalls(calls: readonly IndexedRecord[], from: Ingress): Promise<BatchResult> {
-    const taken: BatchResult = { events: [], known: 0, rejected: [] };
+  async #ingestCalls(calls: readonly IndexedRecord[], from: Ingress): Promise<BatchResult> {
+    const batch: BatchResult = { events: [], known: 0, rejected: [] };
     // Consecutive calls from the same session share a commit.
     for (const group of groupAdjacent(calls, isSameSession)) {
       const { agent, session } = group[0].record;
@@ -359,24 +359,24 @@ export class HookIngest {
         this.#deps.stats?.onProbe(group[0].record);
         continue;
       }
-      const adapter = this.#findAdapter(agent);
+      const adapter = this.#requireAdapter(agent);
       await this.#observerFor(from)?.beforeCall?.(group[0].record);
       await this.#inOrder(session, async () => {
-        const error = this.#findTakenError(session, from);
+        const error = this.#checkOwnership(session, from);
         if (error !== undefined) {
-          for (const { index } of group) taken.rejected.push({ index, error });
+          for (const { index } of group) batch.rejected.push({ index, error });
           return;
         }
         // Restore first, because duplicates are looked up by the session's source.
         await this.#restore(adapter, session);
-        const fresh = await this.#findNewCalls(adapter, group);
-        taken.known += group.length - fresh.length;
-        for (const part of splitIntoCommits(this.#selectCalls(adapter, fresh))) {
-          await this.#storeCalls(adapter, part, { from, taken });
+        const newCalls = await this.#findNewCalls(adapter, group);
+        batch.known += group.length - newCalls.length;
+        for (const part of splitIntoCommits(this.#selectCalls(adapter, newCalls))) {
+          await this.#storeCalls(adapter, part, { from, batch });
         }
       });
     }
-    return taken;
+    return batch;
   }
 
   /** The observer reads files and steers processes as the owner, so no one else may name them. */
@@ -386,7 +386,7 @@ export class HookIngest {
 }
 
 /** Builds a map key from a name that's only unique within its session. */
-function withSession(name: string, session: string): string {
+function scopedKey(name: string, session: string): string {
   return `${name} ${session}`;
 }
 

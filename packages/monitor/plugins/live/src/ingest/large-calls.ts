@@ -43,8 +43,8 @@ export interface CallTasks {
   read(
     call: LargeCall | LargeRecord,
     settings: CaptureSettings,
-    known: Secrets,
-  ): Promise<{ readonly read: ReadCall | undefined; readonly found: Secrets }>;
+    knownSecrets: Secrets,
+  ): Promise<{ readonly read: ReadCall | undefined; readonly sessionSecrets: Secrets }>;
 }
 
 /** Returns `ReadOptions.stranger` for a caller. */
@@ -52,7 +52,7 @@ export function strangerOf(caller: Principal): string | undefined {
   return toStranger(emitsAs(caller));
 }
 
-export interface StepReading extends Pick<LargeCall, 'hasCommonHooks'> {
+export interface ReadStepOptions extends Pick<LargeCall, 'hasCommonHooks'> {
   /** Reads small steps on this thread. It must use the current settings. */
   readonly adapter: HookAdapter;
   readonly caller: Principal;
@@ -89,9 +89,14 @@ export class LargeCalls {
     const thread = caller.isHook === true ? this.#ownerThread : this.#sharedThread;
     try {
       const { stranger } = call.options;
-      const known = this.#secrets.entries(stranger);
-      const { read, found } = await thread.call('read', call, this.#settings(), known);
-      this.#secrets.addAll(found, stranger);
+      const knownSecrets = this.#secrets.entries(stranger);
+      const { read, sessionSecrets } = await thread.call(
+        'read',
+        call,
+        this.#settings(),
+        knownSecrets,
+      );
+      this.#secrets.addAll(sessionSecrets, stranger);
       return read;
     } catch (error) {
       if (ownString(error, 'name') !== 'AdapterError') throw error;
@@ -104,7 +109,7 @@ export class LargeCalls {
   /** Converts a step from a transcript or trace to a record. Rejects as {@link read} does. */
   async readStep(
     step: Omit<TranscriptStep, 'id'>,
-    { adapter, caller, ...reading }: StepReading,
+    { adapter, caller, ...reading }: ReadStepOptions,
   ): Promise<HookRecord> {
     const { time, payload, events } = step;
     const options = { ...reading.options, time, events, stranger: strangerOf(caller) };

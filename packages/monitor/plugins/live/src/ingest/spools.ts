@@ -34,10 +34,10 @@ export class HookSpools {
   readonly #inOrder = serial();
   readonly #closing = new AbortController();
   /** Spools whose error has been logged, so that it isn't repeated every second. */
-  readonly #failing = new Set<string>();
+  readonly #failingSpools = new Set<string>();
   #folders: readonly string[] = [];
   /** The spool that holds the reserve. */
-  #reserved: string | undefined;
+  #reservePath: string | undefined;
 
   constructor(deps: HookSpoolsDeps) {
     this.#deps = deps;
@@ -67,14 +67,14 @@ export class HookSpools {
    * reserve, hook commands still count the calls that they lose.
    */
   async keepReserve(path: string): Promise<void> {
-    this.#reserved = path;
+    this.#reservePath = path;
     await openSpool({ path })
       .then((spool) => spool.reserve(RESERVE_BYTES))
       .catch(() => undefined);
   }
 
   /** Counts the spooled calls by agent. Rejects if a spool can't be read. */
-  async waiting(): Promise<ReadonlyMap<string, number>> {
+  async countByAgent(): Promise<ReadonlyMap<string, number>> {
     const counts = new Map<string, number>();
     for (const path of this.#folders.filter(hasLines)) {
       const spool = await openSpool({ path });
@@ -104,14 +104,14 @@ export class HookSpools {
           signal,
         });
         if (busy) await sleep(RETRY_DELAY_MS);
-        if (delivered > 0 && path === this.#reserved) await this.keepReserve(path);
+        if (delivered > 0 && path === this.#reservePath) await this.keepReserve(path);
       }
-      this.#failing.delete(path);
+      this.#failingSpools.delete(path);
     } catch (error) {
-      if (!this.#failing.has(path) && !signal.aborted) {
+      if (!this.#failingSpools.has(path) && !signal.aborted) {
         log.error({ spool: path, err: error }, 'cannot drain the spool; retrying');
       }
-      this.#failing.add(path);
+      this.#failingSpools.add(path);
     }
   }
 
@@ -126,12 +126,12 @@ export class HookSpools {
     const { hookIngest, log, onLost } = this.#deps;
     const records = lines.map(parseLine);
     const { events, known, rejected } = await hookIngest.takeAll(records, FROM_HOOKS);
-    const taken = rejected.filter(({ error }) => error.code === 'session-taken').length;
-    if (taken > 0) {
-      onLost(taken, 'its session belongs to another sender: see aep access list senders');
+    const foreignCount = rejected.filter(({ error }) => error.code === 'session-taken').length;
+    if (foreignCount > 0) {
+      onLost(foreignCount, 'its session belongs to another sender: see aep access list senders');
     }
-    if (rejected.length > taken) {
-      onLost(rejected.length - taken, 'a spooled call was unreadable');
+    if (rejected.length > foreignCount) {
+      onLost(rejected.length - foreignCount, 'a spooled call was unreadable');
     }
     for (const { index, error } of rejected) {
       // A hook command that cannot read a call leaves the reason in `lost`.

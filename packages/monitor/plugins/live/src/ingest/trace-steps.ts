@@ -64,7 +64,7 @@ export class TraceWriter implements TraceSteps {
   constructor(deps: TraceWriterDeps) {
     const { history, hub } = deps;
     const adapters = {
-      get: (agent: string) => this.#findAdapter(agent),
+      get: (agent: string) => this.#adapterFor(agent),
       keys: () => this.#adapters.keys(),
     };
     this.#deps = deps;
@@ -122,16 +122,16 @@ export class TraceWriter implements TraceSteps {
 
   #read(agent: string, step: TranscriptStep, caller: Principal): Promise<HookRecord> {
     return this.#deps.largeCalls.readStep(step, {
-      adapter: this.#findAdapter(agent),
+      adapter: this.#adapterFor(agent),
       caller,
       options: { idempotencyKey: toKey(agent, step.id, caller) },
       hasCommonHooks: true,
     });
   }
 
-  #findAdapter(agent: string): HookAdapter {
-    const known = this.#adapters.touch(agent);
-    if (known !== undefined) return known;
+  #adapterFor(agent: string): HookAdapter {
+    const cached = this.#adapters.touch(agent);
+    if (cached !== undefined) return cached;
     const adapter = defineAdapter(commonSpec(agent)).create({
       ...this.#deps.adapters.config.options,
       host: TRACE_HOST,

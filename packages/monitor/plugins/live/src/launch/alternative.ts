@@ -24,11 +24,11 @@ export async function findAlternative(
   const [summary] = await history.sessions({ sessionId });
   if (summary === undefined || (await worktrees.ofSession(summary)) === undefined) return undefined;
 
-  const usable: string[] = [];
+  const usableAgents: string[] = [];
   for (const agent of await loadStartableAgents()) {
-    if ((await checkAgent(agent)) === undefined) usable.push(agent.name);
+    if ((await checkAgent(agent)) === undefined) usableAgents.push(agent.name);
   }
-  const quota = suggestAgent(rankByQuota(usable, limits, Date.now()), summary.agent);
+  const quota = suggestAgent(rankByQuota(usableAgents, limits, Date.now()), summary.agent);
   if (quota === undefined || (await checkTmux()) !== undefined) return undefined;
   return { agent: quota.agent, usedPercent: quota.usedPercent, canStartFromPage: isOn };
 }

@@ -40,7 +40,7 @@ export async function endPredecessor(
 /** @param device the device's principal name */
 export async function endStartedBy(deps: CleanupDeps, device: string): Promise<void> {
   const terminals = (await listPrivateTerminals(deps.data)).filter(
-    (each) => each.startedBy === device,
+    (terminal) => terminal.startedBy === device,
   );
   const ends = terminals.map(async ({ socket, agent, session }) => {
     const summary = session === undefined ? undefined : await deps.findSummary({ agent, session });
@@ -50,12 +50,12 @@ export async function endStartedBy(deps: CleanupDeps, device: string): Promise<v
   await Promise.all(ends);
 }
 
-async function endOrWarn({ ender, notices }: CleanupDeps, summary: SessionSummary, why: string) {
+async function endOrWarn({ ender, notices }: CleanupDeps, summary: SessionSummary, reason: string) {
   const { sessionId } = summary;
   await ender.end(summary).catch(() =>
     notices.add({
       id: `not-ended-${sessionId}`,
-      text: `aepkit couldn't end session ${sessionId}. ${why}`,
+      text: `aepkit couldn't end session ${sessionId}. ${reason}`,
       remedy: `Quit it in its terminal. To get there, run: aep resume ${sessionId}`,
     }),
   );

@@ -54,7 +54,7 @@ export class Ender {
     const target = await this.#findTarget(summary);
     if (target === undefined) {
       if (typeof summary.activity?.endedAt === 'number') return;
-      throw cannotEnd("aepkit can't end this session. Quit the agent in its terminal");
+      throw cannotEndError("aepkit can't end this session. Quit the agent in its terminal");
     }
 
     const { socket, process, quitsCleanly } = target;
@@ -64,7 +64,7 @@ export class Ender {
     if (socket !== undefined) await closePrivateTerminal(socket);
     const hasStopped = process === undefined ? isIdle : await endProcess(process);
     if (!hasStopped) {
-      throw cannotEnd('the agent may still be working in the background. Check its session');
+      throw cannotEndError('the agent may still be working in the background. Check its session');
     }
     if (session?.running !== undefined) await recordEnd(session);
   }
@@ -133,6 +133,6 @@ async function waitUntil(isDone: () => boolean | Promise<boolean>): Promise<bool
   return true;
 }
 
-function cannotEnd(message: string): RouteError {
+function cannotEndError(message: string): RouteError {
   return new RouteError(409, 'cannot-end', message);
 }

@@ -35,10 +35,11 @@ export async function findResumeFolder(
 /** Returns a reported folder with its checkout, if an agent may start there. Never rejects. */
 export async function checkFolder(
   data: string,
-  reported: string | null,
+  reportedPath: string | null,
 ): Promise<(FoundProject & { readonly folder: string }) | undefined> {
-  if (reported === null || !(isAbsolute(reported) || isInFolder(reported, '~'))) return undefined;
-  const path = expandPath(reported);
+  if (reportedPath === null || !(isAbsolute(reportedPath) || isInFolder(reportedPath, '~')))
+    return undefined;
+  const path = expandPath(reportedPath);
   const stats = await stat(path).catch(() => undefined);
   if (stats?.isDirectory() !== true) return undefined;
 
@@ -47,9 +48,9 @@ export async function checkFolder(
   if (!isSamePath(folder, path) && !isSamePath(expandPath(toStoredPath(folder)), path)) {
     return undefined;
   }
-  const found = await findProject(folder);
-  if (isOffLimits(data, found.worktree) || holdsSettings(found)) return undefined;
-  return (await isNested(found)) ? undefined : { ...found, folder };
+  const checkout = await findProject(folder);
+  if (isOffLimits(data, checkout.worktree) || holdsSettings(checkout)) return undefined;
+  return (await isNested(checkout)) ? undefined : { ...checkout, folder };
 }
 
 /** A sandboxed agent can create a repository inside its own, or a worktree of another one. */
@@ -73,9 +74,9 @@ function isOffLimits(data: string, folder: string): boolean {
   const overlaps = (other: string) => isInFolder(folder, other) || isInFolder(other, folder);
   if (privateFolders(data).map(realPath).some(overlaps)) return true;
 
-  const temporary = [tmpdir(), '/tmp', '/var/tmp', '/dev/shm'].map(realPath);
+  const tempFolders = [tmpdir(), '/tmp', '/var/tmp', '/dev/shm'].map(realPath);
   const isInHome = isInFolder(folder, home);
-  return temporary.some(
+  return tempFolders.some(
     (each) => isInFolder(folder, each) && !(isInHome && isInFolder(home, each)),
   );
 }

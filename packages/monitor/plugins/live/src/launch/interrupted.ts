@@ -29,16 +29,16 @@ const SAVED = Type.Object({
     }),
   ),
 });
-type Saved = Data<typeof SAVED>;
+type InterruptedState = Data<typeof SAVED>;
 
-export const INTERRUPTED: StateDefinition<Saved> = {
+export const INTERRUPTED: StateDefinition<InterruptedState> = {
   name: 'launch-interrupted',
   schema: standardSchema(SAVED),
   ifLost: 'Sessions that a reboot interrupted can still be resumed one by one.',
 };
 
 interface InterruptedDeps {
-  readonly state: State<Saved>;
+  readonly state: State<InterruptedState>;
   readonly history: HistoryReader;
   readonly sessions: Pick<Sessions, 'all'>;
   readonly findSummary: (name: SessionName) => Promise<SessionSummary | undefined>;
@@ -57,22 +57,26 @@ export class Interrupted {
     const now = Date.now();
     const { ranAt = now, hasStopped = false, sessions: earlier = [] } = state.value ?? {};
     const isRebooted = now - uptime() * 1000 > ranAt;
-    const lost = sessions.all().filter(({ running }) => running?.observe().state === 'gone');
+    const lostSessions = sessions
+      .all()
+      .filter(({ running }) => running?.observe().state === 'gone');
     // In a graceful shutdown, agents report a normal end, as if the user had quit them.
-    const latest = isRebooted && hasStopped ? await history.sessions({ senders: [OWNER] }) : [];
-    const shutDown = latest.filter(
+    const summaries = isRebooted && hasStopped ? await history.sessions({ senders: [OWNER] }) : [];
+    const shutDown = summaries.filter(
       ({ activity }) => (activity?.endedAt ?? 0) > ranAt - SHUTDOWN_MS,
     );
 
-    const found = [...lost.map(({ name }) => name), ...shutDown].map(({ agent, session }) => ({
-      agent,
-      session,
-      foundAt: now,
-      isRebooted,
-    }));
-    const all = [...earlier.filter(({ foundAt }) => now - foundAt < KEEP_MS), ...found];
-    const distinct = new Map(all.map((entry) => [toSessionKey(entry), entry]));
-    await state.save({ ranAt: now, sessions: [...distinct.values()].slice(-MAX_SESSIONS) });
+    const newEntries = [...lostSessions.map(({ name }) => name), ...shutDown].map(
+      ({ agent, session }) => ({
+        agent,
+        session,
+        foundAt: now,
+        isRebooted,
+      }),
+    );
+    const entries = [...earlier.filter(({ foundAt }) => now - foundAt < KEEP_MS), ...newEntries];
+    const entriesByKey = new Map(entries.map((entry) => [toSessionKey(entry), entry]));
+    await state.save({ ranAt: now, sessions: [...entriesByKey.values()].slice(-MAX_SESSIONS) });
   }
 
   /** Returns the interrupted sessions that had a turn and haven't been used since. */

@@ -10,7 +10,7 @@ import { serial } from '@aepkit/utils';
 import * as Type from 'typebox';
 
 import { digest } from '../shared/digest.js';
-import type { Place, Setting } from './project-settings.js';
+import type { ProjectLocation, Setting } from './project-settings.js';
 
 const MAX_ENTRIES = 500;
 
@@ -65,8 +65,8 @@ export class LocalStarts {
   find(agent: string, { worktree, project }: FoundProject, session: string | undefined): Start[] {
     const starts = this.#saved.starts.filter((each) => each.agent === agent).reverse();
     if (session !== undefined) return starts.filter((each) => each.session === session);
-    const places = [...new Set([digest(worktree), digest(project)])];
-    return places.flatMap((place) => starts.filter((each) => each.place === place));
+    const checkoutDigests = [...new Set([digest(worktree), digest(project)])];
+    return checkoutDigests.flatMap((place) => starts.filter((each) => each.place === place));
   }
 
   recordStart(start: Omit<Start, 'place'>, worktree: string | undefined): Promise<void> {
@@ -75,11 +75,17 @@ export class LocalStarts {
     return this.#state.save({ ...this.#saved, starts: starts.slice(-MAX_ENTRIES) });
   }
 
-  recordSettings(agent: string, folder: string, all: readonly Setting[]): Promise<void> {
-    const digests = Object.fromEntries(all.map((each) => [digest(each.path), each.digest ?? '?']));
-    const settings = put(this.#saved.settings, digest(agent, folder), digests);
+  recordSettings(
+    agent: string,
+    folder: string,
+    currentSettings: readonly Setting[],
+  ): Promise<void> {
+    const digests = Object.fromEntries(
+      currentSettings.map((each) => [digest(each.path), each.digest ?? '?']),
+    );
+    const settings = withEntry(this.#saved.settings, digest(agent, folder), digests);
     let { rules } = this.#saved;
-    for (const { path, rules: saved } of all) {
+    for (const { path, rules: saved } of currentSettings) {
       if (saved !== undefined) rules = withRules(rules, path, saved);
     }
     return this.#state.save({ ...this.#saved, settings, rules });
@@ -96,24 +102,28 @@ export class LocalStarts {
    * Returns a setting that's new, changed or gone since the last start in a folder. A worktree in
    * which the agent never ran is compared with the main checkout.
    */
-  findChange(agent: string, place: Place, all: readonly Setting[]): Setting | undefined {
-    const { project, worktree, folder } = place;
+  findChange(
+    agent: string,
+    location: ProjectLocation,
+    currentSettings: readonly Setting[],
+  ): Setting | undefined {
+    const { project, worktree, folder } = location;
     const { settings } = this.#saved;
-    const own = settings[digest(agent, folder)];
+    const folderDigests = settings[digest(agent, folder)];
     const toSavedPath = (path: string): string =>
-      own === undefined && isInFolder(path, worktree)
+      folderDigests === undefined && isInFolder(path, worktree)
         ? join(project, relative(worktree, path))
         : path;
     const approved = settings[digest(agent, toSavedPath(folder))] ?? {};
 
-    return all.find(({ path, digest: now, rules }) => {
+    return currentSettings.find(({ path, digest: currentDigest, rules }) => {
       const savedPath = toSavedPath(path);
       const isAccepted = (rule: string) =>
         this.#hasRule(path, rule) || this.#hasRule(savedPath, rule);
       if (rules?.every(isAccepted) === false) return true;
       // The file with the rules isn't checked in, so a new worktree lacks it.
-      if (rules !== undefined && now === '' && savedPath !== path) return false;
-      return now !== (approved[digest(savedPath)] ?? '');
+      if (rules !== undefined && currentDigest === '' && savedPath !== path) return false;
+      return currentDigest !== (approved[digest(savedPath)] ?? '');
     });
   }
 
@@ -124,11 +134,11 @@ export class LocalStarts {
 
 function withRules(table: Saved['rules'], file: string, rules: readonly string[]) {
   const digests = rules.map((rule) => digest(rule));
-  return put(table, digest(file), digests);
+  return withEntry(table, digest(file), digests);
 }
 
 /** Returns a copy with `key` as its newest entry, evicting the oldest if it's full. */
-function put<T>(
+function withEntry<T>(
   table: Readonly<Record<string, T>>,
   key: string,
   value: NoInfer<T>,

@@ -53,14 +53,15 @@ export class Matcher {
 
   async #examine(session: LiveSession): Promise<void> {
     const { name } = session;
-    const all = await listPrivateTerminals(this.#deps.data);
-    const terminals = all.filter(({ agent }) => agent === name.agent);
+    const allTerminals = await listPrivateTerminals(this.#deps.data);
+    const terminals = allTerminals.filter(({ agent }) => agent === name.agent);
     if (terminals.length === 0 || !isPlainId(name.session)) return;
-    const known = terminals.find((each) => each.session === name.session);
-    const terminal = known ?? (await findTerminal(session, terminals));
+    const linkedTerminal = terminals.find((each) => each.session === name.session);
+    const terminal = linkedTerminal ?? (await findTerminal(session, terminals));
     if (terminal === undefined) return;
     if (terminal.session === undefined) await this.#deps.onFirstSession(terminal, name);
-    else if (known === undefined) this.#leave({ agent: name.agent, session: terminal.session });
+    else if (linkedTerminal === undefined)
+      this.#leave({ agent: name.agent, session: terminal.session });
     await recordSession(terminal.socket, name.session);
   }
 

@@ -77,7 +77,7 @@ export class Planner {
     const { worktree } =
       worktrees.find(({ id }) => id === request.worktree) ?? refuse(obstacle('unknown-project'));
     const plan = { agent, folder: worktree, continues: request.continues };
-    return this.#complete(plan, request.prompt, caller);
+    return this.#completePlan(plan, request.prompt, caller);
   }
 
   /** @throws {@link RouteError} with the obstacle's code, or `invalid-prompt`. */
@@ -86,13 +86,14 @@ export class Planner {
     if ('code' in plan) refuse(plan);
     // The agent may return to a worktree that the session had moved into.
     const { data, starts } = this.#deps;
-    const { worktree: first } = await findProject(plan.folder);
+    const { worktree: startWorktree } = await findProject(plan.folder);
     for (const reported of [summary.activity?.worktree, summary.activity?.folder]) {
-      const folder = (await checkFolder(data, reported ?? null))?.worktree ?? first;
-      const change = folder !== first && (await checkProjectSettings(starts, { ...plan, folder }));
+      const folder = (await checkFolder(data, reported ?? null))?.worktree ?? startWorktree;
+      const change =
+        folder !== startWorktree && (await checkProjectSettings(starts, { ...plan, folder }));
       if (change) refuse(change);
     }
-    return await this.#complete(plan, prompt, caller);
+    return await this.#completePlan(plan, prompt, caller);
   }
 
   /** Returns how a session would be reopened, or why it can't be. */
@@ -117,7 +118,7 @@ export class Planner {
     return agent && (await checkProjectSettings(this.#deps.starts, { agent, folder }));
   }
 
-  async #complete(
+  async #completePlan(
     plan: Pick<LaunchPlan, 'agent' | 'folder' | 'session' | 'continues'>,
     prompt: string | undefined,
     caller: Principal,

@@ -58,8 +58,8 @@ export const launchPlugin = definePlugin({
   check: (values) => checkSharedStore(settings, values),
   async setup({ access, log, notices, state }, values, services) {
     const { api, history, data, sessions, readLimits, setAlternatives } = services;
-    let current = values;
-    const isOn = () => current['start-sessions'];
+    let currentValues = values;
+    const isOn = () => currentValues['start-sessions'];
     const isCentral = values.store !== undefined;
     const isLive = (name: SessionName) => sessions.find(name) !== undefined;
     const findSummary = (name: SessionName) => findOwnSummary(history, name);
@@ -111,7 +111,7 @@ export const launchPlugin = definePlugin({
 
     const { reopen } = services;
     const pollReopened = reopen && watchReopened({ data, reopen, closing: closing.signal, log });
-    const match = async (): Promise<void> => {
+    const pollTerminals = async (): Promise<void> => {
       while (await delay(backgroundTimers, MATCH_INTERVAL_MS, closing.signal)) {
         await matcher
           .poll()
@@ -119,18 +119,18 @@ export const launchPlugin = definePlugin({
           .catch((err: unknown) => log.debug({ err }, 'cannot reach a terminal'));
       }
     };
-    let matching: Promise<void> | undefined;
+    let polling: Promise<void> | undefined;
     return {
       start() {
-        matching = match();
+        polling = pollTerminals();
       },
       reload(changed) {
-        current = changed;
+        currentValues = changed;
       },
       async stop() {
         closing.abort();
         await interrupted.stop().catch(warn('cannot save the interrupted sessions'));
-        await Promise.all([matching, launches.close(), starts.settled()]);
+        await Promise.all([polling, launches.close(), starts.settled()]);
       },
     };
   },

@@ -20,7 +20,7 @@ const MAX_CHARS = 16_777_216;
 const GENERATED = /^(?:\.DS_Store|.*\.(?:log|pyc))$/;
 
 /** A working folder and its enclosing checkout. */
-export interface Place extends FoundProject {
+export interface ProjectLocation extends FoundProject {
   readonly folder: string;
 }
 
@@ -44,7 +44,7 @@ export function listFolders(folder: string): string[] {
 /** Never rejects. */
 export function readProjectSettings(
   { projectSettings, savedRules }: Pick<RemoteStart, 'projectSettings' | 'savedRules'>,
-  { project, folder }: Place,
+  { project, folder }: ProjectLocation,
 ): Promise<Setting[]> {
   // In a worktree, agents also read the main checkout's settings.
   const settings = [...new Set([project, ...listFolders(folder)])].flatMap((each) =>
@@ -92,10 +92,10 @@ async function addChildren(folder: string, paths: string[]): Promise<void> {
 async function readRuleFile(path: string, { list: [section, name] }: SavedRules): Promise<Setting> {
   const settings = tryParseJson((await readSettings(path).catch(() => undefined)) ?? '');
   // Read the change time after the content, so that a write in between is noticed.
-  const whole = { ...(await readTree(path)), rules: [] };
+  const fileSetting = { ...(await readTree(path)), rules: [] };
   const table = own(settings, section) ?? {};
   const rules = own(table, name) ?? [];
-  if (!isObject(settings) || !isObject(table) || !isRuleList(rules)) return whole;
+  if (!isObject(settings) || !isObject(table) || !isRuleList(rules)) return fileSetting;
 
   // When an agent saves a rule, it may reorder the file and add empty lists.
   const others = [
@@ -104,7 +104,7 @@ async function readRuleFile(path: string, { list: [section, name] }: SavedRules)
       .filter(([key, value]) => key !== name && JSON.stringify(value) !== '[]')
       .map((entry) => [section, ...entry]),
   ].map((entry) => JSON.stringify(entry, sortKeys));
-  return { ...whole, rules, digest: others.length === 0 ? '' : digest(others.sort()) };
+  return { ...fileSetting, rules, digest: others.length === 0 ? '' : digest(others.sort()) };
 }
 
 function sortKeys(_key: string, value: unknown): unknown {

@@ -49,37 +49,37 @@ export async function prepareStart(
   const { remote } = agent.startup;
   const checkout = await findProject(folder);
   await starts.settled();
-  const local = starts.find(agent.name, checkout, session);
-  if (local[0]?.flag) {
+  const localStarts = starts.find(agent.name, checkout, session);
+  if (localStarts[0]?.flag) {
     const remedy = `${session === undefined ? 'Start' : 'Resume'} it at your computer.`;
-    const reason = `you last ran it with ${local[0].flag}, which can't be repeated from here.`;
-    refuse(unsafe(agent, `${reason} ${remedy}`));
+    const reason = `you last ran it with ${localStarts[0].flag}, which can't be repeated from here.`;
+    refuse(unsafeSettings(agent, `${reason} ${remedy}`));
   }
   // Check this second, because its remedy doesn't work while such a flag is in use.
   const change = await checkProjectSettings(starts, target);
   if (change !== undefined) refuse(change);
 
-  const sessions = session === undefined ? local.map((each) => each.session) : [session];
+  const sessions = session === undefined ? localStarts.map((each) => each.session) : [session];
   const transcript = await findSessionTranscript(agent.name, sessions);
   const account = transcript?.account ?? agentFolder(agent.hookSettings);
   if (!(await isConnected(agent.name, account))) {
     const remedy = `Run aep agents connect ${agent.name} in a shell that uses it.`;
-    refuse(unsafe(agent, `its account in ${account} isn't connected. ${remedy}`));
+    refuse(unsafeSettings(agent, `its account in ${account} isn't connected. ${remedy}`));
   }
 
   const { project, worktree } = checkout;
   const folders = listFolders(folder).filter((each) => isInFolder(each, worktree));
   const env = { ...process.env, ...accountVariables(agent.hookSettings, account) };
-  const place = { account, project, folders, env };
+  const location = { account, project, folders, env };
   const plan = remote.plan({
-    ...place,
-    layers: await readLayers(agent, remote.files(place)),
+    ...location,
+    layers: await readLayers(agent, remote.files(location)),
     isResume: session !== undefined,
     earlier: await readLastLines(transcript?.path, remote.transcriptMarks).catch(() => []),
   });
-  if ('refusal' in plan) refuse(unsafe(agent, plan.refusal));
-  const passed = Object.entries(env).filter(([name]) => isNeeded(name, plan.variables));
-  return { args: plan.args, env: Object.fromEntries(passed) };
+  if ('refusal' in plan) refuse(unsafeSettings(agent, plan.refusal));
+  const variables = Object.entries(env).filter(([name]) => isNeeded(name, plan.variables));
+  return { args: plan.args, env: Object.fromEntries(variables) };
 }
 
 /** An agent in a sandbox can write settings that would let the next one run code outside of it. */
@@ -88,33 +88,33 @@ export async function checkProjectSettings(
   { agent, folder }: Target,
 ): Promise<LaunchObstacle | undefined> {
   await starts.settled();
-  const place = { ...(await findProject(folder)), folder };
-  const settings = await readProjectSettings(agent.startup.remote, place);
-  const changed = starts.findChange(agent.name, place, settings);
-  if (changed === undefined) return undefined;
+  const location = { ...(await findProject(folder)), folder };
+  const settings = await readProjectSettings(agent.startup.remote, location);
+  const changedSetting = starts.findChange(agent.name, location, settings);
+  if (changedSetting === undefined) return undefined;
   // An agent chose the file name, and must not be able to inject text into the message.
-  const { path, latest } = changed;
+  const { path, latest } = changedSetting;
   const isPlain = /^[\w./-]{0,100}$/.test(latest.path.slice(path.length));
   const file = withTilde(isPlain ? latest.path : path);
-  return unsafe(
+  return unsafeSettings(
     agent,
-    changed.digest === undefined
+    changedSetting.digest === undefined
       ? `${file} is too large to check, or can't be read. Start it at your computer.`
       : `${file} is new or has changed since you last started it there. Review that, then run ${agent.startup.program} in ${withTilde(folder)} at your computer and send it a prompt.`,
   );
 }
 
-function unsafe({ title }: StartableAgent, reason: string): LaunchObstacle {
+function unsafeSettings({ title }: StartableAgent, reason: string): LaunchObstacle {
   const message = `aepkit won't start ${title} because ${reason}`;
   return obstacle('unsafe-settings', message.replaceAll(` ${homedir()}/`, ' ~/'));
 }
 
-function isNeeded(name: string, ofAgent: readonly string[]): boolean {
+function isNeeded(name: string, agentPatterns: readonly string[]): boolean {
   const matches = (pattern: string): boolean =>
     pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
   if (COMMON_VARIABLES.some(matches)) return true;
   // With the collector's token, an agent could answer its own requests.
-  return ofAgent.some(matches) && !name.startsWith('AEP_') && !AGENT_VARIABLES.includes(name);
+  return agentPatterns.some(matches) && !name.startsWith('AEP_') && !AGENT_VARIABLES.includes(name);
 }
 
 async function readLayers(
@@ -126,7 +126,7 @@ async function readLayers(
       const text = await readSettings(file);
       return text ? [{ file, settings: parseSettings(file, text) }] : [];
     } catch {
-      return refuse(unsafe(agent, `${file} is invalid or can't be read. Fix that file.`));
+      return refuse(unsafeSettings(agent, `${file} is invalid or can't be read. Fix that file.`));
     }
   });
   return (await Promise.all(layers)).flat();
@@ -137,15 +137,15 @@ async function readLastLines(
   marks: readonly string[] | undefined,
 ): Promise<unknown[]> {
   if (path === undefined || marks === undefined) return [];
-  const last = new Map<string, string>();
+  const lastLines = new Map<string, string>();
   for await (const { lines } of readTranscript(path)) {
     for (const line of lines) {
       // Only search the start of the line, since the rest can contain JSON from a tool.
       const mark = marks.find((each) => line.slice(0, LINE_HEAD_CHARS).includes(each));
       if (mark === undefined) continue;
-      last.delete(mark);
-      last.set(mark, line);
+      lastLines.delete(mark);
+      lastLines.set(mark, line);
     }
   }
-  return [...last.values()].map((line) => tryParseJson(line));
+  return [...lastLines.values()].map((line) => tryParseJson(line));
 }

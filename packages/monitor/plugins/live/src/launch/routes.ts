@@ -53,19 +53,19 @@ export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
     return {
       obstacle: obstacle ?? null,
       agents: await Promise.all(agents),
-      worktrees: await Promise.all((await worktrees.list()).map(describeWorktree)),
+      worktrees: await Promise.all((await worktrees.list()).map(viewWorktree)),
       interrupted: resumable,
     };
   });
 
   api(ROUTES['DELETE /api/launch-options/interrupted'], async (_input, caller) => {
-    throwIf(planner.checkCaller(caller));
+    refuseIf(planner.checkCaller(caller));
     await interrupted.dismiss();
     return {};
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/launch'], async ({ sessionId, agent }, caller) => {
-    const summary = await findSession(history, sessionId);
+    const summary = await requireSession(history, sessionId);
     const refusal = planner.checkCaller(caller);
     if (refusal !== undefined) {
       return { resumeObstacle: refusal, canEnd: false, worktree: null };
@@ -77,10 +77,10 @@ export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
     const handoffObstacle =
       agent && checkout && (await planner.checkHandoff(agent, checkout.worktree));
     // Without its hooks, we'd never learn that the successor has started.
-    const isSeen = agent === undefined || (AGENTS.has(agent) && (await isConnected(agent)));
+    const hasHooks = agent === undefined || (AGENTS.has(agent) && (await isConnected(agent)));
     return {
       resumeObstacle: isResumable ? ((await planner.checkMachine(caller)) ?? null) : plan,
-      canEnd: isSeen && (await deps.ender.canEnd(summary)),
+      canEnd: hasHooks && (await deps.ender.canEnd(summary)),
       worktree: checkout?.id ?? null,
       ...(handoffObstacle && { handoffObstacle }),
     };
@@ -96,7 +96,7 @@ export function startRoutes(api: AddRoute, deps: RouteDeps): void {
     plan: () => Promise<LaunchPlan>,
   ): Promise<Launch> => {
     try {
-      throwIf(await planner.checkMachine(caller));
+      refuseIf(await planner.checkMachine(caller));
       return await launches.start(id, plan);
     } catch (error) {
       if (error instanceof RouteError) {
@@ -109,41 +109,41 @@ export function startRoutes(api: AddRoute, deps: RouteDeps): void {
 
   api(ROUTES['POST /api/launches'], ({ body }, caller) =>
     start(body.id, caller, async () => {
-      if (body.continues !== undefined) await findSession(history, body.continues);
+      if (body.continues !== undefined) await requireSession(history, body.continues);
       return await planner.planNew(body, caller);
     }),
   );
 
   api(ROUTES['POST /api/sessions/{sessionId}/launch'], async ({ sessionId, body }, caller) => {
     const launch = await start(body.id, caller, async () =>
-      planner.planResume(await findSession(history, sessionId), body.prompt, caller),
+      planner.planResume(await requireSession(history, sessionId), body.prompt, caller),
     );
     // The agent is already running, so a full disk must not keep the start out of the audit log.
-    await findSession(history, sessionId)
+    await requireSession(history, sessionId)
       .then((summary) => interrupted.dismiss(summary))
       .catch(() => undefined);
     return launch;
   });
 
   api(ROUTES['POST /api/sessions/{sessionId}/end'], async ({ sessionId }, caller) => {
-    throwIf(planner.checkCaller(caller));
-    await deps.ender.end(await findSession(history, sessionId));
+    refuseIf(planner.checkCaller(caller));
+    await deps.ender.end(await requireSession(history, sessionId));
     return {};
   });
 
   api(ROUTES['GET /api/launches/{id}'], ({ id }, caller) => {
-    throwIf(planner.checkCaller(caller));
+    refuseIf(planner.checkCaller(caller));
     const launch = launches.get(id);
     if (launch !== undefined) return launch;
     throw new RouteError(404, 'unknown-launch', 'aepkit has restarted since. Check your sessions');
   });
 }
 
-function throwIf(obstacle: LaunchObstacle | undefined): void {
+function refuseIf(obstacle: LaunchObstacle | undefined): void {
   if (obstacle !== undefined) refuse(obstacle);
 }
 
-async function findSession(history: HistoryReader, sessionId: number): Promise<SessionSummary> {
+async function requireSession(history: HistoryReader, sessionId: number): Promise<SessionSummary> {
   const [summary] = await history.sessions({ sessionId });
   if (summary === undefined) {
     throw new RouteError(404, 'unknown-session', 'there is no such session');
@@ -151,7 +151,7 @@ async function findSession(history: HistoryReader, sessionId: number): Promise<S
   return summary;
 }
 
-async function describeWorktree({ id, project, worktree, gitDir }: Worktree) {
+async function viewWorktree({ id, project, worktree, gitDir }: Worktree) {
   const branch = gitDir === undefined ? null : ((await readBranch(gitDir)) ?? null);
   return { id, project: toStoredPath(project), path: toStoredPath(worktree), branch };
 }

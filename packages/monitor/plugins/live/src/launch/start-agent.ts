@@ -26,8 +26,8 @@ export async function loadStartableAgents(): Promise<StartableAgent[]> {
   const agents = await loadAgents();
   return agents.flatMap(({ startup, ...agent }) => {
     if (startup === undefined) return [];
-    const about = { name: agent.adapter.agent, title: agent.hookSettings.title };
-    return { ...agent, ...about, startup, file: findProgram(startup.program) };
+    const names = { name: agent.adapter.agent, title: agent.hookSettings.title };
+    return { ...agent, ...names, startup, file: findProgram(startup.program) };
   });
 }
 
@@ -54,12 +54,12 @@ export async function startAgent(
   if (file === undefined) throw new TypeError(`${startup.program} isn't installed`);
   if (session !== undefined && !isPlainId(session)) throw new TypeError('invalid session id');
   const command = [file, ...(session === undefined ? [] : startup.resumeArgs(session)), ...args];
-  const passed = Object.entries(env).filter(([variable]) => !TERMINAL_VARIABLE.test(variable));
+  const variables = Object.entries(env).filter(([variable]) => !TERMINAL_VARIABLE.test(variable));
   return await openPrivateTerminal(data, {
     ...purpose,
     agent: name,
     command,
     session,
-    env: { ...startup.env, ...Object.fromEntries(passed) },
+    env: { ...startup.env, ...Object.fromEntries(variables) },
   });
 }

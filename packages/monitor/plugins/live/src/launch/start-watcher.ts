@@ -42,7 +42,7 @@ interface OpenRequest {
 export class StartWatcher implements PartDefinition {
   readonly #deps: WatcherDeps;
   /** Processes that have had a session. */
-  readonly #known = new BoundedMap<true>(MAX_PROCESSES);
+  readonly #knownProcesses = new BoundedMap<true>(MAX_PROCESSES);
 
   constructor(deps: WatcherDeps) {
     this.#deps = deps;
@@ -55,7 +55,7 @@ export class StartWatcher implements PartDefinition {
     return {
       recover: () => {
         startedIn = session.tracker?.process;
-        if (startedIn !== undefined) this.#known.set(startedIn, true);
+        if (startedIn !== undefined) this.#knownProcesses.set(startedIn, true);
       },
       onEvent: (event) => {
         const { type, cause = '', data } = event;
@@ -67,22 +67,22 @@ export class StartWatcher implements PartDefinition {
           const origin = {
             process,
             args: readArguments(process),
-            isKnown: this.#known.has(process),
+            isKnown: this.#knownProcesses.has(process),
           };
-          this.#known.set(process, true);
-          this.#run(() => this.#recordStart(session.name, event, origin));
+          this.#knownProcesses.set(process, true);
+          this.#enqueue(() => this.#recordStart(session.name, event, origin));
         }
         if (type === 'attention.requested' && data?.kind === 'permission') {
           requests.set(cause, { event, before: this.#readRules(session) });
         }
         // A call that has run was allowed.
         const request = ['tool.completed', 'tool.failed'].includes(type) && requests.get(cause);
-        if (request) this.#run(() => this.#approveRules(session, request));
+        if (request) this.#enqueue(() => this.#approveRules(session, request));
       },
     };
   }
 
-  #run(record: () => Promise<void>): void {
+  #enqueue(record: () => Promise<void>): void {
     const { starts, log } = this.#deps;
     starts
       .enqueue(() => within(backgroundTimers, DISK_TIMEOUT_MS, record()))
@@ -96,10 +96,10 @@ export class StartWatcher implements PartDefinition {
   ): Promise<void> {
     const { data, starts } = this.#deps;
     const remote = await loadRemote(name);
-    const place = remote && (await checkFolder(data, ownString(event.data, 'cwd') ?? null));
-    if (remote === undefined || place === undefined || !isPlainId(name.session)) return;
-    const { folder, worktree } = place;
-    const settings = await readProjectSettings(remote, place);
+    const location = remote && (await checkFolder(data, ownString(event.data, 'cwd') ?? null));
+    if (remote === undefined || location === undefined || !isPlainId(name.session)) return;
+    const { folder, worktree } = location;
+    const settings = await readProjectSettings(remote, location);
     const isUntouched = await isUntouchedSince(timeMs(event.time), settings);
     if (await this.#mayBeRemote(name, folder)) return;
 
@@ -135,9 +135,9 @@ export class StartWatcher implements PartDefinition {
       savedRules?.isOffered(rule, event.subject ?? '', subject) === true;
 
     for (const file of await this.#readRules(session)) {
-      const earlier = (await before).find(({ path }) => path === file.path)?.rules;
+      const previousRules = (await before).find(({ path }) => path === file.path)?.rules;
       const added = file.rules?.filter(
-        (rule) => earlier?.includes(rule) === false && isOffered(rule),
+        (rule) => previousRules?.includes(rule) === false && isOffered(rule),
       );
       if (added?.length) await this.#deps.starts.approveRules(file, added);
     }
@@ -146,10 +146,10 @@ export class StartWatcher implements PartDefinition {
   /** Never rejects. */
   async #readRules({ name, tracker }: LiveSession): Promise<Setting[]> {
     const savedRules = (await loadRemote(name))?.savedRules;
-    const place =
+    const location =
       savedRules && (await checkFolder(this.#deps.data, tracker?.saved.startFolder ?? null));
-    if (savedRules === undefined || place === undefined) return [];
-    return await readProjectSettings({ projectSettings: [savedRules.file], savedRules }, place);
+    if (savedRules === undefined || location === undefined) return [];
+    return await readProjectSettings({ projectSettings: [savedRules.file], savedRules }, location);
   }
 }
 

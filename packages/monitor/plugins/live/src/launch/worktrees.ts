@@ -11,12 +11,12 @@ import { localHost } from '../shared/summaries.js';
 import { checkFolder, firstFolder } from './folders.js';
 
 const MAX_SESSIONS = 200_000;
-const MAX_PLACES = 300;
+const MAX_CANDIDATES = 300;
 /** A network drive can hang. */
 const DISK_TIMEOUT_MS = 3000;
 
 /** Where a session began, and the checkout that it last worked in. */
-interface Place {
+interface SessionFolders {
   readonly first: string | null;
   readonly latest: string | null;
   readonly lastAt: number;
@@ -41,7 +41,7 @@ export class Worktrees {
   readonly #history: HistoryReader;
   readonly #data: string;
   /** By session id. */
-  readonly #places = new Map<number, Place>();
+  readonly #foldersBySession = new Map<number, SessionFolders>();
   readonly #catchUp = coalesced(() => this.#readChanges());
   #revision = 0;
 
@@ -53,23 +53,25 @@ export class Worktrees {
   /** Returns the most recently used first. */
   async list(): Promise<Worktree[]> {
     await this.#catchUp();
-    const latestFirst = [...this.#places.values()].sort((a, b) => b.lastAt - a.lastAt);
+    const latestFirst = [...this.#foldersBySession.values()].sort((a, b) => b.lastAt - a.lastAt);
     const distinct = new Map(
-      latestFirst.map((place) => [`${place.first}\0${place.latest}`, place]),
+      latestFirst.map((folders) => [`${folders.first}\0${folders.latest}`, folders]),
     );
-    const places = [...distinct.values()].slice(0, MAX_PLACES);
-    const found = await Promise.all(places.map((place) => this.#check(place)));
-    return [...new Map(found.flat().map((worktree) => [worktree.id, worktree])).values()];
+    const recentFolders = [...distinct.values()].slice(0, MAX_CANDIDATES);
+    const worktrees = await Promise.all(
+      recentFolders.map((folders) => this.#resolveWorktrees(folders)),
+    );
+    return [...new Map(worktrees.flat().map((worktree) => [worktree.id, worktree])).values()];
   }
 
   /** Returns the checkout that a session last worked in. */
   async ofSession(summary: SessionSummary): Promise<Worktree | undefined> {
-    const place = toPlace(summary);
-    return place && (await this.#check(place))[0];
+    const folders = toSessionFolders(summary);
+    return folders && (await this.#resolveWorktrees(folders))[0];
   }
 
   /** Returns the latest checkout, if it belongs to the same project, and the first one. */
-  async #check({ first, latest }: Place): Promise<Worktree[]> {
+  async #resolveWorktrees({ first, latest }: SessionFolders): Promise<Worktree[]> {
     const checks = Promise.all([checkFolder(this.#data, first), checkFolder(this.#data, latest)]);
     const [start, moved] = (await within(backgroundTimers, DISK_TIMEOUT_MS, checks)) ?? [];
     if (start === undefined) return [];
@@ -82,11 +84,12 @@ export class Worktrees {
     const end = this.#history.revision();
     while (this.#revision < end) {
       const { sessions, deleted, revision } = await this.#history.changes(this.#revision);
-      for (const sessionId of deleted) this.#places.delete(sessionId);
+      for (const sessionId of deleted) this.#foldersBySession.delete(sessionId);
       for (const summary of sessions) {
-        const place = toPlace(summary);
-        this.#places.delete(summary.sessionId);
-        if (place && this.#places.size < MAX_SESSIONS) this.#places.set(summary.sessionId, place);
+        const folders = toSessionFolders(summary);
+        this.#foldersBySession.delete(summary.sessionId);
+        if (folders && this.#foldersBySession.size < MAX_SESSIONS)
+          this.#foldersBySession.set(summary.sessionId, folders);
       }
       if (revision === this.#revision) break;
       this.#revision = revision;
@@ -95,7 +98,7 @@ export class Worktrees {
   }
 }
 
-function toPlace(summary: SessionSummary): Place | undefined {
+function toSessionFolders(summary: SessionSummary): SessionFolders | undefined {
   const { activity } = summary;
   if (activity === undefined || !isLocal(summary)) return undefined;
   return { first: firstFolder(activity), latest: activity.worktree, lastAt: activity.lastAt };

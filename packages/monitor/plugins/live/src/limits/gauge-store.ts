@@ -59,11 +59,11 @@ export class GaugeStore {
   add({ agent, session }: SessionName, gauges: Gauges): boolean {
     const key = toSessionKey({ agent, session });
     const previous = this.#sessions.get(key)?.gauges;
-    if (isSame(previous, gauges)) return false;
+    if (isSameJson(previous, gauges)) return false;
     this.#sessions.set(key, { agent, session, gauges });
 
-    const known = this.#agents.get(agent);
-    if (gauges.limits.length > 0 && (known === undefined || isNewer(gauges, known, previous))) {
+    const entry = this.#agents.get(agent);
+    if (gauges.limits.length > 0 && (entry === undefined || isNewer(gauges, entry, previous))) {
       this.#setLimits(agent, gauges);
     }
     return true;
@@ -74,42 +74,46 @@ export class GaugeStore {
   }
 
   #setLimits(agent: string, { limits, time = Infinity }: Gauges): void {
-    const known = this.#agents.get(agent)?.limits ?? [];
-    const reported = limits.map((limit) => this.#checkThresholds(agent, limit, known));
+    const storedLimits = this.#agents.get(agent)?.limits ?? [];
+    const reported = limits.map((limit) => this.#checkThresholds(agent, limit, storedLimits));
     // After a reset, agents omit a limit until they have a new figure. If it disappears before its
     // reset, the plan no longer has that limit.
     const updatedAt = Math.min(time, Date.now());
-    const kept = known
+    const resetLimits = storedLimits
       .filter((limit) => findWindow(limits, limit) === undefined)
       .filter(({ resetsAt }) => resetsAt <= updatedAt && Date.now() - resetsAt < MAX_AGE_MS);
-    const all = [...reported, ...kept].sort((a, b) => a.windowMs - b.windowMs);
-    this.#agents.set(agent, { agent, updatedAt, limits: all });
+    const mergedLimits = [...reported, ...resetLimits].sort((a, b) => a.windowMs - b.windowMs);
+    this.#agents.set(agent, { agent, updatedAt, limits: mergedLimits });
   }
 
-  #checkThresholds(agent: string, limit: UsageLimit, known: readonly KnownLimit[]): KnownLimit {
-    const before = findWindow(known, limit);
+  #checkThresholds(
+    agent: string,
+    limit: UsageLimit,
+    storedLimits: readonly KnownLimit[],
+  ): KnownLimit {
+    const before = findWindow(storedLimits, limit);
     const isSamePeriod = before !== undefined && !isLaterPeriod(limit, before);
     const warnedPercent = isSamePeriod ? before.warnedPercent : 0;
-    const reached = THRESHOLDS.find((each) => roundPercent(limit.usedPercent) >= each) ?? 0;
-    if (reached > warnedPercent && limit.resetsAt > Date.now()) this.#warn(agent, limit);
-    return { ...limit, warnedPercent: Math.max(reached, warnedPercent) };
+    const threshold = THRESHOLDS.find((each) => roundPercent(limit.usedPercent) >= each) ?? 0;
+    if (threshold > warnedPercent && limit.resetsAt > Date.now()) this.#warn(agent, limit);
+    return { ...limit, warnedPercent: Math.max(threshold, warnedPercent) };
   }
 }
 
 /** @param previous the same session's last report */
-function isNewer(gauges: Gauges, known: AgentEntry, previous: Gauges | undefined): boolean {
-  if (gauges.time !== undefined) return gauges.time >= known.updatedAt;
+function isNewer(gauges: Gauges, entry: AgentEntry, previous: Gauges | undefined): boolean {
+  if (gauges.time !== undefined) return gauges.time >= entry.updatedAt;
   // Within a session, a limit only changes with a fresh API response. Any change is therefore
   // current, even a drop, as after a plan upgrade.
   const hasChanged = gauges.limits.some(
-    (limit) => previous !== undefined && !isSame(findWindow(previous.limits, limit), limit),
+    (limit) => previous !== undefined && !isSameJson(findWindow(previous.limits, limit), limit),
   );
-  return hasChanged || gauges.limits.every((limit) => !isBehind(limit, known.limits));
+  return hasChanged || gauges.limits.every((limit) => !isBehind(limit, entry.limits));
 }
 
 /** Returns whether a figure is from an earlier period, or is lower within the same period. */
-function isBehind(limit: UsageLimit, known: readonly UsageLimit[]): boolean {
-  const other = findWindow(known, limit);
+function isBehind(limit: UsageLimit, storedLimits: readonly UsageLimit[]): boolean {
+  const other = findWindow(storedLimits, limit);
   if (other === undefined || isLaterPeriod(limit, other)) return false;
   return isLaterPeriod(other, limit) || limit.usedPercent < other.usedPercent;
 }
@@ -123,6 +127,6 @@ function findWindow<T extends UsageLimit>(limits: readonly T[], { windowMs }: Us
 }
 
 /** Compares as JSON, because saving drops undefined properties. */
-function isSame(a: object | undefined, b: object): boolean {
+function isSameJson(a: object | undefined, b: object): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
 }

@@ -44,14 +44,14 @@ export function statusLineRoute(
   };
 }
 
-async function countOthersAsking(history: HistoryReader, own: SessionName): Promise<number> {
+async function countOthersAsking(history: HistoryReader, current: SessionName): Promise<number> {
   const query = { outcomes: ['open'], order: 'descending', limit: MAX_REQUESTS } as const;
   const sessionIds = new Set((await history.rows('requests', query)).map((row) => row.sessionId));
-  const found = await Promise.all(
+  const summaries = await Promise.all(
     Array.from(sessionIds, (sessionId) => history.sessions({ sessionId })),
   );
-  const asking = found.flat().filter(({ agent, session, sender, activity }) => {
-    const isOwn = agent === own.agent && session === own.session;
+  const asking = summaries.flat().filter(({ agent, session, sender, activity }) => {
+    const isOwn = agent === current.agent && session === current.session;
     if (isOwn || activity === undefined || !isTrusted(sender)) return false;
     return computeStatus(activity, Date.now()).state === 'asks-you';
   });

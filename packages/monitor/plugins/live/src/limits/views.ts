@@ -22,7 +22,7 @@ export async function viewLimits(
 async function viewAgent({ agent, updatedAt, limits }: AgentEntry): Promise<AgentLimits> {
   return {
     agent,
-    title: await findTitle(agent),
+    title: await agentTitle(agent),
     updatedAt,
     limits: limits.map(({ windowMs, usedPercent, resetsAt }) => ({
       windowMs,
@@ -55,7 +55,7 @@ async function viewCache(cache: PromptCache, prices: Prices): Promise<SessionGau
 
 /** Returns the notification for a limit that is nearly or fully used. */
 export async function createWarning(agent: string, limit: UsageLimit): Promise<Announcement> {
-  const title = await findTitle(agent);
+  const title = await agentTitle(agent);
   const percent = roundPercent(limit.usedPercent);
   const window = formatWindow(limit.windowMs);
   const name = `${window === 'Week' ? 'weekly' : window} limit`;
@@ -68,6 +68,6 @@ export async function createWarning(agent: string, limit: UsageLimit): Promise<A
   };
 }
 
-async function findTitle(agent: string): Promise<string> {
+async function agentTitle(agent: string): Promise<string> {
   return (await tryLoadAgent(agent))?.hookSettings.title ?? agent;
 }

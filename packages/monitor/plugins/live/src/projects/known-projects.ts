@@ -49,12 +49,15 @@ export class KnownProjects {
 
     const [worktree = guessProject(folder).worktree, ...names] =
       SHARED_WORKTREES.exec(folder) ?? [];
-    const all = [...this.#repositories];
+    const repositories = [...this.#repositories];
     // Some agents report a remote without its host.
-    const isSame = (other: string): boolean => `/${other}`.endsWith(`/${remote}`);
-    const clones = remote === null ? all : all.filter(([, remotes]) => remotes.some(isSame));
-    const named = clones.filter(([path]) => names.some((name) => isProjectNamed(path, name)));
-    const [only, ...more] = remote === null || clones.length > 1 ? named : clones;
+    const isSameRemote = (other: string): boolean => `/${other}`.endsWith(`/${remote}`);
+    const clones =
+      remote === null
+        ? repositories
+        : repositories.filter(([, remotes]) => remotes.some(isSameRemote));
+    const nameMatches = clones.filter(([path]) => names.some((name) => isProjectNamed(path, name)));
+    const [only, ...more] = remote === null || clones.length > 1 ? nameMatches : clones;
     return only === undefined || more.length > 0 ? undefined : { project: only[0], worktree };
   }
 

@@ -43,25 +43,27 @@ interface LocalSession extends SessionSummary {
   readonly level?: Capture;
 }
 
-type Finding = Checkout & { readonly recorded?: true };
+type ProjectData = Checkout & { readonly recorded?: true };
 
 /** A session whose folder is gone, and the repository that now encloses that path. */
 interface LostSession extends LostFolder {
   readonly name: SessionName;
-  readonly around: Checkout | undefined;
+  readonly enclosing: Checkout | undefined;
   /** `KnownProjects.size` at the last attempt. */
   triedWith?: number;
 }
 
 export class ProjectRecorder {
   /** Resolves once every session stored so far has its project. Never rejects. */
-  readonly catchUp: () => Promise<void> = coalesced(() => this.#guard(() => this.#readChanges()));
+  readonly catchUp: () => Promise<void> = coalesced(() =>
+    this.#runLogged(() => this.#readChanges()),
+  );
   readonly #deps: ProjectRecorderDeps;
   readonly #closing = new AbortController();
-  readonly #known = new KnownProjects();
+  readonly #knownProjects = new KnownProjects();
   /** By session id: the folder and remote that were last looked up on disk. */
   readonly #examined = new BoundedMap<string>(MAX_SESSIONS);
-  readonly #lost = new Map<number, LostSession>();
+  readonly #lostSessions = new Map<number, LostSession>();
   #revision = 0;
 
   constructor(deps: ProjectRecorderDeps) {
@@ -81,8 +83,8 @@ export class ProjectRecorder {
    * Records a running session's project and current worktree, ahead of any backlog. Never rejects.
    */
   recordLive(live: CheckoutReport): Promise<void> {
-    return this.#guard(async () => {
-      const stored = await this.#find(live);
+    return this.#runLogged(async () => {
+      const stored = await this.#findSession(live);
       if (stored === undefined) return;
       const { activity } = stored;
       const level = ceilingOf(resolveCeilings(live.levels ?? {}), 'session.started');
@@ -94,7 +96,7 @@ export class ProjectRecorder {
       }
       if (current === undefined) return;
 
-      const session = await this.#find(live);
+      const session = await this.#findSession(live);
       if (session?.activity.isProjectRecorded !== true) return;
       const { project, worktree } = await findProject(current);
       await this.#store({ ...session, level }, { project, worktree, recorded: true });
@@ -106,7 +108,7 @@ export class ProjectRecorder {
     await this.catchUp();
   }
 
-  async #guard(task: () => Promise<void>): Promise<void> {
+  async #runLogged(task: () => Promise<void>): Promise<void> {
     const { signal } = this.#closing;
     if (signal.aborted) return;
     await task().catch((err: unknown) => {
@@ -118,10 +120,10 @@ export class ProjectRecorder {
     const { history } = this.#deps;
     const { signal } = this.#closing;
     // Most sessions share their folder with others.
-    const found = new Map<string, Promise<FoundProject | undefined>>();
-    const find = (folder: string): Promise<FoundProject | undefined> => {
-      const result = found.get(folder) ?? this.#bounded(findProject(folder));
-      found.set(folder, result);
+    const cache = new Map<string, Promise<FoundProject | undefined>>();
+    const lookUp = (folder: string): Promise<FoundProject | undefined> => {
+      const result = cache.get(folder) ?? this.#withTimeout(findProject(folder));
+      cache.set(folder, result);
       return result;
     };
 
@@ -129,10 +131,10 @@ export class ProjectRecorder {
     const end = history.revision();
     while (this.#revision < end && !signal.aborted) {
       const { sessions, deleted, revision } = await history.changes(this.#revision);
-      for (const sessionId of deleted) this.#lost.delete(sessionId);
+      for (const sessionId of deleted) this.#lostSessions.delete(sessionId);
       for (const session of sessions.filter((summary) => this.#isLocal(summary))) {
         await slices.next();
-        await this.#guard(() => this.#readChange(session, find));
+        await this.#runLogged(() => this.#readChange(session, lookUp));
       }
       if (revision === this.#revision) break;
       this.#revision = revision;
@@ -140,7 +142,7 @@ export class ProjectRecorder {
     await this.#inferLost();
   }
 
-  async #readChange(session: LocalSession, find: FindProject): Promise<void> {
+  async #readChange(session: LocalSession, lookUp: FindProject): Promise<void> {
     const { activity } = session;
     const { project, worktree, remote } = activity;
     const folder = findFirstFolder(activity);
@@ -149,52 +151,52 @@ export class ProjectRecorder {
     const guesses = [worktree, guessProject(worktree).project, nameAfterRemote(worktree, remote)];
     const isSettled = !guesses.includes(project);
     if (isLocalPath(project)) {
-      this.#known.add({ project, worktree: isSettled ? worktree : project });
+      this.#knownProjects.add({ project, worktree: isSettled ? worktree : project });
     }
-    const facts = `${folder} ${remote}`;
+    const fingerprint = `${folder} ${remote}`;
     const key = String(session.sessionId);
-    if (activity.isProjectRecorded || isSettled || this.#examined.get(key) === facts) return;
-    this.#examined.set(key, facts);
-    await this.#examine(session, folder, find);
+    if (activity.isProjectRecorded || isSettled || this.#examined.get(key) === fingerprint) return;
+    this.#examined.set(key, fingerprint);
+    await this.#examine(session, folder, lookUp);
   }
 
-  async #examine(session: LocalSession, folder: string, find: FindProject): Promise<void> {
+  async #examine(session: LocalSession, folder: string, lookUp: FindProject): Promise<void> {
     const { activity, sessionId } = session;
-    const found = await find(folder);
-    if (found === undefined) return;
-    const { project, worktree } = found;
-    if (found.exists) {
-      const isRecorded = found.gitDir !== undefined && isNew(activity);
+    const checkout = await lookUp(folder);
+    if (checkout === undefined) return;
+    const { project, worktree } = checkout;
+    if (checkout.exists) {
+      const isRecorded = checkout.gitDir !== undefined && isNew(activity);
       await this.#store(session, { project, worktree, ...(isRecorded ? { recorded: true } : {}) });
-    } else if (this.#lost.size < MAX_SESSIONS) {
+    } else if (this.#lostSessions.size < MAX_SESSIONS) {
       const name = { agent: session.agent, session: session.session };
-      const around = await findAround({ folder, remote: activity.remote }, find);
-      this.#lost.set(sessionId, { name, folder, remote: activity.remote, around });
+      const enclosing = await findEnclosingCheckout({ folder, remote: activity.remote }, lookUp);
+      this.#lostSessions.set(sessionId, { name, folder, remote: activity.remote, enclosing });
     }
   }
 
   /** Retries as projects appear, since an import may reach a repository after its worktrees. */
   async #inferLost(): Promise<void> {
     const slices = new Slices();
-    for (const [sessionId, lost] of this.#lost) {
+    for (const [sessionId, lost] of this.#lostSessions) {
       if (this.#closing.signal.aborted) return;
-      if (lost.triedWith === this.#known.size) continue;
+      if (lost.triedWith === this.#knownProjects.size) continue;
       await slices.next();
-      const inferred = await this.#bounded(this.#known.infer(lost));
-      const finding = inferred ?? (lost.triedWith === undefined ? lost.around : undefined);
-      lost.triedWith = this.#known.size;
-      if (inferred !== undefined) this.#lost.delete(sessionId);
-      const session = finding && (await this.#find(lost.name));
-      if (finding && session) await this.#store(session, finding);
+      const inferred = await this.#withTimeout(this.#knownProjects.infer(lost));
+      const projectData = inferred ?? (lost.triedWith === undefined ? lost.enclosing : undefined);
+      lost.triedWith = this.#knownProjects.size;
+      if (inferred !== undefined) this.#lostSessions.delete(sessionId);
+      const session = projectData && (await this.#findSession(lost.name));
+      if (projectData && session) await this.#store(session, projectData);
     }
   }
 
-  async #store(session: LocalSession, finding: Finding): Promise<void> {
+  async #store(session: LocalSession, projectData: ProjectData): Promise<void> {
     const { hookIngest, createAdapter } = this.#deps;
-    const project = toStoredPath(finding.project);
-    const worktree = toStoredPath(finding.worktree);
-    const data = { ...finding, project, worktree };
-    if (!addsTo(session.activity, data)) return;
+    const project = toStoredPath(projectData.project);
+    const worktree = toStoredPath(projectData.worktree);
+    const data = { ...projectData, project, worktree };
+    if (!changesCheckout(session.activity, data)) return;
 
     const payload = { session_id: session.session, hook_event_name: 'Project' };
     const options = {
@@ -207,8 +209,8 @@ export class ProjectRecorder {
     const event = level && createAdapter(session.agent, level)?.handle(payload, options)[0]?.event;
     // Redaction may have changed the paths, or a concurrent call may have stored them first.
     const isStillNew = async (): Promise<boolean> => {
-      const latest = await this.#find(session);
-      return latest !== undefined && addsTo(latest.activity, readFinding(event));
+      const latest = await this.#findSession(session);
+      return latest !== undefined && changesCheckout(latest.activity, readProjectData(event));
     };
     if (event === undefined || !(await isStillNew())) return;
     await hookIngest.add(session, async (adapter) =>
@@ -228,7 +230,7 @@ export class ProjectRecorder {
     return level;
   }
 
-  async #find({ agent, session }: SessionName): Promise<LocalSession | undefined> {
+  async #findSession({ agent, session }: SessionName): Promise<LocalSession | undefined> {
     const summaries = await this.#deps.history.sessions({ session });
     return summaries.filter((each) => this.#isLocal(each)).find((each) => each.agent === agent);
   }
@@ -240,7 +242,7 @@ export class ProjectRecorder {
     return source === sourceUri({ host: this.#deps.host, agent, session });
   }
 
-  #bounded<T>(read: Promise<T>): Promise<T | undefined> {
+  #withTimeout<T>(read: Promise<T>): Promise<T | undefined> {
     return within(backgroundTimers, DISK_TIMEOUT_MS, read, this.#closing.signal);
   }
 }
@@ -262,20 +264,20 @@ function findFirstFolder({ earlierFolders, folder }: SessionActivity): string | 
 }
 
 /** Returns the repository above a missing folder, or else guesses one from its path or remote. */
-async function findAround(
+async function findEnclosingCheckout(
   { folder, remote }: LostFolder,
-  find: FindProject,
+  lookUp: FindProject,
 ): Promise<Checkout | undefined> {
   const guess = guessProject(folder);
-  const found = await find(guess.project);
+  const checkout = await lookUp(guess.project);
   const isWorktree = guess.worktree !== guess.project;
-  if (found?.gitDir !== undefined) {
-    return { project: found.project, worktree: isWorktree ? guess.worktree : found.worktree };
+  if (checkout?.gitDir !== undefined) {
+    return { project: checkout.project, worktree: isWorktree ? guess.worktree : checkout.worktree };
   }
   if (isWorktree || remote === null) return undefined;
   // A folder that exists may be another repository of the same name.
   const project = nameAfterRemote(guess.worktree, remote);
-  return (await find(project))?.exists === false ? { ...guess, project } : undefined;
+  return (await lookUp(project))?.exists === false ? { ...guess, project } : undefined;
 }
 
 /** With the remote `acme/shop`, both `~/code/fix` and `~/code/shop/src` give `~/code/shop`. */
@@ -287,7 +289,10 @@ function nameAfterRemote(folder: string, remote: string | null): string {
 }
 
 /** Returns whether storing a finding would change the session's project or worktree. */
-function addsTo(activity: SessionActivity, { project, worktree, recorded }: Finding): boolean {
+function changesCheckout(
+  activity: SessionActivity,
+  { project, worktree, recorded }: ProjectData,
+): boolean {
   const isSame = (stored: string | null, path: string): boolean =>
     stored !== null && isSamePath(expandPath(stored), expandPath(path));
   const hasProject = isSame(activity.project, project);
@@ -296,7 +301,7 @@ function addsTo(activity: SessionActivity, { project, worktree, recorded }: Find
   return recorded === true || !hasProject || !hasWorktree;
 }
 
-function readFinding(event: AepEvent | undefined): Finding {
+function readProjectData(event: AepEvent | undefined): ProjectData {
   const project = ownString(event?.data, 'project') ?? '';
   const worktree = ownString(event?.data, 'worktree') ?? '';
   return { project, worktree, ...(event?.data?.recorded === true ? { recorded: true } : {}) };

@@ -92,8 +92,8 @@ async function findChannelAfterStop(
       useServer((call) => startTurn(call, name.session, text));
     return { kind: 'prompt', send };
   }
-  const typed = await throughTerminal(deps, recipient, agent?.startup?.input);
-  return typed === 'no-way' ? 'interrupted' : typed;
+  const channel = await throughTerminal(deps, recipient, agent?.startup?.input);
+  return channel === 'no-way' ? 'interrupted' : channel;
 }
 
 async function throughTerminal(

@@ -61,7 +61,7 @@ export const repliesPlugin = definePlugin({
     file.onForget((name) => sessions.forget(name));
 
     /** A session that isn't live gets an empty queue, which only explains why it's read-only. */
-    const find = async (sessionId: number) => {
+    const requireQueue = async (sessionId: number) => {
       const session = await readSession(history, sessionId);
       if (session === undefined) {
         throw new RouteError(404, 'unknown-session', 'there is no such session');
@@ -69,18 +69,18 @@ export const repliesPlugin = definePlugin({
       return { session, queue: sessions.get(session.name)?.part(queues) ?? createQueue() };
     };
     api(ROUTES['GET /api/sessions/{sessionId}/replies'], async ({ sessionId }) => {
-      const { session, queue } = await find(sessionId);
+      const { session, queue } = await requireQueue(sessionId);
       return queue.read(session);
     });
     api(
       ROUTES['POST /api/sessions/{sessionId}/replies'],
       async ({ sessionId, body }, { name, tokenId }) => {
-        const { session, queue } = await find(sessionId);
+        const { session, queue } = await requireQueue(sessionId);
         return queue.add(session, { ...body, author: defined({ name, tokenId }) });
       },
     );
     api(ROUTES['DELETE /api/sessions/{sessionId}/replies/{id}'], async ({ sessionId, id }) => {
-      const { queue } = await find(sessionId);
+      const { queue } = await requireQueue(sessionId);
       return { text: await queue.withdraw(id) };
     });
 

@@ -99,13 +99,16 @@ export class ReplyQueue implements SessionPart {
     this.#confirm(session);
     const channel = await this.#findChannel(session);
     const entry = this.#entry;
-    const known = { turn: session.turn, latest: entry === undefined ? null : view(entry, session) };
+    const base = {
+      turn: session.turn,
+      latest: entry === undefined ? null : toReply(entry, session),
+    };
     if (typeof channel === 'string') {
-      return { ...known, channel: null, obstacle: describeObstacle(channel, session) };
+      return { ...base, channel: null, obstacle: describeObstacle(channel, session) };
     }
     const ifIdle = channel.isSlow === true ? 'soon' : 'now';
     const when = session.isWorking ? 'after-turn' : ifIdle;
-    return { ...known, channel: { kind: channel.kind, when }, obstacle: null };
+    return { ...base, channel: { kind: channel.kind, when }, obstacle: null };
   }
 
   /**
@@ -115,16 +118,16 @@ export class ReplyQueue implements SessionPart {
   async add(session: SessionState, reply: NewReply): Promise<Reply> {
     const channel = await this.#findChannel(session);
     const latest = this.#entry;
-    if (latest?.id === reply.id) return view(latest, session);
+    if (latest?.id === reply.id) return toReply(latest, session);
 
-    if ((latest?.id ?? null) !== reply.after) throw changed('another reply came first');
+    if ((latest?.id ?? null) !== reply.after) throw conflictError('another reply came first');
     if (typeof channel === 'string') {
       throw new RouteError(409, channel, describeObstacle(channel, session).message);
     }
     if (channel.kind !== reply.kind) {
-      throw changed(`your reply would now arrive as a ${channel.kind}`);
+      throw conflictError(`your reply would now arrive as a ${channel.kind}`);
     }
-    if (session.turn !== reply.turn) throw changed('another turn has started');
+    if (session.turn !== reply.turn) throw conflictError('another turn has started');
 
     const queued = latest?.state === 'queued' ? latest : undefined;
     const entry: Entry = {
@@ -142,7 +145,7 @@ export class ReplyQueue implements SessionPart {
     this.#entry = entry;
     this.#follow();
     await this.#trySave();
-    return view(entry, session);
+    return toReply(entry, session);
   }
 
   /**
@@ -151,7 +154,7 @@ export class ReplyQueue implements SessionPart {
    */
   async withdraw(id: string): Promise<string | null> {
     const entry = this.#entry;
-    if (entry?.id !== id) throw changed('a newer reply has replaced it');
+    if (entry?.id !== id) throw conflictError('a newer reply has replaced it');
     if (!['queued', 'not-sent', 'taken-back'].includes(entry.state)) {
       throw new RouteError(409, 'changed', 'too late: this reply has already been sent');
     }
@@ -170,8 +173,8 @@ export class ReplyQueue implements SessionPart {
   async #findChannel(session: SessionState): Promise<Channel | ObstacleCode> {
     const obstacle = this.#findObstacle(session);
     if (obstacle !== undefined) return obstacle;
-    const promised = this.#entry?.state === 'queued' ? this.#entry.kind : undefined;
-    const channel = await this.#deps.findChannel(session, promised);
+    const queuedKind = this.#entry?.state === 'queued' ? this.#entry.kind : undefined;
+    const channel = await this.#deps.findChannel(session, queuedKind);
     // Check this last, since sending may have started in the meantime.
     return this.#entry?.state === 'sending' ? 'sending' : channel;
   }
@@ -290,11 +293,11 @@ function notSent(obstacle: ObstacleCode): Partial<Entry> {
   return { state: 'not-sent', obstacle };
 }
 
-function changed(what: string): RouteError {
-  return new RouteError(409, 'changed', `nothing was changed: ${what}. Check the session again`);
+function conflictError(reason: string): RouteError {
+  return new RouteError(409, 'changed', `nothing was changed: ${reason}. Check the session again`);
 }
 
-function view({ id, text, kind, state, obstacle }: Entry, session: SessionState): Reply {
+function toReply({ id, text, kind, state, obstacle }: Entry, session: SessionState): Reply {
   const isExplained = state === 'not-sent' && obstacle !== undefined;
   return {
     id,

@@ -25,13 +25,13 @@ interface TextContext {
  * @throws {@link RouteError} `invalid-reply` or `invalid-prompt` if it's empty, too long or unsafe.
  */
 export function checkText(
-  given: string,
+  input: string,
   { queued, commands, noun = 'reply' }: TextContext,
 ): string {
   const reject = (message: string): never => {
     throw new RouteError(400, `invalid-${noun}`, message);
   };
-  const added = given.replaceAll('\r\n', '\n').trim();
+  const added = input.replaceAll('\r\n', '\n').trim();
   const text = typeof queued === 'string' ? `${queued}\n\n${added}` : added;
   if (added === '') reject(`a ${noun} must not be empty`);
   if (text.length > MAX_REPLY_CHARS) {
@@ -54,7 +54,10 @@ export function checkText(
  */
 export function isSamePrompt(prompt: string | null, reply: string | undefined): boolean {
   if (prompt === null) return true;
-  return reply !== undefined && squeeze(prompt).includes(squeeze(reply).slice(0, COMPARED_CHARS));
+  return (
+    reply !== undefined &&
+    stripWhitespace(prompt).includes(stripWhitespace(reply).slice(0, COMPARED_CHARS))
+  );
 }
 
 /**
@@ -62,8 +65,8 @@ export function isSamePrompt(prompt: string | null, reply: string | undefined): 
  * they could match by chance.
  */
 export function isEndOf(reply: string, visible: string): boolean {
-  const whole = squeeze(reply);
-  const end = squeeze(visible);
+  const whole = stripWhitespace(reply);
+  const end = stripWhitespace(visible);
   return whole.endsWith(end) && end.length >= Math.min(whole.length, COMPARED_END_CHARS);
 }
 
@@ -71,6 +74,6 @@ function withoutInvisible(text: string): string {
   return text.replace(INVISIBLE, '');
 }
 
-function squeeze(text: string): string {
+function stripWhitespace(text: string): string {
   return withoutInvisible(text).replace(/\s+/g, '');
 }

@@ -14,7 +14,7 @@ const REACTION_TIMEOUT_MS = 10_000;
 const PLACEHOLDER = /^\[past[^\]]+\]$/i;
 
 /** A snapshot of an idle agent's input line. */
-interface SeenInput {
+interface InputSnapshot {
   readonly pane: SessionPane;
   readonly screen: Snapshot;
   /** Only the visible part. */
@@ -39,9 +39,9 @@ export class Typist {
     const pane = await this.#findPane();
     if (pane === undefined) return 'no-way';
     if (isWorking) return undefined;
-    const seen = await readInput(pane, input);
-    if (seen === undefined) return 'no-input';
-    return seen.text === '' || this.#isLeftover(seen) ? undefined : 'draft';
+    const snapshot = await readInput(pane, input);
+    if (snapshot === undefined) return 'no-input';
+    return snapshot.text === '' || this.#isLeftover(snapshot) ? undefined : 'draft';
   }
 
   /**
@@ -49,21 +49,21 @@ export class Typist {
    * receive it, and rejects if that's unclear.
    */
   async type(text: string, input: TerminalInput): Promise<boolean> {
-    const empty = await this.#clear(input);
-    if (empty === undefined) return false;
+    const emptyInput = await this.#clear(input);
+    if (emptyInput === undefined) return false;
     // Without the space, Enter would accept a completion after `@name`, or add a line after `\`.
     const padded = `${text} `;
     const pieces = splitText(padded, input.maxPasteChars);
     const isOnePaste = pieces.length > MAX_PIECES || input.maxPasteChars === undefined;
     this.#leftover = { text, isOnePaste };
-    const pasting = empty.pane.paste(isOnePaste ? [padded] : pieces, empty.screen);
+    const pasting = emptyInput.pane.paste(isOnePaste ? [padded] : pieces, emptyInput.screen);
     if (!(await pasting.catch(() => false))) return false;
 
     if (!(await this.#submit(input))) {
       await this.#clear(input);
       return false;
     }
-    if ((await this.#waitUntilGone(input)) !== 'stuck') {
+    if ((await this.#waitUntilEmpty(input)) !== 'stuck') {
       this.#leftover = undefined;
       return true;
     }
@@ -74,41 +74,45 @@ export class Typist {
 
   /** Presses Enter once the pasted text has stopped changing. Returns false if it never did. */
   async #submit(input: TerminalInput): Promise<boolean> {
-    let before: SeenInput | undefined;
-    for await (const seen of this.#watch(input)) {
-      if (seen === undefined) break;
+    let previous: InputSnapshot | undefined;
+    for await (const snapshot of this.#watch(input)) {
+      if (snapshot === undefined) break;
       const isSettled =
-        seen.text !== '' &&
-        seen.text === before?.text &&
-        seen.screen.cursor === before.screen.cursor;
-      if (isSettled && (await seen.pane.submit(seen.screen))) return true;
-      before = seen;
+        snapshot.text !== '' &&
+        snapshot.text === previous?.text &&
+        snapshot.screen.cursor === previous.screen.cursor;
+      if (isSettled && (await snapshot.pane.submit(snapshot.screen))) return true;
+      previous = snapshot;
     }
     return false;
   }
 
   /** Clears our own leftover text, but never the user's. Returns the input if it's empty. */
-  async #clear(input: TerminalInput): Promise<SeenInput | undefined> {
-    let seen = await this.#read(input);
-    if (seen !== undefined && this.#isLeftover(seen) && (await seen.pane.acceptsKeys())) {
-      await seen.pane.press(input.clearKeys).catch(() => undefined);
-      const gone = await this.#waitUntilGone(input);
-      seen = gone === 'stuck' ? undefined : gone;
+  async #clear(input: TerminalInput): Promise<InputSnapshot | undefined> {
+    let snapshot = await this.#read(input);
+    if (
+      snapshot !== undefined &&
+      this.#isLeftover(snapshot) &&
+      (await snapshot.pane.acceptsKeys())
+    ) {
+      await snapshot.pane.press(input.clearKeys).catch(() => undefined);
+      const result = await this.#waitUntilEmpty(input);
+      snapshot = result === 'stuck' ? undefined : result;
     }
-    if (seen?.text !== '') return undefined;
+    if (snapshot?.text !== '') return undefined;
     this.#leftover = undefined;
-    return seen;
+    return snapshot;
   }
 
   /** Returns the input once it's empty, or undefined once the agent has left it. */
-  async #waitUntilGone(input: TerminalInput): Promise<SeenInput | undefined | 'stuck'> {
-    for await (const seen of this.#watch(input)) {
-      if (seen === undefined || seen.text === '') return seen;
+  async #waitUntilEmpty(input: TerminalInput): Promise<InputSnapshot | undefined | 'stuck'> {
+    for await (const snapshot of this.#watch(input)) {
+      if (snapshot === undefined || snapshot.text === '') return snapshot;
     }
     return 'stuck';
   }
 
-  async *#watch(input: TerminalInput): AsyncGenerator<SeenInput | undefined> {
+  async *#watch(input: TerminalInput): AsyncGenerator<InputSnapshot | undefined> {
     const deadline = Date.now() + REACTION_TIMEOUT_MS;
     while (Date.now() < deadline) {
       await delay(systemTimers, POLL_INTERVAL_MS);
@@ -117,19 +121,22 @@ export class Typist {
   }
 
   /** Looks up the pane every time, since another program can take it over at any moment. */
-  async #read(input: TerminalInput): Promise<SeenInput | undefined> {
+  async #read(input: TerminalInput): Promise<InputSnapshot | undefined> {
     const pane = await this.#findPane();
     return pane && (await readInput(pane, input));
   }
 
-  #isLeftover({ text }: SeenInput): boolean {
+  #isLeftover({ text }: InputSnapshot): boolean {
     const leftover = this.#leftover;
     if (leftover === undefined) return false;
     return isEndOf(leftover.text, text) || (leftover.isOnePaste && PLACEHOLDER.test(text));
   }
 }
 
-async function readInput(pane: SessionPane, input: TerminalInput): Promise<SeenInput | undefined> {
+async function readInput(
+  pane: SessionPane,
+  input: TerminalInput,
+): Promise<InputSnapshot | undefined> {
   const screen = await pane.read().catch(() => undefined);
   const text = screen && input.read(screen);
   // The screen alone doesn't prove that the input is this session's, or that no turn has started.

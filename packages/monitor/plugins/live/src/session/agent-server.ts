@@ -30,35 +30,36 @@ export async function connectToServer(path: string): Promise<OpenConnection> {
     perMessageDeflate: false,
   });
   const close = (): void => socket.terminate();
-  const waiting = new Map<unknown, PromiseWithResolvers<unknown>>();
+  const pendingCalls = new Map<unknown, PromiseWithResolvers<unknown>>();
   const messages = new Readable({ objectMode: true, read: () => undefined });
-  const ended = new Error('the connection has ended');
+  const closedError = new Error('the connection has ended');
   // Errors still reach whoever is awaiting the socket or reading the messages.
   for (const emitter of [socket, messages]) emitter.on('error', () => undefined);
   socket.on('close', () => {
-    messages.destroy(ended);
-    for (const { reject } of waiting.values()) reject(ended);
+    messages.destroy(closedError);
+    for (const { reject } of pendingCalls.values()) reject(closedError);
   });
   socket.on('message', (data: Buffer) => {
     const message = tryParseJson(data.toString());
     // The server's own requests have ids too, so a response is recognized by having no method.
-    if (own(message, 'method') === undefined) waiting.get(own(message, 'id'))?.resolve(message);
+    if (own(message, 'method') === undefined)
+      pendingCalls.get(own(message, 'id'))?.resolve(message);
     else if (messages.readableLength < MAX_UNREAD) messages.push(message);
     else close();
   });
 
-  let calls = 0;
+  let lastId = 0;
   const call: CallServer = async (method, params) => {
-    if (socket.readyState !== WebSocket.OPEN) throw ended;
-    calls += 1;
-    const id = calls;
+    if (socket.readyState !== WebSocket.OPEN) throw closedError;
+    lastId += 1;
+    const id = lastId;
     const response = Promise.withResolvers<unknown>();
-    waiting.set(id, response);
+    pendingCalls.set(id, response);
     const timer = setTimeout(close, TIMEOUT_MS);
     socket.send(JSON.stringify({ id, method, params }));
     const message = await response.promise.finally(() => {
       clearTimeout(timer);
-      waiting.delete(id);
+      pendingCalls.delete(id);
     });
     if (own(message, 'error') !== undefined) throw new Error(`the server has rejected ${method}`);
     return own(message, 'result');

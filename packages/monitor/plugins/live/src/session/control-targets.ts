@@ -93,8 +93,8 @@ export class ControlTargets {
     let verdict: CommandVerdict | undefined;
 
     const createEvents = async (adapter: HookAdapter): Promise<readonly WireEvent[]> => {
-      const known = this.#acks.get(commandKey);
-      if (known !== undefined) return [known];
+      const previousAck = this.#acks.get(commandKey);
+      if (previousAck !== undefined) return [previousAck];
       verdict = await session.decide({ command, sender, adapter });
       this.#acks.set(commandKey, verdict.events[0]);
       return verdict.events;

@@ -14,7 +14,7 @@ export class Cursor {
   /** Recognized lines minus unrecognized ones. */
   #balance = 0;
   /** The file's stats when it was last read to the end. */
-  #read: Stats | undefined;
+  #lastStats: Stats | undefined;
 
   constructor(format: TranscriptFormat, path: string) {
     this.#format = format;
@@ -29,46 +29,49 @@ export class Cursor {
 
   /** Returns the file's stats if it has changed. Resets the reader if the file is gone. */
   findChange(): Stats | undefined {
-    const file = ignoreErrors(() => lstatSync(this.path, { throwIfNoEntry: false }));
-    if (file?.isFile() !== true) {
-      if (this.#read !== undefined) this.#rewind();
+    const stats = ignoreErrors(() => lstatSync(this.path, { throwIfNoEntry: false }));
+    if (stats?.isFile() !== true) {
+      if (this.#lastStats !== undefined) this.#rewind();
       return undefined;
     }
-    const isSame = file.size === this.#read?.size && file.mtimeMs === this.#read.mtimeMs;
-    return isSame ? undefined : file;
+    const isSame =
+      stats.size === this.#lastStats?.size && stats.mtimeMs === this.#lastStats.mtimeMs;
+    return isSame ? undefined : stats;
   }
 
   /**
    * Yields the new steps in batches. If the caller stops early, the next call starts over from the
    * first line.
-   * @param file from {@link findChange}
+   * @param stats from {@link findChange}
    */
-  async *readSteps(file: Stats): AsyncGenerator<readonly TranscriptStep[]> {
+  async *readSteps(stats: Stats): AsyncGenerator<readonly TranscriptStep[]> {
     // Only JSONL files are appended to, and even they can be rewritten.
     const hasGrown =
-      this.path.endsWith('.jsonl') && file.ino === this.#read?.ino && file.size > this.#read.size;
+      this.path.endsWith('.jsonl') &&
+      stats.ino === this.#lastStats?.ino &&
+      stats.size > this.#lastStats.size;
     if (!hasGrown) this.#rewind();
-    this.#read = undefined;
+    this.#lastStats = undefined;
 
     const slices = new Slices();
     for await (const { lines, end } of readTranscript(this.path, this.#offset)) {
       const steps: TranscriptStep[] = [];
       for (const line of lines) {
         await slices.next();
-        const found = this.reader.read(line);
-        this.#balance += found === undefined ? -1 : 1;
-        steps.push(...(found ?? []));
+        const lineSteps = this.reader.read(line);
+        this.#balance += lineSteps === undefined ? -1 : 1;
+        steps.push(...(lineSteps ?? []));
       }
       this.#offset = end;
       yield steps;
     }
-    this.#read = file;
+    this.#lastStats = stats;
   }
 
   #rewind(): void {
     this.reader = this.#format.createReader(this.path);
     this.#offset = 0;
     this.#balance = 0;
-    this.#read = undefined;
+    this.#lastStats = undefined;
   }
 }

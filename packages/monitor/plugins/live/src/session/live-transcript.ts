@@ -73,13 +73,15 @@ export class LiveTranscript {
     const turn = this.#main?.reader.turn;
     if (turn?.subagents === undefined || turn.subagents.length === 0) return turn;
     // If a person interrupts a subagent, only its own file says so.
-    const ended = [...this.#subagents.values()]
+    const endedTurns = [...this.#subagents.values()]
       .flatMap(({ reader }) => reader.subagentTurn ?? [])
       .filter(({ isOpen }) => !isOpen);
     return {
       ...turn,
-      since: turn.isOpen ? turn.since : Math.max(turn.since, ...ended.map(({ since }) => since)),
-      subagents: turn.subagents.filter((id) => !ended.some((each) => each.id === id)),
+      since: turn.isOpen
+        ? turn.since
+        : Math.max(turn.since, ...endedTurns.map(({ since }) => since)),
+      subagents: turn.subagents.filter((id) => !endedTurns.some((each) => each.id === id)),
     };
   }
 
@@ -98,8 +100,8 @@ export class LiveTranscript {
    */
   async open(session: string, path: string | undefined): Promise<void> {
     if (this.isOpen && path === this.#namedPath) return;
-    const named = path === undefined ? undefined : await transcriptAt(this.#agent, path);
-    const file = named ?? (await followedTranscript(this.#agent, session));
+    const namedFile = path === undefined ? undefined : await transcriptAt(this.#agent, path);
+    const file = namedFile ?? (await followedTranscript(this.#agent, session));
     if (file === undefined) return;
     if (this.#main?.reader.isDetour !== true) this.#previous = this.#main;
     this.#main = new Cursor(this.#format, file.path);
@@ -109,10 +111,10 @@ export class LiveTranscript {
 
   /** Returns the file where the session continues after a rewind, if one was written `since`. */
   async findRewound(session: string, since: number): Promise<string | undefined> {
-    const place = this.#format.rewoundFiles?.(session);
+    const location = this.#format.rewoundFiles?.(session);
     const path = this.#main?.path;
-    if (place === undefined || path === undefined) return undefined;
-    const files = await findSubagentTranscripts({ agent: this.#agent, path }, place);
+    if (location === undefined || path === undefined) return undefined;
+    const files = await findSubagentTranscripts({ agent: this.#agent, path }, location);
     return files.find((file) => file.path !== path && file.modifiedAt >= since)?.path;
   }
 
@@ -122,9 +124,9 @@ export class LiveTranscript {
     if (main === undefined) return;
     const file = main.findChange();
     if (file !== undefined && (isWorking || file.mtimeMs >= this.#readUntil)) {
-      const place = { agent: this.#agent, path: main.path };
-      for await (const read of main.readSteps(file)) {
-        const steps = await completeSteps(place, main.reader, read);
+      const source = { agent: this.#agent, path: main.path };
+      for await (const batch of main.readSteps(file)) {
+        const steps = await completeSteps(source, main.reader, batch);
         yield { steps, missedCalls: steps.filter((step) => this.#isMissedCall(step)) };
       }
       this.#hasGrown = true;
@@ -137,11 +139,11 @@ export class LiveTranscript {
 
   async *#followSubagents(main: Cursor, isWorking: boolean): AsyncGenerator<NewSteps> {
     // The main file doesn't grow while only subagents are working.
-    const working = main.reader.turn?.subagents ?? [];
-    const known = working.length === 0 ? [] : [...this.#subagents.values()];
-    for (const cursor of known) yield* this.#readSubagent(cursor);
-    const isUnread = (id: string) => known.every(({ reader }) => reader.subagentTurn?.id !== id);
-    if (!this.#hasGrown && !(isWorking && working.some(isUnread))) return;
+    const activeIds = main.reader.turn?.subagents ?? [];
+    const cursors = activeIds.length === 0 ? [] : [...this.#subagents.values()];
+    for (const cursor of cursors) yield* this.#readSubagent(cursor);
+    const isUnread = (id: string) => cursors.every(({ reader }) => reader.subagentTurn?.id !== id);
+    if (!this.#hasGrown && !(isWorking && activeIds.some(isUnread))) return;
     if (isWorking && performance.now() - this.#searchedAt < SEARCH_INTERVAL_MS) return;
     this.#hasGrown = false;
     this.#searchedAt = performance.now();
@@ -176,16 +178,16 @@ export class LiveTranscript {
     for (const cursor of cursors.values()) {
       if (cursor !== main) yield* this.#readSubagent(cursor);
 
-      const place = cursor.reader.subagents?.();
-      if (place === undefined) continue;
+      const location = cursor.reader.subagents?.();
+      if (location === undefined) continue;
       const parent = { agent: this.#agent, path: cursor.path };
-      for (const { path } of await findSubagentTranscripts(parent, place)) {
-        if (!cursors.has(path)) cursors.set(path, this.#findSubagent(path));
+      for (const { path } of await findSubagentTranscripts(parent, location)) {
+        if (!cursors.has(path)) cursors.set(path, this.#subagentCursor(path));
       }
     }
   }
 
-  #findSubagent(path: string): Cursor {
+  #subagentCursor(path: string): Cursor {
     const cursor = this.#subagents.get(path) ?? new Cursor(this.#format, path);
     this.#subagents.set(path, cursor);
     return cursor;

@@ -142,9 +142,9 @@ export class Reconciler {
   /** Starts or updates a session's tracker once a hook call has been stored. */
   hookCalled(record: HookRecord): void {
     const { agent, session, ceiling, ceilings, events } = record;
-    const { tracker: known, plugin } = this.#deps.sessions.open(record, { isOwn: true });
+    const { tracker: existingTracker, plugin } = this.#deps.sessions.open(record, { isOwn: true });
     const tracker =
-      known ??
+      existingTracker ??
       this.#follow({ agent, session, levels: { ceiling, ceilings }, isAgentProcess: false });
     if (tracker === undefined) return;
 
@@ -195,9 +195,10 @@ export class Reconciler {
   consultSources(record: HookRecord): PlaceOptions {
     const tracker = this.#deps.sessions.get(record)?.tracker;
     if (tracker === undefined || tracker.hasEnded) return {};
-    const has = (wanted: string): boolean => record.events.some(({ type }) => type === wanted);
+    const hasEvent = (eventType: string): boolean =>
+      record.events.some(({ type }) => type === eventType);
     // The commands that are running now say nothing about a spooled call.
-    const wantsCommands = has('run.cancelled') && isFresh(record);
+    const wantsCommands = hasEvent('run.cancelled') && isFresh(record);
     let observation: Observation | undefined;
     const observe = (): Observation => {
       observation ??= tracker.observe({ isAsking: wantsCommands });
@@ -205,9 +206,9 @@ export class Reconciler {
     };
     const isNewProcess = record.process !== undefined && record.process !== tracker.process;
     return {
-      isRestarted: has('session.started') && isNewProcess && observe().state === 'gone',
+      isRestarted: hasEvent('session.started') && isNewProcess && observe().state === 'gone',
       isObserved: endsRun(record) && observe().state !== 'unknown',
-      readsQueue: has('run.started') && tracker.readsQueue(observe),
+      readsQueue: hasEvent('run.started') && tracker.readsQueue(observe),
       commands: wantsCommands ? observe().commands : undefined,
     };
   }
@@ -219,8 +220,8 @@ export class Reconciler {
     // `commands` is left out: it's only used during a request, and works whenever `process` does.
     const others = (['status', 'transcript'] as const).filter((signal) => signal in declared);
     const signals: readonly Signal[] = ['process', ...others];
-    const working = this.#signals.get(name);
-    return signals.map((signal) => ({ signal, works: working?.has(signal) ?? null }));
+    const workingSignals = this.#signals.get(name);
+    return signals.map((signal) => ({ signal, works: workingSignals?.has(signal) ?? null }));
   }
 
   /** Waits for the polls in flight, and saves the sessions. */

@@ -162,9 +162,9 @@ export class Sessions implements LiveSessions {
    */
   #makeRoom(isOwn: boolean): void {
     while (this.#sessions.size >= MAX_SESSIONS) {
-      const all = this.all();
-      const dormant = all.find(({ isDormant }) => isDormant);
-      const evicted = dormant ?? (isOwn ? pickEvictee(all) : undefined);
+      const sessions = this.all();
+      const dormant = sessions.find(({ isDormant }) => isDormant);
+      const evicted = dormant ?? (isOwn ? pickEvictee(sessions) : undefined);
       if (evicted === undefined) return;
       this.#sessions.delete(toSessionKey(evicted.name));
       void evicted.close('dropped');

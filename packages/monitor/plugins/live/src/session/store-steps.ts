@@ -64,26 +64,26 @@ export async function storeUnreported(
   if (adapter === undefined) return;
   await learnSecrets(adapter, session, steps);
   if (unreported.length === 0) return;
-  const known = await findSummary(deps.history, { agent, session });
-  if (known === undefined) return;
+  const summary = await findSummary(deps.history, { agent, session });
+  if (summary === undefined) return;
 
   // A resumed session keeps its name.
-  const present = unreported.filter(
+  const currentSteps = unreported.filter(
     ({ time, events = [] }) =>
-      time >= known.firstTime || events.some(({ type }) => vendorName(type) === 'session.named'),
+      time >= summary.firstTime || events.some(({ type }) => vendorName(type) === 'session.named'),
   );
-  const fresh: AepEvent[] = [];
-  const seen = new Set<string>();
-  for await (const event of toEvents(deps, adapter, { steps: present, levels })) {
+  const newEvents: AepEvent[] = [];
+  const seenIds = new Set<string>();
+  for await (const event of toEvents(deps, adapter, { steps: currentSteps, levels })) {
     if (event.session !== session) continue;
-    if (seen.has(event.id) || (await deps.history.has(undefined, event.id))) continue;
-    seen.add(event.id);
+    if (seenIds.has(event.id) || (await deps.history.has(undefined, event.id))) continue;
+    seenIds.add(event.id);
     if (await isReportedPrompt(deps.history, event)) continue;
-    const placed = run === undefined ? await assignRunByTime(deps.history, event) : event;
-    if (!(await isStoredAnswer(deps.history, placed))) fresh.push(placed);
+    const assigned = run === undefined ? await assignRunByTime(deps.history, event) : event;
+    if (!(await isStoredAnswer(deps.history, assigned))) newEvents.push(assigned);
   }
-  if (fresh.length === 0) return;
-  const append = (live: HookAdapter): readonly WireEvent[] => live.append(session, fresh);
+  if (newEvents.length === 0) return;
+  const append = (live: HookAdapter): readonly WireEvent[] => live.append(session, newEvents);
   await deps.hookIngest.add({ agent, session }, append, FROM_HOOKS);
 }
 
@@ -161,9 +161,10 @@ export async function storeMissedCalls(
       if (isOutdated(step, live.run, adapter.runStartedAt(session))) continue;
       if (await isFromOtherSession(deps.history, step, session)) continue;
       const payload = { ...step.payload, session_id: session };
-      const made = adapter.place(await deps.readStep({ ...step, payload }, adapter, levels));
-      live.run = made.find(({ event }) => event.type === 'run.started')?.event.run ?? live.run;
-      events.push(...made);
+      const stepEvents = adapter.place(await deps.readStep({ ...step, payload }, adapter, levels));
+      live.run =
+        stepEvents.find(({ event }) => event.type === 'run.started')?.event.run ?? live.run;
+      events.push(...stepEvents);
     }
     return events;
   };
@@ -176,9 +177,9 @@ export async function storeMissedCalls(
 async function isFromOtherSession(
   history: TranscriptDeps['history'],
   { payload: { session_id: session } }: TranscriptStep,
-  own: string,
+  currentSession: string,
 ): Promise<boolean> {
-  if (typeof session !== 'string' || session === own) return false;
+  if (typeof session !== 'string' || session === currentSession) return false;
   return (await history.sessions({ session })).length > 0;
 }
 

@@ -14,7 +14,7 @@ export const loginServicePlugin = definePlugin({
   doctor: checkService,
   setup(_host, _values, { api, program, settings: { sources } }) {
     const service = new Service();
-    const describe = () => ({ installed: service.isInstalled, file: service.file });
+    const status = () => ({ installed: service.isInstalled, file: service.file });
     // The service runs without flags, so it would start a different collector than this one.
     const installation =
       (sources.flags?.data ?? sources.config) === undefined ? program?.installation : undefined;
@@ -35,12 +35,12 @@ export const loginServicePlugin = definePlugin({
     }
 
     api(ROUTES['GET /api/setup/service'], async () => ({
-      ...describe(),
+      ...status(),
       text: installation && (await service.preview(await agentFolderVariables())),
     }));
-    api(ROUTES['PUT /api/setup/service'], () => install().then(describe, throwForCaller));
+    api(ROUTES['PUT /api/setup/service'], () => install().then(status, rethrowAsRouteError));
     api(ROUTES['DELETE /api/setup/service'], () =>
-      service.unregister().then(describe, throwForCaller),
+      service.unregister().then(status, rethrowAsRouteError),
     );
     return undefined;
   },
@@ -55,6 +55,6 @@ async function* checkService(): AsyncGenerator<Finding> {
   else yield warning(`the service isn't running. See its log: ${log}`, remedy);
 }
 
-function throwForCaller(error: unknown): never {
+function rethrowAsRouteError(error: unknown): never {
   throw error instanceof ServiceError ? new RouteError(409, 'no-service', error.message) : error;
 }

@@ -69,7 +69,7 @@ function agentRoutes(deps: SetupDeps): void {
     });
   }
   api(ROUTES['GET /api/setup/agents/{agent}/hide'], async ({ agent }) => {
-    checkAgent(agent);
+    assertKnownAgent(agent);
     const preview = await hideFolders(agent, { folders: privateFolders(data), dryRun: true });
     return { file: preview.file, diff: textDiff(preview) };
   });
@@ -78,7 +78,7 @@ function agentRoutes(deps: SetupDeps): void {
     ['DELETE', unhideFolders],
   ] as const) {
     api(ROUTES[`${method} /api/setup/agents/{agent}/hide`], async ({ agent }) => {
-      checkAgent(agent);
+      assertKnownAgent(agent);
       requireProgram(deps);
       const { backup } = await change(agent, { folders: privateFolders(data) });
       return { agent: await readAgentSetup(agent, data), backup };
@@ -89,7 +89,7 @@ function agentRoutes(deps: SetupDeps): void {
 function addOnRoutes(deps: SetupDeps): void {
   const { api, data } = deps;
   const install = (agent: string, addOn: AddOnName, { dryRun = false } = {}) => {
-    checkAgent(agent);
+    assertKnownAgent(agent);
     const { hookCommand, installation } = requireProgram(deps);
     return installAddOn(agent, addOn, { data, program: hookCommand, installation, dryRun });
   };
@@ -105,14 +105,14 @@ function addOnRoutes(deps: SetupDeps): void {
   });
 
   api(ROUTES['DELETE /api/setup/agents/{agent}/add-ons/{addOn}'], async ({ agent, addOn }) => {
-    checkAgent(agent);
+    assertKnownAgent(agent);
     requireProgram(deps);
     const { backup } = await uninstallAddOn(agent, addOn);
     return { agent: await readAgentSetup(agent, data), backup };
   });
 }
 
-function checkAgent(agent: string): void {
+function assertKnownAgent(agent: string): void {
   if (AGENTS.has(agent)) return;
   throw new RouteError(404, 'unknown-agent', `the agents are ${[...AGENTS.keys()].join(', ')}`);
 }
@@ -134,14 +134,15 @@ interface HookRequest {
 
 async function changeHooks(
   deps: SetupDeps,
-  { agent, action, holdS: chosenS, dryRun }: HookRequest,
+  { agent, action, holdS: requestedHoldS, dryRun }: HookRequest,
 ): Promise<HookChange> {
   const { data } = deps;
-  checkAgent(agent);
+  assertKnownAgent(agent);
   const { hookCommand, installation } = requireProgram(deps);
   if (action === 'disconnect') return await uninstallHooks(agent, { dryRun });
 
-  const holdS = chosenS === 0 ? undefined : (chosenS ?? (await hookStatus(agent)).holdS);
+  const holdS =
+    requestedHoldS === 0 ? undefined : (requestedHoldS ?? (await hookStatus(agent)).holdS);
   return await installHooks(agent, { program: hookCommand, installation, data, holdS, dryRun });
 }
 

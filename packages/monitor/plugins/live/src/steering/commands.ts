@@ -52,10 +52,10 @@ function decide(steerer: Steerer, received: ReceivedCommand) {
     return rejectCommand(received, 'invalid', 'the command does not name the open turn');
   }
   const cause = { id: command.id, by: command.agent };
-  const forTurn = { ...received, run, cause };
-  if (command.type === RESPOND) return answer(steerer, forTurn);
-  if (command.type === COMMAND_TYPES.stop) return cancel(steerer, forTurn);
-  if (command.type === COMMAND_TYPES.pause) return pause(steerer, forTurn);
+  const turnCommand = { ...received, run, cause };
+  if (command.type === RESPOND) return answer(steerer, turnCommand);
+  if (command.type === COMMAND_TYPES.stop) return cancel(steerer, turnCommand);
+  if (command.type === COMMAND_TYPES.pause) return pause(steerer, turnCommand);
   return accept(received, () => steerer.resume(run, cause));
 }
 
@@ -98,9 +98,9 @@ async function answer(steerer: Steerer, received: TurnCommand): Promise<CommandV
  * A late command must not hit the next turn. Hooks can't end a session, so the `session` scope
  * means its open turn.
  */
-function isForRun({ command: { type, run, data } }: ReceivedCommand, open: string): boolean {
-  if (type !== COMMAND_TYPES.stop) return run === undefined || run === open;
-  return data?.scope === 'session' || (data?.scope === 'run' && run === open);
+function isForRun({ command: { type, run, data } }: ReceivedCommand, openRun: string): boolean {
+  if (type !== COMMAND_TYPES.stop) return run === undefined || run === openRun;
+  return data?.scope === 'session' || (data?.scope === 'run' && run === openRun);
 }
 
 function accept({ command, adapter }: ReceivedCommand, onStored: () => void): CommandVerdict {

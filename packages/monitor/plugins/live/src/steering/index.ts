@@ -52,21 +52,27 @@ export const steeringPlugin = definePlugin({
       },
       commands: steeringCommands(agents),
     });
-    const find = (name: SessionName): Steerer | undefined => sessions.get(name)?.part(steering);
-    commandRoutes(api, { history, hub, instance, findChannels: (name) => find(name)?.channels });
+    const findSteerer = (name: SessionName): Steerer | undefined =>
+      sessions.get(name)?.part(steering);
+    commandRoutes(api, {
+      history,
+      hub,
+      instance,
+      findChannels: (name) => findSteerer(name)?.channels,
+    });
 
     const canAsk = (name: SessionName): boolean => {
-      const steerer = find(name);
+      const steerer = findSteerer(name);
       return steerer?.isBusy === false && steerer.channels.canPause();
     };
     host.provide(PAUSES, {
       canAsk,
       describe(name) {
-        const turn = find(name)?.turn;
+        const turn = findSteerer(name)?.turn;
         return turn?.phase === 'paused' ? describePause(turn) : undefined;
       },
       ask(name, run, request) {
-        const steerer = find(name);
+        const steerer = findSteerer(name);
         if (steerer?.channels.canPause() === true) steerer.ask(run, request);
       },
     });

@@ -28,7 +28,7 @@ export function commandRoutes(api: AddRoute, deps: RouteDeps): void {
   api(
     ROUTES['GET /api/sessions/{sessionId}/commands'],
     async ({ sessionId }, caller) =>
-      findAbilities(await requireSummary(history, sessionId, caller), caller, deps),
+      readSessionAbilities(await requireSummary(history, sessionId, caller), caller, deps),
     { obeysSenders: true },
   );
 
@@ -36,12 +36,12 @@ export function commandRoutes(api: AddRoute, deps: RouteDeps): void {
     ROUTES['POST /api/sessions/{sessionId}/commands'],
     async ({ sessionId, body: { command, turn } }, principal) => {
       const { session, activity } = await requireSummary(history, sessionId, principal);
-      const found = activity?.recentTurns.find(({ number }) => number === turn);
-      if (found?.outcome !== 'working' || found.run === null) {
+      const targetTurn = activity?.recentTurns.find(({ number }) => number === turn);
+      if (targetTurn?.outcome !== 'working' || targetTurn.run === null) {
         throw new RouteError(409, 'settled', 'this turn has ended');
       }
       const data = command === 'stop' ? { scope: 'run' } : {};
-      const request = { session, run: found.run, data };
+      const request = { session, run: targetTurn.run, data };
       const outcome = await sendCommand({ hub, principal, name: 'aepkit', session }, (sender) =>
         sender.command(COMMAND_TYPES[command], request),
       );
@@ -52,7 +52,7 @@ export function commandRoutes(api: AddRoute, deps: RouteDeps): void {
   );
 }
 
-async function findAbilities(
+async function readSessionAbilities(
   { agent, session, sender }: SessionSummary,
   principal: Principal,
   { hub, instance, findChannels }: RouteDeps,

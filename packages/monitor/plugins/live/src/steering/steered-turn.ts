@@ -138,14 +138,14 @@ export function closeRequest(adapter: HookAdapter, turn: SteeredTurn): WireEvent
   const isOpen = adapter.requests(name.session).some(({ id }) => id === requestId);
   if (!isOpen || turn.phase === 'paused') return [];
 
-  const create = (type: string, link: string | undefined, data?: JsonObject): WireEvent =>
-    adapter.createEvent(name.session, { type, subject: requestId, run, cause: link, data });
+  const create = (type: string, causeId: string | undefined, data?: JsonObject): WireEvent =>
+    adapter.createEvent(name.session, { type, subject: requestId, run, cause: causeId, data });
   if (answer === 'timeout') return [create('attention.timeout', requestId)];
   if (answer === undefined) {
     return [create('attention.resolved', requestId, { resolution: 'auto' })];
   }
-  const given = defined({ option: answer, text: note });
-  const data = defined({ answer: given, by: cause?.by, via: 'control' });
+  const choice = defined({ option: answer, text: note });
+  const data = defined({ answer: choice, by: cause?.by, via: 'control' });
   const answered = create('attention.answered', cause?.id, data);
   return [answered, create('attention.resolved', answered.event.id, { resolution: 'answered' })];
 }

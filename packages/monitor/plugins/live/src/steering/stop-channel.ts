@@ -34,8 +34,8 @@ export interface StopTarget {
 
 /** Returns every mechanism that can end the turn, fastest first. Never rejects. */
 export async function findStopChannel(target: StopTarget): Promise<StopChannel | undefined> {
-  const found = await Promise.all([throughServer(target), throughKeys(target)]);
-  const attempts = [...throughPlugin(target), ...found.flat()];
+  const fallbacks = await Promise.all([throughServer(target), throughKeys(target)]);
+  const attempts = [...throughPlugin(target), ...fallbacks.flat()];
   if (attempts.length > 0) return { when: 'now', attempts };
   const pausePoints = Object.values(target.agent.steering?.pausePoints ?? {});
   const hasOutput = pausePoints.some(({ stop }) => stop !== undefined);
@@ -56,15 +56,15 @@ async function throughServer({ agent, session }: StopTarget): Promise<Interrupt[
 
 async function throughKeys({ agent, findPane }: StopTarget): Promise<Interrupt[]> {
   const stopKeys = agent.steering?.stopKeys;
-  const findReady = async (): Promise<SessionPane | undefined> => {
+  const findReadyPane = async (): Promise<SessionPane | undefined> => {
     const pane = await findPane();
     return (await pane?.acceptsKeys()) === true ? pane : undefined;
   };
-  if (stopKeys === undefined || (await findReady())?.readState() === undefined) return [];
+  if (stopKeys === undefined || (await findReadyPane())?.readState() === undefined) return [];
 
   return Array.from({ length: KEY_ATTEMPTS }, (_, attempt) => async (_run, isOpen) => {
     // Recheck, since the pane may now run something else, and keys open menus in an idle agent.
-    const pane = await findReady();
+    const pane = await findReadyPane();
     if (pane === undefined) return;
     const keys = stopKeys(await pane.read(), attempt);
     if (pane.readState() === 'active' && isOpen()) await pane.press(keys);

@@ -44,9 +44,9 @@ export const terminalPlugin = definePlugin({
       if (summary.sender !== OWNER) return undefined;
       // If a background service runs the session, only our own record links it to a terminal.
       // That's good enough for showing the terminal, but not for typing into it.
-      const own = await findPrivateTerminal(data, summary);
-      if (own === undefined) return await findTerminal(summary);
-      return { ...own.pane, attachCommand: `aep resume ${summary.sessionId}` };
+      const privateTerminal = await findPrivateTerminal(data, summary);
+      if (privateTerminal === undefined) return await findTerminal(summary);
+      return { ...privateTerminal.pane, attachCommand: `aep resume ${summary.sessionId}` };
     };
 
     api(

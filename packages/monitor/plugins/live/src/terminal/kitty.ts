@@ -22,11 +22,11 @@ const CURSOR = /\x1b\[\?25[hl]\x1b\[(\d+);(\d+)H[^\r\n]*$/;
 export async function findKittyWindow(agent: ForegroundAgent): Promise<Pane | undefined> {
   const socket = SOCKET.exec(agent.variable('KITTY_LISTEN_ON') ?? '')?.[1];
   if (socket === undefined) return undefined;
-  const onDevice = await queryPs('-o', 'pid=', '-t', agent.device.slice('/dev/'.length));
+  const devicePids = await queryPs('-o', 'pid=', '-t', agent.device.slice('/dev/'.length));
   const window = elementsOf(tryParseJson(await request(socket, 'ls', {})))
     .flatMap((each) => elementsOf(own(each, 'tabs')))
     .flatMap((each) => elementsOf(own(each, 'windows')))
-    .find((each) => onDevice.some((pid) => pid === own(each, 'pid')));
+    .find((each) => devicePids.some((pid) => pid === own(each, 'pid')));
   if (window === undefined) return undefined;
 
   // Don't match by window id: a fake socket could name any window, then link to the real socket.
@@ -53,10 +53,10 @@ export async function findKittyWindow(agent: ForegroundAgent): Promise<Pane | un
 }
 
 function parseScreen(text: string): Snapshot {
-  const found = CURSOR.exec(text);
-  if (found === null) throw new Error("kitty didn't report the cursor");
-  const [, row, column] = found;
-  const lines = parseLines(text.slice(0, found.index).replace(/\r\n?/g, '\n'));
+  const match = CURSOR.exec(text);
+  if (match === null) throw new Error("kitty didn't report the cursor");
+  const [, row, column] = match;
+  const lines = parseLines(text.slice(0, match.index).replace(/\r\n?/g, '\n'));
   return { lines, cursorLine: Number(row) - 1, cursor: `${row}:${column}` };
 }
 

@@ -12,11 +12,11 @@ export interface Pane {
   read(): Promise<Snapshot>;
   /**
    * Sends each piece as a bracketed paste. Returns false if nothing was sent, because the pane has
-   * changed since `seen`. Rejects if the terminal fails.
+   * changed since `snapshot`. Rejects if the terminal fails.
    */
-  paste(pieces: readonly string[], seen: Snapshot): Promise<boolean>;
+  paste(pieces: readonly string[], snapshot: Snapshot): Promise<boolean>;
   /** Presses Enter, on the same terms as {@link Pane.paste}. */
-  submit(seen: Snapshot): Promise<boolean>;
+  submit(snapshot: Snapshot): Promise<boolean>;
   /** Returns whether keys would reach the program in this pane, and no other. Never rejects. */
   acceptsKeys(): Promise<boolean>;
   /** Presses keys. Check {@link Pane.acceptsKeys} first. Rejects if the terminal fails. */

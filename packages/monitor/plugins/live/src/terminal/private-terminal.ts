@@ -137,15 +137,15 @@ export async function openPrivateTerminal(
 ): Promise<string> {
   makeFolder(terminalFolder(data));
   const socket = join(terminalFolder(data), randomBytes(4).toString('hex'));
-  const place = { AEPKIT_FOLDER: purpose.folder, AEPKIT_SOCKET: socket };
+  const scriptEnv = { AEPKIT_FOLDER: purpose.folder, AEPKIT_SOCKET: socket };
   const runCommands = (path: string, ...commands: readonly (readonly string[])[]) =>
     runProgram('tmux', ['-u', '-f', '/dev/null', '-S', path, ...commands.flatMap(endCommand)], {
-      env: { ...env, TMUX: undefined, COLORTERM: 'truecolor', ...place },
+      env: { ...env, TMUX: undefined, COLORTERM: 'truecolor', ...scriptEnv },
       keepsEnv: !purpose.isRemote,
       timeoutMs: START_TIMEOUT_MS,
     });
 
-  const about = Buffer.from(JSON.stringify(purpose)).toString('base64url');
+  const encodedPurpose = Buffer.from(JSON.stringify(purpose)).toString('base64url');
   try {
     const startServer = (path: string) => runCommands(path, ['start-server'], ...SETUP);
     await (process.platform === 'linux' ? startHidden(socket, startServer) : startServer(socket));
@@ -153,7 +153,7 @@ export async function openPrivateTerminal(
     const shell = ['/bin/sh', '-c', RUN_AGENT, findProgram('tmux') ?? 'tmux'];
     await runCommands(
       socket,
-      ['set-option', '-g', '@about', about],
+      ['set-option', '-g', '@about', encodedPurpose],
       ['set-option', '-g', '@session', session],
       ['new-session', '-d', '-s', 'agent', ...size, ...shell, ...command],
       ['set-option', '-g', 'exit-empty', 'on'],
@@ -180,9 +180,9 @@ function endCommand(words: readonly string[]): readonly string[] {
  * under a secret name in a folder that can't be listed, and not even tmux is told that name.
  */
 async function startHidden(socket: string, startServer: (path: string) => Promise<unknown>) {
-  const cover = `${socket}.new`;
-  const secret = join(cover, randomBytes(16).toString('hex'));
-  await mkdir(cover, { mode: 0o300 });
+  const unlistableFolder = `${socket}.new`;
+  const secret = join(unlistableFolder, randomBytes(16).toString('hex'));
+  await mkdir(unlistableFolder, { mode: 0o300 });
   try {
     await mkdir(secret, { mode: 0o700 });
     await using folder = await open(secret, O_PATH);
@@ -196,7 +196,7 @@ async function startHidden(socket: string, startServer: (path: string) => Promis
     }
   } finally {
     await rm(secret, { recursive: true, force: true });
-    await rmdir(cover);
+    await rmdir(unlistableFolder);
   }
 }
 
@@ -225,9 +225,11 @@ export async function readPrivateTerminal(socket: string): Promise<PrivateTermin
       return '';
     },
   );
-  const [about = '', session, typedAt, device = '', exitCode, ...more] = output.trim().split('|');
+  const [encodedPurpose = '', session, typedAt, device = '', exitCode, ...more] = output
+    .trim()
+    .split('|');
   const [clients, attachedAt, usedAt, pid, isReported] = more;
-  const purpose = parsePurpose(about);
+  const purpose = parsePurpose(encodedPurpose);
   if (purpose === undefined || device === '') return undefined;
   return {
     ...purpose,
@@ -262,14 +264,14 @@ export async function listPrivateTerminals(
   isSkipped?: (socket: string) => boolean,
 ): Promise<PrivateTerminal[]> {
   const names = await readdir(terminalFolder(data)).catch(() => []);
-  const listed = names.filter((name) => NAME.test(name)).slice(0, MAX_TERMINALS);
-  const terminals = listed.map(async (name) => {
+  const socketNames = names.filter((name) => NAME.test(name)).slice(0, MAX_TERMINALS);
+  const terminals = socketNames.map(async (name) => {
     const socket = join(terminalFolder(data), name);
     if (isSkipped?.(socket) === true) return undefined;
     return (await isListening(socket)) ? await readPrivateTerminal(socket) : undefined;
   });
-  const found = (await Promise.all(terminals)).filter((terminal) => terminal !== undefined);
-  return found.filter(({ exitCode }) => exitCode === undefined);
+  const openTerminals = (await Promise.all(terminals)).filter((terminal) => terminal !== undefined);
+  return openTerminals.filter(({ exitCode }) => exitCode === undefined);
 }
 
 /** Removes a socket that nothing listens on, unless its server may still be starting. */

@@ -40,13 +40,13 @@ export function createPane(address: Address, name: string): Pane {
     terminal: { program: 'tmux', name, socket, pane: id },
     attachCommand: `tmux -S ${quoteWord(socket)} attach -t ${id}`,
     read: () => read(address),
-    paste: (pieces, seen) => paste(address, seen, pieces, '-p'),
+    paste: (pieces, snapshot) => paste(address, snapshot, pieces, '-p'),
     // As a key, Enter would go to copy mode, or to all synchronized panes.
-    submit: (seen) => paste(address, seen, ['\r']),
+    submit: (snapshot) => paste(address, snapshot, ['\r']),
     async acceptsKeys() {
       const format = '#{pane_synchronized}';
-      const answer = await tmux(socket, 'display-message', '-p', '-t', id, format).catch(() => '');
-      return answer.trim() === '0' && (await readsKeys(device));
+      const output = await tmux(socket, 'display-message', '-p', '-t', id, format).catch(() => '');
+      return output.trim() === '0' && (await readsKeys(device));
     },
     async press(keys) {
       // Leave copy mode, which would swallow the keys. This flag requires tmux 3.2.
@@ -78,7 +78,7 @@ async function read({ socket, id }: Address): Promise<Snapshot> {
   return { cursor, lines: parseLines(output.slice(end + 1)), cursorLine, cursorColumn };
 }
 
-/** Pastes, unless the cursor has moved since it was seen. tmux checks and pastes in one step. */
+/** Pastes, unless the cursor has moved since the snapshot. tmux checks and pastes in one step. */
 async function paste(
   { socket, id }: Address,
   { cursor }: Snapshot,

@@ -46,14 +46,14 @@ export async function findZellijPane(agent: ForegroundAgent): Promise<Pane | und
   const { socket, id } = address;
   const session = basename(socket);
   const isOld = OLD_VERSION.test(basename(dirname(socket)));
-  const access = isOld ? throughFocus(address) : byId(address);
+  const access = isOld ? accessByFocus(address) : accessById(address);
   return {
     terminal: { program: 'Zellij', name: `${session}:${id}`, socket, pane: id },
     attachCommand: `zellij attach -- ${quoteWord(session)}`,
     read: () => access.read(),
     ...typeAsBytes(async (bytes) => {
       if (!(await access.isReachable())) return false;
-      await act(address, 'write-chars', ...access.target, '--', bytes);
+      await runAction(address, 'write-chars', ...access.target, '--', bytes);
       return true;
     }),
     acceptsKeys: async () =>
@@ -97,7 +97,7 @@ async function ownsSocket(pid: number, path: string): Promise<boolean> {
   return ctimeMs - mtimeMs < SETUP_MS && files.includes(`socket:[${only[1]}]`);
 }
 
-function act({ socket }: Address, ...words: string[]): Promise<string> {
+function runAction({ socket }: Address, ...words: string[]): Promise<string> {
   const env = { ...process.env, ZELLIJ_SOCKET_DIR: dirname(dirname(socket)) };
   const args = [`--session=${basename(socket)}`, 'action', ...words];
   return runProgram('zellij', args, { env, timeoutMs: TIMEOUT_MS });
@@ -105,7 +105,7 @@ function act({ socket }: Address, ...words: string[]): Promise<string> {
 
 /** Returns the focused pane of each attached terminal. */
 async function listFocused(address: Address): Promise<string[]> {
-  const rows = (await act(address, 'list-clients')).matchAll(/^\d+ +(\S+)/gm);
+  const rows = (await runAction(address, 'list-clients')).matchAll(/^\d+ +(\S+)/gm);
   return Array.from(rows, ([, pane = '']) => pane);
 }
 
@@ -114,23 +114,23 @@ function toSnapshot(text: string): Snapshot {
 }
 
 /** Since 0.44, an action can name its pane. */
-function byId(address: Address): Access {
+function accessById(address: Address): Access {
   const target = ['--pane-id', address.id];
   return {
     target,
     isReachable: () => Promise.resolve(true),
-    read: async () => toSnapshot(await act(address, 'dump-screen', '--ansi', ...target)),
+    read: async () => toSnapshot(await runAction(address, 'dump-screen', '--ansi', ...target)),
     async focus() {
       const focused = await listFocused(address);
       if (focused.length === 0) return false;
-      if (!focused.includes(address.id)) await act(address, 'focus-pane-id', address.id);
+      if (!focused.includes(address.id)) await runAction(address, 'focus-pane-id', address.id);
       return true;
     },
   };
 }
 
 /** Up to 0.43, every action goes to the focused pane. */
-function throughFocus(address: Address): Access {
+function accessByFocus(address: Address): Access {
   const isReachable = async (): Promise<boolean> => {
     // In a synchronized tab, input goes to all panes.
     if ((await readMetadata(address)).includes('is_sync_panes_active true')) return false;
@@ -171,7 +171,7 @@ async function dumpScreen(address: Address): Promise<string> {
   await using handle = await open(file, 'wx+', 0o600);
   try {
     await handle.writeFile(buffer);
-    await act(address, 'dump-screen', file);
+    await runAction(address, 'dump-screen', file);
     await handle.read(buffer, 0, DUMP_BYTES, 0);
     return buffer.toString().replaceAll('\0', '');
   } finally {
@@ -185,9 +185,9 @@ async function cycleFocus(address: Address): Promise<boolean> {
   for (let step = 0; step < MAX_FOCUS_STEPS; step += 1) {
     const focused = await listFocused(address);
     if (focused.length === 0 || focused.includes(address.id)) return focused.length > 0;
-    const place = focused.join();
-    await act(address, visited.has(place) ? 'go-to-next-tab' : 'focus-next-pane');
-    visited.add(place);
+    const focusKey = focused.join();
+    await runAction(address, visited.has(focusKey) ? 'go-to-next-tab' : 'focus-next-pane');
+    visited.add(focusKey);
   }
   return false;
 }

@@ -31,12 +31,12 @@ export async function matchesCheckpoint(
   levels: Ceilings,
   expected: Checkpoint,
 ): Promise<boolean> {
-  let found = createCheckpoint(levels);
+  let actual = createCheckpoint(levels);
   try {
     for await (const { lines, unfinished } of transcriptLines(file)) {
       for (const line of unfinished === undefined ? lines : [unfinished]) {
-        found = advanceCheckpoint(found, line);
-        if (found.lines === expected.lines) return found.checksum === expected.checksum;
+        actual = advanceCheckpoint(actual, line);
+        if (actual.lines === expected.lines) return actual.checksum === expected.checksum;
       }
     }
   } catch {

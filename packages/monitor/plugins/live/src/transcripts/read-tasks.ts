@@ -28,13 +28,13 @@ export interface ReadTasks {
 
 export function createReadTasks(): ReadTasks {
   const files = new Map<number, AsyncGenerator<Batch, void>>();
-  let latest: { readonly options: string; readonly redactor: Redactor } | undefined;
+  let cached: { readonly options: string; readonly redactor: Redactor } | undefined;
 
   /** Cached, because compiling a redactor's patterns takes longer than reading most files. */
-  function findRedactor(redaction: RedactorOptions): Redactor {
+  function redactorFor(redaction: RedactorOptions): Redactor {
     const options = JSON.stringify(redaction);
-    if (latest?.options !== options) latest = { options, redactor: createRedactor(redaction) };
-    return latest.redactor;
+    if (cached?.options !== options) cached = { options, redactor: createRedactor(redaction) };
+    return cached.redactor;
   }
 
   async function next(id: number): Promise<Batch> {
@@ -46,7 +46,7 @@ export function createReadTasks(): ReadTasks {
   return {
     scan,
     open(id, request, redaction) {
-      files.set(id, readBatches(request, findRedactor(redaction)));
+      files.set(id, readBatches(request, redactorFor(redaction)));
       return next(id);
     },
     next,
@@ -62,7 +62,7 @@ export function createReadTasks(): ReadTasks {
 export async function scan(agents: readonly string[], since = 0): Promise<Scan> {
   const skipped: Scan['skipped'][number][] = [];
   const onSkipped: SkipListener = (path, reason) => void skipped.push({ path, reason });
-  const found = await Promise.all(agents.map((agent) => findTranscripts(agent, onSkipped)));
-  const files = found.flat().filter(({ modifiedAt }) => modifiedAt >= since);
+  const filesByAgent = await Promise.all(agents.map((agent) => findTranscripts(agent, onSkipped)));
+  const files = filesByAgent.flat().filter(({ modifiedAt }) => modifiedAt >= since);
   return { files: files.sort((a, b) => b.modifiedAt - a.modifiedAt), skipped };
 }

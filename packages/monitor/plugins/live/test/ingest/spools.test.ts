@@ -123,7 +123,7 @@ describe('hook calls that wait', () => {
       log: createLog().log,
     });
     void spools.watch([path]);
-    expect(await spools.waiting()).toEqual(new Map([['codex', 1]]));
+    expect(await spools.countByAgent()).toEqual(new Map([['codex', 1]]));
     const order: number[] = [];
     const direct = [1, 2].map((call) => spools.flush().then(() => order.push(call)));
     await direct[0];

@@ -63,9 +63,11 @@ function* checkHooks(status: HookStatus, command: string): Generator<Finding> {
   const { title, file, holdS, outdated, problems, notes } = status;
   // Reinstalling without --hold would discard the user's choice.
   const install = holdS === undefined ? command : `${command} --hold ${holdS}`;
-  for (const found of problems) {
-    const text = found.message.includes(title) ? found.message : `${title}: ${found.message}`;
-    yield problem(text, found.remedy ?? suggestRemedy(found, file, install));
+  for (const hookProblem of problems) {
+    const text = hookProblem.message.includes(title)
+      ? hookProblem.message
+      : `${title}: ${hookProblem.message}`;
+    yield problem(text, hookProblem.remedy ?? suggestRemedy(hookProblem, file, install));
   }
   if (outdated) {
     yield warning(`${title} has missing or outdated hooks`, `Run: ${install}`);

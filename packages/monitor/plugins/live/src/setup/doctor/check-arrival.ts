@@ -79,6 +79,6 @@ function* checkSignals(title: string, { signals }: HookState): Generator<Finding
 
 async function readState(api: Pick<Client, 'call'>, agent: string): Promise<HookState | undefined> {
   // A separate check reports why the collector is unreachable.
-  const known = await api.call('GET /api/agents').catch(() => undefined);
-  return known?.agents.find((each) => each.agent === agent)?.hooks;
+  const response = await api.call('GET /api/agents').catch(() => undefined);
+  return response?.agents.find((each) => each.agent === agent)?.hooks;
 }
