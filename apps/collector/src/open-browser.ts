@@ -11,6 +11,8 @@ import { findProgram, startProgram } from '@aepkit/installation/programs';
 import { ignoreErrors, systemTimers, within } from '@aepkit/utils';
 
 const MAX_WAIT_MS = 60_000;
+/** In `/proc/net/tcp`. */
+const UID_COLUMN = 7;
 
 /**
  * Opens an address if this machine has a browser. On Linux, `BROWSER` picks the program, and
@@ -76,7 +78,7 @@ function readPeerUid({ remoteAddress, remotePort = 0, localPort = 0 }: Socket): 
   const table = ignoreErrors(() => readFileSync('/proc/net/tcp', 'utf8')) ?? '';
   // State 01 is ESTABLISHED. Linux reports root as the owner of any closing connection.
   const row = table.split('\n').find((line) => line.includes(`: ${endpoints} 01 `));
-  return row === undefined ? undefined : Number(row.trim().split(/ +/)[7]);
+  return row === undefined ? undefined : Number(row.trim().split(/ +/)[UID_COLUMN]);
 }
 
 /** Resolves to whether the program exited successfully. It may outlive the collector. */

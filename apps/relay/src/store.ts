@@ -6,6 +6,8 @@ import type { Log } from '@aepkit/plugin';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { readPrivateFile } from '@aepkit/utils/files';
 
+const DAY_MS = 86_400_000;
+
 const settings = {
   store: string({
     help: 'Keeps Events across restarts: in a folder, or in a PostgreSQL database that several relays can share, such as `postgres://aepkit@db.example/aepkit`. Without it, they stay in memory.',
@@ -90,7 +92,7 @@ async function openFolder(path: string, values: StoreValues, log: Log): Promise<
     ...(values.synchronous === 'full' && { fsync: 'always' }),
     path,
     maxBytes: values['store-mb'] * 1_000_000,
-    onError: (err) => log.error({ err }, 'a file of the store failed'),
+    onError: (err) => log.error({ err }, 'a file operation in the store failed'),
   });
   const bytes = () => Promise.resolve(events.bytes());
   return { id: createId(), events, sessions: values.sessions, bytes, close: () => events.close() };
@@ -104,8 +106,8 @@ async function openDatabase(url: string, values: StoreValues, log: Log): Promise
     password: file === undefined ? undefined : (await readPrivateFile(file)).replace(/\r?\n$/, ''),
     buffer,
     sessions,
-    retentionMs: values['store-days'] * 86_400_000,
-    onError: (err) => log.error({ err }, "the database doesn't work. The relay keeps trying"),
+    retentionMs: values['store-days'] * DAY_MS,
+    onError: (err) => log.error({ err }, 'a database operation failed; retrying'),
     onWarning: (message) => log.warn({}, message),
   });
   return { id: events.id, events, sessions, checkHealth: events.sync, close: events.close };

@@ -110,7 +110,7 @@ async function replaceText(
     sync: true,
     async check() {
       if ((await readText(name)) === before) return;
-      throw new Error('another program has changed it at the same time. Try again');
+      throw new Error('another program changed it in the meantime. Try again');
     },
   });
 }

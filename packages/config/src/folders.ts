@@ -58,10 +58,8 @@ export function hookFolder(
   data?: string,
   environment: UserEnvironment = userEnvironment(),
 ): string {
-  const isDefault = nonEmpty(data) === undefined || isSamePath(data ?? '', dataFolder(environment));
-  return isDefault
-    ? join(environment.home, '.local', 'share', 'aepkit', 'hook')
-    : resolve(data ?? '', 'hook');
+  if (data && !isSamePath(data, dataFolder(environment))) return resolve(data, 'hook');
+  return join(environment.home, '.local', 'share', 'aepkit', 'hook');
 }
 
 /**
@@ -132,10 +130,8 @@ export function withTilde(path: string): string {
   // Equivalent spellings of the home folder can differ in length, so count segments instead.
   const partStart = process.platform === 'win32' ? /(?=[\\/])/ : /(?=\/)/;
   const depth = home.replace(/[\\/]$/, '').split(partStart).length;
-  return `~${path
-    .split(partStart)
-    .slice(home === '/' ? 0 : depth)
-    .join('')}`;
+  const segments = path.split(partStart).slice(home === '/' ? 0 : depth);
+  return `~${segments.join('')}`;
 }
 
 /** Returns the absolute form of a path that a user typed. `~` is the home folder. */

@@ -48,7 +48,7 @@ const ORIGINS = ['flag', 'environment', 'file'] as const;
  * prefix `AEP_` too.
  *
  * @throws {@link ConfigError} for an unknown option, flag or key in the file, an invalid value, or
- *   a file that is not TOML.
+ *   invalid TOML.
  */
 export function resolveSettings<const T extends Settings>(
   settings: T,
@@ -158,7 +158,7 @@ function parseFile(file: Sources['file']): Readonly<Record<string, unknown>> {
       'invalid-file',
       '',
       'file',
-      `${name}:${error.line}:${error.column} is not TOML: ${error.message.split('\n', 1)[0] ?? ''}. ${advice}`,
+      `${name}:${error.line}:${error.column} is not valid TOML: ${error.message.split('\n', 1)[0] ?? ''}. ${advice}`,
     );
   }
 }

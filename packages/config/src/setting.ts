@@ -139,7 +139,7 @@ export function string(row: Row): Setting {
     default: undefined,
     ...row,
     placeholder: 'text',
-    expected: 'a string that is not empty',
+    expected: 'a non-empty string',
     parseText: String,
     isValid: isText,
   };
@@ -165,7 +165,7 @@ export function list(row: Row & { default?: readonly string[] }): Setting<readon
     default: [],
     ...row,
     placeholder: 'a,b',
-    expected: 'a list of strings that are not empty',
+    expected: 'a list of non-empty strings',
     parseText,
     isValid,
   };

@@ -57,7 +57,7 @@ it.each([
     'capture in FILE:2 must be one of default, none, metadata, redacted, full',
   ],
   ['# mine\n\n"prot" = 1\n', 'unknown setting prot in FILE:3; did you mean port?'],
-  ['# mine\nport = = 1\n', expect.stringMatching(/^FILE:2:\d+ is not TOML: /)],
+  ['# mine\nport = = 1\n', expect.stringMatching(/^FILE:2:\d+ is not valid TOML: /)],
 ])('the error names the line that is wrong in %j', async (text, message) => {
   const config = await write('FILE', text);
   let found = '';

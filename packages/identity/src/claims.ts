@@ -24,7 +24,7 @@ export interface IdentityClaims {
  */
 export function readClaims(document: unknown): IdentityClaims {
   const validUntil = readString(document, 'valid_until');
-  if (!isRfc3339(validUntil)) throw invalidClaim('valid_until', 'a time in RFC 3339');
+  if (!isRfc3339(validUntil)) throw invalidClaim('valid_until', 'an RFC 3339 timestamp');
   return {
     agent: readString(document, 'agent'),
     operator: readString(document, 'operator'),
@@ -37,7 +37,7 @@ export function readClaims(document: unknown): IdentityClaims {
 function readString(document: unknown, claim: string): string {
   const value = own(document, claim);
   if (isNonEmptyString(value)) return value;
-  throw invalidClaim(claim, 'a string that is not empty');
+  throw invalidClaim(claim, 'a non-empty string');
 }
 
 function readList(document: unknown, claim: string): readonly string[] {
@@ -47,5 +47,5 @@ function readList(document: unknown, claim: string): readonly string[] {
 }
 
 function invalidClaim(claim: string, expected: string): IdentityError {
-  return new IdentityError('invalid-card', `${claim} of an identity document must be ${expected}`);
+  return new IdentityError('invalid-card', `the identity document's ${claim} must be ${expected}`);
 }

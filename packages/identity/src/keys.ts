@@ -61,14 +61,14 @@ export async function importKey(jwk: unknown, type: 'private' | 'public'): Promi
   const alg = ownString(jwk, 'alg') ?? '';
   const operator = own(jwk, 'operator');
   if (!ALGORITHMS.includes(alg) || !isNonEmptyString(operator)) {
-    const message = `a key must have an operator, and one of these as alg: ${ALGORITHMS.join(', ')}`;
+    const message = `the key needs an operator, and its alg must be one of ${ALGORITHMS.join(', ')}`;
     throw new IdentityError('invalid-key', message);
   }
   const key = await importJWK(jwk as JWK, alg).catch((cause: unknown) => {
-    throw new IdentityError('invalid-key', `a key is not a JSON Web Key for ${alg}`, { cause });
+    throw new IdentityError('invalid-key', `the key is not a valid ${alg} JWK`, { cause });
   });
   if (key instanceof Uint8Array || key.type !== type) {
-    throw new IdentityError('invalid-key', `a ${type} key is needed here`);
+    throw new IdentityError('invalid-key', `expected a ${type} key`);
   }
   return { alg, operator, key };
 }

@@ -98,7 +98,7 @@ async function checkSignature(
 ): Promise<void> {
   const operatorKeys = keys.filter((key) => key.operator === operator);
   if (operatorKeys.length === 0) {
-    const message = 'no trusted key belongs to the operator of the identity document. Add its key';
+    const message = "the identity document's operator has no trusted key. Add its public key";
     throw new IdentityError('unknown-operator', message);
   }
   for (const jws of signatures) {
@@ -108,7 +108,7 @@ async function checkSignature(
       if (result !== undefined) return;
     }
   }
-  const message = 'no trusted key of its operator has signed the identity document. Sign it again';
+  const message = "the identity document wasn't signed with its operator's key. Sign it again";
   throw new IdentityError('bad-signature', message);
 }
 

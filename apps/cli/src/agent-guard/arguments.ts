@@ -80,7 +80,7 @@ function checkPath(context: MonitorContext, path: string): string | undefined {
 function checkSocket(context: MonitorContext, address: string): string | undefined {
   if (address.startsWith('weida://')) return undefined;
   const encoded = /^weida\+unix:\/\/([^/?#]+)/.exec(address)?.[1];
-  if (encoded === undefined && WEIDA.test(address)) return 'name such an address';
+  if (encoded === undefined && WEIDA.test(address)) return 'use this kind of weida address';
   return checkPath(context, ignoreErrors(() => encoded && decodeURIComponent(encoded)) ?? address);
 }
 

@@ -195,7 +195,7 @@ async function checkScratch(
   const userPort = loadSomeSettings({ port }, { ...context.sources, env: {} }).values.port;
   const requestedPort = choices.find(({ key }) => key === 'port')?.value;
   if (requestedPort !== 0 && (requestedPort === port.default || requestedPort === userPort)) {
-    return 'put another collector on the port of their own';
+    return "start a second collector on the main collector's port";
   }
   return (await isOccupied(data))
     ? 'use existing files as a data folder (a new or empty folder is fine)'

@@ -6,13 +6,10 @@ import { type AepEvent, createId, type WireEvent } from '@aepkit/envelope';
 export type CloseRequest = (adapter: HookAdapter, request: AepEvent) => readonly WireEvent[];
 
 /** The request timed out in aepkit, so the agent now asks in its terminal. */
-export const expire: CloseRequest = (adapter, request) => {
-  const { id, session = '', run } = request;
-  return [
-    adapter.createEvent(session, { type: 'attention.timeout', subject: id, run, cause: id }),
-    ...askAgain(adapter, request, { replaces: id }),
-  ];
-};
+export const expire: CloseRequest = (adapter, request) => [
+  createFollowUp(adapter, request, { type: 'attention.timeout' }),
+  ...askAgain(adapter, request, { replaces: request.id }),
+];
 
 /** No hook is waiting for the decision anymore, but the terminal is still asking. */
 export const askInTerminal: CloseRequest = (adapter, request) => [
@@ -27,33 +24,24 @@ export const askAfterLostAnswer: CloseRequest = (adapter, request) => [
 ];
 
 /** The user decided in the terminal. The agent doesn't tell us which way. */
-export const closeAsAnsweredInTerminal: CloseRequest = (adapter, { id, session = '', run }) => {
-  const answered = adapter.createEvent(session, {
-    type: 'attention.answered',
-    subject: id,
-    run,
-    cause: id,
-    data: { answer: {}, via: 'oob' },
-  });
-  const resolved = adapter.createEvent(session, {
-    type: 'attention.resolved',
-    subject: id,
-    run,
-    cause: answered.event.id,
-    data: { resolution: 'answered' },
-  });
-  return [answered, resolved];
+export const closeAsAnsweredInTerminal: CloseRequest = (adapter, request) => {
+  const data = { answer: {}, via: 'oob' };
+  const answered = createFollowUp(adapter, request, { type: 'attention.answered', data });
+  const draft = { type: 'attention.resolved', data: { resolution: 'answered' } };
+  return [answered, createFollowUp(adapter, request, { ...draft, cause: answered.event.id })];
 };
 
-function withdraw(adapter: HookAdapter, { id, session = '', run }: AepEvent): WireEvent {
+function withdraw(adapter: HookAdapter, request: AepEvent): WireEvent {
   const data = { resolution: 'auto' };
-  return adapter.createEvent(session, {
-    type: 'attention.resolved',
-    subject: id,
-    run,
-    cause: id,
-    data,
-  });
+  return createFollowUp(adapter, request, { type: 'attention.resolved', data });
+}
+
+function createFollowUp(
+  adapter: HookAdapter,
+  { id, session = '', run }: AepEvent,
+  draft: Parameters<HookAdapter['createEvent']>[1],
+): WireEvent {
+  return adapter.createEvent(session, { subject: id, run, cause: id, ...draft });
 }
 
 /**

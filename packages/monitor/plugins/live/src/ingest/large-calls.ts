@@ -102,7 +102,7 @@ export class LargeCalls {
       if (ownString(error, 'name') !== 'AdapterError') throw error;
       const { code, path, message } = error as AdapterError;
       // The message starts with `path: `, and the constructor adds that again.
-      throw new AdapterError(code, path, message.slice(path.length + 2));
+      throw new AdapterError(code, path, message.slice(`${path}: `.length));
     }
   }
 

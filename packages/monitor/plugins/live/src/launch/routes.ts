@@ -145,10 +145,8 @@ function refuseIf(obstacle: LaunchObstacle | undefined): void {
 
 async function requireSession(history: HistoryReader, sessionId: number): Promise<SessionSummary> {
   const [summary] = await history.sessions({ sessionId });
-  if (summary === undefined) {
-    throw new RouteError(404, 'unknown-session', 'there is no such session');
-  }
-  return summary;
+  if (summary !== undefined) return summary;
+  throw new RouteError(404, 'unknown-session', 'there is no such session');
 }
 
 async function viewWorktree({ id, project, worktree, gitDir }: Worktree) {

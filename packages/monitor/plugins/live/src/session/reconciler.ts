@@ -36,7 +36,7 @@ import {
   storeUnreported,
   type TranscriptDeps,
 } from './store-steps.js';
-import { type AgentSources, isStart, Tracker } from './tracker.js';
+import { type AgentSources, hasEvent, isStart, Tracker } from './tracker.js';
 
 const POLL_INTERVAL_MS = 500;
 const MAX_PATH_LENGTH = 4096;
@@ -150,9 +150,7 @@ export class Reconciler {
 
     tracker.hookCalled(record);
     if (tracker.hasEnded) plugin.release();
-    if (events.some(({ type }) => type === 'run.started')) {
-      this.#signals.set(agent, tracker.signals);
-    }
+    if (hasEvent(record, 'run.started')) this.#signals.set(agent, tracker.signals);
     const start = events.find(({ type }) => type === 'session.started');
     // A short session can end, and its worktree be deleted, before the first poll.
     if (start !== undefined) void this.#deps.sessions.reportCheckout({ agent, session });
@@ -195,10 +193,8 @@ export class Reconciler {
   consultSources(record: HookRecord): PlaceOptions {
     const tracker = this.#deps.sessions.get(record)?.tracker;
     if (tracker === undefined || tracker.hasEnded) return {};
-    const hasEvent = (eventType: string): boolean =>
-      record.events.some(({ type }) => type === eventType);
     // The commands that are running now say nothing about a spooled call.
-    const wantsCommands = hasEvent('run.cancelled') && isFresh(record);
+    const wantsCommands = hasEvent(record, 'run.cancelled') && isFresh(record);
     let observation: Observation | undefined;
     const observe = (): Observation => {
       observation ??= tracker.observe({ isAsking: wantsCommands });
@@ -206,9 +202,10 @@ export class Reconciler {
     };
     const isNewProcess = record.process !== undefined && record.process !== tracker.process;
     return {
-      isRestarted: hasEvent('session.started') && isNewProcess && observe().state === 'gone',
+      isRestarted:
+        hasEvent(record, 'session.started') && isNewProcess && observe().state === 'gone',
       isObserved: endsRun(record) && observe().state !== 'unknown',
-      readsQueue: hasEvent('run.started') && tracker.readsQueue(observe),
+      readsQueue: hasEvent(record, 'run.started') && tracker.readsQueue(observe),
       commands: wantsCommands ? observe().commands : undefined,
     };
   }
@@ -366,8 +363,8 @@ function isFresh({ time }: HookRecord): boolean {
   return Date.now() - time < FRESH_CALL_MS;
 }
 
-function endsRun({ events }: HookRecord): boolean {
-  return events.some(({ type }) => ['run.finished', 'run.failed', 'run.cancelled'].includes(type));
+function endsRun(record: HookRecord): boolean {
+  return hasEvent(record, 'run.finished', 'run.failed', 'run.cancelled');
 }
 
 function isPath(value: unknown): value is string {

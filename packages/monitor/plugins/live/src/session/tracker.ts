@@ -36,9 +36,13 @@ export interface AgentSources {
   readonly findAdapter: () => HookAdapter | undefined;
 }
 
+export function hasEvent({ events }: HookRecord, ...types: string[]): boolean {
+  return events.some(({ type }) => types.includes(type));
+}
+
 /** Returns whether a call starts a session or run, which is when the process can change. */
-export function isStart({ events }: HookRecord): boolean {
-  return events.some(({ type }) => type === 'session.started' || type === 'run.started');
+export function isStart(record: HookRecord): boolean {
+  return hasEvent(record, 'session.started', 'run.started');
 }
 
 /** Follows the agent of one session through its process, its status file and its transcript. */
@@ -148,8 +152,8 @@ export class Tracker implements LiveSessionInfo {
       this.#isReplaced = false;
       saved.isReopened = undefined;
     }
-    if (events.some(({ type }) => type === 'run.started')) this.#firstRunAt ??= Date.now();
-    if (events.some(({ type }) => type === 'session.ended')) this.end();
+    if (hasEvent(record, 'run.started')) this.#firstRunAt ??= Date.now();
+    if (hasEvent(record, 'session.ended')) this.end();
     if (isStart(record) || !saved.isAgentProcess) this.#adoptProcess(record);
   }
 
@@ -239,7 +243,7 @@ export class Tracker implements LiveSessionInfo {
     const process = isLocal ? record.process : undefined;
     saved.isAgentProcess = process !== undefined && process === saved.process;
     saved.process = process;
-    const isFirst = record.events.some(({ type }) => type === 'session.started');
+    const isFirst = hasEvent(record, 'session.started');
     this.#trustedAt = isFirst ? Date.now() + MAX_HOOK_MS : Infinity;
   }
 }
