@@ -10,8 +10,6 @@
 //     held → gone, once the server drops it. `Holds` then closes its request
 //     listed → unlisted, once the server drops it
 //     unlisted → gone, once the server stops waiting, which means the terminal has answered
-import { join } from 'node:path';
-
 import { senderOf } from '@aepkit/access';
 import {
   deriveIdempotencyKey,
@@ -21,7 +19,7 @@ import {
   type ReadOptions,
   type ServerPrompt,
 } from '@aepkit/adapter-kit';
-import { type Agent, agentFolder } from '@aepkit/agents';
+import type { Agent } from '@aepkit/agents';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { createIdFactory } from '@aepkit/envelope/internal';
 import type { Host } from '@aepkit/plugin';
@@ -29,7 +27,7 @@ import { after, backgroundTimers } from '@aepkit/utils';
 
 import { FROM_HOOKS, HOOKS } from '../ingest/hook-principal.js';
 import type { HookIngest } from '../ingest/ingest.js';
-import { connectToServer, type OpenConnection } from '../session/agent-server.js';
+import { connectToServer, type OpenConnection, serverPath } from '../session/agent-server.js';
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionPart } from '../session/part.js';
 import type { Reconciler } from '../session/reconciler.js';
@@ -156,8 +154,7 @@ export class ServerPrompts implements SessionPart {
     const agent = this.#agent;
     const server = agent?.steering?.server;
     if (agent === undefined || server?.prompts === undefined || tracker === undefined) return;
-    const account = tracker.transcript?.account ?? agentFolder(agent.hookSettings);
-    const socket = join(account, server.socket);
+    const socket = serverPath(agent, server.socket, tracker.transcript?.account);
     // Without a server, the agent runs its turns in the terminal.
     const connection = await connectToServer(socket).catch(() => undefined);
     this.#connection = connection;

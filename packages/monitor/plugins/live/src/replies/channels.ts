@@ -34,7 +34,7 @@ export interface Recipient {
 }
 
 export interface ChannelDeps {
-  readonly session: Pick<LiveSession, 'running' | 'plugin'>;
+  readonly session: Pick<LiveSession, 'running' | 'plugin' | 'tracker'>;
   readonly typist: Typist;
   readonly log: Log;
 }
@@ -86,7 +86,8 @@ async function findChannelAfterStop(
 ): Promise<Channel | ObstacleCode> {
   const { agent, name } = recipient;
   const startTurn = agent?.steering?.server?.startTurn;
-  const useServer = agent && (await findServer(agent, name.session));
+  const account = deps.session.tracker?.transcript?.account;
+  const useServer = agent && (await findServer(agent, name.session, account));
   if (startTurn !== undefined && useServer !== undefined) {
     const send: Channel['send'] = (text) =>
       useServer((call) => startTurn(call, name.session, text));

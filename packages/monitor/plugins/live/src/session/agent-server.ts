@@ -20,6 +20,11 @@ export interface OpenConnection extends ServerConnection {
   readonly close: () => void;
 }
 
+/** Each account has its own server. `account` is its settings folder, if that's known. */
+export function serverPath(agent: Agent, socket: string, account: string | undefined): string {
+  return join(account ?? agentFolder(agent.hookSettings), socket);
+}
+
 /** Rejects if the connection fails or times out. */
 export async function connectToServer(path: string): Promise<OpenConnection> {
   const socket = new WebSocket('ws://localhost/', {
@@ -75,10 +80,14 @@ export async function connectToServer(path: string): Promise<OpenConnection> {
 type UseServer = (use: (call: CallServer) => Promise<unknown>) => Promise<boolean>;
 
 /** Returns undefined unless the agent's server is running this session. Never rejects. */
-export async function findServer(agent: Agent, session: string): Promise<UseServer | undefined> {
+export async function findServer(
+  agent: Agent,
+  session: string,
+  account: string | undefined,
+): Promise<UseServer | undefined> {
   const server = agent.steering?.server;
   if (server === undefined) return undefined;
-  const path = join(agentFolder(agent.hookSettings), server.socket);
+  const path = serverPath(agent, server.socket, account);
   const useServer: UseServer = async (use) => {
     const { call, close } = await connectToServer(path);
     try {

@@ -8,7 +8,7 @@ import { findStopChannel, type StopChannel } from './stop-channel.js';
 
 export interface ChannelsDeps {
   readonly agent: Agent | undefined;
-  readonly session: Pick<LiveSession, 'name' | 'running' | 'plugin'>;
+  readonly session: Pick<LiveSession, 'name' | 'running' | 'plugin' | 'tracker'>;
   readonly findTerminal: FindTerminal;
 }
 
@@ -71,6 +71,7 @@ export class Channels {
     return await findStopChannel({
       agent,
       session: name.session,
+      account: session.tracker?.transcript?.account,
       stopPlugin: this.#hasPlugin() ? () => plugin.send({ type: 'stop' }) : undefined,
       findPane: () => findTerminal(name),
     });

@@ -27,6 +27,8 @@ export interface StopTarget {
   readonly agent: Agent;
   /** The agent's id for the session. */
   readonly session: string;
+  /** The settings folder of the session's account. */
+  readonly account?: string | undefined;
   /** Tells the agent's plugin to stop. Undefined if no plugin is listening. */
   readonly stopPlugin: (() => Promise<unknown>) | undefined;
   readonly findPane: () => Promise<SessionPane | undefined>;
@@ -47,9 +49,9 @@ function throughPlugin({ stopPlugin }: StopTarget): Interrupt[] {
   return repeat(async (_run, isOpen) => isOpen() && (await stopPlugin()));
 }
 
-async function throughServer({ agent, session }: StopTarget): Promise<Interrupt[]> {
+async function throughServer({ agent, session, account }: StopTarget): Promise<Interrupt[]> {
   const server = agent.steering?.server;
-  const useServer = await findServer(agent, session);
+  const useServer = await findServer(agent, session, account);
   if (server === undefined || useServer === undefined) return [];
   return repeat((run) => useServer((call) => server.stop(call, session, run)));
 }

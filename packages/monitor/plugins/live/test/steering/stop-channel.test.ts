@@ -29,10 +29,11 @@ function createTerminal(name = 'claude-code') {
     press: (keys) => Promise.resolve(void pressed.push(keys.join(' '))),
   });
   const findPane = () => Promise.resolve(terminal.isGone ? undefined : pane);
-  const find = async () =>
+  const find = async (account?: string) =>
     findStopChannel({
       agent: await loadAgent(name),
       session: 's',
+      account,
       stopPlugin: undefined,
       findPane,
     });
@@ -119,7 +120,7 @@ async function startServer() {
   });
   await once(server.listen(home.file('app-server-control/app-server-control.sock')), 'listening');
   onTestFinished(() => void server.close());
-  return { world, ...createTerminal('codex') };
+  return { world, home, ...createTerminal('codex') };
 }
 
 it("a stop goes to the agent's server with its session and turn, and keys come second", async () => {
@@ -127,6 +128,13 @@ it("a stop goes to the agent's server with its session and turn, and keys come s
   await attempt(await find(), 3);
   expect(world.interrupts).toEqual(Array(2).fill({ threadId: 's', turnId: 'turn-1' }));
   expect(pressed).toEqual(['Escape']);
+});
+
+it("a stop goes to the server of the session's account, not the default one", async () => {
+  const { world, home, find } = await startServer();
+  vi.stubEnv('CODEX_HOME', home.file('default-account'));
+  await attempt(await find(home.path), 1);
+  expect(world.interrupts).toEqual([{ threadId: 's', turnId: 'turn-1' }]);
 });
 
 it('a server that does not run the session, or no longer does, gets no stop', async () => {
