@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import { isInWorkspace, isUsersPlace, type MonitorContext } from '@aepkit/monitor-commands';
+import { isInWorkspace, isUserOnlyPath, type MonitorContext } from '@aepkit/monitor-commands';
 import { isLoopback } from '@aepkit/spool/target-name';
 import { ignoreErrors } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
@@ -48,7 +48,7 @@ export async function checkCollector(
   // If the agent controls the data folder, it can put any address there.
   const isLocal =
     isLoopback(URL.parse(owner.url)?.hostname ?? '') ||
-    isUsersPlace(context, context.settings().data);
+    isUserOnlyPath(context, context.settings().data);
   return isLocal ? undefined : problem;
 }
 

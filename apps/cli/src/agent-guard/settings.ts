@@ -15,7 +15,7 @@ import { collectSettings } from '@aepkit/endpoint';
 import {
   isHiddenInHome,
   isInWorkspace,
-  isUsersPlace,
+  isUserOnlyPath,
   type MonitorContext,
 } from '@aepkit/monitor-commands';
 import { historyFile } from '@aepkit/storage/data-folder';
@@ -141,7 +141,7 @@ function checkChoices(
 function chosenByAgent(context: MonitorContext, choices: readonly Choice[]): readonly Choice[] {
   const file = context.settingsFile;
   const isUserOwned =
-    file === context.sources.userConfig && isHiddenInHome(file) && isUsersPlace(context, file);
+    file === context.sources.userConfig && isHiddenInHome(file) && isUserOnlyPath(context, file);
   return isUserOwned ? choices.filter(({ isFromFile }) => !isFromFile) : choices;
 }
 
@@ -165,9 +165,9 @@ function checkLocations(
   choices: readonly Choice[],
 ): string | undefined {
   const isNew = choices.some(({ key }) => key === 'data') && !existsSync(historyFile(data));
-  const isUserOwned = isSamePath(data, context.settings().data) && isUsersPlace(context, data);
+  const isUserOwned = isSamePath(data, context.settings().data) && isUserOnlyPath(context, data);
   if (isNew || !isUserOwned) return 'use this data folder outside the project';
-  return isUsersPlace(context, context.settingsFile)
+  return isUserOnlyPath(context, context.settingsFile)
     ? undefined
     : `run their collector with the settings in ${context.settingsFile}`;
 }

@@ -70,7 +70,7 @@ function isProject(root: string): boolean {
  * Returns whether only the user could have written a data folder or settings file. An environment
  * variable can point anywhere that a sandbox leaves writable, not just into the current project.
  */
-export function isUsersPlace(context: MonitorContext, path: string): boolean {
+export function isUserOnlyPath(context: MonitorContext, path: string): boolean {
   const user = { ...context.user, env: {} };
   // The defaults are often symlinks into a dotfiles repository.
   const isDefault = [dataFolder(user), settingsFile(user)].some((each) => isSamePath(each, path));
@@ -87,7 +87,7 @@ export function isHiddenInHome(path: string): boolean {
 /** Returns what the user lets agents read, ignoring a data folder that the agent could forge. */
 export async function readAgentScope(context: MonitorContext): Promise<Scope> {
   const { data } = context.settings();
-  const isForgeable = findRunningAgent() !== undefined && !isUsersPlace(context, data);
+  const isForgeable = findRunningAgent() !== undefined && !isUserOnlyPath(context, data);
   return isForgeable ? 'project' : await readScope(data);
 }
 
