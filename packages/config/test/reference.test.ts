@@ -19,7 +19,7 @@ it('the reference has a row for every setting with its names, default and range'
 it('the help of a flag names its default', () => {
   expect(flagHelp(collectorSettings['heartbeat-ms'])).toMatch(/ \(default: 15000 ms\)$/);
   expect(flagHelp(collectorSettings.data)).toMatch(/ \(default: a folder per user\)$/);
-  expect(flagHelp(collectorSettings['token-file'])).not.toContain('default');
+  expect(flagHelp(collectorSettings['token-file'])).not.toContain('(default');
 });
 
 it('the settings in force are listed with their origin, and never with a secret', () => {

@@ -1,4 +1,9 @@
-export { isHiddenInHome, isInWorkspace, isUserOnlyPath, scratchRoot } from './client/agent-scope.js';
+export {
+  isHiddenInHome,
+  isInWorkspace,
+  isUserOnlyPath,
+  scratchRoot,
+} from './client/agent-scope.js';
 export { findLocalCollector } from './client/local-collector.js';
 export { type App, MonitorContext, type Servers } from './context.js';
 export { monitorCommands } from './monitor-commands.js';
