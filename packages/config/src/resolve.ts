@@ -87,8 +87,9 @@ function checkKeys(
   { options = {}, flags = {}, file, foreign = {} }: Sources,
 ): void {
   for (const key of Object.keys(options)) {
-    if (!Object.hasOwn(settings, key))
+    if (!Object.hasOwn(settings, key)) {
       throw unknownKeyError(settings, key, 'flag', `option ${key}`);
+    }
   }
   for (const key of Object.keys(flags)) {
     const hasFlag = Object.hasOwn(settings, key) && settings[key]?.flag !== false;

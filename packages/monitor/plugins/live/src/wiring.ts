@@ -34,8 +34,8 @@ interface WiringDeps extends IngestDeps {
 export async function wireHooks(deps: WiringDeps, values: HookValues) {
   const { host, api, agents, history, data, program } = deps;
   const ingest = createIngest(deps, values);
-  const armedMarker = new MarkerFile(ARMED_FILE);
-  const live = wireSessions(deps, ingest, armedMarker);
+  const marker = new MarkerFile(ARMED_FILE);
+  const live = wireSessions(deps, ingest, marker);
   const { sessions, reconciler } = live;
   const { approvals, serverPrompts, times } = wireApprovals(deps, ingest, live);
   const limits = toBatchLimits(values);
@@ -51,8 +51,8 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   server.addRoutes();
 
   async function start(url: string): Promise<void> {
-    armedMarker.folders = hookFolders(data, url);
-    armedMarker.set(false);
+    marker.folders = hookFolders(data, url);
+    marker.set(false);
     server.watchSpools(url);
     void reconciler.watch();
     await server.listen(url);
@@ -78,14 +78,10 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   return { ingest, sessions, reconciler, server, start, reload, stop };
 }
 
-function wireSessions(
-  { host, agents, history }: WiringDeps,
-  ingest: Ingest,
-  armedMarker: MarkerFile,
-) {
+function wireSessions({ host, agents, history }: WiringDeps, ingest: Ingest, marker: MarkerFile) {
   const { id: instance, hub, state, log } = host;
   const { adapters, hookIngest, largeCalls, spools } = ingest;
-  const markArmed = (isArmed: boolean): void => armedMarker.set(isArmed);
+  const markArmed = (isArmed: boolean): void => marker.set(isArmed);
   const sessions = new Sessions({ hub, hookIngest, history, instance, markArmed, log });
   const reconciler = new Reconciler({
     sessions,

@@ -87,10 +87,9 @@ export class Approvals {
   }
 
   findPreview(session: string, request: string): HeldPreview | undefined {
-    for (const liveSession of this.#deps.sessions.all()) {
-      const held =
-        liveSession.name.session === session && liveSession.part(this.#holds).findPreview(request);
-      if (held) return { ...held, folder: liveSession.tracker?.saved.startFolder };
+    for (const live of this.#deps.sessions.all()) {
+      const held = live.name.session === session && live.part(this.#holds).findPreview(request);
+      if (held) return { ...held, folder: live.tracker?.saved.startFolder };
     }
     return undefined;
   }

@@ -101,15 +101,10 @@ export class Holds implements SessionPart {
     const firstInput = this.#holds.get(request.id)?.input;
     if (firstInput === undefined ? !call.fits : input !== firstInput) return undefined;
 
-    const hold = this.#addHold(call, 'waiting', Math.min(deadline, readExpiry(request)), expire);
+    const hold = this.#add(call, 'waiting', Math.min(deadline, readExpiry(request)), expire);
     const abandon = (): void => {
       if (!this.#isWaiting(hold)) return;
-      this.#addHold(
-        { request, input },
-        'detached',
-        Date.now() + RECONNECT_MS,
-        this.#closeAbandoned,
-      );
+      this.#add({ request, input }, 'detached', Date.now() + RECONNECT_MS, this.#closeAbandoned);
     };
     return { request, result: hold.result.promise, abandon };
   }
@@ -165,12 +160,7 @@ export class Holds implements SessionPart {
         // Without data, there's no telling which collector held the request.
         const mayBeOurs = request.data === undefined || request.data.held_by === instance;
         if (!mayBeOurs || this.#holds.has(request.id)) continue;
-        this.#addHold(
-          { request },
-          'detached',
-          Date.now() + RECONNECT_AFTER_START_MS,
-          closeLeftOver,
-        );
+        this.#add({ request }, 'detached', Date.now() + RECONNECT_AFTER_START_MS, closeLeftOver);
       }
       return [];
     });
@@ -184,7 +174,7 @@ export class Holds implements SessionPart {
   }
 
   /** Replaces any earlier hold, since a hook can reconnect before we notice that it was gone. */
-  #addHold(call: HeldCall, state: Hold['state'], deadline: number, close: CloseRequest): Hold {
+  #add(call: HeldCall, state: Hold['state'], deadline: number, close: CloseRequest): Hold {
     const previous = this.#holds.get(call.request.id);
     if (previous !== undefined) this.#remove(previous, { outcome: 'released' });
     const ms = Math.max(0, deadline - Date.now());

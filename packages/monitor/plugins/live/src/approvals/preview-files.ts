@@ -33,10 +33,8 @@ async function enrichBlocks(blocks: readonly Block[], folder: string): Promise<B
     if (block.type === 'argument' || block.type === 'description' || !isAbsolute(block.name)) {
       return block;
     }
-    const enrichedBlock = index < MAX_LOOKUPS ? await enrichBlock(block, worktree) : block;
-    return worktree === undefined
-      ? enrichedBlock
-      : { ...enrichedBlock, name: toRelative(block.name, worktree) };
+    const result = index < MAX_LOOKUPS ? await enrichBlock(block, worktree) : block;
+    return worktree === undefined ? result : { ...result, name: toRelative(block.name, worktree) };
   });
   return await Promise.all(lookups);
 }

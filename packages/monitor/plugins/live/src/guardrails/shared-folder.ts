@@ -98,7 +98,7 @@ export class SharedFolderGuard implements SessionPart {
   /** A commit settles every session's files, no matter which session made it. */
   async #settle(actions: readonly GitAction[]): Promise<void> {
     for (const action of actions) {
-      for (const { edit } of await this.#findCoveredFiles(action, [this, ...this.#otherGuards()])) {
+      for (const { edit } of await this.#listFiles(action, [this, ...this.#otherGuards()])) {
         edit.state = stateAfterGit(action, edit.state);
       }
     }
@@ -149,7 +149,7 @@ export class SharedFolderGuard implements SessionPart {
       if (effect === undefined) continue;
       // A person may have staged anything, but asking before every plain commit would be useless.
       const takesAny = action.takes.some((change) => change !== 'staged');
-      const files = (await this.#findCoveredFiles(action, others)).filter(
+      const files = (await this.#listFiles(action, others)).filter(
         ({ edit }) =>
           (takesAny || edit.state === 'staged') &&
           !(effect === 'commit' && this.#staged.get(edit) === run),
@@ -159,10 +159,7 @@ export class SharedFolderGuard implements SessionPart {
     return threats;
   }
 
-  async #findCoveredFiles(
-    action: GitAction,
-    owners: readonly SharedFolderGuard[],
-  ): Promise<OpenFile[]> {
+  async #listFiles(action: GitAction, owners: readonly SharedFolderGuard[]): Promise<OpenFile[]> {
     const { worktree, gitDir, exists } = await findProject(expandPath(action.folder ?? ''));
     // The command line itself may be about to create that folder, as a clone or a worktree.
     if (gitDir === undefined || !exists) return [];
@@ -173,9 +170,8 @@ export class SharedFolderGuard implements SessionPart {
       await owner.#addStoredEdits();
       for (const edit of [...owner.#edits.values()].filter(({ state }) => state !== 'settled')) {
         edit.location ??= await locate(edit.path);
-        const { file } = edit.location;
-        if (edit.location.worktree !== worktree || !coversFile({ ...action, paths }, file))
-          continue;
+        const { file, worktree: root } = edit.location;
+        if (root !== worktree || !coversFile({ ...action, paths }, file)) continue;
         files.push({ name: relative(worktree, file).replaceAll(sep, '/'), owner, edit });
       }
     }

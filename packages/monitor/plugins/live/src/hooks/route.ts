@@ -98,12 +98,8 @@ export class HookRoute {
     }
     // Any web page can post text and forms cross-origin, but not these two types.
     if (type !== RECORDS_TYPE && type !== 'application/json') {
-      throw new RouteError(
-        415,
-        'unsupported-media-type',
-        `send a hook payload as application/json, or records as ${RECORDS_TYPE}`,
-        { connection: 'close' },
-      );
+      const advice = `send a hook payload as application/json, or records as ${RECORDS_TYPE}`;
+      throw new RouteError(415, 'unsupported-media-type', advice, { connection: 'close' });
     }
 
     // Wait for the decision afterwards, once the body no longer counts toward the byte budget.
@@ -304,18 +300,11 @@ function decodeOrReject<T>(decode: () => T): T {
 
 /** Adapts the error for a partly read body, closing the connection rather than draining it. */
 function toBodyError({ status, code, message, headers, members }: RouteError): RouteError {
-  const closing = {
-    connection: 'close',
-    ...headers,
-    ...(status === 503 ? { 'retry-after': '1' } : {}),
-  };
-  return new RouteError(
-    status,
-    code === 'invalid-event' ? 'invalid-payload' : code,
-    message,
-    closing,
-    members.code === 'body-aborted' ? members : {},
-  );
+  const newCode = code === 'invalid-event' ? 'invalid-payload' : code;
+  const retryHeaders = status === 503 ? { 'retry-after': '1' } : {};
+  const newHeaders = { connection: 'close', ...headers, ...retryHeaders };
+  const newMembers = members.code === 'body-aborted' ? members : {};
+  return new RouteError(status, newCode, message, newHeaders, newMembers);
 }
 
 /** Waits for the decision on a permission prompt, or until the hook command is gone. */

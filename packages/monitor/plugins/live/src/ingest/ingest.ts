@@ -159,11 +159,8 @@ export class HookIngest {
     const batch = await this.#ingestCalls(calls, from);
     const rejected = [...invalid, ...batch.rejected].sort((a, b) => a.index - b.index);
     for (const { index, error } of rejected) {
-      this.#deps.stats?.onRejected(
-        ownString(records[index], 'agent') ?? '',
-        error.code,
-        from.principal,
-      );
+      const agent = ownString(records[index], 'agent') ?? '';
+      this.#deps.stats?.onRejected(agent, error.code, from.principal);
     }
     return { ...batch, rejected };
   }
@@ -190,14 +187,9 @@ export class HookIngest {
 
   #requireAdapter(agent: unknown): HookAdapter {
     const adapter = this.#deps.adapters.get(agent as string);
-    if (adapter === undefined) {
-      throw new AdapterError(
-        'invalid-record',
-        '$.agent',
-        `must be one of ${[...this.#deps.adapters.keys()].join(', ')}`,
-      );
-    }
-    return adapter;
+    if (adapter !== undefined) return adapter;
+    const agents = [...this.#deps.adapters.keys()].join(', ');
+    throw new AdapterError('invalid-record', '$.agent', `must be one of ${agents}`);
   }
 
   #inOrder<T>(session: string, task: () => Promise<T>): Promise<T> {
@@ -227,12 +219,9 @@ export class HookIngest {
 
   async #restore(adapter: HookAdapter, session: string): Promise<void> {
     if (adapter.knows(session)) return;
-    const deletedPosition = await this.#deps.history.deletedPosition(session);
-    await adapter.restore(
-      session,
-      readStateEvents(this.#deps.history, adapter, session),
-      deletedPosition,
-    );
+    const { history } = this.#deps;
+    const deletedPosition = await history.deletedPosition(session);
+    await adapter.restore(session, readStateEvents(history, adapter, session), deletedPosition);
   }
 
   /** Creates Events and stores them atomically. Returns the ones that were new. */

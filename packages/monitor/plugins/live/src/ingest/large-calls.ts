@@ -43,7 +43,7 @@ export interface CallTasks {
   read(
     call: LargeCall | LargeRecord,
     settings: CaptureSettings,
-    knownSecrets: Secrets,
+    secrets: Secrets,
   ): Promise<{ readonly read: ReadCall | undefined; readonly sessionSecrets: Secrets }>;
 }
 
@@ -89,13 +89,8 @@ export class LargeCalls {
     const thread = caller.isHook === true ? this.#ownerThread : this.#sharedThread;
     try {
       const { stranger } = call.options;
-      const knownSecrets = this.#secrets.entries(stranger);
-      const { read, sessionSecrets } = await thread.call(
-        'read',
-        call,
-        this.#settings(),
-        knownSecrets,
-      );
+      const secrets = this.#secrets.entries(stranger);
+      const { read, sessionSecrets } = await thread.call('read', call, this.#settings(), secrets);
       this.#secrets.addAll(sessionSecrets, stranger);
       return read;
     } catch (error) {

@@ -35,11 +35,10 @@ export async function findResumeFolder(
 /** Returns a reported folder with its checkout, if an agent may start there. Never rejects. */
 export async function checkFolder(
   data: string,
-  reportedPath: string | null,
+  rawPath: string | null,
 ): Promise<(FoundProject & { readonly folder: string }) | undefined> {
-  if (reportedPath === null || !(isAbsolute(reportedPath) || isInFolder(reportedPath, '~')))
-    return undefined;
-  const path = expandPath(reportedPath);
+  if (rawPath === null || !(isAbsolute(rawPath) || isInFolder(rawPath, '~'))) return undefined;
+  const path = expandPath(rawPath);
   const stats = await stat(path).catch(() => undefined);
   if (stats?.isDirectory() !== true) return undefined;
 

@@ -57,23 +57,16 @@ export class Interrupted {
     const now = Date.now();
     const { ranAt = now, hasStopped = false, sessions: earlier = [] } = state.value ?? {};
     const isRebooted = now - uptime() * 1000 > ranAt;
-    const lostSessions = sessions
-      .all()
-      .filter(({ running }) => running?.observe().state === 'gone');
+    const orphans = sessions.all().filter(({ running }) => running?.observe().state === 'gone');
     // In a graceful shutdown, agents report a normal end, as if the user had quit them.
     const summaries = isRebooted && hasStopped ? await history.sessions({ senders: [OWNER] }) : [];
     const shutDown = summaries.filter(
       ({ activity }) => (activity?.endedAt ?? 0) > ranAt - SHUTDOWN_MS,
     );
 
-    const newEntries = [...lostSessions.map(({ name }) => name), ...shutDown].map(
-      ({ agent, session }) => ({
-        agent,
-        session,
-        foundAt: now,
-        isRebooted,
-      }),
-    );
+    const names = [...orphans.map(({ name }) => name), ...shutDown];
+    const details = { foundAt: now, isRebooted };
+    const newEntries = names.map(({ agent, session }) => ({ agent, session, ...details }));
     const entries = [...earlier.filter(({ foundAt }) => now - foundAt < KEEP_MS), ...newEntries];
     const entriesByKey = new Map(entries.map((entry) => [toSessionKey(entry), entry]));
     await state.save({ ranAt: now, sessions: [...entriesByKey.values()].slice(-MAX_SESSIONS) });

@@ -75,17 +75,13 @@ export class LocalStarts {
     return this.#state.save({ ...this.#saved, starts: starts.slice(-MAX_ENTRIES) });
   }
 
-  recordSettings(
-    agent: string,
-    folder: string,
-    currentSettings: readonly Setting[],
-  ): Promise<void> {
+  recordSettings(agent: string, folder: string, files: readonly Setting[]): Promise<void> {
     const digests = Object.fromEntries(
-      currentSettings.map((each) => [digest(each.path), each.digest ?? '?']),
+      files.map((each) => [digest(each.path), each.digest ?? '?']),
     );
     const settings = withEntry(this.#saved.settings, digest(agent, folder), digests);
     let { rules } = this.#saved;
-    for (const { path, rules: saved } of currentSettings) {
+    for (const { path, rules: saved } of files) {
       if (saved !== undefined) rules = withRules(rules, path, saved);
     }
     return this.#state.save({ ...this.#saved, settings, rules });
@@ -105,7 +101,7 @@ export class LocalStarts {
   findChange(
     agent: string,
     location: ProjectLocation,
-    currentSettings: readonly Setting[],
+    files: readonly Setting[],
   ): Setting | undefined {
     const { project, worktree, folder } = location;
     const { settings } = this.#saved;
@@ -116,7 +112,7 @@ export class LocalStarts {
         : path;
     const approved = settings[digest(agent, toSavedPath(folder))] ?? {};
 
-    return currentSettings.find(({ path, digest: currentDigest, rules }) => {
+    return files.find(({ path, digest: currentDigest, rules }) => {
       const savedPath = toSavedPath(path);
       const isAccepted = (rule: string) =>
         this.#hasRule(path, rule) || this.#hasRule(savedPath, rule);

@@ -56,12 +56,11 @@ export class Matcher {
     const allTerminals = await listPrivateTerminals(this.#deps.data);
     const terminals = allTerminals.filter(({ agent }) => agent === name.agent);
     if (terminals.length === 0 || !isPlainId(name.session)) return;
-    const linkedTerminal = terminals.find((each) => each.session === name.session);
-    const terminal = linkedTerminal ?? (await findTerminal(session, terminals));
+    const match = terminals.find((each) => each.session === name.session);
+    const terminal = match ?? (await findTerminal(session, terminals));
     if (terminal === undefined) return;
     if (terminal.session === undefined) await this.#deps.onFirstSession(terminal, name);
-    else if (linkedTerminal === undefined)
-      this.#leave({ agent: name.agent, session: terminal.session });
+    else if (match === undefined) this.#leave({ agent: name.agent, session: terminal.session });
     await recordSession(terminal.socket, name.session);
   }
 

@@ -41,7 +41,7 @@ export class Worktrees {
   readonly #history: HistoryReader;
   readonly #data: string;
   /** By session id. */
-  readonly #foldersBySession = new Map<number, SessionFolders>();
+  readonly #folders = new Map<number, SessionFolders>();
   readonly #catchUp = coalesced(() => this.#readChanges());
   #revision = 0;
 
@@ -53,25 +53,23 @@ export class Worktrees {
   /** Returns the most recently used first. */
   async list(): Promise<Worktree[]> {
     await this.#catchUp();
-    const latestFirst = [...this.#foldersBySession.values()].sort((a, b) => b.lastAt - a.lastAt);
+    const latestFirst = [...this.#folders.values()].sort((a, b) => b.lastAt - a.lastAt);
     const distinct = new Map(
       latestFirst.map((folders) => [`${folders.first}\0${folders.latest}`, folders]),
     );
-    const recentFolders = [...distinct.values()].slice(0, MAX_CANDIDATES);
-    const worktrees = await Promise.all(
-      recentFolders.map((folders) => this.#resolveWorktrees(folders)),
-    );
+    const candidates = [...distinct.values()].slice(0, MAX_CANDIDATES);
+    const worktrees = await Promise.all(candidates.map((folders) => this.#resolve(folders)));
     return [...new Map(worktrees.flat().map((worktree) => [worktree.id, worktree])).values()];
   }
 
   /** Returns the checkout that a session last worked in. */
   async ofSession(summary: SessionSummary): Promise<Worktree | undefined> {
     const folders = toSessionFolders(summary);
-    return folders && (await this.#resolveWorktrees(folders))[0];
+    return folders && (await this.#resolve(folders))[0];
   }
 
   /** Returns the latest checkout, if it belongs to the same project, and the first one. */
-  async #resolveWorktrees({ first, latest }: SessionFolders): Promise<Worktree[]> {
+  async #resolve({ first, latest }: SessionFolders): Promise<Worktree[]> {
     const checks = Promise.all([checkFolder(this.#data, first), checkFolder(this.#data, latest)]);
     const [start, moved] = (await within(backgroundTimers, DISK_TIMEOUT_MS, checks)) ?? [];
     if (start === undefined) return [];
@@ -84,12 +82,13 @@ export class Worktrees {
     const end = this.#history.revision();
     while (this.#revision < end) {
       const { sessions, deleted, revision } = await this.#history.changes(this.#revision);
-      for (const sessionId of deleted) this.#foldersBySession.delete(sessionId);
+      for (const sessionId of deleted) this.#folders.delete(sessionId);
       for (const summary of sessions) {
         const folders = toSessionFolders(summary);
-        this.#foldersBySession.delete(summary.sessionId);
-        if (folders && this.#foldersBySession.size < MAX_SESSIONS)
-          this.#foldersBySession.set(summary.sessionId, folders);
+        this.#folders.delete(summary.sessionId);
+        if (folders && this.#folders.size < MAX_SESSIONS) {
+          this.#folders.set(summary.sessionId, folders);
+        }
       }
       if (revision === this.#revision) break;
       this.#revision = revision;

@@ -74,24 +74,20 @@ export class GaugeStore {
   }
 
   #setLimits(agent: string, { limits, time = Infinity }: Gauges): void {
-    const storedLimits = this.#agents.get(agent)?.limits ?? [];
-    const reported = limits.map((limit) => this.#checkThresholds(agent, limit, storedLimits));
+    const stored = this.#agents.get(agent)?.limits ?? [];
+    const reported = limits.map((limit) => this.#checkThresholds(agent, limit, stored));
     // After a reset, agents omit a limit until they have a new figure. If it disappears before its
     // reset, the plan no longer has that limit.
     const updatedAt = Math.min(time, Date.now());
-    const resetLimits = storedLimits
+    const resetLimits = stored
       .filter((limit) => findWindow(limits, limit) === undefined)
       .filter(({ resetsAt }) => resetsAt <= updatedAt && Date.now() - resetsAt < MAX_AGE_MS);
     const mergedLimits = [...reported, ...resetLimits].sort((a, b) => a.windowMs - b.windowMs);
     this.#agents.set(agent, { agent, updatedAt, limits: mergedLimits });
   }
 
-  #checkThresholds(
-    agent: string,
-    limit: UsageLimit,
-    storedLimits: readonly KnownLimit[],
-  ): KnownLimit {
-    const before = findWindow(storedLimits, limit);
+  #checkThresholds(agent: string, limit: UsageLimit, stored: readonly KnownLimit[]): KnownLimit {
+    const before = findWindow(stored, limit);
     const isSamePeriod = before !== undefined && !isLaterPeriod(limit, before);
     const warnedPercent = isSamePeriod ? before.warnedPercent : 0;
     const threshold = THRESHOLDS.find((each) => roundPercent(limit.usedPercent) >= each) ?? 0;
@@ -112,8 +108,8 @@ function isNewer(gauges: Gauges, entry: AgentEntry, previous: Gauges | undefined
 }
 
 /** Returns whether a figure is from an earlier period, or is lower within the same period. */
-function isBehind(limit: UsageLimit, storedLimits: readonly UsageLimit[]): boolean {
-  const other = findWindow(storedLimits, limit);
+function isBehind(limit: UsageLimit, stored: readonly UsageLimit[]): boolean {
+  const other = findWindow(stored, limit);
   if (other === undefined || isLaterPeriod(limit, other)) return false;
   return isLaterPeriod(other, limit) || limit.usedPercent < other.usedPercent;
 }

@@ -49,13 +49,11 @@ export class KnownProjects {
 
     const [worktree = guessProject(folder).worktree, ...names] =
       SHARED_WORKTREES.exec(folder) ?? [];
-    const repositories = [...this.#repositories];
+    const repos = [...this.#repositories];
     // Some agents report a remote without its host.
     const isSameRemote = (other: string): boolean => `/${other}`.endsWith(`/${remote}`);
     const clones =
-      remote === null
-        ? repositories
-        : repositories.filter(([, remotes]) => remotes.some(isSameRemote));
+      remote === null ? repos : repos.filter(([, remotes]) => remotes.some(isSameRemote));
     const nameMatches = clones.filter(([path]) => names.some((name) => isProjectNamed(path, name)));
     const [only, ...more] = remote === null || clones.length > 1 ? nameMatches : clones;
     return only === undefined || more.length > 0 ? undefined : { project: only[0], worktree };

@@ -55,9 +55,7 @@ interface LostSession extends LostFolder {
 
 export class ProjectRecorder {
   /** Resolves once every session stored so far has its project. Never rejects. */
-  readonly catchUp: () => Promise<void> = coalesced(() =>
-    this.#runLogged(() => this.#readChanges()),
-  );
+  readonly catchUp: () => Promise<void> = coalesced(() => this.#run(() => this.#readChanges()));
   readonly #deps: ProjectRecorderDeps;
   readonly #closing = new AbortController();
   readonly #knownProjects = new KnownProjects();
@@ -83,7 +81,7 @@ export class ProjectRecorder {
    * Records a running session's project and current worktree, ahead of any backlog. Never rejects.
    */
   recordLive(live: CheckoutReport): Promise<void> {
-    return this.#runLogged(async () => {
+    return this.#run(async () => {
       const stored = await this.#findSession(live);
       if (stored === undefined) return;
       const { activity } = stored;
@@ -108,7 +106,7 @@ export class ProjectRecorder {
     await this.catchUp();
   }
 
-  async #runLogged(task: () => Promise<void>): Promise<void> {
+  async #run(task: () => Promise<void>): Promise<void> {
     const { signal } = this.#closing;
     if (signal.aborted) return;
     await task().catch((err: unknown) => {
@@ -134,7 +132,7 @@ export class ProjectRecorder {
       for (const sessionId of deleted) this.#lostSessions.delete(sessionId);
       for (const session of sessions.filter((summary) => this.#isLocal(summary))) {
         await slices.next();
-        await this.#runLogged(() => this.#readChange(session, lookUp));
+        await this.#run(() => this.#readChange(session, lookUp));
       }
       if (revision === this.#revision) break;
       this.#revision = revision;
@@ -196,7 +194,7 @@ export class ProjectRecorder {
     const project = toStoredPath(projectData.project);
     const worktree = toStoredPath(projectData.worktree);
     const data = { ...projectData, project, worktree };
-    if (!changesCheckout(session.activity, data)) return;
+    if (!isChange(session.activity, data)) return;
 
     const payload = { session_id: session.session, hook_event_name: 'Project' };
     const options = {
@@ -210,7 +208,7 @@ export class ProjectRecorder {
     // Redaction may have changed the paths, or a concurrent call may have stored them first.
     const isStillNew = async (): Promise<boolean> => {
       const latest = await this.#findSession(session);
-      return latest !== undefined && changesCheckout(latest.activity, readProjectData(event));
+      return latest !== undefined && isChange(latest.activity, readProjectData(event));
     };
     if (event === undefined || !(await isStillNew())) return;
     await hookIngest.add(session, async (adapter) =>
@@ -289,7 +287,7 @@ function nameAfterRemote(folder: string, remote: string | null): string {
 }
 
 /** Returns whether storing a finding would change the session's project or worktree. */
-function changesCheckout(
+function isChange(
   activity: SessionActivity,
   { project, worktree, recorded }: ProjectData,
 ): boolean {

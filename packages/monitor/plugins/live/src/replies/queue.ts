@@ -99,10 +99,7 @@ export class ReplyQueue implements SessionPart {
     this.#confirm(session);
     const channel = await this.#findChannel(session);
     const entry = this.#entry;
-    const base = {
-      turn: session.turn,
-      latest: entry === undefined ? null : toReply(entry, session),
-    };
+    const base = { turn: session.turn, latest: entry ? toReply(entry, session) : null };
     if (typeof channel === 'string') {
       return { ...base, channel: null, obstacle: describeObstacle(channel, session) };
     }

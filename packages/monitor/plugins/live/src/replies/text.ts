@@ -55,8 +55,7 @@ export function checkText(
 export function isSamePrompt(prompt: string | null, reply: string | undefined): boolean {
   if (prompt === null) return true;
   return (
-    reply !== undefined &&
-    stripWhitespace(prompt).includes(stripWhitespace(reply).slice(0, COMPARED_CHARS))
+    reply !== undefined && normalize(prompt).includes(normalize(reply).slice(0, COMPARED_CHARS))
   );
 }
 
@@ -65,8 +64,8 @@ export function isSamePrompt(prompt: string | null, reply: string | undefined): 
  * they could match by chance.
  */
 export function isEndOf(reply: string, visible: string): boolean {
-  const whole = stripWhitespace(reply);
-  const end = stripWhitespace(visible);
+  const whole = normalize(reply);
+  const end = normalize(visible);
   return whole.endsWith(end) && end.length >= Math.min(whole.length, COMPARED_END_CHARS);
 }
 
@@ -74,6 +73,6 @@ function withoutInvisible(text: string): string {
   return text.replace(INVISIBLE, '');
 }
 
-function stripWhitespace(text: string): string {
+function normalize(text: string): string {
   return withoutInvisible(text).replace(/\s+/g, '');
 }

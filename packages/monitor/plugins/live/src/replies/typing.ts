@@ -90,11 +90,7 @@ export class Typist {
   /** Clears our own leftover text, but never the user's. Returns the input if it's empty. */
   async #clear(input: TerminalInput): Promise<InputSnapshot | undefined> {
     let snapshot = await this.#read(input);
-    if (
-      snapshot !== undefined &&
-      this.#isLeftover(snapshot) &&
-      (await snapshot.pane.acceptsKeys())
-    ) {
+    if (snapshot && this.#isLeftover(snapshot) && (await snapshot.pane.acceptsKeys())) {
       await snapshot.pane.press(input.clearKeys).catch(() => undefined);
       const result = await this.#waitUntilEmpty(input);
       snapshot = result === 'stuck' ? undefined : result;

@@ -35,20 +35,19 @@ export async function connectToServer(path: string): Promise<OpenConnection> {
     perMessageDeflate: false,
   });
   const close = (): void => socket.terminate();
-  const pendingCalls = new Map<unknown, PromiseWithResolvers<unknown>>();
+  const calls = new Map<unknown, PromiseWithResolvers<unknown>>();
   const messages = new Readable({ objectMode: true, read: () => undefined });
   const closedError = new Error('the connection has ended');
   // Errors still reach whoever is awaiting the socket or reading the messages.
   for (const emitter of [socket, messages]) emitter.on('error', () => undefined);
   socket.on('close', () => {
     messages.destroy(closedError);
-    for (const { reject } of pendingCalls.values()) reject(closedError);
+    for (const { reject } of calls.values()) reject(closedError);
   });
   socket.on('message', (data: Buffer) => {
     const message = tryParseJson(data.toString());
     // The server's own requests have ids too, so a response is recognized by having no method.
-    if (own(message, 'method') === undefined)
-      pendingCalls.get(own(message, 'id'))?.resolve(message);
+    if (own(message, 'method') === undefined) calls.get(own(message, 'id'))?.resolve(message);
     else if (messages.readableLength < MAX_UNREAD) messages.push(message);
     else close();
   });
@@ -59,12 +58,12 @@ export async function connectToServer(path: string): Promise<OpenConnection> {
     lastId += 1;
     const id = lastId;
     const response = Promise.withResolvers<unknown>();
-    pendingCalls.set(id, response);
+    calls.set(id, response);
     const timer = setTimeout(close, TIMEOUT_MS);
     socket.send(JSON.stringify({ id, method, params }));
     const message = await response.promise.finally(() => {
       clearTimeout(timer);
-      pendingCalls.delete(id);
+      calls.delete(id);
     });
     if (own(message, 'error') !== undefined) throw new Error(`the server has rejected ${method}`);
     return own(message, 'result');

@@ -14,7 +14,7 @@ export class Cursor {
   /** Recognized lines minus unrecognized ones. */
   #balance = 0;
   /** The file's stats when it was last read to the end. */
-  #lastStats: Stats | undefined;
+  #stats: Stats | undefined;
 
   constructor(format: TranscriptFormat, path: string) {
     this.#format = format;
@@ -31,11 +31,10 @@ export class Cursor {
   findChange(): Stats | undefined {
     const stats = ignoreErrors(() => lstatSync(this.path, { throwIfNoEntry: false }));
     if (stats?.isFile() !== true) {
-      if (this.#lastStats !== undefined) this.#rewind();
+      if (this.#stats !== undefined) this.#rewind();
       return undefined;
     }
-    const isSame =
-      stats.size === this.#lastStats?.size && stats.mtimeMs === this.#lastStats.mtimeMs;
+    const isSame = stats.size === this.#stats?.size && stats.mtimeMs === this.#stats.mtimeMs;
     return isSame ? undefined : stats;
   }
 
@@ -48,10 +47,10 @@ export class Cursor {
     // Only JSONL files are appended to, and even they can be rewritten.
     const hasGrown =
       this.path.endsWith('.jsonl') &&
-      stats.ino === this.#lastStats?.ino &&
-      stats.size > this.#lastStats.size;
+      stats.ino === this.#stats?.ino &&
+      stats.size > this.#stats.size;
     if (!hasGrown) this.#rewind();
-    this.#lastStats = undefined;
+    this.#stats = undefined;
 
     const slices = new Slices();
     for await (const { lines, end } of readTranscript(this.path, this.#offset)) {
@@ -65,13 +64,13 @@ export class Cursor {
       this.#offset = end;
       yield steps;
     }
-    this.#lastStats = stats;
+    this.#stats = stats;
   }
 
   #rewind(): void {
     this.reader = this.#format.createReader(this.path);
     this.#offset = 0;
     this.#balance = 0;
-    this.#lastStats = undefined;
+    this.#stats = undefined;
   }
 }

@@ -73,15 +73,13 @@ export class LiveTranscript {
     const turn = this.#main?.reader.turn;
     if (turn?.subagents === undefined || turn.subagents.length === 0) return turn;
     // If a person interrupts a subagent, only its own file says so.
-    const endedTurns = [...this.#subagents.values()]
+    const ends = [...this.#subagents.values()]
       .flatMap(({ reader }) => reader.subagentTurn ?? [])
       .filter(({ isOpen }) => !isOpen);
     return {
       ...turn,
-      since: turn.isOpen
-        ? turn.since
-        : Math.max(turn.since, ...endedTurns.map(({ since }) => since)),
-      subagents: turn.subagents.filter((id) => !endedTurns.some((each) => each.id === id)),
+      since: turn.isOpen ? turn.since : Math.max(turn.since, ...ends.map(({ since }) => since)),
+      subagents: turn.subagents.filter((id) => !ends.some((each) => each.id === id)),
     };
   }
 

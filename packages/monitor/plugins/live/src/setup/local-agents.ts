@@ -29,9 +29,7 @@ export const localAgentsPlugin = definePlugin({
     const digest = hash('sha256', token);
     const files: string[] = [];
 
-    host.access.addTokens((candidate) =>
-      hash('sha256', candidate) === digest ? LOCAL_AGENTS : undefined,
-    );
+    host.access.addTokens((input) => (hash('sha256', input) === digest ? LOCAL_AGENTS : undefined));
     // Open to anyone, since a proof is no help in guessing 256 random bits.
     host.route(PROOF_PATH, ['GET'], 'open', (c) => {
       const proof = createProof(token, c.req.query('nonce') ?? '');

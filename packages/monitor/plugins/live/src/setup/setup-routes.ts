@@ -134,15 +134,14 @@ interface HookRequest {
 
 async function changeHooks(
   deps: SetupDeps,
-  { agent, action, holdS: requestedHoldS, dryRun }: HookRequest,
+  { agent, action, holdS: newHoldS, dryRun }: HookRequest,
 ): Promise<HookChange> {
   const { data } = deps;
   assertKnownAgent(agent);
   const { hookCommand, installation } = requireProgram(deps);
   if (action === 'disconnect') return await uninstallHooks(agent, { dryRun });
 
-  const holdS =
-    requestedHoldS === 0 ? undefined : (requestedHoldS ?? (await hookStatus(agent)).holdS);
+  const holdS = newHoldS === 0 ? undefined : (newHoldS ?? (await hookStatus(agent)).holdS);
   return await installHooks(agent, { program: hookCommand, installation, data, holdS, dryRun });
 }
 

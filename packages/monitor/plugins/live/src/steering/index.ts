@@ -52,14 +52,9 @@ export const steeringPlugin = definePlugin({
       },
       commands: steeringCommands(agents),
     });
-    const findSteerer = (name: SessionName): Steerer | undefined =>
-      sessions.get(name)?.part(steering);
-    commandRoutes(api, {
-      history,
-      hub,
-      instance,
-      findChannels: (name) => findSteerer(name)?.channels,
-    });
+    const findSteerer = (name: SessionName) => sessions.get(name)?.part(steering);
+    const findChannels = (name: SessionName) => findSteerer(name)?.channels;
+    commandRoutes(api, { history, hub, instance, findChannels });
 
     const canAsk = (name: SessionName): boolean => {
       const steerer = findSteerer(name);

@@ -145,7 +145,7 @@ export async function openPrivateTerminal(
       timeoutMs: START_TIMEOUT_MS,
     });
 
-  const encodedPurpose = Buffer.from(JSON.stringify(purpose)).toString('base64url');
+  const about = Buffer.from(JSON.stringify(purpose)).toString('base64url');
   try {
     const startServer = (path: string) => runCommands(path, ['start-server'], ...SETUP);
     await (process.platform === 'linux' ? startHidden(socket, startServer) : startServer(socket));
@@ -153,7 +153,7 @@ export async function openPrivateTerminal(
     const shell = ['/bin/sh', '-c', RUN_AGENT, findProgram('tmux') ?? 'tmux'];
     await runCommands(
       socket,
-      ['set-option', '-g', '@about', encodedPurpose],
+      ['set-option', '-g', '@about', about],
       ['set-option', '-g', '@session', session],
       ['new-session', '-d', '-s', 'agent', ...size, ...shell, ...command],
       ['set-option', '-g', 'exit-empty', 'on'],
@@ -225,11 +225,9 @@ export async function readPrivateTerminal(socket: string): Promise<PrivateTermin
       return '';
     },
   );
-  const [encodedPurpose = '', session, typedAt, device = '', exitCode, ...more] = output
-    .trim()
-    .split('|');
+  const [about = '', session, typedAt, device = '', exitCode, ...more] = output.trim().split('|');
   const [clients, attachedAt, usedAt, pid, isReported] = more;
-  const purpose = parsePurpose(encodedPurpose);
+  const purpose = parsePurpose(about);
   if (purpose === undefined || device === '') return undefined;
   return {
     ...purpose,

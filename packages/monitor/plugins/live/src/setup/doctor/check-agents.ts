@@ -64,9 +64,8 @@ function* checkHooks(status: HookStatus, command: string): Generator<Finding> {
   // Reinstalling without --hold would discard the user's choice.
   const install = holdS === undefined ? command : `${command} --hold ${holdS}`;
   for (const hookProblem of problems) {
-    const text = hookProblem.message.includes(title)
-      ? hookProblem.message
-      : `${title}: ${hookProblem.message}`;
+    const { message } = hookProblem;
+    const text = message.includes(title) ? message : `${title}: ${message}`;
     yield problem(text, hookProblem.remedy ?? suggestRemedy(hookProblem, file, install));
   }
   if (outdated) {
