@@ -1,6 +1,6 @@
 import { FilterError, parseFilter } from '@aepkit/attr-match';
 import { comparePositions, digest, EnvelopeError, parseEvent, positionOf } from '@aepkit/envelope';
-import { checkExtensions, parseJson } from '@aepkit/envelope/internal';
+import { checkExtensions, parseJson } from '@aepkit/envelope/helpers';
 import { formatEventId, parseEventId } from '@aepkit/envelope/wire';
 import { createRedactor } from '@aepkit/redaction';
 import {

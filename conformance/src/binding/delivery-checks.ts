@@ -158,8 +158,9 @@ export const SUBSCRIBE_CHECKS: readonly BindingCheck[] = [
       const inbox = await trial.subscribe(trial.connect(), { from: 'all' });
       // About 10 MB, which exceeds the hub's queue and most socket buffers.
       const events = trial.events(160, { data: { text: 'x'.repeat(MAX_EVENT_BYTES - 1024) } });
-      for (let start = 0; start < events.length; start += 8)
+      for (let start = 0; start < events.length; start += 8) {
         await trial.post(events.slice(start, start + 8));
+      }
       await inbox.expect(events);
     },
   },

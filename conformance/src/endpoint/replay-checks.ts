@@ -202,8 +202,9 @@ async function checkReplayAll(probe: Probe): Promise<void> {
   );
   await storeEvents(probe, ...events);
   const request = { filter: { session: [session, otherSession] }, from: 'all' };
-  if (probe.advertised('capabilities', 'replay', 'all') !== true && (await rejectsAll(probe)))
+  if (probe.advertised('capabilities', 'replay', 'all') !== true && (await rejectsAll(probe))) {
     return;
+  }
 
   if (probe.has('stream')) {
     const replay = await probe.stream({ ...request, live: 0 });

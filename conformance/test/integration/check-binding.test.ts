@@ -8,7 +8,7 @@ import {
 } from '@aepkit/client/resume';
 import { startCollector } from '@aepkit/collector';
 import type { WireEvent } from '@aepkit/envelope';
-import { isWireEvent } from '@aepkit/envelope/internal';
+import { isWireEvent } from '@aepkit/envelope/helpers';
 import { reservePort } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 

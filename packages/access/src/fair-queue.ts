@@ -55,8 +55,9 @@ export class FairQueue {
       return await task();
     } finally {
       const busyMs = performance.eventLoopUtilization(baseline).active;
-      if (busyMs >= PAUSE_THRESHOLD_MS)
+      if (busyMs >= PAUSE_THRESHOLD_MS) {
         tasks.notBefore = performance.now() + Math.min(busyMs, MAX_PAUSE_MS);
+      }
       releaseSlot(tasks);
       if (tasks.running === 0) this.#callers.delete(sender);
     }

@@ -62,8 +62,9 @@ export class Turn {
    */
   endStep(content: readonly Part[]): void {
     for (const part of content) {
-      if (part.type === 'tool-call' && !this.#reportedCallIds.has(part.toolCallId))
+      if (part.type === 'tool-call' && !this.#reportedCallIds.has(part.toolCallId)) {
         this.startCall(part);
+      }
     }
     for (const part of content) {
       if (part.type === 'tool-result' || part.type === 'tool-error') this.endCall(part);

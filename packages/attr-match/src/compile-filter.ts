@@ -5,7 +5,7 @@ import {
   isSeverity,
   parseJson,
   severityRank,
-} from '@aepkit/envelope/internal';
+} from '@aepkit/envelope/helpers';
 import { defined, isPlainObject, memberPath, resolveLimits, utf8Length } from '@aepkit/utils';
 
 import {

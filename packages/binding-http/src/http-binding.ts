@@ -1,5 +1,5 @@
 import type { Access } from '@aepkit/access';
-import { isSupportedVersion } from '@aepkit/envelope/internal';
+import { isSupportedVersion } from '@aepkit/envelope/helpers';
 import { type Hub, HubError } from '@aepkit/hub';
 import { EVENT_LIMITS, type EventLimits, readEvents, toRejection } from '@aepkit/hub/batch';
 import { defined, ignoreErrors, resolveLimits } from '@aepkit/utils';

@@ -68,8 +68,9 @@ export function parseContentType(header: string | null | undefined): BodyShape {
     throw unsupportedMediaType('Content-Type is neither application/json nor application/x-ndjson');
   }
   const charsets = parameters.filter((parameter) => parameter.startsWith('charset='));
-  if (!charsets.every(isUtf8Parameter))
+  if (!charsets.every(isUtf8Parameter)) {
     throw unsupportedMediaType('the only supported charset is utf-8');
+  }
   return shape;
 }
 

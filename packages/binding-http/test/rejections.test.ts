@@ -1,6 +1,6 @@
 import { AccessError, type AccessErrorCode } from '@aepkit/access';
 import { EnvelopeError } from '@aepkit/envelope';
-import { ENVELOPE_ERROR_CODES } from '@aepkit/envelope/internal';
+import { ENVELOPE_ERROR_CODES } from '@aepkit/envelope/helpers';
 import { HubError, type HubErrorCode } from '@aepkit/hub';
 import { toRejection } from '@aepkit/hub/batch';
 import { describe, expect, it } from 'vitest';

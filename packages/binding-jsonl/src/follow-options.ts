@@ -1,5 +1,5 @@
 import type { JsonObject } from '@aepkit/envelope';
-import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
+import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/helpers';
 import { checkLimit, isCount, isObject, resolveLimits } from '@aepkit/utils';
 
 import { JsonlFollowError } from './errors.js';

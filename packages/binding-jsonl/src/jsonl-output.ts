@@ -1,5 +1,5 @@
 import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { isWireEvent } from '@aepkit/envelope/internal';
+import { isWireEvent } from '@aepkit/envelope/helpers';
 import { resolveLimits } from '@aepkit/utils';
 
 import { JsonlWriteError, writeError } from './errors.js';

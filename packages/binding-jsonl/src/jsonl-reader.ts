@@ -4,7 +4,7 @@ import {
   parseEvent,
   type WireEvent,
 } from '@aepkit/envelope';
-import { DEFAULT_MAX_BYTES, isSupportedVersion } from '@aepkit/envelope/internal';
+import { DEFAULT_MAX_BYTES, isSupportedVersion } from '@aepkit/envelope/helpers';
 import { checkInteger, checkLimit, LineBuffer, own, tryParseJson } from '@aepkit/utils';
 
 import { splitLines } from './split-lines.js';

@@ -58,8 +58,9 @@ abstract class Appender implements AsyncDisposable {
     const size = checkCapacity(call, this.#queuedBytes, this.#settings.maxQueuedBytes);
 
     // The first call schedules a write, and later calls join it until it starts.
-    if (this.#queuedLines.length === 0)
+    if (this.#queuedLines.length === 0) {
       this.#pendingWrite = this.enqueue(() => this.#writeQueuedLines());
+    }
     for (const line of lines) this.#queuedLines.push(line);
     this.#queuedBytes += size;
     await this.#pendingWrite;

@@ -1,5 +1,5 @@
 import type { Position } from '@aepkit/envelope';
-import { decodeUtf8 } from '@aepkit/envelope/internal';
+import { decodeUtf8 } from '@aepkit/envelope/helpers';
 import { parseEventId } from '@aepkit/envelope/wire';
 import { ignoreErrors } from '@aepkit/utils';
 

@@ -1,7 +1,7 @@
 import type { Principal } from '@aepkit/access';
 import { FairBudget } from '@aepkit/access/fair-budget';
 import { isTextWithheld } from '@aepkit/access/principal';
-import { parseJson } from '@aepkit/envelope/internal';
+import { parseJson } from '@aepkit/envelope/helpers';
 import { type Connection, type Hub, HubError, type SubscribeRequest } from '@aepkit/hub';
 import { defined, ignoreErrors, isObject } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';

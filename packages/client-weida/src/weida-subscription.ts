@@ -8,7 +8,7 @@ import {
   toStreamFailure,
 } from '@aepkit/client/resume';
 import type { Position } from '@aepkit/envelope';
-import { decodeUtf8 } from '@aepkit/envelope/internal';
+import { decodeUtf8 } from '@aepkit/envelope/helpers';
 import { isCursor } from '@aepkit/envelope/wire';
 import {
   type BufferedLine,

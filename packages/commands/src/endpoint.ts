@@ -108,8 +108,9 @@ async function resolveLocalUrl({ local }: Context, tokenFile: string | undefined
   const fromFile = tokenFile === undefined ? undefined : await readOwnerToken(tokenFile);
   const owner = fromFile ?? (await local?.findOwner());
   if (owner !== undefined) return owner.url;
-  if (local === undefined)
+  if (local === undefined) {
     throw new CliError('specify an endpoint with --url or AEP_URL', EXIT.usage);
+  }
   throw new NoCollectorError(`cannot reach your collector. ${local.unreachableAdvice()}`);
 }
 

@@ -96,6 +96,7 @@ function configure(context: Context, command: CommandUnknownOpts, commandPath = 
         write(unknownFlag !== undefined && isVariadic ? message + hint : message);
       },
     });
-  for (const subcommand of command.commands)
+  for (const subcommand of command.commands) {
     configure(context, subcommand, `${commandPath} ${subcommand.name()}`);
+  }
 }

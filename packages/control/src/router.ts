@@ -7,7 +7,7 @@ import {
   type SeqPosition,
   type WireEvent,
 } from '@aepkit/envelope';
-import { epochOf } from '@aepkit/envelope/internal';
+import { epochOf } from '@aepkit/envelope/helpers';
 import { parseAccepts } from '@aepkit/envelope/wire';
 import type { Commands, Handed, PeerConnection, Refused, RosterEntry } from '@aepkit/hub';
 import { BoundedMap, defined, ignoreErrors, own } from '@aepkit/utils';

@@ -9,7 +9,7 @@ import {
   isCapture,
   isForeignEmitter,
   isVendorType,
-} from '@aepkit/envelope/internal';
+} from '@aepkit/envelope/helpers';
 import { typeEntry } from '@aepkit/taxonomy';
 import { categoryOf } from '@aepkit/taxonomy/producer';
 import { isObject, memberPath } from '@aepkit/utils';

@@ -48,8 +48,9 @@ export interface FileEpochsOptions {
  */
 export function fileEpochs(options: FileEpochsOptions): EpochStore {
   const { path, maxSessions = 10_000 } = options;
-  if (typeof path !== 'string' || path === '')
+  if (typeof path !== 'string' || path === '') {
     throw new TypeError('path must be a non-empty string');
+  }
   checkLimit('maxSessions', maxSessions);
   const counter = join(path, 'counter');
   const folder = join(path, 'sessions');

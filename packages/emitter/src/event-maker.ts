@@ -9,7 +9,7 @@ import {
   type WireEvent,
   wireEvent,
 } from '@aepkit/envelope';
-import { isLargerThan } from '@aepkit/envelope/internal';
+import { isLargerThan } from '@aepkit/envelope/helpers';
 import {
   checkEmission,
   type FieldSpec,

@@ -1,4 +1,4 @@
-import { isAck } from '@aepkit/envelope/internal';
+import { isAck } from '@aepkit/envelope/helpers';
 import {
   type EventInfo,
   isFinal,

@@ -51,8 +51,9 @@ export class PluginRunner {
       const lifecycle = await plugin.setup({ ...host, provide }, values, services);
       checkLifecycle(lifecycle);
       this.#plugins.push({ plugin, lifecycle: lifecycle ?? {} });
-      if (pendingServices.size > 0)
+      if (pendingServices.size > 0) {
         throw new TypeError(`it did not provide ${[...pendingServices].join(', ')}`);
+      }
     });
   }
 

@@ -134,8 +134,9 @@ export class EndpointState implements StateStore {
     // Throws for an invalid name.
     stateFile('', name);
     if (this.#states.has(name)) throw new TypeError(`the state ${name} is already open`);
-    if (shared && this.#shared !== undefined)
+    if (shared && this.#shared !== undefined) {
       return await this.#openShared(definition, this.#shared);
+    }
     const state = this.#register(definition);
     await this.#read(definition, state);
     return state;
@@ -152,8 +153,9 @@ export class EndpointState implements StateStore {
       const deleted = await findDeletedSessions(state.value, exists);
       if (deleted.length === 0) continue;
       const saved = state.update((value) => withoutSessions(value, deleted));
-      for (const session of deleted)
+      for (const session of deleted) {
         for (const listener of state.forgetListeners) listener(session);
+      }
       await saved;
     }
     if (data === undefined) return;

@@ -3,8 +3,8 @@
 import { openBench, size } from '@aepkit/bench-kit';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 
+import { isRfc3339 } from '../dist/helpers.js';
 import { eventSchema, parseEvent, validateEvent } from '../dist/index.js';
-import { isRfc3339 } from '../dist/internal.js';
 
 const { say, row, done } = openBench('envelope');
 

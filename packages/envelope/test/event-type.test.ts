@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 
-import { isCommand } from '../src/index.js';
 import {
   CATEGORIES,
   isAgentScoped,
@@ -8,6 +7,7 @@ import {
   isForeignEmitter,
   isVendorType,
 } from '../src/event.js';
+import { isCommand } from '../src/index.js';
 
 const COMMANDS = [
   'control.attention.respond',

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
+import { checkExtensions, CORE_ATTRIBUTES, epochOf, isExtensionName } from '../src/helpers.js';
 import {
   type AepEvent,
   captureOf,
@@ -10,7 +11,6 @@ import {
   severityOf,
   wireEvent,
 } from '../src/index.js';
-import { checkExtensions, CORE_ATTRIBUTES, epochOf, isExtensionName } from '../src/internal.js';
 import { validEvent } from './arbitraries.js';
 import { brief, full, minimal, runs, thrownBy } from './support.js';
 

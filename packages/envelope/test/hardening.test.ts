@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
+import { parseJson } from '../src/helpers.js';
 import {
   type AepEvent,
   EnvelopeError,
@@ -7,7 +8,6 @@ import {
   validateEvent,
   wireEvent,
 } from '../src/index.js';
-import { parseJson } from '../src/internal.js';
 import { oneLine } from '../src/parse-event.js';
 import { full, minimal, thrownBy, without } from './support.js';
 

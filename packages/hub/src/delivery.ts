@@ -7,7 +7,7 @@ import {
   severityOf,
   type WireEvent,
 } from '@aepkit/envelope';
-import { headOf } from '@aepkit/envelope/internal';
+import { headOf } from '@aepkit/envelope/helpers';
 import { jsonWeight } from '@aepkit/utils';
 
 import type { Delivery, DeliveryBatch, Encoder } from './contracts.js';
@@ -172,8 +172,9 @@ function findLatestPositions(deliveries: readonly SharedDelivery[]): readonly So
     if (position === undefined) continue;
     const key = sessionKey(position);
     const previous = latest.get(key);
-    if (previous === undefined || comparePositions(position, previous) >= 0)
+    if (previous === undefined || comparePositions(position, previous) >= 0) {
       latest.set(key, position);
+    }
   }
   return [...latest.values()];
 }

@@ -1,5 +1,5 @@
 import { type AepEvent, comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
-import { isNextPosition } from '@aepkit/envelope/internal';
+import { isNextPosition } from '@aepkit/envelope/helpers';
 import { BoundedMap } from '@aepkit/utils';
 
 import type { Delivery } from './contracts.js';
@@ -54,8 +54,9 @@ export class PendingGapMarkers {
     const conditions = this.#bySession.get(session) ?? new Map<LiveSubscription, GapCondition>();
     const existing = conditions.get(subscription);
     const isUncertain = condition.after !== undefined;
-    if (isUncertain && (existing !== undefined || this.#uncertainCount >= this.#maxUncertain))
+    if (isUncertain && (existing !== undefined || this.#uncertainCount >= this.#maxUncertain)) {
       return true;
+    }
     // If a certain marker is due no later than the new one, it covers both losses.
     const hasCertainMarker = existing !== undefined && existing.after === undefined;
     if (hasCertainMarker && isDueFirst(existing.from, condition.from)) return true;

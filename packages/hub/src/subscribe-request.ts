@@ -7,7 +7,7 @@ import {
   parseFilter,
 } from '@aepkit/attr-match';
 import { CAPTURES, type Position } from '@aepkit/envelope';
-import { isCapture, lowestPositions, parseJson } from '@aepkit/envelope/internal';
+import { isCapture, lowestPositions, parseJson } from '@aepkit/envelope/helpers';
 import { isCount, isObject, own } from '@aepkit/utils';
 
 import type { Ceiling, FilterRequest, SubscribeRequest } from './contracts.js';

@@ -86,8 +86,12 @@ async function readAndRepairMode(file: string): Promise<string> {
   try {
     return await readPrivateFile(file, MAX_BYTES);
   } catch (error) {
-    if (errorCode(error) !== 'not-private' || ((await stat(file)).mode & WRITABLE_BY_OTHERS) !== 0)
+    if (
+      errorCode(error) !== 'not-private' ||
+      ((await stat(file)).mode & WRITABLE_BY_OTHERS) !== 0
+    ) {
       throw error;
+    }
     await chmod(file, 0o600);
     return await readPrivateFile(file, MAX_BYTES);
   }

@@ -77,8 +77,9 @@ export class Endpoint implements ConnectionHost {
     if (this.#state !== 'open') return;
     this.#state = 'closing';
     this.#quinn.setAccepting(false);
-    for (const connection of this.#openConnections)
+    for (const connection of this.#openConnections) {
       if (!connection.isEstablished) connection.close();
+    }
     this.#closeIfUnused();
   }
 

@@ -259,8 +259,9 @@ export class Quinn {
           return SUCCESS;
         },
         environ_sizes_get: (countPointer: number, sizePointer: number) => {
-          for (const pointer of [countPointer, sizePointer])
+          for (const pointer of [countPointer, sizePointer]) {
             this.#view().writeUInt32LE(0, pointer >>> 0);
+          }
           return SUCCESS;
         },
         environ_get: () => SUCCESS,

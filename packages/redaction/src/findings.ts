@@ -1,4 +1,4 @@
-import { type Edit, HOME, PII, mergeEdits } from './edit.js';
+import { type Edit, HOME, mergeEdits, PII } from './edit.js';
 import type { Span } from './rule.js';
 
 /** A part of a string that redaction replaces. Offsets count UTF-16 units. */

@@ -74,8 +74,9 @@ function findClosingQuote(text: string, from: number, quote: string): number {
   const close = CLOSING[quote] ?? quote;
   for (let offset = from; offset < text.length; offset += 1) {
     if (text[offset] === '\\') offset += 1;
-    else if (text.startsWith(close, offset) || (text[offset] === '\n' && quote.length === 1))
+    else if (text.startsWith(close, offset) || (text[offset] === '\n' && quote.length === 1)) {
       return offset;
+    }
   }
   return text.length;
 }

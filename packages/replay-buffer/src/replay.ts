@@ -1,5 +1,5 @@
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
-import { compareStored } from '@aepkit/envelope/internal';
+import { compareStored } from '@aepkit/envelope/helpers';
 
 import type { AdmissionLog } from './admission-log.js';
 import { type Replayed, ReplayEvictedError, type ReplayHint } from './contracts.js';

@@ -1,5 +1,5 @@
 import { type AepEvent, comparePositions, type SeqPosition, sessionKey } from '@aepkit/envelope';
-import { compareStored, isNextPosition } from '@aepkit/envelope/internal';
+import { compareStored, isNextPosition } from '@aepkit/envelope/helpers';
 
 import { SESSION_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';

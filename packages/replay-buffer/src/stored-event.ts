@@ -1,5 +1,5 @@
 import type { AepEvent, EventHead, SeqPosition, StoredPosition, WireEvent } from '@aepkit/envelope';
-import { compareStored, parseStored } from '@aepkit/envelope/internal';
+import { compareStored, parseStored } from '@aepkit/envelope/helpers';
 
 import {
   detachString,

@@ -1,5 +1,5 @@
 import { createId } from '@aepkit/envelope';
-import { decodeUtf8 } from '@aepkit/envelope/internal';
+import { decodeUtf8 } from '@aepkit/envelope/helpers';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 
 import { MessageError, type MessageParts, type WireError, wireError } from './errors.js';
@@ -138,9 +138,10 @@ export class ConnectionCore implements ProducerConnection, Link {
 
   send(outgoing: Outgoing): void {
     if (this.#isFull) this.#controlBacklog += 1;
-    if (this.#controlBacklog > this.#core.settings.maxControlBacklog)
+    if (this.#controlBacklog > this.#core.settings.maxControlBacklog) {
       this.fail({ type: 'overloaded' });
-    else this.sendText(JSON.stringify(createMessage(this.#core.settings, this.version, outgoing)));
+    } else
+      this.sendText(JSON.stringify(createMessage(this.#core.settings, this.version, outgoing)));
   }
 
   sendText(text: string): void {

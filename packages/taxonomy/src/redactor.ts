@@ -157,8 +157,9 @@ function maxJsonBytes(value: JsonValue): number {
   if (typeof value === 'string') return MAX_ESCAPE_BYTES * value.length + 2;
   if (typeof value !== 'object' || value === null) return MAX_NUMBER_BYTES;
   let bytes = 2;
-  for (const [name, item] of Object.entries(value))
+  for (const [name, item] of Object.entries(value)) {
     bytes += maxJsonBytes(name) + maxJsonBytes(item) + 2;
+  }
   return bytes;
 }
 

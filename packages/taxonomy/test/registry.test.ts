@@ -1,4 +1,4 @@
-import { CATEGORIES } from '@aepkit/envelope/internal';
+import { CATEGORIES } from '@aepkit/envelope/helpers';
 import { describe, expect, it } from 'vitest';
 
 import { registry, typeEntry } from '../src/index.js';

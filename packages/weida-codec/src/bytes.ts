@@ -83,8 +83,9 @@ function decodeAsciiChunk(bytes: Uint8Array, at: number, remaining: number): str
   const firstFive = a | b | c | d | e;
   if (remaining === 5) return firstFive > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e);
   const f = bytes[at + 5] ?? 0;
-  if (remaining === 6)
+  if (remaining === 6) {
     return (firstFive | f) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f);
+  }
   const g = bytes[at + 6] ?? 0;
   if (remaining === 7) {
     return (firstFive | f | g) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g);

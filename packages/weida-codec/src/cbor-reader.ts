@@ -73,8 +73,9 @@ export class CborReader {
   /** Reads the head of the outermost map, and returns its number of entries. */
   headerMap(): number {
     const info = this.#peek() - MAJOR.map;
-    if (info >= 0 && info <= MAX_INFO)
+    if (info >= 0 && info <= MAX_INFO) {
       return info < INLINE_LIMIT ? this.#readShortHead(info) : this.map();
+    }
     if (info === INDEFINITE) {
       this.failAt(this.#position, 'indefinite-length', 'W-149', 'a map has indefinite length');
     }
@@ -96,8 +97,9 @@ export class CborReader {
     const at = this.#position;
     // The major type of an unsigned integer is 0, so its first byte equals its info.
     const info = this.#peek();
-    if (info > MAX_INFO)
+    if (info > MAX_INFO) {
       this.#failUnexpected('key-type', 'W-124', 'a key is not an unsigned integer');
+    }
     const key = info < INLINE_LIMIT ? this.#readShortHead(info) : this.#readArgument(info);
     if (key > previous) return key;
     // Keys must ascend, so comparing with the previous key finds all duplicates (weida §5 D5).

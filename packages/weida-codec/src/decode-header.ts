@@ -124,8 +124,9 @@ function readFields(
   reader.finish();
 
   const missingKey = fields.findIndex(({ name, isOptional }) => !isOptional && !(name in values));
-  if (missingKey >= 0)
+  if (missingKey >= 0) {
     reader.failAt(start, 'missing-key', 'W-122', `${kind} without key ${missingKey}`);
+  }
   return { kind, ...values } as Frame;
 }
 

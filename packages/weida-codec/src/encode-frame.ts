@@ -199,10 +199,12 @@ function checkDeliveryAttempt(deliveryAttempt: Uint): void {
 }
 
 function writeReport({ reportId, report }: DataFrame): void {
-  if (report === undefined)
+  if (report === undefined) {
     throw forbiddenCombination('reportId', 'W-234', 'must be used together with report');
-  if (reportId === undefined)
+  }
+  if (reportId === undefined) {
     throw forbiddenCombination('report', 'W-233', 'must be used together with reportId');
+  }
   writeReportId(9, reportId);
   const levels = writer.uints(10, 'report', report, MAX_REPORT_LEVELS, 'W-236');
   if (levels.length === 0) throw invalidField('report', 'NOTE-4', 'at least one level is required');

@@ -209,8 +209,9 @@ export function firstUnmet(
     const effectiveLevel = effective[name] ?? core ?? (name === 'dedupWindowMs' ? Infinity : -1);
     // These two have no order, so they must match exactly. `durability` and `replicas` must only
     // match between two offers: a higher value satisfies a lower requirement (NOTE-10).
-    if (name === 'backpressure' || name === 'producerNaming')
+    if (name === 'backpressure' || name === 'producerNaming') {
       return effectiveLevel !== requiredLevel;
+    }
     return requiredLevel !== undefined && effectiveLevel < requiredLevel;
   })?.name;
 }

@@ -64,8 +64,9 @@ class Inspector {
   }
 
   *end(): Generator<InspectedPart> {
-    if (this.#trailing !== undefined)
+    if (this.#trailing !== undefined) {
       yield { ...this.#trailing, length: this.#bytesRead - this.#trailing.at };
+    }
     this.#reader.end();
   }
 
@@ -79,9 +80,9 @@ class Inspector {
       this.#reader = new FrameReader(this.#options);
     }
     for (const event of this.#reader.push(byte)) {
-      if (event.type === 'payload')
+      if (event.type === 'payload') {
         this.#trailing = { type: 'payload', at: this.streamAt + event.at };
-      else yield this.#toPart(event);
+      } else yield this.#toPart(event);
     }
   }
 

@@ -151,8 +151,9 @@ export class Publisher {
     // recovered.
     const isReady = (): boolean => {
       while (blockedClients.length > 0 && !isFull(blockedClients.at(-1))) blockedClients.pop();
-      if (blockedClients.length === 0)
+      if (blockedClients.length === 0) {
         blockedClients = [...this.#endpoints.subscribersOf(this.#path)].filter(isFull);
+      }
       return blockedClients.length === 0;
     };
     return this.#changed.until(isReady, checkDuration('timeoutMs', timeoutMs, 0));

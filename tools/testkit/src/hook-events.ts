@@ -1,5 +1,5 @@
 import type { AepEvent, Capture, JsonValue, WireEvent } from '@aepkit/envelope';
-import { canonicalJson } from '@aepkit/envelope/internal';
+import { canonicalJson } from '@aepkit/envelope/helpers';
 
 /** One hook call of an agent. */
 export interface RecordedCall {

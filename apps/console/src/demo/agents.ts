@@ -1,7 +1,7 @@
 // Plays the sample sessions into the history, and serves the routes that would reach their agents.
 import { type Reply, type ReplyState, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
-import { wireOwnEvent } from '@aepkit/envelope/internal';
+import { wireOwnEvent } from '@aepkit/envelope/helpers';
 import type { MemoryHistory } from '@aepkit/history/memory';
 import { RouteError } from '@aepkit/utils/http';
 

@@ -57,8 +57,9 @@ export function StartDialog({ title, note, action, starter, onStart, children }:
   const { launch, isBusy, alert } = starter;
   const obstacle = launchOptions.value?.obstacle;
   // Ignore obstacles once a launch is underway, since it may have used up the last slot itself.
-  if (obstacle && !isBusy && launch === undefined)
+  if (obstacle && !isBusy && launch === undefined) {
     return <BlockedDialog {...{ title, obstacle }} />;
+  }
 
   const actions = (
     <>
@@ -159,8 +160,9 @@ export function PromptField(
   const field = useRef<HTMLTextAreaElement>(null);
   const grow = (): void => {
     const textarea = field.current;
-    if (textarea && textarea.scrollHeight > textarea.clientHeight)
+    if (textarea && textarea.scrollHeight > textarea.clientHeight) {
       textarea.style.height = `${textarea.scrollHeight}px`;
+    }
   };
   useLayoutEffect(grow);
   useListener('resize', grow);

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
 
 import { timeMs } from '@aepkit/envelope';
-import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
+import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/helpers';
 
 import { readError } from '../errors.js';
 import { type JsonlItem, JsonlReader } from '../jsonl-reader.js';

@@ -83,8 +83,9 @@ async function assertReplaceable(path: string, replace: boolean): Promise<void> 
   if (stats === undefined) return;
   if (!stats.isDirectory()) throw notReplaceable('it is not a folder');
   const workingFolder = await realpath('.');
-  if (join(workingFolder, sep).startsWith(join(path, sep)))
+  if (join(workingFolder, sep).startsWith(join(path, sep))) {
     throw notReplaceable('it contains the working directory');
+  }
 
   for await (const agent of await opendir(path)) {
     if (!replace) throw new JsonlLogsError('not-empty', `${path} is not empty`, { path });

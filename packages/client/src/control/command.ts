@@ -9,7 +9,7 @@ import {
   type WireEvent,
   wireEvent,
 } from '@aepkit/envelope';
-import { captureRank } from '@aepkit/envelope/internal';
+import { captureRank } from '@aepkit/envelope/helpers';
 import { type FieldSpec, gateData, validatePayload } from '@aepkit/taxonomy';
 import { defined, isObject, own } from '@aepkit/utils';
 

@@ -1,5 +1,5 @@
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
-import { isAck } from '@aepkit/envelope/internal';
+import { isAck } from '@aepkit/envelope/helpers';
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
 import type { FieldSpec } from '@aepkit/taxonomy';
 import {

@@ -5,7 +5,7 @@ import {
   isCommand,
   type WireEvent,
 } from '@aepkit/envelope';
-import { captureRank, isAck } from '@aepkit/envelope/internal';
+import { captureRank, isAck } from '@aepkit/envelope/helpers';
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
 import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/utils';
 

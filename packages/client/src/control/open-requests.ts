@@ -6,7 +6,7 @@ import {
   positionOf,
   type WireEvent,
 } from '@aepkit/envelope';
-import { canonicalJson, captureRank } from '@aepkit/envelope/internal';
+import { canonicalJson, captureRank } from '@aepkit/envelope/helpers';
 import { gate } from '@aepkit/taxonomy';
 import { BoundedMap, own, ownString } from '@aepkit/utils';
 

@@ -1,5 +1,5 @@
 import type { JsonObject } from '@aepkit/envelope';
-import { parseJson } from '@aepkit/envelope/internal';
+import { parseJson } from '@aepkit/envelope/helpers';
 import {
   defined,
   ignoreErrors,
@@ -128,8 +128,9 @@ function parseDocument(text: string, url: string): Discovery {
     throw invalidDocument('aep must be an array of strings');
   }
   if (!isObject(endpoints)) throw invalidDocument('endpoints must be an object');
-  if (role !== undefined && typeof role !== 'string')
+  if (role !== undefined && typeof role !== 'string') {
     throw invalidDocument('role must be a string');
+  }
   if (capabilities !== undefined && !isObject(capabilities)) {
     throw invalidDocument('capabilities must be an object');
   }

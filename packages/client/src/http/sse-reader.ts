@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '@aepkit/envelope/internal';
+import { decodeUtf8 } from '@aepkit/envelope/helpers';
 import { type BufferedLine, ignoreErrors, LineBuffer } from '@aepkit/utils';
 
 type DamageCode = 'invalid-utf8' | 'too-large';
@@ -57,8 +57,9 @@ export function sseReader(
       end - start > maxMessageBytes
         ? undefined
         : ignoreErrors(() => decodeUtf8(chunk.subarray(start, end)));
-    for (const completeLine of text?.split(/\r\n?|\n/).slice(0, -1) ?? [])
+    for (const completeLine of text?.split(/\r\n?|\n/).slice(0, -1) ?? []) {
       message.addLine(completeLine);
+    }
     readLines(chunk.subarray(text === undefined ? start : end));
   };
 }

@@ -8,7 +8,7 @@ import {
   sessionKey,
   type WireEvent,
 } from '@aepkit/envelope';
-import { captureRank, isNextPosition, lowestPositions } from '@aepkit/envelope/internal';
+import { captureRank, isNextPosition, lowestPositions } from '@aepkit/envelope/helpers';
 import { BoundedMap, resolveLimits } from '@aepkit/utils';
 
 import type { ResumeMode } from './resume-plan.js';
@@ -359,8 +359,9 @@ export class Memory {
     const reached = { epoch, seq };
     const existing = this.#sessions.touch(sessionKey({ source, session }));
     const progress = existing ?? this.#addSession(source, session, reached);
-    if (existing === undefined && this.#beganLive && !this.#startPositions.has(session))
+    if (existing === undefined && this.#beganLive && !this.#startPositions.has(session)) {
       progress.low = reached;
+    }
     if (progress.low !== undefined && comparePositions(reached, progress.low) < 0) {
       progress.low = reached;
     }

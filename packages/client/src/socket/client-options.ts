@@ -1,5 +1,5 @@
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
-import { SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
+import { SUPPORTED_VERSIONS } from '@aepkit/envelope/helpers';
 import type { ErrorFrame, HelloFrame, Identity, Role } from '@aepkit/envelope/wire';
 import { backgroundTimers, resolveLimits, systemTimers, type Timers } from '@aepkit/utils';
 import { bearer } from '@aepkit/utils/http';

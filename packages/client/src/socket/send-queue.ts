@@ -1,5 +1,5 @@
 import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { isWireEvent } from '@aepkit/envelope/internal';
+import { isWireEvent } from '@aepkit/envelope/helpers';
 import { CLOSE_CODES, type ErrorFrame } from '@aepkit/envelope/wire';
 import {
   defined,

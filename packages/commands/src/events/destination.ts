@@ -59,8 +59,9 @@ export class Destination {
         return;
       }
       // One bad Event fails the whole request, and there may be several, so resend them one by one.
-      for (const item of items.slice(this.accepted - acceptedBefore))
+      for (const item of items.slice(this.accepted - acceptedBefore)) {
         await this.send([item], onRejected);
+      }
     }
   }
 

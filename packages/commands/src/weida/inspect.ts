@@ -120,6 +120,7 @@ async function* readInput(context: Context, input: string): AsyncGenerator<Buffe
     pendingDigit = digits.length % 2 === 0 ? '' : digits.slice(-1);
     yield Buffer.from(digits.slice(0, digits.length - pendingDigit.length), 'hex');
   }
-  if (pendingDigit !== '')
+  if (pendingDigit !== '') {
     throw new CliError('the number of hex digits is odd. Each byte needs two');
+  }
 }

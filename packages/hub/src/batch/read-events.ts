@@ -2,7 +2,7 @@ import { isAscii, isUtf8 } from 'node:buffer';
 import { setImmediate } from 'node:timers/promises';
 
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
+import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/helpers';
 import { countJsonValues, jsonWeight, serial } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 

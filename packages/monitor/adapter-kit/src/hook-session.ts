@@ -7,7 +7,7 @@ import {
   sourceUri,
   type WireEvent,
 } from '@aepkit/envelope';
-import { wireOwnEvent } from '@aepkit/envelope/internal';
+import { wireOwnEvent } from '@aepkit/envelope/helpers';
 import {
   type EventInfo,
   isFinal,

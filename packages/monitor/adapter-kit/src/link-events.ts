@@ -3,7 +3,7 @@
 // a run's states and the other stages, see docs/contributing/turns.md.
 import { UNREPORTED, type VendorName, vendorName } from '@aepkit/activity/vendor-events';
 import type { WireEvent } from '@aepkit/envelope';
-import { captureRank } from '@aepkit/envelope/internal';
+import { captureRank } from '@aepkit/envelope/helpers';
 import {
   ceilingOf,
   type OpenCall,
@@ -359,8 +359,9 @@ export class Linker {
       const isWithoutCall = request.call === undefined && request.memory.kind === 'permission';
       if (!endsCalls && !isWithoutCall) continue;
       if (end.type !== 'run.cancelled') this.requests.closeAsNotRun(request);
-      else if (this.#isRefused(request))
+      else if (this.#isRefused(request)) {
         this.requests.settle(request, buildAnswer(request, 'deny'));
+      }
       // The user may have allowed the call in the terminal and then interrupted it.
       else this.requests.dismiss(request);
     }

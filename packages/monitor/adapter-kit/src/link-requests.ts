@@ -1,5 +1,5 @@
 import { digest, type JsonObject } from '@aepkit/envelope';
-import { captureRank } from '@aepkit/envelope/internal';
+import { captureRank } from '@aepkit/envelope/helpers';
 import { gateData } from '@aepkit/taxonomy';
 import {
   ceilingOf,

@@ -1,4 +1,3 @@
-
 /**
  * The channels for delivering a reply to an agent that was started normally. Adapters can export
  * this as `replies`. The collector tries them in the order listed here.

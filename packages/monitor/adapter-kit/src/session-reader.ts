@@ -97,10 +97,12 @@ export function sessionReader(
 
   const resolveSession = (line: JsonValue): OpenSession | undefined => {
     const header = parseHeader(line);
-    if (currentSession === undefined || startsOtherSession(currentSession, header))
+    if (currentSession === undefined || startsOtherSession(currentSession, header)) {
       startSession(header);
-    if (currentSession === undefined)
+    }
+    if (currentSession === undefined) {
       startSession({ session: sessionOfFile, time: ownTime(line), cwd: undefined });
+    }
     if (currentSession !== undefined) trackBranch(currentSession, header);
     return currentSession;
   };

@@ -241,8 +241,9 @@ export function hooksTarget({ adapter, hookSettings }: Agent, project?: string):
   const removeHooks = (text: string, original: string): string =>
     format.remove(text, agent, original);
   // Those add-ons only exist in JSON settings.
-  if (hasTomlHooks(hookSettings))
+  if (hasTomlHooks(hookSettings)) {
     return { ...location, hasEntries: hasHooks, stripEntries: removeHooks };
+  }
   return {
     ...location,
     hasEntries: (text) => hasHooks(text) || hasStatusLine(text) || hasNoteHook(text),

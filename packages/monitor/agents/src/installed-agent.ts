@@ -46,8 +46,9 @@ export function settingsFile(
 export function inHome(path: string): string {
   for (const [variable, prefix] of Object.entries(XDG_FOLDERS)) {
     const override = process.env[variable] ?? '';
-    if (path.startsWith(prefix) && isAbsolute(override))
+    if (path.startsWith(prefix) && isAbsolute(override)) {
       return join(override, path.slice(prefix.length));
+    }
   }
   return join(homedir(), path);
 }

@@ -82,8 +82,9 @@ export function findRunningAgent(): RunningAgent | undefined {
 export function findAgentFolder(): string | undefined {
   for (const { pid, program } of listAncestors()) {
     const signature = SIGNATURES.find(({ programs }) => programs?.includes(program));
-    if (signature !== undefined)
+    if (signature !== undefined) {
       return signature.isServer === true ? undefined : readProcessFolder(pid);
+    }
   }
   return undefined;
 }

@@ -162,8 +162,9 @@ export class PartialLine {
       escapeBytesLeft === 0 &&
       !source.includes(QUOTE) &&
       !source.includes(BACKSLASH)
-    )
+    ) {
       return;
+    }
     let end = start;
     for (let offset = 0, { length } = source; offset < length; offset += 1) {
       const byte = source[offset] ?? 0;

@@ -138,8 +138,9 @@ async function reportSkipped(
     if (mayHaveSessions && (await leadsOutside(path, store))) onSkipped(path, 'link');
   }
   for (const path of files) {
-    if (matches(unsupportedFiles, path) && !matches(transcriptPattern, path))
+    if (matches(unsupportedFiles, path) && !matches(transcriptPattern, path)) {
       onSkipped(path, 'unsupported');
+    }
   }
 }
 

@@ -47,8 +47,9 @@ export async function completeSteps(
   }
   const completed: TranscriptStep[] = [];
   for (const { surplus, copyOf, ...step } of steps) {
-    if (copyOf !== undefined && (await loadSubagentStepIds(file, reader, copyOf)).has(step.id))
+    if (copyOf !== undefined && (await loadSubagentStepIds(file, reader, copyOf)).has(step.id)) {
       continue;
+    }
     if (surplus === undefined) {
       completed.push(...(await completeRewind(file, step).catch(() => [])));
       continue;

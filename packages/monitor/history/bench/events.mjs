@@ -1,5 +1,5 @@
 // Events of about 650 bytes, of some sessions that take turns.
-import { createIdFactory } from '@aepkit/envelope/internal';
+import { createIdFactory } from '@aepkit/envelope/helpers';
 
 export function makeTexts(count, sessions) {
   let now = Date.UTC(2026, 0, 1);

@@ -25,7 +25,7 @@ import {
   type Turn,
 } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
-import { epochOf } from '@aepkit/envelope/internal';
+import { epochOf } from '@aepkit/envelope/helpers';
 import { SEQUENCED } from '@aepkit/hub/durable';
 
 import { findApprover, reportsAnswer, type SentJson } from './approver.js';
@@ -187,8 +187,9 @@ class Step {
       };
       this.#sessions.set(session, stored);
       if (!isNext(stored.activity, event)) stored.behind = NEEDS_REBUILD;
-      else if (stored.behind === CURRENT)
+      else if (stored.behind === CURRENT) {
         this.#apply(session, stored.activity, { event, arrivedAt });
+      }
     }
     // Readers of the log follow the revision too, and some Events belong to no session.
     if (this.#sessions.size === 0) this.#state.revision += 1;
@@ -235,9 +236,9 @@ class Step {
       const event = JSON.parse(json) as AepEvent;
       // SQLite and JavaScript sort some ids differently, so `isNext` may reject the second of two
       // Events at the same position. Skip it, but advance `last` so the next page starts after it.
-      if (isNext(stored.activity, event))
+      if (isNext(stored.activity, event)) {
         this.#apply(session, stored.activity, { event, arrivedAt });
-      else stored.activity.last = [epochOf(event), event.seq ?? 0, event.id];
+      } else stored.activity.last = [epochOf(event), event.seq ?? 0, event.id];
     }
     this.#sessions.set(session, {
       ...stored,

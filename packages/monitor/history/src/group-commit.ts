@@ -1,7 +1,7 @@
 // A batch holds the Events of one `append`, and a group holds the batches that the writer thread
 // stores in one commit.
 import { timeMs, type WireEvent } from '@aepkit/envelope';
-import { epochOf } from '@aepkit/envelope/internal';
+import { epochOf } from '@aepkit/envelope/helpers';
 import {
   type Admission,
   type CommittedBatch,

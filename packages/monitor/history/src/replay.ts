@@ -2,7 +2,7 @@
 // at the session's highest position when it arrives. An Event is late if its session already had
 // `buffer` higher ones.
 import type { SeqPosition } from '@aepkit/envelope';
-import { lowestPositions } from '@aepkit/envelope/internal';
+import { lowestPositions } from '@aepkit/envelope/helpers';
 import type { LogOffset, Replayed, ReplayFrom } from '@aepkit/hub';
 import {
   ANCHORED,

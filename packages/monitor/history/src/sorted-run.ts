@@ -1,7 +1,7 @@
 // A run is a list of Events that an index returns in order. A session has one run per source and
 // `kind`, and reading the session merges them.
 import type { StoredPosition } from '@aepkit/envelope';
-import { compareStored } from '@aepkit/envelope/internal';
+import { compareStored } from '@aepkit/envelope/helpers';
 import { MIN_POSITION } from '@aepkit/hub/durable';
 
 import { STEP_CHARS, STEP_ITEMS } from './reader.js';

@@ -162,7 +162,8 @@ function* withSession<Row extends SessionOfPeriod>(
   session: SessionOfPeriod,
   rows: readonly Row[],
 ): Read<Row> {
-  for (const row of rows)
+  for (const row of rows) {
     yield Object.assign(row, session, { branch: row.branch ?? session.branch });
+  }
   yield;
 }

@@ -1,4 +1,4 @@
-import { compareStored } from '@aepkit/envelope/internal';
+import { compareStored } from '@aepkit/envelope/helpers';
 import { MIN_POSITION } from '@aepkit/hub/durable';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

@@ -161,8 +161,9 @@ export class Forwarder {
 
   #recordSuccess(): void {
     const { log, destination } = this.#deps;
-    if (this.#error !== null)
+    if (this.#error !== null) {
       log.info({ url: destination.url }, `${destination.name} has recovered`);
+    }
     this.#error = null;
     this.#failures = 0;
   }

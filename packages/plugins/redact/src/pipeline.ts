@@ -1,6 +1,6 @@
 import { emitsAs, MAX_TOKENS, type Principal, senderOf, toStranger } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
-import { parseStored } from '@aepkit/envelope/internal';
+import { parseStored } from '@aepkit/envelope/helpers';
 import type { RedactorOptions, SessionSecrets } from '@aepkit/redaction';
 import { BoundedMap, serial } from '@aepkit/utils';
 import { Thread, threadUrl } from '@aepkit/utils/threads';

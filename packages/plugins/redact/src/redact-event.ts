@@ -47,8 +47,9 @@ export function redactEvent(wire: WireEvent, redactor: Redactor, maxBytes: numbe
   const editor = new JsonEditor(wire.json);
   editor.filter('{', (name) => {
     if (name === 'capture') editor.replace(JSON.stringify(lowered.capture));
-    if (name === 'data')
+    if (name === 'data') {
       editor.replace(JSON.stringify(restoreNumbers(payload, parseRawNumbers(wire))));
+    }
     return true;
   });
   return editor.result();

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 
 import { type Principal, requestInfo, streamRejection } from '@aepkit/access';
 import { type Capture, CAPTURES } from '@aepkit/envelope';
-import { isCapture } from '@aepkit/envelope/internal';
+import { isCapture } from '@aepkit/envelope/helpers';
 import { callbackSink, type Connection, HubError } from '@aepkit/hub';
 import { type Host, RouteError, type UpgradeHandler } from '@aepkit/plugin';
 import {

@@ -58,8 +58,9 @@ export async function loadUpstreams(
     if (second === undefined) assignToken(location, first);
     else assignToken(location, second, first);
   }
-  if (values['upstream-token'] !== undefined)
+  if (values['upstream-token'] !== undefined) {
     assignToken('upstream-token', values['upstream-token']);
+  }
   return urls.map((url) => ({ url, token: tokens.get(url) }));
 }
 

@@ -108,7 +108,8 @@ function buildTable(states: readonly State[]): Int32Array {
 /** A long prefix can end after a short one that starts later. */
 function insertInOrder(list: number[], value: number): void {
   let index = list.length;
-  for (; index > 0 && (list[index - 1] ?? 0) > value; index -= 1)
+  for (; index > 0 && (list[index - 1] ?? 0) > value; index -= 1) {
     list[index] = list[index - 1] ?? 0;
+  }
   list[index] = value;
 }

@@ -1,5 +1,5 @@
 import { type Capture, CAPTURES } from '@aepkit/envelope';
-import { captureRank, isCapture } from '@aepkit/envelope/internal';
+import { captureRank, isCapture } from '@aepkit/envelope/helpers';
 import { defined } from '@aepkit/utils';
 
 /** Limits how much content Events may contain. */

@@ -1,6 +1,6 @@
 // Stream rules for `attention.*` Events.
 import { type AepEvent, captureOf, comparePositions, type JsonValue } from '@aepkit/envelope';
-import { captureRank } from '@aepkit/envelope/internal';
+import { captureRank } from '@aepkit/envelope/helpers';
 import { isObject, memberPath, own, ownString } from '@aepkit/utils';
 
 import { type FormField, isChoice, isStructuralAnswer, parseForm } from '../form.js';
@@ -146,9 +146,9 @@ function checkAnswers(context: RuleContext, request: RequestState): void {
   for (const [id, value] of Object.entries(values)) {
     const answerPath = memberPath(id, path);
     const field = request.form.get(id);
-    if (field === undefined)
+    if (field === undefined) {
       context.report('unknown-field', 'the form has no such field', answerPath);
-    else checkAnswer(context, field, value, answerPath);
+    } else checkAnswer(context, field, value, answerPath);
   }
 }
 
@@ -161,8 +161,9 @@ function checkAnswer(
   if (field.type !== 'select') {
     if (typeof value !== field.type) report('wrong-answer', `must be a ${field.type}`, answerPath);
   } else {
-    if (Array.isArray(value) && !field.multi)
+    if (Array.isArray(value) && !field.multi) {
       report('wrong-answer', 'must be a single choice', answerPath);
+    }
     // With `other`, free text is allowed instead of a choice, but no other type.
     const isAllowed = (element: JsonValue): boolean =>
       isChoice(field, element) || (field.other && typeof element === 'string');

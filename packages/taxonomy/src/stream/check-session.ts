@@ -1,6 +1,6 @@
 // Stream rules within a session: ordering, starts and ends, and command acks.
 import { type AepEvent, comparePositions, type JsonValue } from '@aepkit/envelope';
-import { isAck } from '@aepkit/envelope/internal';
+import { isAck } from '@aepkit/envelope/helpers';
 import { own } from '@aepkit/utils';
 
 import { quote, type RuleContext, shorten, toMapKey, type UnitState } from './stream-state.js';

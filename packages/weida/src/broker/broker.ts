@@ -213,8 +213,9 @@ class Queue implements Endpoint {
   async #read(upload: Message): Promise<Uint8Array> {
     let reservedBytes = 0;
     const reserve = (length: number): void => {
-      if (!this.#uploadBudget.tryReserve(length - reservedBytes))
+      if (!this.#uploadBudget.tryReserve(length - reservedBytes)) {
         throw new WeidaError('rejected', NO_SPACE);
+      }
       reservedBytes = length;
     };
     const body = await upload

@@ -25,8 +25,9 @@ type Action = keyof typeof DIALOGS;
 function getAction({ agent, state, inferred, sender, phase }: Session): Action | undefined {
   // Only the owner's sessions run on the collector's machine.
   const agentInfo = sender === OWNER ? agents.value.get(agent) : undefined;
-  if (state === 'working' && agentInfo?.canStop)
+  if (state === 'working' && agentInfo?.canStop) {
     return phase?.name === 'paused' ? 'Resume' : 'Stop';
+  }
   const isIdle = state === 'your-turn' || state === 'failed' || (state === 'quiet' && !inferred);
   return isIdle && agentInfo ? 'Reply' : undefined;
 }

@@ -55,8 +55,9 @@ export const it = test.extend<{ collector: FakeCollector }>({
       live.connection.value = { live: true, since: NOW };
       live.agents.value = new Map([['claude-code', buildAgent()]]);
       live.sessions.value = new Map();
-      for (const list of [live.openRequests, live.sentRequests, live.settledRequests])
+      for (const list of [live.openRequests, live.sentRequests, live.settledRequests]) {
         list.value = [];
+      }
       settingStates.value = {};
 
       const collector = new FakeCollector();

@@ -1,7 +1,7 @@
 // Adds a preview to a waiting call's record, and notes in its request where the whole call can be
 // seen. The collector only accepts "allow" from there.
 import type { Capture, JsonObject } from '@aepkit/envelope';
-import { captureRank } from '@aepkit/envelope/internal';
+import { captureRank } from '@aepkit/envelope/helpers';
 import {
   type Block,
   BLOCK_TYPES,

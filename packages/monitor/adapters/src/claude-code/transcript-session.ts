@@ -522,8 +522,9 @@ export class TranscriptSession {
       return [];
     }
     // Esc during a call looks the same as a denial, so just report that it ended, as hooks do.
-    if (line.toolDenialKind !== undefined || response === 'User rejected tool use')
+    if (line.toolDenialKind !== undefined || response === 'User rejected tool use') {
       return endWithoutResult();
+    }
     const call = { tool_name: tool.name, tool_use_id: id, tool_input: tool.input };
     if (is_error !== true) {
       return step('PostToolUse', { ...call, tool_response: response ?? content ?? null });

@@ -76,8 +76,9 @@ export class Sessions<State> {
   /** Registers a new session as a subagent, provided that its parent is known. */
   addSubagent(id: string | undefined, parent: string | undefined): void {
     const parentSession = this.find(parent);
-    if (id !== undefined && parentSession !== undefined && !this.#sessions.has(id))
+    if (id !== undefined && parentSession !== undefined && !this.#sessions.has(id)) {
       this.#add(id, parentSession);
+    }
   }
 
   /** Reports a new request, with `members` as its payload. */

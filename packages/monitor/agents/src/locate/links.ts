@@ -40,8 +40,9 @@ export class LinkResolver {
     for (const name of text.slice(root.length).split(SEPARATOR)) {
       this.#signal.throwIfAborted();
       this.#chars += Math.max(MIN_STEP_CHARS, path.length + name.length);
-      if (this.#chars > MAX_CHARS || links.length > MAX_LINKS)
+      if (this.#chars > MAX_CHARS || links.length > MAX_LINKS) {
         throw new Error('path resolution limit exceeded');
+      }
       const next = join(path, name);
       const target = await this.#read(next);
       if (target !== undefined) links.push(next);

@@ -6,7 +6,7 @@ import { CloudEventError, fromCloudEvent, splitBatch } from '@aepkit/cloudevents
 import { CliError } from '@aepkit/commands';
 import { MAX_LINE_BYTES } from '@aepkit/commands/events';
 import { EnvelopeError } from '@aepkit/envelope';
-import { decodeUtf8 } from '@aepkit/envelope/internal';
+import { decodeUtf8 } from '@aepkit/envelope/helpers';
 import { type BufferedLine, LineBuffer } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';

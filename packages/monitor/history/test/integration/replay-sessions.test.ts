@@ -1,4 +1,4 @@
-import { headOf } from '@aepkit/envelope/internal';
+import { headOf } from '@aepkit/envelope/helpers';
 import { describe, expect, it } from 'vitest';
 
 import { ALL, at, command, from, position, replay, tested, testStore, told } from '../support.js';

@@ -6,7 +6,7 @@ import {
 } from '@aepkit/adapter-kit';
 import { type RedactionValues, redactorOptions } from '@aepkit/config/redaction';
 import { type Capture, CAPTURES } from '@aepkit/envelope';
-import { isCapture } from '@aepkit/envelope/internal';
+import { isCapture } from '@aepkit/envelope/helpers';
 import { createRedactor } from '@aepkit/redaction';
 
 /** Capture and redaction settings, from the collector or from a hook's environment. */

@@ -91,8 +91,9 @@ export function findTurns(
   });
   for (const next of queue) {
     const childContext = visit(next.span, next.context);
-    for (const span of childrenOf.get(next.span.spanId) ?? [])
+    for (const span of childrenOf.get(next.span.spanId) ?? []) {
       queue.push({ span, context: childContext });
+    }
   }
   return orphanTurn.parts.length === 0 ? turns : [...turns, orphanTurn];
 }

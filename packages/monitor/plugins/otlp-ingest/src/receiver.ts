@@ -112,8 +112,9 @@ export class Receiver {
       await slices.next();
       const agentSpan = readSpan(span);
       const explanation = findSkipReason(span, agentSpan, caller);
-      if (explanation !== undefined)
+      if (explanation !== undefined) {
         skippedSpans.push({ ...explanation, origin: agentSpan.agent, name: span.name });
+      }
       // An unrecognized span can still link others.
       if (explanation === undefined || explanation === UNKNOWN_SPAN) acceptedSpans.push(agentSpan);
     }

@@ -42,8 +42,9 @@ export function useLineSelection(lines: readonly Line[], onSelect: OnSelect) {
   const onPointerMove = ({ clientX, clientY }: PointerEvent): void => {
     if (!isDragging.current) return;
     const index = findLine(document.elementFromPoint(clientX, clientY));
-    if (selection && index !== undefined && index !== selection[1])
+    if (selection && index !== undefined && index !== selection[1]) {
       setSelection([selection[0], index]);
+    }
   };
   const onPointerUp = (): void => {
     // Leave a press without a drag to `onClick`, which fires late enough for the editor to keep

@@ -81,8 +81,9 @@ async function loadChanges(
   const fullScope = { ...scope, after: undefined };
   const changes = await read({ ...scope, until }).catch(ignoreNotFound);
   // A session that was imported again may no longer have these edits.
-  if (changes === undefined)
+  if (changes === undefined) {
     return { scope: fullScope, changes: await read(fullScope), reviewedFiles: [] };
+  }
   if (scope.after === undefined) return { scope, changes, reviewedFiles: [] };
 
   const { files } = await read({ ...fullScope, until: scope.after });

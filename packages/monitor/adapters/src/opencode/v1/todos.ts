@@ -34,8 +34,9 @@ export class Todos {
 
       const members = { task_id: item.id, title };
       if (previousItem === undefined) calls.report('TaskPlanned', members, item.id);
-      if (item.isDone && previousItem?.isDone !== true)
+      if (item.isDone && previousItem?.isDone !== true) {
         calls.report('TaskCompleted', members, item.id);
+      }
     }
     this.#lists.set(session, items);
   }

@@ -89,8 +89,9 @@ function readResponse(
   turn: TurnState,
 ): void {
   for (const part of parts) {
-    if (isFinishedText(part) && own(info, 'summary') !== true)
+    if (isFinishedText(part) && own(info, 'summary') !== true) {
       readText(setTime(part, 'start'), part);
+    }
     if (part.type !== 'tool') continue;
     setTime(part.state, 'start').startCall(
       ownString(part, 'callID'),
@@ -100,6 +101,7 @@ function readResponse(
     endTool(setTime(part.state, 'end'), part);
   }
   turn.text = readVisibleText(parts.filter(({ type }) => type === 'text').slice(-1));
-  if (ownCount(own(info, 'time'), 'completed') > 0)
+  if (ownCount(own(info, 'time'), 'completed') > 0) {
     endResponse(setTime(info, 'completed'), info, turn);
+  }
 }

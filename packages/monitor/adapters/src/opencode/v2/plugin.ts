@@ -63,8 +63,9 @@ export function startV2(
   const controller = new AbortController();
   const handleEvent = host.guard((event: unknown) => project.handleEvent(event));
   const consumeEvents = host.guard(async () => {
-    for await (const event of context.event.subscribe({ signal: controller.signal }))
+    for await (const event of context.event.subscribe({ signal: controller.signal })) {
       await handleEvent(event);
+    }
   });
   void consumeEvents();
   return host.guard(() => {

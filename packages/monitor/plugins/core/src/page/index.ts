@@ -116,8 +116,9 @@ export function serveDemo(c: Context, folder: string): Promise<Response> {
  */
 function redirectToAddress(c: Context, listenUrl: URL | undefined): Response | undefined {
   const url = new URL(c.req.url);
-  if (listenUrl?.protocol !== 'http:' || url.host !== `localhost:${listenUrl.port}`)
+  if (listenUrl?.protocol !== 'http:' || url.host !== `localhost:${listenUrl.port}`) {
     return undefined;
+  }
   url.hostname = listenUrl.hostname;
   return new Response(null, { status: 302, headers: { location: url.href } });
 }

@@ -21,7 +21,7 @@ import {
 } from '@aepkit/adapter-kit';
 import type { Agent } from '@aepkit/agents';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { createIdFactory } from '@aepkit/envelope/internal';
+import { createIdFactory } from '@aepkit/envelope/helpers';
 import type { Host } from '@aepkit/plugin';
 import { after, backgroundTimers } from '@aepkit/utils';
 

@@ -12,7 +12,7 @@ import { type Agent, findCaller } from '@aepkit/agents';
 import { findAgentProcess } from '@aepkit/agents/process';
 import { bodyReader } from '@aepkit/binding-http';
 import type { Capture } from '@aepkit/envelope';
-import { isCapture } from '@aepkit/envelope/internal';
+import { isCapture } from '@aepkit/envelope/helpers';
 import {
   EXPECTS_JSON_HEADER,
   LISTEN_TYPE,

@@ -101,8 +101,9 @@ function findEntryIndex(
   if (call !== undefined) {
     const row = rows.calls.get(call);
     // To-do list updates have no entry of their own.
-    if (row !== undefined && changesTodos(row))
+    if (row !== undefined && changesTodos(row)) {
       return findEntryIndex(session, { time: row.startedAt });
+    }
     return requireIndex((entry) => hasCall(entry, call), unknownCall);
   }
   if (time === undefined) return undefined;

@@ -104,8 +104,9 @@ async function mergeVariants(
 ): Promise<FailureGroup[]> {
   const templates = new Map<string, FailureGroup[]>();
   for (const group of groups) {
-    for (const template of listTemplates(group))
+    for (const template of listTemplates(group)) {
       getOrCreate(templates, template, () => []).push(group);
+    }
     await slices.next();
   }
 

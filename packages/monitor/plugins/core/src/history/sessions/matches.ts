@@ -73,8 +73,9 @@ function addMatch(matches: Map<number, Match[]>, hit: SearchHit): boolean {
   const sessionMatches = matches.get(sessionId) ?? [];
   if (sessionMatches.length >= MAX_SESSION_HITS) return false;
   // An agent's last message is also the summary of its turn, and a request repeats its call.
-  if (sessionMatches.some(({ turn, text }) => turn === match.turn && text === match.text))
+  if (sessionMatches.some(({ turn, text }) => turn === match.turn && text === match.text)) {
     return false;
+  }
   sessionMatches.push(match);
   matches.set(sessionId, sessionMatches);
   return true;

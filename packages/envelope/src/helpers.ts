@@ -1,5 +1,4 @@
-// Helpers shared with the other aepkit packages. They aren't public API, and may change in any
-// release.
+// Low-level helpers for packages that implement the protocol, such as logs and bindings.
 export { canonicalJson } from './digest.js';
 export { ENVELOPE_ERROR_CODES } from './errors.js';
 export {
