@@ -15,7 +15,6 @@ import { LineCounts } from '../ui/work.js';
 
 const TAGS = { added: 'New', deleted: 'Deleted', renamed: 'Renamed', modified: undefined };
 
-/** The content of a file's header. */
 export function FileTitle({ file }: { file: ChangedFile }) {
   const { name, oldName, change, byCommand } = file;
   return (

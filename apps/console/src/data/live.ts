@@ -88,7 +88,6 @@ export function isMidTurn({ state }: Session): boolean {
   return state === 'working' || state === 'asks-you';
 }
 
-/** Returns an agent's display name. */
 export function agentName(agent: string): string {
   return agents.value.get(agent)?.title ?? visible(agent);
 }

@@ -2,7 +2,6 @@
 import type { ChangedFiles, ConversationItem, Session } from '@aepkit/api';
 import { type Client, readChanges, readConversation } from '@aepkit/api/client';
 
-/** A session, or one turn of it. */
 export interface Selection {
   readonly sessionId: number;
   readonly turn?: number | undefined;

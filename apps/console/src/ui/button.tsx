@@ -96,7 +96,6 @@ interface SegmentedProps<T> {
   readonly onChoose: (value: T) => void;
 }
 
-/** A segmented control for choosing one of a few values. */
 export function Segmented<T>({ label, choices, value, onChoose }: SegmentedProps<T>) {
   return (
     <div class="segmented" role="group" aria-label={label}>

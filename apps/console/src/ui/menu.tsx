@@ -16,7 +16,6 @@ const CloseMenu = createContext<() => void>(() => undefined);
 
 interface MenuProps {
   readonly label: string;
-  /** Props for the trigger button. */
   readonly button: ComponentProps<typeof Button>;
   readonly children: ComponentChildren;
 }

@@ -14,13 +14,11 @@ const MAX_HEIGHT_PX = 8_000_000;
 
 interface VirtualListProps {
   readonly label: string;
-  /** The element that scrolls the list. */
   readonly scroller: RefObject<HTMLElement | null>;
   readonly total: number;
   /** The height of every row, in pixels. */
   readonly rowHeight: number;
   readonly row: (index: number) => ComponentChildren;
-  /** Called with the first and last row in view. */
   readonly onVisibleRange: (first: number, last: number) => void;
   /** When this index changes, its row scrolls into view. */
   readonly target?: number | undefined;

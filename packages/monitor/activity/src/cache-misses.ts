@@ -24,7 +24,6 @@ export function findCacheMiss(
   return hasExpired ? { expiredTokens, idleMs } : undefined;
 }
 
-/** Remembers what a response has left in the cache. */
 export function rememberResponse(activity: SessionActivity, response: Usage): void {
   const { time, model, requests, inputTokens, cacheReadTokens, cacheWriteTokens } = response;
   const last = activity.lastResponse;

@@ -1,4 +1,3 @@
-// Tracks tool calls from start to end.
 import { numberAt, type Step, stringAt } from './activity.js';
 import { endPoll, startPoll, trackCommand, untrackCommand } from './background.js';
 import { summarizeInput } from './call-details.js';

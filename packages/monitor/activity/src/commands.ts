@@ -202,7 +202,6 @@ function listRemovedPaths(actions: readonly GitAction[], folder: string | null):
     .filter((path) => path !== resolvePath('*', folder));
 }
 
-/** Updates `lastCommand` after a row has changed. */
 export function updateLastCommand(activity: SessionActivity, { kind, row }: Change): void {
   const last = activity.lastCommand;
   if (kind === 'correction' && row.number === last?.number) {

@@ -98,7 +98,6 @@ export function findPath(input: JsonValue | undefined): string | undefined {
   return findString(input, ...FILE_MEMBERS, 'path');
 }
 
-/** Returns the multi-file patch in an input, if it has one. */
 export function findPatch(input: JsonValue | undefined): string | undefined {
   const text =
     typeof input === 'string' ? input : findString(input, 'command', 'patchText', 'patch', 'input');

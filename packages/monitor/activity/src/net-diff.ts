@@ -56,7 +56,6 @@ class Replay {
   #isReplaced = false;
   #isDedented = false;
   #replayedLines = 0;
-  /** The lines that edits have added. */
   readonly #addedLines = new Set<string>();
 
   constructor(isNew: boolean) {

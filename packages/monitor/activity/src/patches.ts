@@ -79,7 +79,6 @@ const FILE_HEADING = /^\*\*\* (?<action>Add|Update|Delete) File: (?<path>.+)$/;
 const MOVE_HEADING = '*** Move to: ';
 const HUNK_HEADING = /^@@ -(\d{1,9})(?:,(\d+))? \+(\d{1,9})(?:,(\d+))? @@/;
 
-/** Counts the lines that hunks add and remove. */
 export function countLines(hunks: readonly Hunk[]): LineCounts {
   const lines = hunks.flatMap((hunk) => hunk.lines);
   const count = (sign: string): number => lines.filter((line) => line.startsWith(sign)).length;

@@ -25,7 +25,6 @@ export const SHELL_DIFF = 'bashEditDiff';
 
 type ResultDiff = Pick<FileDiff, 'form' | 'hunks' | 'linesBefore'>;
 
-/** Returns the diff in an edit's result, if it has one. */
 export function findResultDiff(result: JsonValue | undefined): ResultDiff | undefined {
   const display = memberAt(result, 'returnDisplay');
   const fileDiff = ownString(display, 'fileDiff');

@@ -1,4 +1,3 @@
-// Recognizes the commands that run tests.
 import { isUtility } from './command-name.js';
 import { skipFlags, unwrap } from './shell-wrappers.js';
 

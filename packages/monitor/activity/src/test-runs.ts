@@ -10,7 +10,6 @@ import { addSummaries, findTestSummary, type TestSummary } from './test-summary.
 /** How a command line ended. It's `unknown` if the agent doesn't say, or if it was cut short. */
 export type Exit = 'success' | 'failure' | 'unknown';
 
-/** What a command line says about its test run. */
 export interface TestPlan {
   /** How many commands definitely run tests. With 0, it takes a summary to count as a test run. */
   readonly runners: number;
@@ -25,7 +24,6 @@ export interface TestPlan {
   readonly maxLines: number;
 }
 
-/** What a test run's output reveals. */
 export interface TestOutput {
   readonly summary: TestSummary | undefined;
   /** Whether the runner was missing or found no tests. */

@@ -1,4 +1,3 @@
-// Reads the summaries that test runners print.
 import { isFrame } from './error-line.js';
 
 /** The totals across all summaries in a command's output. */

@@ -21,7 +21,6 @@ const MAX_TEST_RUNS = 30;
 const DOCUMENT =
   /\.(?:md|markdown|rst|adoc)$|(?:^|[\\/])(?:README|CHANGELOG|LICEN[CS]E)(?:\.txt)?$/i;
 
-/** Adds the edits of a call that has completed. */
 export function addChanges(step: Step, call: Call, edits: readonly Edit[]): void {
   if (edits.length === 0) return;
   const { activity, time } = step;

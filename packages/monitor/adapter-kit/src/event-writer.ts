@@ -70,7 +70,6 @@ export class EventWriter {
     return id;
   }
 
-  /** Returns the open tool call that an Event refers to. */
   findCall({ tool }: RecordedEvent): OpenCall | undefined {
     return tool === undefined ? undefined : this.session.findCall(tool);
   }

@@ -95,9 +95,7 @@ export class HookSession extends SessionState {
   readonly #names: SessionNames;
   /** The last `session.started`, until a run or the session ends. */
   #lastStart: { readonly time: number; readonly digest: string } | undefined;
-  /** Digest of the latest prompt. */
   #promptDigest: string | undefined;
-  /** Digest of the session's name. */
   #nameDigest: string | undefined;
   /** Open calls made by the main agent rather than a subagent. */
   readonly #mainAgentCalls = new WeakSet<OpenCall>();

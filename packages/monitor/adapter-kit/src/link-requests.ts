@@ -19,7 +19,6 @@ import { isSameAnswer, toBarePayload } from './sent-answers.js';
 /** A reminder can arrive this long after its prompt was answered. Any later, it's a new prompt. */
 const LATE_REMINDER_MS = 2000;
 
-/** Emits the request Events for one hook call. */
 export class RequestLinker {
   readonly #writer: EventWriter;
   readonly #record: HookRecord;

@@ -88,7 +88,6 @@ type Turn =
     })
   | (TurnStart & { readonly state: 'ended'; readonly end: MainStep });
 
-/** Applies the rules to the steps of one session. */
 class SessionRules {
   readonly #adapter: AdapterDefinition;
   #turn: Turn = { state: 'none' };

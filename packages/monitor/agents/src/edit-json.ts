@@ -130,7 +130,6 @@ export function removeAt(text: string, root: Node, path: JSONPath): string {
   return applyEdits(text, edits);
 }
 
-/** Returns the offset of the comma after a node. */
 function commaAfter(text: string, node: Node): number | undefined {
   const scanner = createScanner(text, true);
   scanner.setPosition(endOf(node));
@@ -143,7 +142,6 @@ function endOf(node: Node): number {
   return node.offset + node.length;
 }
 
-/** Returns the indentation of the line containing `offset`. */
 function indentAt(text: string, offset: number): string {
   return /^[ \t]*/.exec(text.slice(text.lastIndexOf('\n', offset - 1) + 1, offset))?.[0] ?? '';
 }

@@ -95,7 +95,6 @@ function toOurHook(
   };
 }
 
-/** Returns `edited` after verifying that it parses to `expected`. */
 function verifyEdit(edited: string, expected: object): string {
   // Cloning normalizes prototypes, which parsed tables may lack.
   const actual = ignoreErrors(() => structuredClone({ hooks: [], ...parseToml(edited) }));

@@ -54,7 +54,6 @@ export function findPlugin(text: string, agent: string): readonly InstalledHook[
   return [{ event: 'plugin', command: resolve(homedir(), unescapedPath), group: 0, handler: 0 }];
 }
 
-/** Returns the files that a plugin depends on. */
 export function pluginDependencies(path: string): ParsedHookCommand {
   return {
     files: [path, join(dirname(path), PROGRAM_NAME)],

@@ -12,7 +12,6 @@ import { chooseExpired, type Retention, sumBytes, type Unit } from './retention.
 import { LOOSE, NO_SOURCE, readState } from './schema.js';
 import type { Scrub } from './scrub.js';
 
-/** Events to delete per step. */
 const STEP_EVENTS = 200;
 /** Search index pages to merge per step. */
 const MERGE_PAGES = 200;

@@ -394,7 +394,6 @@ export function rederive(db: Database, events: readonly ChangedEvent[]): void {
   }
 }
 
-/** Removes a session's activity and rows. */
 export function clearDerived(db: Database, session: number): void {
   db.run('DELETE FROM activities WHERE session = ?', session);
   db.run('DELETE FROM outdated WHERE session = ?', session);

@@ -24,7 +24,6 @@ import type { Read } from './reader.js';
 import { NO_SOURCE } from './schema.js';
 import { Merge, type SortedRow, sortedRun } from './sorted-run.js';
 
-/** One source's part of a session. */
 interface SessionSource {
   readonly session: number;
   readonly source: string;
@@ -109,7 +108,6 @@ function hasPrefix(type: string, prefixes: ReplayBounds['typePrefixes']): boolea
   return prefixes?.some((prefix) => type.startsWith(prefix)) ?? true;
 }
 
-/** A session to replay, and the consumer's position in it. */
 interface SessionReplay {
   readonly session: string;
   readonly sources: readonly SessionSource[];

@@ -36,7 +36,6 @@ export interface Unit {
 /** A session counts as running for this long after its last Event. */
 const IDLE_MS = 3_600_000;
 
-/** The units of one sender. */
 interface Share {
   readonly sender: string;
   /** Includes pinned units, or a sender could pin a flood at everyone else's expense. */

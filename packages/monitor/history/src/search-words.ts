@@ -67,7 +67,6 @@ export class SearchWords {
     return this.words.every((word) => folded.includes(word));
   }
 
-  /** Returns where any of the words are in a text. */
   locate(text: string): Excerpt['matches'] {
     return findFolded(text, this.#anyWordPattern);
   }

@@ -31,7 +31,6 @@ interface SessionGroup {
   readonly deletedAt: number | undefined;
 }
 
-/** The Event that opens a session. */
 interface FirstEvent {
   readonly agent: string;
   readonly sender: string;
@@ -108,7 +107,6 @@ export class SessionCache {
     group.sender = sender;
   }
 
-  /** Adds a session for its first Event. */
   open(name: string, source: number, { agent, sender, offset, isStart }: FirstEvent): Session {
     const group = this.group(name);
     const { bySource, deletedAt } = group;

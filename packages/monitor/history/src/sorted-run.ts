@@ -51,7 +51,6 @@ export function* sortedRun(
   }
 }
 
-/** The next row of a run. */
 interface Head {
   readonly row: SortedRow;
   readonly rest: Iterator<SortedRow>;
@@ -59,7 +58,6 @@ interface Head {
   readonly source: string | undefined;
 }
 
-/** Merges sorted runs into one order. */
 export class Merge {
   /** One for each run, in reverse order, so that `pop` takes the first row. */
   readonly #heads: Head[] = [];

@@ -43,7 +43,6 @@ export class WriterClient {
     }
   }
 
-  /** Closes the file and ends the thread. */
   async close(): Promise<void> {
     if (this.#thread.isRunning) await this.call('close').catch(() => undefined);
     await this.#thread.close();

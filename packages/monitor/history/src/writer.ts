@@ -99,7 +99,6 @@ export class Writer {
   /** This transaction's sequenced Events, the only kind that changes an activity. */
   #sequenced: SessionEvent[] = [];
   #sessions: SessionCache;
-  /** The batch that is being stored. */
   #batch: { readonly sender: string; readonly arrivedAt: number } = {
     sender: UNKNOWN,
     arrivedAt: 0,

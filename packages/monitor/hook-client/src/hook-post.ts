@@ -1,4 +1,3 @@
-// The hook command's HTTP client.
 import { connect, isIP, type Socket } from 'node:net';
 import { addAbortSignal } from 'node:stream';
 

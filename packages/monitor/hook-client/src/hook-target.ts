@@ -69,7 +69,6 @@ export interface HookTarget {
   readonly isGuarded?: boolean;
 }
 
-/** One hook call and its destination. */
 export interface HookCall {
   readonly agent: string;
   readonly target: HookTarget;

@@ -58,7 +58,6 @@ function countWords(text: string): Map<string, number> {
   return counts;
 }
 
-/** Returns the source of the blocks in a token. */
 function collectText(token: Token): string {
   const block = token as MarkedToken;
   if (block.type === 'blockquote') return block.tokens.map(collectText).join(' ');

@@ -79,7 +79,6 @@ export class Script {
     return this.#request?.call.preview;
   }
 
-  /** Dequeues the Events that are due by `now`. */
   takeDue(now: number): AepEvent[] {
     const { agent } = this.#options;
     const { session } = this;

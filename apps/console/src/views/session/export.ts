@@ -13,7 +13,6 @@ export async function exportAsHtml({ sessionId, name }: Session): Promise<void> 
   download(file, 'text/html', await renderDocument(api, { sessionId }));
 }
 
-/** Saves several sessions as one Markdown file. */
 export async function exportAsMarkdown(sessions: readonly Session[]): Promise<void> {
   const documents: string[] = [];
   for (const session of sessions) documents.push(await fetchMarkdown(session));

@@ -50,7 +50,6 @@ interface FilterProps {
   readonly label: string;
   /** The current selection's label, or an empty string if there's none. */
   readonly value: string;
-  /** The query changes that remove the filter. */
   readonly clear: QueryChanges;
   /** The menu items. Without any, the filter can only be cleared. */
   readonly children?: ComponentChildren;

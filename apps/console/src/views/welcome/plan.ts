@@ -17,7 +17,6 @@ export interface Step {
   readonly id: string;
   readonly label: string;
   readonly text?: string;
-  /** Returns the files that the step changes for the selected agents. */
   readonly files?: (agents: readonly AgentSetup[]) => readonly PlannedFile[];
   /** The settings to save if the step is checked. */
   readonly settings?: Readonly<Record<string, string | boolean>>;

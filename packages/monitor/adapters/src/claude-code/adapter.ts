@@ -136,7 +136,6 @@ export const hookSettings: HookSettings = {
   },
 };
 
-/** The tool whose permission dialog is a list of questions. */
 const QUESTION_TOOL = 'AskUserQuestion';
 /** The tool whose permission dialog asks to approve a plan. */
 export const PLAN_TOOL = 'ExitPlanMode';

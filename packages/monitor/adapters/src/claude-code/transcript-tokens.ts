@@ -34,7 +34,6 @@ export class TokenCounter {
    * output count is the final one.
    */
   readonly #responses = new BoundedMap<OpenResponse>(MAX_OPEN_RESPONSES);
-  /** The id of the last response that was counted. */
   #lastCountedId: string | undefined;
   /** Usage since the latest totals. */
   #sums = new TokenSums();

@@ -1,6 +1,5 @@
 import { type FileDiff, moveFile, parseUnifiedDiff, wholeFile } from '@aepkit/adapter-kit';
 
-/** A change to one file, as Codex reports it. */
 export interface FileChange {
   readonly path: string;
   /** `add`, `delete` or `update`. */

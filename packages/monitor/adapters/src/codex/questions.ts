@@ -18,7 +18,6 @@ import { elementsOf } from '@aepkit/utils';
 const MAX_QUESTIONS = 10;
 const REPLY = /^<send_user_message_question_reply>\n(.*)\n<\/send_user_message_question_reply>\s*$/;
 
-/** Returns requests for any questions that a call asks. */
 export function askQuestions(call: HookCall): readonly HookEvent[] {
   const tool = commonTool(call);
   if (tool.name === 'request_user_input_async') {
@@ -43,7 +42,6 @@ function asyncQuestionEvent(question: unknown, subject: string): HookEvent {
   return { type: 'attention.requested', subject, data: { kind: 'form', prompt, fields } };
 }
 
-/** Closes any questions that a prompt answers. */
 export function closeQuestions(prompt: string | undefined): readonly HookEvent[] {
   return parseReplies(prompt).map((reply) => {
     const [, call, index] = elementsOf(parseEmbedded(ownString(reply, 'questionItemId') ?? ''));

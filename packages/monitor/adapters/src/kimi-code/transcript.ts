@@ -84,7 +84,6 @@ class WireReader implements TranscriptReader {
   readonly #subagents = new BoundedMap<ResponseTokens>(MAX_ITEMS);
   /** Time of the latest line, in milliseconds since 1970. */
   #time = 0;
-  /** The latest turn's prompt id. */
   #promptId: string | undefined;
   #model: string | undefined;
   #isWorking = false;

@@ -29,7 +29,6 @@ export interface Request {
 
 type Members = Readonly<Record<string, JsonValue | undefined>>;
 
-/** The sessions of one folder. */
 export class Sessions<State> {
   readonly #host: PluginHost;
   readonly #folder: string;

@@ -28,7 +28,6 @@ export function addAddOn(
   });
 }
 
-/** Offers each add-on that a connected agent is missing. */
 export async function offerAddOns(context: MonitorContext, agent: string): Promise<void> {
   if ((await hookStatus(agent)).hooks.length === 0) return;
   for (const addOn of await findAddOns(agent)) {

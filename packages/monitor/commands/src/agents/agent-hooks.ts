@@ -6,7 +6,6 @@ import { escapeText, paint } from '@aepkit/commands';
 import type { MonitorContext } from '../context.js';
 import { choose } from '../prompts.js';
 
-/** An agent's hooks in one settings file. */
 export type AgentStatus = HookStatus & { readonly agent: string };
 
 /** Returns the agents installed on this machine, with the hooks in their user-level settings. */

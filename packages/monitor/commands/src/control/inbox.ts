@@ -84,7 +84,6 @@ async function runInbox(context: MonitorContext, flags: InboxFlags): Promise<voi
 
 type PrintedCard = RequestView & { readonly title: string };
 
-/** Prints a request's card. */
 async function printCard(
   context: MonitorContext,
   endpoint: Endpoint,

@@ -26,7 +26,6 @@ export interface RequestContext {
 
 type Api = Pick<Client, 'call'>;
 
-/** Returns the session that sent a request. */
 export async function findSession(api: Api, { session, source }: AepEvent) {
   const { sessions } = await listSessions(api, { prefix: session });
   return sessions.find((each) => each.session === session && each.source === source);

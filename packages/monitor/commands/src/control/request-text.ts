@@ -68,7 +68,6 @@ export function requestLines(event: AepEvent, card: Card): string[] {
   return [titleLine(event, card), originLine(event, card), '', ...bodyBlock, ...notes, ...warnings];
 }
 
-/** Returns the command that answers a request from a script. */
 export function formatAnswerCommand({ id, data }: AepEvent): string {
   const request = escapeText(quoteWord(id));
   const options = parseChoices(data?.options);

@@ -9,7 +9,6 @@ const ELSEWHERE = 'the request was answered in the terminal, or is no longer ope
 export const ENDED_ELSEWHERE = `not confirmed: ${ELSEWHERE}`;
 const NO_RESPONSE = `no response after ${CONFIRM_WITHIN_MS / 1000}s. Check the agent's terminal`;
 
-/** An answer and its session's title. */
 interface SentAnswer {
   readonly title: string;
   readonly answer: JsonObject;

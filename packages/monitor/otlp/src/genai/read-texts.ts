@@ -25,7 +25,6 @@ export function withEventDetails(span: Span): Span {
   return { ...span, attributes: { ...eventAttributes, ...span.attributes } };
 }
 
-/** Returns the value of the first attribute with this meaning. */
 export function findValue(attributes: JsonObject, meaning: Meaning): JsonValue | undefined {
   const values = NAMES[meaning].map((name) => own(attributes, name) ?? null);
   return values.find((value) => value !== null);

@@ -34,7 +34,6 @@ const MAX_SUBAGENTS = 100;
 /** An import adds a subagent's calls to any turn of a session, after the last one has ended. */
 const MAX_TURNS = 10_000;
 
-/** A span's position in its trace. */
 type SpanIds = Pick<Span, 'traceId' | 'spanId' | 'parentSpanId' | 'links'>;
 
 /** The span for a turn, call or wait. */

@@ -25,7 +25,6 @@ interface Trace<Caller> {
   caller: Caller;
   chars: number;
   hasRoot: boolean;
-  /** When the last new span arrived. */
   lastAt: number;
   /** When to read the trace, even though more spans may follow. */
   dueAt: number;

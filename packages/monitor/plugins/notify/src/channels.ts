@@ -11,7 +11,6 @@ import { type NotifyValues, readSigningKey } from './settings.js';
 
 const NTFY_PRIORITY = { normal: 3, high: 4 };
 
-/** Returns the channels that the settings turn on. */
 export function createChannels(
   values: NotifyValues,
   platform: NodeJS.Platform = process.platform,

@@ -49,7 +49,6 @@ export interface Message {
   readonly text: string;
   readonly agent?: string;
   readonly session?: string;
-  /** The name of the session's project. */
   readonly project?: string | undefined;
   /** At the end of a turn, its outcome and the session's test and change counts. */
   readonly outcome?: Outcome | null;

@@ -61,7 +61,6 @@ export class Receiver {
     this.#bodies = bodyReader({ maxBodyBytes });
   }
 
-  /** Handles `POST /v1/traces`. */
   receiveTraces(c: Context, caller: Principal): Promise<Response> {
     return this.#respond(c, caller, (bytes, encoding) =>
       this.#queue.run(caller, () => this.#addSpans(bytes, encoding, caller)),

@@ -25,7 +25,6 @@ export const PUSH_STATE: StateDefinition<PushState> = {
   ifLost: 'Open the page on your phone to get notifications again.',
 };
 
-/** A browser key's id and that browser's subscription. */
 type Entry = readonly [id: string, subscription: PushSubscription];
 
 /** The push subscriptions and the collector's VAPID keys (RFC 8292). */

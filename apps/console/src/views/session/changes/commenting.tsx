@@ -1,4 +1,3 @@
-// Inline review comments.
 import './review.css';
 
 import type { Line } from '@aepkit/preview/lines';

@@ -1,4 +1,3 @@
-// A single file in the Changes tab.
 import type { ChangedFile } from '@aepkit/api';
 import { countMissingLines } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';

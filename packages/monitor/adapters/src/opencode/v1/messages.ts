@@ -43,7 +43,6 @@ export function readTaskNotice(
   return summary;
 }
 
-/** Returns whether a message part is a manual compaction. */
 export function isCompactCommand(part: unknown): boolean {
   return ownString(part, 'type') === 'compaction' && own(part, 'auto') === false;
 }

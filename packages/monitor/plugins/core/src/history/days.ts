@@ -46,7 +46,6 @@ export class Calendar {
     return this.#format.format(time);
   }
 
-  /** Returns the start of the following day. */
   nextDay(time: number): number {
     const date = this.formatDate(time);
     const second = Math.floor(time / 1000);

@@ -34,7 +34,6 @@ const CLI_DISPATCHER = {
   agent: 'aep-cli',
 };
 
-/** A decision, and who made it. */
 export interface DecisionInput {
   readonly history: History;
   readonly hub: Hub;

@@ -117,7 +117,6 @@ class PriceList {
     return this.#relatives.get(model);
   }
 
-  /** Returns the standard prices of a model at a time. */
   findPrices(model: string, time: number): ModelPrice | undefined {
     const price = this.#findInPeriod(model, time, DAY_MS);
     if (price === null || !dependsOnTimeOfDay(price.model)) return price?.model_price;

@@ -269,7 +269,6 @@ export async function withCalls(
   });
 }
 
-/** Returns the numbers of the calls that a row shows. */
 function listCallNumbers(row: TurnRow): number[] {
   if (row.kind === 'fold') return Array.from({ length: MIN_FOLD }, (_, i) => row.number + i);
   return row.kind === 'call' ? [row.number] : [];

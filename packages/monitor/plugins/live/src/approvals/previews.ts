@@ -18,7 +18,6 @@ export interface PreviewSource {
   findPreview(session: string, request: string): HeldPreview | undefined;
 }
 
-/** Adds `GET /api/preview`. */
 export function previewRoute(api: AddRoute, sources: readonly PreviewSource[]): void {
   api(
     ROUTES['GET /api/preview'],

@@ -41,7 +41,6 @@ export interface RejectedRecord {
 }
 
 export interface BatchResult {
-  /** The Events that were stored. */
   events: WireEvent[];
   /** How many records were already stored. */
   known: number;

@@ -47,7 +47,6 @@ export interface CallTasks {
   ): Promise<{ readonly read: ReadCall | undefined; readonly sessionSecrets: Secrets }>;
 }
 
-/** Returns `ReadOptions.stranger` for a caller. */
 export function strangerOf(caller: Principal): string | undefined {
   return toStranger(emitsAs(caller));
 }

@@ -36,7 +36,6 @@ export class HookSpools {
   /** Spools whose error has been logged, so that it isn't repeated every second. */
   readonly #failingSpools = new Set<string>();
   #folders: readonly string[] = [];
-  /** The spool that holds the reserve. */
   #reservePath: string | undefined;
 
   constructor(deps: HookSpoolsDeps) {

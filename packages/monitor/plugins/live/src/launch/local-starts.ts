@@ -87,7 +87,6 @@ export class LocalStarts {
     return this.#state.save({ ...this.#saved, settings, rules });
   }
 
-  /** Marks the `added` rules in a file as approved. */
   approveRules({ path, rules: present = [] }: Setting, added: readonly string[]): Promise<void> {
     const accepted = present.filter((rule) => added.includes(rule) || this.#hasRule(path, rule));
     const rules = withRules(this.#saved.rules, path, accepted);

@@ -19,7 +19,6 @@ export interface NewSteps {
   readonly missedCalls: readonly TranscriptStep[];
 }
 
-/** The transcripts of a live session and of its subagents. */
 export class LiveTranscript {
   readonly #agent: string;
   readonly #format: TranscriptFormat;

@@ -18,7 +18,6 @@ export const COMMAND_TYPES = {
   resume: 'control.resume',
 } as const;
 
-/** A command for a session with an open turn. */
 interface TurnCommand extends ReceivedCommand {
   readonly run: string;
   readonly cause: Cause;

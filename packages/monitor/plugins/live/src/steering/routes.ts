@@ -22,7 +22,6 @@ export interface RouteDeps {
   readonly findChannels: (name: SessionName) => Channels | undefined;
 }
 
-/** Adds the routes at `/api/sessions/{sessionId}/commands`. */
 export function commandRoutes(api: AddRoute, deps: RouteDeps): void {
   const { history, hub } = deps;
   api(

@@ -19,7 +19,6 @@ export interface PauseRequest {
   readonly preview?: Preview | undefined;
   /** How long to wait for a decision before stopping the turn, in milliseconds. */
   readonly waitMs: number;
-  /** Called if a person lets the agent continue. */
   readonly onContinue: () => void;
   /** Called if a person denies the call, and tells the agent what to do instead. */
   readonly onNote?: (() => void) | undefined;

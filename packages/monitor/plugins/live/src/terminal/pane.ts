@@ -40,7 +40,6 @@ export interface Snapshot extends Screen {
   readonly cursor: string;
 }
 
-/** An agent that is in the foreground of its terminal. */
 export interface ForegroundAgent {
   readonly pid: number;
   /** Its terminal device, such as `/dev/pts/3`. */

@@ -119,7 +119,6 @@ function hasCall(entry: Entry, call: number): boolean {
   return entry.calls[0].number === call || listCalls(entry).some(({ number }) => number === call);
 }
 
-/** Returns the id of the Event that holds an entry's text. */
 function textEventId(entry: Entry): string | null | undefined {
   if ('calls' in entry) return entry.work?.report?.event;
   if (entry.kind === 'commit') return undefined;

@@ -30,7 +30,6 @@ const MAX_COMMITS = 1000;
 /** Number of files whose net line counts are cached. */
 const MAX_CACHED_FILES = 20_000;
 
-/** A row with the turn of its call. */
 type InTurn<Row> = Row & { readonly turn: number | null };
 
 /** The parameters of `GET /api/sessions/{sessionId}/files`. */

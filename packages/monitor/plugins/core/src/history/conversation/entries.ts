@@ -19,7 +19,6 @@ interface EntryBase {
   fold?: { readonly id: string; readonly steps: number };
 }
 
-/** An entry for one or more calls. */
 export interface CallsEntry extends EntryBase {
   readonly kind: 'calls' | 'edits' | 'call' | 'plan' | 'question' | 'subagent';
   readonly calls: [CallRow, ...CallRow[]];
