@@ -66,6 +66,7 @@ export function withoutEditText(tool: string, input: JsonValue): JsonValue {
   return Object.fromEntries(Object.entries(input).filter(([name]) => isKept(name)));
 }
 
+/** A call that has ended. */
 export interface EndedCall {
   readonly input: JsonValue;
   readonly result: JsonValue | undefined;
