@@ -26,7 +26,7 @@ export {
   SCOPES,
   senderOf,
   toKeylessSender,
-  toStranger,
+  toForeignSender,
   UNKNOWN,
 } from './principal.js';
 export {

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { CodedError } from '@aepkit/utils';
+import { CodedError, errorMessage } from '@aepkit/utils';
 import { errorCode, readPrivateFile, replaceFile } from '@aepkit/utils/files';
 
 import { NO_TOKENS_LINE, parseTokenFile, tokenLine } from './token-file.js';
@@ -88,7 +88,7 @@ async function readTokenFile(file: string): Promise<TokenFile> {
     return { text, entries: parseTokenFile(text) };
   } catch (cause) {
     if (errorCode(cause) === 'ENOENT') return { text: '', entries: [] };
-    const message = `cannot use ${file}: ${(cause as Error).message}`;
+    const message = `cannot use ${file}: ${errorMessage(cause)}`;
     throw new TokenStoreError('unusable-file', message, { cause });
   }
 }

@@ -1,4 +1,4 @@
-import { CodedError } from '@aepkit/utils';
+import { CodedError, errorMessage } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 /**
@@ -91,7 +91,7 @@ export class JsonlLogsError extends JsonlError<JsonlLogsErrorCode> {
 }
 
 export function readError(cause: unknown, path: string): JsonlLogsError {
-  const message = `cannot read ${path}: ${(cause as Error).message}`;
+  const message = `cannot read ${path}: ${errorMessage(cause)}`;
   return new JsonlLogsError('unreadable', message, { path, cause });
 }
 
@@ -120,7 +120,7 @@ export function writeError(
   code?: JsonlWriteErrorCode,
 ): JsonlWriteError {
   if (cause instanceof JsonlWriteError) return cause;
-  const detail = errorCode(cause) ?? (cause instanceof Error ? cause.message : String(cause));
+  const detail = errorCode(cause) ?? errorMessage(cause);
   const message = `${path ?? 'cannot write to the stream'}: ${detail}`;
   return new JsonlWriteError(code ?? CODES_BY_ERRNO.get(detail) ?? 'io', message, { path, cause });
 }

@@ -8,8 +8,9 @@ import { formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf, integerParser, TOKEN_FLAG } from './command.js';
+import { describeCause, describeUnreachable } from './connection-errors.js';
 import type { Context } from './context.js';
-import { describeCause, findEndpoint, notReached, resolveEndpoint } from './endpoint.js';
+import { findEndpoint, resolveEndpoint } from './endpoint.js';
 import { clip, escapeText, paint } from './terminal.js';
 
 const MAX_TIMEOUT_S = 3600;
@@ -92,7 +93,7 @@ async function* runChecks(context: Context, target: Target): AsyncGenerator<Chec
     if (!(error instanceof ConformanceError)) throw error;
     if (error.code === 'unknown-check') throw new CliError(error.message, EXIT.usage);
     if (error.code !== 'unreachable') throw error;
-    throw new CliError(notReached(context, target.url, describeCause(error.cause)));
+    throw new CliError(describeUnreachable(context, target.url, describeCause(error.cause)));
   }
 }
 

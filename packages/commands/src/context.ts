@@ -67,7 +67,7 @@ export class Context {
 
   /** The environment to pass to `@aepkit/config/folders`. */
   get user(): UserEnvironment {
-    const home = this.variable(process.platform === 'win32' ? 'USERPROFILE' : 'HOME');
+    const home = this.getEnv(process.platform === 'win32' ? 'USERPROFILE' : 'HOME');
     return { platform: process.platform, env: this.env, home: home ?? homedir() };
   }
 
@@ -88,7 +88,7 @@ export class Context {
   }
 
   /** Returns an environment variable. An empty one counts as unset. */
-  variable(name: string): string | undefined {
+  getEnv(name: string): string | undefined {
     return this.env[name] === '' ? undefined : this.env[name];
   }
 
@@ -117,7 +117,7 @@ export class Context {
     this.#progress = text;
   }
 
-  /** Returns a signal that the next Ctrl-C or SIGTERM aborts. A second Ctrl-C ends the program. */
+  /** Returns a signal that the first Ctrl-C or SIGTERM aborts. A second Ctrl-C ends the program. */
   interruptSignal(): AbortSignal {
     // Keep to one listener: once it has fired, Node exits at the next signal.
     for (const name of ['SIGINT', 'SIGTERM'] as const) {

@@ -1,14 +1,13 @@
-// Resolves a command's endpoint (a collector or relay), and explains connection failures.
+// Resolves a command's endpoint (a collector or relay) and its token.
 //
 // On startup, a collector writes an owner token to its data folder. That token can read and send
 // Events. For anything else, a command must prove that it can write to the folder.
 import { readOwnerToken } from '@aepkit/access/owner-token';
-import type { ClientError } from '@aepkit/client/http';
 import { isLoopback } from '@aepkit/spool/target-name';
-import { ownString } from '@aepkit/utils';
-import { errorCode, readPrivateFile } from '@aepkit/utils/files';
+import { readPrivateFile } from '@aepkit/utils/files';
 
 import { CliError, EXIT } from './command.js';
+import { describeCause } from './connection-errors.js';
 import type { Context } from './context.js';
 
 export interface Endpoint {
@@ -48,7 +47,7 @@ export function resolveEndpoint(context: Context, text: string): Endpoint {
   }
   return {
     url: url.origin + url.pathname.replace(/\/?$/, '/'),
-    token: context.variable('AEP_TOKEN'),
+    token: context.getEnv('AEP_TOKEN'),
   };
 }
 
@@ -69,7 +68,7 @@ export async function findEndpoint(
   context: Context,
   { url, tokenFile }: EndpointFlags,
 ): Promise<Endpoint> {
-  const explicitUrl = url ?? context.variable('AEP_URL');
+  const explicitUrl = url ?? context.getEnv('AEP_URL');
   const endpoint = resolveEndpoint(
     context,
     explicitUrl ?? (await resolveLocalUrl(context, tokenFile)),
@@ -127,16 +126,6 @@ async function elevate(
   return { url, token: (await local?.proveOwner(file, url)) ?? token };
 }
 
-/** Expands each id prefix in `--session` to the full id. */
-export async function withWholeIds<Flags extends EndpointFlags & { readonly session?: string[] }>(
-  { local }: Context,
-  flags: Flags,
-): Promise<Flags> {
-  if (flags.session === undefined || local === undefined) return flags;
-  const session = await Promise.all(flags.session.map((id) => local.wholeId(id, flags)));
-  return { ...flags, session };
-}
-
 /** Accepts only what aepkit has written, so that no other secret can be sent to a server. */
 async function readToken(path: string, url: string): Promise<string> {
   // Skip the liveness check, which a sandbox can defeat. The token only goes to the file's own URL.
@@ -169,82 +158,4 @@ function parseTokenLine(line: string): string | undefined {
   if (scopes === undefined) return isCreatedToken(first) ? first : undefined;
   const mayControl = scopes === 'all' || scopes.split(',').includes('control');
   return mayControl && !token.includes(':') ? token : undefined;
-}
-
-const TLS_HINTS: readonly (readonly [cause: RegExp, hint: string])[] = [
-  [/wrong.version.number/i, 'it does not use TLS. Try http:// instead'],
-  [
-    /SELF_SIGNED_CERT|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/,
-    'this machine does not trust its certificate. To trust it, set NODE_EXTRA_CA_CERTS to a file with the certificate',
-  ],
-  [/CERT_HAS_EXPIRED/, 'its certificate has expired. Renew it'],
-  [
-    /ERR_TLS_CERT_ALTNAME_INVALID/,
-    'its certificate is for another host. Use the name in the certificate',
-  ],
-];
-
-/** Explains a TLS error code, or returns `undefined` for other errors. */
-export function tlsHint(cause: string): string | undefined {
-  return TLS_HINTS.find(([pattern]) => pattern.test(cause))?.[1];
-}
-
-/** Formats the error message for an unreachable URL. */
-export function notReached(context: Context, url: string, cause = 'no answer'): string {
-  const advice = context.local?.unreachableAdvice() ?? 'Is the endpoint running?';
-  // Keep just the system error code from the client's message, since our advice is more specific.
-  const problem = /\(([A-Z_]+)\)$/.exec(cause)?.[1] ?? cause.replace(/\.+$/, '');
-  const reason = tlsHint(cause) ?? `${problem}. ${advice}`;
-  return `cannot reach ${url}: ${reason}`;
-}
-
-/** Returns the error for a stream or a WebSocket that has closed too early. */
-export function closedError(
-  context: Context,
-  { url }: Endpoint,
-  { reason, detail }: { readonly reason: string; readonly detail?: string | undefined },
-): CliError {
-  return new CliError(
-    reason === 'no-response'
-      ? notReached(context, url, detail)
-      : `the connection to ${url} broke: ${detail ?? reason}. Run the command again`,
-  );
-}
-
-/** Returns why Events could not be sent. */
-export function sendErrorText(
-  context: Context,
-  { url }: Endpoint,
-  { code, status, message, cause }: ClientError,
-): string {
-  return code === 'network' && status === undefined
-    ? notReached(context, url, describeCause(cause))
-    : `${message} (${code})`;
-}
-
-/**
- * Extracts the reason for a failed request, which `fetch` hides in `cause`, for {@link notReached}.
- */
-export function describeCause(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  const cause = error.cause instanceof Error ? error.cause : error;
-  const code = errorCode(cause) ?? '';
-  // `tlsHint` matches on the code rather than the message.
-  return tlsHint(code) !== undefined || cause.message === '' ? code : cause.message;
-}
-
-/** Appended to the error message, by HTTP status. */
-const ADVICE: Readonly<Record<number, string>> = {
-  400: '. Check your arguments and flags with --help',
-  401: '. Set AEP_TOKEN to a token for this collector',
-  403: '. If AEP_TOKEN is set, check its scopes, or unset it to use your own key',
-};
-
-/** Returns the message for an error response with a JSON body. */
-export function describeResponse(url: string, status: number, body: unknown): string {
-  const parts = ['error', 'detail'].flatMap((name) => ownString(body, name) ?? []);
-  const detail = parts.length === 0 ? 'check that this is a collector' : parts.join(': ');
-  // This error names its own remedy, which has nothing to do with AEP_TOKEN.
-  const advice = ownString(body, 'error') === 'proof-needed' ? undefined : ADVICE[status];
-  return `${url} answered ${status}: ${detail}${advice ?? ''}`;
 }

@@ -7,6 +7,7 @@ import {
   parseKeys,
   signCard,
 } from '@aepkit/identity';
+import { errorMessage } from '@aepkit/utils';
 import { readPrivateFile } from '@aepkit/utils/files';
 import { Command } from '@commander-js/extra-typings';
 
@@ -81,6 +82,6 @@ async function withErrorPrefix<T>(prefix: string, step: () => Promise<T>): Promi
     return await step();
   } catch (cause) {
     const code = cause instanceof IdentityError ? ` (${cause.code})` : '';
-    throw new CliError(`${prefix}: ${(cause as Error).message}${code}`, EXIT.failure, { cause });
+    throw new CliError(`${prefix}: ${errorMessage(cause)}${code}`, EXIT.failure, { cause });
   }
 }

@@ -1,3 +1,10 @@
+export { expandSessionIds } from './session-ids.js';
+export {
+  describeCause,
+  describeResponse,
+  describeUnreachable,
+  describeSendError,
+} from './connection-errors.js';
 export {
   addSubcommands,
   clientCommand,
@@ -19,17 +26,12 @@ export {
 } from './command.js';
 export { Context, type Host } from './context.js';
 export {
-  describeCause,
-  describeResponse,
   type Endpoint,
   type EndpointFlags,
   findEndpoint,
   isCreatedToken,
   NoCollectorError,
-  notReached,
   resolveEndpoint,
-  sendErrorText,
-  withWholeIds,
 } from './endpoint.js';
 export { toCliError } from './errors.js';
 export type { LocalCollector } from './local-collector.js';

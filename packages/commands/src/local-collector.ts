@@ -18,7 +18,7 @@ export interface LocalCollector {
   /** Returns what to try when a collector doesn't respond. */
   unreachableAdvice(): string;
   /** Expands a session id prefix. Returns an unknown id unchanged. */
-  wholeId(id: string, flags: { readonly url?: string | undefined }): Promise<string>;
+  expandId(id: string, flags: { readonly url?: string | undefined }): Promise<string>;
   /**
    * Returns a function that reduces an Event to what the caller may see with the user's token, or
    * drops it. Undefined if the caller may see everything.

@@ -3,6 +3,7 @@ import { access, constants, readFile, realpath, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 
+import { errorMessage } from '@aepkit/utils';
 import { makeFolder, orMissing, replaceFile } from '@aepkit/utils/files';
 import { parse, stringify } from 'smol-toml';
 
@@ -82,7 +83,7 @@ export async function saveSettings(
   check?: (text: string) => Promise<void>,
 ): Promise<void> {
   const fail = (error: unknown): never => {
-    const message = `cannot change the settings file ${name}: ${(error as Error).message}`;
+    const message = `cannot change the settings file ${name}: ${errorMessage(error)}`;
     throw new ConfigError('unwritable-file', '', 'file', message);
   };
   const before = await readText(name).catch(fail);

@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 
+import { errorMessage } from '@aepkit/utils';
+
 import { ConfigError } from './errors.js';
 import { type Resolved, resolveSettings, resolveSome, type Sources } from './resolve.js';
 import type { Settings } from './setting.js';
@@ -55,7 +57,7 @@ function readText(name: string, { userConfig }: SettingSources): string {
     return new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(name));
   } catch (error) {
     if (name === userConfig && (error as NodeJS.ErrnoException).code === 'ENOENT') return '';
-    const message = `cannot read the settings file ${name}: ${(error as Error).message}`;
+    const message = `cannot read the settings file ${name}: ${errorMessage(error)}`;
     const failure = new ConfigError('unreadable-file', '', 'file', message);
     failure.cause = error;
     throw failure;

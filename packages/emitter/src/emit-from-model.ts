@@ -4,8 +4,8 @@ import type { Session } from './emission.js';
 import { EmitterError } from './errors.js';
 import { snapshot } from './snapshot.js';
 
-/** Types that only the program itself can report, also as vendor types (AEP-0001 §9). */
-const NOT_FOR_MODELS =
+/** Types reserved for the host program, including their vendor-prefixed forms (AEP-0001 §9). */
+const RESERVED_TYPES =
   /^(?:x\.[^.]*\.)?(?:agent|session|run|tool|delegation|control)\.|^attention\.(?:answered|resolved|timeout)$/;
 /** Members that a model can set. */
 const MODEL_MEMBERS: readonly string[] = ['type', 'subject', 'run', 'step', 'severity', 'data'];
@@ -19,8 +19,8 @@ const MODEL_LIMITS = { maxDepth: 16, maxLength: 65_536 };
  *
  * @param input an object with `type`, and optionally `subject`, `run`, `step`, `severity` and
  * `data`
- * @throws {@link EmitterError} `not-for-models` if only the program may report this type, or any
- * error from `session.emit`
+ * @throws {@link EmitterError} `not-for-models` if only the program may report this type,
+ * `invalid-payload` if `input` has an unknown member, or any error from `session.emit`
  *
  * @example
  * ```ts
@@ -36,7 +36,7 @@ export function emitFromModel(session: Session, input: unknown): string {
       path: '$.input',
     });
   }
-  if (typeof type === 'string' && NOT_FOR_MODELS.test(type)) {
+  if (typeof type === 'string' && RESERVED_TYPES.test(type)) {
     throw new EmitterError('not-for-models', 'the program reports this type itself', {
       path: '$.type',
     });

@@ -18,6 +18,7 @@ import {
 import type { Log } from '@aepkit/plugin';
 import { SILENT_LOG } from '@aepkit/server/wiring';
 
+import { callPlugin } from './call-plugin.js';
 import { checkComposition } from './check-plugins.js';
 import type { EndpointDefinition, EndpointOptions } from './definition.js';
 import { enabledPlugins, lockedSettings } from './disable-plugins.js';
@@ -27,7 +28,7 @@ import {
   parseTokens,
   readTokenFile,
 } from './endpoint-access.js';
-import { callPlugin, EndpointError, wrapErrors } from './errors.js';
+import { EndpointError, wrapErrors } from './errors.js';
 import { Watermarks } from './limits.js';
 import { loadPlugins } from './load-plugins.js';
 import { createOwner, type Owner } from './owner.js';

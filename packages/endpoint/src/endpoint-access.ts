@@ -10,9 +10,10 @@ import {
   type TokenEntry,
 } from '@aepkit/access';
 import { ConfigError, type EndpointValues, type Resolved, type Settings } from '@aepkit/config';
+import { errorMessage } from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 
-import { EndpointError, errorMessage } from './errors.js';
+import { EndpointError } from './errors.js';
 import { httpError } from './http-statuses.js';
 import { RateLimits, type Watermarks } from './limits.js';
 import type { Owner } from './owner.js';

@@ -1,4 +1,4 @@
-import { CodedError, ownString, systemTimers, within } from '@aepkit/utils';
+import { CodedError, errorMessage, ownString } from '@aepkit/utils';
 
 /**
  * Why an endpoint failed to start.
@@ -54,45 +54,6 @@ export function wrapErrors<T>(
     return result instanceof Promise ? (result.catch(fail) as T) : result;
   } catch (error) {
     return fail(error);
-  }
-}
-
-/** Returns the message of any thrown value. */
-export function errorMessage(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
-
-/**
- * Errors that already name the setting and the fix. They're matched by name, since a plugin may
- * have its own copy of the class.
- */
-const READABLE_ERRORS: ReadonlySet<string> = new Set([
-  'EndpointError',
-  'ConfigError',
-  'AccessConfigError',
-]);
-
-/** Generous, because it only has to catch hangs, and a busy machine can take minutes to start. */
-const STEP_TIMEOUT_MS = 600_000;
-
-/** Runs plugin code with a timeout, and wraps unexpected errors in a one-line EndpointError. */
-export async function callPlugin<T>(
-  code: EndpointErrorCode,
-  problem: string,
-  step: () => T | Promise<T>,
-  timeoutMs: number = STEP_TIMEOUT_MS,
-): Promise<T> {
-  const run = async () => ({ result: await step() });
-  try {
-    // The timer also keeps the process alive. Without it, a step that never settles would end the
-    // program silently, with exit code 0.
-    const outcome = await within(systemTimers, timeoutMs, run());
-    if (outcome === undefined) throw new Error(`it took more than ${timeoutMs / 1000} seconds`);
-    return outcome.result;
-  } catch (error) {
-    if (error instanceof Error && READABLE_ERRORS.has(error.name)) throw error;
-    const [firstLine = ''] = errorMessage(error).trim().split('\n', 1);
-    throw new EndpointError(code, `${problem}: ${firstLine}`, { cause: error });
   }
 }
 

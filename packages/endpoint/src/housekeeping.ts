@@ -1,8 +1,7 @@
-import { coalesced } from '@aepkit/utils';
+import { coalesced, errorMessage } from '@aepkit/utils';
 
 import { parseTokens, readTokenFile } from './endpoint-access.js';
 import type { EndpointDeps, EndpointHub } from './endpoint-hub.js';
-import { errorMessage } from './errors.js';
 import type { HttpListener } from './listen.js';
 import { loadTls, type TlsPair } from './tls.js';
 import { checkTokenFile, type TokenFile } from './token-file.js';

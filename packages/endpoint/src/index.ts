@@ -16,7 +16,7 @@ export {
   type Store,
 } from './definition.js';
 export { readTokenFile } from './endpoint-access.js';
-export { EndpointError, type EndpointErrorCode, errorMessage, wrapErrors } from './errors.js';
+export { EndpointError, type EndpointErrorCode, wrapErrors } from './errors.js';
 export { httpPlugin } from './http-plugin.js';
 export { createApp } from './http-statuses.js';
 export { SILENT_LOG } from '@aepkit/server/wiring';

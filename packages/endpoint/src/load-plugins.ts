@@ -15,8 +15,8 @@ import { settingsFile } from '@aepkit/config/folders';
 import type { Plugin } from '@aepkit/plugin';
 import { errorCode } from '@aepkit/utils/files';
 
+import { callPlugin } from './call-plugin.js';
 import { checkShape } from './check-plugins.js';
-import { callPlugin } from './errors.js';
 
 /** A package name with an optional subpath, such as `/plugin`. No segment can be `..`. */
 const PACKAGE = /^((?:@\w[\w.-]*\/)?\w[\w.-]*)(?:\/\w[\w.-]*)*$/;

@@ -3,9 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { endpointSettings } from '@aepkit/config';
 import type { Host, Lifecycle, Log, Plugin, Service } from '@aepkit/plugin';
 
+import { callPlugin } from './call-plugin.js';
 import { checkLifecycle } from './check-plugins.js';
 import { type AllValues, checkValues } from './configuration.js';
-import { callPlugin } from './errors.js';
 
 /** A slower `start` is logged, and a slower `ready`, `stop` or `close` is abandoned. */
 const SLOW_STEP_MS = 30_000;

@@ -3,11 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { describeSettings, loadSettings, type Resolved, type Settings } from '@aepkit/config';
 import { definePlugin, json, type Plugin } from '@aepkit/plugin';
+import { errorMessage } from '@aepkit/utils';
 import type { Logger } from 'pino';
 
 import { type Configuration, loadConfiguration } from './configuration.js';
 import type { EndpointOptions } from './definition.js';
-import { errorMessage } from './errors.js';
 import { type Endpoint, RELOADED_SETTINGS, startConfigured } from './start-endpoint.js';
 import { formatForTerminal } from './terminal-log.js';
 

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { type Access, isLocal, requestInfo } from '@aepkit/access';
 import type { ServiceWorkers } from '@aepkit/plugin';
 
-import { callPlugin } from './errors.js';
+import { callPlugin } from './call-plugin.js';
 
 /** Tells our own service workers from those that another program left at this origin. */
 export class WorkerGuard implements ServiceWorkers {

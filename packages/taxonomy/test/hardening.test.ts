@@ -219,7 +219,7 @@ describe('memory', () => {
         ),
       ).toEqual([]);
     }
-    expect(validator.forgotten).toBe(90 + 40 + 40 + 40);
+    expect(validator.evictedCount).toBe(90 + 40 + 40 + 40);
     expect(
       validator.push(
         event('run.failed', {

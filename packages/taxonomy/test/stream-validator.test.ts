@@ -735,7 +735,7 @@ describe('StreamValidator, memory', () => {
     expect([first, denied('b', 2), first].flatMap((each) => atLimit.push(each))).toEqual([]);
     expect(atLimit.end()).toEqual([]);
     expect(atLimit.push(denied('c', 3))).toEqual([]);
-    expect(atLimit.forgotten).toBe(1);
+    expect(atLimit.evictedCount).toBe(1);
     expect(atLimit.push(first)).toEqual([]);
     expect(atLimit.push(denied('b', 2)).map((issue) => issue.code)).toEqual([
       'position-not-increasing',

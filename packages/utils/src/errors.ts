@@ -21,3 +21,8 @@ export function isStatusError(value: unknown, name: string): boolean {
     typeof value.status === 'number'
   );
 }
+
+/** Returns the message of any thrown value. */
+export function errorMessage(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -40,6 +40,8 @@ export function orMissing<T>(operation: Promise<T>): Promise<T | undefined> {
  *
  * It avoids `mkdir` with `recursive`, which never returns if the parent exists but cannot contain
  * folders, as in `/proc`.
+ *
+ * @param mode the permissions of new folders, `0o700` by default
  */
 export function makeFolder(path: string, mode = 0o700): string | undefined {
   const folder = resolve(path);
@@ -161,6 +163,7 @@ function isTrustedOwner(uid: number): boolean {
 /**
  * Reads a file that holds secrets. File system errors propagate.
  *
+ * @param maxBytes the size limit, 1 MiB by default
  * @throws {@link CodedError} `not-a-file`, `wrong-owner`, `not-private` or `too-large` if the file
  * can't be trusted
  */

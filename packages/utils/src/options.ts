@@ -3,6 +3,7 @@ import { MAX_TIMER_MS } from './timers.js';
 /**
  * Validates a limit, where `Infinity` means "no limit".
  *
+ * @param min the smallest valid value, 1 by default
  * @throws RangeError if it's neither `Infinity` nor an integer of at least `min`
  */
 export function checkLimit(name: string, value: number, min = 1): number {
@@ -28,6 +29,7 @@ export function checkInteger(
 /**
  * Validates a duration in milliseconds, where `Infinity` means "never".
  *
+ * @param min the smallest valid value, 1 by default
  * @throws RangeError if it's neither `Infinity` nor an integer from `min` to {@link MAX_TIMER_MS}
  */
 export function checkDuration(name: string, value: number, min = 1): number {

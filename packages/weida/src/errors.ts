@@ -1,4 +1,4 @@
-import { CodedError } from '@aepkit/utils';
+import { CodedError, errorMessage } from '@aepkit/utils';
 import {
   APPLICATION_CODE,
   ERROR_CODE,
@@ -114,7 +114,7 @@ export function toWeidaError(cause: unknown): WeidaError {
       { cause },
     );
   }
-  return new WeidaError('internal', cause instanceof Error ? cause.message : String(cause), {
+  return new WeidaError('internal', errorMessage(cause), {
     cause,
   });
 }

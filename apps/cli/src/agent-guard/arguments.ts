@@ -40,7 +40,7 @@ export function checkArgument(
 /** Like {@link checkArgument}, for the collector that a history command would query. */
 export async function checkCollector(
   context: MonitorContext,
-  url: string | undefined = context.variable('AEP_URL'),
+  url: string | undefined = context.getEnv('AEP_URL'),
 ): Promise<string | undefined> {
   const problem = 'read a collector other than the local one, as with --url or AEP_URL';
   const owner = await context.local.findOwner(url);
@@ -86,8 +86,8 @@ function checkSocket(context: MonitorContext, address: string): string | undefin
 
 function checkUrl(context: MonitorContext, url: string): string | undefined {
   const origin = (text = ''): string | undefined => URL.parse(text)?.origin;
-  const hasToken = context.variable('AEP_TOKEN') !== undefined;
-  return hasToken && origin(url) !== origin(context.variable('AEP_URL'))
+  const hasToken = context.getEnv('AEP_TOKEN') !== undefined;
+  return hasToken && origin(url) !== origin(context.getEnv('AEP_URL'))
     ? 'send AEP_TOKEN anywhere but AEP_URL'
     : undefined;
 }

@@ -11,8 +11,9 @@ import { parseAckWindow } from '@aepkit/envelope/wire';
 import { defined } from '@aepkit/utils';
 
 import { CliError, EXIT } from '../command.js';
+import { closedError } from '../connection-errors.js';
 import type { Context } from '../context.js';
-import { closedError, type Endpoint } from '../endpoint.js';
+import type { Endpoint } from '../endpoint.js';
 
 /** Fixed, because a retried command must have the same source as the original. */
 const CONTROL_AGENT = 'aep-cli';

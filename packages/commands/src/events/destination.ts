@@ -3,8 +3,9 @@ import type { WireEvent } from '@aepkit/envelope';
 import { delay, formatCount, systemTimers } from '@aepkit/utils';
 
 import { CliError } from '../command.js';
+import { describeSendError, describeUnreachable } from '../connection-errors.js';
 import type { Context } from '../context.js';
-import { type Endpoint, NoCollectorError, notReached, sendErrorText } from '../endpoint.js';
+import { type Endpoint, NoCollectorError } from '../endpoint.js';
 import { toCliError } from '../errors.js';
 import {
   connectWeida,
@@ -88,7 +89,7 @@ export class Destination {
   }
 
   #formatError(error: ClientError): string {
-    return sendErrorText(this.#context, this.#endpoint, error);
+    return describeSendError(this.#context, this.#endpoint, error);
   }
 
   async #sendWithRetry(events: readonly WireEvent[]): Promise<void> {
@@ -129,6 +130,6 @@ export class Destination {
       }
       await delay(systemTimers, RETRY_INTERVAL_MS);
     }
-    throw new CliError(notReached(this.#context, this.#endpoint.url));
+    throw new CliError(describeUnreachable(this.#context, this.#endpoint.url));
   }
 }

@@ -6,7 +6,7 @@ import { isLogPositions, type LogPositionStore } from '@aepkit/binding-jsonl/log
 import type { PositionStore, SavedPosition } from '@aepkit/client/http';
 import { stateFolder } from '@aepkit/config/folders';
 import type { CursorStore } from '@aepkit/subscription-model/client';
-import { ignoreErrors, isNonEmptyString, isObject, own } from '@aepkit/utils';
+import { errorMessage, ignoreErrors, isNonEmptyString, isObject, own } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { CliError, EXIT } from '../command.js';
@@ -89,7 +89,7 @@ async function readField<T>(
 ): Promise<T> {
   const text = await readFile(path, 'utf8').catch((error: unknown) => {
     throw new CliError(
-      `cannot read ${path}: ${(error as Error).message}. Check the path and its permissions`,
+      `cannot read ${path}: ${errorMessage(error)}. Check the path and its permissions`,
       EXIT.usage,
     );
   });
@@ -108,7 +108,7 @@ async function writePositions(path: string, content: object): Promise<void> {
     await replaceFile(path, JSON.stringify({ version: 1, ...content }));
   } catch (error) {
     throw new CliError(
-      `cannot write the positions to ${path}: ${(error as Error).message}. Use --state or --no-resume`,
+      `cannot write the positions to ${path}: ${errorMessage(error)}. Use --state or --no-resume`,
     );
   }
 }

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 
 import type { WeidaClient, WeidaClientOptions } from '@aepkit/client-weida';
+import { errorMessage } from '@aepkit/utils';
 
 import { CliError, EXIT } from '../command.js';
 import type { Context } from '../context.js';
@@ -56,6 +57,6 @@ export async function connectWeida(
     const identity = keyFile === undefined ? undefined : await loadIdentity(keyFile);
     return connect(address, { ...options, identity });
   } catch (cause) {
-    throw new CliError((cause as Error).message, EXIT.usage, { cause });
+    throw new CliError(errorMessage(cause), EXIT.usage, { cause });
   }
 }

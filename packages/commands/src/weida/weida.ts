@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { StringDecoder } from 'node:string_decoder';
 
-import { MAX_TIMER_MS } from '@aepkit/utils';
+import { errorMessage, MAX_TIMER_MS } from '@aepkit/utils';
 import {
   connect,
   createIdentity,
@@ -145,8 +145,7 @@ export function weidaCommand(context: Context) {
     );
 }
 
-const warn = (context: Context, error: unknown): void =>
-  context.say(`aep: ${error instanceof Error ? error.message : String(error)}`);
+const warn = (context: Context, error: unknown): void => context.say(`aep: ${errorMessage(error)}`);
 
 /** Wraps an action to expand a socket path to an address and map weida errors to exit codes. */
 function withAddress<Args extends unknown[]>(
@@ -166,10 +165,7 @@ function withAddress<Args extends unknown[]>(
 
 function loadKey(file: string, options?: { readonly create: boolean }): Promise<Identity> {
   return loadIdentity(file, options).catch((error: unknown) => {
-    throw new CliError(
-      `${(error as Error).message}. To create a key: aep weida key FILE`,
-      EXIT.usage,
-    );
+    throw new CliError(`${errorMessage(error)}. To create a key: aep weida key FILE`, EXIT.usage);
   });
 }
 

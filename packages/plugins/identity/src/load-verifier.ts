@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 
 import type { Verifier } from '@aepkit/identity';
+import { errorMessage } from '@aepkit/utils';
 
 /** Creates a verifier from a key file. Errors name the setting. */
 export async function loadVerifier(file: string): Promise<Verifier> {
@@ -8,6 +9,6 @@ export async function loadVerifier(file: string): Promise<Verifier> {
   try {
     return await createVerifier(parseKeys(await readFile(file, 'utf8')));
   } catch (cause) {
-    throw new Error(`cannot use identity-keys ${file}: ${(cause as Error).message}`, { cause });
+    throw new Error(`cannot use identity-keys ${file}: ${errorMessage(cause)}`, { cause });
   }
 }

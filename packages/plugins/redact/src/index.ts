@@ -1,4 +1,4 @@
-import { toStranger } from '@aepkit/access';
+import { toForeignSender } from '@aepkit/access';
 import { type RedactionValues, redactorOptions } from '@aepkit/config/redaction';
 import { definePlugin, defineService, type Log } from '@aepkit/plugin';
 import {
@@ -7,6 +7,7 @@ import {
   type RedactorOptions,
   SessionSecrets,
 } from '@aepkit/redaction';
+import { errorMessage } from '@aepkit/utils';
 
 import { Pipeline } from './pipeline.js';
 import { pickRedactionValues, settings } from './settings.js';
@@ -52,7 +53,7 @@ export const redactPlugin = definePlugin({
       hideSecrets(text, from) {
         // The text is untrusted, so work on a copy rather than let it add to the known secrets.
         const sessionRedactor = redactor.remembering();
-        const knownSecrets = secrets.of(from.session, toStranger(from.sender));
+        const knownSecrets = secrets.of(from.session, toForeignSender(from.sender));
         for (const secret of knownSecrets.values()) sessionRedactor.memory.add(secret);
         return replaceSecrets(text, sessionRedactor);
       },
@@ -71,7 +72,7 @@ export const redactPlugin = definePlugin({
 
     return {
       start() {
-        warnOfUnsetVariables(currentValues, log);
+        warnAboutUnsetVariables(currentValues, log);
         if (at === 'off' && listeners.length === 0 && hasCustomSecrets(currentValues)) {
           log.warn({}, 'your redact-* settings have no effect while redact-at is off');
         }
@@ -107,7 +108,7 @@ function loadOptions(values: RedactionValues): RedactorOptions {
   try {
     return redactorOptions(values);
   } catch (error) {
-    throw new Error(`cannot read redact-file: ${(error as Error).message}`, { cause: error });
+    throw new Error(`cannot read redact-file: ${errorMessage(error)}`, { cause: error });
   }
 }
 
@@ -116,7 +117,7 @@ function hasCustomSecrets(values: RedactionValues): boolean {
   return file !== undefined || variables.length > 0 || prefixes.length > 0;
 }
 
-function warnOfUnsetVariables({ 'redact-env': variables }: RedactionValues, log: Log): void {
+function warnAboutUnsetVariables({ 'redact-env': variables }: RedactionValues, log: Log): void {
   for (const variable of variables) {
     if ((process.env[variable] ?? '') !== '') continue;
     log.warn(

@@ -3,10 +3,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Principal, senderOf } from '@aepkit/access';
 import type { Discovery, SavedPosition } from '@aepkit/client/http';
 import type { ResumeItem } from '@aepkit/client/resume';
-import { EndpointError, errorMessage } from '@aepkit/endpoint';
+import { EndpointError } from '@aepkit/endpoint';
 import { type Exhausted, type Hub, IngestQueue } from '@aepkit/hub';
 import type { Ignored, Log } from '@aepkit/plugin';
-import { delay, systemTimers } from '@aepkit/utils';
+import { delay, errorMessage, systemTimers } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import { backoffMs } from '@aepkit/utils/http';
 

@@ -37,9 +37,9 @@ function checkInSession(
 }
 
 /**
- * Checks rules that span several Events: order, ends, requests to people, answers to forms, and
- * acknowledgements of commands (AEP-0001 §7.4, AEP-0002 §2.5 and §7, AEP-0004 §3). For single
- * payloads, see {@link validatePayload} and {@link checkEmission}.
+ * Checks rules that span several Events: ordering, terminal Events, attention requests, form
+ * answers and command acknowledgements (AEP-0001 §7.4, AEP-0002 §2.5 and §7, AEP-0004 §3). For
+ * single payloads, see {@link validatePayload} and {@link checkEmission}.
  *
  * An Event that is sent again is valid if it equals the first copy as a JSON value. Sessions are
  * identified by `(source, session)`. A check is skipped if it needs an Event that is not in the
@@ -104,16 +104,16 @@ export class StreamValidator {
   end(): readonly StreamIssue[] {
     const state = this.#state;
     const issues = state.options.order === 'arrival' ? [...openRequestIssues(state)] : [];
-    const forgotten = this.forgotten;
-    if (forgotten > 0) {
-      const message = `limits were reached: checks that needed ${forgotten} older Events, sessions, units or requests were skipped`;
+    const { evictedCount } = this;
+    if (evictedCount > 0) {
+      const message = `limits were reached: checks that needed ${evictedCount} older Events, sessions, units or requests were skipped`;
       issues.push({ code: 'forgotten', severity: 'warning', message, source: '', eventId: '' });
     }
     return issues;
   }
 
   /** How many entries have been evicted because of the limits in {@link StreamOptions}. */
-  get forgotten(): number {
+  get evictedCount(): number {
     const { events, sessions, units, requests, commands, acks, positions } = this.#state;
     return [events, sessions, units, requests, commands, acks, positions].reduce(
       (sum, map) => sum + map.evicted,

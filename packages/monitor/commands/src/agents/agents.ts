@@ -164,7 +164,7 @@ function warnAboutDuplicateHooks(
 }
 
 async function adviseOnUrl(context: MonitorContext, title: string): Promise<void> {
-  const url = context.variable('AEP_URL');
+  const url = context.getEnv('AEP_URL');
   if (url !== undefined && !(await isListening(context.hookSocket()))) {
     context.say(
       `also set AEP_URL=${url} wherever you start ${title}, because hooks inherit the agent's environment`,

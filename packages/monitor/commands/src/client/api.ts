@@ -6,9 +6,9 @@ import {
   CliError,
   describeCause,
   describeResponse,
+  describeUnreachable,
   type Endpoint,
   EXIT,
-  notReached,
 } from '@aepkit/commands';
 import { bearer } from '@aepkit/utils/http';
 
@@ -83,7 +83,7 @@ function describeFailure(
   const { code, status, body } = error;
   if (status === undefined) {
     return code === 'unreachable'
-      ? notReached(context, origin, describeCause(error.cause))
+      ? describeUnreachable(context, origin, describeCause(error.cause))
       : `${origin} is not a collector. Check --url`;
   }
   if (status === 404 && missing !== undefined) {

@@ -22,7 +22,7 @@ export function findLocalCollector(context: MonitorContext): LocalCollector {
       // A sandbox can hide the process, but only the user can have opened that socket.
       const isRunning = socket === 'open' && mayBeSandboxed(context);
       const owner = await readOwnerToken(getTokenFile(), { ...defined({ url }), isRunning });
-      const mustMatchPort = url === undefined && context.variable('AEP_PORT') !== undefined;
+      const mustMatchPort = url === undefined && context.getEnv('AEP_PORT') !== undefined;
       return mustMatchPort && URL.parse(owner?.url ?? '')?.port !== String(port)
         ? undefined
         : owner;
@@ -36,9 +36,9 @@ export function findLocalCollector(context: MonitorContext): LocalCollector {
       mayBeSandboxed(context)
         ? SANDBOX_ADVICE
         : 'Is the collector running? Start it with: aep collector',
-    async wholeId(id, flags) {
+    async expandId(id, flags) {
       const { HistoryClient } = await import('./history-client.js');
-      return await new HistoryClient(context, flags).wholeId(id);
+      return await new HistoryClient(context, flags).expandId(id);
     },
     async limitEvents(url) {
       if (findRunningAgent() === undefined) return undefined;

@@ -37,7 +37,7 @@ function onCommand(context: MonitorContext) {
       const serviceVariables = selectVariables(await agentFolderVariables());
       const ignoredVariables = Object.entries(collectSettings((await context.servers()).collector))
         .map(([key, setting]) => variableName(key, setting))
-        .filter((name) => context.variable(name) !== undefined && !(name in serviceVariables));
+        .filter((name) => context.getEnv(name) !== undefined && !(name in serviceVariables));
       if (ignoredVariables.length > 0) {
         context.say(
           `warning: the service won't inherit ${ignoredVariables.join(', ')} from this shell. Add these settings to ${context.settingsFile} and run this command again`,

@@ -3,9 +3,9 @@ import { basename } from 'node:path';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import {
   CliError,
+  describeUnreachable,
   escapeText,
   EXIT,
-  notReached,
   resolveEndpoint,
   URL_FLAG,
 } from '@aepkit/commands';
@@ -83,7 +83,7 @@ async function flushSpool(
   context: MonitorContext,
   options: { readonly url?: string },
 ): Promise<void> {
-  const configuredUrl = options.url ?? context.variable('AEP_URL');
+  const configuredUrl = options.url ?? context.getEnv('AEP_URL');
   const url =
     configuredUrl === undefined ? 'your collector' : resolveEndpoint(context, configuredUrl).url;
   // Only set AEP_URL for --url. Without it, hooks use the data folder's socket and spool.
@@ -106,7 +106,7 @@ async function flushSpool(
     Infinity,
   ).catch((error: unknown) => {
     throw error instanceof Error && 'syscall' in error
-      ? new CliError(notReached(context, url, error.message))
+      ? new CliError(describeUnreachable(context, url, error.message))
       : error;
   });
   if (busy) {

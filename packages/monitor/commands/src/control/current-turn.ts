@@ -25,7 +25,7 @@ export async function findCurrentTurn(
   flags: EndpointFlags,
 ): Promise<Target> {
   const history = new HistoryClient(context, flags);
-  const session = await history.wholeId(id);
+  const session = await history.expandId(id);
   const latest = await readTurnFromHistory(history, session).catch(() =>
     readTurnFromEvents(context, session, flags),
   );

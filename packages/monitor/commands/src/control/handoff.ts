@@ -96,7 +96,7 @@ async function reviewHandoff(
 
 async function openInEditor(context: MonitorContext, text: string): Promise<string> {
   // This is a command line, such as `code --wait`, so it needs a shell.
-  const editor = context.variable('VISUAL') ?? context.variable('EDITOR') ?? 'vi';
+  const editor = context.getEnv('VISUAL') ?? context.getEnv('EDITOR') ?? 'vi';
   const folder = await mkdtemp(join(tmpdir(), 'aep-'));
   const file = join(folder, 'handoff.md');
   try {

@@ -75,7 +75,7 @@ async function respond(
   }
   const answer = readAnswer(flags);
 
-  const namedSession = sessionId && (await new HistoryClient(context, flags).wholeId(sessionId));
+  const namedSession = sessionId && (await new HistoryClient(context, flags).expandId(sessionId));
   const endpoint = await findEndpoint(context, flags);
   const request = await findRequest(context, endpoint, requestId, namedSession);
   const session = request?.session ?? namedSession;

@@ -5,13 +5,13 @@ import {
   CliError,
   type Endpoint,
   EXIT,
+  expandSessionIds,
   findEndpoint,
   type FlagsOf,
   paint,
   stringWidth,
   toCliError,
   TOKEN_FLAG,
-  withWholeIds,
 } from '@aepkit/commands';
 import { openLink } from '@aepkit/commands/control';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
@@ -45,7 +45,7 @@ export function inboxCommand(context: MonitorContext) {
       'after',
       '\nAt any prompt, s skips the request and q quits.\n\nExamples: aep inbox --watch\n          aep inbox --json --session s1',
     );
-  command.action(async (flags) => runInbox(context, await withWholeIds(context, flags)));
+  command.action(async (flags) => runInbox(context, await expandSessionIds(context, flags)));
   addSubcommands(command, [allowCommand(context), denyCommand(context), answerCommand(context)]);
   return command;
 }

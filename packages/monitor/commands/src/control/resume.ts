@@ -174,11 +174,7 @@ async function goToTerminal(
   const { terminal } = await history.call('GET /api/sessions/{sessionId}/terminal', { sessionId });
   if (terminal === null) return false;
 
-  if (
-    terminal.program === 'tmux' &&
-    context.stdin.isTTY &&
-    context.variable('TMUX') === undefined
-  ) {
+  if (terminal.program === 'tmux' && context.stdin.isTTY && context.getEnv('TMUX') === undefined) {
     await attach(context, terminal.socket, terminal.pane);
     return true;
   }

@@ -62,7 +62,7 @@ export async function startAndAttach(context: MonitorContext, start: StartOption
 export async function attach(context: MonitorContext, socket: string, pane = '%0'): Promise<void> {
   if (await isStaleLink(socket)) throw new CliError('the agent has already exited');
   // tmux only detects true color in a few terminals.
-  const hasTrueColor = ['truecolor', '24bit'].includes(context.variable('COLORTERM') ?? '');
+  const hasTrueColor = ['truecolor', '24bit'].includes(context.getEnv('COLORTERM') ?? '');
   const args = [...(hasTrueColor ? ['-T', 'RGB'] : []), '-u', '-S', socket, 'attach', '-t', pane];
   const env = { ...context.env, TMUX: undefined };
   const tmux = startProgram('tmux', args, { env, stdio: 'inherit' });

@@ -23,7 +23,7 @@ export function stopCommand(context: MonitorContext) {
       const { session, run } =
         requestedRun === undefined
           ? await findCurrentTurn(context, id, flags)
-          : { session: await new HistoryClient(context, flags).wholeId(id), run: requestedRun };
+          : { session: await new HistoryClient(context, flags).expandId(id), run: requestedRun };
       const data = defined({ scope: run === undefined ? 'session' : 'run', reason });
       const isAwaited: IsAwaited = ({ type }, isResult) =>
         type === 'session.ended' || (isResult && type === 'run.cancelled' && run !== undefined);

@@ -5,13 +5,13 @@ import {
   CliError,
   type Endpoint,
   EXIT,
+  expandSessionIds,
   filterCommand,
   findEndpoint,
   type FlagsOf,
   SINCE_FLAG,
   toFilter,
   UNTIL_FLAG,
-  withWholeIds,
 } from '@aepkit/commands';
 import { createMatcher, inBatches } from '@aepkit/commands/events';
 import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
@@ -75,7 +75,7 @@ async function exportEvents(
   const { data, since, until, format, force = false } = flags;
   // AEP-0005 §3.3 sets the default for OTLP.
   const ceiling = flags.capture ?? (format?.startsWith('otlp-') === true ? 'metadata' : 'full');
-  const selection = { filter: toFilter(await withWholeIds(context, flags)), since, until };
+  const selection = { filter: toFilter(await expandSessionIds(context, flags)), since, until };
   const events =
     data === undefined
       ? collectorEvents(context, await findEndpoint(context, flags), selection, signal)

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 
 import type { Line } from '@aepkit/binding-jsonl/logs';
 import { ClientError, connect } from '@aepkit/client/http';
-import { CliError, EXIT, findEndpoint, sendErrorText } from '@aepkit/commands';
+import { CliError, describeSendError, EXIT, findEndpoint } from '@aepkit/commands';
 import { inBatches, issueText } from '@aepkit/commands/events';
 import { formatCount } from '@aepkit/utils';
 import type { FetchLike } from '@aepkit/utils/http';
@@ -98,7 +98,7 @@ export async function sendLogs(
       const rejectedLine = events[index];
       if (rejectedLine === undefined || !isAboutOneEvent(error)) {
         throw new CliError(
-          `${sendErrorText(context, endpoint, error)}. ${formatAccepted()} before the error. Run the command again to continue`,
+          `${describeSendError(context, endpoint, error)}. ${formatAccepted()} before the error. Run the command again to continue`,
         );
       }
       // The collector rejects a request as a whole, so resend the Events before the bad one.

@@ -20,7 +20,7 @@ export type Squeeze = readonly [heading: string, width: number];
 
 /** Returns the terminal's width, or Infinity for piped output. */
 export function terminalWidth(context: MonitorContext): number {
-  return context.stdout.columns || Number(context.variable('COLUMNS')) || Infinity;
+  return context.stdout.columns || Number(context.getEnv('COLUMNS')) || Infinity;
 }
 
 /** Lays out a table, applying `squeezes` in order and only as far as needed. */

@@ -1,0 +1,82 @@
+import type { ClientError } from '@aepkit/client/http';
+import { ownString } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
+
+import { CliError } from './command.js';
+import type { Context } from './context.js';
+
+const TLS_HINTS: readonly (readonly [cause: RegExp, hint: string])[] = [
+  [/wrong.version.number/i, 'it does not use TLS. Try http:// instead'],
+  [
+    /SELF_SIGNED_CERT|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/,
+    'this machine does not trust its certificate. To trust it, set NODE_EXTRA_CA_CERTS to a file with the certificate',
+  ],
+  [/CERT_HAS_EXPIRED/, 'its certificate has expired. Renew it'],
+  [
+    /ERR_TLS_CERT_ALTNAME_INVALID/,
+    'its certificate is for another host. Use the name in the certificate',
+  ],
+];
+
+/** Explains a TLS error code, or returns `undefined` for other errors. */
+export function tlsHint(cause: string): string | undefined {
+  return TLS_HINTS.find(([pattern]) => pattern.test(cause))?.[1];
+}
+
+/** Formats the error message for an unreachable URL. */
+export function describeUnreachable(context: Context, url: string, cause = 'no answer'): string {
+  const advice = context.local?.unreachableAdvice() ?? 'Is the endpoint running?';
+  // Keep just the system error code from the client's message, since our advice is more specific.
+  const problem = /\(([A-Z_]+)\)$/.exec(cause)?.[1] ?? cause.replace(/\.+$/, '');
+  const reason = tlsHint(cause) ?? `${problem}. ${advice}`;
+  return `cannot reach ${url}: ${reason}`;
+}
+
+/** Returns the error for a stream or a WebSocket that has closed too early. */
+export function closedError(
+  context: Context,
+  { url }: { readonly url: string },
+  { reason, detail }: { readonly reason: string; readonly detail?: string | undefined },
+): CliError {
+  return new CliError(
+    reason === 'no-response'
+      ? describeUnreachable(context, url, detail)
+      : `the connection to ${url} broke: ${detail ?? reason}. Run the command again`,
+  );
+}
+
+/** Returns why Events could not be sent. */
+export function describeSendError(
+  context: Context,
+  { url }: { readonly url: string },
+  { code, status, message, cause }: ClientError,
+): string {
+  return code === 'network' && status === undefined
+    ? describeUnreachable(context, url, describeCause(cause))
+    : `${message} (${code})`;
+}
+
+/** Extracts the reason for a failed request, which `fetch` hides in `cause`. */
+export function describeCause(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const cause = error.cause instanceof Error ? error.cause : error;
+  const code = errorCode(cause) ?? '';
+  // `tlsHint` matches on the code rather than the message.
+  return tlsHint(code) !== undefined || cause.message === '' ? code : cause.message;
+}
+
+/** Appended to the error message, by HTTP status. */
+const ADVICE: Readonly<Record<number, string>> = {
+  400: '. Check your arguments and flags with --help',
+  401: '. Set AEP_TOKEN to a token for this collector',
+  403: '. If AEP_TOKEN is set, check its scopes, or unset it to use your own key',
+};
+
+/** Returns the message for an error response with a JSON body. */
+export function describeResponse(url: string, status: number, body: unknown): string {
+  const parts = ['error', 'detail'].flatMap((name) => ownString(body, name) ?? []);
+  const detail = parts.length === 0 ? 'check that this is a collector' : parts.join(': ');
+  // This error names its own remedy, which has nothing to do with AEP_TOKEN.
+  const advice = ownString(body, 'error') === 'proof-needed' ? undefined : ADVICE[status];
+  return `${url} answered ${status}: ${detail}${advice ?? ''}`;
+}
