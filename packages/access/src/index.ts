@@ -26,7 +26,7 @@ export {
   SCOPES,
   senderOf,
   toKeylessSender,
-  toForeignSender,
+  toStranger,
   UNKNOWN,
 } from './principal.js';
 export {

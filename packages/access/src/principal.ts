@@ -112,7 +112,7 @@ export function emitsAs(principal: Principal): string {
  * Returns the sender, or undefined if it's the owner or unknown. Redaction uses this to keep the
  * secrets it learns from other senders separate from the owner's.
  */
-export function toForeignSender(sender: string | undefined): string | undefined {
+export function toStranger(sender: string | undefined): string | undefined {
   return sender === OWNER || sender === UNKNOWN ? undefined : sender;
 }
 

@@ -80,7 +80,7 @@ export class JsonlFollowError extends JsonlError<JsonlFollowErrorCode> {
  * - `unreadable`: the file or its folder cannot be read. See `cause`.
  * - `not-followable`: the path is not a log that can be followed. See `cause`.
  * - `not-empty`: the folder to write has files, and `replace` is not set.
- * - `not-replaceable`: the path to write is not a folder of logs, or is the working folder.
+ * - `not-replaceable`: the path to write is not a folder of logs, or is the working directory.
  */
 export type JsonlLogsErrorCode =
   'missing' | 'unreadable' | 'not-followable' | 'not-empty' | 'not-replaceable';

@@ -41,7 +41,7 @@ export function closedError(
   return new CliError(
     reason === 'no-response'
       ? describeUnreachable(context, url, detail)
-      : `the connection to ${url} broke: ${detail ?? reason}. Run the command again`,
+      : `the connection to ${url} was lost: ${detail ?? reason}. Run the command again`,
   );
 }
 
@@ -67,9 +67,9 @@ export function describeCause(error: unknown): string {
 
 /** Appended to the error message, by HTTP status. */
 const ADVICE: Readonly<Record<number, string>> = {
-  400: '. Check your arguments and flags with --help',
-  401: '. Set AEP_TOKEN to a token for this collector',
-  403: '. If AEP_TOKEN is set, check its scopes, or unset it to use your own key',
+  400: 'Check your arguments and flags with --help',
+  401: 'Set AEP_TOKEN to a token for this collector',
+  403: 'If AEP_TOKEN is set, check its scopes, or unset it to use the owner token',
 };
 
 /** Returns the message for an error response with a JSON body. */
@@ -78,5 +78,5 @@ export function describeResponse(url: string, status: number, body: unknown): st
   const detail = parts.length === 0 ? 'check that this is a collector' : parts.join(': ');
   // This error names its own remedy, which has nothing to do with AEP_TOKEN.
   const advice = ownString(body, 'error') === 'proof-needed' ? undefined : ADVICE[status];
-  return `${url} answered ${status}: ${detail}${advice ?? ''}`;
+  return `${url} responded with ${status}: ${detail}${advice === undefined ? '' : `. ${advice}`}`;
 }

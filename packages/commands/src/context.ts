@@ -79,10 +79,10 @@ export class Context {
   cwd(): string {
     const folder = this.findCwd();
     if (folder !== undefined) return folder;
-    throw new CliError('the working folder no longer exists. Change to another one', EXIT.usage);
+    throw new CliError('the working directory no longer exists. Change to another one', EXIT.usage);
   }
 
-  /** Returns the working folder, or undefined if it was removed. */
+  /** Returns the working directory, or undefined if it was removed. */
   findCwd(): string | undefined {
     return ignoreErrors(() => this.host.cwd());
   }

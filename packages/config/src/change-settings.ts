@@ -84,7 +84,9 @@ export async function saveSettings(
 ): Promise<void> {
   const fail = (error: unknown): never => {
     const message = `cannot change the settings file ${name}: ${errorMessage(error)}`;
-    throw new ConfigError('unwritable-file', '', 'file', message);
+    const failure = new ConfigError('unwritable-file', '', 'file', message);
+    failure.cause = error;
+    throw failure;
   };
   const before = await readText(name).catch(fail);
   const after = changeSettings(settings, { text: before, name }, changes);

@@ -213,7 +213,9 @@ describe('a flush over a spool', () => {
         lost: 0,
         issue: {
           code,
-          detail: expect.stringContaining(`the endpoint answered ${String(status)}`) as string,
+          detail: expect.stringContaining(
+            `the endpoint responded with ${String(status)}`,
+          ) as string,
         },
       });
     }

@@ -68,7 +68,9 @@ describe('the error of a flush', () => {
         left: 1,
         issue: {
           code,
-          detail: expect.stringContaining(`the endpoint answered ${String(status)}`) as string,
+          detail: expect.stringContaining(
+            `the endpoint responded with ${String(status)}`,
+          ) as string,
         },
       });
       expect(JSON.stringify(outcome)).not.toContain('secret');

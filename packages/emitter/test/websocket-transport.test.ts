@@ -212,7 +212,10 @@ describe('webSocketTransport', () => {
       done: false,
       left: 1,
       lost: 0,
-      issue: { code: 'unauthorized', detail: expect.stringContaining('answered 401') as string },
+      issue: {
+        code: 'unauthorized',
+        detail: expect.stringContaining('responded with 401') as string,
+      },
     });
     expect(losses).toEqual([]);
     expect(JSON.stringify([outcome, failures])).not.toContain(wrong);

@@ -141,7 +141,7 @@ async function readRejection(response: IncomingMessage): Promise<RouteError> {
   return new RouteError(
     statusCode,
     ownString(body, 'error') ?? 'rejected',
-    ownString(body, 'detail') ?? `the server answered ${statusCode}`,
+    ownString(body, 'detail') ?? `the server responded with ${statusCode}`,
     { 'retry-after': headers['retry-after'] ?? '' },
   );
 }

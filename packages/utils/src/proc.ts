@@ -57,7 +57,7 @@ export function readProcessCommand(pid: number): readonly string[] {
   return readList(pid, 'cmdline');
 }
 
-/** Returns the working folder of a process. Undefined if it's gone, or another user's. */
+/** Returns the working directory of a process. Undefined if it's gone, or another user's. */
 export function readProcessFolder(pid: number): string | undefined {
   return ignoreErrors(() => readlinkSync(`/proc/${pid}/cwd`));
 }

@@ -13,6 +13,13 @@ export interface Messages<M = Message> extends AsyncIterableIterator<M, undefine
   close(): void;
 }
 
+type InboxState =
+  | { readonly type: 'open' }
+  /** No more messages will arrive. Queued messages can still be read. */
+  | { readonly type: 'ended'; readonly error: WeidaError | undefined }
+  /** The application has stopped reading. */
+  | { readonly type: 'closed' };
+
 /**
  * Queues up to `endpointQueue` messages for the application. Beyond that, streams are left open,
  * which applies backpressure to their senders (weida §10).
@@ -23,11 +30,7 @@ export class Inbox<M> implements Messages<M> {
   readonly #onClose: () => void;
   readonly #queue: Transfer[] = [];
   readonly #changed = new Wakeup();
-  /** No more messages will arrive. Queued messages can still be read. */
-  #isEnded = false;
-  /** The application has stopped reading. */
-  #isClosed = false;
-  #error: WeidaError | undefined;
+  #state: InboxState = { type: 'open' };
 
   constructor(settings: Settings, toMessage: (transfer: Transfer) => M, onClose: () => void) {
     this.#slots = new Semaphore(settings.endpointQueue);
@@ -38,7 +41,7 @@ export class Inbox<M> implements Messages<M> {
   /** Queues a message as soon as there's room. Only its header has been read so far. */
   add(transfer: Transfer): void {
     const { stream, session } = transfer;
-    if (this.#isClosed) {
+    if (this.#state.type === 'closed') {
       respond(transfer, undefined, APPLICATION_CODE.rejected);
       return;
     }
@@ -53,7 +56,7 @@ export class Inbox<M> implements Messages<M> {
     stream.onClose(() => {
       if (isQueued) return;
       stopWaiting();
-      if (!this.#isClosed) {
+      if (this.#state.type !== 'closed') {
         session.warn(
           new WeidaError(
             'connection-lost',
@@ -66,15 +69,15 @@ export class Inbox<M> implements Messages<M> {
 
   /** Ends the loop after the queued messages, with an error if one is given. */
   end(error?: WeidaError): void {
-    if (!this.#isEnded) this.#error = error;
-    this.#isEnded = true;
+    if (this.#state.type !== 'open') return;
+    this.#state = { type: 'ended', error };
     this.#changed.wake();
   }
 
   close(): void {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
-    this.end();
+    if (this.#state.type === 'closed') return;
+    this.#state = { type: 'closed' };
+    this.#changed.wake();
     this.#onClose();
     // Each `#dequeue` lets a waiting message into the queue, so this loop rejects those too.
     for (let transfer = this.#dequeue(); transfer !== undefined; transfer = this.#dequeue()) {
@@ -84,10 +87,10 @@ export class Inbox<M> implements Messages<M> {
 
   async next(): Promise<IteratorResult<M, undefined>> {
     // Several loops can share an inbox, so the queue may be empty again after the wait.
-    while (this.#queue.length === 0 && !this.#isEnded) await this.#changed.wait();
+    while (this.#queue.length === 0 && this.#state.type === 'open') await this.#changed.wait();
     const transfer = this.#dequeue();
     if (transfer !== undefined) return { value: this.#toMessage(transfer) };
-    if (this.#error !== undefined) throw this.#error;
+    if (this.#state.type === 'ended' && this.#state.error !== undefined) throw this.#state.error;
     return { done: true, value: undefined };
   }
 

@@ -22,7 +22,7 @@ it('commands work in a removed folder, or say so before they change anything', a
 
   expect(await run('agents connect claude-code --project')).toMatchObject({
     code: 2,
-    text: expect.stringContaining('the working folder no longer exists'),
+    text: expect.stringContaining('the working directory no longer exists'),
   });
   expect(await run('agents connect claude-code')).toMatchObject({ code: 0 });
   for (const line of ['agents list', 'doctor', 'mcp', 'setup']) await run(line);

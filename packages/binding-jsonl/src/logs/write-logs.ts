@@ -65,6 +65,7 @@ export async function writeLogs(
 
 async function* findLeftovers(target: string): AsyncGenerator<Leftover> {
   const parent = dirname(target);
+  // Leftovers are only reported, so a parent that can't be listed shouldn't fail the write.
   for (const name of await readdir(parent).catch(() => [])) {
     for (const type of ['partial', 'old'] as const) {
       if (name.startsWith(`${basename(target)}.${type}-`)) yield { type, path: join(parent, name) };

@@ -20,7 +20,7 @@ import type { WebSocketConstructor } from './client-socket.js';
  * - `cut`: the connection was lost.
  * - `no-response`: it could not be opened, or there was no `hello` in time.
  * - `silent`: nothing arrived for `idleTimeoutMs`.
- * - `unavailable`: the endpoint answered 408, 425, 429, 5xx, or close code 1013.
+ * - `unavailable`: the endpoint responded with 408, 425, 429, 5xx, or close code 1013.
  * - `protocol`: one side violated AEP-0003, for example with a binary message.
  * - `overrun`: Events arrived faster than you read them, and the socket cannot be paused. The
  *   client reconnects when there is space.

@@ -177,6 +177,7 @@ function rejectedError(
 
 /** Returns the session's declared ack window in milliseconds, if exactly one agent claims it. */
 async function fetchAckWindow(client: SocketClient, session: string): Promise<number | undefined> {
+  // An endpoint may not offer a roster, and the command can be sent without one.
   const roster = await client.roster().catch(() => []);
   const claims = roster.filter((entry) => entry.session === session);
   return claims.length === 1 ? parseAckWindow(claims[0]?.control) : undefined;

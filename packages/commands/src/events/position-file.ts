@@ -91,6 +91,7 @@ async function readField<T>(
     throw new CliError(
       `cannot read ${path}: ${errorMessage(error)}. Check the path and its permissions`,
       EXIT.usage,
+      { cause: error },
     );
   });
   const content = ignoreErrors((): unknown => JSON.parse(text));
@@ -109,6 +110,8 @@ async function writePositions(path: string, content: object): Promise<void> {
   } catch (error) {
     throw new CliError(
       `cannot write the positions to ${path}: ${errorMessage(error)}. Use --state or --no-resume`,
+      EXIT.failure,
+      { cause: error },
     );
   }
 }

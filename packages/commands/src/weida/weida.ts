@@ -165,7 +165,9 @@ function withAddress<Args extends unknown[]>(
 
 function loadKey(file: string, options?: { readonly create: boolean }): Promise<Identity> {
   return loadIdentity(file, options).catch((error: unknown) => {
-    throw new CliError(`${errorMessage(error)}. To create a key: aep weida key FILE`, EXIT.usage);
+    throw new CliError(`${errorMessage(error)}. To create a key: aep weida key FILE`, EXIT.usage, {
+      cause: error,
+    });
   });
 }
 

@@ -1,4 +1,4 @@
-import { toForeignSender } from '@aepkit/access';
+import { toStranger } from '@aepkit/access';
 import { type RedactionValues, redactorOptions } from '@aepkit/config/redaction';
 import { definePlugin, defineService, type Log } from '@aepkit/plugin';
 import {
@@ -53,7 +53,7 @@ export const redactPlugin = definePlugin({
       hideSecrets(text, from) {
         // The text is untrusted, so work on a copy rather than let it add to the known secrets.
         const sessionRedactor = redactor.remembering();
-        const knownSecrets = secrets.of(from.session, toForeignSender(from.sender));
+        const knownSecrets = secrets.of(from.session, toStranger(from.sender));
         for (const secret of knownSecrets.values()) sessionRedactor.memory.add(secret);
         return replaceSecrets(text, sessionRedactor);
       },

@@ -1,4 +1,4 @@
-import { emitsAs, MAX_TOKENS, type Principal, senderOf, toForeignSender } from '@aepkit/access';
+import { emitsAs, MAX_TOKENS, type Principal, senderOf, toStranger } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
 import { parseStored } from '@aepkit/envelope/helpers';
 import type { RedactorOptions, SessionSecrets } from '@aepkit/redaction';
@@ -45,7 +45,7 @@ export class Pipeline {
 
     const { isAtIngest, maxBytes, secrets } = this.#options;
     // Session ownership isn't checked yet, so keep one sender from censoring another's text.
-    const stranger = isAtIngest ? toForeignSender(emitsAs(caller)) : undefined;
+    const stranger = isAtIngest ? toStranger(emitsAs(caller)) : undefined;
     const copies: WireEvent[] = [];
     for (const chunk of splitTasks(events)) {
       // A reader may have skipped the Event that revealed a secret, so pass known ones along.

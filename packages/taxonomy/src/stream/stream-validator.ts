@@ -106,7 +106,7 @@ export class StreamValidator {
     const issues = state.options.order === 'arrival' ? [...openRequestIssues(state)] : [];
     const { evictedCount } = this;
     if (evictedCount > 0) {
-      const message = `limits were reached: checks that needed ${evictedCount} older Events, sessions, units or requests were skipped`;
+      const message = `some checks were skipped because the validator reached its limits and evicted ${evictedCount} of its entries`;
       issues.push({ code: 'forgotten', severity: 'warning', message, source: '', eventId: '' });
     }
     return issues;

@@ -1,4 +1,4 @@
-import { emitsAs, type Principal, toForeignSender } from '@aepkit/access';
+import { emitsAs, type Principal, toStranger } from '@aepkit/access';
 import {
   AdapterError,
   type HookAdapter,
@@ -48,7 +48,7 @@ export interface CallTasks {
 }
 
 export function strangerOf(caller: Principal): string | undefined {
-  return toForeignSender(emitsAs(caller));
+  return toStranger(emitsAs(caller));
 }
 
 export interface ReadStepOptions extends Pick<LargeCall, 'hasCommonHooks'> {
