@@ -84,7 +84,7 @@ it('doctor names each fault of a machine with its remedy', { timeout: 60_000 }, 
   for (const text of [
     'missing or outdated hooks',
     'nothing starts aepkit',
-    '1 waiting call',
+    '1 queued call',
     'HTTPS_PROXY is set',
     'history.sqlite.v1.bak',
   ]) {

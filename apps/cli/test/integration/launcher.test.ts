@@ -135,9 +135,9 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
     hook.child.stdin?.write('{"session_id":');
     expect(await hook.exit).toMatchObject(SILENT);
     expect((await me.aep.run(['agents', 'list', 'claude-code'])).stdout).toContain(
-      '1 hook call got lost',
+      'lost 1 hook call',
     );
-    expect((await me.aep.run(['status'])).stdout).toContain('1 hook call got lost');
+    expect((await me.aep.run(['status'])).stdout).toContain('Lost 1 hook call');
     expect((await me.aep.run(['status', '--seen'])).stdout).not.toContain('lost');
   });
 

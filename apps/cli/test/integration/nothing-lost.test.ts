@@ -83,7 +83,7 @@ describe('nothing is lost in silence', { timeout: 120_000 }, () => {
     await fillDisk('second');
     await hook(aep, 'lost', env);
     const status = async () => (await aep.call(['status'], { env })).stdout;
-    await expect.poll(status, { timeout: 30_000 }).toContain('1 hook call got lost');
+    await expect.poll(status, { timeout: 30_000 }).toContain('Lost 1 hook call');
 
     await rm(`${disk}/first`);
     await hook(aep, 'b', env);

@@ -2,7 +2,7 @@
 import { openRequests } from '../data/live.js';
 import { projects } from '../data/projects.js';
 import { team } from '../data/senders.js';
-import { useHeld, useInUse } from '../lib/hooks.js';
+import { useHeld, useHoverOrFocus } from '../lib/hooks.js';
 import { withQuery } from '../lib/route.js';
 import { classes } from '../lib/utils.js';
 import { Limits } from '../shell/limits.js';
@@ -60,8 +60,8 @@ function SectionLink({ section, isCurrent }: { section: Section; isCurrent: bool
 }
 
 function Projects() {
-  const { isInUse, handlers } = useInUse();
-  const stableProjects = useHeld(projects.value, isInUse);
+  const { isHoveredOrFocused, handlers } = useHoverOrFocus();
+  const stableProjects = useHeld(projects.value, isHoveredOrFocused);
   const hiddenCount = stableProjects.length - MAX_PROJECTS;
   return (
     <div class="projects" {...handlers}>

@@ -7,7 +7,7 @@ import { useLoad } from '../data/load.js';
 import { api } from '../data/source.js';
 import { Button } from '../ui/button.js';
 import { Await } from '../ui/states.js';
-import { useStarter } from './launches.js';
+import { useLaunch } from './launches.js';
 import { rankAgents } from './quotas.js';
 import {
   AgentChoice,
@@ -39,7 +39,7 @@ export function ContinueDialog(props: { session: Session; agent?: string }) {
   const [draft, setDraft] = useDraft(`continue ${sessionId}`);
   const prompt = draft ?? handoff.data?.text ?? '';
 
-  const starter = useStarter((startedId) => {
+  const starter = useLaunch((startedId) => {
     setDraft();
     openStartedSession(startedId, agent);
   });

@@ -18,7 +18,7 @@ const LOST_STATUS = { state: 'failed', message: LOST_MESSAGE, attachCommand: nul
 
 export const launches = signal<ReadonlyMap<string, Launch>>(new Map());
 
-function isUnderway(launch: Launch | undefined): boolean {
+function isInProgress(launch: Launch | undefined): boolean {
   return launch?.state === 'starting' || launch?.state === 'waiting';
 }
 
@@ -36,7 +36,7 @@ export async function pollLaunch(initial: Launch): Promise<void> {
   const lostLaunch: Launch = { ...initial, ...LOST_STATUS };
   let launch = initial;
   storeLaunch(launch);
-  for (let polls = 1; isUnderway(launch); polls += 1) {
+  for (let polls = 1; isInProgress(launch); polls += 1) {
     await delay(systemTimers, POLL_INTERVAL_MS);
     const latest = await api
       .call('GET /api/launches/{id}', { id })
@@ -48,10 +48,10 @@ export async function pollLaunch(initial: Launch): Promise<void> {
   await loadLaunchOptions();
 }
 
-export type Starter = ReturnType<typeof useStarter>;
+export type LaunchControls = ReturnType<typeof useLaunch>;
 
 /** Manages a dialog's launch. `onStarted` is only called if the dialog is still open. */
-export function useStarter(onStarted: (sessionId: number) => void) {
+export function useLaunch(onStarted: (sessionId: number) => void) {
   const { run, isBusy, alert } = useAction();
   const [id, setId] = useState('');
   const launch = launches.value.get(id);
@@ -65,7 +65,7 @@ export function useStarter(onStarted: (sessionId: number) => void) {
   // When the dialog closes, only hand the launch over to a banner if it's still in progress.
   useEffect(
     () => () => {
-      if (!isUnderway(latest.current.launch)) forgetLaunch(attempt.current.id);
+      if (!isInProgress(latest.current.launch)) forgetLaunch(attempt.current.id);
     },
     [latest],
   );
@@ -83,5 +83,5 @@ export function useStarter(onStarted: (sessionId: number) => void) {
       void pollLaunch(await post(attempt.current.id));
       setId(attempt.current.id);
     });
-  return { start, launch, isBusy: isBusy || isUnderway(launch), alert };
+  return { start, launch, isBusy: isBusy || isInProgress(launch), alert };
 }

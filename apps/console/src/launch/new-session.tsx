@@ -12,7 +12,7 @@ import { readQuery } from '../lib/route.js';
 import { Icon } from '../ui/icon.js';
 import * as icons from '../ui/icons.js';
 import { projectName } from '../ui/labels.js';
-import { useStarter } from './launches.js';
+import { useLaunch } from './launches.js';
 import { rankAgents } from './quotas.js';
 import {
   AgentChoice,
@@ -36,7 +36,7 @@ export function NewSessionDialog() {
   if (worktreeId === undefined && defaultWorktree !== undefined) setWorktreeId(defaultWorktree.id);
   const worktree = worktrees.find(({ id }) => id === worktreeId);
 
-  const starter = useStarter((sessionId) => {
+  const starter = useLaunch((sessionId) => {
     setPrompt();
     openStartedSession(sessionId, agent);
   });

@@ -11,7 +11,7 @@ import { randomId, toggleItem } from '../lib/utils.js';
 import { useAction } from '../ui/action.js';
 import { announce } from '../ui/announce.js';
 import { Await } from '../ui/states.js';
-import { pollLaunch, useStarter } from './launches.js';
+import { pollLaunch, useLaunch } from './launches.js';
 import {
   closeLaunchDialog,
   openStartedSession,
@@ -28,7 +28,7 @@ function resume(sessionId: number, body: { id: string; prompt?: string }): Promi
 export function ResumeDialog({ session }: { session: Session }) {
   const { sessionId, agent } = session;
   const [text = '', setText] = useDraft(`resume ${sessionId}`);
-  const starter = useStarter((startedId) => {
+  const starter = useLaunch((startedId) => {
     setText();
     openStartedSession(startedId, agent);
   });

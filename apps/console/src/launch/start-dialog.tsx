@@ -19,7 +19,7 @@ import { Button, CopyButton, Key } from '../ui/button.js';
 import { Dialog } from '../ui/dialog.js';
 import { MOD } from '../ui/keys.js';
 import { Agent, ProjectLabel } from '../ui/labels.js';
-import type { Starter } from './launches.js';
+import type { LaunchControls } from './launches.js';
 
 /** Each dialog's text, kept so that closing it by accident doesn't lose anything. */
 const drafts = signal<Readonly<Record<string, string | undefined>>>({});
@@ -46,7 +46,7 @@ interface StartDialogProps {
   /** One sentence beside the buttons. */
   readonly note: string;
   readonly action: string;
-  readonly starter: Pick<Starter, 'launch' | 'isBusy' | 'alert'>;
+  readonly starter: Pick<LaunchControls, 'launch' | 'isBusy' | 'alert'>;
   /** Undefined while the form is incomplete. */
   readonly onStart: (() => void) | undefined;
   readonly children: ComponentChildren;

@@ -35,7 +35,7 @@ export function useFlash<T>(): [value: T | undefined, flash: (value: T) => void]
 }
 
 /** Tracks whether an element is hovered or has keyboard focus. Spread `handlers` on the element. */
-export function useInUse() {
+export function useHoverOrFocus() {
   const [hasPointer, setPointer] = useState(false);
   const [hasFocus, setFocus] = useState(false);
   const handlers = {
@@ -46,7 +46,7 @@ export function useInUse() {
     onFocusOut: ({ currentTarget, relatedTarget }: FocusEvent) =>
       setFocus((currentTarget as Element).contains(relatedTarget as Node | null)),
   };
-  return { isInUse: hasPointer || hasFocus, handlers };
+  return { isHoveredOrFocused: hasPointer || hasFocus, handlers };
 }
 
 /** Returns `value`, but stops updating it while `isHeld` is true. */
@@ -57,7 +57,7 @@ export function useHeld<T>(value: T, isHeld: boolean): T {
 }
 
 function mediaSignal(query: string) {
-  // Exports render in Node, which has no window.
+  // Exported pages are rendered in Node, which has no window.
   const media = 'matchMedia' in globalThis ? matchMedia(query) : undefined;
   const matches = signal(media?.matches ?? false);
   media?.addEventListener('change', () => {

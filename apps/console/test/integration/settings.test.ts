@@ -119,7 +119,7 @@ it('a person sets up a way to notify, learns why its test has failed, and turns 
   await button(page, 'Set up ntfy').click();
   await page.getByLabel('Topic URL').fill(`${server.url}/my-topic`);
   await button(page, 'Save and send a test').click();
-  await page.getByRole('alert').getByText('answered 403').waitFor();
+  await page.getByRole('alert').getByText('responded with 403').waitFor();
   await button(page, 'Send a test to ntfy').click();
   await page.getByText('Test sent').waitFor();
   expect((await server.next()).body).toContain('my-topic');

@@ -25,7 +25,7 @@ import { setBranch, setFolder, setProject } from './project.js';
 import { endRequest, markAnswerSent, settleRequest, startRequest } from './requests.js';
 import { addRewind } from './rewinds.js';
 import type { Call, Edit, Turn } from './rows.js';
-import { promoteSlashCommand, renewTitle, setLabel } from './title.js';
+import { promoteSlashCommand, recomputeTitle, setLabel } from './title.js';
 import {
   continueTurn,
   endOpenTurns,
@@ -123,7 +123,7 @@ export function buildActivity(
     // Skip duplicates.
     if (!isNext(activity, event)) continue;
     const run = findForgottenRun(activity, event);
-    const evictedTurn = run === undefined ? run : turns.findLast((turn) => turn.run === run);
+    const evictedTurn = run === undefined ? undefined : turns.findLast((turn) => turn.run === run);
     if (evictedTurn !== undefined) recallTurn(activity, evictedTurn);
     for (const change of addEvent(activity, event)) {
       storeRow(change);
@@ -145,7 +145,7 @@ function hasText({ type, capture }: AepEvent): boolean {
   return (capture === 'redacted' || capture === 'full') && /^(?:run|tool)\.|\.message\./.test(type);
 }
 
-function orderOf(event: AepEvent): EventOrder {
+export function orderOf(event: AepEvent): EventOrder {
   return [epochOf(event), event.seq ?? 0, event.id];
 }
 
@@ -166,8 +166,8 @@ const HANDLERS = new Map<string, (step: Step) => void>([
   ['session.model', (step) => setModel(step, stringAt(step.data, 'model'))],
   ['session.handoff', recordHandoff],
   ['session.rewound', rewind],
-  ['session.busy', startOtherWork],
-  ['session.idle', endOtherWork],
+  ['session.busy', markBusy],
+  ['session.idle', markIdle],
   ['session.compacted', addCompaction],
   ['session.ended', endSession],
   ['run.started', startRun],
@@ -211,14 +211,14 @@ function recordHandoff({ activity, event }: Step): void {
 
 function rewind(step: Step): void {
   addRewind(step);
-  renewTitle(step.activity);
+  recomputeTitle(step.activity);
 }
 
-function startOtherWork({ activity, time }: Step): void {
+function markBusy({ activity, time }: Step): void {
   activity.busyAt = time;
 }
 
-function endOtherWork({ activity, time }: Step): void {
+function markIdle({ activity, time }: Step): void {
   activity.busyAt = 0;
   activity.readyAt = time;
 }
@@ -285,9 +285,7 @@ function reopenSession({ activity, time }: Step): void {
 function correctEnd(step: Step): void {
   const turn = findTurn(step);
   if (turn === undefined || endedInError(turn)) return;
-  // `endTurn` ignores a turn that already has an end.
-  turn.endEvent = null;
-  endTurn(step, classifyError(step.data));
+  setTurnEnd(step, turn, classifyError(step.data));
 }
 
 /**
@@ -300,8 +298,7 @@ function correctAnswer(step: Step): void {
   if (turn === undefined || turn.endedAt === null || step.time < turn.endedAt) return;
   const isResumed = step.event.data?.is_answer === true && step.time > turn.endedAt;
   if (turn.outcome !== 'finished' && !isResumed) return;
-  turn.endEvent = null;
-  endTurn(step, 'finished');
+  setTurnEnd(step, turn, 'finished');
 }
 
 /** An ended session can be resumed under the same id. */

@@ -34,8 +34,8 @@ export function trackCommand({ activity, data, event }: Step, call: Call): void 
   if (task === undefined && !mayBePartial && call.outcome !== 'unfinished') return;
 
   const command = register(activity, call, task);
-  const { has, text } = task === undefined ? {} : readReport(data);
-  if (has === undefined) return;
+  const { outputKind, text } = task === undefined ? {} : readReport(data);
+  if (outputKind === undefined) return;
   call.outputEvents = JSON.stringify([event.id]);
   command.errorLine = findErrorLine(readOutput({ result: text ?? '' }));
 }
@@ -118,7 +118,7 @@ function addReport(step: Step, command: BackgroundCommand): void {
   const output = report.text === undefined ? undefined : readOutput({ result: report.text });
   if (output !== undefined) addOutput(step, command, report, output);
 
-  const verdict = continueCommand(step, command, output, report.has);
+  const verdict = continueCommand(step, command, output, report.outputKind);
   Object.assign(call, verdict);
   invalidateCountsForRow(step.activity, { kind: 'call', row: call });
   if (call.outcome === 'failed' || call.tests === 'failed') call.errorLine = command.errorLine;
@@ -146,18 +146,18 @@ function setExit(step: Step, command: BackgroundCommand, exitCode: number): void
 function addOutput(
   step: Step,
   command: BackgroundCommand,
-  { has, text }: CommandReport,
+  { outputKind, text }: CommandReport,
   output: readonly string[],
 ): void {
   const { call, errorLine, exitCode } = command;
-  command.isComplete = exitCode !== null && has !== undefined && !isTruncated(output);
+  command.isComplete = exitCode !== null && outputKind !== undefined && !isTruncated(output);
   if (text === '') return;
 
-  const ids = has === 'all' ? [] : (JSON.parse(call.outputEvents ?? '[]') as string[]);
+  const ids = outputKind === 'full' ? [] : (JSON.parse(call.outputEvents ?? '[]') as string[]);
   call.outputEvents = JSON.stringify([...ids, step.event.id].slice(-MAX_OUTPUT_EVENTS));
-  command.errorLine = findErrorLine(has === 'all' ? output : [errorLine ?? '', ...output]);
+  command.errorLine = findErrorLine(outputKind === 'full' ? output : [errorLine ?? '', ...output]);
   // A report with the full output repeats the commits from earlier reports.
-  if (has === 'new' || !step.activity.ledger.committingCalls.includes(call.number)) {
+  if (outputKind === 'delta' || !step.activity.ledger.committingCalls.includes(call.number)) {
     addCommits(step, call, () => output);
   }
 }

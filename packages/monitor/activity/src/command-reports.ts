@@ -5,21 +5,23 @@ import { ownString } from '@aepkit/utils';
 import { memberAt } from './activity.js';
 import { findResult, findResultText, findString } from './payloads.js';
 
-/** What one Event says about such a command. */
+/** What one Event says about a background command. */
 export interface CommandReport {
   readonly exitCode?: number | undefined;
   readonly text?: string | undefined;
-  /** What `text` is: `all` output so far, or what's `new` since the last report. */
-  readonly has?: 'all' | 'new' | undefined;
+  /** Whether `text` is all the output so far, or only what was added since the last report. */
+  readonly outputKind?: 'full' | 'delta' | undefined;
 }
 
-/** Each pattern captures the task, which is the agent's id for the running command. */
+/** Each pattern captures the task id, which is how the agent refers to the running command. */
 const LAUNCH_PATTERNS = [
-  // Codex; Copilot CLI; Kimi Code and Qwen Code.
+  // Codex: "Process running with session ID 7"
   /^(?:.*\n){0,3}Process running with session ID (\d{1,20})\n/,
+  // Copilot CLI: "<command started in background with shellId: 7>"
   /<command (?:started in [\w ]{1,30})?with (?:shell|session)Id: ([\w-]{1,100})[^<>]*>\s*$/,
+  // Kimi Code and Qwen Code: "task_id: bash-7"
   /^(?:task_id:|Background shell started\.\nid:|Foreground command .* to background as) ([\w-]{1,100})/,
-  // Claude Code, Gemini CLI, OpenCode and VS Code.
+  // Claude Code, Gemini CLI, OpenCode and VS Code: "Command running in background with ID: b7"
   /^Command [\w ]{0,80}(?:background|terminal)\.? \(?(?:with |shell )?P?ID(?:: |=)([\w-]{1,100})/,
 ];
 const MAX_TASK_ID_CHARS = 100;
@@ -29,37 +31,38 @@ const TASK_MEMBERS = ['session_id', 'task_id', 'bash_id', 'shellId', 'sessionId'
 /** Newer versions of Claude Code have no tool for polling, and read this file instead. */
 const OUTPUT_FILE = /[\\/]tasks[\\/](b\w{1,20})\.output$/;
 
-const REPORT_PATTERNS: readonly (readonly [has: CommandReport['has'], form: RegExp])[] = [
+const REPORT_PATTERNS: readonly (readonly [CommandReport['outputKind'], RegExp])[] = [
   // Codex.
   [
-    'new',
+    'delta',
     /^(?:.*\n){0,3}Process (?:exited with code (?<code>-?\d+)|running with .*)\n(?:.*\n){0,2}?Output:\n(?<text>[^]*)/,
   ],
-  // Claude Code's subagents; Kimi Code.
+  // Claude Code's subagents.
   [
-    'all',
+    'full',
     /^<retrieval_status>(?:.*\n){1,10}?(?:<exit_code>(?<code>\d+)<\/exit_code>\n+)?<output>\n(?<text>[^]*)<\/output>/,
   ],
+  // Kimi Code.
   [
-    'all',
+    'full',
     /^(?:.*\n)?retrieval_status: (?:(?!exit_code).+\n){1,50}(?:exit_code: (?<code>\d+)\n(?:.+\n){0,50})?\n\[output\]\n(?<text>[^]*)/,
   ],
   // Copilot CLI, whose adapter moves a failure's exit code to the front.
-  ['all', /^Exit code (?<code>\d+)\n(?<text>[^]*)/],
-  ['all', /^(?<text>[^]*)<(?:[^<>]{1,130} with exit code (?<code>\d+)|command with [^<>]*)>\s*$/],
+  ['full', /^Exit code (?<code>\d+)\n(?<text>[^]*)/],
+  ['full', /^(?<text>[^]*)<(?:[^<>]{1,130} with exit code (?<code>\d+)|command with [^<>]*)>\s*$/],
   // Gemini CLI and VS Code, which don't report an exit code.
-  ['all', /^(?:Full Log Output:\n|Output of terminal .*\n|(?=Showing last \d))(?<text>[^]*)/],
+  ['full', /^(?:Full Log Output:\n|Output of terminal .*\n|(?=Showing last \d))(?<text>[^]*)/],
 ];
-const END_OF_FILE = /\n\[exited with code (\d+)\]\s*$/;
+const EXIT_TRAILER = /\n\[exited with code (\d+)\]\s*$/;
 
-/** Returns the task if a call's result says that its command is still running. */
+/** Returns the task id if a call's result says that its command is still running. */
 export function findLaunchedTask(data: JsonValue): string | undefined {
   const task = ownString(findResult(data), 'backgroundTaskId')?.slice(0, MAX_TASK_ID_CHARS);
   const text = findText(data);
   return task ?? LAUNCH_PATTERNS.map((launch) => launch.exec(text)?.[1]).find(Boolean);
 }
 
-/** Returns the task whose output a call asks for. */
+/** Returns the id of the task whose output a call asks for. */
 export function findPolledTask(tool: string, input: JsonValue | undefined): string | undefined {
   if (tool === 'Read') {
     const isWhole = (memberAt(input, 'offset') ?? memberAt(input, 'limit')) === undefined;
@@ -76,7 +79,7 @@ export function readReport(data: JsonValue | undefined): CommandReport {
   const result = findResult(data);
   const exitCode = parseExitCode(memberAt(data, 'exit_code'));
   if (exitCode !== undefined) {
-    return { exitCode, has: 'all', text: typeof result === 'string' ? result : undefined };
+    return { exitCode, outputKind: 'full', text: typeof result === 'string' ? result : undefined };
   }
   return readStructuredReport(result) ?? parseTextReport(findText(data));
 }
@@ -86,27 +89,28 @@ function readStructuredReport(result: JsonValue | undefined): CommandReport | un
   const file = memberAt(result, 'file');
   const content = ownString(file, 'content');
   if (content !== undefined) {
-    const has = memberAt(file, 'numLines') === memberAt(file, 'totalLines') ? 'all' : undefined;
+    const outputKind =
+      memberAt(file, 'numLines') === memberAt(file, 'totalLines') ? 'full' : undefined;
     return {
-      has,
-      text: content.replace(END_OF_FILE, ''),
-      exitCode: parseExitCode(END_OF_FILE.exec(content)?.[1]),
+      outputKind,
+      text: content.replace(EXIT_TRAILER, ''),
+      exitCode: parseExitCode(EXIT_TRAILER.exec(content)?.[1]),
     };
   }
   const task = memberAt(result, 'task');
   const exitCode = parseExitCode(memberAt(task ?? result, 'exitCode'));
-  if (task !== undefined) return { exitCode, has: 'all', text: ownString(task, 'output') };
+  if (task !== undefined) return { exitCode, outputKind: 'full', text: ownString(task, 'output') };
   if (memberAt(result, 'shellId') === undefined) return undefined;
   const parts = ['stdout', 'stderr'].map((name) => ownString(result, name)).filter(Boolean);
-  const has = memberAt(result, 'filterPattern') === undefined ? 'new' : undefined;
-  return { exitCode, has, text: parts.map((part) => `${part}\n`).join('') };
+  const outputKind = memberAt(result, 'filterPattern') === undefined ? 'delta' : undefined;
+  return { exitCode, outputKind, text: parts.map((part) => `${part}\n`).join('') };
 }
 
 function parseTextReport(text: string): CommandReport {
-  for (const [has, pattern] of REPORT_PATTERNS) {
+  for (const [outputKind, pattern] of REPORT_PATTERNS) {
     const groups = pattern.exec(text)?.groups;
     if (groups !== undefined) {
-      return { has, text: groups.text, exitCode: parseExitCode(groups.code) };
+      return { outputKind, text: groups.text, exitCode: parseExitCode(groups.code) };
     }
   }
   return text === '' || text.startsWith('[OMITTED:') ? {} : { text: `${text}\n` };

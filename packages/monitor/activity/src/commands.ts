@@ -131,16 +131,17 @@ export function continueCommand(
   step: Step,
   { call, task, exitCode, isComplete }: BackgroundCommand,
   output: readonly string[] | undefined,
-  has: CommandReport['has'],
+  outputKind: CommandReport['outputKind'],
 ): Partial<Call> | undefined {
   const command = step.activity.ledger.commands.find((open) => open.call === call.number);
   if (command === undefined) return undefined;
   const { ended } = command;
-  const earlier = has === 'all' && output !== undefined ? undefined : ended;
+  const earlier = outputKind === 'full' && output !== undefined ? undefined : ended;
   const testOutput = readTestOutput(output ?? []);
   const tests = {
     ...testOutput,
-    isPartial: testOutput.isPartial || has === undefined || (exitCode !== null && !isComplete),
+    isPartial:
+      testOutput.isPartial || outputKind === undefined || (exitCode !== null && !isComplete),
   };
   const git = readGitOutput(command.git, output ?? []);
   command.ended = {

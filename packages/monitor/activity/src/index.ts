@@ -1,4 +1,4 @@
-export { buildActivity, addEvent, isNext } from './add-event.js';
+export { buildActivity, addEvent, isNext, orderOf } from './add-event.js';
 export { emptyActivity } from './activity.js';
 export { MAX_CLOCK_SKEW_MS } from './clock.js';
 export { isInstant, isNegativeAnswer } from './command-name.js';

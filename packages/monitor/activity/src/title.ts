@@ -92,7 +92,7 @@ export function promoteSlashCommand(activity: SessionActivity, { kind, row }: Ch
 }
 
 /** Replaces a title whose turn was rewound. The next prompt may have arrived before the rewind. */
-export function renewTitle(activity: SessionActivity): void {
+export function recomputeTitle(activity: SessionActivity): void {
   const { firstPrompt, label, recentTurns, notice } = activity;
   if (firstPrompt === null || !isRewound(activity, firstPrompt.time)) return;
   if (label === firstPrompt.text) activity.label = null;

@@ -106,14 +106,21 @@ export function continueTurn(step: Step): void {
   if (wasAssumedOver && step.time >= (turn.endedAt ?? 0)) setOutcome(step, turn, 'working');
 }
 
+type FinalOutcome = Exclude<Turn['outcome'], 'working'>;
+
 /**
  * Handles `run.finished`, `run.failed`, `run.cancelled`. Requests stay open: a subagent in the
  * background can still ask, and only the agent closes a request (AEP-0002 §7.2).
  */
-export function endTurn(step: Step, outcome: Exclude<Turn['outcome'], 'working'>): void {
-  const { event, data, time } = step;
+export function endTurn(step: Step, outcome: FinalOutcome): void {
+  const { data, time } = step;
   const turn = findTurn(step) ?? addTurn(step, time - (numberAt(data, 'duration_ms') ?? 0));
-  if (turn.endEvent !== null) return;
+  if (turn.endEvent === null) setTurnEnd(step, turn, outcome);
+}
+
+/** Makes the step's Event the end of the turn, replacing any earlier end. */
+export function setTurnEnd(step: Step, turn: Turn, outcome: FinalOutcome): void {
+  const { event, data } = step;
   turn.endEvent = event.id;
   turn.answer = stringAt(data, 'summary');
   turn.error = endedInError({ outcome })

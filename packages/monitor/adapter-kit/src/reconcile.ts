@@ -26,7 +26,7 @@ const STALE_MS = 5000;
 const MAX_PROPOSAL_MS = 600_000;
 
 export interface ReconcileOptions extends LinkOptions {
-  readonly name: string;
+  readonly sessionName: string;
   readonly lowering: LowerOptions;
   /** Milliseconds since 1970. */
   readonly now: number;
@@ -114,7 +114,8 @@ function endRun(observation: Observation, options: ReconcileOptions): readonly W
 
   if (proposedEnd === undefined) {
     const { state, since, refusal } = observation;
-    // An agent doesn't wait for our hook once another has refused, so the run can start late.
+    // If another hook rejects the prompt, the agent doesn't wait for ours, so the run may be
+    // reported late.
     if (refusal !== undefined && now - run.time >= SETTLE_MS) {
       const data = { reason: 'rejected', error: { message: refusal } };
       return linkEvent({ type: 'run.failed', data }, session.lastAt, options);
@@ -124,7 +125,7 @@ function endRun(observation: Observation, options: ReconcileOptions): readonly W
     return linkEvent({ type: 'run.cancelled', data: {} }, Math.max(since, session.lastAt), options);
   }
 
-  if (!isConfirmed(observation, { run, proposedEnd, session, now })) return [];
+  if (!isEndConfirmed(observation, { run, proposedEnd, session, now })) return [];
   const linker = createLinker(now, options);
   linker.confirmEnd();
   return linker.events;
@@ -153,7 +154,7 @@ interface StoppedRun {
 }
 
 /** Returns whether the last `Stop` really ended the run. */
-function isConfirmed(observation: Observation, stoppedRun: StoppedRun): boolean {
+function isEndConfirmed(observation: Observation, stoppedRun: StoppedRun): boolean {
   const { state, since } = observation;
   const { run, proposedEnd, session, now } = stoppedRun;
   // The agent is briefly idle before it picks up a queued prompt or a subagent's notice.
@@ -188,6 +189,6 @@ function linkEvent(
 /** Creates a linker for a synthetic hook call. */
 function createLinker(time: number, options: ReconcileOptions): Linker {
   const { agent, ceilings } = options.lowering;
-  const call = { agent, hook: '', session: options.name, time, events: [] };
+  const call = { agent, hook: '', session: options.sessionName, time, events: [] };
   return new Linker({ v: RECORD_VERSION, ...call, ...ceilings }, options);
 }

@@ -172,7 +172,7 @@ export class TableAdapter implements HookAdapter {
     return this.#update(name, (session) =>
       reconcile(observation, {
         ...this.#linkOptions(session),
-        name,
+        sessionName: name,
         lowering: { ...lowering, ceilings },
         now: now(),
       }),

@@ -22,7 +22,7 @@ import { transcript as kimiFile } from '../src/kimi-code/transcript.js';
 import { adapter as opencode } from '../src/opencode/index.js';
 import { endCall } from '../src/opencode/results.js';
 import { adapter as pi } from '../src/pi/index.js';
-import { readMessage } from '../src/pi/messages.js';
+import { reportMessage } from '../src/pi/messages.js';
 import { adapter as qwen } from '../src/qwen-code/index.js';
 import { transcript as qwenFile } from '../src/qwen-code/transcript.js';
 
@@ -145,7 +145,7 @@ function copilotStory(path: string): Story {
 
 function piStory(path: string, diff: string): Story {
   const result = { role: 'toolResult', toolCallId: 'c', toolName: 'edit', details: { diff } };
-  return [pi, fromPlugin('edit', { path }, (calls) => readMessage(calls, result))];
+  return [pi, fromPlugin('edit', { path }, (calls) => reportMessage(calls, result))];
 }
 
 const patch = (...lines: string[]) => ({ patchText: ['*** Begin Patch', ...lines].join('\n') });

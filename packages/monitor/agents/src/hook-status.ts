@@ -90,7 +90,7 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
     const place = { folder, project, platform: process.platform, env: process.env };
     const problems = await hookProblems({ name, settings, file, text, hooks, version, place });
     const upgrade = suggestUpgrade(agent, hooks);
-    const notes = [upgrade, warnOfUnknownVersion(agent, version)].filter(
+    const notes = [upgrade, unknownVersionWarning(agent, version)].filter(
       (note) => note !== undefined,
     );
 
@@ -145,7 +145,7 @@ function suggestUpgrade(
     : undefined;
 }
 
-function warnOfUnknownVersion(
+function unknownVersionWarning(
   { hookSettings }: Agent,
   version: string | undefined,
 ): string | undefined {

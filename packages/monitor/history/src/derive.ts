@@ -16,23 +16,23 @@ import {
   type Edit,
   emptyActivity,
   findForgottenRun,
-  findSearchText,
   isNext,
   needsCount,
+  orderOf,
   readEventsSync,
   recallTurn,
   type SessionActivity,
   type Turn,
 } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
-import { epochOf } from '@aepkit/envelope/helpers';
 import { SEQUENCED } from '@aepkit/hub/durable';
 
 import { findApprover, reportsAnswer, type SentJson } from './approver.js';
 import type { Database } from './database.js';
 import { findEvent } from './event-queries.js';
-import { fold } from './fold.js';
-import { CHANGES_FILES, NO_SOURCE, readState, ROW_TABLES, type State } from './schema.js';
+import { clearDerived, writeChange } from './row-writer.js';
+import { CHANGES_FILES, NO_SOURCE, readState, type State } from './schema.js';
+import { type IndexedEvent, indexPage, reindex } from './search-index.js';
 
 /**
  * Which derived data to wait for:
@@ -46,21 +46,16 @@ export type Derived = 'recent' | 'rows' | 'search';
 /** How far back `recent` reaches, in milliseconds. */
 export const RECENT_MS: number = 24 * 3_600_000;
 
-/** A step checks its deadline after each page. Indexing `PAGE_CHARS` takes about 3 ms. */
+/** A step checks its deadline after each page. */
 const PAGE_EVENTS = 100;
-const PAGE_CHARS = 32 * 1024;
-/**
- * Words shorter than a trigram are found by trigram prefix. The padding ensures that a text's last
- * two characters also start a trigram.
- */
-const PADDING = '  ';
 
 /** Values of `activities.behind`. */
 const CURRENT = 0;
 const NEEDS_REBUILD = 1;
 const REBUILDING = 2;
+type RebuildState = typeof CURRENT | typeof NEEDS_REBUILD | typeof REBUILDING;
 
-const NEXT_REBUILD = 'SELECT session FROM activities WHERE behind > 0 LIMIT 1';
+const NEXT_REBUILD = `SELECT session FROM activities WHERE behind > ${CURRENT} LIMIT 1`;
 
 /** Returns the newest session that an upgrade has yet to rebuild, if `part` includes it. */
 function nextOutdated(db: Database, part: Derived): number | undefined {
@@ -73,13 +68,6 @@ function nextOutdated(db: Database, part: Derived): number | undefined {
 const ANSWER_EVENTS = `SELECT json, sender FROM events WHERE id IN (?, ?)
   AND +session IN (SELECT session FROM sessions WHERE name = ? AND source <> ${NO_SOURCE}) ORDER BY offset`;
 
-/** The statement that stores a row, and the names of its values. */
-interface Insert {
-  readonly sql: string;
-  readonly names: readonly string[];
-}
-
-const INSERTS = new Map<Change['kind'], Insert>();
 const COUNTERS = new WeakMap<Database, ChangeCounter>();
 
 /** The part to derive, and the offset up to which it has to be complete. */
@@ -148,7 +136,7 @@ interface ArrivedEvent {
 
 interface StoredActivity {
   activity: SessionActivity;
-  behind: number;
+  behind: RebuildState;
 }
 
 /**
@@ -181,7 +169,7 @@ class Step {
   addEvents(events: Iterable<SessionEvent>, end: number): void {
     for (const [session, json, arrivedAt] of events) {
       const event = JSON.parse(json) as AepEvent;
-      const stored = this.#loadActivity(session) ?? {
+      const stored: StoredActivity = this.#loadActivity(session) ?? {
         activity: emptyActivity(event.source, event.session ?? ''),
         behind: this.#takeOutdated(session) ? NEEDS_REBUILD : CURRENT,
       };
@@ -238,7 +226,7 @@ class Step {
       // Events at the same position. Skip it, but advance `last` so the next page starts after it.
       if (isNext(stored.activity, event)) {
         this.#apply(session, stored.activity, { event, arrivedAt });
-      } else stored.activity.last = [epochOf(event), event.seq ?? 0, event.id];
+      } else stored.activity.last = orderOf(event);
     }
     this.#sessions.set(session, {
       ...stored,
@@ -250,26 +238,8 @@ class Step {
   /** Adds new Events to the search index, keyed by `recency`. */
   indexTexts(upTo: number): boolean {
     if (this.#state.texts >= upTo) return false;
-    let end = Math.min(upTo, this.#state.texts + PAGE_EVENTS);
-    const sql =
-      'SELECT offset, recency, json FROM events WHERE offset > ? AND offset <= ? ORDER BY offset';
-    const texts: IndexedText[] = [];
-    let chars = 0;
-    const rows = this.#db.arrays<[offset: number, recency: number, json: string]>(
-      sql,
-      this.#state.texts,
-      end,
-    );
-    for (const [offset, recency, json] of rows) {
-      const text = findSearchText(JSON.parse(json) as AepEvent)?.text;
-      if (text !== undefined) texts.push([recency, text]);
-      chars += text?.length ?? 0;
-      if (chars < PAGE_CHARS) continue;
-      end = offset;
-      break;
-    }
-    insertTexts(this.#db, texts);
-    this.#state.texts = end;
+    const end = Math.min(upTo, this.#state.texts + PAGE_EVENTS);
+    this.#state.texts = indexPage(this.#db, this.#state.texts, end);
     return true;
   }
 
@@ -307,7 +277,7 @@ class Step {
 
   #loadActivity(session: number): StoredActivity | undefined {
     if (this.#sessions.has(session)) return this.#sessions.get(session);
-    const row = this.#db.get<{ json: string; behind: number }>(
+    const row = this.#db.get<{ json: string; behind: RebuildState }>(
       'SELECT json, behind FROM activities WHERE session = ?',
       session,
     );
@@ -358,71 +328,15 @@ function countChanges(db: Database, session: number, activity: SessionActivity):
   }
 }
 
-type IndexedText = readonly [recency: number, text: string];
-
-/**
- * Inserts in ascending order, because FTS5 flushes a segment whenever the rowid decreases. The CAST
- * is needed because JavaScript numbers are bound as REAL.
- */
-function insertTexts(db: Database, texts: readonly IndexedText[]): void {
-  const sql = 'INSERT INTO texts (rowid, text) VALUES (CAST(? AS INTEGER), ?)';
-  for (const [recency, text] of texts.toSorted(([a], [b]) => a - b)) {
-    db.run(sql, recency, fold(text) + PADDING);
-  }
-}
-
 /** A row of `events` whose JSON text has changed. */
-interface ChangedEvent {
-  readonly offset: number;
-  readonly recency: number;
-  readonly session: number;
-  readonly json: string;
-}
+type ChangedEvent = IndexedEvent & { readonly session: number };
 
 /** Reindexes Events and schedules a rebuild of their sessions. Must run in a transaction. */
 export function rederive(db: Database, events: readonly ChangedEvent[]): void {
   const indexedUpTo = readState(db).texts;
-  const texts: IndexedText[] = [];
-  for (const { recency, json } of events.filter(({ offset }) => offset <= indexedUpTo)) {
-    db.run('DELETE FROM texts WHERE rowid = CAST(? AS INTEGER)', recency);
-    const text = findSearchText(JSON.parse(json) as AepEvent)?.text;
-    if (text !== undefined) texts.push([recency, text]);
-  }
-  insertTexts(db, texts);
+  const indexedEvents = events.filter(({ offset }) => offset <= indexedUpTo);
+  reindex(db, indexedEvents);
   for (const session of new Set(events.map((event) => event.session))) {
     db.run(`UPDATE activities SET behind = ${NEEDS_REBUILD} WHERE session = ?`, session);
   }
-}
-
-export function clearDerived(db: Database, session: number): void {
-  db.run('DELETE FROM activities WHERE session = ?', session);
-  db.run('DELETE FROM outdated WHERE session = ?', session);
-  for (const table of ROW_TABLES) db.run(`DELETE FROM ${table} WHERE sessionId = ?`, session);
-}
-
-/**
- * Column names come from `@aepkit/activity`, never from an Event, so they're safe to interpolate. A
- * `correction` updates some columns of an earlier call.
- */
-function writeChange(db: Database, session: number, { kind, row }: Change): void {
-  if (kind === 'correction') {
-    const columns = Object.keys(row).map((name) => `${name} = ?`);
-    const sql = `UPDATE calls SET ${columns.join()} WHERE sessionId = ? AND number = ?`;
-    db.run(sql, ...Object.values<string | number | null>(row), session, row.number);
-    return;
-  }
-  const { sql, names } = getInsert(kind, row);
-  db.run(sql, session, ...names.map((name) => Reflect.get(row, name) as string | number | null));
-}
-
-/** All rows of one kind have the same columns, so their statement is built only once. */
-function getInsert(kind: Change['kind'], row: object): Insert {
-  let insert = INSERTS.get(kind);
-  if (insert === undefined) {
-    const names = Object.keys(row);
-    const sql = `INSERT OR REPLACE INTO ${kind}s (sessionId, ${names.join()}) VALUES (?${',?'.repeat(names.length)})`;
-    insert = { sql, names };
-    INSERTS.set(kind, insert);
-  }
-  return insert;
 }

@@ -41,7 +41,7 @@ export class StatusError extends Error {
   readonly isFromCollector: boolean;
 
   constructor({ host }: URL, status: number, body: string) {
-    super(`${host} answered ${status}: ${body}`);
+    super(`${host} responded with ${status}: ${body}`);
     this.status = status;
     this.isFromCollector = /\{"error":"[\w-]+","detail":/.test(body);
   }
@@ -124,7 +124,7 @@ function checkAcknowledgement(
   const isJson = headers.get('content-type')?.startsWith('application/json') === true;
   if (!isCall || (status === 202 && isJson)) return;
   throw new Error(
-    `${url.host} answered ${status}, but doesn't look like a collector. Check AEP_URL, and whether a proxy requires a login`,
+    `${url.host} responded with ${status}, but doesn't look like a collector. Check AEP_URL, and whether a proxy requires a login`,
   );
 }
 

@@ -20,7 +20,7 @@ import {
   toUnicodeEscape,
   visible,
 } from '../../lib/format.js';
-import { useInUse } from '../../lib/hooks.js';
+import { useHoverOrFocus } from '../../lib/hooks.js';
 import { IS_DEMO, readQuery, ROOT, setQuery } from '../../lib/route.js';
 import { classes } from '../../lib/utils.js';
 import { CodeBlock } from '../../markdown/code-block.js';
@@ -73,8 +73,8 @@ export function Events() {
   const filter =
     rawFilter !== undefined && validateFilter(rawFilter) === undefined ? rawFilter : undefined;
   const feed = useFeed(filter, { isPaused });
-  const { isInUse, handlers } = useInUse();
-  const { heldFeed, newCount } = useHeldFeed(feed.data, isInUse, isPaused);
+  const { isHoveredOrFocused, handlers } = useHoverOrFocus();
+  const { heldFeed, newCount } = useHeldFeed(feed.data, isHoveredOrFocused, isPaused);
   const heldNote = newCount > 0 && `${formatNumber(newCount)} new, shown when you leave the list`;
   return (
     <>
@@ -151,10 +151,10 @@ function OlderEventsHint() {
  * Freezes the list while it's paused or in use, and counts new arrivals. A new filter still
  * applies.
  */
-function useHeldFeed(latest: Feed | undefined, isInUse: boolean, isPaused: boolean) {
+function useHeldFeed(latest: Feed | undefined, isHoveredOrFocused: boolean, isPaused: boolean) {
   const heldFeed = useRef(latest);
   const getNewestKey = (feed: Feed | undefined): number => feed?.entries[0]?.key ?? 0;
-  const isHeld = isPaused || (isInUse && getNewestKey(heldFeed.current) > 0);
+  const isHeld = isPaused || (isHoveredOrFocused && getNewestKey(heldFeed.current) > 0);
   if (!isHeld || heldFeed.current?.key !== latest?.key) heldFeed.current = latest;
   return {
     heldFeed: heldFeed.current,

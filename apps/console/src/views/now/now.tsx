@@ -12,7 +12,7 @@ import { agents, hasLoaded, lostCalls, minute, openRequests, sessions } from '..
 import { useLoad } from '../../data/load.js';
 import { NewSessionButton } from '../../launch/entry.js';
 import { formatCost, HOUR_MS, MINUTE_MS, startOfDay } from '../../lib/format.js';
-import { useHeld, useInUse } from '../../lib/hooks.js';
+import { useHeld, useHoverOrFocus } from '../../lib/hooks.js';
 import { useSlots } from '../../requests/queue-state.js';
 import { findFullestLimit, Percent } from '../../shell/limits.js';
 import { PageHeader } from '../../shell/page.js';
@@ -32,9 +32,9 @@ const LimitsSheet = lazy(async () => (await import('./limits-sheet.js')).LimitsS
 
 export function Now() {
   const slots = useSlots();
-  const { isInUse, handlers } = useInUse();
+  const { isHoveredOrFocused, handlers } = useHoverOrFocus();
   const queuedIds = new Set(slots.map(({ request }) => request.sessionId));
-  const { yourTurn, working, programs } = useGroups(queuedIds, isInUse);
+  const { yourTurn, working, programs } = useGroups(queuedIds, isHoveredOrFocused);
   const isClear = slots.length + yourTurn.length + working.length === 0;
 
   return (

@@ -9,7 +9,7 @@ import { uniqueSessions, usePages } from '../../data/pages.js';
 import { findProject } from '../../data/projects.js';
 import { api, isPaired } from '../../data/source.js';
 import { formatCost, formatDate, formatNumber, startOfDay, visible } from '../../lib/format.js';
-import { isNarrow, useInUse } from '../../lib/hooks.js';
+import { isNarrow, useHoverOrFocus } from '../../lib/hooks.js';
 import { currentUrl, readChoice, setQuery, withQuery } from '../../lib/route.js';
 import { settingHref } from '../../shell/settings-tabs.js';
 import { Button, LinkButton } from '../../ui/button.js';
@@ -51,13 +51,13 @@ export function History({ query, facets, selection, isImporting, onSummary }: Hi
     perProject: isByProject ? PER_PROJECT : undefined,
   };
   const key = JSON.stringify(input);
-  const { isInUse, handlers } = useInUse();
+  const { isHoveredOrFocused, handlers } = useHoverOrFocus();
   const isEmpty = useRef(true);
   const pages = usePages(
     key,
     (before) => api.call('GET /api/sessions', { ...input, before }),
     // Never hold an empty list, or it would stay empty for as long as it's hovered.
-    isInUse && !isEmpty.current,
+    isHoveredOrFocused && !isEmpty.current,
   );
   isEmpty.current = !pages.data?.[0]?.sessions.length;
 

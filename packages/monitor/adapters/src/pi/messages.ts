@@ -15,12 +15,12 @@ import { withCachedInput } from '../shared.js';
 import { readDiffs } from './diffs.js';
 
 /** Reports a complete message. Its timestamp is the only id that plugin and transcript share. */
-export function readMessage(calls: SessionCalls, message: unknown): void {
+export function reportMessage(calls: SessionCalls, message: unknown): void {
   const id = String(ownCount(message, 'timestamp'));
   const text = messageText(own(message, 'content'));
   const role = ownString(message, 'role');
   if (role === 'user') calls.steer(id, text ?? '');
-  if (role === 'assistant') readResponse(calls, message, id);
+  if (role === 'assistant') reportResponse(calls, message, id);
   if (role === 'toolResult') {
     const failure = text?.endsWith('Command aborted') === true ? 'unfinished' : 'failed';
     const call = ownString(message, 'toolCallId');
@@ -30,7 +30,7 @@ export function readMessage(calls: SessionCalls, message: unknown): void {
   }
 }
 
-function readResponse(calls: SessionCalls, message: unknown, id: string): void {
+function reportResponse(calls: SessionCalls, message: unknown, id: string): void {
   // An extension can make pi work without a prompt.
   if (!calls.isWorking) calls.startTurn(id, undefined);
   const usage = own(message, 'usage');
@@ -53,17 +53,15 @@ function readResponse(calls: SessionCalls, message: unknown, id: string): void {
   if (reason === 'error') {
     // The turn stays open, because pi may retry.
     calls.failed(ownString(message, 'errorMessage'));
-    return;
-  }
-  if (reason === 'aborted') {
+  } else if (reason === 'aborted') {
     calls.unfinished();
+    calls.endTurn();
   } else if (tools.length === 0) {
     calls.answered(messageText(content), reason);
+    calls.endTurn();
   } else {
     for (const tool of tools) {
       calls.startCall(ownString(tool, 'id'), ownString(tool, 'name'), tool.arguments);
     }
-    return;
   }
-  calls.endTurn();
 }

@@ -7,7 +7,7 @@ import {
 } from '@aepkit/adapter-kit';
 import { abortable, after, backgroundTimers } from '@aepkit/utils';
 
-import { readMessage } from './messages.js';
+import { reportMessage } from './messages.js';
 
 /**
  * pi doesn't tell extensions whether it will retry after an error. By default it does so within 8
@@ -67,7 +67,7 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
         currentCalls()?.report('SessionStart', { cwd, model: model?.id, trigger });
       }
       const message = own(event, 'message');
-      readMessage(session.calls.at(host.now()), message);
+      reportMessage(session.calls.at(host.now()), message);
       mayRetry =
         session.calls.hasFailed &&
         !NON_RETRYABLE_ERROR.test(ownString(message, 'errorMessage') ?? '');

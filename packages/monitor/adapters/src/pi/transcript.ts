@@ -10,7 +10,7 @@ import {
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './adapter.js';
-import { readMessage } from './messages.js';
+import { reportMessage } from './messages.js';
 
 const SESSION_ID_IN_PATH = /_([\da-f-]{36})\.jsonl$/;
 
@@ -42,14 +42,14 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
   }
   if (type === 'session_info') calls.at(time).named(ownString(line, 'name') ?? '');
   if (own(own(line, 'message'), 'role') === 'user') calls.at(time).branch(own(line, 'parentId'));
-  if (type === 'message') readEntry(calls.at(time), own(line, 'message'));
+  if (type === 'message') reportEntry(calls.at(time), own(line, 'message'));
   // The time serves as an id, so that two compactions after the same prompt both count.
   if (type === 'compaction') calls.at(time).report('PostCompact', {}, String(time));
   return true;
 }
 
-function readEntry(calls: SessionCalls, message: unknown): void {
+function reportEntry(calls: SessionCalls, message: unknown): void {
   // A retry's stored step ids use its first response, so split here. `withRules` rejoins the turns.
   if (calls.hasFailed && ownString(message, 'role') === 'assistant') calls.endTurn();
-  readMessage(calls, message);
+  reportMessage(calls, message);
 }

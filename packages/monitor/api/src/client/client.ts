@@ -104,7 +104,7 @@ export function ignoreNotFound(error: unknown): undefined {
 /** Converts an error response's status and parsed body to an ApiError. */
 export function toApiError(status: number, body: unknown): ApiError {
   const code = ownString(body, 'error') ?? 'invalid-response';
-  const message = ownString(body, 'detail') ?? `the server answered ${status}`;
+  const message = ownString(body, 'detail') ?? `the server responded with ${status}`;
   return new ApiError(code, message, { status, body });
 }
 

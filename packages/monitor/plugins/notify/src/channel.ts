@@ -83,12 +83,15 @@ export async function post(
     throw new SendError('unavailable', message);
   }
   if (response.status === 429 || response.status >= 500) {
-    throw new SendError('unavailable', `${host} answered ${response.status}. Try again later`);
+    throw new SendError(
+      'unavailable',
+      `${host} responded with ${response.status}. Try again later`,
+    );
   }
   if (!response.ok) {
     const code = [404, 410].includes(response.status) ? 'gone' : 'rejected';
     const detail = reason === undefined ? `. ${remedy}` : `: ${reason}`;
-    throw new SendError(code, `${host} answered ${response.status}${detail}`);
+    throw new SendError(code, `${host} responded with ${response.status}${detail}`);
   }
 }
 

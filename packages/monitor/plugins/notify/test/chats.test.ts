@@ -57,7 +57,7 @@ it('Telegram gets the words of an agent in code elements that they cannot end', 
 it.each([SLACK, DISCORD, TELEGRAM])(
   'an error of a chat service has no secret: %j',
   async (options) => {
-    await expect(send(options, 403)).rejects.toThrow(/^(?!.*secret).* answered 403/);
+    await expect(send(options, 403)).rejects.toThrow(/^(?!.*secret).* responded with 403/);
   },
 );
 

@@ -66,7 +66,7 @@ function addMetrics(host: Host, readStates: () => readonly OtlpExportState[]): v
   add('sent_total', 'Spans or log records that the receiver has accepted.', ({ sent }) => sent);
   add(
     'rejected_total',
-    'Spans or log records that the receiver has rejected.',
+    'Spans or log records that the receiver rejected.',
     ({ rejected }) => rejected,
   );
   add('failing', '1 if the last attempt has failed.', ({ error }) => Number(error !== null));

@@ -40,7 +40,7 @@ class ReceiverError extends CodedError<'batch-rejected'> {
     const reason = message === '' ? '' : ` (${message})`;
     super(
       'batch-rejected',
-      `it answered ${status}${reason}. ${advice ?? 'The export will be retried'}`,
+      `it responded with ${status}${reason}. ${advice ?? 'The export will be retried'}`,
     );
     this.retryAfterMs = retryAfterMs;
   }
@@ -132,7 +132,7 @@ export class OtlpClient {
       const bytes = await readBodyPrefix(response);
       if (response.ok && !isAcknowledgement(response, bytes)) {
         throw new Error(
-          `it answered ${status}, but not in OTLP. Check the URL, and that no proxy asks for a login`,
+          `it responded with ${status}, but not in OTLP. Check the URL, and that no proxy asks for a login`,
         );
       }
       // Some receivers respond in JSON regardless of the request's encoding.

@@ -127,7 +127,7 @@ function toCentralError(
   const isAboutEvents = status === 413 || (status === 400 && body.index !== undefined);
   return new CentralError(
     isAboutEvents ? 'events-rejected' : 'request-rejected',
-    `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink will retry'}`,
+    `it responded with ${status} (${detail}). ${ADVICE[status] ?? 'The uplink will retry'}`,
     parseRetryAfter(response.headers.get('retry-after')) ?? 0,
   );
 }

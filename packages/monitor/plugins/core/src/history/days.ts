@@ -1,6 +1,6 @@
 import { invalidParameter } from '@aepkit/api/server';
 
-/** A day of a period. Times are in Unix milliseconds. */
+/** One calendar day within a date range. Times are in Unix milliseconds. */
 export interface Day {
   /** Date, such as `2026-01-31`. */
   readonly key: string;
@@ -41,12 +41,12 @@ export class Calendar {
     this.zone = this.#format.resolvedOptions().timeZone;
   }
 
-  /** Returns the date of a time, such as `2026-01-31`. */
+  /** Formats a timestamp as `YYYY-MM-DD`. */
   formatDate(time: number): string {
     return this.#format.format(time);
   }
 
-  nextDay(time: number): number {
+  startOfNextDay(time: number): number {
     const date = this.formatDate(time);
     const second = Math.floor(time / 1000);
     // Most days last 24 hours, and most searches start at midnight.
@@ -69,9 +69,9 @@ export class Calendar {
     const midnight = Date.parse(`${this.formatDate(time)}T00:00:00Z`) - daysBefore * DAY_MS;
     const targetDate = new Date(midnight).toISOString().slice(0, 10);
 
-    // Starts before that day in every time zone, and walks forward.
+    // Start before that day in every time zone, and walk forward.
     let start = midnight - LONGEST_DAY_S * 1000;
-    while (this.formatDate(start) < targetDate) start = this.nextDay(start);
+    while (this.formatDate(start) < targetDate) start = this.startOfNextDay(start);
     return start;
   }
 
@@ -82,7 +82,7 @@ export class Calendar {
     }
     const days: Day[] = [];
     for (let start = since; start < until;) {
-      const end = Math.min(until, this.nextDay(start));
+      const end = Math.min(until, this.startOfNextDay(start));
       days.push({ key: this.formatDate(start), since: start, until: end });
       start = end;
     }

@@ -8,7 +8,7 @@ import { REDACTION } from '@aepkit/plugin-redact';
 import { HISTORY } from '@aepkit/storage';
 
 import { tryLoadAgent } from '../shared/agents.js';
-import { hasConversation, writeHandoff } from './text.js';
+import { hasConversation, formatHandoff } from './text.js';
 
 /** Writes the prompt that hands a session off to another agent. */
 export const handoffPlugin = definePlugin({
@@ -25,7 +25,7 @@ export const handoffPlugin = definePlugin({
         throw new RouteError(404, 'unknown-session', 'you have no such session on this machine');
       }
       const recap = await readRecap(history, sessionId, caller);
-      const text = writeHandoff(recap, {
+      const text = formatHandoff(recap, {
         // Senders choose their agent names, so only names that we know may appear unquoted.
         from: (await tryLoadAgent(summary.agent))?.hookSettings.title ?? 'another agent',
         searchableId: (await hasHistorySearch(agent)) ? sessionId : undefined,

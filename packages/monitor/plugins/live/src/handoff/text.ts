@@ -8,6 +8,7 @@ import { cutText, formatCount } from '@aepkit/utils';
 const BUDGETS = { request: 2000, messages: 3200, tasks: 1000, files: 800 };
 const MAX_MESSAGE_CHARS = 1200;
 const MAX_ITEM_CHARS = 160;
+const MAX_LINE_CHARS = 300;
 
 /** Anything that a terminal, an editor or a model might treat as a line break. */
 const LINE_BREAK = /\r\n|[\v\f\r\u0085\u2028\u2029]/g;
@@ -18,13 +19,13 @@ const MENTION = /(?<![\w\\])@/g;
 /** They also attach an image whose path ends a pasted line, and ignore backslashes in it. */
 const IMAGE = /\.(?=png|jpe?g|gif|webp|[a-z]{0,3}\\)/gi;
 /** An absolute path, or a line long enough to wrap, where any piece could become a path. */
-const MAY_ATTACH = /(?:^|\s)['"]?\/|^.{300}/m;
+const MAY_ATTACH = new RegExp(String.raw`(?:^|\s)['"]?/|^.{${MAX_LINE_CHARS}}`, 'm');
 /** A longer line would be pasted in pieces, and only the first would start with `>`. */
-const WRAPPED_LINE = /.{1,300}(?: |$)|.{1,300}(?!@)/gu;
+const WRAPPED_LINE = new RegExp(`.{1,${MAX_LINE_CHARS}}(?: |$)|.{1,${MAX_LINE_CHARS}}(?!@)`, 'gu');
 /** A fenced block, or a line that a review has quoted below its path and number. */
 const CODE = /^ *```[^]*?^ *```|^> {5}.*/gm;
 
-/** The lines that a review quotes, as far as they're numbered consecutively. */
+/** A review's citation and the consecutive lines it quotes. */
 const REVIEW_QUOTE = /(, lines? (\d{1,9})(?:-\d+)?:)((?:\n>(?: {5}[-+ ].*)?$)+)/gm;
 
 const ENDINGS: Partial<Record<Outcome, string>> = {
@@ -44,7 +45,7 @@ interface HandoffOptions {
 type Sanitize = (text: string) => string;
 
 /** Returns the prompt for the agent that takes over. */
-export function writeHandoff(recap: Recap, options: HandoffOptions): string {
+export function formatHandoff(recap: Recap, options: HandoffOptions): string {
   const { activity, request, messages } = recap;
   const { from, searchableId, hideSecrets } = options;
   const opening = `You're taking over from ${from}${ENDINGS[activity.outcome ?? 'done'] ?? ''}.`;
@@ -60,7 +61,7 @@ export function writeHandoff(recap: Recap, options: HandoffOptions): string {
   const tests = describeTests(activity);
   const sections = {
     // A handoff quotes an agent, so it must not come back as the user's own request.
-    [activity.continues === undefined ? 'My original request' : `The handoff that ${from} got`]:
+    [activity.continues === undefined ? 'My original request' : `The handoff ${from} received`]:
       request && quote(sanitize(request), BUDGETS.request),
     'Latest messages': formatMessages(messages, from, sanitize),
     [`Remaining tasks, according to ${from}`]: formatTasks(recap, sanitize),

@@ -90,9 +90,9 @@ export async function findServer(
   const useServer: UseServer = async (use) => {
     const { call, close } = await connectToServer(path);
     try {
-      const runs = await server.runs(call, session);
-      if (runs) await use(call);
-      return runs;
+      const hasSession = await server.runs(call, session);
+      if (hasSession) await use(call);
+      return hasSession;
     } finally {
       close();
     }

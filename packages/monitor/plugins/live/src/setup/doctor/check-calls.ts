@@ -6,27 +6,27 @@ import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 import { formatCount } from '@aepkit/utils';
 
 /** Reports hook calls that are still spooled, or were lost. */
-export async function* checkCalls(data = dataFolder()): AsyncGenerator<Finding> {
-  const lost = lostCalls(hookFolder(data));
+export async function* checkCalls(dataPath = dataFolder()): AsyncGenerator<Finding> {
+  const lost = lostCalls(hookFolder(dataPath));
   const fillGaps =
     "To fill the gaps from your agents' transcripts, run: aep history import --from all";
   if (lost === undefined) yield ok('no hook calls were lost in the last week');
   else {
     yield warning(
-      `${formatCount(lost.count, 'hook call')} got lost, the last one ${formatDuration(Date.now() - lost.time)} ago: ${lost.reason}`,
+      `lost ${formatCount(lost.count, 'hook call')}, most recently ${formatDuration(Date.now() - lost.time)} ago: ${lost.reason}`,
       fillGaps,
     );
   }
-  for (const { target, path } of await findSpools(data)) {
+  for (const { target, path } of await findSpools(dataPath)) {
     const { lines, dropped } = await readSpoolStats(path);
     const remedy =
       target === 'collector'
         ? "They'll be delivered once the collector is running."
-        : `Start the collector for ${target}, and run: aep collector flush --url URL. If it is gone, delete that folder.`;
-    if (lines > 0) yield warning(`${path} has ${formatCount(lines, 'waiting call')}`, remedy);
+        : `Start the collector for ${target}, and run: aep collector flush --url URL. If that collector no longer exists, delete ${path}.`;
+    if (lines > 0) yield warning(`${path} has ${formatCount(lines, 'queued call')}`, remedy);
     if (dropped > 0) {
       yield warning(
-        `${formatCount(dropped, 'hook call')} got lost: ${path} or its disk was full`,
+        `lost ${formatCount(dropped, 'hook call')}: ${path} or its disk was full`,
         fillGaps,
       );
     }

@@ -1,0 +1,45 @@
+import type { Change } from '@aepkit/activity';
+
+import type { Database } from './database.js';
+import { ROW_TABLES } from './schema.js';
+
+/** The statement that stores a row, and the names of its values. */
+interface Insert {
+  readonly sql: string;
+  readonly names: readonly string[];
+}
+
+const INSERTS = new Map<Change['kind'], Insert>();
+
+export function clearDerived(db: Database, session: number): void {
+  db.run('DELETE FROM activities WHERE session = ?', session);
+  db.run('DELETE FROM outdated WHERE session = ?', session);
+  for (const table of ROW_TABLES) db.run(`DELETE FROM ${table} WHERE sessionId = ?`, session);
+}
+
+/**
+ * Column names come from `@aepkit/activity`, never from an Event, so they're safe to interpolate. A
+ * `correction` updates some columns of an earlier call.
+ */
+export function writeChange(db: Database, session: number, { kind, row }: Change): void {
+  if (kind === 'correction') {
+    const columns = Object.keys(row).map((name) => `${name} = ?`);
+    const sql = `UPDATE calls SET ${columns.join()} WHERE sessionId = ? AND number = ?`;
+    db.run(sql, ...Object.values<string | number | null>(row), session, row.number);
+    return;
+  }
+  const { sql, names } = getInsert(kind, row);
+  db.run(sql, session, ...names.map((name) => Reflect.get(row, name) as string | number | null));
+}
+
+/** All rows of one kind have the same columns, so their statement is built only once. */
+function getInsert(kind: Change['kind'], row: object): Insert {
+  let insert = INSERTS.get(kind);
+  if (insert === undefined) {
+    const names = Object.keys(row);
+    const sql = `INSERT OR REPLACE INTO ${kind}s (sessionId, ${names.join()}) VALUES (?${',?'.repeat(names.length)})`;
+    insert = { sql, names };
+    INSERTS.set(kind, insert);
+  }
+  return insert;
+}

@@ -1,0 +1,62 @@
+import { findSearchText } from '@aepkit/activity';
+import type { AepEvent } from '@aepkit/envelope';
+
+import type { Database } from './database.js';
+import { fold } from './fold.js';
+
+/** Indexing this much text takes about 3 ms. */
+const PAGE_CHARS = 32 * 1024;
+/**
+ * Words shorter than a trigram are found by trigram prefix. The padding ensures that a text's last
+ * two characters also start a trigram.
+ */
+const PADDING = '  ';
+
+type IndexedText = readonly [recency: number, text: string];
+
+export interface IndexedEvent {
+  readonly offset: number;
+  readonly recency: number;
+  readonly json: string;
+}
+
+/** Indexes a range of Events, stopping early after `PAGE_CHARS`. Returns the offset it reached. */
+export function indexPage(db: Database, after: number, upTo: number): number {
+  let end = upTo;
+  const sql =
+    'SELECT offset, recency, json FROM events WHERE offset > ? AND offset <= ? ORDER BY offset';
+  const texts: IndexedText[] = [];
+  let chars = 0;
+  const rows = db.arrays<[offset: number, recency: number, json: string]>(sql, after, upTo);
+  for (const [offset, recency, json] of rows) {
+    const text = findSearchText(JSON.parse(json) as AepEvent)?.text;
+    if (text !== undefined) texts.push([recency, text]);
+    chars += text?.length ?? 0;
+    if (chars < PAGE_CHARS) continue;
+    end = offset;
+    break;
+  }
+  insertTexts(db, texts);
+  return end;
+}
+
+export function reindex(db: Database, events: readonly IndexedEvent[]): void {
+  const texts: IndexedText[] = [];
+  for (const { recency, json } of events) {
+    db.run('DELETE FROM texts WHERE rowid = CAST(? AS INTEGER)', recency);
+    const text = findSearchText(JSON.parse(json) as AepEvent)?.text;
+    if (text !== undefined) texts.push([recency, text]);
+  }
+  insertTexts(db, texts);
+}
+
+/**
+ * Inserts in ascending order, because FTS5 flushes a segment whenever the rowid decreases. The CAST
+ * is needed because JavaScript numbers are bound as REAL.
+ */
+function insertTexts(db: Database, texts: readonly IndexedText[]): void {
+  const sql = 'INSERT INTO texts (rowid, text) VALUES (CAST(? AS INTEGER), ?)';
+  for (const [recency, text] of texts.toSorted(([a], [b]) => a - b)) {
+    db.run(sql, recency, fold(text) + PADDING);
+  }
+}
