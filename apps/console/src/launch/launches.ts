@@ -13,7 +13,8 @@ import { useAction } from '../ui/action.js';
 const POLL_INTERVAL_MS = 500;
 /** Outlasts the collector's own ten-minute timeout. */
 const MAX_POLLS = 1500;
-const LOST_MESSAGE = 'aepkit lost track of this agent. Check Now before you start it again.';
+const LOST_MESSAGE =
+  'aepkit lost track of this agent. Check the Now page before starting it again.';
 const LOST_STATUS = { state: 'failed', message: LOST_MESSAGE, attachCommand: null } as const;
 
 export const launches = signal<ReadonlyMap<string, Launch>>(new Map());
@@ -42,7 +43,8 @@ export async function pollLaunch(initial: Launch): Promise<void> {
       .call('GET /api/launches/{id}', { id })
       .catch((error: unknown) => (asErrorResponse(error)?.status === 404 ? lostLaunch : undefined));
     if (!launches.peek().has(id)) return;
-    launch = polls < MAX_POLLS ? (latest ?? launch) : lostLaunch;
+    launch = latest ?? launch;
+    if (polls >= MAX_POLLS && isInProgress(launch)) launch = lostLaunch;
     storeLaunch(launch);
   }
   await loadLaunchOptions();

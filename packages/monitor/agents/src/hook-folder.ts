@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { nodePath } from '@aepkit/installation';
 import { cleanPath, runProgram } from '@aepkit/installation/programs';
 import { quoteWord } from '@aepkit/utils';
-import { makeFolder, replaceFile } from '@aepkit/utils/files';
+import { makeFolder, orMissing, replaceFile } from '@aepkit/utils/files';
 
 import { HookError } from './errors.js';
 import { AGENTS } from './list.js';
@@ -36,7 +36,7 @@ export async function writeHookFolder(folder: string, program: string): Promise<
     if (process.platform !== 'win32') await assertNotShared(folder);
     await replaceFile(join(folder, PROGRAM_NAME), await readFile(program), { sync: true });
     await linkNode(join(folder, 'node'));
-    for (const name of await readdir(PLUGINS).catch(() => [])) {
+    for (const name of (await orMissing(readdir(PLUGINS))) ?? []) {
       await replaceFile(join(folder, name), await readFile(new URL(name, PLUGINS)));
     }
     await writeScript(folder, 'status-line');
@@ -81,7 +81,7 @@ async function assertNotShared(folder: string): Promise<void> {
       }
       if (await isWritableByOthers(stats)) {
         throw new Error(
-          `other users can change ${path}. Choose another data folder, or run: chmod go-w ${path}`,
+          `other users can change ${path}. Choose another data folder, or run: chmod go-w ${quoteWord(path)}`,
         );
       }
     }
@@ -126,7 +126,7 @@ async function linkNode(path: string): Promise<void> {
 export async function removeHookPrograms(folder: string): Promise<void> {
   const plugins = [...AGENTS.keys()].map((name) => `${name}.mjs`);
   const programs = ['launch', 'status-line', 'node', PROGRAM_NAME, ...plugins];
-  for (const name of await readdir(folder).catch(() => [])) {
+  for (const name of (await orMissing(readdir(folder))) ?? []) {
     if (programs.includes(name)) await rm(join(folder, name), { force: true });
   }
 }

@@ -3,6 +3,8 @@ import { lstat, readdir, rm, rmdir, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 
+import { orMissing } from '@aepkit/utils/files';
+
 import {
   dataFolder,
   hookFolder,
@@ -72,7 +74,7 @@ export class UserData {
         await deleteAll(path);
         continue;
       }
-      for (const name of await readdir(path).catch(() => [])) {
+      for (const name of (await orMissing(readdir(path))) ?? []) {
         if (pattern.test(name)) await deleteAll(join(path, name));
       }
       await deleteIfEmpty(path);

@@ -111,6 +111,6 @@ function readPrompt(prompt: string, { startup }: StartableAgent): string {
   try {
     return checkPrompt(prompt, startup, { isLocal: true });
   } catch (error) {
-    throw new CliError((error as Error).message, EXIT.usage);
+    throw new CliError((error as Error).message, EXIT.usage, { cause: error });
   }
 }

@@ -3,7 +3,7 @@ import { addAbortSignal } from 'node:stream';
 
 import type { Line } from '@aepkit/binding-jsonl/logs';
 import { CloudEventError, fromCloudEvent, splitBatch } from '@aepkit/cloudevents';
-import { CliError } from '@aepkit/commands';
+import { CliError, EXIT } from '@aepkit/commands';
 import { MAX_LINE_BYTES } from '@aepkit/commands/events';
 import { EnvelopeError } from '@aepkit/envelope';
 import { decodeUtf8 } from '@aepkit/envelope/helpers';
@@ -33,15 +33,9 @@ export async function* readCloudEvents(
   options: CloudEventOptions,
 ): AsyncGenerator<Line, void> {
   let span: LineSpan = { file, line: 0, start: 0, end: 0 };
-  try {
-    for await (const value of readValues(context, file, options)) {
-      span = { file, line: span.line + 1, start: span.end, end: span.end + value.size + 1 };
-      yield* toLines(value, span, options);
-    }
-  } catch (error) {
-    if (options.signal.aborted) return;
-    const advice = 'Pass CloudEvents files, or - for standard input';
-    throw new CliError(`cannot read ${file}: ${(error as Error).message}. ${advice}`);
+  for await (const value of readValues(context, file, options)) {
+    span = { file, line: span.line + 1, start: span.end, end: span.end + value.size + 1 };
+    yield* toLines(value, span, options);
   }
 }
 
@@ -50,17 +44,24 @@ async function* readValues(
   file: string,
   { signal }: CloudEventOptions,
 ): AsyncGenerator<BufferedLine> {
-  const input = addAbortSignal(signal, file === '-' ? context.stdin : createReadStream(file));
   const lineBuffer = new LineBuffer(MAX_LINE_BYTES);
-  let isIndented: boolean | undefined;
-  for await (const chunk of input as AsyncIterable<Buffer>) {
-    isIndented ??= /^[[{]\r?\n/.test(chunk.toString('latin1', 0, 3));
-    let start = 0;
-    for (let end = chunk.indexOf(LF); !isIndented && end >= 0; end = chunk.indexOf(LF, start)) {
-      yield lineBuffer.finish(chunk.subarray(start, end));
-      start = end + 1;
+  let prefix = '';
+  try {
+    const input = addAbortSignal(signal, file === '-' ? context.stdin : createReadStream(file));
+    for await (const chunk of input as AsyncIterable<Buffer>) {
+      prefix += chunk.toString('latin1', 0, '[\r\n'.length - prefix.length);
+      const isIndented = /^[[{]\r?\n/.test(prefix);
+      let start = 0;
+      for (let end = chunk.indexOf(LF); !isIndented && end >= 0; end = chunk.indexOf(LF, start)) {
+        yield lineBuffer.finish(chunk.subarray(start, end));
+        start = end + 1;
+      }
+      lineBuffer.append(chunk.subarray(start));
     }
-    lineBuffer.append(chunk.subarray(start));
+  } catch (error) {
+    if (signal.aborted) return;
+    const message = `cannot read ${file}: ${(error as Error).message}. Pass CloudEvents files, or - for standard input`;
+    throw new CliError(message, EXIT.failure, { cause: error });
   }
   yield lineBuffer.finish(new Uint8Array());
 }
@@ -71,7 +72,7 @@ function* toLines(
   { onForeign, onDropped }: CloudEventOptions,
 ): Generator<Line> {
   if (size > MAX_LINE_BYTES) {
-    const message = `the line is longer than ${MAX_LINE_BYTES} bytes`;
+    const message = `the CloudEvent or batch is larger than ${MAX_LINE_BYTES} bytes`;
     yield { ...span, type: 'bad', code: 'line-too-long', path: '$', message };
     return;
   }

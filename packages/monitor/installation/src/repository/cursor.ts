@@ -17,8 +17,14 @@ export class Cursor {
   }
 
   /** Reads one of Git's varints, which put the most significant seven bits first. */
-  readVarint(high = 0): number {
-    const byte = this.readBytes(1).readUInt8();
-    return byte < 0x80 ? high + byte : this.readVarint((high + byte - 0x80 + 1) * 0x80);
+  readVarint(): number {
+    let value = 0;
+    for (;;) {
+      const byte = this.readBytes(1).readUInt8();
+      value += byte & 0x7f;
+      if (!Number.isSafeInteger(value)) throw new RangeError('a reftable varint is too large');
+      if (byte < 0x80) return value;
+      value = (value + 1) * 0x80;
+    }
   }
 }

@@ -115,6 +115,8 @@ async function runCommand(
       timeoutMs: TIMEOUT_MS,
     });
   } catch (error) {
-    throw new SendError('program-failed', `${(error as Error).message}. ${remedy}`);
+    throw new SendError('program-failed', `${(error as Error).message}. ${remedy}`, {
+      cause: error,
+    });
   }
 }

@@ -38,7 +38,7 @@ export const webPushPlugin = definePlugin({
         } catch (error) {
           const isGone = error instanceof SendError && error.code === 'gone';
           if (isGone) {
-            await subscriptions.replace(([, other]) => isDeepStrictEqual(other, subscription));
+            await subscriptions.remove(([, other]) => isDeepStrictEqual(other, subscription));
           }
           throw error;
         }
@@ -104,7 +104,7 @@ export const webPushPlugin = definePlugin({
 
     api(ROUTES['DELETE /api/push'], async (_input, caller) => {
       const browser = requireBrowser(caller);
-      await subscriptions.replace(([id]) => id === browser.id);
+      await subscriptions.remove(([id]) => id === browser.id);
       return {};
     });
 

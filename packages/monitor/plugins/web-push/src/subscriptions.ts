@@ -26,6 +26,7 @@ export const PUSH_STATE: StateDefinition<PushState> = {
 };
 
 type Entry = readonly [id: string, subscription: PushSubscription];
+type Matcher = (entry: Entry) => boolean;
 
 /** The push subscriptions and the collector's VAPID keys (RFC 8292). */
 export class Subscriptions {
@@ -47,11 +48,20 @@ export class Subscriptions {
     return ((await this.#state.update((saved) => saved ?? initialState)) ?? initialState).vapid;
   }
 
-  /** Removes the entries that match, and adds others. */
-  async replace(matches: (entry: Entry) => boolean, ...items: readonly Entry[]): Promise<void> {
+  /** Adds an entry in place of those that match. */
+  async replace(matches: Matcher, entry: Entry): Promise<void> {
     await this.#state.update((saved) => {
-      const rest = Object.entries(saved?.subscriptions ?? {}).filter((entry) => !matches(entry));
-      return saved && { ...saved, subscriptions: Object.fromEntries([...rest, ...items]) };
+      if (saved === undefined) throw new Error('cannot add a subscription without VAPID keys');
+      return replaceEntries(saved, matches, [entry]);
     });
   }
+
+  async remove(matches: Matcher): Promise<void> {
+    await this.#state.update((saved) => saved && replaceEntries(saved, matches, []));
+  }
+}
+
+function replaceEntries(state: PushState, matches: Matcher, entries: readonly Entry[]): PushState {
+  const rest = Object.entries(state.subscriptions).filter((entry) => !matches(entry));
+  return { ...state, subscriptions: Object.fromEntries([...rest, ...entries]) };
 }

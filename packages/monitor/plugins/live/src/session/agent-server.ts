@@ -37,7 +37,7 @@ export async function connectToServer(path: string): Promise<OpenConnection> {
   const close = (): void => socket.terminate();
   const calls = new Map<unknown, PromiseWithResolvers<unknown>>();
   const messages = new Readable({ objectMode: true, read: () => undefined });
-  const closedError = new Error('the connection has ended');
+  const closedError = new Error('the connection is closed');
   // Errors still reach whoever is awaiting the socket or reading the messages.
   for (const emitter of [socket, messages]) emitter.on('error', () => undefined);
   socket.on('close', () => {
@@ -59,13 +59,17 @@ export async function connectToServer(path: string): Promise<OpenConnection> {
     const id = lastId;
     const response = Promise.withResolvers<unknown>();
     calls.set(id, response);
-    const timer = setTimeout(close, TIMEOUT_MS);
+    const timer = setTimeout(() => {
+      response.reject(new Error(`${method} timed out`));
+      close();
+    }, TIMEOUT_MS);
     socket.send(JSON.stringify({ id, method, params }));
     const message = await response.promise.finally(() => {
       clearTimeout(timer);
       calls.delete(id);
     });
-    if (own(message, 'error') !== undefined) throw new Error(`the server has rejected ${method}`);
+    const cause = own(message, 'error');
+    if (cause !== undefined) throw new Error(`the server rejected ${method}`, { cause });
     return own(message, 'result');
   };
 
