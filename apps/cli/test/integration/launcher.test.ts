@@ -135,10 +135,10 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
     hook.child.stdin?.write('{"session_id":');
     expect(await hook.exit).toMatchObject(SILENT);
     expect((await me.aep.run(['agents', 'list', 'claude-code'])).stdout).toContain(
-      'lost 1 hook call',
+      'Lost 1 hook call',
     );
     expect((await me.aep.run(['status'])).stdout).toContain('Lost 1 hook call');
-    expect((await me.aep.run(['status', '--seen'])).stdout).not.toContain('lost');
+    expect((await me.aep.run(['status', '--seen'])).stdout).not.toMatch(/lost/i);
   });
 
   it('the launcher passes a call in pieces from an agent that never closes the pipe, although it is replaced meanwhile', async () => {

@@ -9,7 +9,7 @@ import { launchDialog, launchOptions, loadLaunchOptions } from '../../src/data/l
 import { limits } from '../../src/data/limits.js';
 import { agents } from '../../src/data/live.js';
 import { Launcher, NewSessionButton, RowLaunchButton } from '../../src/launch/entry.js';
-import { launches } from '../../src/launch/launches.js';
+import { launches, pollLaunch } from '../../src/launch/launches.js';
 import { HandoffBanner } from '../../src/launch/session-actions.js';
 import { currentUrl, navigate } from '../../src/lib/route.js';
 import { buildAgent, buildSession, NOW } from './support/builders.js';
@@ -148,6 +148,14 @@ it('a trust dialog is reported with the way to attach, even after the dialog is 
   expect(alertText()).toMatch(/Codex in shop hasn’t started yet.*tmux a/);
   await advance({ state: 'started', sessionId: 7 });
   expect([alertText(), currentUrl.value.pathname]).toEqual([undefined, '/']);
+});
+
+it('a launch that starts on the last poll is not reported as lost', async ({ collector }) => {
+  const advance = await prepare(collector);
+  void pollLaunch({ id: 'slow', state: 'starting' } as Launch);
+  await settle(POLL_MS * 1499);
+  await advance({ state: 'started', sessionId: 7 });
+  expect(launches.value.get('slow')?.state).toBe('started');
 });
 
 it('a launch that a restarted collector has forgotten stops saying “Starting…”', async ({

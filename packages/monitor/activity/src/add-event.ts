@@ -34,6 +34,7 @@ import {
   findTurn,
   recallTurn,
   setLatePrompt,
+  setTurnEnd,
   startTurn,
 } from './turns.js';
 import { addUsage } from './usage.js';

@@ -89,13 +89,10 @@ function readStructuredReport(result: JsonValue | undefined): CommandReport | un
   const file = memberAt(result, 'file');
   const content = ownString(file, 'content');
   if (content !== undefined) {
-    const outputKind =
-      memberAt(file, 'numLines') === memberAt(file, 'totalLines') ? 'full' : undefined;
-    return {
-      outputKind,
-      text: content.replace(EXIT_TRAILER, ''),
-      exitCode: parseExitCode(EXIT_TRAILER.exec(content)?.[1]),
-    };
+    const isWhole = memberAt(file, 'numLines') === memberAt(file, 'totalLines');
+    const text = content.replace(EXIT_TRAILER, '');
+    const exitCode = parseExitCode(EXIT_TRAILER.exec(content)?.[1]);
+    return { exitCode, outputKind: isWhole ? 'full' : undefined, text };
   }
   const task = memberAt(result, 'task');
   const exitCode = parseExitCode(memberAt(task ?? result, 'exitCode'));

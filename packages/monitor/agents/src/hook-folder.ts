@@ -74,16 +74,12 @@ async function assertNotShared(folder: string): Promise<void> {
   for (const start of [folder, await realpath(folder)]) {
     for (let path = start; !containsHome(path); path = dirname(path)) {
       const stats = await stat(path);
-      if (!owners.includes(stats.uid)) {
-        throw new Error(
-          `other users can change ${path}. Choose a data folder that only you can change`,
-        );
-      }
-      if (await isWritableByOthers(stats)) {
-        throw new Error(
-          `other users can change ${path}. Choose another data folder, or run: chmod go-w ${quoteWord(path)}`,
-        );
-      }
+      const isOwned = owners.includes(stats.uid);
+      if (isOwned && !(await isWritableByOthers(stats))) continue;
+      const advice = isOwned
+        ? `Choose another data folder, or run: chmod go-w ${quoteWord(path)}`
+        : 'Choose a data folder that only you can change';
+      throw new Error(`other users can change ${path}. ${advice}`);
     }
   }
 }

@@ -228,10 +228,8 @@ class Step {
         this.#apply(session, stored.activity, { event, arrivedAt });
       } else stored.activity.last = orderOf(event);
     }
-    this.#sessions.set(session, {
-      ...stored,
-      behind: rows.length === PAGE_EVENTS ? REBUILDING : CURRENT,
-    });
+    stored.behind = rows.length === PAGE_EVENTS ? REBUILDING : CURRENT;
+    this.#sessions.set(session, stored);
     return true;
   }
 
@@ -249,20 +247,11 @@ class Step {
     for (const [session, { activity, behind }] of this.#sessions) {
       if (behind === CURRENT && needsCount(activity)) countChanges(this.#db, session, activity);
       state.revision += 1;
-      this.#db.run(
-        'INSERT OR REPLACE INTO activities VALUES (?, ?, ?, ?)',
-        session,
-        JSON.stringify(activity),
-        behind,
-        state.revision,
-      );
+      const insert = 'INSERT OR REPLACE INTO activities VALUES (?, ?, ?, ?)';
+      this.#db.run(insert, session, JSON.stringify(activity), behind, state.revision);
     }
-    this.#db.run(
-      'UPDATE state SET activities = ?, texts = ?, revision = ?',
-      state.activities,
-      state.texts,
-      state.revision,
-    );
+    const update = 'UPDATE state SET activities = ?, texts = ?, revision = ?';
+    this.#db.run(update, state.activities, state.texts, state.revision);
     this.#sessions.clear();
   }
 
@@ -277,10 +266,8 @@ class Step {
 
   #loadActivity(session: number): StoredActivity | undefined {
     if (this.#sessions.has(session)) return this.#sessions.get(session);
-    const row = this.#db.get<{ json: string; behind: RebuildState }>(
-      'SELECT json, behind FROM activities WHERE session = ?',
-      session,
-    );
+    const sql = 'SELECT json, behind FROM activities WHERE session = ?';
+    const row = this.#db.get<{ json: string; behind: RebuildState }>(sql, session);
     if (row === undefined) return undefined;
     return { activity: JSON.parse(row.json) as SessionActivity, behind: row.behind };
   }

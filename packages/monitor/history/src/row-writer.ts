@@ -3,13 +3,8 @@ import type { Change } from '@aepkit/activity';
 import type { Database } from './database.js';
 import { ROW_TABLES } from './schema.js';
 
-/** The statement that stores a row, and the names of its values. */
-interface Insert {
-  readonly sql: string;
-  readonly names: readonly string[];
-}
-
-const INSERTS = new Map<Change['kind'], Insert>();
+/** All rows of one kind have the same columns, so their statement is built only once. */
+const INSERTS = new Map<Change['kind'], { sql: string; names: readonly string[] }>();
 
 export function clearDerived(db: Database, session: number): void {
   db.run('DELETE FROM activities WHERE session = ?', session);
@@ -28,12 +23,6 @@ export function writeChange(db: Database, session: number, { kind, row }: Change
     db.run(sql, ...Object.values<string | number | null>(row), session, row.number);
     return;
   }
-  const { sql, names } = getInsert(kind, row);
-  db.run(sql, session, ...names.map((name) => Reflect.get(row, name) as string | number | null));
-}
-
-/** All rows of one kind have the same columns, so their statement is built only once. */
-function getInsert(kind: Change['kind'], row: object): Insert {
   let insert = INSERTS.get(kind);
   if (insert === undefined) {
     const names = Object.keys(row);
@@ -41,5 +30,6 @@ function getInsert(kind: Change['kind'], row: object): Insert {
     insert = { sql, names };
     INSERTS.set(kind, insert);
   }
-  return insert;
+  const values = insert.names.map((name) => Reflect.get(row, name) as string | number | null);
+  db.run(insert.sql, session, ...values);
 }

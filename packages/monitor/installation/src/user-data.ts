@@ -3,8 +3,6 @@ import { lstat, readdir, rm, rmdir, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 
-import { orMissing } from '@aepkit/utils/files';
-
 import {
   dataFolder,
   hookFolder,
@@ -12,6 +10,7 @@ import {
   settingsFile,
   stateFolder,
 } from '@aepkit/config/folders';
+import { orMissing } from '@aepkit/utils/files';
 
 import { removeFolders } from './remove-folders.js';
 import { Service } from './service/service.js';

@@ -8,7 +8,7 @@ import { REDACTION } from '@aepkit/plugin-redact';
 import { HISTORY } from '@aepkit/storage';
 
 import { tryLoadAgent } from '../shared/agents.js';
-import { hasConversation, formatHandoff } from './text.js';
+import { formatHandoff, hasConversation } from './text.js';
 
 /** Writes the prompt that hands a session off to another agent. */
 export const handoffPlugin = definePlugin({

@@ -12,10 +12,9 @@ export async function* checkCalls(dataPath = dataFolder()): AsyncGenerator<Findi
     "To fill the gaps from your agents' transcripts, run: aep history import --from all";
   if (lost === undefined) yield ok('no hook calls were lost in the last week');
   else {
-    yield warning(
-      `lost ${formatCount(lost.count, 'hook call')}, most recently ${formatDuration(Date.now() - lost.time)} ago: ${lost.reason}`,
-      fillGaps,
-    );
+    const calls = formatCount(lost.count, 'hook call');
+    const age = formatDuration(Date.now() - lost.time);
+    yield warning(`lost ${calls}, most recently ${age} ago: ${lost.reason}`, fillGaps);
   }
   for (const { target, path } of await findSpools(dataPath)) {
     const { lines, dropped } = await readSpoolStats(path);
@@ -25,10 +24,8 @@ export async function* checkCalls(dataPath = dataFolder()): AsyncGenerator<Findi
         : `Start the collector for ${target}, and run: aep collector flush --url URL. If that collector no longer exists, delete ${path}.`;
     if (lines > 0) yield warning(`${path} has ${formatCount(lines, 'queued call')}`, remedy);
     if (dropped > 0) {
-      yield warning(
-        `lost ${formatCount(dropped, 'hook call')}: ${path} or its disk was full`,
-        fillGaps,
-      );
+      const calls = formatCount(dropped, 'hook call');
+      yield warning(`lost ${calls}: ${path} or its disk was full`, fillGaps);
     }
   }
 }
