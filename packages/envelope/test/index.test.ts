@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 
 import { describe, expect, it } from 'vitest';
 
-import * as internal from '../src/helpers.js';
+import * as helpers from '../src/helpers.js';
 import * as envelope from '../src/index.js';
 
 describe('the package', () => {
@@ -46,10 +46,10 @@ describe('the package', () => {
     for (const list of [
       envelope.SEVERITIES,
       envelope.CAPTURES,
-      internal.CATEGORIES,
-      internal.CORE_ATTRIBUTES,
-      internal.SUPPORTED_VERSIONS,
-      internal.ENVELOPE_ERROR_CODES,
+      helpers.CATEGORIES,
+      helpers.CORE_ATTRIBUTES,
+      helpers.SUPPORTED_VERSIONS,
+      helpers.ENVELOPE_ERROR_CODES,
     ]) {
       expect(Object.isFrozen(list)).toBe(true);
     }

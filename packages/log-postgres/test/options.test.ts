@@ -11,7 +11,7 @@ it.each([
   ['postgres://me@127.0.0.1/db?password=hunter2', 'must not contain the password'],
   ['postgres://me:hunter2/@[', 'must have the form'],
   ['mysql://me:hunter2@127.0.0.1/db', 'must have the form'],
-  ['postgres://me@127.0.0.1:PORT/db', 'no database listens'],
+  ['postgres://me@127.0.0.1:PORT/db', 'no database is listening'],
 ])('opening %s fails without showing the password', async (template, reason) => {
   const url = template.replace('PORT', String(await reservePort()));
   const text = await openPostgresLog({ url, password: 'hunter2' }).catch(inspect);

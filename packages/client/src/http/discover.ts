@@ -125,7 +125,7 @@ function parseDocument(text: string, url: string): Discovery {
     !Array.isArray(aep) ||
     !aep.every((version): version is string => typeof version === 'string')
   ) {
-    throw invalidDocument('aep must be an array of strings');
+    throw invalidDocument('the list of AEP versions must be an array of strings');
   }
   if (!isObject(endpoints)) throw invalidDocument('endpoints must be an object');
   if (role !== undefined && typeof role !== 'string') {
