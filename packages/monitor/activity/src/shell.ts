@@ -154,9 +154,12 @@ class Parser {
 
   #readGroup(): ShellCommand[] {
     if (this.#depth >= MAX_DEPTH) this.#offset = this.#text.length;
+    const hadPipefail = this.#hasPipefail;
     this.#depth += 1;
     const commands = this.readList();
     this.#depth -= 1;
+    // `pipefail` ends with its subshell. When in doubt, assume that it's off.
+    this.#hasPipefail &&= hadPipefail;
     return commands;
   }
 

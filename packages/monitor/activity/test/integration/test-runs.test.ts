@@ -242,6 +242,7 @@ it.each([
     run('. .venv/bin/activate && pytest', 'bash: .venv/bin/activate: No such file or directory', 1),
   ],
   ['a filter that finds nothing', run('set -o pipefail; npm test | grep FAIL', '', 1)],
+  ['pipefail in an earlier subshell', run('(set -o pipefail); npm test | tail', '')],
   ['a chain in the background', run('ls; npm test && server &', PASSED)],
   ['a loop in the background', run('for i in 1 2; do npm test; done &', PASSED)],
   ['a timeout', run('timeout 5 npm test', '', 124)],
