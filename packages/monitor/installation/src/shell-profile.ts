@@ -1,6 +1,6 @@
 // Manages the shell profile line that puts `~/.local/bin` on the PATH.
 import { existsSync } from 'node:fs';
-import { appendFile, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, lstat, readFile, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
@@ -53,13 +53,14 @@ export async function addProfileLine({ file, line }: ProfileLine): Promise<void>
   await appendFile(file, `${separator}${line}\n`);
 }
 
-/** Removes the line from every shell's profile, deleting any profile that ends up empty. */
+/** Removes the line from every shell's profile, deleting any regular file that ends up empty. */
 export async function removeProfileLines(): Promise<void> {
   for (const profile of listProfiles().values()) {
     if (!(await hasProfileLine(profile))) continue;
     // latin1 preserves every byte, whatever the file's real encoding.
     const lines = (await readFile(profile.file, 'latin1')).split('\n');
     const rest = lines.filter((line) => line !== profile.line).join('\n');
-    await (rest === '' ? rm(profile.file) : writeFile(profile.file, rest, 'latin1'));
+    const isDisposable = rest === '' && (await lstat(profile.file)).isFile();
+    await (isDisposable ? rm(profile.file) : writeFile(profile.file, rest, 'latin1'));
   }
 }
