@@ -41,7 +41,7 @@ export function KeysDialog({ onClose }: { onClose: () => void }) {
           <h3 class="caption">{scope}</h3>
           <dl>
             {rows.map(([description, ...names]) => (
-              <div key={description}>
+              <div key={description} class="inline">
                 <dt>{description}</dt>
                 <dd>
                   {names.map((name) => (

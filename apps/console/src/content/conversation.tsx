@@ -119,7 +119,7 @@ function Outcome({
   return (
     <>
       {text !== null && <pre class="error">{visible(text)}</pre>}
-      <p class="outcome">
+      <p class="outcome wrap">
         <span class="with-icon">
           <StateMark state={outcome} isDecorative />
           {OUTCOME_NAMES[outcome]}

@@ -101,7 +101,7 @@ export function LaunchReport({ launch: { state, message, attachCommand } }: { la
     <>
       <p class={state === 'failed' ? 'bad' : undefined}>{sentence(message ?? '')}</p>
       {attachCommand !== null && (
-        <p class="attach">
+        <p class="attach inline">
           <code>{visible(attachCommand)}</code>
           <CopyButton variant="secondary" text={attachCommand} />
         </p>
@@ -143,7 +143,7 @@ function BlockedDialog({ title, obstacle }: { title: string; obstacle: LaunchObs
 export function SessionSummary({ session }: { session: Session }) {
   const { name, project, branch, agent } = session;
   return (
-    <span class="about">
+    <span class="about wrap">
       <b class="cut">{visible(name)}</b>
       <ProjectLabel path={project} />
       <span class="cut dim">{visible(branch ?? '')}</span>

@@ -127,7 +127,7 @@ function ReplyField(props: ReplyFieldProps) {
           onFocus={() => onFocus(true)}
           onBlur={() => onFocus(false)}
         />
-        <span id={`${id}-when`} class="when not-phone">
+        <span id={`${id}-when`} class="when not-phone small dim">
           {getTimingHint(state, session)}
         </span>
         <Button
@@ -138,8 +138,8 @@ function ReplyField(props: ReplyFieldProps) {
           onClick={send}
         />
       </div>
-      {text !== '' && <p class="warning phone-only">{getTimingHint(state, session)}</p>}
-      <p id={`${id}-warning`} class="warning">
+      {text !== '' && <p class="warning phone-only small dim">{getTimingHint(state, session)}</p>}
+      <p id={`${id}-warning`} class="warning small dim">
         {getWarning(state, agentName(session.agent))}
       </p>
     </>
@@ -193,7 +193,7 @@ function PendingReply({ reply, sessionId, onWithdraw }: PendingReplyProps) {
     />
   );
   return (
-    <div class="pending">
+    <div class="pending inline">
       <span class={hasFailed ? 'number bad' : 'number dim'}>{STATE_NAMES[state]}</span>
       <p>{obstacle?.message ?? visible(text ?? '')}</p>
       {state === 'unconfirmed' && <OpenTerminal sessionId={sessionId} />}
@@ -208,7 +208,7 @@ function UnavailableNotice({ obstacle, session }: { obstacle: ReplyObstacle; ses
   const { code, message } = obstacle;
   if (code === 'ended') return <EndedNotice session={session} />;
   return (
-    <div class="closed">
+    <div class="closed inline">
       <p>{message}</p>
       {code === 'replies-off' && <LinkButton href="settings">Open Settings</LinkButton>}
     </div>
@@ -220,7 +220,7 @@ function EndedNotice({ session }: { session: Session }) {
   const { resume } = useLaunchActions(session);
 
   return (
-    <div class="closed">
+    <div class="closed inline">
       <p>
         Ended {formatTime(session.since, minute.value)}.
         {resumeCommand !== undefined && !resume && ' To continue, resume it in a terminal.'}

@@ -49,7 +49,7 @@ export function Actions({ step, children }: { step: string; children?: Component
 
   return (
     <div ref={footer} class="request-footer">
-      <div key={step} class="actions" hidden={result !== undefined}>
+      <div key={step} class="actions wrap" hidden={result !== undefined}>
         {children}
         {note}
       </div>

@@ -52,7 +52,7 @@ export function AgentRequest(props: { stored: SessionRequest; preview: MaybePrev
   const showsBlocker = blocker !== undefined && preview !== undefined;
   return (
     <>
-      <div class="request-input">
+      <div class="request-input stack">
         {request.kind === 'permission' ? (
           <PreviewView parts={parts} />
         ) : (

@@ -33,7 +33,7 @@ export function RequestContext({ request }: { request: SessionRequest }) {
   const { message, command } = useRecentWork(request);
   if (message === undefined && command === undefined) return null;
   return (
-    <div class="request-context">
+    <div class="request-context stack">
       {message !== undefined && (
         <div>
           <h3 class="caption">{agentName(request.agent)} said</h3>

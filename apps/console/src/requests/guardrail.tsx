@@ -39,7 +39,7 @@ export function Guardrail({ request, reason, hasTitle }: GuardrailProps) {
   }));
   return (
     <>
-      <div class="request-input">
+      <div class="request-input stack">
         {!hasTitle && <b>{describeGuardrail(reason)}</b>}
         {reason.rule === 'failures' && <RepeatedFailure request={request} reason={reason} />}
         {reason.rule === 'shared-folder' && <SharedFolder request={request} reason={reason} />}
@@ -52,12 +52,12 @@ export function Guardrail({ request, reason, hasTitle }: GuardrailProps) {
   );
 }
 
-interface RepeatedFailureProps {
+interface RuleProps<Rule extends GuardrailReason['rule']> {
   readonly request: SessionRequest;
-  readonly reason: GuardrailReason & { rule: 'failures' };
+  readonly reason: GuardrailReason & { rule: Rule };
 }
 
-function RepeatedFailure({ request, reason }: RepeatedFailureProps) {
+function RepeatedFailure({ request, reason }: RuleProps<'failures'>) {
   const { failure } = useRecentWork(request);
   const { failedBefore } = request;
   const text = failedBefore?.times === reason.times ? failedBefore.text : null;
@@ -73,12 +73,8 @@ function RepeatedFailure({ request, reason }: RepeatedFailureProps) {
   );
 }
 
-interface SharedFolderProps {
-  readonly request: SessionRequest;
-  readonly reason: GuardrailReason & { rule: 'shared-folder' };
-}
-
-function SharedFolder({ request, reason: { effect, files, sessionId } }: SharedFolderProps) {
+function SharedFolder({ request, reason }: RuleProps<'shared-folder'>) {
+  const { effect, files, sessionId } = reason;
   const [command, ...fileLists] = usePreview(request, isPaired())?.blocks ?? [];
   const otherSession = sessions.value.get(sessionId);
   const title = otherSession ? `“${visible(otherSession.name)}”` : 'another session';

@@ -14,11 +14,11 @@ interface HowToAnswerProps {
 /** Says where else a request can be answered, or why it can't be answered here. */
 export function HowToAnswer({ request, reason }: HowToAnswerProps) {
   const hint = getHint(request, reason);
-  if (hint !== undefined) return <p class="how">{hint}</p>;
+  if (hint !== undefined) return <p class="how small dim">{hint}</p>;
   // Other programs may not have a terminal prompt to fall back on.
   if (!agents.value.has(request.agent)) return null;
   return (
-    <p class="how not-phone">
+    <p class="how not-phone small dim">
       {request.expiresAt === null
         ? 'You can also answer in the terminal'
         : 'If you don’t answer here, the terminal asks next'}

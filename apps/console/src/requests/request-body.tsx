@@ -71,7 +71,10 @@ function Body({ slot, header, hasContext = false, onVerb, children }: RequestBod
       {header?.(reason ? describeGuardrail(reason) : getCardTitle(request, preview))}
       <div class={classes('request-body', showsContext && 'has-context')} {...guard.props}>
         {showsContext && <RequestContext request={request} />}
-        <fieldset class="request-form" disabled={!connection.value.live || result !== undefined}>
+        <fieldset
+          class="request-form stack"
+          disabled={!connection.value.live || result !== undefined}
+        >
           <Sender sessionId={request.sessionId} />
           <CardContext value={card}>
             {reason ? (

@@ -23,7 +23,7 @@ function formatWaitTime({ request }: Slot, prefix = ''): string {
 
 export function RequestCard({ slot }: { slot: Slot }) {
   const header = (title: string) => (
-    <header>
+    <header class="inline">
       <StateMark state="needs-you" />
       <h2>{title}</h2>
       <span class="number end small ask">{slot.result === undefined && formatWaitTime(slot)}</span>
@@ -45,7 +45,7 @@ interface RequestSheetProps {
 export function RequestSheet({ slot, session, onClose }: RequestSheetProps) {
   const { name, sessionId } = slot.request;
   const header = (title: string) => (
-    <header>
+    <header class="inline">
       <StateMark state="needs-you" />
       <div>
         <h2>{title}</h2>

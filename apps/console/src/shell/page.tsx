@@ -23,7 +23,7 @@ interface PageHeaderProps {
 export function PageHeader({ title, summary, children }: PageHeaderProps) {
   usePageTitle(title);
   return (
-    <header class="page-header">
+    <header class="page-header inline">
       <h1>{title}</h1>
       <p class="cut dim">{summary}</p>
       {children}

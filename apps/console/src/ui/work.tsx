@@ -51,7 +51,7 @@ interface LineCountsProps {
 export function LineCounts({ linesAdded, linesRemoved }: LineCountsProps) {
   if (!linesAdded && !linesRemoved) return null;
   return (
-    <span class="line-counts">
+    <span class="line-counts number">
       {!!linesAdded && <span class="added">+{formatNumber(linesAdded)}</span>}{' '}
       {!!linesRemoved && <span class="removed">−{formatNumber(linesRemoved)}</span>}
     </span>

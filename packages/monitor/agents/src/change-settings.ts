@@ -1,13 +1,13 @@
 // Edits an agent's settings file in a way that can be undone byte for byte.
 import { rm } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 
 import { removeFolders } from '@aepkit/installation';
 
 import { withFilePath } from './errors.js';
 import {
+  backUp,
   type InstallRecord,
-  makeRecordFolder,
   readRecord,
   RECORD_FILE,
   recordFolder,
@@ -60,11 +60,7 @@ export async function changeSettings(
     const after = edit(before, original);
     if (dryRun === true || after === before) return { file, before, after };
 
-    await makeRecordFolder(backupFolder);
-    const backup =
-      before === undefined
-        ? undefined
-        : await writeRecordFile(backupFolder, basename(file), before);
+    const backup = await backUp(backupFolder, file, before);
     const mode = project === undefined ? 0o600 : 0o644;
     const createdFolder = await replaceSettings(file, { before, after, mode });
     // The outermost folder that was created for the file, now or by an earlier installation.

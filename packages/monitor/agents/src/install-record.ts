@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { constants, readFileSync } from 'node:fs';
 import { access, readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 import { stateFolder } from '@aepkit/config/folders';
 import { ignoreErrors } from '@aepkit/utils';
@@ -39,11 +39,16 @@ export function readRecord(folder: string): InstallRecord | undefined {
 }
 
 /**
- * Creates a {@link recordFolder}. Call it before changing the settings.
+ * Creates the file's {@link recordFolder}, saves its text there if it has any, and returns the
+ * copy's path. Call it before changing the settings.
  *
  * @throws {@link HookError} `unwritable` if the folder can't be written
  */
-export async function makeRecordFolder(folder: string): Promise<void> {
+export async function backUp(
+  folder: string,
+  file: string,
+  text: string | undefined,
+): Promise<string | undefined> {
   try {
     makeFolder(folder);
     await access(folder, constants.W_OK);
@@ -53,6 +58,7 @@ export async function makeRecordFolder(folder: string): Promise<void> {
       `cannot be backed up: ${(error as Error).message}. Set AEP_STATE to a folder that you can write to`,
     );
   }
+  return text === undefined ? undefined : await writeRecordFile(folder, basename(file), text);
 }
 
 /** Writes a private file into an existing {@link recordFolder}, and returns its path. */

@@ -10,7 +10,7 @@ import { appendChild, parseJson, removeAt } from './edit-json.js';
 import { parseToml } from './edit-toml.js';
 import { HookError, withFilePath } from './errors.js';
 import { readSettingsText } from './hook-entries.js';
-import { makeRecordFolder, recordFolder, writeRecordFile } from './install-record.js';
+import { backUp, recordFolder } from './install-record.js';
 import { agentFolder, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
 import { readSettings, replaceSettings } from './settings-file.js';
@@ -173,12 +173,7 @@ async function editFile(
     const after = edit(before ?? '');
     if (options.dryRun === true || after === (before ?? '')) return { file, before, after };
 
-    const backupFolder = recordFolder(name, file);
-    await makeRecordFolder(backupFolder);
-    const backup =
-      before === undefined
-        ? undefined
-        : await writeRecordFile(backupFolder, basename(file), before);
+    const backup = await backUp(recordFolder(name, file), file, before);
     await replaceSettings(file, { before, after });
     return { file, before, after, backup };
   } catch (error) {

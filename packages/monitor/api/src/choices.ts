@@ -40,5 +40,18 @@ export const EVENT_PLACES = [
 ] as const;
 export const PLACES = ['title', ...EVENT_PLACES] as const;
 
+/** How search results label each place. */
+export const PLACE_NAMES: Readonly<Record<(typeof PLACES)[number], string>> = {
+  title: 'Title',
+  prompt: 'You',
+  answer: 'Agent',
+  command: 'Command',
+  path: 'File',
+  output: 'Output',
+  error: 'Error',
+  request: 'Request',
+  thinking: 'Thinking',
+};
+
 /** Matches a `finding`, the id of a row in the insights. */
 export const FINDING_PATTERN = '^[a-z][0-9a-f]{7}$';

@@ -1,5 +1,12 @@
 // This entry imports only the types of the contracts, so it loads neither typebox nor ajv.
-export { FINDING_PATTERN, LIST_STATES, NO_PROJECT, PLACES, SESSION_SORTS } from './choices.js';
+export {
+  FINDING_PATTERN,
+  LIST_STATES,
+  NO_PROJECT,
+  PLACE_NAMES,
+  PLACES,
+  SESSION_SORTS,
+} from './choices.js';
 export {
   ApiError,
   type Client,

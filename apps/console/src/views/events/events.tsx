@@ -177,7 +177,7 @@ function FilterBar({ rawFilter = '', filter }: Record<'rawFilter' | 'filter', st
   const tail = `${aep.value} tail ${ROOT}${filter ? ` --filter ${quoteForShell(filter)}` : ''}`;
   const curl = `curl -NG ${ROOT}stream${filter ? ` --data-urlencode filter=${quoteForShell(filter)}` : ''}`;
   return (
-    <div class="page-bar events-bar">
+    <div class="page-bar events-bar wrap">
       <label class="field">
         <Icon svg={icons.filter} />
         <input

@@ -19,9 +19,10 @@ interface Period {
   readonly until: number;
 }
 
-interface Series {
+export interface Series {
   readonly name: string;
   readonly color?: number | undefined;
+  /** Distinguishes two projects that share a color, since the palette is limited. */
   readonly isPale?: boolean;
   /** One for each day. */
   readonly values: readonly number[];
@@ -142,7 +143,7 @@ export function Chart({ label, days, series, format, formatTick, average, href }
         )}
       </div>
       {averageLine !== undefined && (
-        <p class="legend">Daily average, previous {days.length} days</p>
+        <p class="legend inline">Daily average, previous {days.length} days</p>
       )}
       <div class="sr-only">
         <table aria-label={label}>

@@ -9,7 +9,7 @@ import { classes, sum } from '../../lib/utils.js';
 import { Segmented } from '../../ui/button.js';
 import { projectName } from '../../ui/labels.js';
 import { Meter } from '../../ui/marks.js';
-import { Chart, SeriesLabel } from './chart.js';
+import { Chart, type Series, SeriesLabel } from './chart.js';
 import { Section, sessionsHref, Table, useMoreRows } from './section.js';
 
 const GROUPINGS = {
@@ -19,16 +19,11 @@ const GROUPINGS = {
 } as const;
 type Grouping = keyof typeof GROUPINGS;
 
-interface Row {
-  readonly name: string;
-  readonly color?: number | undefined;
-  /** Distinguishes two projects that share a color, since the palette is limited. */
-  readonly isPale?: boolean;
+interface Row extends Series {
   readonly cost: Cost;
   readonly previous: Cost | null;
   readonly finding: string;
   readonly sessions: number;
-  readonly values: readonly number[];
 }
 
 export function CostSection({ data }: { data: Insights }) {

@@ -69,7 +69,7 @@ export function Section({ title, finding, isWide, control, children }: SectionPr
   const id = useId();
   return (
     <section class={classes(isWide && 'wide')} aria-labelledby={id}>
-      <header>
+      <header class="wrap">
         <div>
           <h2 id={id}>{title}</h2>
           <p>{finding}</p>
@@ -141,7 +141,7 @@ export function Table<Row>(props: TableProps<Row>) {
 function RowLink({ href, children }: { href: string | undefined; children: ComponentChildren }) {
   if (href === undefined) return <>{children}</>;
   return (
-    <a href={href} data-row>
+    <a class="row-link" href={href} data-row>
       {children}
     </a>
   );

@@ -102,7 +102,7 @@ function Group(props: { name: string; count: number; children: ComponentChildren
   const id = useId();
   return (
     <section aria-labelledby={id}>
-      <h2 class="group">
+      <h2 class="group inline">
         <span id={id}>{props.name}</span>{' '}
         {props.count > 0 && <span class="dim">{props.count}</span>}
       </h2>

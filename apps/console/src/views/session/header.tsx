@@ -50,7 +50,7 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
 
   const onClose = (): void => setDialog(undefined);
   return (
-    <header class="page-header session-header">
+    <header class="page-header session-header inline">
       <BackButton />
       <Title session={session} />
       {steering.alert}
@@ -104,7 +104,7 @@ export function BackButton() {
 function Title({ session: { name, project, branch, pinned } }: { session: Session }) {
   usePageTitle(visible(name));
   return (
-    <div class="session-title">
+    <div class="session-title inline">
       <div class="inline">
         <h1 class="cut">{visible(name)}</h1>
         {pinned && <Icon svg={icons.pin} label="Pinned" class="dim" />}

@@ -50,7 +50,7 @@ export function SessionPage({ sessionId }: { sessionId: number }) {
   return (
     <>
       {details.data === undefined && (
-        <header class="page-header session-header">
+        <header class="page-header session-header inline">
           <BackButton />
         </header>
       )}

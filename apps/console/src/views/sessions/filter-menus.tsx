@@ -2,7 +2,7 @@
 import './filter-menus.css';
 
 import type { Facets } from '@aepkit/api';
-import { NO_PROJECT, PLACES } from '@aepkit/api/client';
+import { NO_PROJECT, PLACE_NAMES, PLACES } from '@aepkit/api/client';
 import { ownString } from '@aepkit/utils';
 import type { ComponentChildren } from 'preact';
 
@@ -32,18 +32,6 @@ const FACETS = {
     name: (value: string) => ownString(STATE_NAMES, value) ?? value,
   },
   person: { label: 'Person', name: (value: string) => team.value?.nameSender(value) ?? value },
-};
-
-export const PLACE_NAMES: Readonly<Record<(typeof PLACES)[number], string>> = {
-  title: 'Title',
-  prompt: 'You',
-  answer: 'Agent',
-  command: 'Command',
-  path: 'File',
-  output: 'Output',
-  error: 'Error',
-  request: 'Request',
-  thinking: 'Thinking',
 };
 
 interface FilterProps {

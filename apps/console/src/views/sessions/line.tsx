@@ -80,7 +80,7 @@ export function SessionLine(props: SessionLineProps) {
       )}
       <div class="what inline">
         <a
-          class="title cut"
+          class="title row-link cut"
           href={sessionHref(sessionId)}
           data-row
           onClick={onClick}

@@ -50,7 +50,7 @@ export function SelectionBar({ selection: { sessions, clear } }: { selection: Se
   useKeys({ Escape: clear });
   const disabledReason = offlineReason();
   return (
-    <div class="page-bar" role="toolbar" aria-label="Selection">
+    <div class="page-bar wrap" role="toolbar" aria-label="Selection">
       <b role="status">{sessions.length} selected</b>
       <Button
         icon={icons.download}

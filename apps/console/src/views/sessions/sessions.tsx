@@ -53,7 +53,7 @@ export function Sessions() {
       {selection.sessions.length > 0 ? (
         <SelectionBar selection={selection} />
       ) : (
-        <div class="page-bar sessions-bar">
+        <div class="page-bar sessions-bar wrap">
           {isPaired() && <SearchBox />}
           <Controls facets={facets} isSearch={isSearch} />
         </div>

@@ -34,7 +34,7 @@ interface CardProps {
 export function Card({ title, mark, aside, children }: CardProps) {
   return (
     <section class="card" aria-label={title} {...useTarget(title)}>
-      <header>
+      <header class="wrap">
         {mark}
         <h2>{title}</h2>
         {aside}

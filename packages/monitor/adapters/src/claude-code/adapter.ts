@@ -29,7 +29,7 @@ import {
   taskEvent,
   type ToolView,
 } from '@aepkit/adapter-kit';
-import { tryParseJson } from '@aepkit/utils';
+import { formatCount, tryParseJson } from '@aepkit/utils';
 
 import { inProject } from '../shared.js';
 import { findDenial } from './denials.js';
@@ -314,7 +314,7 @@ function mapPermissionRequest(call: HookCall): HookEvent {
     return {
       type: 'attention.requested',
       tool,
-      prompt: `${AGENT} asks ${pluralize(fields.length, 'question')}`,
+      prompt: `${AGENT} asks ${formatCount(fields.length, 'question')}`,
       data: { kind: 'form', fields },
       proposal: describeQuestions(input),
     };
@@ -377,7 +377,7 @@ function mapElicitation(call: HookCall): HookEvent {
   return {
     type: 'attention.requested',
     subject,
-    prompt: `${AGENT} requests input (${pluralize(fields.length, 'field')})`,
+    prompt: `${AGENT} requests input (${formatCount(fields.length, 'field')})`,
     data: { kind: 'form', prompt, fields },
     proposal: describeSchema(schema),
   };
@@ -400,8 +400,4 @@ function isUrlElicitation(call: HookCall): boolean {
 /** Links an elicitation to its result, falling back to the server's name if there's no id. */
 function elicitationId(call: HookCall): string | undefined {
   return call.identifier('elicitation_id') ?? call.identifier('mcp_server_name');
-}
-
-function pluralize(n: number, noun: string): string {
-  return `${n} ${noun}${n === 1 ? '' : 's'}`;
 }

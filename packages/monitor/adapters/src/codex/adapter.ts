@@ -16,7 +16,6 @@ import {
   permissionRequest,
   promptEvent,
   type Replies,
-  stopEvent,
   type ToolCall,
   type ToolView,
 } from '@aepkit/adapter-kit';
@@ -167,8 +166,8 @@ export const adapter: AdapterDefinition = defineAdapter({
       return [...closeQuestions(prompt), promptEvent(toPlainPrompt(prompt))];
     },
     ...commonHooks(AGENT, 'SubagentStart', 'SubagentStop', 'PostCompact'),
-    // No hook reports the end of a denied call, so `endsCalls` ends it here.
-    Stop: (call) => ({ ...stopEvent(call), endsCalls: true }),
+    // No hook reports the end of a denied call, so this one ends it.
+    ...commonHooks(AGENT, 'Stop'),
     Interrupt: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
     PreToolUse: (call) => [{ type: 'tool.requested', tool: readTool(call) }, ...askQuestions(call)],
     PostToolUse: (call) => ({

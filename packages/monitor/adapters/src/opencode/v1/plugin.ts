@@ -62,13 +62,13 @@ export function startV1(host: PluginHost, input: PluginInput): PluginHooks {
     ),
     'tool.execute.before': async (call, output) => {
       await startTool(call, output);
-      await waitBeforeCall(host, project.findRoot(ownString(call, 'sessionID')));
+      await waitBeforeCall(host, project.sessions.find(ownString(call, 'sessionID'))?.root);
     },
     event: host.guard((payload) => project.handleEvent(own(payload, 'event'))),
     dispose: host.guard(() => {
       stopOutput();
       stopMessages();
-      project.end();
+      project.sessions.endAll();
       return host.flush();
     }),
   };
@@ -86,7 +86,7 @@ type Handler = (session: Session<TurnState>, data: unknown) => void;
 class Project {
   readonly #host: PluginHost;
   readonly #client: PluginInput['client'];
-  readonly #sessions: Sessions<TurnState>;
+  readonly sessions: Sessions<TurnState>;
   readonly #todos: Todos;
   /** Prompts that the model hasn't read yet, by message id. */
   readonly #queuedPrompts = new BoundedMap<QueuedPrompt>(MAX_ITEMS);
@@ -112,7 +112,7 @@ class Project {
     'todo.updated': ({ calls, id }, data) => this.#todos.update(calls, id, own(data, 'todos')),
     'message.removed': ({ calls }, data) => calls.rewindTo(ownString(data, 'messageID')),
     'session.compacted': ({ calls }) => calls.report('PostCompact'),
-    'session.deleted': (session) => this.#sessions.end(session),
+    'session.deleted': (session) => this.sessions.end(session),
     'session.idle': ({ calls, subagent }) => {
       if (subagent === undefined) calls.endTurn();
       else calls.report('SubagentStop');
@@ -123,7 +123,7 @@ class Project {
     this.#host = host;
     this.#client = client;
     this.#todos = new Todos(() => host.now());
-    this.#sessions = new Sessions(host, directory, () => ({}));
+    this.sessions = new Sessions(host, directory, () => ({}));
   }
 
   handlePrompt(message: unknown, parts: unknown): void {
@@ -131,9 +131,9 @@ class Project {
     const sessionId = ownString(message, 'sessionID');
     if (id === undefined || sessionId === undefined) return;
     const model = ownString(own(message, 'model'), 'modelID');
-    const session = this.#sessions.findOrStart(sessionId, model);
+    const session = this.sessions.findOrStart(sessionId, model);
     const { calls, subagent } = session;
-    this.#sessions.reportModel(session, model);
+    this.sessions.reportModel(session, model);
     this.#promptSettings.set(sessionId, readPromptSettings(message));
     if (subagent !== undefined) {
       calls.report('SubagentStart', { agent_type: ownString(message, 'agent') });
@@ -150,7 +150,7 @@ class Project {
 
   /** Handles a message from the collector if it's for a session in this folder. */
   handleMessage({ type, session, text }: PluginMessage): unknown {
-    if (this.#sessions.find(session) === undefined) return undefined;
+    if (this.sessions.find(session) === undefined) return undefined;
     const client = this.#client._client;
     const path = `/session/${encodeURIComponent(session)}`;
     switch (type) {
@@ -174,11 +174,11 @@ class Project {
     const tool = ownString(call, 'tool');
     // Read the clock before `find` timestamps the call, or text could be ordered after its call.
     const now = this.#host.now();
-    const session = this.#sessions.find(sessionId);
+    const session = this.sessions.find(sessionId);
     session?.calls.startCall(ownString(call, 'callID'), tool, input);
     if (session !== undefined) session.state.calledAt ??= now;
     // `task_id` resumes a subagent, which we may not know if another process started it.
-    if (tool === 'task') this.#sessions.addSubagent(ownString(input, 'task_id'), sessionId);
+    if (tool === 'task') this.sessions.addSubagent(ownString(input, 'task_id'), sessionId);
   }
 
   handleEvent(event: unknown): void {
@@ -186,35 +186,26 @@ class Project {
     const data = own(event, 'properties');
     const item = own(data, 'part') ?? own(data, 'info');
     if (type === 'session.created') {
-      this.#sessions.addSubagent(ownString(item, 'id'), ownString(item, 'parentID'));
+      this.sessions.addSubagent(ownString(item, 'id'), ownString(item, 'parentID'));
     }
     if (type === 'message.part.updated') this.#trackShellCommand(item);
     // Older versions do not call `dispose`.
-    if (type === 'server.instance.disposed') this.end();
+    if (type === 'server.instance.disposed') this.sessions.endAll();
 
-    const session = this.#sessions.find(
+    const session = this.sessions.find(
       ownString(data, 'sessionID') ?? ownString(item, 'sessionID'),
     );
     if (session === undefined) return;
     if (Object.hasOwn(this.#handlers, type)) this.#handlers[type]?.(session, data);
-    else if (!IGNORED_EVENTS.test(type)) this.#sessions.reportUnknown(session, type);
+    else if (!IGNORED_EVENTS.test(type)) this.sessions.reportUnknown(session, type);
   }
 
   /** Delivers a decision made in aepkit, unless the terminal answered first. */
   applyDecision(output: JsonValue): unknown {
-    const request = this.#sessions.findRequest(ownString(output, 'request'));
+    const request = this.sessions.findRequest(ownString(output, 'request'));
     if (request === undefined) return undefined;
     const url = `/${request.kind}/${encodeURIComponent(request.id)}/reply`;
     return this.#client._client.post({ url, body: own(output, 'body') });
-  }
-
-  /** Returns the session that a session or its subagent reports to. */
-  findRoot(id: string | undefined): string | undefined {
-    return this.#sessions.find(id)?.root;
-  }
-
-  end(): void {
-    this.#sessions.endAll();
   }
 
   /**
@@ -240,7 +231,7 @@ class Project {
     this.#shellCommands.delete(sessionId);
     // A fork replays the parts of finished commands.
     if (ownString(own(part, 'state'), 'status') !== 'running') return;
-    const { calls, state } = this.#sessions.findOrStart(sessionId);
+    const { calls, state } = this.sessions.findOrStart(sessionId);
     if (calls.isWorking) return;
     state.shellCall = ownString(part, 'callID');
     startShell(calls, message, part);
@@ -310,10 +301,10 @@ class Project {
     if (id === undefined) return;
     const call = ownString(own(data, 'tool'), 'callID');
     const name = ownString(data, 'permission') ?? kind;
-    this.#sessions.ask(session, { id, kind, call, name }, { request_id: id, ...members });
+    this.sessions.ask(session, { id, kind, call, name }, { request_id: id, ...members });
   }
 
   #settle(data: unknown, allowed: boolean): void {
-    this.#sessions.settle(ownString(data, 'requestID'), { allowed });
+    this.sessions.settle(ownString(data, 'requestID'), { allowed });
   }
 }

@@ -58,7 +58,7 @@ export function startV2(
   const stopOutput = host.onOutput((output) => project.applyDecision(output));
   const stopMessages = host.onMessage((message) => project.handleMessage(message));
   const beforeCall = (call: unknown): Promise<void> =>
-    waitBeforeCall(host, project.findRoot(ownString(call, 'sessionID')));
+    waitBeforeCall(host, project.sessions.find(ownString(call, 'sessionID'))?.root);
   void host.guard(() => context.tool.hook('execute.before', beforeCall))();
   const controller = new AbortController();
   const handleEvent = host.guard((event: unknown) => project.handleEvent(event));
@@ -72,7 +72,7 @@ export function startV2(
     controller.abort();
     stopOutput();
     stopMessages();
-    project.end();
+    project.sessions.endAll();
     return host.flush();
   });
 }
@@ -95,7 +95,7 @@ type Handler = (session: Session<State>, data: unknown) => void;
 /** Turns one folder's events into hook calls. */
 class Project {
   readonly #context: PluginContext;
-  readonly #sessions: Sessions<State>;
+  readonly sessions: Sessions<State>;
   /** `session.created` payloads, by session id. */
   readonly #creationPayloads = new BoundedMap<unknown>(MAX_ITEMS);
   /** Prompts that the model has not read yet, by id. */
@@ -109,7 +109,7 @@ class Project {
     'session.inbox.delivered': (session, data) => this.#deliver(session, data),
     'session.step.started': (session, data) => {
       startStep(session, data);
-      this.#sessions.reportModel(session, session.state.model);
+      this.sessions.reportModel(session, session.state.model);
     },
     'session.text.ended': ({ state }, data) => {
       state.text = ownString(data, 'text');
@@ -128,11 +128,11 @@ class Project {
     'permission.asked': (session, data) => this.#askPermission(session, data),
     'permission.replied': (_, data) => {
       const allowed = ownString(data, 'reply') !== 'reject';
-      this.#sessions.settle(ownString(data, 'requestID'), { allowed });
+      this.sessions.settle(ownString(data, 'requestID'), { allowed });
     },
     'form.created': (session, data) => this.#askQuestions(session, own(data, 'form')),
-    'form.replied': (_, data) => this.#sessions.settle(ownString(data, 'id'), { allowed: true }),
-    'form.cancelled': (_, data) => this.#sessions.settle(ownString(data, 'id'), { allowed: false }),
+    'form.replied': (_, data) => this.sessions.settle(ownString(data, 'id'), { allowed: true }),
+    'form.cancelled': (_, data) => this.sessions.settle(ownString(data, 'id'), { allowed: false }),
     'session.shell.ended': endShell,
     'session.compaction.started': startCompaction,
     'session.compaction.ended': endCompaction,
@@ -147,13 +147,13 @@ class Project {
     },
     'session.revert.committed': ({ calls }, data) => calls.rewindTo(ownString(data, 'to')),
     'session.renamed': ({ calls }, data) => reportTitle(calls, ownString(data, 'title')),
-    'session.deleted': (session) => this.#sessions.end(session),
+    'session.deleted': (session) => this.sessions.end(session),
   };
 
   constructor(host: PluginHost, context: PluginContext) {
     this.#context = context;
     const createState = (calls: SessionCalls): State => ({ turns: new Turns(calls) });
-    this.#sessions = new Sessions(host, context.location.directory, createState);
+    this.sessions = new Sessions(host, context.location.directory, createState);
   }
 
   handleEvent(event: unknown): void {
@@ -167,21 +167,21 @@ class Project {
     if (id === undefined) return;
     if (type === 'session.created') {
       this.#creationPayloads.set(id, data);
-      this.#sessions.addSubagent(id, ownString(data, 'parentID'));
+      this.sessions.addSubagent(id, ownString(data, 'parentID'));
     }
 
     const session =
       ACTIVITY_EVENTS.has(type) && folder !== undefined
-        ? this.#sessions.findOrStart(id, readModelId(this.#creationPayloads.get(id)))
-        : this.#sessions.find(id);
+        ? this.sessions.findOrStart(id, readModelId(this.#creationPayloads.get(id)))
+        : this.sessions.find(id);
     if (session === undefined) return;
     if (Object.hasOwn(this.#handlers, type)) this.#handlers[type]?.(session, data);
-    else if (!IGNORED_EVENTS.test(type)) this.#sessions.reportUnknown(session, type);
+    else if (!IGNORED_EVENTS.test(type)) this.sessions.reportUnknown(session, type);
   }
 
   /** Delivers a decision made in aepkit, unless the terminal answered first. */
   applyDecision(output: JsonValue): unknown {
-    const request = this.#sessions.findRequest(ownString(output, 'request'));
+    const request = this.sessions.findRequest(ownString(output, 'request'));
     if (request === undefined) return undefined;
     const body = own(output, 'body');
     const message = ownString(body, 'message');
@@ -195,19 +195,10 @@ class Project {
 
   /** Handles a message from the collector if it's for a session in this folder. */
   handleMessage({ type, session, text }: PluginMessage): unknown {
-    if (this.#sessions.find(session) === undefined) return undefined;
+    if (this.sessions.find(session) === undefined) return undefined;
     if (type === 'stop') return this.#context.session.interrupt({ sessionID: session });
     if (type !== 'prompt' || typeof text !== 'string') return undefined;
     return this.#context.session.prompt({ sessionID: session, text });
-  }
-
-  /** Returns the session that a session or its subagent reports to. */
-  findRoot(id: string | undefined): string | undefined {
-    return this.#sessions.find(id)?.root;
-  }
-
-  end(): void {
-    this.#sessions.endAll();
   }
 
   #enqueue({ state }: Session<State>, data: unknown): void {
@@ -240,7 +231,7 @@ class Project {
     state.call = id;
     calls.startCall(id, name, input);
     // `sessionID` resumes a subagent, which an earlier process may have started.
-    if (name === 'subagent') this.#sessions.addSubagent(ownString(input, 'sessionID'), session);
+    if (name === 'subagent') this.sessions.addSubagent(ownString(input, 'sessionID'), session);
   }
 
   #endTool({ state }: Session<State>, data: unknown): void {
@@ -261,7 +252,7 @@ class Project {
     // Use the action's name as the reason, except `shell`, which just repeats the tool name.
     const why = name === 'shell' ? undefined : name.replaceAll('_', ' ');
     const rule = toRule(name, own(data, 'save'), 'in this project, from now on');
-    this.#sessions.ask(
+    this.sessions.ask(
       session,
       { id, kind: 'permission', call, name },
       { request_id: id, what, why, rule },
@@ -275,7 +266,7 @@ class Project {
     // Forms from MCP servers don't identify their call.
     const call = ownString(own(own(form, 'metadata'), 'tool'), 'id') ?? session.state.call;
     const questions = objects(own(form, 'fields')).map(toQuestion);
-    this.#sessions.ask(session, { id, kind: 'question', call, name: 'question' }, { questions });
+    this.sessions.ask(session, { id, kind: 'question', call, name: 'question' }, { questions });
   }
 
   #handleIdle(session: Session<State>, outcome: string, error?: unknown): void {
@@ -286,7 +277,7 @@ class Project {
     }
     calls.report('SubagentStop');
     const parent = ownString(this.#creationPayloads.get(id), 'parentID');
-    if (outcome === 'interrupted') this.#sessions.find(parent)?.state.turns.abandonSubagent(id);
+    if (outcome === 'interrupted') this.sessions.find(parent)?.state.turns.abandonSubagent(id);
   }
 }
 
