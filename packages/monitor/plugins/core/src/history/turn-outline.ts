@@ -67,7 +67,10 @@ export async function readOutline(
 function findFirstOpen(activity: SessionActivity, turn: number): number {
   // An unclear call has ended, but its hook didn't say whether it failed. A transcript still may.
   const unclear = activity.unclearCalls.map(([_id, number, inTurn]) => ({ number, turn: inTurn }));
-  const open = [...activity.openCalls, ...unclear].filter((call) => call.turn === turn);
+  const background = activity.background.map(({ call }) => call);
+  const open = [...activity.openCalls, ...unclear, ...background].filter(
+    (call) => call.turn === turn,
+  );
   return Math.min(activity.calls + 1, ...open.map(({ number }) => number));
 }
 

@@ -56,6 +56,23 @@ it('the API shows each acknowledged Event, and so does a data folder in which no
   });
 });
 
+it('the timeline counts a background command that fails after later calls', async () => {
+  await using collector = await startHistory();
+  const tool = { name: 'Bash', call_id: 'c' };
+  const steps = [
+    ['run.started', {}, 0],
+    ['tool.requested', { tool, args: { command: 'make' } }, 0],
+    ['tool.completed', { tool, result: { stdout: '', backgroundTaskId: 'b1' } }, 0],
+    ['tool.completed', { tool: { name: 'Read' } }, 0],
+    ['x.a.tool.exited', { task: 'b1', exit_code: 1 }, 1],
+  ] as const;
+  for (const [seq, [type, data, failed]] of steps.entries()) {
+    await post(collector.url, ndjson([buildWire({ seq, type, data, run: 'r', capture: 'full' })]));
+    const response = await fetch(`${collector.url}/api/sessions/1/turns/1/rows`);
+    expect(await response.json()).toMatchObject({ counts: { failed } });
+  }
+});
+
 it('the list says how many sessions an upgrade has yet to add', async () => {
   let listed: readonly object[] = [];
   const history = {
