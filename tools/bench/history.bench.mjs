@@ -67,7 +67,7 @@ const lists = ['', ...FILTERS].flatMap((filter) =>
   SORTS.map((sort) => `api/sessions?sort=${sort}&${filter}`),
 );
 await slowest('list, the slowest filter and order', lists, LIST_MS);
-const pages = [`before=${next}`, `skip=${SESSIONS - 10}`, 'perProject=5', 'limit=500'];
+const pages = [`before=${next}`, 'perProject=5', 'limit=500'];
 await slowest(
   'list, other pages',
   pages.map((query) => `api/sessions?${query}`),

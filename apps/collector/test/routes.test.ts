@@ -255,10 +255,7 @@ it('the list of agents has the state of their hook calls', async () => {
   expect(await state()).toEqual({
     waiting: 0,
     lastCallAt: null,
-    refused: 2,
-    holdMs: 3_600_000,
     capture: 'default',
-    categories: [],
     signals: [
       { signal: 'process', works: null },
       { signal: 'transcript', works: null },

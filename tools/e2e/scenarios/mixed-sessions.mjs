@@ -50,7 +50,6 @@ export const scenarios = [
         answer: 'It is fed.',
       });
       await t.finds('zebra');
-      t.expectNow('finished turns', await t.aep.call('GET /api/seen'), { finished: 2 });
     },
   },
   {

@@ -9,10 +9,8 @@ import {
   compareTexts,
   countLines,
   DIFF_FORMS,
-  type DiffForm,
   type DiffText,
   type FileDiff,
-  type Hunk,
   type LineCounts,
   parseFilePatch,
   parseUnifiedDiff,
@@ -138,10 +136,10 @@ function replacesAll(edit: JsonValue | undefined): boolean {
 export function readSharedDiffs(result: JsonValue | undefined): CountedDiff[] {
   const diffs = elementsOf(memberAt(result, 'diffs')).slice(0, MAX_PARTS);
   if (!diffs.every((diff) => numberAt(diff, 'added') !== null)) return [];
-  return diffs.map((diff, index) => readSharedDiff(diff, diffs[index - 1]));
+  return diffs.map(readSharedDiff);
 }
 
-function readSharedDiff(diff: JsonValue, previous: JsonValue | undefined): CountedDiff {
+function readSharedDiff(diff: JsonValue): CountedDiff {
   const text = ownString(diff, 'diff');
   const { form: parsedForm, hunks } = parseUnifiedDiff(text ?? '');
   const fields = {
@@ -154,29 +152,8 @@ function readSharedDiff(diff: JsonValue, previous: JsonValue | undefined): Count
     linesRemoved: numberAt(diff, 'removed') ?? 0,
   };
   if (text === undefined) return { ...fields, form: 'secret' };
-  const declaredForm = DIFF_FORMS.find((form) => form === memberAt(diff, 'form'));
-  if (declaredForm === undefined) return readLegacyDiff(fields, previous);
+  // Without a known form, the diff can be shown, but not trusted to be complete.
+  const declaredForm = DIFF_FORMS.find((form) => form === memberAt(diff, 'form')) ?? 'cut';
   const isWhole = parsedForm === 'exact' && (text === '' || text.endsWith('\n'));
   return { ...fields, form: isWhole ? declaredForm : 'cut' };
-}
-
-/** Stored Events are never rewritten, and older ones have neither `form` nor `from`. */
-function readLegacyDiff(
-  diff: Omit<CountedDiff, 'form'>,
-  previous: JsonValue | undefined,
-): CountedDiff {
-  const { change, hunks } = diff;
-  const { linesAdded, linesRemoved } = countLines(hunks);
-  const isCut = linesAdded !== diff.linesAdded || linesRemoved !== diff.linesRemoved;
-  const hasOldLines = hunks.some(({ lines }) => lines.some((line) => !line.startsWith('+')));
-  const isMove = change === 'added' && hasOldLines && memberAt(previous, 'change') === 'deleted';
-  const from = isMove ? ownString(previous, 'path') : undefined;
-  return { ...diff, from, form: isCut ? 'cut' : guessForm(change, hunks) };
-}
-
-function guessForm(change: FileDiff['change'], [first]: readonly Hunk[]): DiffForm {
-  if (first === undefined) return 'unlisted';
-  if (first.oldStart !== null) return 'exact';
-  if (first.newStart === null) return 'excerpt';
-  return change === 'added' ? 'exact' : 'write';
 }

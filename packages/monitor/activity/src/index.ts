@@ -99,6 +99,7 @@ export { findQuestions } from './questions.js';
 export { findSubagentReport, findSubagentTask } from './subagents.js';
 export { applyTodoChange, findTodoChange } from './todos.js';
 export { findToolAction } from './tools.js';
+export { addTokens } from './usage.js';
 export { plainType, VENDOR_NAMES, vendorEvent, vendorName, vendorType } from './vendor-events.js';
 
 export type { Change, Phase, PhaseName, SessionActivity } from './activity.js';

@@ -54,7 +54,8 @@ function trackCache(activity: SessionActivity, turn: Tokens | undefined, usage: 
   rememberResponse(activity, usage);
 }
 
-function addTokens(total: Tokens, part: Tokens): void {
+/** Adds the counts in `part` to `total`, in place. */
+export function addTokens(total: Tokens, part: Tokens): void {
   total.inputTokens += part.inputTokens;
   total.outputTokens += part.outputTokens;
   total.cacheReadTokens += part.cacheReadTokens;

@@ -1,16 +1,10 @@
 // Parameter values that clients offer as choices, kept apart so that clients don't load schemas.
 
-/** Values for the `outcome` filter: the two states of an open turn, and the six outcomes. */
-export const LIST_STATES = [
-  'needs-you',
-  'working',
-  'done',
-  'stopped',
-  'failed',
-  'crashed',
-  'limited',
-  'interrupted',
-] as const;
+/** The ways that a turn can end. */
+export const OUTCOMES = ['done', 'stopped', 'failed', 'crashed', 'limited', 'interrupted'] as const;
+
+/** Values for the `outcome` filter: the two states of an open turn, and the outcomes. */
+export const LIST_STATES = ['needs-you', 'working', ...OUTCOMES] as const;
 
 /** The `project` filter value that matches sessions without a project. */
 export const NO_PROJECT = '(none)';

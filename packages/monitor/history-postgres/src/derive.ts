@@ -17,6 +17,7 @@ import {
 } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
 import {
+  type ArrivedEvent,
   findApprover,
   fold,
   reportsAnswer,
@@ -52,12 +53,6 @@ interface Fact {
   readonly number: number;
   readonly time: number;
   readonly data: object;
-}
-
-interface ArrivedEvent {
-  readonly event: AepEvent;
-  /** Null if an older version stored the Event. */
-  readonly arrivedAt: number | null;
 }
 
 const EVENT_COLUMNS = 'pos, session, kind, epoch, seq, time, json, arrived_at AS "arrivedAt"';

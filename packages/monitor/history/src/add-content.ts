@@ -5,25 +5,18 @@ import { captureRank, parseStored } from '@aepkit/envelope/helpers';
 import { SEQUENCED } from '@aepkit/hub/durable';
 
 import type { Database } from './database.js';
-import { rederive } from './derive.js';
+import { type ChangedEvent, rederive } from './derive.js';
 
 const SELECT = `SELECT offset, recency, session, json FROM events
   WHERE id = ? AND source = (SELECT source FROM sources WHERE uri = ?) AND kind = ${SEQUENCED}
     AND type = ? AND seq = ? AND session NOT IN (SELECT session FROM deleted)`;
 
-interface EventRow {
-  readonly offset: number;
-  readonly recency: number;
-  readonly session: number;
-  readonly json: string;
-}
-
 /** Implements `History.addContent`. Must run in a transaction. */
 export function addContent(db: Database, copies: readonly string[]): number {
-  const updatedRows: EventRow[] = [];
+  const updatedRows: ChangedEvent[] = [];
   for (const json of copies) {
     const copy = parseStored(json);
-    const stored = db.get<EventRow>(SELECT, copy.id, copy.source, copy.type, copy.seq ?? null);
+    const stored = db.get<ChangedEvent>(SELECT, copy.id, copy.source, copy.type, copy.seq ?? null);
     if (stored === undefined) continue;
     if (captureRank(captureOf(copy)) <= captureRank(captureOf(parseStored(stored.json)))) continue;
 

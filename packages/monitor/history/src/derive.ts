@@ -129,8 +129,9 @@ export function deriveSome(db: Database, { part, upTo }: DeriveGoal, ms: number)
   });
 }
 
-interface ArrivedEvent {
+export interface ArrivedEvent {
   readonly event: AepEvent;
+  /** Null if an older version stored the Event. */
   readonly arrivedAt: number | null;
 }
 
@@ -316,7 +317,7 @@ function countChanges(db: Database, session: number, activity: SessionActivity):
 }
 
 /** A row of `events` whose JSON text has changed. */
-type ChangedEvent = IndexedEvent & { readonly session: number };
+export type ChangedEvent = IndexedEvent & { readonly session: number };
 
 /** Reindexes Events and schedules a rebuild of their sessions. Must run in a transaction. */
 export function rederive(db: Database, events: readonly ChangedEvent[]): void {

@@ -43,13 +43,13 @@ const RESTORE_SESSIONS = `
     FROM events WHERE kind IN (${SEQUENCED}, ${UNANCHORED}) AND session NOT IN (SELECT session FROM deleted) GROUP BY session`;
 
 const SUMMARIZE_SESSIONS = `
-  UPDATE sessions SET events = 0, first_time = NULL, last_time = NULL, last_offset = NULL, last_type = NULL, ended = 0, bytes = 0;
+  UPDATE sessions SET events = 0, first_time = NULL, last_time = NULL, last_offset = NULL, last_type = NULL, bytes = 0;
   UPDATE sessions SET events = total, first_time = earliest, last_time = min(latest, ifnull(arrived + ${MAX_CLOCK_SKEW_MS}, latest)), last_offset = newest,
-    last_type = (SELECT type FROM events WHERE offset = newest), ended = ends, bytes = size,
+    last_type = (SELECT type FROM events WHERE offset = newest), bytes = size,
     arrived_at = ifnull(arrived, min(latest, unixepoch() * 1000))
   FROM (
     SELECT session AS session_id, count(*) AS total, min(time) AS earliest, max(time) AS latest, max(offset) AS newest,
-      max(type = 'session.ended') AS ends, sum(octet_length(json)) AS size, max(arrived_at) AS arrived
+      sum(octet_length(json)) AS size, max(arrived_at) AS arrived
     FROM events WHERE kind = ${SEQUENCED} GROUP BY session
   ) WHERE session = session_id`;
 

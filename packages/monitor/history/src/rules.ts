@@ -1,6 +1,7 @@
 // Logic that both stores must agree on, such as search matching, exported for
 // `@aepkit/history-postgres`.
 export { findApprover, reportsAnswer, type SentJson } from './approver.js';
+export type { ArrivedEvent } from './derive.js';
 export { olderSchemaError } from './errors.js';
 export { SentEvent } from './event-queries.js';
 export { fold } from './fold.js';

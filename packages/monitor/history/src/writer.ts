@@ -60,7 +60,6 @@ interface SummaryDelta {
   readonly lastTime: number;
   readonly offset: number;
   readonly type: string;
-  readonly ended: boolean;
   /** An estimate: each character counts as one byte. */
   readonly bytes: number;
   readonly arrivedAt: number;
@@ -81,10 +80,10 @@ const INSERT = `INSERT INTO events (offset, source, id, session, kind, late, epo
   VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id, source) DO NOTHING`;
 /**
  * 9e99 stands in for infinity while a new session has no times. `last_time` is capped, since a
- * future timestamp would keep the session at the top of every list.
+ * future timestamp would keep the session at the top of every list. The `ended` column is unused.
  */
 const SUMMARIZE = `UPDATE sessions SET events = ?, first_time = min(ifnull(first_time, 9e99), ?), last_time = min(max(ifnull(last_time, -9e99), ?), ?),
-  last_offset = ?, last_type = ?, ended = max(ended, ?), bytes = bytes + ?, arrived_at = coalesce(?, arrived_at, ?) WHERE session = ?`;
+  last_offset = ?, last_type = ?, bytes = bytes + ?, arrived_at = coalesce(?, arrived_at, ?) WHERE session = ?`;
 
 /**
  * Stores Events and updates their sessions' summaries in one transaction, along with activities and
@@ -144,7 +143,7 @@ export class Writer {
     const admissions = group.map((batch) => this.#addBatch(batch));
 
     for (const [{ id, events }, delta] of this.#deltas) {
-      const { firstTime, lastTime, offset, type, ended, bytes, arrivedAt } = delta;
+      const { firstTime, lastTime, offset, type, bytes, arrivedAt } = delta;
       this.#db.run(
         SUMMARIZE,
         events,
@@ -153,7 +152,6 @@ export class Writer {
         arrivedAt + MAX_CLOCK_SKEW_MS,
         offset,
         type,
-        Number(ended),
         bytes,
         delta.resetsAge ? arrivedAt : null,
         arrivedAt,
@@ -267,7 +265,6 @@ export class Writer {
     const {
       firstTime = time,
       lastTime = time,
-      ended = false,
       bytes = 0,
       resetsAge = false,
     } = this.#deltas.get(session) ?? {};
@@ -277,7 +274,6 @@ export class Writer {
       lastTime: Math.max(lastTime, time),
       offset: this.offset,
       type,
-      ended: ended || type === 'session.ended',
       bytes: bytes + json.length,
       arrivedAt: this.#batch.arrivedAt,
       resetsAge: resetsAge || vendorName(type) !== 'session.project',

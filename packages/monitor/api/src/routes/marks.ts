@@ -3,20 +3,12 @@ import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
 import { CONTENT, type Data, EXPECTED, nullable, NUMBER } from '../schema.js';
-import { PERSON, SESSION_ID } from './parameters.js';
+import { SESSION_ID } from './parameters.js';
 
 const MAX_NAME_CHARS = 100;
 
-const SEEN = Type.Object({
-  seenAt: NUMBER,
-  finished: NUMBER,
-  failed: NUMBER,
-  waitedMs: NUMBER,
-});
-/**
- * Turns that ended and waits that began since the user last viewed the page (`seenAt`). `finished`
- * includes `failed` turns, but not cancelled or unfinished ones.
- */
+const SEEN = Type.Object({ seenAt: NUMBER });
+/** Everything up to `seenAt` is marked as seen. */
 export type Seen = Data<typeof SEEN>;
 
 const NAME = nullable(Type.String({ pattern: '\\S', maxLength: MAX_NAME_CHARS }), {
@@ -30,9 +22,8 @@ function time(minimum: number) {
 
 export const MARK_ROUTES = routeTable(
   defineRoute('GET /api/seen', {
-    summary: 'turns and waits since the user last viewed the page',
+    summary: 'the time up to which everything is marked as seen',
     scope: 'observe',
-    parameters: { person: PERSON },
     response: SEEN,
   }),
 
@@ -40,7 +31,7 @@ export const MARK_ROUTES = routeTable(
     summary: 'marks everything up to a time as seen. A time slightly in the future counts as now',
     scope: 'control',
     body: Type.Object({ at: time(0) }),
-    response: Type.Object({ seenAt: NUMBER }),
+    response: SEEN,
   }),
 
   defineRoute('PUT /api/sessions/{sessionId}/marks', {

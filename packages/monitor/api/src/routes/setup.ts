@@ -8,11 +8,8 @@ import { integer, string } from './parameters.js';
 const HOOK_STATE = Type.Object({
   lastCallAt: NUMBER_OR_NULL,
   lastProbe: Type.Optional(METADATA),
-  refused: NUMBER,
   waiting: Type.Optional(NUMBER),
-  holdMs: NUMBER,
   capture: METADATA,
-  categories: Type.Array(METADATA),
   signals: Type.Array(
     Type.Object({ signal: METADATA, works: Type.Union([Type.Boolean(), Type.Null()]) }),
   ),
@@ -20,9 +17,7 @@ const HOOK_STATE = Type.Object({
 /**
  * The status of an agent's hooks.
  *
- * - `refused` counts rejected calls, and `waiting` counts calls spooled to disk.
- * - `holdMs` is how long a permission prompt waits for a decision.
- * - `categories` is the `capture-category` setting, with entries such as `tool=redacted`.
+ * - `waiting` counts calls spooled to disk.
  * - `lastProbe` identifies the latest test call from `aep doctor`.
  * - `signals` are the sources besides hooks: `process`, `status` and `transcript`. `works` reflects
  *   the latest session with a turn, and is null if there is none.

@@ -48,11 +48,9 @@ describe('events', () => {
       { until: Date.parse('2026-01-01T10:00:02Z'), since: Date.parse('2026-01-01T10:00:00Z') },
       'b0 a1',
     ],
-    ['some of a session', { session: 's1', types: ['tool.requested'], limit: 2 }, 'a1 a2'],
+    ['some of a session', { session: 's1', types: ['tool.requested'] }, 'a1 a2 a3'],
     ['an unknown source', { source: 'aep://test/none' }, ''],
     ['an unknown session', { session: 'none' }, ''],
-    ['none', { limit: 0 }, ''],
-    ['as many as there are', { limit: 100 }, 'early a2 b0 a4 told a3 a1 agent'],
   ])('a query for Events returns %s', async (_, wanted, expected) => {
     await using store = await filled();
     expect(await ids(store.history, wanted)).toBe(expected);
@@ -70,11 +68,7 @@ describe('events', () => {
     for (const limit of [1, 2, 3]) {
       const paged: string[] = [];
       for (let after: number | undefined; ;) {
-        const page = await query(store.history, {
-          ...wanted,
-          limit,
-          ...(after === undefined ? {} : { after }),
-        });
+        const page = (await query(store.history, { ...wanted, after })).slice(0, limit);
         paged.push(...page.map(({ event }) => event.id));
         after = page.at(-1)?.offset;
         if (page.length < limit) break;
@@ -83,15 +77,13 @@ describe('events', () => {
     }
   });
 
-  it.each<EventQuery>([
-    { limit: -1 },
-    { limit: 0.5 },
-    { since: NaN },
-    { after: 99, session: 's1' },
-  ])('a query for Events rejects %o', async (wanted) => {
-    await using store = await filled();
-    await expect(query(store.history, wanted)).rejects.toThrow(RangeError);
-  });
+  it.each<EventQuery>([{ since: NaN }, { after: 99, session: 's1' }])(
+    'a query for Events rejects %o',
+    async (wanted) => {
+      await using store = await filled();
+      await expect(query(store.history, wanted)).rejects.toThrow(RangeError);
+    },
+  );
 
   it('a query for Events merges the sources of one session name', async () => {
     await using store = await testStore();

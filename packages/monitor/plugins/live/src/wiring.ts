@@ -37,7 +37,7 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   const marker = new MarkerFile(ARMED_FILE);
   const live = wireSessions(deps, ingest, marker);
   const { sessions, reconciler } = live;
-  const { approvals, serverPrompts, times } = wireApprovals(deps, ingest, live);
+  const { approvals, serverPrompts } = wireApprovals(deps, ingest, live);
   const limits = toBatchLimits(values);
   const route = new HookRoute({ ...ingest, ...live, limits, agents, approvals, serverPrompts });
   const startCommand = program?.startCommand;
@@ -47,7 +47,7 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   host.hub.storeCommandsAs((command) => lowerCommand(command, ingest.adapters.config.options));
   const programPreviews = serveProgramPreviews(host, history);
   previewRoute(api, [approvals, sessions, programPreviews]);
-  agentsRoute(api, { data, ingest, reconciler, times });
+  agentsRoute(api, { data, ingest, reconciler });
   server.addRoutes();
 
   async function start(url: string): Promise<void> {
@@ -125,5 +125,5 @@ function wireApprovals(
     log,
   };
   const serverPrompts = sessions.addPart({ create: (session) => new ServerPrompts(session, deps) });
-  return { approvals, serverPrompts, times };
+  return { approvals, serverPrompts };
 }

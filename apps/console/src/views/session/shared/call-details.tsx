@@ -90,11 +90,11 @@ function Sections({ call, input, error, output, missing }: Details) {
   );
 }
 
-function OutputSection({ text, next }: NonNullable<Details['output']>) {
+function OutputSection({ text, isCut }: NonNullable<Details['output']>) {
   return (
     <>
       {text === '' ? <p class="dim">No output</p> : <Section title="Output" text={text} />}
-      {next !== undefined && <p class="dim">The output is longer than the page can show.</p>}
+      {isCut && <p class="dim">The output is longer than the page can show.</p>}
     </>
   );
 }

@@ -2,8 +2,8 @@ import { hash } from 'node:crypto';
 
 import type { Principal } from '@aepkit/access';
 import { computeOutcome, readPermission } from '@aepkit/activity';
-import { ROUTES, type SessionRequest } from '@aepkit/api';
-import type { AddRoute } from '@aepkit/api/server';
+import { ROUTES, type Routes, type SessionRequest } from '@aepkit/api';
+import type { AddRoute, HandlerInput } from '@aepkit/api/server';
 import type { CommandOutcome } from '@aepkit/client/control';
 import { type AepEvent, type JsonObject, timeMs, type WireEvent } from '@aepkit/envelope';
 import type { History, StoredRow } from '@aepkit/history';
@@ -63,12 +63,7 @@ const OUTCOMES = {
   settled: SETTLED.filter((outcome) => outcome !== 'sent'),
 };
 
-interface RequestQuery {
-  readonly state: keyof typeof OUTCOMES;
-  /** `next` of the previous page. */
-  readonly before?: number | undefined;
-  readonly limit: number;
-}
+type RequestQuery = HandlerInput<Routes['GET /api/requests']>;
 
 /** Reads the latest requests first, so that no number of old ones can hide a new one. */
 async function readRequestPage(history: History, { state, before, limit }: RequestQuery) {

@@ -1,7 +1,8 @@
-import { addCost, sumCosts, type Tokens } from '@aepkit/activity';
+import { addCost, addTokens, sumCosts, type Tokens } from '@aepkit/activity';
 import type { Cost as CostSums, UsageSums } from '@aepkit/api';
 import type { TurnUsage } from '@aepkit/history';
 
+import { getOrCreate } from './aggregate.js';
 import type { EstimateCost } from './prices.js';
 
 /** Maximum number of unpriced or guessed models to list. */
@@ -62,8 +63,7 @@ export async function buildUsageTable(
     if (cost?.pricedLike !== undefined) guessed.set(usage.model, cost.pricedLike);
 
     if (!withModels || (countTokens(usage) === 0 && cost === undefined)) continue;
-    const model = row.models.get(usage.model) ?? new UsageAccumulator();
-    row.models.set(usage.model, model);
+    const model = getOrCreate(row.models, usage.model, () => new UsageAccumulator());
     model.add(usage, cost);
   }
   return {
@@ -123,10 +123,7 @@ export class UsageAccumulator {
     this.#sessionId = usage.sessionId;
     this.#turn = usage.turn;
 
-    sums.inputTokens += usage.inputTokens;
-    sums.outputTokens += usage.outputTokens;
-    sums.cacheReadTokens += usage.cacheReadTokens;
-    sums.cacheWriteTokens += usage.cacheWriteTokens;
+    addTokens(sums, usage);
     addCost(sums.cost, toCostSums(usage, cost));
   }
 }

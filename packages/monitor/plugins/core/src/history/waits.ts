@@ -6,16 +6,15 @@ import { median } from './aggregate.js';
 import { type Day, findDayIndex } from './days.js';
 
 type WaitSums = Pick<Insights['waiting'], 'requests' | 'waitedMs' | 'answered' | 'medianMs'>;
-type Span = Pick<Wait, 'sessionId' | 'askedAt' | 'settledAt' | 'expiresAt'>;
 
 /** An open wait is capped at its deadline, since a killed agent never reports the end. */
-function waitDurationMs({ askedAt, settledAt, expiresAt }: Span, now: number): number {
+function waitDurationMs({ askedAt, settledAt, expiresAt }: Wait, now: number): number {
   const endedAt = settledAt ?? Math.min(now, expiresAt ?? now);
   return Math.max(0, endedAt - askedAt);
 }
 
 /** Sums waits, counting overlaps within a session only once. */
-export function totalWaitMs(waits: readonly Span[], now: number): number {
+function totalWaitMs(waits: readonly Wait[], now: number): number {
   const countedUntil = new Map<number, number>();
   let total = 0;
   for (const wait of waits.toSorted((a, b) => a.askedAt - b.askedAt)) {

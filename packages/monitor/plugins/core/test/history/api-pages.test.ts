@@ -79,17 +79,13 @@ afterAll(async () => {
   await collector.close();
 });
 
-it('the output of a call comes in pages of whole characters', async () => {
+it('the output of a call is cut between characters', async () => {
   expect(await get('sessions/1/calls/1?count=3')).toMatchObject({
     input: { command: 'make' },
-    output: { text: 'ab', total: 6, next: 2 },
+    output: { text: 'ab', isCut: true },
     missing: [],
   });
-  expect((await get('sessions/1/calls/1?from=2')).output).toEqual({
-    format: 'text',
-    text: '😀cd',
-    total: 6,
-  });
+  expect((await get('sessions/1/calls/1')).output).toEqual({ text: 'ab😀cd', isCut: false });
   expect(await get('sessions/1/calls/0')).toMatchObject({ error: 'unknown-call' });
 });
 

@@ -265,7 +265,7 @@ it('the changes have only edits that happened, and no lines of a binary file', a
   });
   const { edits } = await api.call('GET /api/sessions/{sessionId}/edits', { sessionId, lines: 2 });
   expect(edits).toMatchObject([
-    { prompt: 'Mend it', lines: 3, hunks: [{ newStart: 1, lines: ['+1', '+2'] }] },
+    { lines: 3, hunks: [{ newStart: 1, lines: ['+1', '+2'] }] },
     { noDiff: 'binary', hunks: [] },
   ]);
   expect((await api.call('GET /api/search', { changed: './src' })).results).toMatchObject([

@@ -229,20 +229,17 @@ it.each([
   expect(await get(path)).toMatchObject({ status: 400, body: { error: 'invalid-parameter' } });
 });
 
-it('the waits since a person looked count requests only until they expire, and shared time once', async () => {
+it('waits count requests only until they expire, and shared time once', async () => {
   const start = Date.now() - HOUR;
-  await fetch(`${collector.url}/api/seen`, {
-    method: 'PUT',
-    body: JSON.stringify({ at: start }),
-    headers: { authorization: `Bearer ${token}` },
-  });
   const request = { kind: 'permission', expires_at: new Date(start + 61_000).toISOString() };
   const events = session('killed', 'codex', start, [
     ['attention.requested', 'r9', request],
     ['attention.requested', 'r9', request],
   ]);
   await post(collector.url, ndjson(events));
-  expect((await get('seen')).body).toMatchObject({ waitedMs: 60_000 });
+  expect((await get(`insights?since=${start}`)).body).toMatchObject({
+    waiting: { waitedMs: 60_000 },
+  });
 });
 
 it.each(['usage', 'insights'])(

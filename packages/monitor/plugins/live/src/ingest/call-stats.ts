@@ -20,7 +20,6 @@ export class CallStats {
   readonly #lastCalls = new Map<string, { readonly calledAt: number; readonly savedAt: number }>();
   /** The session id of each agent's latest probe from `aep doctor`. */
   readonly #lastProbes = new Map<string, string>();
-  readonly #rejections = new Map<string, number>();
 
   constructor(deps: CallStatsDeps) {
     this.#deps = deps;
@@ -40,7 +39,6 @@ export class CallStats {
 
   /** @param agent taken from the rejected record, so it can be any string */
   onRejected(agent: string, code: string, caller: Principal): void {
-    this.#countRejection(agent);
     this.#deps.ignored.add({
       sender: senderOf(caller),
       origin: AGENTS.has(agent) ? agent : undefined,
@@ -51,7 +49,6 @@ export class CallStats {
   }
 
   onUnreadable(agent: string, reason: string): void {
-    this.#countRejection(agent);
     this.onLost(1, `a call from ${agent} was unreadable`);
     this.#deps.log.warn({ agent, reason }, 'dropped an unreadable hook call');
   }
@@ -60,12 +57,11 @@ export class CallStats {
     void countLostCalls(hookFolder(this.#deps.data), count, reason);
   }
 
-  async read(agent: string): Promise<Pick<HookState, 'lastCallAt' | 'lastProbe' | 'refused'>> {
+  async read(agent: string): Promise<Pick<HookState, 'lastCallAt' | 'lastProbe'>> {
     const calledAt = this.#lastCalls.get(agent)?.calledAt;
     return {
       lastCallAt: calledAt ?? (await this.#deps.history.checkpoint(checkpointName(agent))) ?? null,
       lastProbe: this.#lastProbes.get(agent),
-      refused: this.#rejections.get(agent) ?? 0,
     };
   }
 
@@ -73,10 +69,6 @@ export class CallStats {
     for (const [agent, { calledAt, savedAt }] of this.#lastCalls) {
       if (calledAt !== savedAt) await this.#save(agent, calledAt);
     }
-  }
-
-  #countRejection(agent: string): void {
-    if (AGENTS.has(agent)) this.#rejections.set(agent, (this.#rejections.get(agent) ?? 0) + 1);
   }
 
   /** Best effort. If the history is failing, the hook calls themselves report that. */

@@ -12,8 +12,6 @@ interface HookSources {
   readonly data: string;
   readonly ingest: Ingest;
   readonly reconciler: Pick<Reconciler, 'describeSignals'>;
-  /** How long each agent's requests may wait for a decision, in milliseconds. */
-  readonly times: ReadonlyMap<string, number>;
 }
 
 /**
@@ -57,15 +55,13 @@ function needsHold({ adapter, steering }: Agent): boolean {
 
 async function readHookState(
   agent: string,
-  { ingest, reconciler, times }: HookSources,
+  { ingest, reconciler }: HookSources,
   spooled: ReadonlyMap<string, number> | undefined,
 ): Promise<HookState> {
   const { values } = ingest.adapters.config;
   return {
     ...(await ingest.stats.read(agent)),
-    holdMs: times.get(agent) ?? 0,
     capture: values.capture,
-    categories: values['capture-category'],
     signals: reconciler.describeSignals(agent),
     waiting: spooled && (spooled.get(agent) ?? 0),
   };

@@ -9,8 +9,8 @@ import {
   shortenPaths,
   sumLines,
 } from '@aepkit/activity';
-import { type ChangedFile, type ChangedFiles, type Edit, ROUTES } from '@aepkit/api';
-import type { AddRoute } from '@aepkit/api/server';
+import { type ChangedFile, type ChangedFiles, type Edit, ROUTES, type Routes } from '@aepkit/api';
+import type { AddRoute, HandlerInput } from '@aepkit/api/server';
 import { digest } from '@aepkit/envelope';
 import type { HistoryReader, StoredRow } from '@aepkit/history';
 import { BoundedMap } from '@aepkit/utils';
@@ -32,16 +32,7 @@ const MAX_CACHED_FILES = 20_000;
 
 type InTurn<Row> = Row & { readonly turn: number | null };
 
-/** The parameters of `GET /api/sessions/{sessionId}/files`. */
-interface ChangesQuery {
-  readonly turn?: number | undefined;
-  readonly after?: string | undefined;
-  readonly until?: string | undefined;
-  readonly path?: string | undefined;
-  readonly lines: number;
-  readonly from: number;
-  readonly count: number;
-}
+type ChangesQuery = Omit<HandlerInput<Routes['GET /api/sessions/{sessionId}/files']>, 'sessionId'>;
 
 type ChangesReader = (session: OpenSession, query: ChangesQuery) => Promise<ChangedFiles>;
 
@@ -223,30 +214,22 @@ async function readEdits(
   rows: readonly DoneEdit[],
   maxLines: number,
 ): Promise<Edit[]> {
-  const turns = await session.readRows(
-    'turns',
-    rows.flatMap(({ turn }) => turn ?? []),
-  );
   const { folder } = session.rows.activity;
   const reader = new DiffReader();
 
   const edits: Edit[] = [];
   let chars = 0;
   for (const row of rows) {
-    const { number, time, turn, call, path, movedFrom, linesAdded, linesRemoved } = row;
+    const { number, path, movedFrom, linesAdded, linesRemoved } = row;
     const diff = viewDiff(await session.readDiffs(reader.read(row), 'lines'), maxLines);
     edits.push({
       number,
-      time,
-      turn,
-      call,
       path,
       linesAdded,
       linesRemoved,
       name: shortenPaths(path, folder),
       oldName: movedFrom && shortenPaths(movedFrom, folder),
       change: movedFrom === null ? row.change : 'renamed',
-      prompt: turns.get(turn ?? 0)?.prompt ?? null,
       ...diff,
     });
     chars += countChars(diff);

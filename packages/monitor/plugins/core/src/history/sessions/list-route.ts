@@ -31,7 +31,7 @@ const SORT_VALUES: Readonly<
 export function listRoute(api: AddRoute, history: CatalogReader, prices: Prices): void {
   const countRebuilding = createRebuildCounter(history);
   api(ROUTES['GET /api/sessions'], async (input, caller) => {
-    const { sort, pinnedFirst, perProject, skip = 0, limit } = input;
+    const { sort, pinnedFirst, perProject, limit } = input;
     if (sort === 'title' || perProject !== undefined) requireContentAccess(caller);
     const [start = []] = parseCursor(sort, input.before);
 
@@ -49,7 +49,7 @@ export function listRoute(api: AddRoute, history: CatalogReader, prices: Prices)
 
     const isWithinLimit = limitPerProject(perProject ?? Infinity);
     const candidates = sorted.filter(({ item }) => isWithinLimit(item));
-    const rest = itemsAfter(candidates, start).slice(skip);
+    const rest = itemsAfter(candidates, start);
     const page = rest.slice(0, limit).map(({ item }) => item);
     const last = rest.length > limit ? rest[limit - 1] : undefined;
     const projects = new Set(entries.flatMap(({ project }) => project ?? []));

@@ -287,16 +287,12 @@ describe('names, pins and what was seen', () => {
     });
   });
 
-  it('the API says what happened since a person looked', async () => {
+  it('the API says when a person last looked', async () => {
     const { seenAt } = (await get('seen')).body as unknown as { seenAt: number };
     expect(seenAt).toBeLessThanOrEqual(Date.now());
     const at = Date.now() - 1000;
     expect(await put('seen', { at })).toEqual({ status: 200, body: { seenAt: at } });
-    expect((await get('seen')).body).toMatchObject({
-      seenAt: at,
-      finished: expect.any(Number),
-      failed: 0,
-    });
+    expect((await get('seen')).body).toEqual({ seenAt: at });
   });
 
   it('/api/seen takes a time that is slightly ahead as now', async () => {

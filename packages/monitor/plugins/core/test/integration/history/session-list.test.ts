@@ -125,7 +125,6 @@ describe('a history with four sessions', () => {
     [{ person: 'nobody' }, []],
     [{ title: 'CART fix' }, ['worktree']],
     [{ sessionId: [1, 3] }, ['other', 'retry']],
-    [{ sort: 'oldest', skip: 2 }, ['asker', 'other']],
     [{ sort: 'cost' }, ['retry', 'worktree', 'other', 'asker']],
     [{ sort: 'title' }, ['other', 'worktree', 'asker', 'retry']],
     [{ perProject: 1 }, ['other', 'asker', 'worktree']],
