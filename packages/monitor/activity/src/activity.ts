@@ -2,7 +2,6 @@ import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
 import { own } from '@aepkit/utils';
 
 import type { Ledger } from './ledger.js';
-import type { RecentInput } from './recent-inputs.js';
 import {
   type Call,
   type Commit,
@@ -138,8 +137,8 @@ export interface SessionActivity extends Tokens, Work {
   polls: (Pick<Call, 'startEvent' | 'callId'> & { readonly of: number | null })[];
   /** Requests that the agent has not closed, oldest first. Their outcome is `open` or `sent`. */
   openRequests: Request[];
-  /** Recent call inputs, oldest first. */
-  recentInputs: RecentInput[];
+  /** How long the latest call with each recent input took, oldest first. */
+  recentDurations: [inputDigest: string, ms: number | null][];
   /** The main agent's latest command, ignoring subagents. */
   lastCommand: LastCommand | null;
   /** The records behind `tests` and the file counts. */
@@ -239,7 +238,7 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     background: [],
     polls: [],
     openRequests: [],
-    recentInputs: [],
+    recentDurations: [],
     lastCommand: null,
     ledger: {
       commands: [],

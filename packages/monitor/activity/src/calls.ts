@@ -12,7 +12,6 @@ import { addDelegation } from './messages.js';
 import { invalidateCounts } from './net-changes.js';
 import { findInput, findResult } from './payloads.js';
 import { holdCalls } from './phase.js';
-import { countInput, setLastDuration } from './recent-inputs.js';
 import { type Call, NO_TESTS } from './rows.js';
 import { findToolAction } from './tools.js';
 import { addToTotal, findTurn } from './turns.js';
@@ -20,6 +19,7 @@ import { addChanges } from './work.js';
 
 // These keep an activity's size bounded. The README says what happens beyond each limit.
 const MAX_OPEN_CALLS = 100;
+const MAX_RECENT_DURATIONS = 40;
 const MAX_UNCLEAR_CALLS = 100;
 const MAX_UNCLEAR_ERRORS = 10;
 
@@ -73,7 +73,7 @@ function closeCall(step: Step, openCall: Call | undefined, outcome: Call['outcom
   const errorLine = applyResult(step, call);
 
   // A denied call never ran.
-  if (call.outcome !== 'denied') setLastDuration(activity.recentInputs, call.inputDigest, call.ms);
+  if (call.outcome !== 'denied') rememberDuration(step, call);
   addToTotal(step, call.turn, 'toolMs', call.ms ?? 0);
   // `x.*.tool.status` has already counted this failure.
   if (prior === 'failed') return call;
@@ -123,7 +123,6 @@ function findUnfinishedCommand({ activity, data }: Step): Call | undefined {
 function applyResult(step: Step, call: Call): string | null {
   const { data } = step;
   const result = findResult(data);
-  call.resultDigest = stringAt(data, 'result_digest');
   // Don't let the agent's error message replace the user's reason for a denial.
   if (call.outcome !== 'denied') {
     call.error = stringAt(data, 'error', 'message') ?? stringAt(data, 'error', 'type');
@@ -216,9 +215,6 @@ function addCall(step: Step, startedAt: number): Call {
   // `addToTotal` has counted this call, so the first call has number 1.
   const number = activity.calls;
 
-  const inputDigest = stringAt(data, 'args_digest');
-  const repeats =
-    inputDigest === null ? undefined : countInput(activity.recentInputs, inputDigest, number);
   const tool = stringAt(data, 'tool', 'name') ?? event.subject ?? '';
   const input = findInput(data);
   const diffs = findFileDiffs(tool, input);
@@ -243,10 +239,7 @@ function addCall(step: Step, startedAt: number): Call {
     linesAdded: null,
     linesRemoved: null,
     removed: null,
-    inputDigest,
-    resultDigest: null,
-    sameInputAs: repeats?.firstCall ?? null,
-    timesSeen: repeats?.timesSeen ?? 1,
+    inputDigest: stringAt(data, 'args_digest'),
     outputEvents: null,
     startEvent: null,
     endEvent: null,
@@ -255,4 +248,11 @@ function addCall(step: Step, startedAt: number): Call {
   startCommand(step, call, input);
   step.changed({ kind: 'call', row: call });
   return call;
+}
+
+function rememberDuration({ activity }: Step, { inputDigest, ms }: Call): void {
+  if (inputDigest === null) return;
+  const durations = activity.recentDurations.filter(([digest]) => digest !== inputDigest);
+  durations.push([inputDigest, ms]);
+  activity.recentDurations = durations.slice(-MAX_RECENT_DURATIONS);
 }

@@ -117,16 +117,8 @@ export interface Call extends TestResult {
   linesRemoved: number | null;
   /** The paths that its `rm` commands deleted, one per line. Each can contain a `*`. */
   removed: string | null;
-  /** Hashes of the input and result, which reveal repeats even if the content isn't stored. */
+  /** A hash of the input, which reveals repeats even if the content isn't stored. */
   readonly inputDigest: string | null;
-  resultDigest: string | null;
-  /**
-   * The first call with the same input, possibly this one, or null without a digest. Only the last
-   * 40 distinct inputs are remembered.
-   */
-  readonly sameInputAs: number | null;
-  /** How many calls had this input, from `sameInputAs` to this one. */
-  readonly timesSeen: number;
   /**
    * For a command that outlived its call, the ids of the Events with its output, as a JSON array.
    * `joinOutput` reassembles the text.

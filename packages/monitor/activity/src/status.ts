@@ -1,7 +1,6 @@
 import type { LastCommand, Phase, SessionActivity } from './activity.js';
 import { endedInError, toSessionOutcome } from './outcome.js';
 import { findPhase } from './phase.js';
-import { findLastDuration } from './recent-inputs.js';
 import { findWaitingRequests } from './request-outcome.js';
 import type { Call, Outcome, Request, Tokens, Turn, Work } from './rows.js';
 import { findUserPrompt } from './turns.js';
@@ -183,11 +182,12 @@ export function pickWork(work: Readonly<Work>): Work {
 }
 
 function findRunningCall(
-  { openCalls, recentInputs }: SessionActivity,
+  { openCalls, recentDurations }: SessionActivity,
   status: SessionStatus,
 ): SessionOverview['doing'] {
   const call = openCalls.findLast((open) => viewCall(open, status).outcome === 'running');
   if (call === undefined) return null;
   const { tool, text, startedAt, inputDigest } = call;
-  return { tool, text, startedAt, usualMs: findLastDuration(recentInputs, inputDigest) };
+  const [, usualMs = null] = recentDurations.find(([digest]) => digest === inputDigest) ?? [];
+  return { tool, text, startedAt, usualMs };
 }

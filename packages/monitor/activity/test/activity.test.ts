@@ -201,21 +201,6 @@ describe('calls', () => {
     ]);
   });
 
-  it('name the first recent call with the same input', () => {
-    const event = writer();
-    const inputs = ['x', 'y', 'x', 'x'].map((args_digest) =>
-      event('tool.requested', tool('Bash', { args_digest })),
-    );
-    expect(
-      read(inputs).calls.map(({ sameInputAs, timesSeen }) => [sameInputAs, timesSeen]),
-    ).toEqual([
-      [1, 1],
-      [2, 1],
-      [1, 2],
-      [1, 3],
-    ]);
-  });
-
   it('get their end even after the turn has ended', () => {
     const event = writer();
     const { calls } = read([
