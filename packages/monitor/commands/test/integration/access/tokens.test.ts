@@ -85,7 +85,7 @@ it('aep lists the senders, finds the sessions of a person, and moves them to a n
 });
 
 it.each([
-  ['create-token owner --scope emit', 'none of: owner'],
+  ['create-token owner --scope emit', 'not one of: owner'],
   ['create-token reader --scope observe --own-sessions', '--person'],
   ['create-token admin --scope emit', 'aep access revoke token admin'],
   ['create-token old --scope emit --expires 2020-01-01', 'in the future'],

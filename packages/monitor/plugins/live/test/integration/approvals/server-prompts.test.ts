@@ -76,7 +76,11 @@ async function startCodex({ hasServer = true, reviewer = 'user' } = {}) {
       const prompt = { itemId: 'exec-1', turnId: 't1', startedAtMs: Date.now() };
       setFlags('waitingOnApproval');
       const command = '/bin/bash -lc make';
-      send('item/commandExecution/requestApproval', { ...prompt, command, ...params }, 7);
+      send(
+        'item/commandExecution/requestApproval',
+        { ...prompt, command, cwd: home.path, ...params },
+        7,
+      );
       return await vi.waitUntil(async () => (await requests())[0], PATIENT);
     },
   };

@@ -24,6 +24,7 @@ function poster(live: Live, session_id: string, as: Poster = 'hook') {
 }
 
 const bash = (command: string, stdout = '') => ({
+  cwd: '/project',
   tool_name: 'Bash',
   tool_input: { command },
   tool_response: { stdout },
