@@ -156,7 +156,7 @@ export interface Machine {
   readonly connection: ServerConnection;
   readonly clock: FakeClock;
   /** Number of calls of `opened` and `gone`. */
-  readonly calls: { opened: number; gone: number };
+  readonly calls: { opened: number; closed: number };
   /** Sends messages in one tick, strings unchanged, and waits until they are handled. */
   say(...messages: readonly (string | object)[]): Promise<void>;
   /** Returns the messages received since the last call. */

@@ -13,7 +13,7 @@ describe('incomplete messages', () => {
       resume: vi.fn(),
       terminate: () => (socket.destroyed = true),
     });
-    const events = { receive: vi.fn(), alive: vi.fn(), sent: vi.fn(), gone: vi.fn() };
+    const events = { receive: vi.fn(), alive: vi.fn(), sent: vi.fn(), closed: vi.fn() };
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
     onTestFinished(() => clock.mockRestore());
     const wire = nodeWire(ws as never, socket as never, {

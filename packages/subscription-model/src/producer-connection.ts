@@ -140,8 +140,9 @@ export class ConnectionCore implements ProducerConnection, Link {
     if (this.#isFull) this.#controlBacklog += 1;
     if (this.#controlBacklog > this.#core.settings.maxControlBacklog) {
       this.fail({ type: 'overloaded' });
-    } else
+    } else {
       this.sendText(JSON.stringify(createMessage(this.#core.settings, this.version, outgoing)));
+    }
   }
 
   sendText(text: string): void {

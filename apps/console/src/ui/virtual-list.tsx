@@ -27,7 +27,7 @@ interface VirtualListProps {
 export function VirtualList(props: VirtualListProps) {
   const { label, scroller, total, rowHeight, row, onVisibleRange, target } = props;
   const list = useRef<HTMLOListElement>(null);
-  const [[first, last], setRange] = useState<readonly [number, number]>([0, 2 * OVERSCAN]);
+  const [[first, last], setRange] = useState<[first: number, last: number]>([0, 2 * OVERSCAN]);
   const [focusedIndex, setFocusedIndex] = useState<number>();
   const [skippedPx, setSkippedPx] = useState(0);
   const excessPx = Math.max(0, total * rowHeight - MAX_HEIGHT_PX);

@@ -31,28 +31,32 @@ const TASK_MEMBERS = ['session_id', 'task_id', 'bash_id', 'shellId', 'sessionId'
 /** Newer versions of Claude Code have no tool for polling, and read this file instead. */
 const OUTPUT_FILE = /[\\/]tasks[\\/](b\w{1,20})\.output$/;
 
-const REPORT_PATTERNS: readonly (readonly [CommandReport['outputKind'], RegExp])[] = [
-  // Codex.
+const REPORT_PATTERNS: readonly (readonly [kind: CommandReport['outputKind'], pattern: RegExp])[] =
   [
-    'delta',
-    /^(?:.*\n){0,3}Process (?:exited with code (?<code>-?\d+)|running with .*)\n(?:.*\n){0,2}?Output:\n(?<text>[^]*)/,
-  ],
-  // Claude Code's subagents.
-  [
-    'full',
-    /^<retrieval_status>(?:.*\n){1,10}?(?:<exit_code>(?<code>\d+)<\/exit_code>\n+)?<output>\n(?<text>[^]*)<\/output>/,
-  ],
-  // Kimi Code.
-  [
-    'full',
-    /^(?:.*\n)?retrieval_status: (?:(?!exit_code).+\n){1,50}(?:exit_code: (?<code>\d+)\n(?:.+\n){0,50})?\n\[output\]\n(?<text>[^]*)/,
-  ],
-  // Copilot CLI, whose adapter moves a failure's exit code to the front.
-  ['full', /^Exit code (?<code>\d+)\n(?<text>[^]*)/],
-  ['full', /^(?<text>[^]*)<(?:[^<>]{1,130} with exit code (?<code>\d+)|command with [^<>]*)>\s*$/],
-  // Gemini CLI and VS Code, which don't report an exit code.
-  ['full', /^(?:Full Log Output:\n|Output of terminal .*\n|(?=Showing last \d))(?<text>[^]*)/],
-];
+    // Codex.
+    [
+      'delta',
+      /^(?:.*\n){0,3}Process (?:exited with code (?<code>-?\d+)|running with .*)\n(?:.*\n){0,2}?Output:\n(?<text>[^]*)/,
+    ],
+    // Claude Code's subagents.
+    [
+      'full',
+      /^<retrieval_status>(?:.*\n){1,10}?(?:<exit_code>(?<code>\d+)<\/exit_code>\n+)?<output>\n(?<text>[^]*)<\/output>/,
+    ],
+    // Kimi Code.
+    [
+      'full',
+      /^(?:.*\n)?retrieval_status: (?:(?!exit_code).+\n){1,50}(?:exit_code: (?<code>\d+)\n(?:.+\n){0,50})?\n\[output\]\n(?<text>[^]*)/,
+    ],
+    // Copilot CLI, whose adapter moves a failure's exit code to the front.
+    ['full', /^Exit code (?<code>\d+)\n(?<text>[^]*)/],
+    [
+      'full',
+      /^(?<text>[^]*)<(?:[^<>]{1,130} with exit code (?<code>\d+)|command with [^<>]*)>\s*$/,
+    ],
+    // Gemini CLI and VS Code, which don't report an exit code.
+    ['full', /^(?:Full Log Output:\n|Output of terminal .*\n|(?=Showing last \d))(?<text>[^]*)/],
+  ];
 const EXIT_TRAILER = /\n\[exited with code (\d+)\]\s*$/;
 
 /** Returns the task id if a call's result says that its command is still running. */

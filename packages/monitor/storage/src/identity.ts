@@ -5,7 +5,7 @@ import { readState, stateFile, writeState } from '@aepkit/plugin/state-files';
 import { historyFile } from './data-folder.js';
 
 /** The ULID that identifies this endpoint to others. It's saved once a history exists. */
-export const ENDPOINT_ID = {
+const ENDPOINT_ID = {
   name: 'endpoint-id',
   schema: (value: unknown): value is string =>
     typeof value === 'string' && /^[0-9A-HJKMNP-TV-Z]{26}$/.test(value),
