@@ -126,7 +126,7 @@ async function findHits(
   const results = matches.map(({ stored, session, found, recency }, index) => {
     const call = contexts[index]?.call ?? undefined;
     const turn = contexts[index]?.turn ?? undefined;
-    return { hit: { event: stored, sessionId: session ?? undefined, call, turn, found }, recency };
+    return { hit: { stored, sessionId: session ?? undefined, call, turn, found }, recency };
   });
   return results.filter(({ hit }) => matchesOutcome(hit, criteria));
 }

@@ -162,7 +162,7 @@ it('names and content that PostgreSQL cannot store or index stay apart, and are 
     names.toSorted(),
   );
   expect(
-    (await store.history.search({ text: '%_\\' })).hits.map(({ event }) => event.json).reverse(),
+    (await store.history.search({ text: '%_\\' })).hits.map(({ stored }) => stored.json).reverse(),
   ).toEqual(events.map(({ json }) => json));
 });
 

@@ -20,7 +20,7 @@ async function found(history: History, query: SearchQuery): Promise<string[]> {
   let before: number | undefined;
   do {
     const page = await history.search({ ...query, ...(before === undefined ? {} : { before }) });
-    ids.push(...page.hits.map(({ event }) => event.event.id));
+    ids.push(...page.hits.map(({ stored }) => stored.event.id));
     before = page.next;
   } while (before !== undefined);
   return ids;
@@ -121,7 +121,7 @@ describe('search', () => {
     ]);
     await store.history.caughtUp();
     const { hits, next } = await store.history.search({ text: 'word', limit: 2 });
-    expect(hits.map(({ event }) => event.event.id)).toEqual(['h7', 'h6']);
+    expect(hits.map(({ stored }) => stored.event.id)).toEqual(['h7', 'h6']);
     await store.history.append([prompt(8, 'word', { time: time(8) })]);
     expect(await found(store.history, { text: 'word', limit: 1, before: next! })).toEqual([
       'h5',

@@ -81,7 +81,7 @@ function addMatch(matches: Map<number, Match[]>, hit: SearchHit): boolean {
   return true;
 }
 
-function toMatch({ event: { event }, turn, call, found }: SearchHit): Match {
+function toMatch({ stored: { event }, turn, call, found }: SearchHit): Match {
   return {
     event: event.id,
     time: Date.parse(event.time),
