@@ -21,6 +21,7 @@ const splitNames = (text) => text.match(/\S+/g) ?? [];
 const round = (value, digits) => value.toLocaleString('en', { maximumSignificantDigits: digits });
 const formatFactor = (speed) => `${round(Math.max(speed, 1 / speed), 2)}×`;
 const escapeXml = (text) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+const capitalize = (text) => text.replace(/^(?!aep)./, (letter) => letter.toUpperCase());
 const isComparison = (row) => row.comparison !== undefined;
 
 /** Returns the names of the benchmarks that a page shows, in its order. */
@@ -66,7 +67,7 @@ function renderComparisons(rows) {
 }
 
 function renderFigures(rows) {
-  const body = rows.map((row) => [row.row, formatValue(row)]);
+  const body = rows.map((row) => [capitalize(row.row), formatValue(row)]);
   return renderTable(['Measurement', 'Result'], body);
 }
 
