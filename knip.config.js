@@ -65,7 +65,9 @@ export default {
     conformance: workspace(),
 
     // The programs choose the version of Hono, which is a peer of their packages.
-    'apps/{collector,relay}': workspace({ ignoreDependencies: ['hono'] }),
+    'apps/relay': workspace({ ignoreDependencies: ['hono'] }),
+    // The collector's generated declarations also refer to the history's types.
+    'apps/collector': workspace({ ignoreDependencies: ['hono', '@aepkit/history'] }),
     'apps/cli': workspace({
       entry: ['src/agent-guard/hook.ts!'],
       ignoreDependencies: [
