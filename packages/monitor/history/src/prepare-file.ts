@@ -107,6 +107,7 @@ export function prepareFile(
   const version = withDatabase(path, (db) => readSchemaVersion(db, path, latest), {
     readOnly: true,
   });
+  if (endsMidPage(path)) throw damagedError(path);
   if (version === latest) return undefined;
   const backup = unusedPath(`${path}.v${version}.bak`);
   writeAtomically(backup, (temp) => withDatabase(path, (db) => db.run('VACUUM INTO ?', temp)));
@@ -154,6 +155,13 @@ export function readSchemaVersion(
     );
   }
   return version;
+}
+
+/** SQLite pads a partial last page with zeros. With a WAL, it may be an unfinished checkpoint. */
+function endsMidPage(path: string): boolean {
+  if (fileSize(`${path}-wal`) > 0) return false;
+  const pageBytes = withDatabase(path, (db) => db.value('PRAGMA page_size'), { readOnly: true });
+  return pageBytes !== undefined && fileSize(path) % pageBytes !== 0;
 }
 
 function readMagic(path: string): string {
