@@ -1,6 +1,14 @@
 // Decides whether `npm start` can skip a step. This runs on Node 20, before anything is installed.
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /** What a package holds besides the inputs of its build. Anything else counts as an input. */
@@ -98,7 +106,8 @@ function list(folder) {
 /** Hashes the paths and contents of files, and any other `facts`. Timestamps can lie. */
 function hashFiles(paths, facts = []) {
   const hash = createHash('sha256').update(JSON.stringify(facts));
-  for (const path of paths.filter((each) => existsSync(each))) {
+  // Skip symlinks to folders, which `walk` takes for files.
+  for (const path of paths.filter((each) => existsSync(each) && statSync(each).isFile())) {
     const contents = readFileSync(path);
     hash.update(`\0${path}\0${contents.length}\0`).update(contents);
   }
