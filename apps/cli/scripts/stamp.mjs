@@ -86,7 +86,8 @@ function findPackages(folder) {
     .flatMap(({ path }) => (existsSync(join(path, 'package.json')) ? path : findPackages(path)));
 }
 
-function walk({ path, isFolder }) {
+function walk({ name, path, isFolder }) {
+  if (name === 'node_modules') return [];
   return isFolder ? list(path).flatMap(walk) : [path];
 }
 

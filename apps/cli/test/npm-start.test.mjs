@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 import { tempDir } from '@aepkit/testkit';
@@ -54,6 +54,7 @@ describe('the stamps of npm start', () => {
     [`${HUB}/test/hub.test.ts`, []],
     [`${HUB}/.turbo/turbo-build.log`, []],
     [`${HUB}/node_modules/.cache/compiled`, []],
+    [`${HUB}/bench/peers/node_modules/peer/index.js`, []],
     ['data/history.db', []],
   ])('after a change to %s, npm start repeats %j once', async (path, steps) => {
     const clone = await createClone();
@@ -73,6 +74,12 @@ describe('the stamps of npm start', () => {
     await clone.start();
     rmSync(clone.file(path), { recursive: true });
     expect(await clone.start()).toEqual(steps);
+  });
+
+  it('npm start copes with a symlink to a folder', async () => {
+    const clone = await createClone();
+    symlinkSync(clone.file(`${HUB}/src`), clone.file(`${HUB}/link`), 'junction');
+    expect(await clone.start()).toEqual(['install', 'build']);
   });
 
   it('npm start goes by the contents of a file, not by its size or timestamp', async () => {
