@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { wireEvent } from '@aepkit/envelope';
 import { buildEvent, buildSession, buildWire, FROM_LOOPBACK, rawClient } from '@aepkit/testkit';
 import { serve } from '@hono/node-server';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { body, closeAll, datas, endpoint, makeApp, messages } from './support.js';
 
@@ -523,6 +523,24 @@ describe('who may read', () => {
       FROM_LOOPBACK,
     );
     expect(other.headers.get('access-control-allow-origin')).toBeNull();
+  });
+
+  it('GET /stream syncs a shared log only for an admitted caller, and answers 503 if that fails', async () => {
+    const sync = vi.fn(() => Promise.reject(new Error('SECRET')));
+    const { app } = makeApp({ access: { tokens }, sse: { sync } });
+    const request = (token: string) =>
+      app.request(
+        `http://127.0.0.1/stream?access_token=${token}`,
+        { headers: { Host: '127.0.0.1' } },
+        FROM_LOOPBACK,
+      );
+
+    expect((await request('wrong-token-0123456789abcdef')).status).toBe(401);
+    expect(sync).not.toHaveBeenCalled();
+
+    const response = await request('reader-token-0123456789abcdef');
+    expect([response.status, response.headers.get('retry-after')]).toEqual([503, '1']);
+    expect(await response.text()).not.toContain('SECRET');
   });
 
   it('GET /stream never repeats the token in a response or a report [B-175]', async () => {
