@@ -42,9 +42,6 @@ export function weidaBinding(server: Pick<Server, 'reply'>, options: WeidaBindin
   const ingest = createIngestHandler({ hub, readBody, limits });
   const openStream = createStreamHandler({ hub, readBody, sync, limits });
 
-  const admit = ({ peer }: IncomingRequest, scope: 'emit' | 'observe'): Principal =>
-    access.admitPeer(toProvedPeer(peer), scope);
-
   /**
    * A weida rejection can only carry a message, so we reply with the same members as HTTP instead.
    */
@@ -56,23 +53,29 @@ export function weidaBinding(server: Pick<Server, 'reply'>, options: WeidaBindin
     return defined({ status, error: code, detail: message, ...members, retryAfterMs });
   }
 
-  server.reply('/events', async (request) => {
-    let caller: Principal | undefined;
-    try {
-      caller = admit(request, 'emit');
-      return { accepted: await ingest(request, caller) };
-    } catch (thrown) {
-      return toErrorReply(thrown, caller);
-    }
-  });
-  server.reply('/stream', async (request) => {
-    try {
-      const stream = await openStream(request, admit(request, 'observe'));
-      request.replyHeader.contentType = 'application/x-ndjson';
-      return stream;
-    } catch (thrown) {
-      return toErrorReply(thrown);
-    }
+  function route(
+    path: string,
+    scope: 'emit' | 'observe',
+    handle: (request: IncomingRequest, caller: Principal) => Promise<object>,
+  ): void {
+    server.reply(path, async (request) => {
+      let caller: Principal | undefined;
+      try {
+        caller = access.admitPeer(toProvedPeer(request.peer), scope);
+        return await handle(request, caller);
+      } catch (thrown) {
+        return toErrorReply(thrown, caller);
+      }
+    });
+  }
+
+  route('/events', 'emit', async (request, caller) => ({
+    accepted: await ingest(request, caller),
+  }));
+  route('/stream', 'observe', async (request, caller) => {
+    const stream = await openStream(request, caller);
+    request.replyHeader.contentType = 'application/x-ndjson';
+    return stream;
   });
 }
 

@@ -3,7 +3,7 @@ import { Access } from '@aepkit/access';
 import { createHub } from '@aepkit/hub';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { connect, type Payload, serve } from '@aepkit/weida';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { weidaBinding, type WeidaBindingOptions } from '../src/index.js';
 
@@ -32,6 +32,13 @@ async function* stall(...chunks: string[]): AsyncGenerator<string> {
   yield* chunks;
   await new Promise(() => undefined);
 }
+
+it.each(['/events', '/stream'])('%s tells onRejection who sent a bad request', async (path) => {
+  const onRejection = vi.fn();
+  const { ask } = await start({ onRejection });
+  await ask(path, 'not JSON');
+  expect(onRejection.mock.calls).toMatchObject([[{ status: 400 }, { name: expect.any(String) }]]);
+});
 
 describe('a request to /events', () => {
   it.each([
