@@ -365,13 +365,11 @@ export class Probe {
   }
 }
 
-/**
- * Lists each Event's `epoch:seq`, grouped by session because there's no ordering across sessions.
- */
+/** Lists each Event's position, grouped by session because there's no ordering across sessions. */
 function formatPositions(events: readonly Message[]): string[] {
   return events
     .toSorted((a, b) => String(a.session).localeCompare(String(b.session)))
-    .map(({ epoch = 0, seq }) => `${Number(epoch)}:${Number(seq)}`);
+    .map(({ session, epoch = 0, seq }) => `${String(session)}:${Number(epoch)}:${Number(seq)}`);
 }
 
 function isBusy({ status }: ProbeResponse): boolean {
