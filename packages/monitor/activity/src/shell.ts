@@ -91,7 +91,7 @@ class Parser {
     // The operator before the next command, or empty right after a command.
     let operator = ';';
     // Where the current pipeline starts, and the `&&` or `||` chain that contains it.
-    let pipelineStart = 0;
+    let pipeline = { start: 0, operator };
     let chainStart = 0;
     while (commands.length < MAX_COMMANDS && !this.#consumeListEnd()) {
       const next = this.#consume(OPERATOR)?.[0];
@@ -104,12 +104,12 @@ class Parser {
       }
 
       const isPiped = PIPES.has(operator);
-      if (!isPiped) pipelineStart = commands.length;
+      if (!isPiped) pipeline = { start: commands.length, operator };
       if (SEPARATORS.has(operator)) chainStart = commands.length;
       if (this.#masksStatus(operator)) {
-        commands = mapFrom(commands, isPiped ? pipelineStart : 0, maskStatus);
+        commands = mapFrom(commands, isPiped ? pipeline.start : 0, maskStatus);
       }
-      commands.push(...applyOperator(this.#readCommand(), operator));
+      commands.push(...applyOperator(this.#readCommand(), pipeline.operator, isPiped));
       operator = '';
     }
     return commands;
@@ -236,11 +236,15 @@ function inSubshell(commands: readonly ShellCommand[], offset: number): ShellCom
   }));
 }
 
-/** Applies an operator to the commands after it. With `||`, success doesn't prove they ran. */
-function applyOperator(commands: readonly ShellCommand[], operator: string): ShellCommand[] {
+/** Applies the operator before a pipeline. With `||`, success doesn't prove that it ran. */
+function applyOperator(
+  commands: ShellCommand[],
+  operator: string,
+  isPiped: boolean,
+): ShellCommand[] {
   return commands.map((command) => ({
     ...command,
-    isPiped: command.isPiped || PIPES.has(operator),
+    isPiped: command.isPiped || isPiped,
     isConditional: command.isConditional || operator === '&&' || operator === '||',
     setsStatus: command.setsStatus && operator !== '||',
   }));

@@ -161,6 +161,7 @@ it.each([
   'npm test | head -100',
   'npm test || echo failed',
   'npm run build || npm test',
+  'npm run build || yes | npm test',
   'npm test; echo done',
   'npm test; server &',
   'npm test\nls',
