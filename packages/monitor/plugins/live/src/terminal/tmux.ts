@@ -87,20 +87,19 @@ async function paste(
 ): Promise<boolean> {
   const prefix = `aepkit-${randomUUID().slice(0, 8)}`;
   const names = pieces.map((_, index) => `${prefix}-${index}`);
-  for (const [index, piece] of pieces.entries()) {
-    // Through standard input, so that `ps` doesn't show the text.
-    await runClient(socket, ['load-buffer', '-b', `${prefix}-${index}`, '-'], piece);
+  const pasteAll = names.map((name) => `paste-buffer -r ${flags} -b ${name} -t ${id}`);
+  try {
+    for (const [index, name] of names.entries()) {
+      // Through standard input, so that `ps` doesn't show the text.
+      await runClient(socket, ['load-buffer', '-b', name, '-'], pieces[index]);
+    }
+    const guard = ['if-shell', '-F', '-t', id, `#{==:${CURSOR},${cursor}}`];
+    const script = [...pasteAll, 'display-message -p pasted'].join(' ; ');
+    return (await tmux(socket, ...guard, script)).trim() === 'pasted';
+  } finally {
+    const deleteAll = names.flatMap((name) => ['delete-buffer', '-b', name, ';']);
+    await tmux(socket, ...deleteAll).catch(() => undefined);
   }
-
-  const pasteAll = names.map((name) => `paste-buffer -d -r ${flags} -b ${name} -t ${id}`);
-  const deleteAll = names.map((name) => `delete-buffer -b ${name}`);
-  const output = await tmux(
-    socket,
-    ...['if-shell', '-F', '-t', id, `#{==:${CURSOR},${cursor}}`],
-    [...pasteAll, 'display-message -p pasted'].join(' ; '),
-    deleteAll.join(' ; '),
-  );
-  return output.trim() === 'pasted';
 }
 
 /** If no client is showing the pane's session, switches the most recently used client to it. */

@@ -159,6 +159,16 @@ it(
   },
 );
 
+it('a failed tmux paste leaves no text in a buffer', SLOW, async () => {
+  const { findAgent, tmux } = await TERMINALS.tmux();
+  const pane = await waitForPane((await findAgent('first')).findPane);
+  const snapshot = await pane.read();
+  await tmux('set-option', '-s', 'command-alias[99]', 'paste-buffer=no-such-command');
+
+  await expect(pane.paste(['secret', 'text'], snapshot)).rejects.toThrow();
+  expect(await tmux('list-buffers')).toBe('');
+});
+
 it('a program that reads whole lines accepts no keys', SLOW, async () => {
   const { findAgent, split } = await TERMINALS.tmux();
   await split('sh', '-c', 'echo $$ > script.pid; exec cat');
