@@ -20,7 +20,7 @@ export function addContent(db: Database, copies: readonly string[]): number {
     if (stored === undefined) continue;
     if (captureRank(captureOf(copy)) <= captureRank(captureOf(parseStored(stored.json)))) continue;
 
-    const addedBytes = json.length - stored.json.length;
+    const addedBytes = Buffer.byteLength(json) - Buffer.byteLength(stored.json);
     db.run('UPDATE events SET json = ? WHERE offset = ?', json, stored.offset);
     db.run('UPDATE sessions SET bytes = bytes + ? WHERE session = ?', addedBytes, stored.session);
     updatedRows.push({ ...stored, json });

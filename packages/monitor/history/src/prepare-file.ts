@@ -14,6 +14,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
+import { errorMessage } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
 
 import { Database, withDatabase } from './database.js';
@@ -107,14 +108,14 @@ export function prepareFile(
   const version = withDatabase(path, (db) => readSchemaVersion(db, path, latest), {
     readOnly: true,
   });
-  if (endsMidPage(path)) throw damagedError(path);
+  withDatabase(path, (db) => checkLastPage(db, path), { readOnly: true });
   if (version === latest) return undefined;
   const backup = unusedPath(`${path}.v${version}.bak`);
   writeAtomically(backup, (temp) => withDatabase(path, (db) => db.run('VACUUM INTO ?', temp)));
   try {
     withDatabase(path, (db) => migrate(db, version, migrations));
   } catch (error) {
-    const problem = `${path} could not be upgraded and is unchanged (schema ${version}): ${(error as Error).message}`;
+    const problem = `${path} could not be upgraded and is unchanged (schema ${version}): ${errorMessage(error)}`;
     throw new HistoryError(
       'migration-failed',
       `${problem}. Use the earlier version, and report this`,
@@ -158,10 +159,9 @@ export function readSchemaVersion(
 }
 
 /** SQLite pads a partial last page with zeros. With a WAL, it may be an unfinished checkpoint. */
-function endsMidPage(path: string): boolean {
-  if (fileSize(`${path}-wal`) > 0) return false;
-  const pageBytes = withDatabase(path, (db) => db.value('PRAGMA page_size'), { readOnly: true });
-  return pageBytes !== undefined && fileSize(path) % pageBytes !== 0;
+export function checkLastPage(db: Database, path: string): void {
+  const isPartial = fileSize(path) % (db.value('PRAGMA page_size') ?? 1) !== 0;
+  if (isPartial && fileSize(`${path}-wal`) === 0) throw damagedError(path);
 }
 
 function readMagic(path: string): string {

@@ -12,6 +12,7 @@ import type { HistoryReader } from './history.js';
 import { SCHEMA_VERSION } from './migrations.js';
 import { deletedPosition } from './positions.js';
 import {
+  checkLastPage,
   ensureFile,
   hasContent,
   lockFile,
@@ -121,6 +122,7 @@ export function openStored(path: string): Database {
   const db = openReadable(path);
   try {
     readSchemaVersion(db, path);
+    checkLastPage(db, path);
     return db;
   } catch (error) {
     db.close();

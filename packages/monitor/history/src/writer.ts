@@ -274,7 +274,7 @@ export class Writer {
       lastTime: Math.max(lastTime, time),
       offset: this.offset,
       type,
-      bytes: bytes + json.length,
+      bytes: bytes + Buffer.byteLength(json),
       arrivedAt: this.#batch.arrivedAt,
       resetsAge: resetsAge || vendorName(type) !== 'session.project',
     });

@@ -19,7 +19,7 @@ import { launchNode, tempDir } from '@aepkit/testkit';
 import { skipUnless } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
-import { openHistory } from '../../src/index.js';
+import { backupHistory, openHistory, readHistory, restoreHistory } from '../../src/index.js';
 import {
   ALL,
   at,
@@ -320,6 +320,17 @@ describe('a damaged file', () => {
     damage(copy);
     const exit = await launchNode(program, { args: [copy] }).exit;
     expect(exit).toMatchObject({ code: 0, signal: null, stdout: 'corrupt\n' });
+  });
+
+  it.each([
+    ['read', (path: string) => readHistory(path)],
+    ['backed up', (path: string) => backupHistory(path, `${path}.backup`)],
+    ['restored', (path: string) => restoreHistory(`${path}.restored`, path)],
+  ])("a file that lacks its last byte can't be %s", async (_, use) => {
+    await using store = await testStore();
+    await store.history.close();
+    truncateSync(store.path, statSync(store.path).size - 1);
+    await expect(async () => await use(store.path)).rejects.toMatchObject({ code: 'corrupt' });
   });
 
   function overwrite(path: string, start: number, end: number): void {

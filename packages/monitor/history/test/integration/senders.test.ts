@@ -25,6 +25,14 @@ it('a history stores the sender beside each Event, and leaves its bytes as they 
   expect(await history.sessions()).toMatchObject([{ session: 's1', sender: 'alice' }]);
 });
 
+it("a history measures a sender's share in bytes, not in characters", async () => {
+  await using store = await testStore();
+  const event = at(0, { subject: '日本語' });
+  await store.history.append([event], ALICE);
+
+  expect(await store.history.senders()).toMatchObject([{ bytes: Buffer.byteLength(event.json) }]);
+});
+
 const first = at(0);
 it.each([
   ['the next Event', at(1)],
