@@ -24,6 +24,7 @@ export {
   describeTests,
   describeWork,
   formatCost,
+  percentChange,
   GUESS_NOTE,
   nameTool,
   visibleText,

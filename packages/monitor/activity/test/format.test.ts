@@ -10,6 +10,7 @@ import {
   GUARDRAIL_OPTIONS,
   nameGuardrailOption,
   nameTool,
+  percentChange,
   phraseWant,
   readGuardrailReason,
 } from '../src/index.js';
@@ -54,6 +55,13 @@ it('formatCallDuration shows tenths of a second below ten seconds', () => {
     '10s',
     '39s',
   ]);
+});
+
+it('percentChange compares only complete costs', () => {
+  expect(percentChange({ usd: 3 }, { usd: 2 })).toBe(50);
+  expect(percentChange({ usd: 3 }, null)).toBeUndefined();
+  expect(percentChange({ usd: 3, unpricedTokens: 1 }, { usd: 2 })).toBeUndefined();
+  expect(percentChange({ usd: 3 }, { usd: 2, unpricedTokens: 1 })).toBeUndefined();
 });
 
 it('formatCost marks a sum that leaves out tokens without a price', () => {

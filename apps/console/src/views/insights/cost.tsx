@@ -1,4 +1,4 @@
-import { GUESS_NOTE, nameModel } from '@aepkit/activity';
+import { GUESS_NOTE, nameModel, percentChange } from '@aepkit/activity';
 import type { Cost, CostFinding, Insights } from '@aepkit/api';
 import { formatCount } from '@aepkit/utils';
 
@@ -120,11 +120,6 @@ function getRowName({ project, branch, model }: CostFinding, grouping: Grouping)
   if (grouping === 'model') return model === null ? 'Unknown model' : visible(nameModel(model));
   const name = project === null ? 'No project' : projectName(project);
   return grouping === 'branch' && branch !== null ? `${name} · ${visible(branch)}` : name;
-}
-
-/** Returns the change as a rounded percentage, or undefined if there's no baseline. */
-function percentChange({ usd }: Cost, previous: Cost | null): number | undefined {
-  return usd !== null && previous?.usd ? Math.round(100 * (usd / previous.usd - 1)) : undefined;
 }
 
 function formatChange(percent: number | undefined): string {

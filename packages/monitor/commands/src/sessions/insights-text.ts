@@ -5,6 +5,7 @@ import {
   formatDate,
   formatDuration,
   GUESS_NOTE,
+  percentChange,
 } from '@aepkit/activity';
 import type { Cost, CostFinding, FailureFinding, Insights } from '@aepkit/api';
 import { escapeText, oneLine, paint } from '@aepkit/commands';
@@ -189,13 +190,6 @@ function costTable(
     numberColumn('CHANGE', ({ cost, previous }) => formatChange(percentChange(cost, previous))),
   ];
   return (width) => findingTable(allRows, columns, { width, squeezes: nameSqueezes(heading) });
-}
-
-/** Returns the change in percent. Lower bounds can't be compared. */
-function percentChange(cost: Cost, previous: Cost | null): number | undefined {
-  if (previous === null || cost.unpricedTokens + previous.unpricedTokens > 0) return undefined;
-  const before = previous.usd ?? 0;
-  return before === 0 ? undefined : Math.round((100 * ((cost.usd ?? 0) - before)) / before);
 }
 
 function formatChange(percent: number | undefined): string {
