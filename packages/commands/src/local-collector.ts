@@ -23,7 +23,7 @@ export interface LocalCollector {
    * Returns a function that reduces an Event to what the caller may see with the user's token, or
    * drops it. Undefined if the caller may see everything.
    */
-  limitEvents(
+  createScopeFilter(
     url: string,
   ): Promise<((wire: WireEvent) => Promise<WireEvent | undefined>) | undefined>;
 }

@@ -40,10 +40,10 @@ export function findLocalCollector(context: MonitorContext): LocalCollector {
       const { HistoryClient } = await import('./history-client.js');
       return await new HistoryClient(context, flags).expandId(id);
     },
-    async limitEvents(url) {
+    async createScopeFilter(url) {
       if (findRunningAgent() === undefined) return undefined;
-      const { limitEvents } = await import('./limit-events.js');
-      return await limitEvents(context, url);
+      const { createScopeFilter } = await import('./scope-filter.js');
+      return await createScopeFilter(context, url);
     },
   };
 }

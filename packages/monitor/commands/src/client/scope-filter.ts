@@ -16,14 +16,15 @@ const RECHECK_MS = 1000;
 
 /**
  * Returns a function that hides the Events of other projects from an agent. Those without a
- * project, such as the ones it has emitted itself, keep only their metadata.
+ * project, such as the ones it has emitted itself, keep only their metadata. Returns undefined if a
+ * person is running the command.
  */
-export async function limitEvents(context: MonitorContext, url: string) {
+export async function createScopeFilter(context: MonitorContext, url: string) {
   const selection = await findSelection(context);
   if (selection === undefined) return undefined;
   const { includes, description } = selection;
   const history = new HistoryClient(context, { url }).unlimited;
-  const cache = new BoundedMap<{ scope: SessionScope; until: number }>(MAX_SESSIONS);
+  const cache = new BoundedMap<{ scope: SessionScope; expiresAt: number }>(MAX_SESSIONS);
 
   async function loadScope(id: string): Promise<SessionScope> {
     const list = await listSessions(history, { prefix: id }).catch(() => undefined);
@@ -43,13 +44,15 @@ export async function limitEvents(context: MonitorContext, url: string) {
   }
 
   return async (wire: WireEvent): Promise<WireEvent | undefined> => {
-    const { session } = wire.event;
+    const { source, session } = wire.event;
     if (session === undefined) return withoutText(wire);
-    let entry = cache.get(session);
-    if (entry === undefined || performance.now() > entry.until) {
+    // A source in another project can reuse a session's name.
+    const key = `${source} ${session}`;
+    let entry = cache.get(key);
+    if (entry === undefined || performance.now() > entry.expiresAt) {
       const scope = await loadScope(session);
-      entry = { scope, until: scope === 'unknown' ? performance.now() + RECHECK_MS : Infinity };
-      cache.set(session, entry);
+      entry = { scope, expiresAt: scope === 'unknown' ? performance.now() + RECHECK_MS : Infinity };
+      cache.set(key, entry);
     }
     if (entry.scope === 'inside') return wire;
     context.sayOnce(`Showing ${description}.`);
