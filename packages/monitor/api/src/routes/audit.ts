@@ -15,7 +15,7 @@ export type AuditEntry = Data<typeof AUDIT_ENTRY>;
 export const AUDIT_ROUTES = routeTable(
   defineRoute('GET /api/audit', {
     summary:
-      'the latest 100 changes of keys, tokens, settings, hooks and history, ' +
+      'the latest 100 changes to keys, tokens, settings, hooks and history, ' +
       'up to 100 more by other callers, and 100 rejected attempts. The newest come first',
     scope: 'owner',
     response: Type.Object({ entries: Type.Array(AUDIT_ENTRY) }),

@@ -8,7 +8,7 @@ import { SESSION_ID, string } from './parameters.js';
 export const HANDOFF_ROUTES = routeTable(
   defineRoute('GET /api/sessions/{sessionId}/handoff', {
     summary:
-      'a prompt of at most 8,000 characters with which another agent can take over. ' +
+      'a prompt of at most 8,000 characters that lets another agent take over. ' +
       'Known secrets are removed. `hasConversation` is false if none was saved',
     scope: 'control',
     parameters: { sessionId: SESSION_ID, agent: string('the agent that takes over') },

@@ -123,7 +123,7 @@ export const LAUNCH_ROUTES = routeTable(
   }),
 
   defineRoute('GET /api/launches/{id}', {
-    summary: 'how a start is going',
+    summary: "a launch's progress",
     scope: 'control',
     parameters: { id: string('`id` of the launch') },
     response: LAUNCH,

@@ -36,7 +36,7 @@ export const MARK_ROUTES = routeTable(
 
   defineRoute('PUT /api/sessions/{sessionId}/marks', {
     summary:
-      'changes the name of a session, whether it is pinned, and when a person saw it. ' +
+      'renames or pins a session, or marks it as seen. ' +
       '`null` removes the name. `reviewed` is the `lastEdit` of the changes that they reviewed',
     scope: 'control',
     parameters: { sessionId: SESSION_ID },

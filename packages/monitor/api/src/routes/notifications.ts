@@ -17,7 +17,7 @@ export const NOTIFICATION_ROUTES = routeTable(
   }),
 
   defineRoute('POST /api/notifications/decision', {
-    summary: 'presses a button of a notification. Its `token` works once',
+    summary: 'presses a notification button. Its `token` works only once',
     scope: 'open',
     body: Type.Object({ token: Type.String() }),
     response: EMPTY,

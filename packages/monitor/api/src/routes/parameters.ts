@@ -24,17 +24,23 @@ export function folders(description: string) {
   return Type.Array(Type.String(), { description, maxItems: MAX_FOLDERS });
 }
 
-export function limit({ max, byDefault }: { readonly max: number; readonly byDefault: number }) {
-  return withDefault(integer('maximum number of rows in the response', 1, max), byDefault);
+export function limit({
+  max,
+  defaultValue,
+}: {
+  readonly max: number;
+  readonly defaultValue: number;
+}) {
+  return withDefault(integer('maximum number of rows in the response', 1, max), defaultValue);
 }
 
-export const FILTER = string('filter in attr-match, such as `{"type":"tool.*"}`');
+export const FILTER = string('an attr-match filter, such as `{"type":"tool.*"}`');
 
-export const SESSION_ID = integer('`sessionId` of the session');
+export const SESSION_ID = integer("the session's numeric id");
 
 export const IDEMPOTENCY_KEY = Type.String({ pattern: String.raw`^[\w-]{8,64}$` });
 
-export const PERSON = string('only sessions of this person or sender: see `/api/senders`');
+export const PERSON = string('only sessions from this person or sender (see `/api/senders`)');
 
 /** The values of a set of parameters, all optional. */
 export type ParameterValues<Parameters extends Readonly<Record<string, Type.TSchema>>> = {
@@ -50,10 +56,10 @@ export const SESSION_FILTER = {
     description: 'Git branch that the session has worked on; needs a token',
   }),
   agent: list('names of agents, such as `codex`', Type.String()),
-  outcome: list('how the latest turn ended, or what is going on', Type.Enum([...LIST_STATES])),
+  outcome: list("the latest turn's outcome, or the current state", Type.Enum([...LIST_STATES])),
   person: PERSON,
-  folder: folders("folder in which the session began, its project's, or one above; needs a token"),
-  scope: folders("top folder of an agent's project: only the sessions that this agent may read"),
+  folder: folders("the session's starting folder, its project root, or an ancestor; needs a token"),
+  scope: folders("an agent's project root; limits results to the sessions it may read"),
   scopeWorktree: folders('with `scope`: a worktree that belongs to it'),
   scopeAlone: Type.Boolean({ description: 'with `scope`: leave out its subfolders' }),
   trusted: Type.Boolean({ description: 'leave out sessions that were sent without a token' }),
@@ -64,18 +70,17 @@ export const SESSION_FILTER = {
 export type SessionFilter = ParameterValues<typeof SESSION_FILTER>;
 
 export const CURSOR = Type.String({
-  description: '`next` of the previous response',
+  description: 'the `next` value from the previous response',
   pattern: '^[\\w-]{1,1000}$',
   [EXPECTED]: 'the value of next in an earlier response',
 });
 
 export const ZONE = string(
-  'time zone of the days, such as `Europe/Berlin`, by default that of the collector',
+  "time zone for day boundaries, such as `Europe/Berlin`; defaults to the collector's",
 );
 
 export const FINDING_ID = Type.String({
-  description:
-    'only the sessions that this `finding` of `/api/insights` counts, with the same filter',
+  description: 'only sessions behind this `/api/insights` finding; pass the same filter',
   pattern: FINDING_PATTERN,
   [EXPECTED]: 'the id of a finding, such as f3a9c1b2',
 });

@@ -27,7 +27,7 @@ export const PHONE_ROUTES = routeTable(
   }),
 
   defineRoute('GET /api/push', {
-    summary: 'the `publicKey` with which a phone of the owner subscribes to Web Push',
+    summary: 'the `publicKey` for subscribing to Web Push',
     scope: 'control',
     response: Type.Object({ publicKey: METADATA }),
   }),

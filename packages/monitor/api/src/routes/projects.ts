@@ -31,7 +31,7 @@ export type Project = Data<typeof PROJECT>;
 
 export const PROJECT_ROUTES = routeTable(
   defineRoute('GET /api/projects', {
-    summary: 'the projects of all sessions, the latest first. Empty without a token',
+    summary: 'all projects, most recent first. Empty without a token',
     scope: 'observe',
     parameters: { person: PERSON },
     response: Type.Object({ projects: Type.Array(PROJECT) }),

@@ -50,7 +50,7 @@ export type FirstDecision = Data<typeof FIRST_DECISION>;
 
 export const REQUEST_ROUTES = routeTable(
   defineRoute('GET /api/requests', {
-    summary: "agents' requests, the latest first",
+    summary: "agents' requests, latest first",
     scope: 'observe',
     parameters: {
       state: withDefault(
@@ -61,8 +61,8 @@ export const REQUEST_ROUTES = routeTable(
         'open',
       ),
       person: PERSON,
-      before: integer('`next` of the previous response'),
-      limit: limit({ max: 200, byDefault: 50 }),
+      before: integer('the `next` value from the previous response'),
+      limit: limit({ max: 200, defaultValue: 50 }),
     },
     response: Type.Object({
       now: NUMBER,

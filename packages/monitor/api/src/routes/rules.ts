@@ -23,25 +23,25 @@ const AGENT = string('name of an agent');
 
 export const RULE_ROUTES = routeTable(
   defineRoute('GET /api/allowed', {
-    summary: 'the calls that the owner keeps allowing, the longest wait first',
+    summary: 'the calls that the owner keeps allowing, longest wait first',
     scope: 'observe',
     parameters: {
-      since: integer('start of the period, by default that of the history'),
+      since: integer('start of the period; defaults to all time'),
       agent: AGENT,
-      folder: folders('folder of the sessions, that of their project, or one above'),
+      folder: folders("the session's folder, its project root, or an ancestor"),
     },
     response: Type.Object({ rows: Type.Array(OFTEN_ALLOWED) }),
   }),
 
   defineRoute('GET /api/rules/{agent}', {
-    summary: 'how the settings of an agent would change to allow a command for good',
+    summary: 'previews the settings change that permanently allows a command',
     scope: 'owner',
     parameters: { agent: AGENT, command: string('the command') },
     response: Type.Object({ file: Type.String(), diff: Type.String() }),
   }),
 
   defineRoute('POST /api/rules/{agent}', {
-    summary: 'makes that change, and saves a copy of the file',
+    summary: 'makes that change, and backs up the file',
     scope: 'owner',
     parameters: { agent: AGENT },
     body: Type.Object({ command: Type.String() }),

@@ -157,7 +157,7 @@ export const SETUP_ROUTES = routeTable(
   defineRoute('GET /api/setup/agents/{agent}/connect', { ...PREVIEW, parameters: CONNECTION }),
 
   defineRoute('POST /api/setup/agents/{agent}/connect', {
-    summary: 'adds hooks to the settings of an agent',
+    summary: "adds hooks to an agent's settings",
     scope: 'owner',
     parameters: CONNECTION,
     response: CHANGED_AGENT,
@@ -166,7 +166,7 @@ export const SETUP_ROUTES = routeTable(
   defineRoute('GET /api/setup/agents/{agent}/disconnect', PREVIEW),
 
   defineRoute('POST /api/setup/agents/{agent}/disconnect', {
-    summary: 'removes the hooks from the settings of an agent',
+    summary: "removes the hooks from an agent's settings",
     scope: 'owner',
     parameters: AGENT,
     response: CHANGED_AGENT,
@@ -179,14 +179,14 @@ export const SETUP_ROUTES = routeTable(
   }),
 
   defineRoute('PUT /api/setup/agents/{agent}/add-ons/{addOn}', {
-    summary: 'adds the status line or the MCP server of aepkit to the settings of an agent',
+    summary: "adds aepkit's status line or MCP server to an agent's settings",
     scope: 'owner',
     parameters: ADD_ON,
     response: CHANGED_AGENT,
   }),
 
   defineRoute('DELETE /api/setup/agents/{agent}/add-ons/{addOn}', {
-    summary: 'removes an add-on from the settings of an agent',
+    summary: "removes an add-on from an agent's settings",
     scope: 'owner',
     parameters: ADD_ON,
     response: CHANGED_AGENT,
@@ -195,7 +195,7 @@ export const SETUP_ROUTES = routeTable(
   defineRoute('GET /api/setup/agents/{agent}/hide', PREVIEW),
 
   defineRoute('POST /api/setup/agents/{agent}/hide', {
-    summary: 'adds rules that keep an agent from reading the data and the settings of aepkit',
+    summary: "adds rules that keep an agent from reading aepkit's data and settings",
     scope: 'owner',
     parameters: AGENT,
     response: CHANGED_AGENT,

@@ -18,7 +18,7 @@ export const STORAGE_ROUTES = routeTable(
 
   defineRoute('GET /api/export', {
     summary:
-      'everything stored as NDJSON, in the order of the log, page by page. ' +
+      'everything stored as NDJSON, in log order, page by page. ' +
       '`aep-through` and `aep-next` are `through` and `after` of the next page',
     scope: 'observe',
     parameters: {

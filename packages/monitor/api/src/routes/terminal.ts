@@ -26,7 +26,7 @@ export const TERMINAL_ROUTES = routeTable(
   }),
 
   defineRoute('POST /api/sessions/{sessionId}/terminal/focus', {
-    summary: 'focuses the pane of the agent. `shown` is false if no terminal shows it',
+    summary: "focuses the agent's pane. `shown` is false if no terminal shows it",
     scope: 'control',
     parameters: { sessionId: SESSION_ID },
     response: Type.Object({

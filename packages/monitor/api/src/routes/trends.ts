@@ -78,22 +78,22 @@ const MAX_TIME = Date.UTC(9999, 0);
 
 export const PERIOD_PARAMETERS = {
   ...SESSION_FILTER,
-  since: integer('start of the period, by default six days before the day of its end', 0, MAX_TIME),
-  until: integer('end of the period, by default now', 0, MAX_TIME),
+  since: integer('start of the period, which defaults to seven days', 0, MAX_TIME),
+  until: integer('end of the period; defaults to now', 0, MAX_TIME),
   zone: ZONE,
-  sessionId: integer('`sessionId` of a session, by default with all its time'),
+  sessionId: integer('only this session; the period then defaults to all time'),
 };
 /** The parameters that choose a period and its sessions. */
 export type PeriodParameters = ParameterValues<typeof PERIOD_PARAMETERS>;
 
 export const TREND_ROUTES = routeTable(
   defineRoute('GET /api/usage', {
-    summary: 'tokens, turns, calls and cost of a period, the most expensive first',
+    summary: "a period's tokens, turns, calls and cost, most expensive first",
     scope: 'observe',
     parameters: {
       by: withDefault(USAGE_GROUP, 'day'),
       ...PERIOD_PARAMETERS,
-      limit: limit({ max: 1000, byDefault: 100 }),
+      limit: limit({ max: 1000, defaultValue: 100 }),
     },
     response: USAGE_REPORT,
   }),

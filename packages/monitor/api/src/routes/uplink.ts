@@ -32,9 +32,9 @@ export const UPLINK_ROUTES = routeTable(
   }),
 
   defineRoute('GET /api/uplinks/{id}', {
-    summary: 'offset in the log of another collector up to which its uplink has sent everything',
+    summary: 'the offset up to which another collector has uploaded its log',
     scope: 'emit',
-    parameters: { id: string('id of that collector') },
+    parameters: { id: string("the sending collector's id") },
     response: Type.Object({ offset: NUMBER }),
   }),
 );
