@@ -115,7 +115,7 @@ const rate = (side, kind) =>
   median(runs.filter(({ name, round }) => name === side && round > 0).map((run) => run[kind]));
 for (const [name, side] of Object.entries(sides)) {
   const note = `${Math.round(rate(name, 'wall'))} Events a second`;
-  bench.row(`${name}: processor time per Event`, 1e6 / rate(name, 'cpu'), { unit: 'µs', note });
+  bench.row(`${name}: CPU time per Event`, 1e6 / rate(name, 'cpu'), { unit: 'µs', note });
   await side.stop();
 }
 for (const [name, atLeast] of Object.entries({ files: 0.5, PostgreSQL: 0.2 })) {

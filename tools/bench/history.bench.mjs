@@ -58,7 +58,7 @@ async function slowest(title, paths, atMost) {
 }
 
 const firstMs = await time(() => collector.ask('api/sessions'));
-row('first list, right after the start', firstMs, { unit: 'ms' });
+row('list sessions, just after startup', firstMs, { unit: 'ms' });
 
 const { total, next } = await collector.ask('api/sessions?limit=10');
 if (total.sessions !== SESSIONS) throw new Error(`the list has ${total.sessions} sessions`);
@@ -66,28 +66,30 @@ if (total.sessions !== SESSIONS) throw new Error(`the list has ${total.sessions}
 const lists = ['', ...FILTERS].flatMap((filter) =>
   SORTS.map((sort) => `api/sessions?sort=${sort}&${filter}`),
 );
-await slowest('list, the slowest filter and order', lists, LIST_MS);
+await slowest('list sessions, slowest filter and sort order', lists, LIST_MS);
 const pages = [`before=${next}`, 'perProject=5', 'limit=500'];
 await slowest(
-  'list, other pages',
+  'list sessions, paged or grouped',
   pages.map((query) => `api/sessions?${query}`),
   LIST_MS,
 );
-await slowest('values of the filters', ['api/facets', 'api/facets?project=shop'], LIST_MS);
-await slowest('search, a rare phrase', ['api/search?text="ticket 17)"']);
-await slowest('search, in one session of eleven', ['api/search?text=webhook']);
-await slowest('search, in every session', ['api/search?text=test']);
+await slowest('load the filter options', ['api/facets', 'api/facets?project=shop'], LIST_MS);
+await slowest('search for a rare phrase', ['api/search?text="ticket 17)"']);
+await slowest('search for a word that 9% of sessions contain', ['api/search?text=webhook']);
+await slowest('search for a word that every session contains', ['api/search?text=test']);
 
-row('insights, the first request', await time(() => collector.ask('api/insights')), { unit: 'ms' });
+row('insights, first request', await time(() => collector.ask('api/insights')), { unit: 'ms' });
 await slowest('insights, 30 days', ['api/insights', 'api/insights?project=shop'], INSIGHTS_MS);
 await slowest('insights, all 90 days', ['api/insights?since=0']);
 const { failures } = await collector.ask('api/insights');
 const finding = failures.rows[0]?.finding ?? 'f0000000';
-await slowest('sessions of a finding', [`api/sessions?finding=${finding}&since=${MONTH_AGO}`]);
+await slowest('list the sessions behind a finding', [
+  `api/sessions?finding=${finding}&since=${MONTH_AGO}`,
+]);
 
 const idle = await timeHooks(() => sleep(size(1000, 1)));
 const busy = await timeHooks(() => measure('api/insights'));
-row('hook calls during insights, p95', busy.p95, {
+row('hook latency while Insights loads, p95', busy.p95, {
   unit: 'ms',
   atMost: 60,
   note: `${idle.p95.toFixed(0)} ms when idle; longest ${busy.longest.toFixed(0)} ms`,

@@ -96,14 +96,14 @@ function run({ args, input = '', more = {} }) {
 const sides = {
   empty: { args: [join(folder, 'empty.mjs')] },
   'aep --version': { args: [AEP, '--version'] },
-  'hook command, collector answers': {
+  'claude-code hook': {
     args: [AEP, 'hook', 'claude-code'],
     input: readRecordedCall('claude-code'),
   },
 };
 // Nothing listens on port 9, so each call goes to the spool, after those of earlier rounds.
 for (const agent of ['claude-code', 'codex', 'gemini-cli']) {
-  sides[`hook command of ${agent}, call waits in the spool`] = {
+  sides[`${agent} hook (no collector)`] = {
     args: [AEP, 'hook', agent],
     input: readRecordedCall(agent),
     more: { AEP_URL: 'http://127.0.0.1:9', AEP_SPOOL: join(folder, agent) },
@@ -127,7 +127,7 @@ for (const [title, { more }] of Object.entries(sides).slice(1)) {
     throw new Error(`${title}: not all of them wait`);
   }
   row(
-    `${title}, against an empty program`,
+    `${title} vs. an empty Node program`,
     median(found[title].map(({ ms }, round) => ms / found.empty[round].ms)),
     {
       atMost: 2,
