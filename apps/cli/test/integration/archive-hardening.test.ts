@@ -101,9 +101,7 @@ describe('an incomplete export', () => {
       const { code, stderr } = await stopped.run.stop('SIGINT');
       await stopped.fake[Symbol.asyncDispose]();
       expect([code, stderr]).toEqual([130, expect.stringContaining(left[0] ?? 'x')]);
-      expect(stderr).toMatch(
-        /the export that an unfinished one was replacing is in \S+out\.old-01234567\./,
-      );
+      expect(stderr).toMatch(/a backup of the previous export is in \S+out\.old-01234567\./);
       rmdirSync(home.file('out.old-01234567'));
       expect(readdirSync(home.path).filter((name) => name.startsWith('out'))).toEqual(left);
     },

@@ -1,6 +1,7 @@
 // Browser sign-in. The one-time code from `aep access pair` is exchanged for a browser key, which
 // then signs a challenge to obtain each access token.
 import { ApiError, createClient } from '@aepkit/api/client';
+import { errorMessage } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 import * as idb from 'idb-keyval';
 
@@ -66,7 +67,7 @@ export async function loadBrowserKey(): Promise<void> {
   } catch (error) {
     pairingError.value = hasCode(error, 'invalid-code')
       ? `This link has expired or was already used. Run ${aep.value} access pair to get a new one.`
-      : sentence((error as Error).message);
+      : sentence(errorMessage(error));
   }
 
   try {

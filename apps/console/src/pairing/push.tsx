@@ -1,6 +1,6 @@
 // Subscribes this browser to Web Push.
 import { ignoreNotFound } from '@aepkit/api/client';
-import { CodedError } from '@aepkit/utils';
+import { CodedError, errorMessage } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 
 import { changePreferences, preferences } from '../data/preferences.js';
@@ -69,7 +69,7 @@ export async function turnPushOff(): Promise<void> {
 
 async function subscribe(): Promise<void> {
   const subscription = await createSubscription().catch((error: unknown) => {
-    const reason = (error as Error).message;
+    const reason = errorMessage(error);
     throw new CodedError('no-subscription', `this browser can’t receive notifications: ${reason}`);
   });
   const { endpoint = '', keys: { p256dh = '', auth = '' } = {} } = subscription.toJSON();

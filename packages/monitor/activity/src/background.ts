@@ -10,12 +10,12 @@ import {
 } from './command-reports.js';
 import { continueCommand, toExit } from './commands.js';
 import { addCommits } from './commits.js';
-import { isTruncated } from './cut-output.js';
 import { findErrorLine } from './error-line.js';
 import { invalidateCountsForRow } from './net-changes.js';
 import { findInput, findString } from './payloads.js';
 import type { Call } from './rows.js';
 import { findToolAction } from './tools.js';
+import { isTruncated } from './truncation.js';
 import { addToTotal } from './turns.js';
 
 const MAX_COMMANDS = 10;

@@ -3,8 +3,8 @@ import type { JsonValue } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
 
 import { memberAt, numberAt } from './activity.js';
-import { TRUNCATION_MARKER } from './cut-output.js';
 import { findResult, findResultText } from './payloads.js';
+import { TRUNCATION_MARKER } from './truncation.js';
 
 /** Longer output loses its middle, since summaries come at the end. */
 const MAX_CHARS = 64_000;

@@ -20,12 +20,17 @@ import { findResultDiff, findShellDiffs, MAX_PARTS } from './result-diffs.js';
 import { FILE_MEMBERS } from './texts.js';
 import { findToolAction } from './tools.js';
 
-const OLD_KEYS = ['old_string', 'oldString', 'old_str', 'old_text', 'oldText'];
-const NEW_KEYS = ['new_string', 'newString', 'new_str', 'new_text', 'newText', 'new_source'];
-const CONTENT = ['content', 'contents', 'file_text'];
+const OLD_TEXT_FIELDS = ['old_string', 'oldString', 'old_str', 'old_text', 'oldText'];
+const NEW_TEXT_FIELDS = ['new_string', 'newString', 'new_str', 'new_text', 'newText', 'new_source'];
+const CONTENT_FIELDS = ['content', 'contents', 'file_text'];
 const REPLACE_ALL_FIELDS = ['replace_all', 'replaceAll', 'allow_multiple'];
 /** The input fields that hold an edit's text. */
-export const EDIT_MEMBERS: readonly string[] = [...OLD_KEYS, ...NEW_KEYS, ...CONTENT, 'edits'];
+export const EDIT_MEMBERS: readonly string[] = [
+  ...OLD_TEXT_FIELDS,
+  ...NEW_TEXT_FIELDS,
+  ...CONTENT_FIELDS,
+  'edits',
+];
 const CHANGES = ['added', 'modified', 'deleted'] as const;
 /**
  * A patch is either a tool's whole input or part of an `apply_patch` command. Without the
@@ -108,7 +113,7 @@ export function isShellEdit(tool: string, input: JsonValue | undefined): boolean
 }
 
 function readInput(input: JsonValue | undefined, isNew: boolean): DiffText {
-  const content = findString(input, ...CONTENT, ...(isNew ? NEW_KEYS : []));
+  const content = findString(input, ...CONTENT_FIELDS, ...(isNew ? NEW_TEXT_FIELDS : []));
   if (content !== undefined) {
     const hunks = compareFiles('', content);
     if (isNew) return { form: 'exact', hunks };
@@ -118,11 +123,14 @@ function readInput(input: JsonValue | undefined, isNew: boolean): DiffText {
 
   const nestedEdits = elementsOf(memberAt(input, 'edits')).slice(0, MAX_PARTS);
   const edits = [input, ...nestedEdits].filter(
-    (edit) => findString(edit, ...NEW_KEYS) !== undefined,
+    (edit) => findString(edit, ...NEW_TEXT_FIELDS) !== undefined,
   );
   if (edits.length === 0) return { form: 'unlisted', hunks: [] };
   const hunks = edits.map((edit) =>
-    compareTexts(findString(edit, ...OLD_KEYS) ?? '', findString(edit, ...NEW_KEYS) ?? ''),
+    compareTexts(
+      findString(edit, ...OLD_TEXT_FIELDS) ?? '',
+      findString(edit, ...NEW_TEXT_FIELDS) ?? '',
+    ),
   );
   return { form: edits.some(replacesAll) ? 'replace-all' : 'replace', hunks };
 }
@@ -154,6 +162,6 @@ function readSharedDiff(diff: JsonValue): CountedDiff {
   if (text === undefined) return { ...fields, form: 'secret' };
   // Without a known form, the diff can be shown, but not trusted to be complete.
   const declaredForm = DIFF_FORMS.find((form) => form === memberAt(diff, 'form')) ?? 'cut';
-  const isWhole = parsedForm === 'exact' && (text === '' || text.endsWith('\n'));
-  return { ...fields, form: isWhole ? declaredForm : 'cut' };
+  const isComplete = parsedForm === 'exact' && (text === '' || text.endsWith('\n'));
+  return { ...fields, form: isComplete ? declaredForm : 'cut' };
 }

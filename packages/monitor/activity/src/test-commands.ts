@@ -2,10 +2,10 @@ import { isUtility } from './command-name.js';
 import { skipFlags, unwrap } from './shell-wrappers.js';
 
 /**
- * A command that `possibly` runs tests, such as `make check` or `./run-tests.sh`, only counts if it
- * prints a test runner's summary.
+ * Whether a command runs tests. A `maybe`, such as `make check` or `./run-tests.sh`, only counts if
+ * it prints a test runner's summary.
  */
-export type RunsTests = 'surely' | 'possibly' | 'no';
+export type TestVerdict = 'yes' | 'maybe' | 'no';
 
 const anyOf = (names: string): RegExp => new RegExp(`^(?:${names.trim().split(/\s+/).join('|')})$`);
 
@@ -46,10 +46,10 @@ const NO_RUN_LINE =
 const MAX_WORDS = 40;
 
 /** Returns whether a command runs tests, given the `words` of a `ShellCommand`. */
-export function runsTests(allWords: readonly string[]): RunsTests {
+export function classifyCommand(allWords: readonly string[]): TestVerdict {
   const words = allWords.slice(0, MAX_WORDS);
   const verdict = classifyProgram(words);
-  return verdict === 'no' && !isUtility(words) && wrapsTests(words) ? 'possibly' : verdict;
+  return verdict === 'no' && !isUtility(words) && wrapsTests(words) ? 'maybe' : verdict;
 }
 
 /** Whether a command starts a runner for each package or environment, each with its own summary. */
@@ -63,19 +63,19 @@ function wrapsTests(words: readonly string[]): boolean {
   return words.slice(1).some((word, index) => {
     // In other positions, a runner's name may refer to a package or a container.
     const isMention = RUNNERS.test(word) && index > 0 && words[index] !== '--';
-    return !isMention && classifyProgram(unwrap(words.slice(index + 1))) === 'surely';
+    return !isMention && classifyProgram(unwrap(words.slice(index + 1))) === 'yes';
   });
 }
 
-function classifyProgram(words: readonly string[]): RunsTests {
+function classifyProgram(words: readonly string[]): TestVerdict {
   const [program = '', ...rest] = words;
   const line = `${words.join(' ')} `;
   if (rest.some((word) => NO_RUN.test(word)) || NO_RUN_LINE.test(line)) return 'no';
-  if (RUNNERS.test(program) || WITH_SUBCOMMAND.test(line)) return 'surely';
+  if (RUNNERS.test(program) || WITH_SUBCOMMAND.test(line)) return 'yes';
   if (PACKAGE_MANAGERS.test(program)) return classifyScript(program, rest);
   if (TASK_RUNNERS.test(program)) return classifyTasks(program, rest);
   if (INTERPRETERS.test(program)) return classifyProgram(unwrap(skipFlags(rest)));
-  return mayRunTests(program, rest) ? 'possibly' : 'no';
+  return mayRunTests(program, rest) ? 'maybe' : 'no';
 }
 
 function mayRunTests(program: string, rest: readonly string[]): boolean {
@@ -87,7 +87,7 @@ function mayRunTests(program: string, rest: readonly string[]): boolean {
   return startsProgram && rest.some((word) => RUNNERS.test(word) || /\b(?:py)?test\b/.test(word));
 }
 
-function classifyScript(manager: string, args: readonly string[]): RunsTests {
+function classifyScript(manager: string, args: readonly string[]): TestVerdict {
   const [first = '', ...rest] = skipFlags(args, MANAGER_FLAGS);
   if (first === 'workspace') return classifyScript(manager, rest.slice(1));
   if (first === 'exec') return classifyProgram(unwrap(skipFlags(rest)));
@@ -100,18 +100,18 @@ function classifyScript(manager: string, args: readonly string[]): RunsTests {
   return !isRun && /^(?:install|ci)$/.test(first) ? 'no' : classifyTask(words[0] ?? '');
 }
 
-function classifyTasks(program: string, args: readonly string[]): RunsTests {
+function classifyTasks(program: string, args: readonly string[]): TestVerdict {
   const tasks = args.filter(
     (word, index) => !/^-|=/.test(word) && !TASK_FLAGS.test(args[index - 1] ?? ''),
   );
   const verdicts = tasks.map(classifyTask);
-  if (program.startsWith('mvn') && tasks.includes('verify')) return 'surely';
-  if (!verdicts.includes('surely')) return verdicts.includes('possibly') ? 'possibly' : 'no';
+  if (program.startsWith('mvn') && tasks.includes('verify')) return 'yes';
+  if (!verdicts.includes('yes')) return verdicts.includes('maybe') ? 'maybe' : 'no';
   // If `make lint test` fails, that may be the linter.
-  return tasks.some((task) => /lint|format|typecheck/.test(task)) ? 'possibly' : 'surely';
+  return tasks.some((task) => /lint|format|typecheck/.test(task)) ? 'maybe' : 'yes';
 }
 
-function classifyTask(name: string): RunsTests {
-  if (TEST_TASK.test(name)) return OTHER_TASK.test(name) ? 'possibly' : 'surely';
-  return CHECK_TASK.test(name) ? 'possibly' : 'no';
+function classifyTask(name: string): TestVerdict {
+  if (TEST_TASK.test(name)) return OTHER_TASK.test(name) ? 'maybe' : 'yes';
+  return CHECK_TASK.test(name) ? 'maybe' : 'no';
 }

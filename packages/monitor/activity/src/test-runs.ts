@@ -1,11 +1,11 @@
 // Decides whether a test run passed, by its exit status or, if the command line hides that, by its
 // output. If neither is conclusive, there's no result. Partial output can prove a failure, but not
 // a pass.
-import { isTruncated } from './cut-output.js';
 import { NO_TESTS, type TestResult } from './rows.js';
 import { isIncidental, type ShellCommand } from './shell.js';
-import { fansOut, runsTests } from './test-commands.js';
+import { classifyCommand, fansOut } from './test-commands.js';
 import { addSummaries, findTestSummary, type TestSummary } from './test-summary.js';
+import { isTruncated } from './truncation.js';
 
 /** How a command line ended. It's `unknown` if the agent doesn't say, or if it was cut short. */
 export type Exit = 'success' | 'failure' | 'unknown';
@@ -49,8 +49,8 @@ const TRIMMED_LINES = 3;
 
 /** Analyzes a command line, or returns undefined if it doesn't run tests. */
 export function planTests(commands: readonly ShellCommand[]): TestPlan | undefined {
-  const candidates = commands.filter(({ words }) => runsTests(words) !== 'no');
-  const runners = candidates.filter(({ words }) => runsTests(words) === 'surely');
+  const candidates = commands.filter(({ words }) => classifyCommand(words) !== 'no');
+  const runners = candidates.filter(({ words }) => classifyCommand(words) === 'yes');
   const tests = runners.length > 0 ? runners : candidates;
   if (tests.length === 0) return undefined;
 

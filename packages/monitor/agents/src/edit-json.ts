@@ -4,6 +4,7 @@ import {
   createScanner,
   type Edit,
   findNodeAtLocation,
+  getNodeValue,
   type JSONPath,
   type Node,
   type ParseError,
@@ -144,4 +145,42 @@ function endOf(node: Node): number {
 
 function indentAt(text: string, offset: number): string {
   return /^[ \t]*/.exec(text.slice(text.lastIndexOf('\n', offset - 1) + 1, offset))?.[0] ?? '';
+}
+
+/** Adds an item to the array at `path` if it's missing, creating the array as needed. */
+export function addItem(source: string, path: readonly string[], item: string): string {
+  const text = source.trim() === '' ? '{}\n' : source;
+  let node = parseJson(text);
+  for (const [index, name] of path.entries()) {
+    if (node.type !== 'object') break;
+    const child = findNodeAtLocation(node, [name]);
+    if (child === undefined) {
+      const rest = path.slice(index + 1);
+      const value = rest.reduceRight<unknown>((inner, key) => ({ [key]: inner }), [item]);
+      return appendChild(text, node, value, name);
+    }
+    node = child;
+    if (index === path.length - 1 && node.type === 'array') {
+      const isPresent = (getNodeValue(node) as unknown[]).includes(item);
+      return isPresent ? text : appendChild(text, node, item);
+    }
+  }
+  throw new HookError('invalid-settings', `has a "${path.join('.')}" field that is not a list`);
+}
+
+/** Removes an item from the array at `path`, along with any containers left empty. */
+export function removeItem(text: string, path: readonly string[], item: string): string {
+  if (text.trim() === '') return text;
+  const root = parseJson(text);
+  const items = findNodeAtLocation(root, [...path])?.children ?? [];
+  const index = items.findIndex(({ value }) => value === item);
+  if (index < 0) return text;
+  const removalPath = [...path, index];
+  while (
+    removalPath.length > 1 &&
+    findNodeAtLocation(root, removalPath.slice(0, -1))?.children?.length === 1
+  ) {
+    removalPath.pop();
+  }
+  return removeAt(text, root, removalPath);
 }

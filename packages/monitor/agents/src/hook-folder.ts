@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 
 import { nodePath } from '@aepkit/installation';
 import { cleanPath, runProgram } from '@aepkit/installation/programs';
-import { quoteWord } from '@aepkit/utils';
+import { errorMessage, quoteWord } from '@aepkit/utils';
 import { makeFolder, orMissing, replaceFile } from '@aepkit/utils/files';
 
 import { HookError } from './errors.js';
@@ -45,7 +45,7 @@ export async function writeHookFolder(folder: string, program: string): Promise<
   } catch (error) {
     throw new HookError(
       'unwritable',
-      `cannot write ${folder}, which hooks need: ${(error as Error).message}`,
+      `cannot write ${folder}, which hooks need: ${errorMessage(error)}`,
       { cause: error },
     );
   }

@@ -5,7 +5,7 @@ import { access, readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
 import { stateFolder } from '@aepkit/config/folders';
-import { ignoreErrors } from '@aepkit/utils';
+import { errorMessage, ignoreErrors } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { HookError } from './errors.js';
@@ -55,7 +55,7 @@ export async function backUp(
   } catch (error) {
     throw new HookError(
       'unwritable',
-      `cannot be backed up: ${(error as Error).message}. Set AEP_STATE to a folder that you can write to`,
+      `cannot be backed up: ${errorMessage(error)}. Set AEP_STATE to a folder that you can write to`,
     );
   }
   return text === undefined ? undefined : await writeRecordFile(folder, basename(file), text);

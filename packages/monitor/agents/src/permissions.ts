@@ -3,10 +3,9 @@ import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 
 import { ignoreErrors } from '@aepkit/utils';
-import { findNodeAtLocation, getNodeValue } from 'jsonc-parser';
 
 import type { HookChange } from './change-settings.js';
-import { appendChild, parseJson, removeAt } from './edit-json.js';
+import { addItem, removeItem } from './edit-json.js';
 import { parseToml } from './edit-toml.js';
 import { HookError, withFilePath } from './errors.js';
 import { readSettingsText } from './hook-entries.js';
@@ -14,6 +13,11 @@ import { backUp, recordFolder } from './install-record.js';
 import { agentFolder, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
 import { readSettings, replaceSettings } from './settings-file.js';
+
+interface EditOptions {
+  /** Computes the change without writing it. */
+  readonly dryRun?: boolean | undefined;
+}
 
 /** A rule that lets an agent run shell commands without asking. */
 export interface AllowRule {
@@ -57,10 +61,57 @@ async function listFiles(pattern: string): Promise<string[]> {
     .map((name) => join(dirname(pattern), name));
 }
 
-export interface HideOptions {
+/** Words that mean the same in every shell and every agent's rules. */
+const PLAIN_COMMAND = /^[\w./][\w./-]*(?: [\w./:=@+,-]+)*$/;
+const MAX_COMMAND_CHARS = 200;
+/** Allowing `aep` would bring an agent one step closer to approving its own requests. */
+const AEP_COMMAND = /\baep(?:kit)?\b/i;
+
+/**
+ * Returns a rule that allows a command, in the agent's own syntax. Undefined if the agent isn't
+ * supported, or the command has quotes, wildcards, variables or several parts.
+ */
+export function createRule({ hookSettings }: Agent, command: string): string | undefined {
+  const isPlain = command.length <= MAX_COMMAND_CHARS && PLAIN_COMMAND.test(command);
+  if (!isPlain || AEP_COMMAND.test(command)) return undefined;
+  return hookSettings.permissions?.allow?.toRule(command.split(' '));
+}
+
+/**
+ * Adds the rule from {@link createRule} to the user's settings.
+ *
+ * @throws {@link HookError} if there's no such rule, or the settings can't be edited
+ */
+export async function allowCommand(
+  name: string,
+  command: string,
+  options: EditOptions = {},
+): Promise<HookChange> {
+  const agent = await loadAgent(name);
+  const { hookSettings } = agent;
+  const rule = createRule(agent, command);
+  const allow = hookSettings.permissions?.allow;
+  if (rule === undefined || allow === undefined) {
+    throw new HookError(
+      'unsupported',
+      `aepkit can't write a rule that lets ${hookSettings.title} run this command`,
+    );
+  }
+  const { list } = allow;
+  const file = join(agentFolder(hookSettings), allow.file);
+  return await editFile({ agent: name, file }, options, (text) =>
+    list === undefined ? addLine(text, rule) : addItem(text, list.split('.'), rule),
+  );
+}
+
+function addLine(text: string, line: string): string {
+  if (text.split(/\r?\n/).includes(line)) return text;
+  const separator = text === '' || text.endsWith('\n') ? '' : '\n';
+  return `${text}${separator}${line}\n`;
+}
+
+export interface HideOptions extends EditOptions {
   readonly folders: readonly string[];
-  /** Computes the change without writing it. */
-  readonly dryRun?: boolean | undefined;
 }
 
 /**
@@ -113,59 +164,10 @@ async function changeHideRules(
   );
 }
 
-/** Words that mean the same in every shell and every agent's rules. */
-const PLAIN_COMMAND = /^[\w./][\w./-]*(?: [\w./:=@+,-]+)*$/;
-const MAX_COMMAND_CHARS = 200;
-/** Allowing `aep` would bring an agent one step closer to approving its own requests. */
-const AEP_COMMAND = /\baep(?:kit)?\b/i;
-
-/**
- * Returns a rule that allows a command, in the agent's own syntax. Undefined if the agent isn't
- * supported, or the command has quotes, wildcards, variables or several parts.
- */
-export function createRule({ hookSettings }: Agent, command: string): string | undefined {
-  const isPlain = command.length <= MAX_COMMAND_CHARS && PLAIN_COMMAND.test(command);
-  if (!isPlain || AEP_COMMAND.test(command)) return undefined;
-  return hookSettings.permissions?.allow?.toRule(command.split(' '));
-}
-
-/**
- * Adds the rule from {@link createRule} to the user's settings.
- *
- * @throws {@link HookError} if there's no such rule, or the settings can't be edited
- */
-export async function allowCommand(
-  name: string,
-  command: string,
-  options: Pick<HideOptions, 'dryRun'> = {},
-): Promise<HookChange> {
-  const agent = await loadAgent(name);
-  const { hookSettings } = agent;
-  const rule = createRule(agent, command);
-  const allow = hookSettings.permissions?.allow;
-  if (rule === undefined || allow === undefined) {
-    throw new HookError(
-      'unsupported',
-      `aepkit can't write a rule that lets ${hookSettings.title} run this command`,
-    );
-  }
-  const { list } = allow;
-  const file = join(agentFolder(hookSettings), allow.file);
-  return await editFile({ agent: name, file }, options, (text) =>
-    list === undefined ? addLine(text, rule) : addItem(text, list.split('.'), rule),
-  );
-}
-
-function addLine(text: string, line: string): string {
-  if (text.split(/\r?\n/).includes(line)) return text;
-  const separator = text === '' || text.endsWith('\n') ? '' : '\n';
-  return `${text}${separator}${line}\n`;
-}
-
 /** Backs up and edits a file. Unlike `changeSettings`, it keeps no record for undoing that. */
 async function editFile(
   { agent: name, file }: { readonly agent: string; readonly file: string },
-  options: Pick<HideOptions, 'dryRun'>,
+  options: EditOptions,
   edit: (text: string) => string,
 ): Promise<HookChange> {
   try {
@@ -179,42 +181,4 @@ async function editFile(
   } catch (error) {
     throw withFilePath(error, file);
   }
-}
-
-/** Adds an item to the array at `path` if it's missing, creating the array as needed. */
-function addItem(source: string, path: readonly string[], item: string): string {
-  const text = source.trim() === '' ? '{}\n' : source;
-  let node = parseJson(text);
-  for (const [index, name] of path.entries()) {
-    if (node.type !== 'object') break;
-    const child = findNodeAtLocation(node, [name]);
-    if (child === undefined) {
-      const rest = path.slice(index + 1);
-      const value = rest.reduceRight<unknown>((inner, key) => ({ [key]: inner }), [item]);
-      return appendChild(text, node, value, name);
-    }
-    node = child;
-    if (index === path.length - 1 && node.type === 'array') {
-      const isPresent = (getNodeValue(node) as unknown[]).includes(item);
-      return isPresent ? text : appendChild(text, node, item);
-    }
-  }
-  throw new HookError('invalid-settings', `has a "${path.join('.')}" field that is not a list`);
-}
-
-/** Removes an item from the array at `path`, along with any containers left empty. */
-function removeItem(text: string, path: readonly string[], item: string): string {
-  if (text.trim() === '') return text;
-  const root = parseJson(text);
-  const items = findNodeAtLocation(root, [...path])?.children ?? [];
-  const index = items.findIndex(({ value }) => value === item);
-  if (index < 0) return text;
-  const removalPath = [...path, index];
-  while (
-    removalPath.length > 1 &&
-    findNodeAtLocation(root, removalPath.slice(0, -1))?.children?.length === 1
-  ) {
-    removalPath.pop();
-  }
-  return removeAt(text, root, removalPath);
 }

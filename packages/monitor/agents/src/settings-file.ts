@@ -3,6 +3,7 @@ import { constants } from 'node:fs';
 import { access, chown, readFile, readlink, realpath, rm, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 
+import { errorMessage } from '@aepkit/utils';
 import { errorCode, makeFolder, replaceFile } from '@aepkit/utils/files';
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 
@@ -26,7 +27,7 @@ export async function readSettings(path: string): Promise<string | undefined> {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(await readFile(path));
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return undefined;
-    throw new HookError('unreadable', `cannot be read: ${(error as Error).message}`, {
+    throw new HookError('unreadable', `cannot be read: ${errorMessage(error)}`, {
       cause: error,
     });
   }
@@ -77,7 +78,7 @@ export async function replaceSettings(
     return createdFolder;
   } catch (error) {
     if (error instanceof HookError) throw error;
-    const message = `cannot be written: ${(error as Error).message}`;
+    const message = `cannot be written: ${errorMessage(error)}`;
     throw new HookError('unwritable', message, { cause: error });
   }
 }

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
@@ -40,6 +40,15 @@ it.each([
     expect(hasNoteHook(settings)).toBe(true);
   },
 );
+
+it('the notes hook unsets every variable that the launcher does', () => {
+  const launcher = readFileSync(new URL('../src/launch.sh', import.meta.url), 'utf8');
+  const settings = addNoteHook('{}', 'claude-code', '/hooks', note);
+
+  for (const name of /^unset (.+)/m.exec(launcher)![1]!.split(' ')) {
+    expect(settings).toContain(` -u ${name} `);
+  }
+});
 
 it('a notes hook that searches the PATH is still recognized, so that it can be replaced', () => {
   const command =

@@ -8,6 +8,7 @@ import { findHookTarget } from './hook-target.js';
 import { LISTEN_MS, LISTEN_TYPE, RELEASED } from './protocol/pause-point.js';
 
 export const RETRY_DELAY_MS = 2000;
+const TIMEOUT_MS = 2000;
 
 /**
  * Returns a function that sets the sessions to listen for. Each message is printed as one line,
@@ -48,6 +49,6 @@ export async function pollMessage(
   // The plugin obeys each message, so only the user's own collector may send one.
   if (!target.isOwn) return undefined;
   const request = { body: Buffer.from(session), approvalWaitMs: LISTEN_MS, ...options };
-  const { body } = await postHook(target, { ...request, type: LISTEN_TYPE }, RETRY_DELAY_MS);
+  const { body } = await postHook(target, { ...request, type: LISTEN_TYPE }, TIMEOUT_MS);
   return (parseBoundedJson(body) as { readonly message?: unknown }).message;
 }

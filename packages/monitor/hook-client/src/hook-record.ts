@@ -30,7 +30,7 @@ import {
   SpoolError,
   type SpoolLine,
 } from '@aepkit/spool';
-import { defined, parseBoundedJson } from '@aepkit/utils';
+import { defined, errorMessage, parseBoundedJson } from '@aepkit/utils';
 
 import { isCi } from './environment.js';
 import { type HookRequest, postHook } from './hook-post.js';
@@ -133,7 +133,7 @@ async function addToSpool({ agent, target }: HookCall, line: SpoolLine): Promise
     // An open spool keeps its own count of the lines lost to a full disk.
     const isFull = error instanceof SpoolError && error.code === 'no-space';
     if (spool === undefined || !isFull) {
-      await countLostCall(target, (error as Error).message);
+      await countLostCall(target, errorMessage(error));
     }
     throw error;
   }

@@ -1,4 +1,4 @@
-import { CodedError } from '@aepkit/utils';
+import { CodedError, errorMessage } from '@aepkit/utils';
 
 /**
  * Why aepkit couldn't install itself.
@@ -24,7 +24,7 @@ export async function wrapErrors<T>(
   try {
     return await work();
   } catch (cause) {
-    throw new InstallationError(code, `${failure}: ${(cause as Error).message}`, { cause });
+    throw new InstallationError(code, `${failure}: ${errorMessage(cause)}`, { cause });
   }
 }
 

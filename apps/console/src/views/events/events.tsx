@@ -5,6 +5,7 @@ import type { Session } from '@aepkit/api';
 import { firstEventCommand } from '@aepkit/api/client';
 import { parseFilter } from '@aepkit/attr-match';
 import type { AepEvent } from '@aepkit/envelope';
+import { errorMessage } from '@aepkit/utils';
 import { useId, useRef, useState } from 'preact/hooks';
 
 import { aep } from '../../data/aep-command.js';
@@ -40,7 +41,7 @@ function validateFilter(filter: string): string | undefined {
     if (filter.trim() !== '') parseFilter(filter);
     return undefined;
   } catch (error) {
-    return sentence((error as Error).message);
+    return sentence(errorMessage(error));
   }
 }
 

@@ -29,6 +29,7 @@ import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
 import { readDisplay } from './diffs.js';
+import { documentReader } from './legacy-transcript.js';
 
 /**
  * How many records to remember for deduplication. An evicted one repeats its steps, which is
@@ -83,7 +84,7 @@ class Reader implements TranscriptReader {
   #cwd: string | undefined;
   #run: string | undefined;
   /** The agent's latest text, unless it has called a tool since. */
-  #lastMessage: { readonly id: string; readonly time: number; readonly text: string } | undefined;
+  #pendingAnswer: { readonly id: string; readonly time: number; readonly text: string } | undefined;
   /** The session's summary, held back until the first prompt. */
   #title: string | undefined;
   #time = 0;
@@ -139,8 +140,8 @@ class Reader implements TranscriptReader {
   }
 
   end(): readonly TranscriptStep[] {
-    const last = this.#lastMessage;
-    this.#lastMessage = undefined;
+    const last = this.#pendingAnswer;
+    this.#pendingAnswer = undefined;
     if (last === undefined || this.#run === undefined) return [];
     // Override the `AfterAgent` mapping, which omits the answer.
     return [
@@ -263,7 +264,7 @@ class Reader implements TranscriptReader {
       !announcesCall(text, ownCount(own(record, 'tokens'), 'output'));
 
     const pendingSteps = this.#reportLastMessage();
-    if (isAnswer) this.#lastMessage = { id, time, text };
+    if (isAnswer) this.#pendingAnswer = { id, time, text };
     return [
       ...pendingSteps,
       ...this.#reportMessage({ id: `${id}.thinking`, kind: 'reasoning', text: thoughts }, time),
@@ -273,8 +274,8 @@ class Reader implements TranscriptReader {
 
   /** Reports text again once we know it wasn't the answer. The shared id deduplicates it. */
   #reportLastMessage(): readonly TranscriptStep[] {
-    const last = this.#lastMessage;
-    this.#lastMessage = undefined;
+    const last = this.#pendingAnswer;
+    this.#pendingAnswer = undefined;
     return last === undefined ? [] : this.#reportMessage(last, last.time);
   }
 
@@ -351,36 +352,4 @@ function announcesCall(text: string, outputTokens: number): boolean {
     !text.trim().includes('\n') &&
     ANNOUNCEMENT.test(text)
   );
-}
-
-/** A longer message is truncated, fails to parse, and is counted as an unrecognized line. */
-const MAX_MESSAGE_CHARS = 8_388_608;
-const SESSION = /^ {2}("sessionId": ".*"),$/;
-const SUMMARY = /^ {2}("summary": ".*"),?$/;
-
-/**
- * Reads the older format, a single JSON document indented by two spaces. Its messages look like
- * lines in the current format, so they're fed to `lineReader` one at a time.
- */
-function documentReader(lineReader: TranscriptReader): TranscriptReader {
-  let message: string | undefined;
-  const read = (line: string): readonly TranscriptStep[] | undefined => {
-    if (message === undefined) {
-      if (line === '    {') message = '{';
-      const session = SESSION.exec(line)?.[1];
-      if (session !== undefined) return lineReader.read(`{${session}}`);
-      const summary = SUMMARY.exec(line)?.[1];
-      if (summary !== undefined) return lineReader.read(`{"$set":{${summary}}}`);
-      if (line.startsWith('{"')) return lineReader.read(line);
-      return /^(?: {2}|[{}]$)/.test(line) ? [] : undefined;
-    }
-    if (line.startsWith('    }')) {
-      const steps = lineReader.read(`${message}}`);
-      message = undefined;
-      return steps;
-    }
-    if (message.length < MAX_MESSAGE_CHARS) message += line;
-    return [];
-  };
-  return { version: undefined, read, end: () => lineReader.end() };
 }

@@ -3,6 +3,7 @@ import { addSubcommands } from '@aepkit/commands';
 import { createServerCommand } from '@aepkit/commands/server';
 import { dataSettings, loadSomeSettings, type SettingSources } from '@aepkit/config';
 import { Service } from '@aepkit/installation/service';
+import { errorMessage } from '@aepkit/utils';
 
 import type { MonitorContext, Servers } from '../context.js';
 import { autostartCommand } from './autostart.js';
@@ -49,7 +50,7 @@ async function upgrade(context: MonitorContext, sources: SettingSources): Promis
   if (findRunningAgent() !== undefined) return;
   await context.installation
     .renew()
-    .catch((error: unknown) => context.say(`warning: ${(error as Error).message}`));
+    .catch((error: unknown) => context.say(`warning: ${errorMessage(error)}`));
   // If the service is running an outdated collector, restart it first. `runCollector` then finds
   // the new one and reports that it's already running.
   await upgradeService(context, loadSomeSettings(dataSettings, sources).values.data);

@@ -15,6 +15,7 @@ import {
   startAgent,
   typePrompt,
 } from '@aepkit/plugin-live/launch';
+import { errorMessage } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
 
 import { hasTerminal, type MonitorContext } from '../context.js';
@@ -111,6 +112,6 @@ function readPrompt(prompt: string, { startup }: StartableAgent): string {
   try {
     return checkPrompt(prompt, startup, { isLocal: true });
   } catch (error) {
-    throw new CliError((error as Error).message, EXIT.usage, { cause: error });
+    throw new CliError(errorMessage(error), EXIT.usage, { cause: error });
   }
 }

@@ -8,7 +8,7 @@ import { checkConfiguration, type Configuration, loadConfiguration } from '@aepk
 import { isListening } from '@aepkit/hook-client';
 import { type DoctorContext, type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';
 import { findCollector, killCommand } from '@aepkit/storage/running-collector';
-import { ownString } from '@aepkit/utils';
+import { errorMessage, ownString } from '@aepkit/utils';
 
 import { connect, request } from '../client/api.js';
 import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
@@ -154,7 +154,7 @@ async function checkResponse(
     const version = ownString(health, 'version') ?? 'unknown';
     return ok(`version ${version} is running at ${endpoint.url}`);
   } catch (error) {
-    return problem((error as Error).message, remedy);
+    return problem(errorMessage(error), remedy);
   }
 }
 

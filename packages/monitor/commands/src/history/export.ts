@@ -23,6 +23,12 @@ import { connect } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 import type { Formatter } from './export-formats.js';
 
+const EXAMPLES = `
+Examples: aep history export backup
+          aep history export - --session s1 --since 7d > s1.jsonl
+          aep history export backup --data ./history
+          aep history export --format otlp-traces --since 7d > traces.jsonl`;
+
 export function exportCommand(context: MonitorContext) {
   const command = filterCommand('export')
     .description(
@@ -48,10 +54,7 @@ export function exportCommand(context: MonitorContext) {
       ).choices(CAPTURES),
     )
     .option('--force', 'Replace an earlier export in this folder')
-    .addHelpText(
-      'after',
-      '\nExamples: aep history export backup\n          aep history export - --session s1 --since 7d > s1.jsonl\n          aep history export backup --data ./history\n          aep history export --format otlp-traces --since 7d > traces.jsonl',
-    );
+    .addHelpText('after', EXAMPLES);
   command.action((target, flags) =>
     exportEvents(context, target, flags, context.interruptSignal()),
   );
@@ -111,9 +114,9 @@ async function exportEvents(
       );
     }
     if (!(error instanceof JsonlWriteError)) throw error;
-    throw new CliError(
-      `couldn't write the export: ${error.message}. Free up some space, or choose another folder`,
-    );
+    const isFull = error.code === 'no-space' || error.code === 'short-write';
+    const advice = isFull ? '. Free up some space, or choose another folder' : '';
+    throw new CliError(`couldn't write the export: ${error.message}${advice}`);
   }
 }
 
@@ -149,8 +152,7 @@ async function loadFormatter(
 }
 
 function reportLeftover(context: MonitorContext, { type, path }: Leftover): void {
-  const subject =
-    type === 'partial' ? 'an unfinished export' : 'the export that an unfinished one was replacing';
+  const subject = type === 'partial' ? 'an unfinished export' : 'a backup of the previous export';
   context.say(`aep: ${subject} is in ${path}. Move or delete it, unless an export is running`);
 }
 
@@ -192,7 +194,7 @@ async function* collectorEvents(
     }
     through ??= parseInteger(headers['aep-through']);
     if (parseInteger(headers['aep-through']) !== through) {
-      throw exportError('aep-through changes or is missing');
+      throw exportError('the aep-through header is missing, or changed between pages');
     }
 
     let count = 0;

@@ -7,7 +7,7 @@ import { CliError, EXIT } from '@aepkit/commands';
 import { MAX_LINE_BYTES } from '@aepkit/commands/events';
 import { EnvelopeError } from '@aepkit/envelope';
 import { decodeUtf8 } from '@aepkit/envelope/helpers';
-import { type BufferedLine, LineBuffer } from '@aepkit/utils';
+import { type BufferedLine, errorMessage, LineBuffer } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
 
@@ -60,7 +60,7 @@ async function* readValues(
     }
   } catch (error) {
     if (signal.aborted) return;
-    const message = `cannot read ${file}: ${(error as Error).message}. Pass CloudEvents files, or - for standard input`;
+    const message = `cannot read ${file}: ${errorMessage(error)}. Pass CloudEvents files, or - for standard input`;
     throw new CliError(message, EXIT.failure, { cause: error });
   }
   yield lineBuffer.finish(new Uint8Array());

@@ -10,6 +10,7 @@ import { listPrivateTerminals } from '@aepkit/plugin-live/launch';
 import { removeTunnel } from '@aepkit/plugin-tailscale';
 import { DATA_LAYOUT } from '@aepkit/storage/data-folder';
 import { stopCollector } from '@aepkit/storage/running-collector';
+import { errorMessage } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
 import { uninstallService } from '../collector/collector-service.js';
@@ -141,7 +142,7 @@ async function unpairPhone(context: MonitorContext, data: string): Promise<reado
     if (closedUrl !== undefined) context.say(`Tailscale no longer serves ${closedUrl}.`);
     return [];
   } catch (error) {
-    return [`the address for your phone: ${(error as Error).message}. See: tailscale serve status`];
+    return [`the address for your phone: ${errorMessage(error)}. See: tailscale serve status`];
   }
 }
 
@@ -162,7 +163,7 @@ async function removeInstalledCopy(context: MonitorContext): Promise<readonly st
     if (await context.installation.remove()) context.say(`Removed ${installPaths().folder}.`);
     return [];
   } catch (error) {
-    return [`${(error as Error).message}. Remove that yourself`];
+    return [`${errorMessage(error)}. Remove that yourself`];
   }
 }
 

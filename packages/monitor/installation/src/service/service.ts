@@ -5,6 +5,7 @@ import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { UserEnvironment } from '@aepkit/config/folders';
+import { errorMessage } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import type { ProgramError } from '../errors.js';
@@ -133,7 +134,7 @@ export class Service {
   async write(program: ServiceProgram): Promise<void> {
     const { title, probe, file, encoding } = this.#manager;
     await runCommand(probe).catch((cause: unknown) => {
-      const message = `cannot use ${title} here (${(cause as Error).message})`;
+      const message = `cannot use ${title} here (${errorMessage(cause)})`;
       throw new ServiceError('no-manager', message, { cause });
     });
     await this.#rejectForeignFile();

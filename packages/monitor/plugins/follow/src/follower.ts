@@ -11,7 +11,7 @@ import {
 } from '@aepkit/binding-jsonl/logs';
 import { type Hub, IngestQueue } from '@aepkit/hub';
 import type { Ignored, IgnoredInput, Log, State, StateDefinition } from '@aepkit/plugin';
-import { delay, own, systemTimers } from '@aepkit/utils';
+import { delay, errorMessage, own, systemTimers } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 const RETRY_MS = 500;
@@ -91,7 +91,7 @@ export class Follower {
   async #run(): Promise<void> {
     do {
       await this.#follow().catch((error: unknown) => {
-        const reason = (error as Error).message;
+        const reason = errorMessage(error);
         this.#warn('cannot follow the folder; trying again', errorCode(error), { reason });
       });
     } while (await delay(systemTimers, RETRY_MS, this.#controller.signal));

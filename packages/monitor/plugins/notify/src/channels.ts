@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 
 import { runProgram } from '@aepkit/installation/programs';
+import { errorMessage } from '@aepkit/utils';
 import { bearer } from '@aepkit/utils/http';
 
 import { type Channel, post, SendError, TIMEOUT_MS } from './channel.js';
@@ -115,7 +116,7 @@ async function runCommand(
       timeoutMs: TIMEOUT_MS,
     });
   } catch (error) {
-    throw new SendError('program-failed', `${(error as Error).message}. ${remedy}`, {
+    throw new SendError('program-failed', `${errorMessage(error)}. ${remedy}`, {
       cause: error,
     });
   }

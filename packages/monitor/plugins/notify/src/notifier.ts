@@ -5,7 +5,14 @@ import type { History } from '@aepkit/history';
 import type { Log } from '@aepkit/plugin';
 import type { Announcement, Decide, FindAlternative } from '@aepkit/plugin-core';
 import type { Redaction } from '@aepkit/plugin-redact';
-import { backgroundTimers, delay, ownString, systemTimers, within } from '@aepkit/utils';
+import {
+  backgroundTimers,
+  delay,
+  errorMessage,
+  ownString,
+  systemTimers,
+  within,
+} from '@aepkit/utils';
 import { resolveBelow } from '@aepkit/utils/http';
 
 import { awaitConfirmation, createFailureMessage, sendDecision } from './button-decisions.js';
@@ -159,7 +166,7 @@ export class Notifier {
       await channel.send({ ...message, url, buttons }, this.#closing.signal);
       return { channel: name, device, error: null };
     } catch (error) {
-      return { channel: name, device, error: (error as Error).message };
+      return { channel: name, device, error: errorMessage(error) };
     }
   }
 
@@ -262,7 +269,7 @@ export class Notifier {
         if (!signal.aborted) {
           this.#deps.log.warn(
             { channel: channel.name },
-            `cannot send a notification: ${(error as Error).message}`,
+            `cannot send a notification: ${errorMessage(error)}`,
           );
         }
         if (!(error instanceof SendError && error.code === 'unavailable')) break;

@@ -23,7 +23,7 @@ export class Cursor {
   }
 
   /** False if the reader doesn't recognize most of the lines. */
-  get isUnderstood(): boolean {
+  get isRecognized(): boolean {
     return this.#balance >= 0;
   }
 

@@ -19,6 +19,7 @@ export interface NewSteps {
   readonly missedCalls: readonly TranscriptStep[];
 }
 
+/** Tails a running session's transcript, and those of its subagents. */
 export class LiveTranscript {
   readonly #agent: string;
   readonly #format: TranscriptFormat;
@@ -27,8 +28,8 @@ export class LiveTranscript {
   #main: Cursor | undefined;
   /** The previous main file, to return to after a detour. */
   #previous: Cursor | undefined;
-  /** The path that the hook had named when `#main` was opened. */
-  #namedPath: string | undefined;
+  /** The path that the hook had reported when `#main` was opened. */
+  #reportedPath: string | undefined;
   #account: string | undefined;
   #searchedAt = 0;
   /** Whether the main file has grown since the subagents were read. */
@@ -53,8 +54,8 @@ export class LiveTranscript {
   }
 
   /** Whether the file was found, and the adapter recognizes most of its lines. */
-  get isUnderstood(): boolean {
-    return this.#main?.isUnderstood === true;
+  get isRecognized(): boolean {
+    return this.#main?.isRecognized === true;
   }
 
   /** Whether the file shows which turn picks up a queued prompt. */
@@ -96,14 +97,14 @@ export class LiveTranscript {
    * @param path the unvalidated path from a hook call
    */
   async open(session: string, path: string | undefined): Promise<void> {
-    if (this.isOpen && path === this.#namedPath) return;
+    if (this.isOpen && path === this.#reportedPath) return;
     const namedFile = path === undefined ? undefined : await transcriptAt(this.#agent, path);
     const file = namedFile ?? (await followedTranscript(this.#agent, session));
     if (file === undefined) return;
     if (this.#main?.reader.isDetour !== true) this.#previous = this.#main;
     this.#main = new Cursor(this.#format, file.path);
     this.#account = file.account;
-    this.#namedPath = path;
+    this.#reportedPath = path;
   }
 
   /** Returns the file where the session continues after a rewind, if one was written `since`. */
@@ -116,7 +117,7 @@ export class LiveTranscript {
   }
 
   /** Yields the steps from all new lines. Rejects with file system errors. */
-  async *readNewSteps(isWorking: boolean, showsDialog: () => boolean): AsyncGenerator<NewSteps> {
+  async *readNewSteps(isWorking: boolean, isDialogOpen: () => boolean): AsyncGenerator<NewSteps> {
     const main = this.#main;
     if (main === undefined) return;
     const file = main.findChange();
@@ -129,7 +130,7 @@ export class LiveTranscript {
       this.#hasGrown = true;
       this.#mayHoldSteps = true;
     }
-    yield* this.#peek(main, showsDialog);
+    yield* this.#peek(main, isDialogOpen);
     if (main.reader.isDetour === true && !isWorking) this.#main = this.#previous ?? main;
     yield* this.#followSubagents(main, isWorking);
   }
@@ -144,13 +145,13 @@ export class LiveTranscript {
     if (isWorking && performance.now() - this.#searchedAt < SEARCH_INTERVAL_MS) return;
     this.#hasGrown = false;
     this.#searchedAt = performance.now();
-    yield* this.#readSubagents(main);
+    yield* this.#discoverSubagents(main);
   }
 
   /** Holds off while a dialog is open, because a hook may still report the outcome in detail. */
-  *#peek({ reader }: Cursor, showsDialog: () => boolean): Generator<NewSteps> {
+  *#peek({ reader }: Cursor, isDialogOpen: () => boolean): Generator<NewSteps> {
     const missedCalls = this.#mayHoldSteps ? (reader.peek?.() ?? []) : [];
-    this.#mayHoldSteps = missedCalls.length > 0 && showsDialog();
+    this.#mayHoldSteps = missedCalls.length > 0 && isDialogOpen();
     if (missedCalls.length > 0 && !this.#mayHoldSteps) yield { steps: [], missedCalls };
   }
 
@@ -169,7 +170,7 @@ export class LiveTranscript {
     return this.#format.missedHooks?.some((hook) => hook === payload.hook_event_name) === true;
   }
 
-  async *#readSubagents(main: Cursor): AsyncGenerator<NewSteps> {
+  async *#discoverSubagents(main: Cursor): AsyncGenerator<NewSteps> {
     // Subagents can have subagents. The loop also visits the cursors that it adds to the map.
     const cursors = new Map([[main.path, main]]);
     for (const cursor of cursors.values()) {

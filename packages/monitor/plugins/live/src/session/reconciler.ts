@@ -302,7 +302,7 @@ export class Reconciler {
       await storeUnreported(this.#deps, saved, steps);
       if (this.#closing.signal.aborted) return;
     }
-    if (transcript.isUnderstood) tracker.signals.add('transcript');
+    if (transcript.isRecognized) tracker.signals.add('transcript');
     else tracker.signals.delete('transcript');
   }
 
