@@ -121,15 +121,7 @@ const READERS: Readonly<Record<string, DataReader>> = {
     calls.exited(id, toCommandExit(own(kind, 'shellId'), own(kind, 'exitCode')));
     calls.noticed(id, ownString(data, 'content'));
   },
-  'assistant.message'(calls, data, id) {
-    const text = ownString(data, 'content');
-    const isAnswer = objects(own(data, 'toolRequests')).length === 0;
-    const thinking = ownString(data, 'reasoningText');
-    calls.message({ id: `${id}.thinking`, kind: 'reasoning', text: thinking });
-    // Hooks don't include the answer, so report it as a message too.
-    calls.message({ id, text, isAnswer });
-    if (isAnswer) calls.answered(text);
-  },
+  'assistant.message': readResponse,
   // The transcript also logs hook calls. `agentStop` ends the turn, unless it's a subagent's.
   'hook.start'(calls, data) {
     const isSubagent = own(own(data, 'input'), 'agentId') !== undefined;
@@ -181,4 +173,15 @@ function readTokens(tokens: TokenCounter, type: string, data: unknown, id: strin
   if (type === 'session.shutdown') tokens.readTotals(id, own(data, 'modelMetrics'));
   if (type === 'session.resume') tokens.resume();
   if (type === 'session.model_change') tokens.model = ownString(data, 'newModel');
+}
+
+/** Reads an `assistant.message` line, which Copilot in VS Code also writes. */
+export function readResponse(calls: SessionCalls, data: unknown, id: string): void {
+  const text = ownString(data, 'content');
+  const isAnswer = objects(own(data, 'toolRequests')).length === 0;
+  const thinking = ownString(data, 'reasoningText');
+  calls.message({ id: `${id}.thinking`, kind: 'reasoning', text: thinking });
+  // Hooks don't include the answer, so report it as a message too.
+  calls.message({ id, text, isAnswer });
+  if (isAnswer) calls.answered(text);
 }

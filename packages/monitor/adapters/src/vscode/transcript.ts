@@ -1,5 +1,4 @@
 import {
-  objects,
   own,
   ownString,
   ownTime,
@@ -11,6 +10,7 @@ import {
 import type { JsonValue } from '@aepkit/envelope';
 import { ignoreErrors, parseBoundedJson } from '@aepkit/utils';
 
+import { readResponse } from '../copilot-cli/transcript.js';
 import { AGENT, USER_FOLDERS } from './adapter.js';
 
 /** Copilot in VS Code writes one file per session, in the workspace's storage folder. */
@@ -58,17 +58,4 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
     calls.endCall(call, outcome, ownString(own(data, 'result'), 'content'));
   }
   return true;
-}
-
-function readResponse(calls: SessionCalls, data: unknown, id: string): void {
-  const text = ownString(data, 'content');
-  const isAnswer = objects(own(data, 'toolRequests')).length === 0;
-  calls.message({
-    id: `${id}.thinking`,
-    kind: 'reasoning',
-    text: ownString(data, 'reasoningText'),
-  });
-  // Hooks don't include the answer, so report it as a message too.
-  calls.message({ id, text, isAnswer });
-  if (isAnswer) calls.answered(text);
 }
