@@ -1,5 +1,5 @@
 import { LogError } from '@aepkit/hub/durable';
-import { ownString } from '@aepkit/utils';
+import { errorMessage, ownString } from '@aepkit/utils';
 
 /**
  * Why a {@link HistoryError} was thrown.
@@ -113,7 +113,7 @@ export function classifyError(error: unknown): Problem | undefined {
 export function toHistoryError(error: unknown, path: string): HistoryError {
   if (error instanceof HistoryError) return error;
   if (error instanceof LogError) return fromFailure(error as LogError);
-  const text = error instanceof Error ? error.message : String(error);
+  const text = errorMessage(error);
   const problem = classifyError(error);
   const advice = problem === undefined ? undefined : ADVICE[problem];
   const message = advice === undefined ? `${path}: ${text}` : `${path}: ${advice} (${text})`;
