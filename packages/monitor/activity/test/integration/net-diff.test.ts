@@ -302,3 +302,14 @@ it('a chain of moves is one rename, and a file that comes and goes is left out',
     groupByFile(diffs.map((diff) => ({ ...diff, movedFrom: diff.from ?? null }))),
   ).toMatchObject([{ path: 'c', oldPath: 'a', change: 'renamed' }]);
 });
+
+it("edits are only combined if the file's length hasn't changed between them", () => {
+  const original = numbered(30);
+  const edited = original.replace('line 2\n', 'two\n');
+  const first = { ...changed(original, edited), linesBefore: 30 };
+  const second = changed(edited, edited.replace('line 20\n', 'twenty\n'));
+  const combine = (linesBefore: number) => combineDiffs([first, { ...second, linesBefore }]);
+
+  expect(combine(30)?.hunks).toHaveLength(2);
+  expect([combine(29), combine(31)]).toEqual([undefined, undefined]);
+});
