@@ -1,5 +1,11 @@
 // The usage limits of the agents that report them.
-import { formatReset, formatWindow, NEARLY_FULL_PERCENT, roundPercent } from '@aepkit/activity';
+import {
+  findQuota,
+  formatReset,
+  formatWindow,
+  NEARLY_FULL_PERCENT,
+  roundPercent,
+} from '@aepkit/activity';
 import type { AgentLimits } from '@aepkit/api';
 
 import { limits } from '../data/limits.js';
@@ -19,12 +25,6 @@ function getUsedPercent({ usedPercent, resetsAt }: Limit): number | undefined {
   return resetsAt > minute.value ? roundPercent(usedPercent) : undefined;
 }
 
-/** Returns the limit that's closest to full. */
-export function findFullestLimit({ limits: all }: AgentLimits): Limit | undefined {
-  const activeLimits = all.filter((limit) => getUsedPercent(limit) !== undefined);
-  return activeLimits.toSorted((a, b) => b.usedPercent - a.usedPercent)[0];
-}
-
 /** Predicts when a limit will be reached at the current rate, unless it resets first. */
 function predictExhaustion({ windowMs, usedPercent, resetsAt }: Limit, updatedAt: number) {
   const start = resetsAt - windowMs;
@@ -36,13 +36,13 @@ function predictExhaustion({ windowMs, usedPercent, resetsAt }: Limit, updatedAt
 
 function formatForecast(agent: AgentLimits): string | undefined {
   const activeLimits = agent.limits.filter((limit) => getUsedPercent(limit) !== undefined);
-  const exhaustedLimit = activeLimits.findLast(({ usedPercent }) => usedPercent >= 100);
+  const { blockedUntil } = findQuota(agent.agent, [agent], minute.value);
   const fullAt = Math.min(
     ...activeLimits.map((each) => predictExhaustion(each, agent.updatedAt) ?? Infinity),
   );
-  if (!exhaustedLimit && fullAt < Infinity) return `full by ${formatReset(fullAt, minute.value)}`;
-  const next = exhaustedLimit ?? activeLimits[0];
-  return next && `resets ${formatReset(next.resetsAt, minute.value)}`;
+  if (!blockedUntil && fullAt < Infinity) return `full by ${formatReset(fullAt, minute.value)}`;
+  const resetsAt = blockedUntil ?? activeLimits[0]?.resetsAt;
+  return resetsAt === undefined ? undefined : `resets ${formatReset(resetsAt, minute.value)}`;
 }
 
 export function Limits() {
@@ -55,7 +55,7 @@ export function Limits() {
           <p class="inline">
             <Agent agent={each.agent} isDecorative />
             <b class="cut">{each.title}</b>
-            <span class={classes('number end', isFull(findFullestLimit(each)) ? 'bad' : 'dim')}>
+            <span class={classes('number end', each.limits.some(isFull) ? 'bad' : 'dim')}>
               {formatForecast(each)}
             </span>
           </p>
@@ -72,8 +72,8 @@ export function Limits() {
   );
 }
 
-function isFull(limit: Limit | undefined): boolean {
-  return limit !== undefined && getUsedPercent(limit) === 100;
+function isFull(limit: Limit): boolean {
+  return getUsedPercent(limit) === 100;
 }
 
 export function Percent({ limit }: { limit: Limit }) {

@@ -94,7 +94,7 @@ export { resolvePath, shortenPaths } from './paths.js';
 export { toPlainText } from './plain-text.js';
 export { findInput, findResult } from './payloads.js';
 export { guessProject, isProjectNamed, nameProjects } from './project.js';
-export { type Quota, rankByQuota, suggestAgent } from './quota.js';
+export { findFullestLimit, findQuota, type Quota, rankByQuota, suggestAgent } from './quota.js';
 export { isInScope } from './scope.js';
 export { findQuestions } from './questions.js';
 export { findSubagentReport, findSubagentTask } from './subagents.js';

@@ -15,6 +15,23 @@ export interface Quota {
   readonly blockedUntil: number | undefined;
 }
 
+/** Returns the fullest limit that hasn't reset. Among used-up ones, the last to reset wins. */
+export function findFullestLimit<Limit extends ReportedLimits['limits'][number]>(
+  limits: readonly Limit[],
+  now: number,
+): Limit | undefined {
+  const usage = ({ usedPercent }: Limit): number => Math.min(usedPercent, 100);
+  return limits
+    .filter(({ resetsAt }) => resetsAt > now)
+    .sort((a, b) => usage(b) - usage(a) || b.resetsAt - a.resetsAt)[0];
+}
+
+export function findQuota(agent: string, reports: readonly ReportedLimits[], now: number): Quota {
+  const limit = findFullestLimit(reports.find((each) => each.agent === agent)?.limits ?? [], now);
+  const usedPercent = limit && roundPercent(limit.usedPercent);
+  return { agent, usedPercent, blockedUntil: usedPercent === 100 ? limit?.resetsAt : undefined };
+}
+
 /**
  * Ranks agents by remaining quota, most first. One that reports no limit ranks above those that are
  * nearly full and below the rest. Ties keep their order.
@@ -24,16 +41,7 @@ export function rankByQuota(
   reports: readonly ReportedLimits[],
   now: number,
 ): Quota[] {
-  const quotas = agents.map((agent): Quota => {
-    const limits = reports.find((each) => each.agent === agent)?.limits ?? [];
-    const activeLimits = limits.filter(({ resetsAt }) => resetsAt > now);
-    const exhaustedLimits = activeLimits.filter(({ usedPercent }) => usedPercent >= 100);
-    return {
-      agent,
-      usedPercent: findMax(activeLimits.map(({ usedPercent }) => roundPercent(usedPercent))),
-      blockedUntil: findMax(exhaustedLimits.map(({ resetsAt }) => resetsAt)),
-    };
-  });
+  const quotas = agents.map((agent) => findQuota(agent, reports, now));
   const rank = ({ usedPercent }: Quota): number => usedPercent ?? NEARLY_FULL_PERCENT - 0.5;
   return quotas.sort((a, b) => rank(a) - rank(b));
 }
@@ -41,8 +49,4 @@ export function rankByQuota(
 /** Returns the agent to suggest when `current` is at its limit, if any other has room. */
 export function suggestAgent(ranked: readonly Quota[], current: string): Quota | undefined {
   return ranked.find(({ agent, blockedUntil }) => agent !== current && blockedUntil === undefined);
-}
-
-function findMax(values: readonly number[]): number | undefined {
-  return values.length === 0 ? undefined : Math.max(...values);
 }

@@ -26,8 +26,8 @@ it.each([
 
 it('an agent is blocked until the last of its full limits resets', () => {
   const full: Limit[] = [
-    [100, 2000],
     [100, 3000],
+    [104, 2000],
     [99.9, 4000],
   ];
   expect(rank({ a: full }).at(-1)).toEqual({ agent: 'a', usedPercent: 100, blockedUntil: 3000 });

@@ -1,7 +1,7 @@
 // The Now view, which groups current sessions into Needs you, Your turn and Working.
 import './now.css';
 
-import { findGroup } from '@aepkit/activity';
+import { findFullestLimit, findGroup } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 import { useId, useState } from 'preact/hooks';
@@ -14,7 +14,7 @@ import { NewSessionButton } from '../../launch/entry.js';
 import { formatCost, HOUR_MS, MINUTE_MS, startOfDay } from '../../lib/format.js';
 import { useHeld, useHoverOrFocus } from '../../lib/hooks.js';
 import { useSlots } from '../../requests/queue-state.js';
-import { findFullestLimit, Percent } from '../../shell/limits.js';
+import { Percent } from '../../shell/limits.js';
 import { PageHeader } from '../../shell/page.js';
 import { Button } from '../../ui/button.js';
 import * as icons from '../../ui/icons.js';
@@ -139,7 +139,7 @@ function useCostToday(): string | undefined {
 function LimitsButton() {
   const [isOpen, setOpen] = useState(false);
   const fullestLimits = (limits.value?.agents ?? []).flatMap((each) => {
-    const limit = findFullestLimit(each);
+    const limit = findFullestLimit(each.limits, minute.value);
     return limit ? { agent: each.agent, limit } : [];
   });
   if (fullestLimits.length === 0) return null;

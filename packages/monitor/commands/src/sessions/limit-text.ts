@@ -1,5 +1,6 @@
 // Usage limits, context and cache in `aep status` and `aep usage`.
 import {
+  findFullestLimit,
   formatAge,
   formatClock,
   formatCost,
@@ -40,7 +41,7 @@ function formatLimit(limit: AgentLimits['limits'][number], now: number): string 
 /** Returns the fullest limit of each agent: `Codex 22%`, or `Claude Code 100%, resets 16:00`. */
 export function summarizeLimits({ agents, now }: Limits): string[] {
   return agents.flatMap((agent) => {
-    const limit = findFullestLimit(agent, now);
+    const limit = findFullestLimit(agent.limits, now);
     if (limit === undefined) return [];
     const percent = roundPercent(limit.usedPercent);
     const text = `${oneLine(agent.title)} ${percent}%`;
@@ -48,13 +49,6 @@ export function summarizeLimits({ agents, now }: Limits): string[] {
     const withReset = `${text}, resets ${formatReset(limit.resetsAt, now)}`;
     return percent === 100 ? paint.red(withReset) : paint.bold(withReset);
   });
-}
-
-/** If two limits are used up, the one that resets later wins. */
-export function findFullestLimit({ limits }: AgentLimits, now: number) {
-  return limits
-    .filter(({ resetsAt }) => resetsAt > now)
-    .sort((a, b) => b.usedPercent - a.usedPercent || b.resetsAt - a.resetsAt)[0];
 }
 
 export function findGauges(

@@ -2,6 +2,7 @@
 import {
   describeWant,
   findGroup,
+  findQuota,
   findToolAction,
   formatAge,
   formatReset,
@@ -18,7 +19,6 @@ import { oneLine, paint } from '@aepkit/commands';
 import { formatCount } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';
-import { findFullestLimit } from './limit-text.js';
 import {
   formatChanges,
   formatStatus,
@@ -164,9 +164,8 @@ function describeProgress(session: Session, now: number): string {
 function describeResult(session: Session, now: number, { agents }: Limits): string[] {
   const { outcome, turn, tests, testsFailed } = session;
   if (outcome === 'limited') {
-    const agent = agents.find((each) => each.agent === session.agent);
-    const limit = agent && findFullestLimit(agent, now);
-    if (limit && limit.usedPercent >= 100) return [`resets at ${formatReset(limit.resetsAt, now)}`];
+    const { blockedUntil } = findQuota(session.agent, agents, now);
+    if (blockedUntil !== undefined) return [`resets at ${formatReset(blockedUntil, now)}`];
   }
   if ((outcome === 'limited' || outcome === 'failed') && turn?.error) return [turn.error];
 
