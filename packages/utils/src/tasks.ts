@@ -63,3 +63,11 @@ export function coalesced<T>(
     return next;
   };
 }
+
+/** Resolves to whether a promise is fulfilled. Never rejects. */
+export function succeeds(operation: Promise<unknown>): Promise<boolean> {
+  return operation.then(
+    () => true,
+    () => false,
+  );
+}

@@ -25,3 +25,8 @@ export function formatCount(count: number, noun: string): string {
   const digits = count < 1000 ? String(count) : count.toLocaleString('en');
   return count === 1 ? `${digits} ${noun}` : `${digits} ${noun}s`;
 }
+
+/** Converts the first letter to uppercase. */
+export function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

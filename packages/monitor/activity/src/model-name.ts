@@ -1,3 +1,5 @@
+import { capitalize } from '@aepkit/utils';
+
 import { visibleText } from './format.js';
 
 /** A provider or region before the id. */
@@ -16,12 +18,9 @@ export function nameModel(id: string): string {
   const words = rest.replace(/\b(\d)-(\d)\b/, '$1.$2').split('-');
   if (vendor === undefined || !words.every((word) => WORD.test(word))) return visibleText(id);
 
-  if (vendor === 'gpt') return `GPT-${capitalize(words)}`;
-  if (vendor !== 'claude') return capitalize([vendor, ...words]);
+  const name = words.map(capitalize).join(' ');
+  if (vendor === 'gpt') return `GPT-${name}`;
+  if (vendor !== 'claude') return `${capitalize(vendor)} ${name}`;
   // Older ids have the version before the family.
-  return capitalize(words).replace(/^([\d.]+) (\w+)/, '$2 $1');
-}
-
-function capitalize(words: readonly string[]): string {
-  return words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join(' ');
+  return name.replace(/^([\d.]+) (\w+)/, '$2 $1');
 }

@@ -4,13 +4,7 @@ import { backup } from 'node:sqlite';
 import { type Database, withDatabase } from './database.js';
 import { damagedError, HistoryError, toHistoryError, withFileErrors } from './errors.js';
 import { createTempFile, fileSize, syncFile, unusedPath, writeAtomically } from './files.js';
-import {
-  checkLastPage,
-  ensureFile,
-  hasContent,
-  lockFile,
-  readSchemaVersion,
-} from './prepare-file.js';
+import { checkFile, ensureFile, hasContent, lockFile } from './prepare-file.js';
 import { openStored } from './read-history.js';
 
 /** Copy all pages in one step, or every commit by another process would restart the backup. */
@@ -96,8 +90,7 @@ export function replaceHistory(path: string, write: (temp: string) => void): str
 }
 
 function checkHistory(db: Database, path: string): void {
-  readSchemaVersion(db, path);
-  checkLastPage(db, path);
+  checkFile(db, path);
   if (db.value<string>('PRAGMA quick_check(1)') !== 'ok') {
     throw damagedError(path);
   }

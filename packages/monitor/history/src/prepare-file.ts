@@ -105,10 +105,7 @@ export function prepareFile(
     return undefined;
   }
   const latest = latestVersion(migrations);
-  const version = withDatabase(path, (db) => readSchemaVersion(db, path, latest), {
-    readOnly: true,
-  });
-  withDatabase(path, (db) => checkLastPage(db, path), { readOnly: true });
+  const version = withDatabase(path, (db) => checkFile(db, path, latest), { readOnly: true });
   if (version === latest) return undefined;
   const backup = unusedPath(`${path}.v${version}.bak`);
   writeAtomically(backup, (temp) => withDatabase(path, (db) => db.run('VACUUM INTO ?', temp)));
@@ -158,10 +155,13 @@ export function readSchemaVersion(
   return version;
 }
 
-/** SQLite pads a partial last page with zeros. With a WAL, it may be an unfinished checkpoint. */
-export function checkLastPage(db: Database, path: string): void {
+/** Like {@link readSchemaVersion}, but also throws `corrupt` if the file ends within a page. */
+export function checkFile(db: Database, path: string, latest?: number): number {
+  const version = readSchemaVersion(db, path, latest);
+  // SQLite pads a partial last page with zeros. With a WAL, it may be an unfinished checkpoint.
   const isPartial = fileSize(path) % (db.value('PRAGMA page_size') ?? 1) !== 0;
   if (isPartial && fileSize(`${path}-wal`) === 0) throw damagedError(path);
+  return version;
 }
 
 function readMagic(path: string): string {

@@ -11,14 +11,7 @@ import { fileSize } from './files.js';
 import type { HistoryReader } from './history.js';
 import { SCHEMA_VERSION } from './migrations.js';
 import { deletedPosition } from './positions.js';
-import {
-  checkLastPage,
-  ensureFile,
-  hasContent,
-  lockFile,
-  prepareFile,
-  readSchemaVersion,
-} from './prepare-file.js';
+import { checkFile, ensureFile, hasContent, lockFile, prepareFile } from './prepare-file.js';
 import { Reader } from './reader.js';
 import { readState } from './schema.js';
 import { search } from './search-queries.js';
@@ -102,7 +95,7 @@ export function createQueries(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
 
 function openUpgraded(path: string): Database {
   const db = openStored(path);
-  if (readSchemaVersion(db, path) === SCHEMA_VERSION) return db;
+  if (checkFile(db, path) === SCHEMA_VERSION) return db;
   db.close();
   const file = ensureFile(path);
   const unlock = lockFile(file);
@@ -121,8 +114,7 @@ export function openStored(path: string): Database {
   }
   const db = openReadable(path);
   try {
-    readSchemaVersion(db, path);
-    checkLastPage(db, path);
+    checkFile(db, path);
     return db;
   } catch (error) {
     db.close();

@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { AGENTS } from '@aepkit/agents';
 import { hookFolder, isSamePath, stateFolder } from '@aepkit/config/folders';
 import { startProgram } from '@aepkit/installation/programs';
+import { succeeds } from '@aepkit/utils';
 
 import { type Environment, isCi } from './environment.js';
 import type { HookTarget } from './hook-target.js';
@@ -117,11 +118,4 @@ export async function isListening(path: string): Promise<boolean> {
   const isConnected = await succeeds(once(socket, 'connect'));
   socket.destroy();
   return isConnected;
-}
-
-function succeeds(operation: Promise<unknown>): Promise<boolean> {
-  return operation.then(
-    () => true,
-    () => false,
-  );
 }

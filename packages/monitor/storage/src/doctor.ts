@@ -6,6 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import type { dataSettings, Values } from '@aepkit/config';
 import { dataFolder, isInFolder } from '@aepkit/config/folders';
 import { type DoctorContext, type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';
+import { succeeds } from '@aepkit/utils';
 
 import { historyFile, nearestExisting } from './data-folder.js';
 import { findSyncProgram } from './synced-folder.js';
@@ -87,10 +88,7 @@ async function* checkDisk(
 async function isWritableFolder(path: string): Promise<boolean> {
   const stats = await stat(path);
   if (!stats.isDirectory()) return false;
-  return await access(path, constants.W_OK).then(
-    () => true,
-    () => false,
-  );
+  return await succeeds(access(path, constants.W_OK));
 }
 
 async function isReadableByOthers(path: string): Promise<boolean> {

@@ -17,9 +17,8 @@ import { openLink } from '@aepkit/commands/control';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
 import { findAllowProblem, withRealText } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
-import { defined, Wakeup } from '@aepkit/utils';
+import { capitalize, defined, Wakeup } from '@aepkit/utils';
 
-import { capitalize } from '../capitalize.js';
 import { connect } from '../client/api.js';
 import { hasTerminal, type MonitorContext } from '../context.js';
 import { terminalWidth } from '../sessions/table.js';

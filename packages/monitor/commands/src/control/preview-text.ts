@@ -14,8 +14,8 @@ import {
 } from '@aepkit/preview';
 import { type Line, toLines } from '@aepkit/preview/lines';
 import { shownIn } from '@aepkit/taxonomy';
+import { capitalize } from '@aepkit/utils';
 
-import { capitalize } from '../capitalize.js';
 import { connect, RequestError } from '../client/api.js';
 import type { MonitorContext } from '../context.js';
 

@@ -9,9 +9,8 @@ import {
 } from '@aepkit/activity';
 import type { Cost, CostFinding, FailureFinding, Insights } from '@aepkit/api';
 import { escapeText, oneLine, paint } from '@aepkit/commands';
-import { formatCount } from '@aepkit/utils';
+import { capitalize, formatCount } from '@aepkit/utils';
 
-import { capitalize } from '../capitalize.js';
 import { type Column, layOut, type Squeeze } from './table.js';
 
 const INDENT = '  ';

@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { UserEnvironment } from '@aepkit/config/folders';
-import { errorMessage } from '@aepkit/utils';
+import { errorMessage, succeeds } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import type { ProgramError } from '../errors.js';
@@ -93,7 +93,7 @@ export class Service {
 
   /** Returns what {@link Service.install} would write, or undefined without a service manager. */
   async preview(pathVariables: readonly string[] = []): Promise<string | undefined> {
-    if (!(await succeeds(this.#manager.probe))) return undefined;
+    if (!(await succeeds(runCommand(this.#manager.probe)))) return undefined;
     const { node, main } = installPaths();
     return this.#renderFile({ node, main, env: selectVariables(pathVariables) });
   }
@@ -152,7 +152,7 @@ export class Service {
     const { enable, isDisableAsync = false } = this.#manager;
     for (const command of enable) {
       // Even after the service is no longer listed, its name can be taken for a moment.
-      const isDone = isDisableAsync && (await pollUntil(() => succeeds(command)));
+      const isDone = isDisableAsync && (await pollUntil(() => succeeds(runCommand(command))));
       if (!isDone) await runCommand(command);
     }
   }
@@ -164,8 +164,8 @@ export class Service {
   async disable(): Promise<void> {
     const { disable, isDisableAsync = false, query } = this.#manager;
     // Ignore failures, which just mean that the service wasn't enabled or running.
-    for (const command of disable) await succeeds(command);
-    if (isDisableAsync) await pollUntil(async () => !(await succeeds(query)));
+    for (const command of disable) await succeeds(runCommand(command));
+    if (isDisableAsync) await pollUntil(async () => !(await succeeds(runCommand(query))));
   }
 
   /**
@@ -198,7 +198,7 @@ export class Service {
    */
   async unregister(): Promise<void> {
     await this.#rejectForeignFile();
-    for (const command of this.#manager.unregister) await succeeds(command);
+    for (const command of this.#manager.unregister) await succeeds(runCommand(command));
     await rm(this.file, { force: true });
   }
 
@@ -218,13 +218,6 @@ async function pollUntil(isDone: () => Promise<boolean>): Promise<boolean> {
     await sleep(POLL_INTERVAL_MS);
   }
   return false;
-}
-
-function succeeds(command: CommandLine): Promise<boolean> {
-  return runCommand(command).then(
-    () => true,
-    () => false,
-  );
 }
 
 async function runCommand([program, ...args]: CommandLine): Promise<string> {

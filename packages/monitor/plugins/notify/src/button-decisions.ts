@@ -5,7 +5,7 @@ import { CONFIRM_WITHIN_MS } from '@aepkit/activity';
 import type { History } from '@aepkit/history';
 import { RouteError } from '@aepkit/plugin';
 import type { Decide } from '@aepkit/plugin-core';
-import { backgroundTimers, delay } from '@aepkit/utils';
+import { backgroundTimers, capitalize, delay } from '@aepkit/utils';
 
 import { createMessage, type Message } from './message.js';
 import type { ButtonAction } from './sent-log.js';
@@ -64,9 +64,5 @@ export async function awaitConfirmation(
 }
 
 function createTooLateMessage(cause: string): Message {
-  return createMessage(
-    'too-late',
-    "Your answer didn't count",
-    `${cause.charAt(0).toUpperCase()}${cause.slice(1)}.`,
-  );
+  return createMessage('too-late', "Your answer didn't count", `${capitalize(cause)}.`);
 }

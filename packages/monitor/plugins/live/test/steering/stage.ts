@@ -171,7 +171,7 @@ export function createStage() {
     },
     /** Starts the next collector. The previous one gets no chance to store anything. */
     async crash() {
-      const names = live.list();
+      const names = live.all().flatMap(({ name, running }) => (running ? [name] : []));
       live = createLive();
       for (const name of names) live.set(name);
       await using _ = await startEndpoint();
