@@ -96,14 +96,14 @@ function run({ args, input = '', more = {} }) {
 const sides = {
   empty: { args: [join(folder, 'empty.mjs')] },
   'aep --version': { args: [AEP, '--version'] },
-  'claude-code hook': {
+  'aep hook claude-code': {
     args: [AEP, 'hook', 'claude-code'],
     input: readRecordedCall('claude-code'),
   },
 };
 // Nothing listens on port 9, so each call goes to the spool, after those of earlier rounds.
 for (const agent of ['claude-code', 'codex', 'gemini-cli']) {
-  sides[`${agent} hook (no collector)`] = {
+  sides[`aep hook ${agent} (no collector)`] = {
     args: [AEP, 'hook', agent],
     input: readRecordedCall(agent),
     more: { AEP_URL: 'http://127.0.0.1:9', AEP_SPOOL: join(folder, agent) },
