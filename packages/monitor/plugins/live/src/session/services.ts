@@ -29,6 +29,8 @@ export type GaugeListener = (name: SessionName, gauges: Gauges) => void;
 export interface LiveSessions {
   /** Returns undefined if the session has ended, or the owner's hooks never reported it. */
   find(name: SessionName): LiveSessionInfo | undefined;
+  /** Returns the sessions that `find` knows. */
+  list(): readonly SessionName[];
   onGauges(listener: GaugeListener): void;
 }
 

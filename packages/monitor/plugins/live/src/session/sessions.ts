@@ -127,6 +127,10 @@ export class Sessions implements LiveSessions {
     return this.get(name)?.running;
   }
 
+  list(): readonly SessionName[] {
+    return this.all().flatMap(({ name, running }) => (running === undefined ? [] : [name]));
+  }
+
   /** Returns the preview of a pause request. Only the owner's agents can be paused. */
   findPreview(session: string, request: string): { preview: Preview; sender: string } | undefined {
     const [preview] = this.all().flatMap(({ name, pausePoints }) =>

@@ -171,7 +171,7 @@ export function createStage() {
     },
     /** Starts the next collector. The previous one gets no chance to store anything. */
     async crash() {
-      const names = live.all().flatMap(({ name, running }) => (running ? [name] : []));
+      const names = live.list();
       live = createLive();
       for (const name of names) live.set(name);
       await using _ = await startEndpoint();
