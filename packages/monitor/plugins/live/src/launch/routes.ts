@@ -4,12 +4,13 @@ import { isConnected } from '@aepkit/agents/hooks';
 import { type Launch, type LaunchObstacle, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import { toStoredPath } from '@aepkit/config/folders';
-import type { HistoryReader, SessionSummary } from '@aepkit/history';
+import type { HistoryReader } from '@aepkit/history';
 import { readBranch } from '@aepkit/installation/repository';
 import { RouteError } from '@aepkit/plugin';
 import { describeCaller } from '@aepkit/plugin-core';
 import { appendAudit } from '@aepkit/plugin-core/audit-log';
 
+import { requireSummary } from '../shared/summaries.js';
 import { listPrivateTerminals } from '../terminal/private-terminal.js';
 import type { Ender } from './ender.js';
 import type { Interrupted } from './interrupted.js';
@@ -65,7 +66,7 @@ export function optionRoutes(api: AddRoute, deps: RouteDeps): void {
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/launch'], async ({ sessionId, agent }, caller) => {
-    const summary = await requireSession(history, sessionId);
+    const summary = await requireSummary(history, sessionId, caller);
     const refusal = planner.checkCaller(caller);
     if (refusal !== undefined) {
       return { resumeObstacle: refusal, canEnd: false, worktree: null };
@@ -109,17 +110,17 @@ export function startRoutes(api: AddRoute, deps: RouteDeps): void {
 
   api(ROUTES['POST /api/launches'], ({ body }, caller) =>
     start(body.id, caller, async () => {
-      if (body.continues !== undefined) await requireSession(history, body.continues);
+      if (body.continues !== undefined) await requireSummary(history, body.continues, caller);
       return await planner.planNew(body, caller);
     }),
   );
 
   api(ROUTES['POST /api/sessions/{sessionId}/launch'], async ({ sessionId, body }, caller) => {
     const launch = await start(body.id, caller, async () =>
-      planner.planResume(await requireSession(history, sessionId), body.prompt, caller),
+      planner.planResume(await requireSummary(history, sessionId, caller), body.prompt, caller),
     );
     // The agent is already running, so a full disk must not keep the start out of the audit log.
-    await requireSession(history, sessionId)
+    await requireSummary(history, sessionId, caller)
       .then((summary) => interrupted.dismiss(summary))
       .catch(() => undefined);
     return launch;
@@ -127,7 +128,7 @@ export function startRoutes(api: AddRoute, deps: RouteDeps): void {
 
   api(ROUTES['POST /api/sessions/{sessionId}/end'], async ({ sessionId }, caller) => {
     refuseIf(planner.checkCaller(caller));
-    await deps.ender.end(await requireSession(history, sessionId));
+    await deps.ender.end(await requireSummary(history, sessionId, caller));
     return {};
   });
 
@@ -141,12 +142,6 @@ export function startRoutes(api: AddRoute, deps: RouteDeps): void {
 
 function refuseIf(obstacle: LaunchObstacle | undefined): void {
   if (obstacle !== undefined) refuse(obstacle);
-}
-
-async function requireSession(history: HistoryReader, sessionId: number): Promise<SessionSummary> {
-  const [summary] = await history.sessions({ sessionId });
-  if (summary !== undefined) return summary;
-  throw new RouteError(404, 'unknown-session', 'there is no such session');
 }
 
 async function viewWorktree({ id, project, worktree, gitDir }: Worktree) {
