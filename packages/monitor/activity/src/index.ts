@@ -24,9 +24,9 @@ export {
   describeTests,
   describeWork,
   formatCost,
-  percentChange,
   GUESS_NOTE,
   nameTool,
+  percentChange,
   visibleText,
 } from './format.js';
 export {

@@ -26,6 +26,7 @@ export function findFullestLimit<Limit extends ReportedLimits['limits'][number]>
     .sort((a, b) => usage(b) - usage(a) || b.resetsAt - a.resetsAt)[0];
 }
 
+/** Returns an agent's quota at `now`, in Unix milliseconds. */
 export function findQuota(agent: string, reports: readonly ReportedLimits[], now: number): Quota {
   const limit = findFullestLimit(reports.find((each) => each.agent === agent)?.limits ?? [], now);
   const usedPercent = limit && roundPercent(limit.usedPercent);

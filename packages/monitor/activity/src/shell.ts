@@ -238,7 +238,7 @@ function inSubshell(commands: readonly ShellCommand[], offset: number): ShellCom
 
 /** Applies the operator before a pipeline. With `||`, success doesn't prove that it ran. */
 function applyOperator(
-  commands: ShellCommand[],
+  commands: readonly ShellCommand[],
   operator: string,
   isPiped: boolean,
 ): ShellCommand[] {

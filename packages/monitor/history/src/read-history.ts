@@ -95,7 +95,7 @@ export function createQueries(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
 
 function openUpgraded(path: string): Database {
   const db = openStored(path);
-  if (checkFile(db, path) === SCHEMA_VERSION) return db;
+  if (db.value('PRAGMA user_version') === SCHEMA_VERSION) return db;
   db.close();
   const file = ensureFile(path);
   const unlock = lockFile(file);
