@@ -1,5 +1,6 @@
 // Browser shims for the Node APIs that the history and its routes use. The demo build resolves
 // every `node:` import to this file.
+import { utf8Length } from '@aepkit/utils';
 import loadSqlite, { type BindingSpec, type SqlValue } from '@sqlite.org/sqlite-wasm';
 
 const { oo1, capi } = await loadSqlite();
@@ -73,13 +74,12 @@ export function hash(_algorithm: string, data: string | Uint8Array, encoding = '
   return encoding === 'buffer' ? encoder.encode(digits) : digits;
 }
 
-export function createHash(algorithm: string) {
-  return { update: (data: string) => ({ digest: () => hash(algorithm, data) }) };
-}
-
 export function homedir(): string {
   return '/home/demo';
 }
 
-/** The routes only use `Buffer` to make cursors URL-safe, which the demo doesn't need. */
-export const Buffer = { from: (text: string) => ({ toString: () => text }) };
+/** The routes only use `Buffer.from` to make cursors URL-safe, which the demo doesn't need. */
+export const Buffer = {
+  from: (text: string) => ({ toString: () => text }),
+  byteLength: utf8Length,
+};
