@@ -106,8 +106,7 @@ export interface ReplayHint {
  * Send a gap marker before the session's next live Event, using that Event's position.
  *
  * If the buffer knows nothing about the session, `after` also holds the requested position. In that
- * case, skip the marker if the next live Event starts the session, directly follows `after`, or is
- * no later than `after`.
+ * case, only send the marker if `hasGapBefore(event, after)` is true for the next live Event.
  */
 export type Replayed =
   | { readonly type: 'event'; readonly wire: WireEvent; readonly offset?: number }
@@ -125,16 +124,13 @@ export type Replayed =
     };
 
 /**
- * Thrown when eviction overtakes a running replay (AEP-0003 §5). Disconnect the consumer as too
- * slow, and it will get a gap marker when it resumes.
+ * Thrown when eviction overtakes a running replay, or a follower falls too far behind (AEP-0003
+ * §5). Disconnect the consumer as too slow. If Events are gone, it gets a gap marker on resume.
  */
 export class ReplayEvictedError extends CodedError<'replay-evicted'> {
   override readonly name: string = 'ReplayEvictedError';
 
-  constructor() {
-    super(
-      'replay-evicted',
-      'the next Event of this replay has been evicted. Resume from the last position that you received',
-    );
+  constructor(reason = 'the next Event of this replay has been evicted') {
+    super('replay-evicted', `${reason}. Resume from the last position that you received`);
   }
 }

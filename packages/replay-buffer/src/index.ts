@@ -1,5 +1,6 @@
 export { ReplayEvictedError } from './contracts.js';
 export { ReplayBuffer } from './replay-buffer.js';
+export { hasGapBefore } from './session-buffer.js';
 
 export type {
   Admission,
@@ -8,4 +9,5 @@ export type {
   ReplayFrom,
   ReplayHint,
 } from './contracts.js';
+export type { FollowItem, FollowOptions } from './follower.js';
 export type { ReplayBufferStats } from './replay-buffer.js';

@@ -1,4 +1,10 @@
-import { type AepEvent, comparePositions, type SeqPosition, sessionKey } from '@aepkit/envelope';
+import {
+  type AepEvent,
+  comparePositions,
+  positionOf,
+  type SeqPosition,
+  sessionKey,
+} from '@aepkit/envelope';
 import { compareStored, isNextPosition } from '@aepkit/envelope/helpers';
 
 import { SESSION_OVERHEAD_BYTES } from './memory.js';
@@ -71,6 +77,17 @@ export class SessionBuffer {
 /** Whether no Event can precede this one: `session.started`, or position (0, 0) (AEP-0003 §5). */
 export function isSessionStart({ type }: AepEvent, { epoch, seq }: SeqPosition): boolean {
   return type === 'session.started' || (epoch === 0 && seq === 0);
+}
+
+/**
+ * Whether Events are missing between the position that a consumer resumed `after` and the first
+ * Event seen of that session (AEP-0003 §5). There is no gap if the Event starts the session,
+ * directly follows `after`, is no later than `after`, or has no position.
+ */
+export function hasGapBefore(event: AepEvent, after: SeqPosition): boolean {
+  const position = positionOf(event);
+  if (position === undefined || isSessionStart(event, position)) return false;
+  return comparePositions(position, after) > 0 && !isNextPosition(position, after);
 }
 
 /** The memory overhead of one `(source, session)`. */

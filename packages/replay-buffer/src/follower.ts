@@ -1,0 +1,220 @@
+import {
+  comparePositions,
+  type Position,
+  positionOf,
+  type SeqPosition,
+  type WireEvent,
+} from '@aepkit/envelope';
+import { Fifo, resolveLimits, Wakeup } from '@aepkit/utils';
+
+import { type Replayed, ReplayEvictedError } from './contracts.js';
+import { hasGapBefore } from './session-buffer.js';
+
+const DEFAULT_LIMITS = { maxQueuedBytes: 16 * 1024 * 1024 };
+
+/** What a pending gap marker counts toward `maxQueuedBytes`, on top of its session's name. */
+const GAP_OVERHEAD_BYTES = 256;
+
+/** Each live Event is checked against all of its session's pending markers. */
+const MAX_GAPS_PER_SESSION = 100;
+
+/** Options for `ReplayBuffer.follow`. */
+export interface FollowOptions {
+  /** Aborting ends the iteration without an error, even while it's waiting for an Event. */
+  readonly signal?: AbortSignal | undefined;
+  /**
+   * Whether to continue with live Events after the replay.
+   *
+   * @defaultValue true
+   */
+  readonly live?: boolean | undefined;
+  /**
+   * How far the follower may fall behind, measured as the text length of its unread live Events
+   * plus a small amount per pending gap marker. Until it has caught up, whatever it has read of the
+   * replay is added to the limit. `Infinity` disables the limit.
+   *
+   * @defaultValue 16_777_216 (16 MiB)
+   */
+  readonly maxQueuedBytes?: number | undefined;
+}
+
+/**
+ * What `ReplayBuffer.follow` yields: an Event, or a gap marker. A marker means that some of a
+ * session's Events are missing, and that delivery continues at `earliest` (AEP-0003 §5).
+ */
+export type FollowItem =
+  | { readonly type: 'event'; readonly wire: WireEvent }
+  | { readonly type: 'exhausted'; readonly earliest: Position };
+
+/** Losses are queued along with the Events, so that a marker never overtakes an earlier Event. */
+type LiveEntry =
+  | { readonly type: 'event'; readonly wire: WireEvent }
+  | { readonly type: 'missed'; readonly from: Position };
+
+/** A gap marker that is waiting for its session's next live Event. */
+interface PendingGap {
+  /** Events before this position don't trigger the marker. */
+  readonly from?: SeqPosition;
+  /** The consumer resumed an unknown session here, so the next Event shows if there is a gap. */
+  readonly after?: SeqPosition | undefined;
+  /** 0 for a marker from the replay, which leaves at most one per requested position. */
+  readonly bytes: number;
+}
+
+type Chunks = Iterator<readonly Replayed[], void>;
+
+/**
+ * Reads a replay, and then the live Events that were queued in the meantime. This wraps a generator
+ * instead of being one, because a generator's `return` can't clean up before the first `next` or
+ * during a wait.
+ */
+export class Follower implements AsyncIterableIterator<FollowItem> {
+  readonly #followers: Set<Follower>;
+  readonly #signal: AbortSignal | undefined;
+  readonly #isLive: boolean;
+  readonly #maxQueuedBytes: number;
+  readonly #output: AsyncGenerator<FollowItem, void, void>;
+  readonly #wakeup = new Wakeup();
+  readonly #gaps = new Map<string, PendingGap[]>();
+  #queue = new Fifo<LiveEntry>();
+  #queuedBytes = 0;
+  /** Reading the replay earns room in the queue, since live Events have to wait behind it. */
+  #creditBytes = 0;
+  #state: 'open' | 'closed' | 'overflowed' = 'open';
+
+  /** @param followers the buffer's live followers, which this one joins until it's closed */
+  constructor(replay: Chunks, followers: Set<Follower>, options: FollowOptions) {
+    this.#maxQueuedBytes = resolveLimits(options, DEFAULT_LIMITS).maxQueuedBytes;
+    this.#followers = followers;
+    this.#signal = options.signal;
+    this.#isLive = options.live ?? true;
+    // Take the first chunk now, so that evictions before the first read don't move the start.
+    this.#output = this.#read(this.#items(replay.next(), replay));
+    if (!this.#isLive || this.#isAborted()) return;
+    followers.add(this);
+    this.#signal?.addEventListener('abort', this.#close);
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  next(): Promise<IteratorResult<FollowItem, void>> {
+    return this.#output.next();
+  }
+
+  return(): Promise<IteratorResult<FollowItem, void>> {
+    this.#close();
+    return this.#output.return();
+  }
+
+  push(entry: LiveEntry): void {
+    // Checked before adding, so that one huge Event doesn't cut off a follower that's keeping up.
+    if (this.#queuedBytes >= this.#maxQueuedBytes + this.#creditBytes) {
+      this.#overflow();
+      return;
+    }
+    this.#queue.push(entry);
+    this.#queuedBytes += entryBytes(entry);
+    this.#wakeup.wake();
+  }
+
+  async *#read(items: Iterator<FollowItem | 'idle', void>): AsyncGenerator<FollowItem, void, void> {
+    try {
+      while (this.#state === 'open' && !this.#isAborted()) {
+        const { done, value } = items.next();
+        if (done === true) break;
+        if (value === 'idle') await this.#wakeup.wait();
+        else yield value;
+      }
+      if (this.#state === 'overflowed' && !this.#isAborted()) {
+        throw new ReplayEvictedError(
+          'this follower has too many unread Events or pending gap markers (see maxQueuedBytes)',
+        );
+      }
+    } finally {
+      this.#close();
+    }
+  }
+
+  *#items(first: ReturnType<Chunks['next']>, rest: Chunks): Generator<FollowItem | 'idle', void> {
+    for (let chunk = first; chunk.done !== true; chunk = rest.next()) {
+      for (const step of chunk.value) yield* this.#replayItems(step);
+    }
+    while (this.#isLive && this.#state === 'open') {
+      this.#creditBytes = Math.min(this.#creditBytes, this.#queuedBytes);
+      const entry = this.#queue.shift();
+      if (entry === undefined) yield 'idle';
+      else yield* this.#liveItems(entry);
+    }
+  }
+
+  #replayItems(step: Replayed): FollowItem[] {
+    if (step.type === 'event') {
+      this.#creditBytes += step.wire.json.length;
+      return [{ type: 'event', wire: step.wire }];
+    }
+    if (step.type === 'exhausted') {
+      const { type, ...earliest } = step;
+      return [{ type, earliest }];
+    }
+    if (step.gap === true) this.#addGap(step.session, { after: step.after, bytes: 0 });
+    return [];
+  }
+
+  #liveItems(entry: LiveEntry): FollowItem[] {
+    if (entry.type === 'missed') {
+      this.#addGap(entry.from.session, { from: entry.from, bytes: entryBytes(entry) });
+      return [];
+    }
+    this.#queuedBytes -= entryBytes(entry);
+    const { event } = entry.wire;
+    const earliest = positionOf(event);
+    if (earliest === undefined) return [entry];
+    const due = this.#takeDueGaps(earliest);
+    const hasGap = due.some(({ after }) => after === undefined || hasGapBefore(event, after));
+    return hasGap ? [{ type: 'exhausted', earliest }, entry] : [entry];
+  }
+
+  #addGap(session: string, gap: PendingGap): void {
+    const pending = this.#gaps.get(session) ?? [];
+    if (pending.length < MAX_GAPS_PER_SESSION) this.#gaps.set(session, [...pending, gap]);
+    else this.#overflow();
+  }
+
+  #takeDueGaps(position: Position): PendingGap[] {
+    const pending = this.#gaps.get(position.session);
+    if (pending === undefined) return [];
+    const isDue = ({ from }: PendingGap): boolean =>
+      from === undefined || comparePositions(position, from) >= 0;
+    const due = pending.filter(isDue);
+    const later = pending.filter((gap) => !isDue(gap));
+    if (later.length > 0) this.#gaps.set(position.session, later);
+    else this.#gaps.delete(position.session);
+    for (const { bytes } of due) this.#queuedBytes -= bytes;
+    return due;
+  }
+
+  #isAborted(): boolean {
+    return this.#signal?.aborted === true;
+  }
+
+  #overflow(): void {
+    this.#close();
+    this.#state = 'overflowed';
+  }
+
+  readonly #close = (): void => {
+    this.#state = 'closed';
+    this.#followers.delete(this);
+    this.#signal?.removeEventListener('abort', this.#close);
+    this.#queue = new Fifo();
+    this.#gaps.clear();
+    this.#wakeup.wake();
+  };
+}
+
+function entryBytes(entry: LiveEntry): number {
+  if (entry.type === 'event') return entry.wire.json.length;
+  return GAP_OVERHEAD_BYTES + entry.from.session.length;
+}
