@@ -60,7 +60,7 @@ export default {
     // The first gives contributors `npx aep`. tools/scripts/turbo.mjs runs the second by its path.
     '.': { project: ['*.{js,ts}'], ignoreDependencies: ['@aepkit/cli', 'turbo'] },
     '{apps,packages,tools}/*': workspace(),
-    'packages/{plugins,monitor}/*': workspace(),
+    'packages/monitor/*': workspace(),
     'packages/monitor/plugins/*': workspace(),
     conformance: workspace(),
 
@@ -92,7 +92,13 @@ export default {
     'packages/monitor/hook-client': workspace({ ignoreUnresolved: ['./readme-1.js'] }),
     // Loaded with `createRequire`, and only for text outside ASCII.
     'packages/commands': workspace({ ignoreDependencies: ['string-width'] }),
+    // The packaging tests also install the server, as the README says.
+    'packages/binding': workspace({ ignoreDependencies: ['@aepkit/server'] }),
     // Optional peers, each for one entry.
+    'packages/binding-{http,sse}': workspace({ ignoreDependencies: ['hono'] }),
+    'packages/binding-{mqtt,weida}': workspace({
+      ignoreDependencies: ['@aepkit/config', '@aepkit/plugin'],
+    }),
     'packages/emitter': workspace({
       ignoreDependencies: ['@aepkit/binding-jsonl', '@aepkit/spool'],
     }),

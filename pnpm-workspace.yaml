@@ -1,6 +1,5 @@
 packages:
   - packages/*
-  - packages/plugins/*
   - packages/monitor/*
   - packages/monitor/plugins/*
   - apps/*

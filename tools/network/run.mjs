@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
-import { loadIdentity } from '@aepkit/client-weida';
+import { loadIdentity } from '@aepkit/binding-weida/client';
 
 import { createEvent, EVENTS, SESSIONS } from './events.mjs';
 import { canCreateNamespaces, createNetwork } from './namespaces.mjs';

@@ -1,6 +1,6 @@
 // Usage: uploader.mjs ADDRESS KEY FIRST. Sends the Events from the number FIRST on. After each
 // batch, it prints how many are acknowledged.
-import { connect, loadIdentity } from '@aepkit/client-weida';
+import { connect, loadIdentity } from '@aepkit/binding-weida/client';
 
 import { createEvent, EVENTS } from './events.mjs';
 

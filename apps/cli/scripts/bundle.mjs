@@ -21,7 +21,7 @@ const ENTRY_POINTS = {
   main: 'src/main.ts',
   'hook-guard': 'src/agent-guard/hook.ts',
   'call-thread': built('plugin-live', 'ingest/call-thread.js'),
-  'redact-thread': built('plugin-redact', 'redact-thread.js'),
+  'redact-thread': built('endpoint', 'plugins/redact/redact-thread.js'),
   'transcript-thread': built('plugin-live', 'transcripts/transcript-thread.js'),
   'writer-thread': built('history', 'writer-thread.js'),
 };

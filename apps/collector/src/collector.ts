@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 
+import { weidaPlugin } from '@aepkit/binding-weida/plugin';
 import { configPath, dataSettings, loadSomeSettings, type SettingSources } from '@aepkit/config';
 import {
   type DefinitionValues,
@@ -9,6 +10,12 @@ import {
   httpPlugin,
   startEndpoint,
 } from '@aepkit/endpoint';
+import {
+  identityPlugin,
+  redactPlugin,
+  subscriptionsPlugin,
+  upstreamPlugin,
+} from '@aepkit/endpoint/plugins';
 import { Installation, installPaths, nodePath } from '@aepkit/installation';
 import { definePlugin, type Log } from '@aepkit/plugin';
 import {
@@ -24,18 +31,13 @@ import {
   settingsPlugin,
 } from '@aepkit/plugin-core';
 import { followPlugin } from '@aepkit/plugin-follow';
-import { identityPlugin } from '@aepkit/plugin-identity';
 import { LIVE_PLUGINS, PROGRAM } from '@aepkit/plugin-live';
 import { notifyPlugin } from '@aepkit/plugin-notify';
 import { otlpExportPlugin } from '@aepkit/plugin-otlp-export';
 import { otlpIngestPlugin } from '@aepkit/plugin-otlp-ingest';
-import { redactPlugin } from '@aepkit/plugin-redact';
-import { subscriptionsPlugin } from '@aepkit/plugin-subscriptions';
 import { tailscalePlugin } from '@aepkit/plugin-tailscale';
 import { uplinkPlugin } from '@aepkit/plugin-uplink';
-import { upstreamPlugin } from '@aepkit/plugin-upstream';
 import { webPushPlugin } from '@aepkit/plugin-web-push';
-import { weidaPlugin } from '@aepkit/plugin-weida';
 import { historyStore } from '@aepkit/storage';
 
 /** The collector: an endpoint that stores Events on disk and accepts agents' hook calls. */

@@ -1,10 +1,12 @@
+import { weidaPlugin } from '@aepkit/binding-weida/plugin';
 import { type Endpoint, type GivenValues, httpPlugin, startEndpoint } from '@aepkit/endpoint';
+import {
+  identityPlugin,
+  redactPlugin,
+  subscriptionsPlugin,
+  upstreamPlugin,
+} from '@aepkit/endpoint/plugins';
 import type { Log } from '@aepkit/plugin';
-import { identityPlugin } from '@aepkit/plugin-identity';
-import { redactPlugin } from '@aepkit/plugin-redact';
-import { subscriptionsPlugin } from '@aepkit/plugin-subscriptions';
-import { upstreamPlugin } from '@aepkit/plugin-upstream';
-import { weidaPlugin } from '@aepkit/plugin-weida';
 
 import { relayStore } from './store.js';
 

@@ -1,8 +1,8 @@
-// Checks that a binding passes the real caller to the hub, which enforces permissions.
+// Checks that a binding passes the real caller to the backend, which enforces permissions.
 import { expectEqual, expectMembers } from '../endpoint/expect.js';
 import type { BindingCheck } from './trial.js';
 
-/** At a rate of 1, sending this many Events would take over a minute. */
+/** Far more than the caller `throttled` may send. */
 const BURSTS = 5;
 const BURST_EVENTS = 30;
 /** A send that takes this long counts as throttled. */
@@ -78,19 +78,20 @@ export const ACCESS_CHECKS: readonly BindingCheck[] = [
     },
   },
   {
-    name: 'own-sessions',
-    rule: 'A token that is limited to its own sessions reads no others, stored or live',
+    name: 'withheld',
+    rule: 'A subscriber without a token is told that its Events lack their text',
     section: 'aepkit',
     async run(trial) {
-      const client = trial.connect('private');
-      const session = `${trial.session}-own`;
+      const inboxes = {
+        guest: await trial.subscribe(trial.connect('guest')),
+        member: await trial.subscribe(trial.connect('member')),
+      };
       await trial.post([trial.event()]);
-      const filter = { session: [trial.session, session] };
-      const inbox = await trial.subscribe(client, { filter, from: 'all' });
-      await trial.post([trial.event()]);
-      const ownEvent = trial.event({ session });
-      await client.send(ownEvent);
-      await inbox.expect([ownEvent]);
+      for (const [name, inbox] of Object.entries(inboxes)) {
+        await inbox.next();
+        const isTold = inbox.others.some(({ type }) => type === 'withheld');
+        expectEqual(`whether the ${name} got the notice withheld`, isTold, name === 'guest');
+      }
     },
   },
   {
@@ -110,7 +111,7 @@ export const ACCESS_CHECKS: readonly BindingCheck[] = [
       } catch {
         return;
       }
-      throw new Error(`a token with rate=1 sent ${BURSTS * BURST_EVENTS} Events in a row`);
+      throw new Error(`a throttled token sent ${BURSTS * BURST_EVENTS} Events in a row`);
     },
   },
   {
@@ -124,7 +125,7 @@ export const ACCESS_CHECKS: readonly BindingCheck[] = [
       await client.send(before);
       await inbox.expect([before]);
 
-      await trial.testbed.revoke('revoked');
+      trial.testbed.revoke('revoked');
       await trial.expectRejected('an Event from a revoked token', client.send(trial.event()));
       expectEqual('the Event after the revocation', await inbox.next(), undefined);
       expectMembers('the last item', inbox.others.at(-1), { type: 'rejected' });

@@ -13,20 +13,14 @@ const DEFAULT_TIMEOUT_MS = 60_000;
 const MAX_DETAIL_CHARS = 2000;
 
 /**
- * Starts an endpoint in a temporary folder, runs every check through the binding's client, and
- * yields the results. Errors from `start` are rethrown.
+ * Starts the binding's server on a backend in memory, runs every check through its client, and
+ * yields the results. Errors from `serve` are rethrown.
  *
- * @throws {@link ConformanceError} `not-advertised` if discovery doesn't list the binding
  * @throws TypeError if `skip` names an unknown check
  * @example
  * ```ts
- * const results = checkBinding({
- *   name: 'mqtt',
- *   start: ({ data, ...settings }, port) =>
- *     startRelay({ ...settings, store: data, plugins: [mqtt], 'mqtt-port': port }),
- *   connect,
- *   skip: { 'own-sessions': 'a relay needs PostgreSQL to look up sessions by sender' },
- * });
+ * const serve = (backend, port) => serveMqtt(backend, { port });
+ * const results = checkBinding({ serve, connect });
  * for await (const { name, result, detail } of results) console.log(name, result, detail ?? '');
  * ```
  */

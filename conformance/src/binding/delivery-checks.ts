@@ -1,9 +1,15 @@
 // Checks that Events are sent and delivered intact, once and in order.
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { ownString } from '@aepkit/utils';
+import { errorMessage, ownString } from '@aepkit/utils';
 
 import { expectEqual, expectMembers } from '../endpoint/expect.js';
-import { MAX_EVENT_BYTES, REPLAY_BUFFER } from './testbed.js';
+import {
+  MAX_BATCH,
+  MAX_EVENT_BYTES,
+  MAX_PENDING_BYTES,
+  PRIVATE_DETAIL,
+  REPLAY_BUFFER,
+} from './testbed.js';
 import type { BindingCheck, BindingTrial } from './trial.js';
 
 /** Returns an Event whose text wouldn't survive being reserialized or split at U+2028. */
@@ -56,7 +62,7 @@ export const SEND_CHECKS: readonly BindingCheck[] = [
   },
   {
     name: 'invalid-event',
-    rule: 'An invalid Event is rejected, and the client still works',
+    rule: 'An invalid Event is rejected and reported, and the client still works',
     section: 'AEP-0003 §3.2',
     async run(trial) {
       const client = trial.connect();
@@ -65,16 +71,63 @@ export const SEND_CHECKS: readonly BindingCheck[] = [
       const valid = trial.event();
       await client.send(valid);
       await trial.expectStored([valid]);
+      trial.expectReported(400);
     },
   },
   {
     name: 'too-large',
-    rule: 'An Event above max-event-bytes is rejected',
+    rule: 'An Event above maxEventBytes is rejected',
     section: 'AEP-0003 §3.2',
     async run(trial) {
       const large = trial.event({ data: { text: 'x'.repeat(MAX_EVENT_BYTES) } });
       await trial.expectRejected('a large Event', trial.connect().send(large));
       await trial.expectStored([]);
+    },
+  },
+  {
+    name: 'large-batch',
+    rule: 'More Events than maxBatch still arrive, all of them and in order',
+    section: 'AEP-0003 §3.2',
+    async run(trial) {
+      const events = trial.events(MAX_BATCH + 1);
+      await trial.connect().send(events);
+      await trial.expectStored(events);
+    },
+  },
+  {
+    name: 'pending-bytes',
+    rule: 'Stored Events no longer count towards maxPendingBytes',
+    section: 'aepkit',
+    async run(trial) {
+      const client = trial.connect('member', { maxAttempts: 1 });
+      const data = { text: 'x'.repeat(MAX_EVENT_BYTES / 2) };
+      const events = trial.events((2 * MAX_PENDING_BYTES) / data.text.length, { data });
+      for (const event of events) await client.send(event);
+      await trial.expectStored(events);
+    },
+  },
+  {
+    name: 'unavailable',
+    rule: "If the log fails, the Events aren't acknowledged, and the client sends them again",
+    section: 'AEP-0003 §3.2',
+    async run(trial) {
+      const events = trial.events(2);
+      trial.testbed.faults.add('append');
+      await trial.connect().send(events);
+      await trial.expectStored(events);
+    },
+  },
+  {
+    name: 'internal-error',
+    rule: 'An unexpected error is reported to the operator, and the sender gets no details',
+    section: 'aepkit',
+    async run(trial) {
+      trial.testbed.faults.add('ingest');
+      const sending = trial.connect('member', { maxAttempts: 1 }).send(trial.event());
+      const message = await sending.then(() => undefined, errorMessage);
+      if (message === undefined) throw new Error('an Event that was not stored was acknowledged');
+      if (message.includes(PRIVATE_DETAIL)) throw new Error("the sender got the error's message");
+      trial.expectReported(500);
     },
   },
 ];
@@ -137,6 +190,22 @@ export const SUBSCRIBE_CHECKS: readonly BindingCheck[] = [
     },
   },
   {
+    name: 'shared-log',
+    rule: 'A replay has what another replica just acknowledged, and is retried if it cannot sync',
+    section: 'AEP-0003 §7',
+    async run(trial) {
+      const events = trial.events(2);
+      trial.testbed.storedElsewhere.push(...events);
+      trial.testbed.faults.add('sync');
+      const inbox = await trial.subscribe(trial.connect(), { from: 'all' });
+      const live = trial.event();
+      await trial.post([live]);
+      await inbox.expect([...events, live]);
+      const failure = inbox.others.find(({ type }) => type === 'closed');
+      expectMembers('the first attempt', failure, { reason: 'unavailable' });
+    },
+  },
+  {
     name: 'gap',
     rule: 'A subscriber is told if the Events after its position are gone',
     section: 'AEP-0003 §5',
@@ -156,7 +225,7 @@ export const SUBSCRIBE_CHECKS: readonly BindingCheck[] = [
     section: 'AEP-0003 §8.4',
     async run(trial) {
       const inbox = await trial.subscribe(trial.connect(), { from: 'all' });
-      // About 10 MB, which exceeds the hub's queue and most socket buffers.
+      // About 10 MB, which exceeds the endpoint's queue and most socket buffers.
       const events = trial.events(160, { data: { text: 'x'.repeat(MAX_EVENT_BYTES - 1024) } });
       for (let start = 0; start < events.length; start += 8) {
         await trial.post(events.slice(start, start + 8));

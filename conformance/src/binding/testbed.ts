@@ -1,17 +1,32 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 
-import { own, ownString } from '@aepkit/utils';
-import { replaceFile } from '@aepkit/utils/files';
+import { Access, parseTokenFile, type Principal } from '@aepkit/access';
+import { RouteError } from '@aepkit/binding';
+import type { WireEvent } from '@aepkit/envelope';
+import {
+  createBackend,
+  type EventLog,
+  Hub,
+  HubError,
+  type IngestReceipt,
+  type Ingress,
+  memoryLog,
+} from '@aepkit/hub';
+import { ReplayBuffer } from '@aepkit/replay-buffer';
+import type { RejectedRequest } from '@aepkit/utils/http';
 
-import { ConformanceError } from '../endpoint/errors.js';
-import type { Binding, RunningCollector } from './binding.js';
+import type { Binding, BindingServer } from './binding.js';
 
 export const MAX_EVENT_BYTES = 65_536;
-/** How many Events the collector can replay per session. */
+export const MAX_BATCH = 50;
+export const MAX_PENDING_BYTES: number = 16 * MAX_EVENT_BYTES;
+/** How many Events the endpoint can replay per session. */
 export const REPLAY_BUFFER = 200;
+/** The caller `throttled` is refused once it has sent this many Events. */
+const THROTTLED_EVENTS = 10;
+/** The message of every injected failure. No client may see it. */
+export const PRIVATE_DETAIL = 'a detail for the operator only';
 
 /** Each caller's scopes and limits, in token file syntax. */
 const CALLERS = {
@@ -20,111 +35,174 @@ const CALLERS = {
   writer: ['emit'],
   reader: ['observe'],
   revoked: ['emit,observe'],
-  private: ['emit,observe', 'only=own'],
   restricted: ['emit,observe', 'agent=another-agent'],
-  throttled: ['emit', 'rate=1'],
+  throttled: ['emit'],
+  /** Treated like a local program without a token, which not every transport can express. */
+  guest: ['observe'],
 } as const;
 
 export type CallerName = keyof typeof CALLERS;
 
-/** The caller that sends and reads over plain HTTP, to cross-check the binding. */
-export const WITNESS = 'witness';
+/** `append` and `sync` fail like a database that's down, and `ingest` like a bug. */
+type Fault = 'append' | 'sync' | 'ingest';
 
-/** A collector running the binding, with a token for each kind of caller. */
+const WITNESS: Principal = { name: 'witness', scopes: new Set(['emit']), authenticated: true };
+
+/** One replica of an endpoint in memory, with the binding and a token for each kind of caller. */
 export class Testbed {
   readonly binding: Binding;
   /** The binding's address. */
   address = '';
-  /** The collector's base URL. */
-  url = '';
-  readonly #folder: string;
+  /** What the binding has passed to `Backend.reject`. */
+  readonly rejections: RejectedRequest[] = [];
+  /** Each of these makes the next such call fail. */
+  readonly faults: Set<Fault> = new Set<Fault>();
+  /** Events that another replica has acknowledged. This one only learns of them by syncing. */
+  readonly storedElsewhere: WireEvent[] = [];
   readonly #secret = randomBytes(16).toString('hex');
-  /** Lines of the token file, by name. */
+  /** Lines of a token file, by name. */
   readonly #entries = new Map<string, string>();
-  #collector: RunningCollector | undefined;
+  readonly #access = new TestAccess({ host: '127.0.0.1' });
+  readonly #log = this.#createLog();
+  #hub = this.#createHub();
+  #server: BindingServer | undefined;
 
-  private constructor(binding: Binding, folder: string) {
+  private constructor(binding: Binding) {
     this.binding = binding;
-    this.#folder = folder;
   }
 
-  /** Starts the collector in a temporary folder. */
   static async open(binding: Binding): Promise<Testbed> {
-    const testbed = new Testbed(binding, await mkdtemp(join(tmpdir(), 'aep-conformance-')));
-    try {
-      await testbed.#addCallers();
-      await testbed.#start();
-      return testbed;
-    } catch (error) {
-      await testbed.close();
-      throw error;
-    }
+    const testbed = new Testbed(binding);
+    await testbed.#addCallers();
+    await testbed.#serve();
+    return testbed;
   }
 
   /** Returns a caller's token. The one for `stranger` isn't registered. */
-  token(name: CallerName | typeof WITNESS | 'stranger'): string {
+  token(name: CallerName | 'stranger'): string {
     return `${name}-${this.#secret}`;
   }
 
-  async revoke(name: CallerName): Promise<void> {
-    this.#entries.delete(name);
-    await this.#writeTokens();
-    await this.#collector?.reload();
+  /** Stores Events, bypassing the binding. */
+  async store(events: readonly WireEvent[]): Promise<void> {
+    await this.#hub.ingest(events, { principal: WITNESS, via: 'post' });
   }
 
-  /** Restarts the collector on the same ports. */
+  /** Returns the JSON of a session's stored Events. */
+  async read(session: string): Promise<string[]> {
+    const sessions = new Set([session]);
+    const replay = this.#log.replay({ type: 'all' }, this.#log.offset(), { sessions });
+    const steps = (await Array.fromAsync(replay)).flat();
+    return steps.flatMap((step) => (step.type === 'event' ? step.wire.json : []));
+  }
+
+  revoke(name: CallerName): void {
+    this.#entries.delete(name);
+    this.#applyTokens();
+  }
+
+  /** Restarts the endpoint on the same port and log. */
   async restart(): Promise<void> {
-    await this.#collector?.close();
-    await this.#start();
+    await this.close();
+    this.#hub = this.#createHub();
+    await this.#serve();
   }
 
   async close(): Promise<void> {
-    await this.#collector?.close();
-    await rm(this.#folder, { recursive: true, force: true });
+    await this.#hub.close();
+    await this.#server?.close();
   }
 
   async #addCallers(): Promise<void> {
-    this.#entries.set(WITNESS, `${WITNESS} emit,observe ${this.token(WITNESS)}`);
     for (const [name, [scopes, ...limits]] of Object.entries(CALLERS)) {
       const token = this.token(name as CallerName);
       const proof = (await this.binding.identify?.(token)) ?? token;
       this.#entries.set(name, [name, scopes, proof, ...limits].join(' '));
     }
-    await this.#writeTokens();
+    this.#applyTokens();
   }
 
-  #writeTokens(): Promise<void> {
-    return replaceFile(join(this.#folder, 'tokens'), [...this.#entries.values()].join('\n'));
+  #applyTokens(): void {
+    this.#access.setTokens(parseTokenFile([...this.#entries.values()].join('\n')));
+    this.#hub.closeRevoked();
   }
 
-  async #start(): Promise<void> {
-    const settings = {
-      port: portOf(this.url),
-      data: join(this.#folder, 'data'),
-      'token-file': join(this.#folder, 'tokens'),
-      'max-event-bytes': MAX_EVENT_BYTES,
-      'queue-bytes': 4 * MAX_EVENT_BYTES,
-      'shutdown-ms': 100,
-      buffer: REPLAY_BUFFER,
+  #createLog(): EventLog {
+    const log = memoryLog(new ReplayBuffer({ perSession: REPLAY_BUFFER }));
+    return {
+      ...log,
+      append: async (events) => {
+        this.#injectFault('append');
+        return await log.append(events);
+      },
+      sync: async () => {
+        await setImmediate();
+        this.#injectFault('sync');
+        await log.append(this.storedElsewhere.splice(0));
+      },
     };
-    this.#collector = await this.binding.start(settings, portOf(this.address));
-    this.url = this.#collector.url;
-    this.address = await this.#discover();
   }
 
-  async #discover(): Promise<string> {
-    const { name } = this.binding;
-    if (name === undefined) return this.url;
-    const response = await fetch(`${this.url}/events`, { headers: { connection: 'close' } });
-    const address = ownString(own(await response.json(), 'endpoints'), name);
-    if (address !== undefined) return address;
-    throw new ConformanceError(
-      'not-advertised',
-      `the discovery document has no endpoint ${name}. In the plugin, call host.advertise('${name}', url)`,
-    );
+  #createHub(): Hub {
+    const hub = new TestHub({
+      log: this.#log,
+      queueBytes: 4 * MAX_EVENT_BYTES,
+      shutdownMs: 100,
+      isRevoked: (principal) => this.#access.isRevoked(principal),
+    });
+    hub.addPolicy({ check: () => this.#injectFault('ingest') });
+    return hub;
+  }
+
+  #injectFault(fault: Fault): void {
+    if (this.faults.delete(fault)) throw new Error(PRIVATE_DETAIL);
+  }
+
+  async #serve(): Promise<void> {
+    const backend = createBackend({
+      hub: this.#hub,
+      access: this.#access,
+      maxEventBytes: MAX_EVENT_BYTES,
+      maxBatch: MAX_BATCH,
+      maxPendingBytes: MAX_PENDING_BYTES,
+      onRejection: (_binding, rejection) => this.rejections.push(rejection),
+    });
+    this.#server = await this.binding.serve(backend, Number(URL.parse(this.address)?.port ?? 0));
+    this.address = this.#server.url;
   }
 }
 
-function portOf(url: string): number {
-  return Number(URL.parse(url)?.port ?? 0);
+class TestAccess extends Access {
+  override authenticate(...request: Parameters<Access['authenticate']>): Principal {
+    return lowerGuest(super.authenticate(...request));
+  }
+
+  override admitPeer(...request: Parameters<Access['admitPeer']>): Principal {
+    return lowerGuest(super.admitPeer(...request));
+  }
+}
+
+function lowerGuest(principal: Principal): Principal {
+  if (principal.name !== 'guest') return principal;
+  return { ...principal, authenticated: false, ceiling: 'metadata' };
+}
+
+/** Refuses a caller that is over its rate as an endpoint does. */
+class TestHub extends Hub {
+  #throttledEvents = 0;
+
+  override async ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
+    if (from.principal.name === 'throttled') {
+      this.#throttledEvents += events.length;
+      if (this.#throttledEvents > THROTTLED_EVENTS) throw rateLimited(from);
+    }
+    return await super.ingest(events, from);
+  }
+}
+
+function rateLimited({ via }: Ingress): Error {
+  const detail = 'this token has exceeded its rate limit';
+  return via === 'connection'
+    ? new HubError('overloaded', detail)
+    : new RouteError(429, 'rate-limited', detail, { 'retry-after': '1' });
 }

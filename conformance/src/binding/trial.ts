@@ -1,11 +1,11 @@
 import type { Client, ClientErrorCode, ResumeItem, SubscribeOptions } from '@aepkit/client/resume';
 import { createId, parseEvent, type WireEvent } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
-import { bearer } from '@aepkit/utils/http';
 
 import { expectEqual, type Message } from '../endpoint/expect.js';
 import { AGENT, type Check } from '../endpoint/probe.js';
-import { type CallerName, type Testbed, WITNESS } from './testbed.js';
+import type { CallerOptions } from './binding.js';
+import type { CallerName, Testbed } from './testbed.js';
 
 /** One rule for bindings. `run` throws if the binding breaks it. */
 export interface BindingCheck extends Omit<Check, 'run'> {
@@ -22,7 +22,7 @@ const PERMANENT_ERROR_CODES: readonly string[] = [
 ] satisfies ClientErrorCode[];
 
 /**
- * One check's clients and session. Results are verified over plain HTTP, so that a client bug can't
+ * One check's clients and session. Results are verified in the log, so that a client bug can't
  * mask a server bug.
  */
 export class BindingTrial {
@@ -35,12 +35,17 @@ export class BindingTrial {
 
   constructor(testbed: Testbed) {
     this.testbed = testbed;
+    testbed.rejections.length = 0;
+    testbed.faults.clear();
   }
 
   /** Creates a client. `nobody` has no token, and `stranger` an unknown one. */
-  connect(name: CallerName | 'stranger' | 'nobody' = 'member'): Client {
+  connect(
+    name: CallerName | 'stranger' | 'nobody' = 'member',
+    options?: Partial<CallerOptions>,
+  ): Client {
     const token = name === 'nobody' ? undefined : this.testbed.token(name);
-    const caller = { token, minBackoffMs: 20, maxBackoffMs: 500 };
+    const caller = { token, minBackoffMs: 20, maxBackoffMs: 500, ...options };
     const client = this.testbed.binding.connect(this.testbed.address, caller);
     this.#clients.push(client);
     return client;
@@ -73,33 +78,21 @@ export class BindingTrial {
     return Array.from({ length: count }, () => this.event(members));
   }
 
-  /** Stores Events over HTTP. */
-  async post(events: readonly WireEvent[]): Promise<void> {
-    const response = await fetch(`${this.testbed.url}/events`, {
-      method: 'POST',
-      headers: { ...this.#headers, 'aep-version': '0.1', 'content-type': 'application/x-ndjson' },
-      body: events.map(({ json }) => json).join('\n'),
-    });
-    await response.arrayBuffer();
-    expectEqual('status of POST /events', response.status, 202);
+  /** Stores Events, bypassing the binding. */
+  post(events: readonly WireEvent[]): Promise<void> {
+    return this.testbed.store(events);
   }
 
   /** Asserts that exactly these Events were stored, byte for byte. */
-  async expectStored(
-    events: readonly WireEvent[],
-    filter: Message = { session: this.session },
-  ): Promise<void> {
-    const query = new URLSearchParams({ from: 'all', live: '0', filter: JSON.stringify(filter) });
-    const url = `${this.testbed.url}/stream?${query.toString()}`;
-    const lines = (await (await fetch(url, { headers: this.#headers })).text()).split('\n');
-    const stored = lines
-      .filter((line) => line.startsWith('data: '))
-      .map((line) => line.slice('data: '.length));
-    expectEqual(
-      'stored Events',
-      stored,
-      events.map(({ json }) => json),
-    );
+  async expectStored(events: readonly WireEvent[]): Promise<void> {
+    const texts = events.map(({ json }) => json);
+    expectEqual('stored Events', await this.testbed.read(this.session), texts);
+  }
+
+  /** Asserts that the binding has passed an error with this status to `Backend.reject`. */
+  expectReported(status: number): void {
+    const isReported = this.testbed.rejections.some((each) => each.status === status);
+    if (!isReported) throw new Error(`no error with status ${status} was passed to backend.reject`);
   }
 
   /** Subscribes, by default to this check's session, and waits for the endpoint to accept. */
@@ -133,11 +126,6 @@ export class BindingTrial {
     this.waitingFor = `the rejection of ${subject}`;
     expectEqual(`opened of ${subject}`, await subscription.opened, false);
     await this.expectRejected(subject, subscription[Symbol.asyncIterator]().next());
-  }
-
-  /** Disables keep-alive, because a pooled connection would be dead after a restart. */
-  get #headers(): Record<string, string> {
-    return { ...bearer(this.testbed.token(WITNESS)), connection: 'close' };
   }
 }
 

@@ -7,10 +7,8 @@ import { CodedError } from '@aepkit/utils';
  * - `not-admitted`: the endpoint responds with 401 or 403. The token needs the `emit`, `observe`
  *   and `control` scopes.
  * - `unknown-check`: `only` names a check that doesn't exist.
- * - `not-advertised`: a binding's plugin didn't add its address to the discovery document.
  */
-export type ConformanceErrorCode =
-  'unreachable' | 'not-admitted' | 'unknown-check' | 'not-advertised';
+export type ConformanceErrorCode = 'unreachable' | 'not-admitted' | 'unknown-check';
 
 /** Thrown if an endpoint cannot be checked. A check that fails is a result, not an error. */
 export class ConformanceError extends CodedError<ConformanceErrorCode> {

@@ -1,7 +1,7 @@
 import { deepStrictEqual, ok, rejects } from 'node:assert';
 
+import { isCursor } from '@aepkit/binding';
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { isCursor } from '@aepkit/envelope/wire';
 import { type CommittedBatch, createHub, type EventLog, followLog, type Hub } from '@aepkit/hub';
 
 import type { LogTrial } from './trial.js';

@@ -1,7 +1,7 @@
-import { connect, createIdentity, type Identity } from '@aepkit/client-weida';
-import { startCollector } from '@aepkit/collector';
-import { reservePort } from '@aepkit/testkit';
+import { weidaBinding } from '@aepkit/binding-weida';
+import { connect, createIdentity, type Identity } from '@aepkit/binding-weida/client';
 import { describeQuic, reserveUdpPort } from '@aepkit/testkit/quic';
+import { serve } from '@aepkit/weida';
 import { expect, it } from 'vitest';
 
 import { checkBinding } from '../../src/binding.js';
@@ -17,13 +17,16 @@ function findKey(token: string | undefined): Identity {
 
 describeQuic('weida over QUIC', () => {
   it('the weida binding passes every check of the kit', async () => {
-    // Some checks restart the collector on the same addresses.
-    const port = await reservePort();
-    const weida = [`weida://127.0.0.1:${await reserveUdpPort()}`];
+    // A check restarts the server on the same address.
+    const address = `weida://127.0.0.1:${await reserveUdpPort()}`;
+    const identity = createIdentity();
     const results = await Array.fromAsync(
       checkBinding({
-        name: 'weida',
-        start: (given) => startCollector({ ...given, port, spool: 'off', weida }),
+        async serve(backend) {
+          const server = await serve(address, { identity, clients: () => true });
+          weidaBinding(server, backend);
+          return { url: server.addresses[0]!, close: () => server.close() };
+        },
         identify: (token) => `key:${findKey(token).fingerprint}`,
         connect: (address, { token, ...options }) =>
           connect(address, { ...options, identity: findKey(token) }),

@@ -1,3 +1,7 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+
+import { type Backend, type Caller, RouteError, toRejection } from '@aepkit/binding';
 import { connect as connectSocket } from '@aepkit/client';
 import { connect as connectHttp } from '@aepkit/client/http';
 import {
@@ -6,27 +10,40 @@ import {
   type Sendable,
   type SubscribeOptions,
 } from '@aepkit/client/resume';
-import { startCollector } from '@aepkit/collector';
 import type { WireEvent } from '@aepkit/envelope';
 import { isWireEvent } from '@aepkit/envelope/helpers';
+import { wireBindings } from '@aepkit/server/wiring';
 import { reservePort } from '@aepkit/testkit';
+import { getRequestListener } from '@hono/node-server';
 import { expect, it } from 'vitest';
 
-import { type Binding, type Caller, checkBinding } from '../../src/binding.js';
+import { type Binding, type CallerOptions, checkBinding } from '../../src/binding.js';
 
-/** Some checks restart the collector on the same address. */
-const start: Binding['start'] = async (settings) =>
-  startCollector({ ...settings, port: settings.port || (await reservePort()) });
+const serve: Binding['serve'] = async (backend, previousPort) => {
+  const { app, socket } = wireBindings({ backend, endpoints: () => ({}) });
+  const listener = getRequestListener(app.fetch, { overrideGlobalObjects: false });
+  const server = createServer((request, response) => void listener(request, response));
+  // A check restarts the server on the same address.
+  const port = previousPort || (await reservePort());
+  await once(server.on('upgrade', socket.handleUpgrade).listen(port, '127.0.0.1'), 'listening');
+  return {
+    url: `http://127.0.0.1:${port}`,
+    async close() {
+      await socket.close();
+      server.close().closeAllConnections();
+    },
+  };
+};
 
 it.each([
   ['WebSocket', connectSocket],
   ['HTTP with SSE', connectHttp],
 ])('our binding for %s passes every check', async (_, connect) => {
-  const results = await Array.fromAsync(checkBinding({ start, connect }));
+  const results = await Array.fromAsync(checkBinding({ serve, connect }));
   expect(results.filter(({ result }) => result !== 'passed')).toEqual([]);
 });
 
-type Mistake = (url: string, caller: Caller) => Client;
+type Mistake = (url: string, caller: CallerOptions) => Client;
 
 /** A client that changes the options of its subscriptions. */
 const subscribing =
@@ -67,10 +84,15 @@ const MISTAKES: Record<string, Mistake> = {
   ),
   'invalid-event': hidesErrors,
   'too-large': sending(() => Promise.reject(new ClientError('network', 'try again'))),
+  'large-batch': sending((events, send) => send(events.slice(0, 50))),
+  'pending-bytes': sending(() => Promise.reject(new ClientError('unavailable', 'no room'))),
+  unavailable: (url, caller) => hidesErrors(url, { ...caller, maxAttempts: 1 }),
+  'internal-error': hidesErrors,
   subscribe: subscribing(({ filter: _, ...options }) => options),
   'invalid-filter': subscribing(({ filter: _, ...options }) => options),
   ceiling: subscribing(({ capture: _, ...options }) => options),
   replay: subscribing(({ from: _, ...options }) => options),
+  'shared-log': subscribing((options) => ({ ...options, signal: AbortSignal.abort() })),
   gap: subscribing((options) => ({ ...options, from: 'all' })),
   'slow-reader': subscribing((options) => ({ ...options, signal: AbortSignal.abort() })),
   restart: sending((events, send) =>
@@ -82,7 +104,7 @@ const MISTAKES: Record<string, Mistake> = {
   commands: hidesErrors,
   restrictions: asMember,
   senders: asMember,
-  'own-sessions': asMember,
+  withheld: asMember,
   'rate-limit': asMember,
   revocation: asMember,
 };
@@ -93,21 +115,85 @@ it('each check fails for a binding with a mistake of its kind', async () => {
   // The next check starts only when this loop asks for its result.
   const connect: Mistake = (url, caller) =>
     MISTAKES[names[Object.keys(results).length]!]!(url, caller);
-  for await (const { name, result } of checkBinding({ start, connect })) results[name] = result;
+  for await (const { name, result } of checkBinding({ serve, connect })) results[name] = result;
   expect(results).toEqual(Object.fromEntries(names.map((name) => [name, 'failed'])));
 });
 
-it('the kit names a missing address and an unknown check, and skips a known one', async () => {
+it('the kit names an unknown check, and skips a known one', async () => {
   const first = async (binding: Partial<Binding>) => {
-    for await (const result of checkBinding({ start, connect: connectHttp, ...binding })) {
+    for await (const result of checkBinding({ serve, connect: connectHttp, ...binding })) {
       return result;
     }
     return undefined;
   };
-  await expect(first({ name: 'pigeon' })).rejects.toMatchObject({ code: 'not-advertised' });
   await expect(first({ skip: { sned: 'no' } })).rejects.toThrow(TypeError);
   expect(await first({ skip: { send: 'it only reads' } })).toMatchObject({
     result: 'skipped',
     detail: 'it only reads',
   });
+});
+
+/** A server that changes what it does with each admitted caller. */
+const withCaller =
+  (change: (caller: Caller) => Partial<Caller>) =>
+  (backend: Backend): Backend => ({
+    ...backend,
+    async admit(request, scope) {
+      const caller = await backend.admit(request, scope);
+      return {
+        sender: caller.sender,
+        ingest: caller.ingest.bind(caller),
+        subscribe: caller.subscribe.bind(caller),
+        reserve: caller.reserve.bind(caller),
+        release: caller.release.bind(caller),
+        connect: caller.connect.bind(caller),
+        ...change(caller),
+      };
+    },
+  });
+
+it.each<[string, string, (backend: Backend) => Backend]>([
+  ['pending-bytes', 'never releases memory', withCaller(() => ({ release: () => undefined }))],
+  [
+    'unavailable',
+    'acknowledges whatever happens',
+    withCaller((caller) => ({ ingest: (...body) => caller.ingest(...body).catch(() => 0) })),
+  ],
+  [
+    'withheld',
+    'keeps the notice to itself',
+    withCaller((caller) => ({
+      subscribe(interest, sink, signal) {
+        const subscribed = sink.subscribed?.bind(sink);
+        sink.subscribed = (confirmation) => subscribed?.({ ...confirmation, withheld: false });
+        return caller.subscribe(interest, sink, signal);
+      },
+    })),
+  ],
+  [
+    'invalid-event',
+    'reports nothing',
+    (backend) => ({ ...backend, reject: (_binding, error) => toRejection(error) }),
+  ],
+  [
+    'internal-error',
+    'sends the message of any error',
+    (backend) => ({
+      ...backend,
+      reject(binding, error) {
+        const { status, code } = backend.reject(binding, error);
+        return new RouteError(status, code, (error as Error).message);
+      },
+    }),
+  ],
+])('the check %s fails for a server that %s', async (name, _, spoil) => {
+  const others = Object.keys(MISTAKES).filter((other) => other !== name);
+  const results = checkBinding({
+    serve: (backend, port) => serve(spoil(backend), port),
+    connect: connectHttp,
+    skip: Object.fromEntries(others.map((other) => [other, 'not the subject'])),
+  });
+  expect(await Array.fromAsync(results)).toContainEqual(
+    expect.objectContaining({ name, result: 'failed' }),
+  );
 });

@@ -1,5 +1,4 @@
 import { CodedError, isStatusError } from '@aepkit/utils';
-import { RouteError } from '@aepkit/utils/http';
 
 /**
  * Why a request was rejected. Adding a code is a breaking change.
@@ -58,29 +57,6 @@ export function proofNeeded(): AccessError {
   return new AccessError(
     'proof-needed',
     'the token in the owner-token file can only read and send Events, because agents can read that file. Use the page, or run aep in a terminal of your own, outside of any sandbox',
-  );
-}
-
-/**
- * Maps an error thrown before a stream or WebSocket opens to a response. An {@link AccessError}
- * becomes `unauthorized` (AEP-0003 §6.5), and unknown errors become a 500 without details.
- */
-export function streamRejection(thrown: unknown): RouteError {
-  if (thrown instanceof RouteError) return thrown;
-  if (!(thrown instanceof AccessError)) {
-    return new RouteError(
-      500,
-      'internal-error',
-      'internal error. See the endpoint log for details',
-    );
-  }
-  const { status, code, message, wwwAuthenticate } = thrown;
-  return new RouteError(
-    status,
-    'unauthorized',
-    message,
-    wwwAuthenticate === undefined ? {} : { 'WWW-Authenticate': wwwAuthenticate },
-    { code },
   );
 }
 

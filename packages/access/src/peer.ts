@@ -1,8 +1,4 @@
-/**
- * A caller authenticated by its transport, which therefore needs no token: the user at the other
- * end of a Unix socket, or a TLS client's key as `sha256:` and 64 hex digits.
- */
-export type ProvedPeer = { readonly uid: number } | { readonly fingerprint: string };
+import type { ProvedPeer } from '@aepkit/binding';
 
 const PEER_TOKEN = /^(?:user:(?:0|[1-9]\d{0,9})|key:sha256:[0-9a-f]{64})$/;
 

@@ -1,3 +1,4 @@
+import { OWNER } from '@aepkit/binding';
 import type { Capture } from '@aepkit/envelope';
 
 /**
@@ -18,7 +19,7 @@ export type Scope = 'emit' | 'observe' | 'control' | 'metrics' | 'owner';
 export const SCOPES: readonly Scope[] = Object.freeze(['emit', 'observe', 'control'] as const);
 
 /** The user who runs the endpoint. Only their hooks store Events under this name. */
-export const OWNER = 'owner';
+export { OWNER };
 /** Sender name for Events from the owner's other programs. See {@link emitsAs}. */
 export const LOCAL_PROGRAMS = 'local:agents';
 /** Name and sender of all callers without a token. */

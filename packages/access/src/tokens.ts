@@ -1,7 +1,9 @@
 import { hash, timingSafeEqual } from 'node:crypto';
 
+import type { ProvedPeer } from '@aepkit/binding';
+
 import { AccessConfigError, type AccessConfigErrorCode, AccessError } from './errors.js';
-import { isPeerToken, type ProvedPeer, toPeerToken } from './peer.js';
+import { isPeerToken, toPeerToken } from './peer.js';
 import {
   ANONYMOUS,
   isTokenName,

@@ -2,10 +2,11 @@ import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { inspect } from 'node:util';
 
+import type { RequestInfo } from '@aepkit/binding';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { AccessConfigError, AccessError, parseTokenFile, type RequestInfo } from '../src/index.js';
+import { AccessConfigError, AccessError, parseTokenFile } from '../src/index.js';
 import { access, ALL, bearer, EMIT, OBSERVE, request, TOKENS, verdict } from './request.js';
 
 afterEach(() => {

@@ -1,9 +1,10 @@
+import type { RequestInfo } from '@aepkit/binding';
+
 import {
   Access,
   AccessError,
   type AccessErrorCode,
   type AccessOptions,
-  type RequestInfo,
   type TokenEntry,
 } from '../src/index.js';
 

@@ -1,6 +1,7 @@
+import { honoRequestInfo } from '@aepkit/binding';
 import { expect, it } from 'vitest';
 
-import { honoRequestInfo, isLocal, type Principal } from '../src/index.js';
+import { isLocal, type Principal } from '../src/index.js';
 import { access, ALL, bearer, request, verdict } from './request.js';
 
 const entry = { name: 'ci', token: ALL, scopes: ['emit', 'observe'] } as const;

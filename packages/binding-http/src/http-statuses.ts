@@ -1,10 +1,10 @@
 // To add an error response, add a row to STATUSES and throw `rejection(code, message)`.
-import type { EventLocation } from '@aepkit/hub/batch';
-import { type RejectedRequest, RouteError } from '@aepkit/utils/http';
+import { RouteError } from '@aepkit/binding';
 
-/** Hub, access and envelope errors aren't listed: they carry their own status (AEP-0003 §3.2). */
+/** A backend's errors aren't listed: they carry their own status (AEP-0003 §3.2). */
 const STATUSES = {
   'invalid-event': 400,
+  'command-refused': 403,
   'method-not-allowed': 405,
   timeout: 408,
   'too-large': 413,
@@ -15,7 +15,9 @@ const STATUSES = {
   overloaded: 503,
 } as const;
 
-interface RejectionDetails extends Partial<EventLocation> {
+interface RejectionDetails {
+  /** Zero-based index of the Event that is to blame. */
+  readonly index?: number;
   /** A more specific code, sent alongside `error`. */
   readonly code?: string;
   readonly versions?: readonly string[];
@@ -39,7 +41,6 @@ export function bodyConsumed(): RouteError {
   );
 }
 
-/** Describes a rejected request, without its token or content. */
-export interface HttpRejection extends RejectedRequest {
-  readonly route: 'events' | 'discovery';
+export function methodNotAllowed(allow: string): RouteError {
+  return rejection('method-not-allowed', `allowed methods: ${allow}`, { headers: { allow } });
 }

@@ -1,6 +1,7 @@
 export { bodyReader } from './read-body.js';
-export { httpBinding } from './http-binding.js';
+export { receiveEvents } from './receive.js';
+export { RouteError } from '@aepkit/binding';
 
 export type { BodyReader, BodyReaderOptions } from './read-body.js';
-export type { HttpBindingOptions, HttpEndpoints } from './http-binding.js';
-export type { HttpRejection } from './http-statuses.js';
+export type { ReceiveOptions } from './receive.js';
+export type { WireEvent } from '@aepkit/envelope';

@@ -3,146 +3,123 @@ import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { brotliDecompress, gunzip, inflate as inflateDeflate, type Zlib } from 'node:zlib';
 
-import type { Principal } from '@aepkit/access';
-import { FairBudget } from '@aepkit/access/fair-budget';
-import { senderOf } from '@aepkit/access/principal';
-import { after, BoundedMap, resolveLimits, serial, systemTimers } from '@aepkit/utils';
-import { type RouteError } from '@aepkit/utils/http';
-import type { Context } from 'hono';
+import { type Caller, FairBudget, type Limits, type RouteError, toLimits } from '@aepkit/binding';
+import { after, BoundedMap, serial, systemTimers } from '@aepkit/utils';
 
 import { bodyConsumed, rejection } from './http-statuses.js';
-import { type Coding, parseContentEncoding, type RequestView, requestView } from './request.js';
+import {
+  type Coding,
+  parseContentEncoding,
+  type RequestContext,
+  type RequestView,
+  requestView,
+} from './request.js';
 
-/** Maximum number of per-caller decompression queues. */
-const MAX_CALLERS = 10_000;
+/** Maximum number of per-sender decompression queues. */
+const MAX_SENDERS = 10_000;
 
-const BODY_LIMITS = {
-  /**
-   * Maximum body size in bytes, both before and after decompression.
-   * @defaultValue 16 MiB
-   */
-  maxBodyBytes: 16_777_216,
-  /**
-   * Maximum combined size of all bodies in flight, in bytes. Beyond it, requests get a 503. Each
-   * caller is limited to a share: see `FairBudget` in `@aepkit/access/fair-budget`.
-   * @defaultValue 256 MiB
-   */
-  maxPendingBytes: 268_435_456,
-  /**
-   * Timeout for receiving a body, in milliseconds. Slower requests get a 408.
-   * @defaultValue 60_000
-   */
-  bodyTimeoutMs: 60_000,
-};
+/**
+ * Bodies are decompressed one at a time, since the output is only charged to the budget once it's
+ * complete. This also leaves a core free for the event loop.
+ */
+const enqueueInflation = createRoundRobin();
 
 /** Set a limit to `Infinity` to disable it. */
-export type BodyReaderOptions = Partial<Readonly<typeof BODY_LIMITS>>;
-
-export function resolveBodyOptions(
-  options: BodyReaderOptions,
-  maxEventBytes?: number,
-): Required<BodyReaderOptions> {
-  const resolved = resolveLimits(options, BODY_LIMITS);
-  // The budget only has to fit one Event, so you can disable `maxBodyBytes` and still bound memory
-  // with `maxPendingBytes`.
-  if (resolved.maxPendingBytes < Math.min(resolved.maxBodyBytes, maxEventBytes ?? Infinity)) {
-    throw new RangeError('maxPendingBytes must be large enough for one body');
-  }
-  return resolved;
-}
+export type BodyReaderOptions = Partial<
+  Pick<Limits, 'maxBodyBytes' | 'maxPendingBytes' | 'bodyTimeoutMs'>
+>;
 
 /** Reads request bodies under shared limits. */
 export interface BodyReader {
   /**
-   * Reads and decompresses a body, then passes it to `use`. The bytes count against the caller's
-   * budget until `use` settles.
+   * Reads and decompresses the body of a Hono context, then passes it to `use`. The bytes count
+   * against the sender's share of `maxPendingBytes` until `use` settles.
    *
    * @throws {@link RouteError} if the body is rejected. Respond with its status, headers and
    * message
    */
-  take<T>(c: Context, caller: Principal, use: (bytes: Uint8Array) => T | Promise<T>): Promise<T>;
+  take<T>(
+    c: RequestContext,
+    sender: string,
+    use: (bytes: Uint8Array) => T | Promise<T>,
+  ): Promise<T>;
 }
 
 /**
  * Creates a body reader for your own routes. It enforces size and time limits, decompresses `gzip`,
  * `deflate` and `br`, and rejects incomplete bodies.
  *
- * @throws RangeError or TypeError if an option is invalid
+ * @throws RangeError if an option is invalid
  * @example
  * ```ts
  * const bodies = bodyReader({ maxBodyBytes: 65_536 });
- * app.post('/notes', async (c) => {
- *   const caller = access.admit(honoRequestInfo(c), 'emit');
- *   return c.json(await bodies.take(c, caller, saveNote));
- * });
+ * app.post('/notes', login, async (c) => c.json(await bodies.take(c, c.get('user'), saveNote)));
  * ```
  */
 export function bodyReader(options: BodyReaderOptions = {}): BodyReader {
-  const settings = resolveBodyOptions(options);
-  const readBody = sharedBodyReader(settings);
-  const maxBytes = settings.maxBodyBytes;
-  return { take: (c, caller, use) => readBody(requestView(c), { caller, maxBytes }, use) };
-}
-
-/** Like {@link BodyReader.take}, but with a size limit per call. */
-export type ReadBody = <T>(
-  request: RequestView,
-  options: { readonly caller: Principal; readonly maxBytes: number },
-  use: (body: Buffer) => T | Promise<T>,
-) => Promise<T>;
-
-/** Creates a {@link ReadBody} whose calls share one byte budget. */
-export function sharedBodyReader({
-  maxBodyBytes,
-  maxPendingBytes,
-  bodyTimeoutMs: timeoutMs,
-}: Required<BodyReaderOptions>): ReadBody {
+  const { maxBodyBytes: maxBytes, maxPendingBytes, bodyTimeoutMs: timeoutMs } = toLimits(options);
   // A compressed body is charged twice: before and after decompression.
-  const pendingBytes = new FairBudget(maxPendingBytes, { minShare: 2 * maxBodyBytes });
-  // Decompress one body at a time, since the output is only charged to the budget once it's
-  // complete. This also leaves a core free for the event loop.
-  const enqueue = createRoundRobin();
-  return async (request, { caller, maxBytes }, use) => {
-    const { header, incoming } = request;
-    const coding = parseContentEncoding(header('content-encoding'));
-    if (Number(header('content-length') ?? 0) > maxBytes) throw tooLarge(maxBytes, 'sent');
-
-    let reservedBytes = 0;
-    const reserve = (bytes: number): boolean => {
-      if (!pendingBytes.take(caller, bytes)) return false;
-      reservedBytes += bytes;
-      return true;
-    };
-    const limits = { maxBytes, timeoutMs, reserve };
-
-    try {
-      // If middleware has read from the Node request, only the web body can still be complete.
-      const rawBody =
-        incoming === undefined || incoming.readableDidRead
-          ? await readStream(request.body(), limits)
-          : await readIncoming(incoming, limits);
-      // Express leaves a body that looks unused, but is empty.
-      if (rawBody.length === 0 && incoming?.readableDidRead === true) throw bodyConsumed();
-      const body =
-        coding === undefined
-          ? rawBody
-          : await enqueue(caller, () => inflate(rawBody, coding, limits));
-      return await use(body);
-    } finally {
-      pendingBytes.release(caller, reservedBytes);
-    }
+  const budget = new FairBudget(maxPendingBytes, { minShare: 2 * maxBytes });
+  return {
+    take(c, sender, use) {
+      const owner: BodyOwner = {
+        sender,
+        reserve: (bytes) => budget.take(sender, bytes),
+        release: (bytes) => budget.release(sender, bytes),
+      };
+      return readBody(requestView(c), owner, { maxBytes, timeoutMs }, use);
+    },
   };
 }
 
-/** Runs tasks one at a time, round-robin by caller, so that one caller can't starve the rest. */
-function createRoundRobin(): (caller: Principal, task: () => Promise<Buffer>) => Promise<Buffer> {
+/** Whom a body is charged to. */
+export type BodyOwner = Pick<Caller, 'sender' | 'reserve' | 'release'>;
+
+/** Reads and decompresses a body, and charges it to its owner until `use` has settled. */
+export async function readBody<T>(
+  request: RequestView,
+  owner: BodyOwner,
+  { maxBytes, timeoutMs }: Omit<BodyLimits, 'reserve'>,
+  use: (body: Buffer) => T | Promise<T>,
+): Promise<T> {
+  const { header, incoming } = request;
+  const coding = parseContentEncoding(header('content-encoding'));
+  if (Number(header('content-length') ?? 0) > maxBytes) throw tooLarge(maxBytes, 'sent');
+
+  let reservedBytes = 0;
+  const reserve = (bytes: number): boolean => {
+    if (!owner.reserve(bytes)) return false;
+    reservedBytes += bytes;
+    return true;
+  };
+  const limits = { maxBytes, timeoutMs, reserve };
+
+  try {
+    // If middleware has read from the Node request, only the web body can still be complete.
+    const rawBody =
+      incoming === undefined || incoming.readableDidRead
+        ? await readStream(request.body(), limits)
+        : await readIncoming(incoming, limits);
+    // Express leaves a body that looks unused, but is empty.
+    if (rawBody.length === 0 && incoming?.readableDidRead === true) throw bodyConsumed();
+    const body =
+      coding === undefined
+        ? rawBody
+        : await enqueueInflation(owner.sender, () => inflate(rawBody, coding, limits));
+    return await use(body);
+  } finally {
+    owner.release(reservedBytes);
+  }
+}
+
+/** Runs tasks one at a time, round-robin by sender, so that one sender can't starve the rest. */
+function createRoundRobin(): (sender: string, task: () => Promise<Buffer>) => Promise<Buffer> {
   const sharedQueue = serial();
-  const queues = new BoundedMap<ReturnType<typeof serial>>(MAX_CALLERS);
-  return (caller, task) => {
-    const sender = senderOf(caller);
-    const callerQueue = queues.get(sender) ?? serial();
-    queues.set(sender, callerQueue);
-    return callerQueue(() => sharedQueue(task));
+  const queues = new BoundedMap<ReturnType<typeof serial>>(MAX_SENDERS);
+  return (sender, task) => {
+    const senderQueue = queues.get(sender) ?? serial();
+    queues.set(sender, senderQueue);
+    return senderQueue(() => sharedQueue(task));
   };
 }
 

@@ -1,15 +1,18 @@
 import type { IncomingMessage } from 'node:http';
 
-import { honoRequestInfo, type RequestInfo } from '@aepkit/access';
-import type { BodyShape } from '@aepkit/hub/batch';
-import { type RouteError } from '@aepkit/utils/http';
-import type { Context } from 'hono';
+import {
+  type BodyShape,
+  honoRequestInfo,
+  type RequestInfo,
+  type RouteError,
+} from '@aepkit/binding';
 
 import { bodyConsumed, rejection } from './http-statuses.js';
 
+/** The part of a Hono context that we read. */
+export type RequestContext = Parameters<typeof honoRequestInfo>[0];
+
 export interface RequestView {
-  readonly method: string;
-  readonly path: string;
   readonly info: RequestInfo;
   /** Takes a lowercase name. */
   readonly header: (name: string) => string | undefined;
@@ -21,20 +24,16 @@ export interface RequestView {
 
 const QUERY_TOKEN = /[?&]access_token=([^&#]*)/;
 
-export function requestView(c: Context): RequestView {
-  const { req } = c;
+export function requestView(c: RequestContext): RequestView {
+  const { raw } = c.req;
   const incoming = (c.env as { readonly incoming?: IncomingMessage } | undefined)?.incoming;
-  // No route here accepts a token in the URL. Pass it on anyway, so that `@aepkit/access` can
-  // reject it.
-  const info = honoRequestInfo(c, QUERY_TOKEN.exec(req.url)?.[1]);
+  // No route here accepts a token in the URL. Pass it on anyway, so that the backend can reject it.
+  const info = honoRequestInfo(c, QUERY_TOKEN.exec(raw.url)?.[1]);
   return {
-    method: req.method,
-    path: req.path,
     info,
     header: (name) => info.header(name) ?? undefined,
     incoming,
     body() {
-      const { raw } = req;
       if (raw.bodyUsed || raw.body?.locked === true) throw bodyConsumed();
       return raw.body;
     },

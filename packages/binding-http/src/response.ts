@@ -1,8 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import { setImmediate } from 'node:timers/promises';
 
+import type { RouteError } from '@aepkit/binding';
 import { systemTimers, within } from '@aepkit/utils';
-import type { RouteError } from '@aepkit/utils/http';
 
 import type { RequestView } from './request.js';
 
@@ -25,6 +25,13 @@ export function preflightHeaders(origin: string): Record<string, string> {
   };
 }
 
+export function receipt(accepted: number, cors?: Record<string, string>): Response {
+  return new Response(`{"accepted":${accepted}}`, {
+    status: 202,
+    headers: { 'content-type': 'application/json', ...cors },
+  });
+}
+
 /** Limits on draining the body of a rejected request. */
 const LINGER_BYTES = 64 * 1024 ** 2;
 const LINGER_MS = 3_000;
@@ -37,7 +44,7 @@ const LINGER_MS = 3_000;
 export async function errorResponse(
   { incoming, header }: RequestView,
   error: RouteError,
-  cors: Record<string, string> | undefined,
+  cors?: Record<string, string>,
 ): Promise<Response> {
   const { status } = error;
   const { index, line, path, code, versions } = error.members;

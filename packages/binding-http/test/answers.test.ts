@@ -135,7 +135,7 @@ it('HTTP binding answers as recorded in answers.txt, byte for byte', async () =>
     binding: {
       maxEventBytes: 1000,
       maxBodyBytes: 4000,
-      maxLines: 5,
+      maxBatch: 5,
       endpoints: { stream: '/stream', socket: '/socket' },
     },
     log: (log: EventLog) => failing(log, state),

@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 
 import { bodyReader, type BodyReaderOptions } from '../src/index.js';
 
-const CALLER = { name: 'test', scopes: new Set(['emit'] as const), authenticated: true };
+const CALLER = 'test';
 
 interface Seen {
   readonly outcomes: (RouteError | string)[];
@@ -175,7 +175,7 @@ describe('bodyReader', () => {
     const order: string[] = [];
     const app = new Hono().post('/:name', async (c) => {
       const name = c.req.param('name');
-      await reader.take(c, { ...CALLER, name }, () => order.push(name));
+      await reader.take(c, name, () => order.push(name));
       return c.body(null);
     });
     const request = {

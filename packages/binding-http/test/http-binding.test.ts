@@ -4,14 +4,14 @@ import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 
 import { singleToken } from '@aepkit/access';
-import { type Commands, type EventLog, HubError } from '@aepkit/hub';
+import { type Commands, createBackend, createHub, type EventLog, HubError } from '@aepkit/hub';
 import { buildEvent, buildSession, buildWire, FROM_LOOPBACK } from '@aepkit/testkit';
 import { getRequestListener } from '@hono/node-server';
 import fc from 'fast-check';
 import { Hono } from 'hono';
 import { describe, expect, it } from 'vitest';
 
-import { httpBinding } from '../src/index.js';
+import { httpBinding } from '../src/hono.js';
 import { endpoint, failing, lines, post, TOKEN, WITH_TOKEN } from './support.js';
 
 const command = buildWire({
@@ -147,9 +147,7 @@ describe('POST /events', () => {
         line: 1,
       });
       expect(at.kept).toEqual([]);
-      expect(at.rejections).toEqual([
-        { route: 'events', status: 400, error: 'invalid-event', code },
-      ]);
+      expect(at.rejections).toEqual([{ status: 400, error: 'invalid-event', code }]);
     },
   );
 
@@ -426,19 +424,16 @@ describe('POST /events', () => {
     const broken = new TypeError('secret detail');
     const rejections: unknown[] = [];
     await using at = await endpoint();
-    const app = httpBinding({
-      hub: { ingest: () => Promise.reject(broken), info: () => at.hub.info() },
-      access: {
-        admit: () => ({ name: 'x', scopes: new Set(), authenticated: false }),
-        checkOrigin: () => undefined,
-        checkDiscovery: () => undefined,
-        crossOrigin: () => undefined,
-      },
-      onRejection: (rejection) => {
+    at.hub.ingest = () => Promise.reject(broken);
+    const backend = createBackend({
+      hub: at.hub,
+      access: () => ({ name: 'x', scopes: new Set(['emit']), authenticated: false }),
+      onRejection: (_binding, rejection) => {
         rejections.push(rejection);
         throw new Error('counter');
       },
     });
+    const app = httpBinding(backend);
     const response = await app.request(
       '/events',
       {
@@ -450,29 +445,22 @@ describe('POST /events', () => {
     );
     expect([response.status, await response.json()]).toEqual([
       500,
-      { error: 'internal-error', detail: 'the request could not be handled' },
+      { error: 'internal-error', detail: 'internal error. See the endpoint log for details' },
     ]);
-    expect(rejections).toEqual([
-      { route: 'events', status: 500, error: 'internal-error', cause: broken },
-    ]);
+    expect(rejections).toEqual([{ status: 500, error: 'internal-error', cause: broken }]);
   });
 
   it('POST /events adds the line to every error of the hub', async () => {
-    const hub = {
-      ingest: (): never => {
-        throw new HubError('invalid-event', 'no', { index: 1 });
-      },
-      info: () => ({}) as never,
+    const hub = createHub();
+    hub.ingest = () => {
+      throw new HubError('invalid-event', 'no', { index: 1 });
     };
-    const app = httpBinding({
-      hub,
-      access: {
-        admit: () => ({ name: 'x', scopes: new Set(), authenticated: false }),
-        checkOrigin: () => undefined,
-        checkDiscovery: () => undefined,
-        crossOrigin: () => undefined,
-      },
-    });
+    const app = httpBinding(
+      createBackend({
+        hub,
+        access: () => ({ name: 'x', scopes: new Set(['emit']), authenticated: false }),
+      }),
+    );
     const response = await app.request(
       '/events',
       {
@@ -623,10 +611,7 @@ describe('GET /events and GET /.well-known/aep', () => {
     expect([await ask(), await ask('x'.repeat(32)), await ask(observer), await ask(TOKEN)]).toEqual(
       [401, 401, 200, 200],
     );
-    expect(restricted.rejections).toMatchObject([
-      { route: 'discovery', status: 401 },
-      { route: 'discovery', status: 401 },
-    ]);
+    expect(restricted.rejections).toMatchObject([{ status: 401 }, { status: 401 }]);
   });
 
   it.each([

@@ -1,51 +1,23 @@
-import { describe, expect, it } from 'vitest';
+import { Access } from '@aepkit/access';
+import { createBackend, createHub } from '@aepkit/hub';
+import { expect, it } from 'vitest';
 
-import { resolveOptions } from '../src/http-binding.js';
-import { httpBinding, type HttpBindingOptions } from '../src/index.js';
+import { httpBinding } from '../src/hono.js';
 
-const base = { hub: {} as HttpBindingOptions['hub'], access: {} as HttpBindingOptions['access'] };
+const access = new Access({ host: '127.0.0.1' });
+const backend = { ...createBackend({ hub: createHub(), access }), checkDiscovery: () => undefined };
 
-describe('resolveOptions', () => {
-  it('resolveOptions does not change its argument', () => {
-    const options = Object.freeze({ ...base, endpoints: Object.freeze({ stream: '/stream' }) });
-    expect(resolveOptions(options).endpoints).toEqual({ events: '/events', stream: '/stream' });
-  });
+it.each([['events'], ['//h/events'], ['ftp://h/events'], ['javascript:x'], [''], ['http://']])(
+  'httpBinding rejects %j as an endpoint, because clients may resolve it differently',
+  (reference) => {
+    expect(() => httpBinding(backend, { endpoints: { stream: reference } })).toThrow(TypeError);
+  },
+);
 
-  it('resolveOptions accepts Infinity', () => {
-    const off = {
-      maxEventBytes: Infinity,
-      maxBodyBytes: Infinity,
-      maxLines: Infinity,
-      maxPendingBytes: Infinity,
-      bodyTimeoutMs: Infinity,
-    };
-    expect(resolveOptions({ ...base, ...off })).toMatchObject(off);
-  });
-
-  it.each<[Partial<HttpBindingOptions>]>([
-    [{ maxEventBytes: 0 }],
-    [{ maxBodyBytes: 1.5 }],
-    [{ maxLines: -1 }],
-    [{ maxPendingBytes: Number.NaN }],
-    [{ maxPendingBytes: 1_000 }],
-    [{ bodyTimeoutMs: 0 }],
-    [{ bodyTimeoutMs: 2_147_483_648 }],
-  ])('resolveOptions rejects %j', (options) => {
-    expect(() => httpBinding({ ...base, ...options })).toThrow(RangeError);
-  });
-
-  it.each([['events'], ['//h/events'], ['ftp://h/events'], ['javascript:x'], [''], ['http://']])(
-    'resolveOptions rejects %j as an endpoint, because clients may resolve it differently',
-    (reference) => {
-      expect(() => httpBinding({ ...base, endpoints: { stream: reference } })).toThrow(TypeError);
-    },
-  );
-
-  it.each([['/p/events'], ['https://h/events'], ['wss://h/socket'], ['/events?x=1']])(
-    'resolveOptions accepts %j as an endpoint',
-    (reference) => {
-      const { endpoints } = resolveOptions({ ...base, endpoints: { socket: reference } });
-      expect(endpoints).toHaveProperty('socket', reference);
-    },
-  );
-});
+it.each([['/p/events'], ['https://h/events'], ['wss://h/socket'], ['/events?x=1']])(
+  'httpBinding lists %j as an endpoint, beside its own',
+  async (socket) => {
+    const response = await httpBinding(backend, { endpoints: { socket } }).request('/events');
+    expect(await response.json()).toHaveProperty('endpoints', { events: '/events', socket });
+  },
+);

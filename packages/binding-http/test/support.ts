@@ -3,14 +3,22 @@ import { createServer as createHttp2 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 
 import { Access, type AccessOptions, singleToken } from '@aepkit/access';
+import type { Limits } from '@aepkit/binding';
 import type { WireEvent } from '@aepkit/envelope';
-import { createHub, type EventLog, type Hub, type HubOptions, memoryLog } from '@aepkit/hub';
+import {
+  createBackend,
+  createHub,
+  type EventLog,
+  type Hub,
+  type HubOptions,
+  memoryLog,
+} from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { RouteError } from '@aepkit/utils/http';
+import { type RejectedRequest, RouteError } from '@aepkit/utils/http';
 import { serve } from '@hono/node-server';
 import { Hono } from 'hono';
 
-import { httpBinding, type HttpBindingOptions, type HttpRejection } from '../src/index.js';
+import { httpBinding, type HttpBindingOptions } from '../src/hono.js';
 
 /** A token that is long enough for `@aepkit/access`. */
 export const TOKEN = 'secret-secret-secret-secret-0001';
@@ -21,7 +29,7 @@ export interface Endpoint extends AsyncDisposable {
   readonly hub: Hub;
   /** JSON text of each committed Event in order, including duplicates. */
   readonly kept: string[];
-  readonly rejections: HttpRejection[];
+  readonly rejections: RejectedRequest[];
   readonly port: number;
   readonly url: string;
   readonly server: Server;
@@ -30,7 +38,7 @@ export interface Endpoint extends AsyncDisposable {
 export interface EndpointOptions {
   readonly access?: Partial<AccessOptions>;
   readonly hub?: Partial<HubOptions>;
-  readonly binding?: Partial<HttpBindingOptions>;
+  readonly binding?: HttpBindingOptions & Partial<Limits>;
   readonly log?: (log: EventLog) => EventLog;
   readonly http2?: boolean;
   /** Path of the binding. */
@@ -48,18 +56,16 @@ export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint>
     for (const event of events) kept.push(event.json);
   });
   const hub = createHub({ id: 'test', log, ...options.hub });
-  const rejections: HttpRejection[] = [];
+  const rejections: RejectedRequest[] = [];
   const access = new Access({ host: '127.0.0.1', ...options.access });
   const app = new Hono();
-  app.route(
-    options.prefix ?? '/',
-    httpBinding({
-      hub,
-      access,
-      onRejection: (rejection) => rejections.push(rejection),
-      ...options.binding,
-    }),
-  );
+  const backend = createBackend({
+    hub,
+    access,
+    onRejection: (_binding, rejection) => rejections.push(rejection),
+    ...options.binding,
+  });
+  app.route(options.prefix ?? '/', httpBinding(backend, options.binding));
   const server = serve({
     fetch: app.fetch,
     port: 0,

@@ -73,28 +73,6 @@ export class JsonlFollowError extends JsonlError<JsonlFollowErrorCode> {
   override readonly name = 'JsonlFollowError';
 }
 
-/**
- * Why logs could not be read or written.
- *
- * - `missing`: the path does not exist, and `once` does not wait for it.
- * - `unreadable`: the file or its folder cannot be read. See `cause`.
- * - `not-followable`: the path is not a log that can be followed. See `cause`.
- * - `not-empty`: the folder to write has files, and `replace` is not set.
- * - `not-replaceable`: the path to write is not a folder of logs, or is the working directory.
- */
-export type JsonlLogsErrorCode =
-  'missing' | 'unreadable' | 'not-followable' | 'not-empty' | 'not-replaceable';
-
-/** Thrown if logs cannot be read or written. */
-export class JsonlLogsError extends JsonlError<JsonlLogsErrorCode> {
-  override readonly name = 'JsonlLogsError';
-}
-
-export function readError(cause: unknown, path: string): JsonlLogsError {
-  const message = `cannot read ${path}: ${errorMessage(cause)}`;
-  return new JsonlLogsError('unreadable', message, { path, cause });
-}
-
 const CODES_BY_ERRNO: ReadonlyMap<string, JsonlWriteErrorCode> = new Map([
   ['ENOSPC', 'no-space'],
   ['EDQUOT', 'no-space'],

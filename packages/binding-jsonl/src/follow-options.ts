@@ -94,13 +94,15 @@ export interface FollowOptions extends Pick<JsonlReaderOptions, 'maxLineBytes'> 
    * @defaultValue true
    */
   readonly watch?: boolean;
+  /**
+   * Lists the candidates for a log's rotated files. If you follow many logs in one folder, this
+   * saves each follower from reading all of it.
+   */
+  readonly listSiblings?: ListSiblings | undefined;
 }
 
 export type FollowSettings = FollowOptions &
-  Required<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>> & {
-    /** Lists the candidates for a log's rotated files, to avoid reading its whole folder. */
-    readonly listSiblings?: ListSiblings | undefined;
-  };
+  Required<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>>;
 
 /** Resolve to `undefined` to have the follower list the folder itself. */
 export type ListSiblings = (path: string) => Promise<readonly string[] | undefined>;
@@ -108,7 +110,7 @@ export type ListSiblings = (path: string) => Promise<readonly string[] | undefin
 export function resolveFollowOptions(options: FollowOptions): FollowSettings {
   const { from = 'start', lateMs = 10_000, maxLateFiles = 16 } = options;
   // Positions are usually loaded from disk, so the static type can't be trusted.
-  if (from !== 'start' && from !== 'oldest' && from !== 'end' && !isPosition(from)) {
+  if (from !== 'start' && from !== 'oldest' && from !== 'end' && !isJsonlPosition(from)) {
     throw new JsonlFollowError(
       'invalid-position',
       'from must be start, oldest, end, or a position that a follower returned',
@@ -128,7 +130,7 @@ export function resolveFollowOptions(options: FollowOptions): FollowSettings {
  * Returns whether a value is a {@link JsonlPosition}. Only the outer position can have late ones,
  * so the check does not recurse.
  */
-export function isPosition(value: unknown): boolean {
+export function isJsonlPosition(value: unknown): boolean {
   if (!isFilePosition(value)) return false;
   const { late = [] } = value;
   return (

@@ -1,4 +1,5 @@
 export { followJsonl } from './follow-jsonl.js';
+export { isJsonlPosition } from './follow-options.js';
 export { JsonlFollowError } from './errors.js';
 
 export type {
@@ -7,6 +8,7 @@ export type {
   FollowNote,
   FollowOptions,
   JsonlPosition,
+  ListSiblings,
 } from './follow-options.js';
 export type { JsonlBadCode, JsonlItem, JsonlLineRange } from './jsonl-reader.js';
 export type { JsonlFollowErrorCode } from './errors.js';

@@ -1,4 +1,4 @@
-export { LOG_EXTENSION, logPath } from './file-names.js';
+export { AGENT_LOG_NAME, isRotatedName, LOG_EXTENSION, logPath } from './file-names.js';
 export { JsonlLog, JsonlWriter } from './jsonl-writer.js';
 export { JsonlOutput } from './jsonl-output.js';
 export { JsonlWriteError } from './errors.js';

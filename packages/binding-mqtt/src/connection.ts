@@ -2,14 +2,15 @@ import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 
-import { connectionInfo, type RequestInfo } from '@aepkit/access';
-import type { FairBudget } from '@aepkit/access/fair-budget';
-import { isTextWithheld, type Principal } from '@aepkit/access/principal';
-import type { EndpointValues } from '@aepkit/config';
-import { type Connection, HubError } from '@aepkit/hub';
-import { EVENT_LIMITS, readEvents, toRejection } from '@aepkit/hub/batch';
-import { type Host, RouteError, toBatchLimits } from '@aepkit/plugin';
-import { defined, serial } from '@aepkit/utils';
+import {
+  type Backend,
+  type Caller,
+  connectionInfo,
+  type FairBudget,
+  type RequestInfo,
+  RouteError,
+} from '@aepkit/binding';
+import { serial } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
 import { Aedes, type PublishPacket } from 'aedes';
 
@@ -41,17 +42,14 @@ const NOT_AUTHORIZED = 5;
 
 /** State shared by all connections. */
 export interface ServerContext {
-  readonly host: Host;
-  readonly values: EndpointValues;
+  readonly backend: Backend;
   /** Connections per caller. */
   readonly callers: FairBudget;
-  /** Bytes being read or stored per caller. */
-  readonly pendingBytes: FairBudget;
 }
 
 /**
- * Serves one socket until it closes. Each socket gets its own broker, because routing is the hub's
- * job: a shared broker would let callers read each other's messages or hijack client ids.
+ * Serves one socket until it closes. Each socket gets its own broker, because routing is the
+ * backend's job: a shared broker would let callers read each other's messages or hijack client ids.
  */
 export async function serveSocket(socket: Socket, context: ServerContext): Promise<void> {
   const broker = await Aedes.createBroker({
@@ -62,7 +60,7 @@ export async function serveSocket(socket: Socket, context: ServerContext): Promi
     broker.close();
     return;
   }
-  const readable = socket.pipe(skipOversized(maxMessageBytes(context.values) + HEADER_BYTES));
+  const readable = socket.pipe(skipOversized(maxMessageBytes(context.backend) + HEADER_BYTES));
   const packets = Duplex.from({ readable, writable: socket });
   const connection = new MqttConnection(socket, new Outbox(broker.handle(packets)), context);
   packets.on('data', ({ length }: Buffer) => connection.countBytes(length));
@@ -70,7 +68,7 @@ export async function serveSocket(socket: Socket, context: ServerContext): Promi
   // MQTT requires hanging up on a malformed topic, which the broker does before we see the message.
   broker.on('clientError', (_client, { message }) => {
     if (!/PUBLISH|topic/.test(message)) return;
-    context.host.reportRejection('mqtt', { status: 400, error: 'invalid-topic' });
+    context.backend.reject('mqtt', new RouteError(400, 'invalid-topic', message));
   });
   broker.on('ping', () => connection.packetEnded());
   socket.on('close', () => {
@@ -79,9 +77,10 @@ export async function serveSocket(socket: Socket, context: ServerContext): Promi
   });
 
   broker.authenticate = (_client, _user, password, done) => {
-    const returnCode = connection.authenticate(password?.toString());
-    if (returnCode === undefined) done(null, true);
-    else done(Object.assign(new Error('rejected'), { returnCode }), false);
+    void connection.authenticate(password?.toString()).then((returnCode) => {
+      if (returnCode === undefined) done(null, true);
+      else done(Object.assign(new Error('rejected'), { returnCode }), false);
+    });
   };
   // The broker sends PUBACK after `done`. After an error it closes the connection instead.
   broker.authorizePublish = (_client, packet, done) => {
@@ -95,21 +94,21 @@ export async function serveSocket(socket: Socket, context: ServerContext): Promi
   broker.on('unsubscribe', (topics) => connection.unsubscribe(topics));
 }
 
-function maxMessageBytes(values: EndpointValues): number {
-  return Math.max(MESSAGE_BYTES, values['max-event-bytes']);
+function maxMessageBytes({ limits }: Backend): number {
+  return Math.max(MESSAGE_BYTES, limits.maxEventBytes);
 }
 
-/** Translates one client's packets into hub calls. */
+/** Translates one client's packets into calls to the backend. */
 class MqttConnection {
   readonly #socket: Socket;
   readonly #outbox: Outbox;
   readonly #context: ServerContext;
   readonly #inOrder = serial();
   /** The caller's token and address, which are rechecked for every packet. */
-  #caller: RequestInfo = connectionInfo({ encrypted: false, remoteAddress: undefined });
+  #request: RequestInfo = connectionInfo({ encrypted: false, remoteAddress: undefined });
   /** Set once the caller has authenticated. */
-  #principal: Principal | undefined;
-  #stream: { readonly topic: string; readonly connection: Connection } | undefined;
+  #caller: Caller | undefined;
+  #stream: { readonly topic: string; readonly ended: AbortController } | undefined;
   /** Maximum message size, or 0 before authentication. */
   #maxBytes = 0;
   #packetBytes = 0;
@@ -122,7 +121,7 @@ class MqttConnection {
     this.#outbox = outbox;
     this.#context = context;
     socket.on('close', () => {
-      this.#stream?.connection.close();
+      this.#stream?.ended.abort();
       this.packetEnded();
     });
   }
@@ -134,11 +133,7 @@ class MqttConnection {
     this.#packetBytes += length;
     if (this.#socket.destroyed) return;
     if (this.#packetBytes > this.#maxBytes + SLACK_BYTES) {
-      this.#context.host.reportRejection(
-        'mqtt',
-        { status: 413, error: 'too-large' },
-        this.#principal,
-      );
+      this.#reject(new RouteError(413, 'too-large', 'the packet is too large'));
       this.#socket.destroy();
     } else if (this.#chargeBudget(length)) {
       this.#chargedBytes += length;
@@ -146,27 +141,30 @@ class MqttConnection {
   }
 
   packetEnded(): void {
-    this.#releaseBudget(this.#chargedBytes);
+    this.#caller?.release(this.#chargedBytes);
     this.#chargedBytes = 0;
     this.#packetBytes = 0;
   }
 
-  /** Returns a CONNACK error code, or `undefined` on success. */
-  authenticate(token: string | undefined): number | undefined {
-    const { host, values, callers } = this.#context;
+  /** Resolves with a CONNACK error code, or `undefined` on success. Never rejects. */
+  async authenticate(token: string | undefined): Promise<number | undefined> {
+    const { backend, callers } = this.#context;
     const socket = this.#socket;
     const { remoteAddress } = socket;
-    const caller = connectionInfo({ token, remoteAddress, encrypted: socket instanceof TLSSocket });
+    this.#request = connectionInfo({
+      token,
+      remoteAddress,
+      encrypted: socket instanceof TLSSocket,
+    });
     try {
-      const principal = host.access.authenticate(caller);
-      if (socket.destroyed || !callers.take(principal)) return SERVER_UNAVAILABLE;
-      socket.on('close', () => callers.release(principal));
-      this.#principal = principal;
+      const caller = await backend.admit(this.#request);
+      if (socket.destroyed || !callers.take(caller.sender)) return SERVER_UNAVAILABLE;
+      socket.on('close', () => callers.release(caller.sender));
+      this.#caller = caller;
     } catch (error) {
-      return this.#reject(error).status === 429 ? SERVER_UNAVAILABLE : NOT_AUTHORIZED;
+      return isTemporaryStatus(this.#reject(error).status) ? SERVER_UNAVAILABLE : NOT_AUTHORIZED;
     }
-    this.#caller = caller;
-    this.#maxBytes = maxMessageBytes(values);
+    this.#maxBytes = maxMessageBytes(backend);
     return undefined;
   }
 
@@ -176,7 +174,7 @@ class MqttConnection {
    */
   async publish(packet: PublishPacket): Promise<void> {
     this.packetEnded();
-    // The broker continues to read while earlier messages wait for the hub.
+    // The broker continues to read while earlier messages wait for the backend.
     const bytes = packet.topic.length + packet.payload.length + OVERHEAD_BYTES;
     if (!this.#chargeBudget(bytes)) throw new Error('too many pending messages');
     const { topic } = packet;
@@ -193,7 +191,7 @@ class MqttConnection {
         await this.#outbox.sendError(rejection);
         if (isRetryable) throw error;
       });
-    }).finally(() => this.#releaseBudget(bytes));
+    }).finally(() => this.#caller?.release(bytes));
   }
 
   /** Returns whether the subscription is granted. Never rejects. */
@@ -201,7 +199,7 @@ class MqttConnection {
     this.packetEnded();
     try {
       if (topic === STATUS_TOPIC) this.#outbox.wantsStatus = true;
-      else this.#openStream(topic);
+      else await this.#openStream(topic);
       return true;
     } catch (error) {
       await this.#outbox.sendError(this.#reject(error));
@@ -212,7 +210,7 @@ class MqttConnection {
   unsubscribe(topics: readonly string[]): void {
     if (topics.includes(STATUS_TOPIC)) this.#outbox.wantsStatus = false;
     if (this.#stream === undefined || !topics.includes(this.#stream.topic)) return;
-    this.#stream.connection.close();
+    this.#stream.ended.abort();
     this.#stream = undefined;
   }
 
@@ -221,24 +219,16 @@ class MqttConnection {
    * client could keep sending until it read it.
    */
   #chargeBudget(bytes: number): boolean {
-    const { host, pendingBytes } = this.#context;
-    if (this.#principal === undefined) return false;
-    if (pendingBytes.take(this.#principal, bytes)) return true;
-    if (!this.#hasFailed) {
-      host.reportRejection('mqtt', { status: 503, error: 'overloaded' }, this.#principal);
-    }
+    if (this.#caller === undefined) return false;
+    if (this.#caller.reserve(bytes)) return true;
+    if (!this.#hasFailed) this.#reject(new RouteError(503, 'overloaded', 'too much is pending'));
     this.#hasFailed = true;
     this.#socket.destroy();
     return false;
   }
 
-  #releaseBudget(bytes: number): void {
-    if (this.#principal !== undefined) this.#context.pendingBytes.release(this.#principal, bytes);
-  }
-
   async #ingest(topic: string, message: Buffer): Promise<void> {
-    const { host, values } = this.#context;
-    const principal = host.access.admit(this.#caller, 'emit');
+    const caller = await this.#context.backend.admit(this.#request, 'emit');
     if (topic === OVERSIZED_TOPIC || message.length > this.#maxBytes) {
       const detail = `the message has more than ${this.#maxBytes} bytes. Send it in parts`;
       throw new RouteError(413, 'too-large', detail);
@@ -246,54 +236,33 @@ class MqttConnection {
     if (topic !== EVENTS_TOPIC) {
       throw new RouteError(404, 'not-found', `publish Events to ${EVENTS_TOPIC}`);
     }
-    const limits = { ...EVENT_LIMITS, ...toBatchLimits(values) };
-    const { events } = await readEvents(message, 'batch', limits);
-    await host.hub.ingest(events, { principal, via: 'post' });
+    await caller.ingest(message);
   }
 
-  #openStream(topic: string): void {
-    const { access, hub } = this.#context.host;
-    const principal = access.admit(this.#caller, 'observe');
-    const query = parseStreamTopic(topic);
-    if (query === undefined) {
+  async #openStream(topic: string): Promise<void> {
+    const caller = await this.#context.backend.admit(this.#request, 'observe');
+    const interest = parseStreamTopic(topic);
+    if (interest === undefined) {
       const detail = `subscribe to ${STREAM_TOPIC}, or to a query below it with filter, from, capture, live and cursor`;
       throw new RouteError(404, 'not-found', detail);
     }
     if (this.#stream !== undefined) {
-      throw new HubError(
-        'limit-exceeded',
-        'only one stream is allowed per connection. Open another connection',
-      );
+      const detail = 'only one stream is allowed per connection. Open another connection';
+      throw new RouteError(400, 'limit-exceeded', detail);
     }
     if (this.#socket.destroyed) return;
 
-    const { filter, from, capture, live, cursor } = query;
-    const asText = (text?: string) => (text === undefined ? undefined : { text });
-    const connection = hub.connect({ sink: this.#outbox.sink(topic), principal, positions: false });
+    const stream = { topic, ended: new AbortController() };
+    this.#stream = stream;
     try {
-      connection.subscribe(
-        defined({
-          id: 'mqtt',
-          filter: asText(filter),
-          from: asText(from),
-          capture,
-          cursor,
-          live: live !== '0',
-        }),
-      );
+      await caller.subscribe(interest, this.#outbox.sink(topic), stream.ended.signal);
     } catch (error) {
-      connection.close();
+      if (this.#stream === stream) this.#stream = undefined;
       throw error;
     }
-    this.#stream = { topic, connection };
-    if (isTextWithheld(principal, capture)) this.#outbox.sendWithheld();
   }
 
-  /** Logs an error and converts it for the client. */
   #reject(error: unknown): RouteError {
-    const { host } = this.#context;
-    const rejection = toRejection(error);
-    host.reportRejection('mqtt', rejection.describe(error), this.#principal);
-    return rejection;
+    return this.#context.backend.reject('mqtt', error, this.#caller);
   }
 }

@@ -1,80 +1,81 @@
-// Entry `@aepkit/binding-mqtt`: the binding as a plugin. It uses only public interfaces.
+// `@aepkit/binding-mqtt`: serves a backend over MQTT. It uses only public interfaces.
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 
-import { FairBudget } from '@aepkit/access/fair-budget';
-import { type EndpointValues, integer } from '@aepkit/config';
-import { definePlugin } from '@aepkit/plugin';
+import { type Backend, FairBudget } from '@aepkit/binding';
 
 import { serveSocket } from './connection.js';
 
+/** The registered port of MQTT. */
+export const DEFAULT_PORT = 1883;
 const TLS_HANDSHAKE_TIMEOUT_MS = 10_000;
-/** Allows `max-connections` sockets each for the owner, other callers and unauthenticated ones. */
+/** Allows `maxConnections` sockets each for the owner, other callers and unauthenticated ones. */
 const SOCKETS_PER_CONNECTION = 3;
-/** Total size of messages being read or stored: 256 MiB, as over HTTP. */
-const MAX_PENDING_BYTES = 268_435_456;
 
-/** Accepts and delivers Events over MQTT 3.1.1. */
-const mqttPlugin = definePlugin({
-  name: 'mqtt',
-  settings: {
-    'mqtt-port': integer({
-      default: 1883,
-      max: 65_535,
-      help: 'MQTT port, or 0 for any free one. Listens on loopback only unless `tls-cert` is set.',
-    }),
-  },
-  setup(host, values) {
-    const callers = new FairBudget(values['max-connections']);
-    const pendingBytes = new FairBudget(MAX_PENDING_BYTES);
-    const sockets = new Set<Socket>();
-    let server: Server | undefined;
+export interface MqttOptions {
+  /**
+   * 0 picks a free port.
+   * @defaultValue 1883
+   */
+  readonly port?: number | undefined;
+  /**
+   * The address to listen on, with its certificate and key as PEM. Tokens and Events must not leave
+   * this machine unencrypted (AEP-0003 §8.1), so without this, the server listens on loopback.
+   */
+  readonly tls?:
+    | { readonly host: string; readonly cert: string | Buffer; readonly key: string | Buffer }
+    | undefined;
+}
 
-    function accept(socket: Socket): void {
-      socket.on('error', () => socket.destroy());
-      serveSocket(socket, { host, values, callers, pendingBytes }).catch((error: unknown) => {
-        host.log.error({ err: error }, 'an MQTT connection failed');
-        socket.destroy();
-      });
-    }
+/** A listening server. */
+export interface MqttServer {
+  /** Such as `mqtt://127.0.0.1:1883`, with the port that was actually bound. */
+  readonly url: string;
+  /** Drops all connections. Close the backend's hub first, so that consumers learn why. */
+  close(): void;
+}
 
-    return {
-      async start(url) {
-        const tls = await readTls(values);
-        server = tls === undefined ? createServer(accept) : createTlsServer(tls, accept);
-        server.maxConnections = SOCKETS_PER_CONNECTION * values['max-connections'];
-        server.on('connection', (socket) => {
-          sockets.add(socket.setNoDelay().on('close', () => sockets.delete(socket)));
-        });
+/**
+ * Accepts and delivers Events over MQTT 3.1.1.
+ *
+ * @throws the system's error if the port can't be bound
+ * @example
+ * ```ts
+ * const { url } = await serveMqtt(createServer({ token }).backend, { port: 1883 });
+ * ```
+ */
+export async function serveMqtt(backend: Backend, options: MqttOptions = {}): Promise<MqttServer> {
+  const { port = DEFAULT_PORT, tls } = options;
+  const callers = new FairBudget(backend.limits.maxConnections);
+  const sockets = new Set<Socket>();
 
-        // Tokens and Events must not leave this machine without TLS (AEP-0003 §8.1).
-        const address = tls === undefined ? '127.0.0.1' : values.host;
-        await once(server.listen(values['mqtt-port'], address), 'listening');
-        server.on('error', (error) => host.log.error({ err: error }, 'the MQTT server failed'));
+  function accept(socket: Socket): void {
+    socket.on('error', () => socket.destroy());
+    serveSocket(socket, { backend, callers }).catch((error: unknown) => {
+      backend.reject('mqtt', error);
+      socket.destroy();
+    });
+  }
 
-        const { port } = server.address() as AddressInfo;
-        const { hostname } = new URL(values['public-url'][0] ?? url);
-        const origin = tls === undefined ? `mqtt://${address}` : `mqtts://${hostname}`;
-        host.advertise('mqtt', `${origin}:${port}`);
-      },
-      close() {
-        server?.close();
-        for (const socket of sockets) socket.destroy();
-      },
-    };
-  },
-});
+  const server =
+    tls === undefined
+      ? createServer(accept)
+      : createTlsServer({ ...tls, handshakeTimeout: TLS_HANDSHAKE_TIMEOUT_MS }, accept);
+  server.maxConnections = SOCKETS_PER_CONNECTION * backend.limits.maxConnections;
+  server.on('connection', (socket: Socket) => {
+    sockets.add(socket.setNoDelay().on('close', () => sockets.delete(socket)));
+  });
+  await once(server.listen(port, tls?.host ?? '127.0.0.1'), 'listening');
+  server.on('error', (error) => backend.reject('mqtt', error));
 
-// The `plugins` setting loads a package's default export.
-export { mqttPlugin as default };
-
-async function readTls({ 'tls-cert': cert, 'tls-key': key }: EndpointValues) {
-  if (cert === undefined || key === undefined) return undefined;
+  const { address, family, port: boundPort } = server.address() as AddressInfo;
+  const host = family === 'IPv6' ? `[${address}]` : address;
   return {
-    cert: await readFile(cert),
-    key: await readFile(key),
-    handshakeTimeout: TLS_HANDSHAKE_TIMEOUT_MS,
+    url: `${tls === undefined ? 'mqtt' : 'mqtts'}://${host}:${boundPort}`,
+    close() {
+      server.close();
+      for (const socket of sockets) socket.destroy();
+    },
   };
 }

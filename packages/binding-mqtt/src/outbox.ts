@@ -1,12 +1,10 @@
-import type { Sink } from '@aepkit/hub';
-import type { RouteError } from '@aepkit/plugin';
+import type { RouteError, Sink } from '@aepkit/binding';
 import { isCount } from '@aepkit/utils';
-import { parseRetryAfter } from '@aepkit/utils/http';
 import type { Client } from 'aedes';
 
 import { type Status, STATUS_TOPIC } from './protocol.js';
 
-/** The sink's high-water mark, above which Events queue in the hub. */
+/** The sink's high-water mark, above which Events queue in the backend. */
 const HIGH_WATER_CHARS = 65_536;
 
 /** Publishes Events and status messages to one client, in order. */
@@ -22,9 +20,12 @@ export class Outbox {
     this.#client = client;
   }
 
-  /** Returns a hub sink that publishes to this topic. */
+  /** Returns a sink that publishes to this topic. */
   sink(topic: string): Sink {
     return {
+      subscribed: ({ withheld }) => {
+        if (withheld) this.#sendStatus({ type: 'withheld' });
+      },
       write: ({ deliveries }) => {
         for (const { wire } of deliveries) this.#publish(topic, wire.json);
         return this.#charsInFlight < HIGH_WATER_CHARS;
@@ -43,16 +44,10 @@ export class Outbox {
   }
 
   /** Resolves once the error is written. */
-  sendError({ code, status, message: detail, members, headers }: RouteError): Promise<void> {
+  sendError({ code, status, message: detail, members, retryAfterMs }: RouteError): Promise<void> {
     const index = isCount(members.index) ? members.index : undefined;
-    const retryAfterMs = parseRetryAfter(headers['retry-after'] ?? null);
     this.#sendStatus({ type: 'error', code, status, detail, index, retryAfterMs });
     return this.#written;
-  }
-
-  /** Tells the client that text is being withheld from its Events. */
-  sendWithheld(): void {
-    this.#sendStatus({ type: 'withheld' });
   }
 
   #sendStatus(status: Status): void {

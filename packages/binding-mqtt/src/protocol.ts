@@ -1,4 +1,5 @@
 // The topics and messages shared by server and client, as described in the README.
+import type { Interest } from '@aepkit/binding';
 import type { Position } from '@aepkit/envelope';
 
 /** Clients publish Events here, one per line. */
@@ -34,13 +35,13 @@ export type Status =
   | { readonly type: 'cursor'; readonly cursor: string }
   /** Text is withheld because the client has no token. */
   | { readonly type: 'withheld' }
-  /** The endpoint is closing the connection, with one of the hub's `CloseReason`s. */
+  /** The endpoint is closing the connection, with a `CloseReason`. */
   | { readonly type: 'closing'; readonly reason: string };
 
 const STREAM_PARAMETERS = ['filter', 'from', 'capture', 'live', 'cursor'] as const;
 
 /** The same parameters as for `GET /stream` (AEP-0003 §3.3). */
-export type StreamQuery = Readonly<Partial<Record<(typeof STREAM_PARAMETERS)[number], string>>>;
+type StreamQuery = Readonly<Partial<Record<(typeof STREAM_PARAMETERS)[number], string>>>;
 
 /** Percent-encoding keeps `/`, `+` and `#` out of the query. */
 export function toStreamTopic(query: StreamQuery): string {
@@ -52,12 +53,15 @@ export function toStreamTopic(query: StreamQuery): string {
  * Returns `undefined` for other topics, and for unknown or repeated parameters, because ignoring a
  * misspelled `filter` would deliver every Event.
  */
-export function parseStreamTopic(topic: string): StreamQuery | undefined {
+export function parseStreamTopic(topic: string): Interest | undefined {
   if (topic === STREAM_TOPIC) return {};
   const text = /^aep\/stream\/([^/+#]+)$/.exec(topic)?.[1];
   if (text === undefined) return undefined;
   const parameters = new URLSearchParams(text);
-  const query = Object.fromEntries(parameters);
   const validNames = STREAM_PARAMETERS.filter((name) => parameters.has(name));
-  return validNames.length === parameters.size ? query : undefined;
+  if (validNames.length !== parameters.size) return undefined;
+
+  const { filter, from, capture, live, cursor }: StreamQuery = Object.fromEntries(parameters);
+  const asText = (json?: string) => (json === undefined ? undefined : { text: json });
+  return { filter: asText(filter), from: asText(from), capture, cursor, live: live !== '0' };
 }

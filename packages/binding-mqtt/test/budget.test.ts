@@ -1,51 +1,32 @@
-// The byte budget of the plugin is too large to fill in a test, so these serve their own sockets.
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
-
-import type { Principal } from '@aepkit/access';
-import { FairBudget } from '@aepkit/access/fair-budget';
-import { startCollector } from '@aepkit/collector';
-import { HubError } from '@aepkit/hub';
-import { definePlugin } from '@aepkit/plugin';
-import { buildWire, tempDir } from '@aepkit/testkit';
+import { Access } from '@aepkit/access';
+import { connectionInfo } from '@aepkit/binding';
+import { createBackend, createHub, HubError } from '@aepkit/hub';
+import { buildWire } from '@aepkit/testkit';
 import { connectAsync, type MqttClient } from 'mqtt';
-import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { type ServerContext, serveSocket } from '../src/connection.js';
+import { serveMqtt } from '../src/index.js';
 
 const SHARE_BYTES = 300_000;
 
-let parts!: Pick<ServerContext, 'host' | 'values'>;
-const spy = definePlugin({
-  name: 'spy',
-  setup(host, values) {
-    parts = { host, values };
-  },
-});
-const dir = await tempDir();
-const collector = await startCollector({ port: 0, data: dir.path, plugins: [spy] });
-afterAll(async () => {
-  await collector.close();
-  await dir.remove();
-});
-
 /** Starts a server. `hasRoom` is about the share of its clients, who all have no token. */
 async function listen() {
-  const callers = new FairBudget(10);
-  const admit = vi.spyOn(callers, 'take');
-  const pendingBytes = new FairBudget(SHARE_BYTES, { minShare: SHARE_BYTES });
-  const server = createServer((socket) => {
-    socket.on('error', () => socket.destroy());
-    void serveSocket(socket, { ...parts, callers, pendingBytes });
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => void server.close());
-  const url = `mqtt://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const caller = (): Principal => admit.mock.calls[0]![0];
+  const hub = createHub();
+  const access = new Access({ host: '127.0.0.1' });
+  const limits = { maxPendingBytes: SHARE_BYTES, maxBodyBytes: SHARE_BYTES };
+  const backend = createBackend({ hub, access, ...limits });
+  const server = await serveMqtt(backend, { port: 0 });
+  onTestFinished(() => server.close());
+  const caller = await backend.admit(connectionInfo({ remoteAddress: '::1', encrypted: false }));
   return {
-    hasRoom: (bytes: number) => pendingBytes.hasRoom(caller(), bytes),
+    hub,
+    hasRoom(bytes: number): boolean {
+      const fits = caller.reserve(bytes);
+      if (fits) caller.release(bytes);
+      return fits;
+    },
     async open(): Promise<MqttClient> {
-      const client = await connectAsync(url, { reconnectPeriod: 0 }, false);
+      const client = await connectAsync(server.url, { reconnectPeriod: 0 }, false);
       onTestFinished(() => void client.end(true));
       return client.on('error', () => undefined);
     },
@@ -73,10 +54,9 @@ it('unfinished packets of one caller share a budget, and a closed connection fre
 });
 
 it('messages that wait for a slow hub end their connection when the budget is full', async () => {
-  const { open, hasRoom } = await listen();
+  const { hub, open, hasRoom } = await listen();
   const commit = Promise.withResolvers<never>();
-  const ingest = vi.spyOn(parts.host.hub, 'ingest').mockReturnValue(commit.promise);
-  onTestFinished(() => ingest.mockRestore());
+  const ingest = vi.spyOn(hub, 'ingest').mockReturnValue(commit.promise);
   const client = await open();
   client.publish('aep/events', event('first', 280_000));
   await expect.poll(() => ingest).toHaveBeenCalled();
@@ -90,10 +70,10 @@ it('messages that wait for a slow hub end their connection when the budget is fu
 });
 
 it('a message that may succeed later gets no PUBACK, and later ones do not overtake it', async () => {
-  const ingest = vi.spyOn(parts.host.hub, 'ingest');
+  const { hub, open } = await listen();
+  const ingest = vi.spyOn(hub, 'ingest');
   ingest.mockRejectedValueOnce(new HubError('unavailable', 'the disk is full'));
-  onTestFinished(() => ingest.mockRestore());
-  const client = await (await listen()).open();
+  const client = await open();
   const acknowledged = vi.fn();
   client.on('packetreceive', acknowledged);
   for (const id of ['first', 'later']) client.publish('aep/events', event(id, 0), { qos: 1 });
@@ -103,10 +83,10 @@ it('a message that may succeed later gets no PUBACK, and later ones do not overt
 });
 
 it('stored messages no longer count towards the budget', async () => {
-  const client = await (await listen()).open();
-  const before = collector.stats().ingested;
+  const { hub, open } = await listen();
+  const client = await open();
   for (const id of ['a', 'b', 'c']) {
     await client.publishAsync('aep/events', event(id, 200_000), { qos: 1 });
   }
-  expect(collector.stats().ingested).toBe(before + 3);
+  expect(hub.stats().ingested).toBe(3);
 });

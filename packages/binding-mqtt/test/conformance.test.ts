@@ -1,21 +1,15 @@
-import { startCollector } from '@aepkit/collector';
 import { checkBinding } from '@aepkit/conformance/binding';
 import { reservePort } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { connect } from '../src/client/index.js';
-import mqtt from '../src/index.js';
+import { serveMqtt } from '../src/index.js';
 
 it('the MQTT binding passes every check of the kit', async () => {
-  // Some checks restart the collector on the same addresses.
-  const [port, mqttPort] = [await reservePort(), await reservePort()];
+  // A check restarts the server on the same address.
+  const port = await reservePort();
   const results = await Array.fromAsync(
-    checkBinding({
-      name: 'mqtt',
-      start: (settings) =>
-        startCollector({ ...settings, port, plugins: [mqtt], 'mqtt-port': mqttPort }),
-      connect,
-    }),
+    checkBinding({ serve: (backend) => serveMqtt(backend, { port }), connect }),
   );
   expect(results.filter(({ result }) => result !== 'passed')).toEqual([]);
 });

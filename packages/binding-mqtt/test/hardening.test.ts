@@ -16,7 +16,7 @@ import { connectAsync, type IClientOptions, type MqttClient } from 'mqtt';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 
 import { connect } from '../src/client/index.js';
-import plugin from '../src/index.js';
+import plugin from '../src/plugin.js';
 
 const dir = await tempDir();
 const { log, messages: logged } = watchLog();

@@ -1,4 +1,6 @@
 export { sseEncoder } from './sse-sink.js';
-export { sseBinding } from './sse-binding.js';
+export { streamEvents } from './stream.js';
+export { RouteError } from '@aepkit/binding';
 
-export type { SseBindingOptions, SseRejection, SseRejectionError } from './sse-binding.js';
+export type { StreamOptions } from './stream.js';
+export type { Source, SourceItem, SourceQuery, StreamItem } from '@aepkit/binding';

@@ -1,8 +1,8 @@
 import { Wakeup } from '@aepkit/utils';
 
-/** The hub pauses once a response has this many unsent bytes. */
+/** The backend pauses once a response has this many unsent bytes. */
 const HIGH_WATER_MARK_BYTES = 65_536;
-/** The hub resumes before the buffer is empty, so the client never runs dry. */
+/** It resumes before the buffer is empty, so the client never runs dry. */
 const LOW_WATER_MARK_BYTES = HIGH_WATER_MARK_BYTES / 2;
 
 /** The part of `http.ServerResponse` and `http2.Http2ServerResponse` that a stream needs. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { acceptsEventStream } from '../src/sse-binding.js';
+import { acceptsEventStream } from '../src/accept.js';
 
 describe('acceptsEventStream', () => {
   it.each([

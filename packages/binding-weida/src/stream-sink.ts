@@ -1,6 +1,6 @@
 // `/stream` replies with JSON lines, where objects are Events and arrays are notices.
-import type { WireEvent } from '@aepkit/envelope';
-import type { CloseReason, DeliveryBatch, Encoder, Exhausted, Sink } from '@aepkit/hub';
+import type { CloseReason, DeliveryBatch, Encoder, Sink, Subscribed } from '@aepkit/binding';
+import type { Position, WireEvent } from '@aepkit/envelope';
 import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
 
 const HIGH_WATER_BYTES = 65_536;
@@ -21,7 +21,7 @@ const encoder: Encoder = Object.assign((wire: WireEvent) => Buffer.from(toLine(w
   text: toLine,
 });
 
-/** Exposes the hub's output as an async iterable, which weida pulls at the client's pace. */
+/** Exposes the backend's output as an async iterable, which weida pulls at the client's pace. */
 export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
   readonly #pingIntervalMs: number;
   readonly #written = new Wakeup();
@@ -46,6 +46,10 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
     else signal.addEventListener('abort', () => this.#end());
   }
 
+  subscribed({ withheld }: Subscribed): void {
+    if (withheld) this.#push(encodeNotice('withheld'));
+  }
+
   write(batch: DeliveryBatch): boolean {
     this.#push(batch.encoded(encoder));
     return this.#bytes < HIGH_WATER_BYTES;
@@ -55,17 +59,12 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
     while (this.#bytes >= HIGH_WATER_BYTES && !this.#isClosed) await this.#drained.wait();
   }
 
-  exhausted({ session, epoch, seq }: Exhausted): void {
+  exhausted({ session, epoch, seq }: Position): void {
     this.#push(encodeNotice('exhausted', { session, epoch, seq }));
   }
 
   cursor(cursor: string): void {
     if (this.#bytes < HIGH_WATER_BYTES || cursor === '') this.#push(encodeNotice('cursor', cursor));
-  }
-
-  /** Tells an unauthenticated client that text is being withheld from its Events. */
-  withheld(): void {
-    this.#push(encodeNotice('withheld'));
   }
 
   /** If the client stops reading, weida aborts the reply after its `idleTimeoutMs`. */

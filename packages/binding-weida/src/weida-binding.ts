@@ -1,82 +1,67 @@
-import { type Access, AccessError, type Principal, type ProvedPeer } from '@aepkit/access';
-import type { Hub } from '@aepkit/hub';
-import { EVENT_LIMITS, toRejection } from '@aepkit/hub/batch';
-import { defined, ignoreErrors, resolveLimits } from '@aepkit/utils';
-import { parseRetryAfter, type RejectedRequest } from '@aepkit/utils/http';
+import { type Backend, type Caller, type ProvedPeer, RouteError } from '@aepkit/binding';
+import { defined, resolveLimits } from '@aepkit/utils';
 import type { IncomingRequest, PeerIdentity, Server } from '@aepkit/weida';
 
-import { createIngestHandler } from './ingest.js';
-import { BODY_LIMITS, createBodyReader } from './read-body.js';
-import { createStreamHandler, STREAM_LIMITS } from './stream.js';
+import { readBody } from './read-body.js';
+import { createStreamHandler } from './stream.js';
 
-type Limits = typeof EVENT_LIMITS & typeof BODY_LIMITS & typeof STREAM_LIMITS;
+const LIMITS = {
+  /**
+   * Idle time before a `ping` is sent, in milliseconds. Keep it below the clients' `idleTimeoutMs`.
+   *
+   * @defaultValue 10_000
+   */
+  pingIntervalMs: 10_000,
+};
 
-const LIMITS: Limits = { ...EVENT_LIMITS, ...BODY_LIMITS, ...STREAM_LIMITS };
-
-/** Set a limit to `Infinity` to disable it. */
-export interface WeidaBindingOptions extends Partial<Readonly<Limits>> {
-  readonly hub: Pick<Hub, 'connect' | 'ingest'>;
-  /** Decides what a user or a key may do. */
-  readonly access: Pick<Access, 'admitPeer'>;
-  /** Awaited before a stream starts. If several processes share a log, pass that log's `sync`. */
-  readonly sync?: (() => Promise<void>) | undefined;
-  /** Called once for every rejected request. Exceptions are ignored. */
-  readonly onRejection?: (rejection: RejectedRequest, caller?: Principal) => void;
-}
+export type WeidaBindingOptions = Partial<Readonly<typeof LIMITS>>;
 
 /**
  * Adds `/events` and `/stream` to a weida server, following the rules of `POST /events` and
- * `GET /stream` (AEP-0003 §3.2, §3.3). Close the hub before the server, so that each stream can
- * report why it ended.
+ * `GET /stream` (AEP-0003 §3.2, §3.3). Close the backend's hub before the server, so that each
+ * stream can report why it ended.
  *
- * @throws RangeError if a limit is invalid
+ * @throws RangeError if an option is invalid
  * @example
  * ```ts
- * weidaBinding(await serve(unixAddress('/run/aep.sock')), { hub, access });
+ * weidaBinding(await serve(unixAddress('/run/aep.sock')), createServer().backend);
  * ```
  */
-export function weidaBinding(server: Pick<Server, 'reply'>, options: WeidaBindingOptions): void {
-  const { hub, access, sync, onRejection } = options;
-  const limits = resolveLimits(options, LIMITS);
-  const readBody = createBodyReader(limits);
-  const ingest = createIngestHandler({ hub, readBody, limits });
-  const openStream = createStreamHandler({ hub, readBody, sync, limits });
-
-  /**
-   * A weida rejection can only carry a message, so we reply with the same members as HTTP instead.
-   */
-  function toErrorReply(thrown: unknown, caller?: Principal): object {
-    const rejection = toRejection(thrown);
-    ignoreErrors(() => onRejection?.(rejection.describe(thrown), caller));
-    const { status, code, message, members, headers } = rejection;
-    const retryAfterMs = parseRetryAfter(headers['retry-after'] ?? null);
-    return defined({ status, error: code, detail: message, ...members, retryAfterMs });
-  }
+export function weidaBinding(
+  server: Pick<Server, 'reply'>,
+  backend: Backend,
+  options: WeidaBindingOptions = {},
+): void {
+  const { pingIntervalMs } = resolveLimits(options, LIMITS);
+  const { maxBodyBytes: maxBytes, bodyTimeoutMs: timeoutMs } = backend.limits;
 
   function route(
     path: string,
     scope: 'emit' | 'observe',
-    handle: (request: IncomingRequest, caller: Principal) => Promise<object>,
+    handle: (request: IncomingRequest, caller: Caller) => Promise<object>,
   ): void {
     server.reply(path, async (request) => {
-      let caller: Principal | undefined;
+      let caller: Caller | undefined;
       try {
-        caller = access.admitPeer(toProvedPeer(request.peer), scope);
+        caller = await backend.admit(toProvedPeer(request.peer), scope);
         return await handle(request, caller);
-      } catch (thrown) {
-        return toErrorReply(thrown, caller);
+      } catch (error) {
+        return toErrorReply(backend.reject('weida', error, caller));
       }
     });
   }
 
-  route('/events', 'emit', async (request, caller) => ({
-    accepted: await ingest(request, caller),
-  }));
-  route('/stream', 'observe', async (request, caller) => {
-    const stream = await openStream(request, caller);
-    request.replyHeader.contentType = 'application/x-ndjson';
-    return stream;
-  });
+  route('/events', 'emit', (request, caller) =>
+    readBody(request, caller, { maxBytes, timeoutMs }, async (body) => ({
+      accepted: await caller.ingest(body),
+    })),
+  );
+  route('/stream', 'observe', createStreamHandler(backend.limits, pingIntervalMs));
+}
+
+/** A weida rejection can only carry a message, so we reply with HTTP's members instead. */
+function toErrorReply({ status, code, message, members, retryAfterMs }: RouteError): object {
+  return defined({ status, error: code, detail: message, ...members, retryAfterMs });
 }
 
 function toProvedPeer(peer: PeerIdentity | undefined): ProvedPeer {
@@ -84,5 +69,6 @@ function toProvedPeer(peer: PeerIdentity | undefined): ProvedPeer {
   if (peer === undefined) return { uid: process.getuid?.() ?? -1 };
   if (peer.uid !== undefined) return { uid: peer.uid };
   if (peer.fingerprint !== undefined) return { fingerprint: peer.fingerprint };
-  throw new AccessError('missing-token', 'a client key is required. Connect with an identity');
+  const detail = 'a client key is required. Connect with an identity';
+  throw new RouteError(401, 'unauthorized', detail, {}, { code: 'missing-token' });
 }

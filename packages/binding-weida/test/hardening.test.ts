@@ -1,6 +1,6 @@
 // Bad input, from a plain weida client.
 import { Access } from '@aepkit/access';
-import { createHub } from '@aepkit/hub';
+import { type BackendOptions, createBackend, createHub } from '@aepkit/hub';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { connect, type Payload, serve } from '@aepkit/weida';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -9,12 +9,15 @@ import { weidaBinding, type WeidaBindingOptions } from '../src/index.js';
 
 let servers = 0;
 
-async function start(limits: Partial<WeidaBindingOptions> = {}, idleTimeoutMs = 30_000) {
+type Options = WeidaBindingOptions & Partial<BackendOptions> & { maxConnections?: number };
+
+async function start({ maxConnections = 100, ...options }: Options = {}, idleTimeoutMs = 30_000) {
   servers += 1;
   const address = `weida+inproc://binding-${servers}`;
-  const hub = createHub({ maxQueueBytes: 200_000 });
+  const hub = createHub({ queueBytes: 200_000, maxConnections });
   const server = await serve(address, { idleTimeoutMs, shutdownTimeoutMs: 1 });
-  weidaBinding(server, { hub, access: new Access({ host: '127.0.0.1' }), ...limits });
+  const access = new Access({ host: '127.0.0.1' });
+  weidaBinding(server, createBackend({ hub, access, ...options }), options);
   const peer = connect(address, { shutdownTimeoutMs: 1 });
   onTestFinished(async () => {
     await peer.close();
@@ -37,7 +40,9 @@ it.each(['/events', '/stream'])('%s tells onRejection who sent a bad request', a
   const onRejection = vi.fn();
   const { ask } = await start({ onRejection });
   await ask(path, 'not JSON');
-  expect(onRejection.mock.calls).toMatchObject([[{ status: 400 }, { name: expect.any(String) }]]);
+  expect(onRejection.mock.calls).toMatchObject([
+    ['weida', { status: 400 }, { name: expect.any(String) }],
+  ]);
 });
 
 describe('a request to /events', () => {
@@ -53,7 +58,7 @@ describe('a request to /events', () => {
   ])(
     '/events stores nothing of a request with %s, and serves the next',
     async (_, payload, reply) => {
-      const { hub, ask } = await start({ maxLines: 3, maxEventBytes: 1000, maxBodyBytes: 4000 });
+      const { hub, ask } = await start({ maxBatch: 3, maxEventBytes: 1000, maxBodyBytes: 4000 });
       expect(await ask('/events', payload)).toMatchObject(reply);
       expect(await ask('/events', line())).toEqual({ accepted: 1 });
       expect(hub.stats().ingested).toBe(1);
@@ -116,9 +121,9 @@ describe('a request to /stream', () => {
 
   it('/stream tells another user that it withholds text', async () => {
     const access = new Access({ host: '127.0.0.1' });
-    const { peer } = await start({
-      access: { admitPeer: (_peer, scope) => access.admitPeer({ uid: 4_000_000_000 }, scope) },
-    });
+    const stranger = access.admitPeer({ uid: 4_000_000_000 });
+    access.admitPeer = () => stranger;
+    const { peer } = await start({ access });
     const reply = await peer.request('/stream', { live: false });
     expect(await reply.text()).toBe('["withheld"]\n["closing","replay-complete"]\n');
   });

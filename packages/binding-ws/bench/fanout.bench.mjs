@@ -11,7 +11,7 @@ import { connect } from 'node:net';
 import { Access } from '@aepkit/access';
 import { args, median, openBench, size } from '@aepkit/bench-kit';
 import { wireEvent } from '@aepkit/envelope';
-import { createHub, memoryLog } from '@aepkit/hub';
+import { createBackend, createHub, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { WebSocketServer } from 'ws';
 
@@ -159,14 +159,16 @@ if (process.argv[2] === READER) {
     const hub = createHub({
       log: memoryLog(new ReplayBuffer({ perSession: 10_000 })),
       id: 'bench',
-      maxQueueBytes: 64 * 1024 * 1024,
+      queueBytes: 64 * 1024 * 1024,
     });
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
-    const binding = webSocketBinding({
-      hub,
-      access: new Access({ host: '127.0.0.1', anonymousCeiling: 'full' }),
-    });
+    const binding = webSocketBinding(
+      createBackend({
+        hub,
+        access: new Access({ host: '127.0.0.1', anonymousCeiling: 'full' }),
+      }),
+    );
     attachWebSocket(server, binding);
     const from = {
       principal: { name: 'bench', scopes: new Set(['emit']), authenticated: true },

@@ -1,13 +1,4 @@
-import type { Access, Principal } from '@aepkit/access';
-import type { Hub } from '@aepkit/hub';
 import { resolveLimits } from '@aepkit/utils';
-import { type RejectedRequest } from '@aepkit/utils/http';
-
-/**
- * A rejected upgrade or message, without its token or content. For a message, `error` is the code
- * of the `error` frame, and `status` is the closest HTTP status.
- */
-export type WsRejection = RejectedRequest;
 
 const LIMITS = {
   /**
@@ -31,11 +22,6 @@ const LIMITS = {
    * @defaultValue 4 MiB or `maxEventBytes`, whichever is larger
    */
   maxMessageBytes: 4_194_304,
-  /**
-   * Maximum Event size in bytes. A larger Event is rejected with `invalid-event`.
-   * @defaultValue 1 MiB
-   */
-  maxEventBytes: 1_048_576,
 };
 
 /** A paused connection resumes reading once its buffers drop to this fraction of their limits. */
@@ -47,12 +33,12 @@ const FIXED_LIMITS = {
   probeTimeoutMs: 5_000,
   /** How long a single message may take to arrive. */
   messageTimeoutMs: 60_000,
-  /** How long Events wait for an overloaded hub. */
+  /** How long Events wait for an overloaded backend. */
   overloadTimeoutMs: 10_000,
   maxHelloBytes: 65_536,
   /** The binding stops reading from a connection with this many queued or uncommitted bytes. */
   maxUncommittedBytes: 4_194_304,
-  /** The hub stops sending to a connection with this many unsent bytes. */
+  /** The backend stops sending to a connection with this many unsent bytes. */
   highWaterMarkBytes: 65_536,
   /**
    * The binding stops reading from a connection with this many unsent bytes, and sends it no
@@ -73,43 +59,30 @@ const FIXED_LIMITS = {
   maxUrlChars: 8_192,
 };
 
-/** An unexpected error that ended a connection, for the app's log. */
-export interface WsIncident {
-  /** The connection's id in the hub. */
-  readonly connection: string;
-  readonly error: unknown;
-}
-
 /** Set a limit to `Infinity` to disable it. */
 export interface WebSocketBindingOptions extends Partial<Readonly<typeof LIMITS>> {
-  readonly hub: Pick<Hub, 'connect' | 'ingest' | 'info'>;
-  /** Decides who may connect, and from which web pages. */
-  readonly access: Pick<Access, 'authenticate'>;
   /**
    * The `identity` in the endpoint's `hello`.
-   * @defaultValue `{ agent: 'aepkit', instance: hub.info().id }`
+   * @defaultValue the agent `aepkit`, with the endpoint's id as `instance`
    */
   readonly identity?: { readonly agent: string; readonly instance?: string };
-  /**
-   * Called for each rejected upgrade or message; messages have a `caller`. Exceptions are ignored.
-   */
-  readonly onRejection?: (rejection: WsRejection, caller?: Principal) => void;
-  /** Called for each connection that ended with `internal-error`. Exceptions are ignored. */
-  readonly onIncident?: (incident: WsIncident) => void;
 }
 
-export type ResolvedBindingOptions = WebSocketBindingOptions & typeof LIMITS & typeof FIXED_LIMITS;
+export type ResolvedBindingOptions = WebSocketBindingOptions &
+  typeof LIMITS &
+  typeof FIXED_LIMITS & { readonly maxEventBytes: number };
 
-export function resolveBindingOptions(options: WebSocketBindingOptions): ResolvedBindingOptions {
-  const limits = resolveLimits(options, LIMITS);
-  if (options.maxMessageBytes === undefined) {
-    limits.maxMessageBytes = Math.max(limits.maxMessageBytes, limits.maxEventBytes);
-  }
+export function resolveBindingOptions(
+  options: WebSocketBindingOptions,
+  maxEventBytes: number,
+): ResolvedBindingOptions {
+  const maxMessageBytes = Math.max(LIMITS.maxMessageBytes, maxEventBytes);
+  const limits = resolveLimits(options, { ...LIMITS, maxMessageBytes });
   if (limits.idleTimeoutMs <= limits.pingIntervalMs && limits.idleTimeoutMs !== Infinity) {
     throw new RangeError(
       'idleTimeoutMs must be longer than pingIntervalMs, or healthy connections would time out between pings',
     );
   }
   if (options.identity?.agent === '') throw new TypeError('identity.agent must not be empty');
-  return { ...options, ...limits, ...FIXED_LIMITS };
+  return { ...options, ...limits, ...FIXED_LIMITS, maxEventBytes };
 }

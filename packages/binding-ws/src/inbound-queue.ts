@@ -1,15 +1,11 @@
+import { type Connection, RouteError } from '@aepkit/binding';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import {
-  type DecodedMessage,
-  decodeMessage,
-  type Frame,
-  type PingFrame,
-} from '@aepkit/envelope/wire';
-import { HubError, type Ingress } from '@aepkit/hub';
 import { after, backgroundTimers, Fifo, jsonWeight } from '@aepkit/utils';
 
 import type { ResolvedBindingOptions } from './binding-options.js';
-import { toErrorFrame } from './server-frames.js';
+import { type DecodedMessage, decodeMessage } from './decode-message.js';
+import type { Frame, PingFrame } from './frame.js';
+import { isRefusal, toErrorFrame } from './server-frames.js';
 import type { Message, Wire } from './wire.js';
 
 /** Limits on one batch. The length is in UTF-16 code units. */
@@ -25,12 +21,12 @@ export type InboundMessage = DecodedMessage | { readonly type: 'binary' | 'leavi
 interface InboundHost {
   readonly wire: Wire;
   readonly options: ResolvedBindingOptions;
-  readonly ingress: Ingress;
-  /** Handles a message that is neither an Event nor a ping. */
-  handle(message: InboundMessage): void;
+  readonly connection: Pick<Connection, 'ingest'>;
+  /** Handles a message that is neither an Event nor a ping. A promise blocks later messages. */
+  handle(message: InboundMessage): Promise<void> | undefined;
   send(frame: Frame): void;
-  /** No more Events can be stored, so the connection must end and stop this queue. */
-  fail(reason: 'unavailable' | 'internal-error', error: unknown): void;
+  /** No more Events can be stored, so the connection must end. */
+  fail(error: unknown): void;
   /** Called when {@link InboundQueue.pendingBytes} has decreased. */
   onProgress(): void;
 }
@@ -48,8 +44,8 @@ interface Batch {
  * Processes a peer's messages strictly in order.
  *
  * Consecutive Events from the same tick are batched, while each command goes alone. Batches are
- * pipelined: the next one starts as soon as the hub accepts the previous one. A `pong` waits for
- * the commit, so it acknowledges all earlier Events (AEP-0003 §3.5). Other messages wait for
+ * pipelined: the next one starts as soon as the backend accepts the previous one. A `pong` waits
+ * for the commit, so it acknowledges all earlier Events (AEP-0003 §3.5). Other messages wait for
  * earlier pongs, which keeps responses in order.
  */
 export class InboundQueue {
@@ -63,8 +59,10 @@ export class InboundQueue {
   readonly #isolated = new WeakSet<WireEvent>();
   /** Batches in flight, starting with the oldest uncommitted one. */
   readonly #batches: Batch[] = [];
-  /** The last batch, until the hub has accepted it. */
+  /** The last batch, until the backend has accepted it. */
   #offeredBatch: Batch | undefined;
+  /** Whether the host is still handling the last message. */
+  #isHandling = false;
   #cancelRetry: (() => void) | undefined;
   #isScheduled = false;
   #isStopped = false;
@@ -105,14 +103,14 @@ export class InboundQueue {
     this.#isScheduled = false;
     this.#host.wire.cork();
     try {
-      while (!this.#isStopped && this.#offeredBatch === undefined) {
+      while (!this.#isStopped && !this.#isHandling && this.#offeredBatch === undefined) {
         const next = this.#peek();
         if (next === undefined || this.#mustWait(next)) break;
         this.#decoded.shift();
         this.#dispatch(next);
       }
     } catch (error) {
-      this.#host.fail('internal-error', error);
+      this.#host.fail(error);
     }
     this.#host.wire.uncork();
     this.#host.onProgress();
@@ -124,8 +122,16 @@ export class InboundQueue {
     } else if (message.type === 'frame' && message.frame.type === 'ping') {
       this.#sendPong({ type: 'pong', t: message.frame.t });
     } else {
-      this.#host.handle(message);
+      const handling = this.#host.handle(message);
+      if (handling !== undefined) void this.#blockUntil(handling);
     }
+  }
+
+  async #blockUntil(handling: Promise<void>): Promise<void> {
+    this.#isHandling = true;
+    await handling.catch((error: unknown) => this.#host.fail(error));
+    this.#isHandling = false;
+    this.wake();
   }
 
   /** Messages that need a response wait for room in the send buffer, and for earlier pongs. */
@@ -177,18 +183,14 @@ export class InboundQueue {
   }
 
   /**
-   * Offers a batch to the hub, and blocks the queue until it's accepted. Otherwise, the next batch
-   * could overtake one that has to be retried. If `ingest` never calls `accepted`, the queue waits
-   * for the commit.
+   * Offers a batch to the backend, and blocks the queue until it's accepted. Otherwise, the next
+   * batch could overtake one that has to be retried. If `ingest` never calls `accepted`, the queue
+   * waits for the commit.
    */
   async #offer(batch: Batch, firstOfferedAt: number): Promise<void> {
-    const { options, ingress } = this.#host;
     this.#offeredBatch = batch;
     try {
-      await options.hub.ingest(batch.events, {
-        ...ingress,
-        accepted: () => this.#continueAfter(batch),
-      });
+      await this.#host.connection.ingest(batch.events, () => this.#continueAfter(batch));
       this.#settle(batch);
     } catch (error) {
       if (!this.#isStopped) this.#handleRejection(batch, firstOfferedAt, error);
@@ -196,25 +198,23 @@ export class InboundQueue {
   }
 
   #handleRejection(batch: Batch, firstOfferedAt: number, error: unknown): void {
-    if (!(error instanceof HubError)) {
-      this.#host.fail('internal-error', error);
-    } else if (error.code === 'overloaded' && this.#canRetry(batch, firstOfferedAt)) {
+    const isOverloaded = error instanceof RouteError && error.code === 'overloaded';
+    if (isOverloaded && this.#canRetry(batch, firstOfferedAt)) {
       this.#cancelRetry = after(
         backgroundTimers,
         OVERLOAD_RETRY_MS,
         () => void this.#offer(batch, firstOfferedAt),
       );
-    } else if (error.code === 'overloaded' || error.code === 'unavailable') {
-      this.#host.fail('unavailable', error);
-    } else if (error.code === 'closing') {
-      // The hub ends the connection itself. Just make sure that no pong acknowledges these Events.
-      this.stop();
-    } else {
+    } else if (isRefusal(error)) {
       const rejected = batch.events.length === 1 ? batch.events : this.#requeueIndividually(batch);
       for (const { event } of rejected) {
         this.#host.send({ type: 'error', ...toErrorFrame(error), cause: event.id });
       }
       this.#settle(batch);
+    } else {
+      // No pong may acknowledge these Events.
+      this.stop();
+      this.#host.fail(error);
     }
   }
 
@@ -235,7 +235,7 @@ export class InboundQueue {
   }
 
   /**
-   * The hub rejects a batch as a whole, but the peer sent separate messages, and one bad Event
+   * The backend rejects a batch as a whole, but the peer sent separate messages, and one bad Event
    * shouldn't fail the rest. Requeues each Event, followed by the pending pings. Returns those that
    * can't be retried, because later Events from their session are already in flight.
    */

@@ -1,4 +1,10 @@
+export { acceptSocket } from './accept-socket.js';
 export { attachWebSocket, upgradeListener, webSocketBinding } from './web-socket-binding.js';
+export { RouteError } from '@aepkit/binding';
 
-export type { WebSocketBindingOptions, WsIncident, WsRejection } from './binding-options.js';
+export type { AcceptedPeer, AcceptOptions } from './accept-socket.js';
+export type { WebSocketBindingOptions } from './binding-options.js';
+export type { AcceptedSocket } from './standard-wire.js';
 export type { WebSocketBinding } from './web-socket-binding.js';
+export type { Source, SourceItem, SourceQuery, StreamItem } from '@aepkit/binding';
+export type { WireEvent } from '@aepkit/envelope';

@@ -1,19 +1,15 @@
-import type { WireEvent } from '@aepkit/envelope';
-import {
-  CLOSE_CODES,
-  type CloseCode,
-  encodeFrame,
-  exactJson,
-  type InvalidMessageCode,
-} from '@aepkit/envelope/wire';
 import {
   type CloseReason,
   type DeliveredPosition,
-  HubError,
-  type Refused,
   type RosterEntry,
-} from '@aepkit/hub';
+  RouteError,
+} from '@aepkit/binding';
+import type { WireEvent } from '@aepkit/envelope';
 import { utf8Length } from '@aepkit/utils';
+import { isTemporaryStatus } from '@aepkit/utils/http';
+
+import type { InvalidMessageCode } from './decode-message.js';
+import { CLOSE_CODES, type CloseCode, encodeFrame, exactJson } from './frame.js';
 
 /** The first byte of an unfragmented text frame (RFC 6455 §5.2). */
 const FIN_TEXT = 0x81;
@@ -39,12 +35,16 @@ function frameHeader(length: number): number[] {
 }
 
 /**
- * Encodes an Event as a text frame. The hub runs this once per Event and ceiling, and shares the
- * result across connections. The original text is preserved (AEP-0003 §2), including line breaks in
- * commands (AEP-0004 §4.4).
+ * Returns an Event's original text (AEP-0003 §2), including the line breaks in a command (AEP-0004
+ * §4.4).
  */
+export function eventText(wire: WireEvent): string {
+  return wire.received ?? wire.json;
+}
+
+/** A backend runs this once per Event and ceiling, and shares the result across connections. */
 export function wsEncoder(wire: WireEvent): Uint8Array {
-  return textFrame(wire.received ?? wire.json);
+  return textFrame(eventText(wire));
 }
 
 /** Returns the first offered version that is supported, or `undefined` (AEP-0003 §4). */
@@ -136,23 +136,27 @@ export const END_CODES: Readonly<Record<EndReason, CloseCode>> = {
  */
 export type WsErrorCode =
   | InvalidMessageCode
-  | Refused['code']
+  | 'unauthorized'
+  | 'unsupported'
+  | 'ambiguous'
+  | 'no-route'
   | 'hello-required'
   | 'binary-unsupported'
   | 'too-many-faults'
   | 'unavailable';
 
-/** Maps a hub error to an `error` frame. Rethrows `unavailable`, `overloaded` and other errors. */
-export function toErrorFrame(thrown: unknown): {
-  readonly code: WsErrorCode;
+/** Whether a message is to blame for an error, so that sending it again wouldn't help. */
+export function isRefusal(error: unknown): error is RouteError {
+  return error instanceof RouteError && !isTemporaryStatus(error.status);
+}
+
+/** The specification has no dedicated code for these (AEP-0003 §2). */
+const UNAUTHORIZED_CODES: readonly string[] = ['forbidden', 'command-refused', 'session-taken'];
+
+/** Returns the members of the `error` frame for a refusal. */
+export function toErrorFrame({ code, message: detail }: RouteError): {
+  readonly code: string;
   readonly detail: string;
 } {
-  if (!(thrown instanceof HubError)) throw thrown;
-  const { refusal, code, detail } = thrown;
-  if (refusal !== undefined) return { code: refusal.code, detail: refusal.detail };
-  if (code === 'unavailable' || code === 'overloaded') throw thrown;
-  if (code === 'closing') return { code: 'unavailable', detail };
-  // The specification has no dedicated code for these two.
-  const isUnauthorized = code === 'command-refused' || code === 'session-taken';
-  return { code: isUnauthorized ? 'unauthorized' : code, detail };
+  return { code: UNAUTHORIZED_CODES.includes(code) ? 'unauthorized' : code, detail };
 }

@@ -2,9 +2,9 @@ import type { EventEmitter } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-import { type Principal, requestInfo, streamRejection } from '@aepkit/access';
-import { ignoreErrors, Wakeup } from '@aepkit/utils';
-import { queryParameters, RouteError } from '@aepkit/utils/http';
+import { type Backend, type Caller, requestInfo, RouteError, toStreamError } from '@aepkit/binding';
+import { Wakeup } from '@aepkit/utils';
+import { queryParameters } from '@aepkit/utils/http';
 import { rejectUpgrade } from '@aepkit/utils/upgrade';
 import type { ServerOptions, WebSocket, WebSocketServer } from 'ws';
 
@@ -13,8 +13,9 @@ import {
   type ResolvedBindingOptions,
   type WebSocketBindingOptions,
 } from './binding-options.js';
+import { nodeWire } from './node-wire.js';
 import { ServerConnection } from './server-connection.js';
-import { nodeWire, type Wire } from './wire.js';
+import type { Wire } from './wire.js';
 
 const RETRY_AFTER = { 'Retry-After': '1' };
 const WS_MISSING_MESSAGE =
@@ -26,9 +27,6 @@ const MAX_FRAGMENTS = 4_096;
 const MIN_CHUNK_BYTES = 512;
 const MAX_INT32 = 0x7fff_ffff;
 
-/** Module-level, because several bindings can share a hub, where ids must be unique. */
-let lastId = 0;
-
 /**
  * Creates the WebSocket binding (AEP-0003 §3.5), which receives Events and commands, and serves
  * subscriptions and replays.
@@ -36,12 +34,18 @@ let lastId = 0;
  * @throws RangeError or TypeError if an option is invalid
  * @example
  * ```ts
- * const binding = webSocketBinding({ hub, access });
+ * const binding = webSocketBinding(backend);
  * attachWebSocket(server, binding);
  * ```
  */
-export function webSocketBinding(options: WebSocketBindingOptions): WebSocketBinding {
-  return new WebSocketBinding(resolveBindingOptions(options));
+export function webSocketBinding(
+  backend: Backend,
+  options: WebSocketBindingOptions = {},
+): WebSocketBinding {
+  return new WebSocketBinding(
+    backend,
+    resolveBindingOptions(options, backend.limits.maxEventBytes),
+  );
 }
 
 interface Peer {
@@ -51,9 +55,10 @@ interface Peer {
 
 /** Accepts upgrades and owns the resulting connections. Created by {@link webSocketBinding}. */
 export class WebSocketBinding {
+  readonly #backend: Backend;
   readonly #options: ResolvedBindingOptions;
   #server: Promise<WebSocketServer> | undefined;
-  readonly #peers = new Map<string, Peer>();
+  readonly #peers = new Set<Peer>();
   readonly #allClosed = new Wakeup();
   /** Number of connections that have not sent `hello` yet. */
   #openingCount = 0;
@@ -61,7 +66,8 @@ export class WebSocketBinding {
   #unfinishedBytes = 0;
   #isClosed = false;
 
-  constructor(options: ResolvedBindingOptions) {
+  constructor(backend: Backend, options: ResolvedBindingOptions) {
+    this.#backend = backend;
     this.#options = options;
   }
 
@@ -92,12 +98,13 @@ export class WebSocketBinding {
   async #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     try {
       const server = await this.#loadServer();
-      const principal = this.#admit(request);
-      server.handleUpgrade(request, socket, head, (ws) => this.#accept(ws, socket, principal));
-    } catch (thrown) {
-      const error = streamRejection(thrown);
-      ignoreErrors(() => this.#options.onRejection?.(error.describe(thrown)));
-      rejectUpgrade(socket, error);
+      this.#checkRoom();
+      const caller = await this.#admit(request);
+      // Others may have been accepted in the meantime.
+      this.#checkRoom();
+      server.handleUpgrade(request, socket, head, (ws) => this.#accept(ws, socket, caller));
+    } catch (error) {
+      rejectUpgrade(socket, this.#backend.reject('websocket', toStreamError(error)));
     }
   }
 
@@ -111,40 +118,41 @@ export class WebSocketBinding {
   }
 
   /**
-   * Closes all connections and rejects new ones. Close the hub first, so that it can tell consumers
-   * their positions.
+   * Closes all connections and rejects new ones. Close the backend's hub first, so that it can tell
+   * consumers their positions.
    */
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const { connection } of this.#peers.values()) connection.end('shutdown');
+    for (const { connection } of this.#peers) connection.end('shutdown');
     if (this.#peers.size > 0) await this.#allClosed.wait();
   }
 
-  /** Authenticates an upgrade request, or throws to reject it. */
-  #admit(request: IncomingMessage): Principal {
-    const { access, maxOpening, maxUrlChars } = this.#options;
-    const { url = '' } = request;
+  #checkRoom(): void {
     if (this.#isClosed) {
       throw new RouteError(503, 'unavailable', 'The endpoint is shutting down.', RETRY_AFTER);
     }
-    if (this.#openingCount >= maxOpening) {
+    if (this.#openingCount >= this.#options.maxOpening) {
       const message = 'too many connections are being opened. Try again later';
       throw new RouteError(503, 'unavailable', message, RETRY_AFTER);
     }
+  }
+
+  /** Authenticates an upgrade request, or throws to reject it. */
+  #admit(request: IncomingMessage): Promise<Caller> {
+    const { maxUrlChars } = this.#options;
+    const { url = '' } = request;
     if (url.length > maxUrlChars) {
       const message = `The URL is longer than ${maxUrlChars} characters.`;
       throw new RouteError(414, 'invalid-request', message);
     }
 
     const token = queryParameters(url, ['access_token'], 'invalid-request').get('access_token');
-    return access.authenticate(requestInfo(request, token), { queryToken: true });
+    return this.#backend.admit(requestInfo(request, token));
   }
 
-  #accept(ws: WebSocket, socket: Duplex, principal: Principal): void {
-    lastId += 1;
-    const id = `ws${lastId}`;
+  #accept(ws: WebSocket, socket: Duplex, caller: Caller): void {
     const closed = (): void => {
-      this.#peers.delete(id);
+      this.#peers.delete(peer);
       if (this.#peers.size === 0) this.#allClosed.wake();
     };
     const wire: Wire = nodeWire(ws, socket, {
@@ -153,17 +161,19 @@ export class WebSocketBinding {
       onUnfinished: (change) => this.#countUnfinished(change),
     });
     const connection = new ServerConnection({
-      id,
-      principal,
       wire,
       options: this.#options,
+      describe: () => this.#backend.describe(),
+      connect: (hello, sink) => caller.connect(hello, sink),
+      report: (error) => void this.#backend.reject('websocket', error, caller),
       opened: () => {
         this.#openingCount -= 1;
       },
       closed,
     });
+    const peer = { connection, wire };
     this.#openingCount += 1;
-    this.#peers.set(id, { connection, wire });
+    this.#peers.add(peer);
   }
 
   /**
@@ -175,7 +185,7 @@ export class WebSocketBinding {
     if (this.#unfinishedBytes <= this.#options.maxUnfinishedBytes) return;
 
     const sizeOf = ({ wire }: Peer): number => wire.unfinished?.bytes ?? 0;
-    const largest = [...this.#peers.values()].reduce((a, b) => (sizeOf(b) > sizeOf(a) ? b : a));
+    const largest = [...this.#peers].reduce((a, b) => (sizeOf(b) > sizeOf(a) ? b : a));
     largest.connection.end('limit-exceeded');
     largest.wire.destroy();
   }

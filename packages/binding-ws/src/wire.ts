@@ -1,7 +1,6 @@
-import type { Duplex } from 'node:stream';
+import type { DeliveryBatch } from '@aepkit/binding';
 
-import type { CloseCode } from '@aepkit/envelope/wire';
-import type { WebSocket } from 'ws';
+import type { CloseCode } from './frame.js';
 
 /**
  * UTF-8 text, or a marker: `binary` stands for any binary message, and `leaving` means that the
@@ -11,8 +10,10 @@ export type Message = Uint8Array | 'binary' | 'leaving';
 
 /** The socket beneath a connection. Unrelated to `WireEvent`, which is an Event with its JSON. */
 export interface Wire {
-  /** Writes complete frames. Ignored after the connection has ended. */
-  write(bytes: Uint8Array): void;
+  /** Sends one message. Ignored after the connection has ended. */
+  send(text: string): void;
+  /** Sends each Event as a message. Ignored after the connection has ended. */
+  deliver(batch: DeliveryBatch): void;
   /** Buffers writes until {@link Wire.uncork}. */
   cork(): void;
   uncork(): void;
@@ -38,94 +39,4 @@ export interface WireListener {
   closed(): void;
 
   receive(message: Message): void;
-}
-
-interface NodeWireOptions {
-  /** Returns the listener, which is created after its wire. */
-  readonly listener: () => WireListener;
-  /** Called if the peer breaks the WebSocket protocol or the size limit. `ws` then closes. */
-  readonly onViolation: (code: 'too-large' | 'invalid-message') => void;
-  /** Reports each change in `unfinished.bytes`, so the binding can keep a total. */
-  readonly onUnfinished: (change: number) => void;
-}
-
-/** Size of a masked control frame without its payload (RFC 6455 §5.2). */
-const CONTROL_HEADER_BYTES = 6;
-
-/**
- * Wraps a `ws` WebSocket as a {@link Wire}, writing frames directly to its socket. With compression
- * off, `ws` writes its own control frames in one piece, so the two never interleave.
- *
- * `unfinished` counts the bytes received since the last complete message, excluding control frames
- * and the remainder of the chunk that completed it.
- */
-export function nodeWire(
-  ws: WebSocket,
-  socket: Duplex,
-  { listener, onViolation, onUnfinished }: NodeWireOptions,
-): Wire {
-  let unfinished: Wire['unfinished'];
-  /** How much of the current chunk to exclude from `unfinished`. */
-  let finishedBytes = 0;
-  const sent = (): void => listener().sent();
-  const setUnfinished = (bytes: number): void => {
-    const change = bytes - (unfinished?.bytes ?? 0);
-    unfinished = bytes === 0 ? undefined : { bytes, since: unfinished?.since ?? performance.now() };
-    onUnfinished(change);
-  };
-
-  ws.on('message', (data, isBinary) => {
-    // Makes the `data` listener below reset `unfinished`.
-    finishedBytes = Infinity;
-    listener().receive(isBinary ? 'binary' : (data as Buffer));
-  });
-  for (const name of ['ping', 'pong'] as const) {
-    ws.on(name, (data) => {
-      finishedBytes += CONTROL_HEADER_BYTES + data.length;
-    });
-  }
-  // Runs after `ws` has emitted all the messages in this chunk.
-  socket.on('data', (chunk: Uint8Array) => {
-    if (!socket.destroyed) {
-      setUnfinished(Math.max(0, (unfinished?.bytes ?? 0) + chunk.length - finishedBytes));
-    }
-    finishedBytes = 0;
-    listener().alive();
-    if (ws.readyState !== ws.OPEN) listener().receive('leaving');
-  });
-  ws.on('error', ({ code = '' }: NodeJS.ErrnoException) => {
-    if (code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH') onViolation('too-large');
-    else if (code.startsWith('WS_ERR_')) onViolation('invalid-message');
-    listener().receive('leaving');
-  });
-  ws.on('close', () => {
-    setUnfinished(0);
-    listener().closed();
-  });
-
-  return {
-    get buffered() {
-      return socket.writableLength;
-    },
-    get unfinished() {
-      return unfinished;
-    },
-    write(bytes) {
-      if (ws.readyState === ws.OPEN) socket.write(bytes, sent);
-    },
-    cork: () => socket.cork(),
-    uncork: () => socket.uncork(),
-    ping: () => ws.ping(),
-    pause: () => ws.pause(),
-    resume() {
-      ws.resume();
-      // Time spent paused doesn't count toward the message timeout.
-      if (unfinished !== undefined) unfinished = { ...unfinished, since: performance.now() };
-    },
-    close: (code, reason) => ws.close(code, reason),
-    destroy() {
-      ws.terminate();
-      setUnfinished(0);
-    },
-  };
 }

@@ -1,4 +1,4 @@
-import { createRouter } from '@aepkit/control';
+import { createRouter } from '@aepkit/hub';
 import {
   buildEvent,
   buildWire,

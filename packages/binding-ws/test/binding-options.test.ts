@@ -5,53 +5,39 @@ import { resolveBindingOptions } from '../src/binding-options.js';
 import type { WebSocketBindingOptions } from '../src/index.js';
 import { machine } from './server-support.js';
 
-const given = { hub: {}, access: {} } as unknown as WebSocketBindingOptions;
+const resolve = (options: WebSocketBindingOptions, maxEventBytes = 1_000) =>
+  resolveBindingOptions(options, maxEventBytes);
 
-const names = [
-  'pingIntervalMs',
-  'idleTimeoutMs',
-  'closeGraceMs',
-  'maxMessageBytes',
-  'maxEventBytes',
-] as const;
+const names = ['pingIntervalMs', 'idleTimeoutMs', 'closeGraceMs', 'maxMessageBytes'] as const;
 
 describe('options of the binding', () => {
   it.each(names)('%s must be a positive integer or Infinity', (name) => {
     const off = name === 'pingIntervalMs' ? { idleTimeoutMs: Infinity } : {};
-    expect(resolveBindingOptions({ ...given, ...off, [name]: Infinity })[name]).toBe(Infinity);
+    expect(resolve({ ...off, [name]: Infinity })[name]).toBe(Infinity);
     for (const value of [0, -1, NaN, -Infinity, '5' as never]) {
-      expect(() => resolveBindingOptions({ ...given, [name]: value })).toThrow(RangeError);
+      expect(() => resolve({ [name]: value })).toThrow(RangeError);
     }
   });
 
   it('timeouts must not exceed the maximum of a timer', () => {
-    expect(() => resolveBindingOptions({ ...given, closeGraceMs: 2 ** 31 })).toThrow(RangeError);
-    expect(resolveBindingOptions({ ...given, closeGraceMs: 2 ** 31 - 1 }).closeGraceMs).toBe(
-      2 ** 31 - 1,
-    );
+    expect(() => resolve({ closeGraceMs: 2 ** 31 })).toThrow(RangeError);
+    expect(resolve({ closeGraceMs: 2 ** 31 - 1 }).closeGraceMs).toBe(2 ** 31 - 1);
   });
 
   it('contradictory options are rejected', () => {
-    expect(() => resolveBindingOptions({ ...given, pingIntervalMs: 90_000 })).toThrow(
-      /idleTimeoutMs/,
-    );
-    expect(() => resolveBindingOptions({ ...given, identity: { agent: '' } })).toThrow(TypeError);
+    expect(() => resolve({ pingIntervalMs: 90_000 })).toThrow(/idleTimeoutMs/);
+    expect(() => resolve({ identity: { agent: '' } })).toThrow(TypeError);
   });
 
   it('default message limit is large enough for the largest Event', () => {
-    expect(resolveBindingOptions({ ...given, maxEventBytes: 10_000_000 }).maxMessageBytes).toBe(
-      10_000_000,
-    );
-    expect(
-      resolveBindingOptions({ ...given, maxEventBytes: 10_000_000, maxMessageBytes: 5 })
-        .maxMessageBytes,
-    ).toBe(5);
+    expect(resolve({}, 10_000_000).maxMessageBytes).toBe(10_000_000);
+    expect(resolve({ maxMessageBytes: 5 }, 10_000_000).maxMessageBytes).toBe(5);
   });
 
   it('timers of the binding do not keep the process alive', async () => {
     fakeClock();
     using planned = vi.spyOn(globalThis, 'setTimeout');
-    await machine().say({ type: 'hello', versions: ['0.1'], role: 'consumer' });
+    await (await machine()).say({ type: 'hello', versions: ['0.1'], role: 'consumer' });
     expect(planned.mock.results.map(({ value }) => (value as NodeJS.Timeout).hasRef())).toEqual([
       false,
       false,

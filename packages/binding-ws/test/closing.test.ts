@@ -1,4 +1,4 @@
-import type { CloseReason, Sink } from '@aepkit/hub';
+import type { CloseReason, Sink } from '@aepkit/binding';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
@@ -117,7 +117,7 @@ describe('the end of a connection', () => {
     await peer.clock.advance(10_000);
     expect(peer.wire.destroyed).toBe(true);
     const { machine } = await import('./server-support.js');
-    const early = machine();
+    const early = await machine();
     early.connection.receive('leaving');
     await settle();
     expect(early.calls.opened).toBe(1);
@@ -137,7 +137,7 @@ describe('the end of a connection', () => {
 
   it('server closes without a frame before the hello', async () => {
     const { machine } = await import('./server-support.js');
-    const peer = machine();
+    const peer = await machine();
     peer.connection.end('shutdown');
     expect(peer.heard()).toEqual([]);
     expect(peer.wire.closed).toEqual({ code: 1001, reason: 'shutdown' });
@@ -178,8 +178,8 @@ describe('the end of a connection', () => {
     const peer = await opened({
       hub: Object.assign(newHub(), { ingest: () => Promise.reject(new Error('odd')) }),
       binding: {
-        onIncident: (incident) => {
-          incidents.push(incident);
+        onRejection: (_binding, rejection) => {
+          incidents.push(rejection);
           throw new Error('a log that fails');
         },
       },
@@ -187,15 +187,13 @@ describe('the end of a connection', () => {
     await peer.say(buildWire().json, { type: 'ping' });
     expect(peer.heard()).toEqual([{ type: 'closing', reason: 'internal-error', delivered: [] }]);
     expect(peer.wire.closed?.code).toBe(1011);
-    expect(incidents).toMatchObject([
-      { connection: peer.connection.id, error: { message: 'odd' } },
-    ]);
+    expect(incidents).toMatchObject([{ status: 500, cause: { message: 'odd' } }]);
   });
 });
 
 describe('a slow consumer', () => {
   it('slow consumer loses debug and info, is closed with its positions, and resumes exactly there [B-181, B-226]', async () => {
-    const hub = newHub({ hubOptions: { maxQueueBytes: 20_000 } });
+    const hub = newHub({ hubOptions: { queueBytes: 20_000 } });
     const peer = await opened({ hub, hello: CONSUMER });
     await peer.say({ type: 'subscribe', id: 's' });
     const session = buildSession(40, { severity: 'notice', data: { text: 'x'.repeat(2_000) } });
@@ -227,7 +225,7 @@ describe('a slow consumer', () => {
   });
 
   it('slow consumer of Events that may be dropped stays connected in limited memory', async () => {
-    const hub = newHub({ hubOptions: { maxQueueBytes: 20_000 } });
+    const hub = newHub({ hubOptions: { queueBytes: 20_000 } });
     const peer = await opened({ hub, hello: BOTH });
     await peer.say({ type: 'subscribe', id: 's' });
     peer.wire.buffered = 70_000;

@@ -1,9 +1,9 @@
 import { parseEvent, wireEvent } from '@aepkit/envelope';
 import { parseJson } from '@aepkit/envelope/helpers';
-import { exactJson } from '@aepkit/envelope/wire';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
+import { exactJson } from '../src/frame.js';
 import { selectVersion, textFrame, wsEncoder } from '../src/server-frames.js';
 import { textsOf } from './server-support.js';
 

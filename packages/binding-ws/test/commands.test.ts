@@ -1,5 +1,5 @@
-import { createRouter } from '@aepkit/control';
 import { wireEvent } from '@aepkit/envelope';
+import { createRouter } from '@aepkit/hub';
 import { buildWire } from '@aepkit/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
 

@@ -1,10 +1,9 @@
-import { createRouter } from '@aepkit/control';
 import { wireEvent } from '@aepkit/envelope';
+import { createRouter } from '@aepkit/hub';
 import { buildSession, buildWire, clientFrame, tick } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 
-import type { WsIncident } from '../src/index.js';
 import {
   BOTH,
   closeAll,
@@ -114,7 +113,7 @@ describe('random and mutated messages', () => {
             maxLength: 30,
           }),
           async (greets, messages) => {
-            const incidents: WsIncident[] = [];
+            const incidents: unknown[] = [];
             const hub = newHub({
               hubOptions: { commands: createRouter(), maxSubscriptions: 3 },
               buffer: { perSession: 4 },
@@ -124,9 +123,12 @@ describe('random and mutated messages', () => {
               ...buildSession(6, { session: 'mine' }),
               ...buildSession(6, { session: 'secret' }),
             );
-            const peer = machine({
+            const peer = await machine({
               hub,
-              binding: { onIncident: (incident) => incidents.push(incident) },
+              binding: {
+                onRejection: (_binding, { status, cause }) =>
+                  status === 500 && incidents.push(cause),
+              },
             });
             if (greets) {
               await peer.say(BOTH, {
@@ -186,11 +188,11 @@ describe('random and mutated bytes', () => {
   it(
     'random bytes never stop the endpoint or affect other connections',
     async () => {
-      const incidents: WsIncident[] = [];
+      const incidents: unknown[] = [];
       const server = await endpoint({
         hub: { commands: createRouter() },
         ws: {
-          onIncident: (incident) => incidents.push(incident),
+          onRejection: (_binding, { status, cause }) => status === 500 && incidents.push(cause),
           closeGraceMs: 10,
         },
       });

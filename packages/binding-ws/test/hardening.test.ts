@@ -1,7 +1,6 @@
 import type { Socket } from 'node:net';
 
-import { createRouter } from '@aepkit/control';
-import { type EventLog, memoryLog } from '@aepkit/hub';
+import { createRouter, type EventLog, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildSession, buildWire, clientFrame, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
@@ -33,7 +32,7 @@ describe('peer that does not read', () => {
     severity: string,
   ): Promise<{ readonly server: Endpoint; readonly heap: number; readonly ended: boolean }> => {
     const server = await endpoint({
-      hub: { maxQueueBytes: 256 * 1024, closeTimeoutMs: 50 },
+      hub: { queueBytes: 256 * 1024, shutdownMs: 50 },
       ws: { closeGraceMs: 50 },
     });
     const raw = await server.raw();
@@ -69,7 +68,7 @@ describe('peer that does not read', () => {
 
   it('server stops reading from a peer that does not read its answers', async () => {
     const server = await endpoint({
-      hub: { commands: createRouter(), closeTimeoutMs: 50 },
+      hub: { commands: createRouter(), shutdownMs: 50 },
       ws: { maxBufferedBytes: 100_000, maxUncommittedBytes: 200_000 },
     });
     const raw = await server.raw();
@@ -90,7 +89,7 @@ describe('peer that does not read', () => {
 
   it('server ends a replay that the peer does not read [B-226]', async () => {
     const server = await endpoint({
-      hub: { replayStallMs: 100, closeTimeoutMs: 50 },
+      hub: { replayStallMs: 100, shutdownMs: 50 },
       ws: { closeGraceMs: 50 },
     });
     for (let i = 0; i < 20; i++) {

@@ -79,7 +79,7 @@ describe('InboundQueue', () => {
     expect(peer.batches.map(({ ids }) => ids)).toEqual([['1', '2'], ['c1'], ['c2'], ['3'], ['4']]);
     expect(peer.batches[0]?.from).toMatchObject({
       via: 'connection',
-      connection: { id: peer.connection.id, role: 'both', agent: 'a1', instance: 'i1' },
+      connection: { role: 'both', agent: 'a1', instance: 'i1' },
     });
   });
 

@@ -55,7 +55,9 @@ describe('liveness', () => {
   });
 
   it('server does not count silence while it does not read from the peer', async () => {
-    const hub = Object.assign(machine().hub, { ingest: () => new Promise<never>(() => undefined) });
+    const hub = Object.assign((await machine()).hub, {
+      ingest: () => new Promise<never>(() => undefined),
+    });
     const peer = await opened({ hub, binding: { maxUncommittedBytes: 1_000 } });
     await peer.say(buildWire({ data: { text: 'x'.repeat(2_000) } }).json);
     expect(peer.wire.paused).toBe(true);
@@ -104,7 +106,7 @@ describe('liveness', () => {
     expect(peer.clock.pending()).toBe(0);
     peer.probe();
     expect(peer.clock.pending()).toBe(0);
-    const silent = machine({ binding: { helloTimeoutMs: Infinity } });
+    const silent = await machine({ binding: { helloTimeoutMs: Infinity } });
     expect(silent.clock.pending()).toBe(0);
   });
 });

@@ -1,10 +1,10 @@
-import { connect } from '@aepkit/client';
-import { createRouter } from '@aepkit/control';
 import { wireEvent } from '@aepkit/envelope';
-import type { Commands, Hub } from '@aepkit/hub';
+import { type Commands, createRouter, type Hub } from '@aepkit/hub';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { WebSocket } from 'ws';
 
+import { openSocket } from '../src/client/index.js';
 import { rosterText } from '../src/server-frames.js';
 import {
   BOTH,
@@ -182,8 +182,10 @@ describe('the roster', () => {
       hub: { commands: Object.assign(createRouter(), { roster: () => claims }) },
     });
     onTestFinished(() => open.close());
-    await using client = connect(open.url);
-    expect(await client.roster()).toHaveLength(claims.length);
+    await using peer = await openSocket(new WebSocket(open.url), { role: 'consumer' });
+    peer.sendFrame({ type: 'roster', id: 'r' });
+    const { value } = await peer[Symbol.asyncIterator]().next();
+    expect(value).toHaveProperty('frame.entries.length', claims.length);
   });
 
   it('rosterText counts bytes', () => {
@@ -196,7 +198,7 @@ describe('the roster', () => {
 
 async function openedRaw(hub: Hub, hello: string): Promise<Machine> {
   const { machine } = await import('./server-support.js');
-  const made = machine({ hub });
+  const made = await machine({ hub });
   await made.say(hello);
   return made;
 }

@@ -1,6 +1,5 @@
-import { createRouter } from '@aepkit/control';
 import { wireEvent } from '@aepkit/envelope';
-import { memoryLog } from '@aepkit/hub';
+import { createRouter, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
@@ -21,7 +20,7 @@ const EVENT = buildWire({ id: 'early' }).json;
 
 describe('the opening', () => {
   it('server answers a hello with a hello that names one version, and sends nothing before [B-055, B-066]', async () => {
-    const peer = machine();
+    const peer = await machine();
     expect(peer.wire.texts).toEqual([]);
     await peer.say({ ...BOTH, versions: ['9.9', '0.1', '0.0'] });
     expect(peer.heard()).toEqual([
@@ -52,7 +51,7 @@ describe('the opening', () => {
   ])(
     'server rejects %s as the first message with hello-required, and closes [B-056]',
     async (_, first) => {
-      const peer = machine();
+      const peer = await machine();
       await peer.say(first, BOTH, EVENT);
       expect(peer.heard()).toEqual([
         { type: 'error', code: 'hello-required', detail: expect.any(String) },
@@ -64,7 +63,7 @@ describe('the opening', () => {
   );
 
   it('server rejects a binary first message too [B-056, B-057]', async () => {
-    const peer = machine();
+    const peer = await machine();
     peer.connection.receive('binary');
     await settle();
     expect(peer.heard()).toMatchObject([{ type: 'error', code: 'hello-required' }]);
@@ -72,7 +71,7 @@ describe('the opening', () => {
   });
 
   it('server rejects a peer that sends nothing in time [B-056]', async () => {
-    const peer = machine();
+    const peer = await machine();
     await peer.clock.advance(9_999);
     expect(peer.wire.closed).toBeUndefined();
     await peer.clock.advance(1);
@@ -83,7 +82,7 @@ describe('the opening', () => {
   });
 
   it('server handles messages that follow the hello immediately, in order and after its answer [B-059]', async () => {
-    const peer = machine();
+    const peer = await machine();
     await peer.say(
       BOTH,
       { type: 'subscribe', id: 'one' },
@@ -101,7 +100,7 @@ describe('the opening', () => {
   });
 
   it('server rejects a peer without a common version, states its own, and closes [B-067]', async () => {
-    const peer = machine();
+    const peer = await machine();
     await peer.say({ ...CONSUMER, versions: ['1.0', '0.2', '0.1.0', ''] });
     expect(peer.heard()).toEqual([
       { type: 'error', code: 'version-unsupported', versions: ['0.1'], detail: expect.any(String) },
@@ -115,7 +114,7 @@ describe('the opening', () => {
     [{ versions: '0.1' }],
     [{ versions: [0.1] }],
   ])('server rejects %j as versions [B-067]', async (change) => {
-    const peer = machine();
+    const peer = await machine();
     await peer.say({ ...CONSUMER, ...change });
     expect(peer.heard()).toMatchObject([
       { type: 'error', code: 'version-unsupported', versions: ['0.1'] },
@@ -134,7 +133,7 @@ describe('the opening', () => {
     ['an identity that is an array', { ...CONSUMER, identity: [] }],
     ['capabilities that are a string', { ...CONSUMER, capabilities: 'all' }],
   ])('server rejects %s [B-069, B-070]', async (_, hello) => {
-    const peer = machine();
+    const peer = await machine();
     await peer.say(hello);
     expect(peer.heard()).toEqual([
       { type: 'error', code: 'invalid-hello', detail: expect.any(String) },
@@ -144,7 +143,7 @@ describe('the opening', () => {
   });
 
   it('server rejects a hello with duplicate members', async () => {
-    const peer = machine();
+    const peer = await machine();
     await peer.say('{"type":"hello","versions":["0.1"],"role":"consumer","role":"consumer"}');
     expect(peer.heard()).toMatchObject([{ type: 'error', code: 'invalid-hello' }]);
   });
@@ -168,7 +167,7 @@ describe('the opening', () => {
     ],
     ['unknown members', { ...CONSUMER, mood: 'good' }],
   ])('server accepts %s', async (_, hello) => {
-    const peer = machine();
+    const peer = await machine();
     await peer.say(hello, { type: 'ping', t: 1 });
     expect(peer.heard().map(({ type }) => type)).toEqual(['hello', 'pong']);
   });
@@ -181,14 +180,14 @@ describe('the opening', () => {
   });
 
   it('server rejects a hello above maxHelloBytes', async () => {
-    const peer = machine({ binding: { maxHelloBytes: 200 } });
+    const peer = await machine({ binding: { maxHelloBytes: 200 } });
     await peer.say({ ...CONSUMER, capabilities: { experimental: 'x'.repeat(200) } });
     expect(peer.heard()).toMatchObject([{ type: 'error', code: 'limit-exceeded' }]);
     expect(peer.wire.closed?.code).toBe(1002);
   });
 
   it('server rejects a peer if there are too many connections or it shuts down', async () => {
-    const full = machine({ hubOptions: { maxConnections: 1 } });
+    const full = await machine({ hubOptions: { maxConnections: 1 } });
     full.hub.connect({
       sink: {
         write: () => true,
@@ -202,7 +201,7 @@ describe('the opening', () => {
     expect(full.heard()).toMatchObject([{ type: 'error', code: 'unavailable' }]);
     expect(full.wire.closed).toEqual({ code: 1013, reason: 'unavailable' });
 
-    const closing = machine();
+    const closing = await machine();
     await closing.hub.close();
     await closing.say(CONSUMER);
     expect(closing.heard()).toMatchObject([{ type: 'error', code: 'unavailable' }]);
@@ -229,7 +228,7 @@ describe('the opening', () => {
 
 describe('what the endpoint declares', () => {
   it('hello of the server contains the capabilities of the hub [B-050, B-077, B-097, B-104]', async () => {
-    const peer = machine({
+    const peer = await machine({
       hub: newHub({
         hubOptions: { commands: createRouter(), experimental: { draws: ['up'] } },
         buffer: { perSession: 7 },
@@ -255,7 +254,7 @@ describe('what the endpoint declares', () => {
     const hub = newHub({
       hubOptions: { commands: createRouter(), control: { accepts: [], ack_window_ms: 5 } },
     });
-    const peer = machine({ hub, binding: { identity: { agent: 'acme', instance: 'i' } } });
+    const peer = await machine({ hub, binding: { identity: { agent: 'acme', instance: 'i' } } });
     await peer.say(CONSUMER);
     expect(peer.heard()).toMatchObject([
       {
@@ -358,7 +357,10 @@ describe('messages', () => {
   });
 
   it('server never sends frames with a seq [B-010]', async () => {
-    const peer = machine({ buffer: { perSession: 2 }, hubOptions: { commands: createRouter() } });
+    const peer = await machine({
+      buffer: { perSession: 2 },
+      hubOptions: { commands: createRouter() },
+    });
     await peer.emit(...buildSession(6));
     await peer.say(
       BOTH,

@@ -3,16 +3,25 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import { Access, type AccessOptions, type Principal, type Scope } from '@aepkit/access';
+import type { Backend, DeliveryBatch, Peer } from '@aepkit/binding';
 import type { WireEvent } from '@aepkit/envelope';
-import { createHub, type Hub, type HubOptions, memoryLog, type PeerConnection } from '@aepkit/hub';
+import {
+  type BackendOptions,
+  createBackend,
+  createHub,
+  type Hub,
+  type HubOptions,
+  memoryLog,
+} from '@aepkit/hub';
 import { ReplayBuffer, type ReplayBufferOptions } from '@aepkit/replay-buffer';
 import { type RawClient, rawClient, tick, upgradeRequest } from '@aepkit/testkit';
 import { type FakeClock, fakeClock } from '@aepkit/testkit/fake-clock';
 import { type ClientOptions, WebSocket } from 'ws';
 
 import { resolveBindingOptions, type ResolvedBindingOptions } from '../src/binding-options.js';
-import { attachWebSocket, type WebSocketBindingOptions } from '../src/index.js';
+import { attachWebSocket } from '../src/index.js';
 import { ServerConnection } from '../src/server-connection.js';
+import { textFrame, wsEncoder } from '../src/server-frames.js';
 import { WebSocketBinding } from '../src/web-socket-binding.js';
 import type { Wire } from '../src/wire.js';
 
@@ -20,14 +29,11 @@ import type { Wire } from '../src/wire.js';
 export type Said = Record<string, unknown> & { readonly type: string };
 
 /** Tests also lower the limits that are not options. */
-function withLimits(
-  options: WebSocketBindingOptions & Partial<ResolvedBindingOptions>,
-): ResolvedBindingOptions {
-  return { ...resolveBindingOptions(options), ...options };
-}
+type TestOptions = Partial<ResolvedBindingOptions> & Partial<BackendOptions>;
 
-const createBinding = (options: Parameters<typeof withLimits>[0]): WebSocketBinding =>
-  new WebSocketBinding(withLimits(options));
+function withLimits({ limits }: Backend, options: TestOptions = {}): ResolvedBindingOptions {
+  return { ...resolveBindingOptions(options, limits.maxEventBytes), ...options };
+}
 
 export const TOKEN = 'a-token-of-the-test-0123456789abcdef';
 export const BOTH = {
@@ -102,7 +108,15 @@ class FakeWire implements Wire {
   /** Whether bytes stay in the buffer. */
   stuck = false;
 
-  write(bytes: Uint8Array): void {
+  send(text: string): void {
+    this.#write(textFrame(text));
+  }
+
+  deliver(batch: DeliveryBatch): void {
+    this.#write(batch.encoded(wsEncoder));
+  }
+
+  #write(bytes: Uint8Array): void {
     if (this.closed !== undefined || this.destroyed) return;
     this.texts.push(...textsOf(bytes));
     if (this.corks === 0) this.writes++;
@@ -143,7 +157,7 @@ export interface MachineOptions {
   readonly hub?: Hub;
   readonly hubOptions?: Partial<HubOptions>;
   readonly buffer?: Partial<ReplayBufferOptions>;
-  readonly binding?: Partial<ResolvedBindingOptions>;
+  readonly binding?: TestOptions;
   readonly principal?: Principal;
 }
 
@@ -173,27 +187,24 @@ export function newHub(options: Pick<MachineOptions, 'hubOptions' | 'buffer'> = 
   });
 }
 
-let made = 0;
-
-export function machine(options: MachineOptions = {}): Machine {
+export async function machine(options: MachineOptions = {}): Promise<Machine> {
   const hub = options.hub ?? newHub(options);
   const clock = fakeClock();
   const wire = new FakeWire();
   const calls = { opened: 0, closed: 0 };
-  let peer: PeerConnection | undefined;
-  const connect: Hub['connect'] = (given) => {
-    ({ peer } = given);
-    return hub.connect(given);
-  };
+  const access = () => options.principal ?? principal();
+  const backend = createBackend({ hub, access, ...options.binding });
+  const caller = await backend.admit({ header: () => undefined, encrypted: false });
+  let peer: Peer | undefined;
   const connection = new ServerConnection({
-    id: `m${String(++made)}`,
-    principal: options.principal ?? principal(),
     wire,
-    options: withLimits({
-      hub: { connect, ingest: (events, from) => hub.ingest(events, from), info: () => hub.info() },
-      access: { authenticate: () => principal() },
-      ...options.binding,
-    }),
+    options: withLimits(backend, options.binding),
+    describe: () => backend.describe(),
+    connect(hello, sink) {
+      peer = hello;
+      return caller.connect(hello, sink);
+    },
+    report: (error) => void backend.reject('websocket', error, caller),
     opened: () => {
       calls.opened++;
     },
@@ -234,7 +245,7 @@ export function machine(options: MachineOptions = {}): Machine {
 export async function opened(
   options: MachineOptions & { readonly hello?: object } = {},
 ): Promise<Machine> {
-  const made = machine(options);
+  const made = await machine(options);
   await made.say(options.hello ?? BOTH);
   const [answer] = made.heard();
   if (answer?.type !== 'hello') throw new Error(`no hello: ${JSON.stringify(answer)}`);
@@ -250,7 +261,7 @@ export interface EndpointOptions {
   readonly hub?: Partial<HubOptions>;
   readonly buffer?: Partial<ReplayBufferOptions>;
   readonly access?: Partial<AccessOptions>;
-  readonly ws?: Partial<ResolvedBindingOptions>;
+  readonly ws?: TestOptions;
   readonly path?: string;
 }
 
@@ -286,7 +297,8 @@ const open = new Set<() => Promise<void>>();
 export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint> {
   const hub = newHub({ hubOptions: { ...options.hub }, buffer: { ...options.buffer } });
   const access = new Access({ host: '127.0.0.1', ...options.access });
-  const binding = createBinding({ hub, access, ...options.ws });
+  const backend = createBackend({ hub, access, ...options.ws });
+  const binding = new WebSocketBinding(backend, withLimits(backend, options.ws));
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   attachWebSocket(server, binding, options.path === undefined ? {} : { path: options.path });

@@ -3,7 +3,16 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import { BOTH, CONSUMER, EMITTER, ids, newHub, opened, principal } from './server-support.js';
+import {
+  BOTH,
+  CONSUMER,
+  EMITTER,
+  ids,
+  newHub,
+  opened,
+  principal,
+  settle,
+} from './server-support.js';
 
 const at = (seq: number, session = 's1', epoch = 0) => ({ session, epoch, seq });
 
@@ -304,5 +313,28 @@ describe('unsubscribe', () => {
       { type: 'unsubscribed', id: 'x' },
       { type: 'error', code: 'invalid-request', detail: expect.any(String) },
     ]);
+  });
+});
+
+describe('on a shared log', () => {
+  async function subscribing(sync: () => Promise<void>) {
+    const peer = await opened({ hubOptions: { log: { ...memoryLog(), sync } } });
+    await peer.say({ type: 'subscribe', id: 's' }, { type: 'ping' });
+    return peer;
+  }
+
+  it('later messages wait for a subscription that is syncing', async () => {
+    const synced = Promise.withResolvers<undefined>();
+    const peer = await subscribing(() => synced.promise);
+    expect(peer.heard()).toEqual([]);
+    synced.resolve(undefined);
+    await settle();
+    expect(peer.heard()).toEqual([{ type: 'subscribed', id: 's' }, { type: 'pong' }]);
+  });
+
+  it('a failed sync ends the connection, since an error frame would be final', async () => {
+    const peer = await subscribing(() => Promise.reject(new Error('down')));
+    expect(peer.heard()).toEqual([{ type: 'closing', reason: 'unavailable', delivered: [] }]);
+    expect(peer.wire.closed?.code).toBe(1013);
   });
 });

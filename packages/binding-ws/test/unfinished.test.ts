@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { nodeWire } from '../src/wire.js';
+import { nodeWire } from '../src/node-wire.js';
 
 describe('incomplete messages', () => {
   const make = () => {

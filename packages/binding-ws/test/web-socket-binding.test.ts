@@ -5,10 +5,10 @@ import { PassThrough } from 'node:stream';
 import type { PeerConnection } from '@aepkit/hub';
 import { buildSession, buildWire, clientFrame, rawClient, upgradeRequest } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
+import type { RejectedRequest } from '@aepkit/utils/http';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 
-import type { WsRejection } from '../src/index.js';
 import { attachWebSocket } from '../src/web-socket-binding.js';
 import { BOTH, closeAll, CONSUMER, EMITTER, endpoint, ids, TOKEN } from './server-support.js';
 
@@ -55,11 +55,11 @@ describe('the upgrade', () => {
   });
 
   it('upgrade needs a token in the header or URL, and is otherwise rejected with 401 [B-171]', async () => {
-    const rejections: WsRejection[] = [];
+    const rejections: RejectedRequest[] = [];
     const { url, client } = await endpoint({
       access: { tokens: TOKENS },
       ws: {
-        onRejection: (rejection) => {
+        onRejection: (_binding, rejection) => {
           rejections.push(rejection);
           throw new Error('a counter that fails');
         },
@@ -219,15 +219,11 @@ describe('the upgrade', () => {
   });
 
   it('server answers 500 after an internal error, and informs the app', async () => {
-    const rejections: WsRejection[] = [];
+    const rejections: RejectedRequest[] = [];
     const { port } = await endpoint({
       ws: {
-        access: {
-          authenticate: () => {
-            throw new Error('odd');
-          },
-        },
-        onRejection: (rejection) => rejections.push(rejection),
+        access: () => Promise.reject(new Error('odd')),
+        onRejection: (_binding, rejection) => rejections.push(rejection),
       },
     });
     const client = await rawClient(port);

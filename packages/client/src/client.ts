@@ -1,3 +1,4 @@
+import type { Endpoints } from '@aepkit/binding-http/client';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 
 import type { MemoryOptions } from './resume/memory.js';
@@ -28,13 +29,6 @@ export interface Client extends AsyncDisposable {
   send(events: Sendable, options?: SendOptions): Promise<unknown>;
   /** Ends all subscriptions. Pending `send` calls fail with `closed`. */
   close(): Promise<void>;
-}
-
-/** URLs of an endpoint's routes. */
-export interface Endpoints {
-  readonly events?: string;
-  readonly stream?: string;
-  readonly socket?: string;
 }
 
 /** The `connect` options that WebSocket and HTTP have in common. */

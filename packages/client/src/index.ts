@@ -3,7 +3,7 @@ export { ClientError } from './errors.js';
 export { connect } from './socket/socket-client.js';
 
 export type { Address, AddressLookup } from './address.js';
-export type { Client, ClientOptions, Endpoints, Sendable, SendOptions } from './client.js';
+export type { Client, ClientOptions, Sendable, SendOptions } from './client.js';
 export type { ClientErrorCode, ClientErrorDetails } from './errors.js';
 export type { EventOf } from './event-of.js';
 export type { Closed, GapReason, Rejected, SubscriptionStatus } from './resume/items.js';
@@ -13,17 +13,20 @@ export type { ResumeMode } from './resume/resume-plan.js';
 export type { SubscribeOptions, Subscription, SubscriptionStats } from './resume/subscription.js';
 export type {
   ClosedReason,
-  EndpointHello,
   SocketClientOptions,
   SocketItem,
   SocketStatus,
 } from './socket/client-options.js';
-export type {
-  WebSocketConstructor,
-  WebSocketLike,
-  WebSocketSettings,
-} from './socket/client-socket.js';
 export type { SocketSubscription } from './socket/client-subscription.js';
 export type { SocketSendOptions } from './socket/send-queue.js';
 export type { CommandReceipt, SocketClient, SocketClientStats } from './socket/socket-client.js';
-export type { ErrorFrame, HelloFrame, Identity, Role, RosterEntry } from '@aepkit/envelope/wire';
+export type { Identity, Role, RosterEntry } from '@aepkit/binding';
+export type { Endpoints } from '@aepkit/binding-http/client';
+export type {
+  EndpointHello,
+  ErrorFrame,
+  HelloFrame,
+  WebSocketConstructor,
+  WebSocketLike,
+  WebSocketSettings,
+} from '@aepkit/binding-ws/client';

@@ -1,6 +1,5 @@
+import type { Endpoints } from '@aepkit/binding-http/client';
 import { endpointUrl } from '@aepkit/utils/http';
-
-import type { Endpoints } from './client.js';
 
 /** People often paste the URL of a route instead of the base URL. */
 const TRAILING_ROUTE = /\/(?:events|stream|socket)$/;

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 
-/** The settings that describe a user's own secrets. `@aepkit/plugin-redact` declares them. */
+/** The settings that describe a user's own secrets. `redactPlugin` declares them. */
 export interface RedactionValues {
   /** Names of environment variables whose values are secrets. */
   readonly 'redact-env': readonly string[];

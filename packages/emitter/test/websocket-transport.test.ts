@@ -9,9 +9,15 @@ import {
   type WebSocketBindingOptions,
 } from '@aepkit/binding-ws';
 import { connect, type SocketClient } from '@aepkit/client';
-import { createRouter } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { createHub, type Hub, memoryLog } from '@aepkit/hub';
+import {
+  type BackendOptions,
+  createBackend,
+  createHub,
+  createRouter,
+  type Hub,
+  memoryLog,
+} from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -41,12 +47,15 @@ const buffer = (): ReplayBuffer => new ReplayBuffer({});
 async function start(
   port = 0,
   held = buffer(),
-  options: Partial<WebSocketBindingOptions> = {},
+  options: WebSocketBindingOptions & Pick<BackendOptions, 'maxEventBytes'> = {},
   scopes: readonly Scope[] = ['emit', 'observe', 'control'],
 ): Promise<Endpoint> {
   const hub = createHub({ log: memoryLog(held), id: 'endpoint', commands: createRouter() });
   const access = new Access({ tokens: [{ name: 'all', token: TOKEN, scopes }], host: '127.0.0.1' });
-  const binding = webSocketBinding({ hub, access, closeGraceMs: 100, ...options });
+  const binding = webSocketBinding(createBackend({ hub, access, ...options }), {
+    closeGraceMs: 100,
+    ...options,
+  });
   const server = createServer((_, response) => response.writeHead(426).end());
   attachWebSocket(server, binding);
   server.listen(port || (await reservePort()), '127.0.0.1');

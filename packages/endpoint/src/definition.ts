@@ -1,6 +1,5 @@
 import type { EndpointValues, Settings, SettingSources, Values } from '@aepkit/config';
-import type { RouterOptions } from '@aepkit/control';
-import type { Commands, EventLog } from '@aepkit/hub';
+import type { Commands, EventLog, RouterOptions } from '@aepkit/hub';
 import type {
   DoctorContext,
   Empty,

@@ -3,12 +3,11 @@ import {
   type AdmitOptions,
   parseTokenFile,
   type Principal,
-  type ProvedPeer,
-  type RequestInfo,
   type Scope,
   singleToken,
   type TokenEntry,
 } from '@aepkit/access';
+import type { ProvedPeer, RequestInfo } from '@aepkit/binding';
 import { ConfigError, type EndpointValues, type Resolved, type Settings } from '@aepkit/config';
 import { errorMessage } from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
@@ -89,7 +88,7 @@ export class EndpointAccess extends Access {
     return principal;
   }
 
-  override admitPeer(peer: ProvedPeer, scope: Scope): Principal {
+  override admitPeer(peer: ProvedPeer, scope?: Scope): Principal {
     const principal = super.admitPeer(peer, scope);
     this.rates.countRequest(principal);
     this.#checkCapacity(scope);
@@ -102,7 +101,7 @@ export class EndpointAccess extends Access {
     return principal !== undefined && this.isRevoked(principal);
   }
 
-  #checkCapacity(scope: Scope): void {
+  #checkCapacity(scope: Scope | undefined): void {
     const { problem } = this.#watermarks;
     if (scope === 'emit' && problem !== undefined) {
       throw httpError('overloaded', problem, { 'retry-after': '1' });

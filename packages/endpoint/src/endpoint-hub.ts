@@ -74,8 +74,8 @@ export class EndpointHub extends Hub {
       role,
       experimental,
       maxConnections: values['max-connections'],
-      maxQueueBytes: values['queue-bytes'],
-      closeTimeoutMs: values['shutdown-ms'],
+      queueBytes: values['queue-bytes'],
+      shutdownMs: values['shutdown-ms'],
     });
     this.#deps = { values, access, watermarks, log };
   }

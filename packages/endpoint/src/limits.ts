@@ -2,9 +2,11 @@ import { readFile, statfs } from 'node:fs/promises';
 import { totalmem } from 'node:os';
 
 import { MAX_TOKENS, type Principal } from '@aepkit/access';
+import { LIMITS, type Limits } from '@aepkit/binding';
+import { endpointSettings, type EndpointValues } from '@aepkit/config';
 import { HubError, type Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
-import { BoundedMap } from '@aepkit/utils';
+import { BoundedMap, own } from '@aepkit/utils';
 import { type RouteError } from '@aepkit/utils/http';
 
 import { httpError } from './http-statuses.js';
@@ -16,6 +18,15 @@ const MB = 1024 ** 2;
 const MEMORY_SHARE = 0.9;
 /** Minimum interval between forced garbage collections. */
 const GC_INTERVAL_MS = 10_000;
+
+/** Returns the limits that have a setting of the same name, such as `max-batch` for `maxBatch`. */
+export function limitsFromSettings(values: EndpointValues): Partial<Limits> {
+  const limits = Object.keys(LIMITS).flatMap((name) => {
+    const key = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+    return key in endpointSettings ? [[name, own(values, key)]] : [];
+  });
+  return Object.fromEntries(limits) as Partial<Limits>;
+}
 
 /**
  * A token bucket for each configured token. A request costs one, or one per Event. Large batches

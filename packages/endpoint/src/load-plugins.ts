@@ -89,7 +89,7 @@ async function resolvePackage(specifier: string, folder: string): Promise<string
   // Check first, or Node would also search parent folders, such as the home folder.
   const isInFolder = existsSync(join(folder, 'node_modules', name));
   try {
-    return await resolveImport(
+    return await resolvePlugin(
       specifier,
       isInFolder ? pathToFileURL(`${folder}/`).href : import.meta.url,
     );
@@ -115,7 +115,12 @@ async function resolveFile(path: string): Promise<string> {
     return pathToFileURL(join(path, manifest.main ?? 'index.js')).href;
   }
   // A package with `exports` can import itself by its name.
-  return await resolveImport(manifest.name, pathToFileURL(manifestFile).href);
+  return await resolvePlugin(manifest.name, pathToFileURL(manifestFile).href);
+}
+
+/** A binding has its plugin in the entry `./plugin`, since its root also works without one. */
+function resolvePlugin(specifier: string, parent: string): Promise<string> {
+  return resolveImport(`${specifier}/plugin`, parent).catch(() => resolveImport(specifier, parent));
 }
 
 /** `import.meta.resolve` can't take a parent, and `require.resolve` also searches `NODE_PATH`. */

@@ -1,12 +1,7 @@
 import { createRequire } from 'node:module';
 
-import {
-  type Access,
-  AccessError,
-  honoRequestInfo,
-  type Principal,
-  type Scope,
-} from '@aepkit/access';
+import { type Access, AccessError, type Principal, type Scope } from '@aepkit/access';
+import { honoRequestInfo } from '@aepkit/binding';
 import {
   type Host,
   json,

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 
-import { type Access, isLocal, requestInfo } from '@aepkit/access';
+import { type Access, isLocal } from '@aepkit/access';
+import { requestInfo } from '@aepkit/binding';
 import type { ServiceWorkers } from '@aepkit/plugin';
 
 import { callPlugin } from './call-plugin.js';

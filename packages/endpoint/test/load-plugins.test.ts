@@ -37,6 +37,17 @@ it('paths in a settings file start from that file, and name a module or a packag
   expect(await loadNames({ config })).toEqual(['one', 'two', 'three']);
 });
 
+it("a binding's plugin entry wins over its root, by path and by name", async () => {
+  const folder = join(dirname(settingsFile()), 'node_modules/pigeon');
+  await writePackage(folder, 'pigeon', {
+    exports: { '.': './lib/main.js', './plugin': './lib/plugin.js' },
+  });
+  await write(join(folder, 'lib/plugin.js'), source('pigeon-plugin'));
+  for (const AEP_PLUGINS of [folder, 'pigeon', 'pigeon/plugin']) {
+    expect(await loadNames({ env: { AEP_PLUGINS } })).toEqual(['pigeon-plugin']);
+  }
+});
+
 it('a name is found in the settings folder of the user, but not in the folders above', async () => {
   const manifest = { exports: './lib/main.js' };
   await writePackage(join(dirname(settingsFile()), 'node_modules/near'), 'near', manifest);

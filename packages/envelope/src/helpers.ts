@@ -21,7 +21,7 @@ export {
   isSeverity,
   severityRank,
 } from './levels.js';
-export { parseStored, wireOwnEvent } from './parse-event.js';
+export { parseStored, toWireEvent, wireOwnEvent } from './parse-event.js';
 export {
   decodeUtf8,
   DEFAULT_MAX_BYTES,

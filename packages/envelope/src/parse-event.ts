@@ -2,7 +2,7 @@ import { formatPath } from '@aepkit/utils';
 
 import { checkEnvelope } from './check-envelope.js';
 import { EnvelopeError, type EnvelopeIssue, issueAt } from './errors.js';
-import { type AepEvent, isCommand, type WireEvent } from './event.js';
+import { type AepEvent, isCommand, isWireEvent, type WireEvent } from './event.js';
 import { unsafeIntegers } from './inspect-text.js';
 import { jsonIssue, walkDepth } from './json-issue.js';
 import {
@@ -108,6 +108,19 @@ export function wireEvent(event: AepEvent, options?: ParseOptions): WireEvent {
   const issue = envelopeIssue(event) ?? dataIssue(event, maxDepth);
   if (issue !== undefined) throw new EnvelopeError(issue);
   return parseEvent(serialize(event), options);
+}
+
+/**
+ * Returns a `WireEvent` as it is, and validates an Event or its JSON.
+ *
+ * @throws {@link EnvelopeError} if it's invalid
+ */
+export function toWireEvent(
+  event: string | AepEvent | WireEvent,
+  options?: ParseOptions,
+): WireEvent {
+  if (typeof event === 'string') return parseEvent(event, options);
+  return isWireEvent(event) ? event : wireEvent(event, options);
 }
 
 /**

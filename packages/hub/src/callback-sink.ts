@@ -1,6 +1,5 @@
+import type { Sink } from '@aepkit/binding';
 import type { AepEvent } from '@aepkit/envelope';
-
-import type { Sink } from './contracts.js';
 
 /** Returns a sink for a consumer in the same process. It is never full, and ignores gaps. */
 export function callbackSink(onEvent: (event: AepEvent) => void): Sink {

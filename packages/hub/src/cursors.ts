@@ -1,4 +1,4 @@
-import { isCursor } from '@aepkit/envelope/wire';
+import { isCursor } from '@aepkit/binding';
 import { after, backgroundTimers, ignoreErrors } from '@aepkit/utils';
 
 import type { EventLog, LogOffset } from './event-log.js';

@@ -1,4 +1,5 @@
 // Consumers share these objects, so that each Event and batch is encoded only once.
+import type { Delivery, DeliveryBatch, Encoder } from '@aepkit/binding';
 import {
   comparePositions,
   isCommand,
@@ -10,7 +11,6 @@ import {
 import { headOf } from '@aepkit/envelope/helpers';
 import { jsonWeight } from '@aepkit/utils';
 
-import type { Delivery, DeliveryBatch, Encoder } from './contracts.js';
 import type { Admission } from './event-log.js';
 
 /** The memory a queued Event takes on top of its JSON. */

@@ -1,5 +1,6 @@
 // Options, counters and state that the hub shares with its connections.
 import type { Principal } from '@aepkit/access';
+import { MAX_POSITIONS } from '@aepkit/binding';
 import type { JsonObject } from '@aepkit/envelope';
 import { checkDuration, isNonEmptyString, resolveLimits } from '@aepkit/utils';
 
@@ -12,7 +13,7 @@ import type { Redaction } from './redaction.js';
 import type { SessionOwners } from './session-owners.js';
 import type { UncommittedBytes } from './uncommitted-bytes.js';
 
-const DEFAULT_CLOSE_TIMEOUT_MS = 2_000;
+const DEFAULT_SHUTDOWN_MS = 2_000;
 
 const DEFAULT_LIMITS = {
   /**
@@ -30,11 +31,11 @@ const DEFAULT_LIMITS = {
    * Maximum positions in one `from`.
    * @defaultValue 10_000
    */
-  maxPositions: 10_000,
+  maxPositions: MAX_POSITIONS as number,
   /**
    * Maximum size of the Events waiting to be committed. Each character counts as one byte, or more
    * in bracket-heavy JSON. Each caller is limited to a share: see `FairBudget` in
-   * `@aepkit/access/fair-budget`.
+   * `@aepkit/binding`.
    * @defaultValue 64 MiB
    */
   maxUncommittedBytes: 67_108_864,
@@ -42,7 +43,7 @@ const DEFAULT_LIMITS = {
    * Maximum bytes queued per connection.
    * @defaultValue 4 MiB
    */
-  maxQueueBytes: 4_194_304,
+  queueBytes: 4_194_304,
   /**
    * How long a replay may stall before its connection is closed, in milliseconds.
    * @defaultValue 30_000
@@ -96,7 +97,7 @@ export interface HubOptions extends Partial<Readonly<typeof DEFAULT_LIMITS>> {
    * How long `Hub.close` waits for commits and queues, in milliseconds.
    * @defaultValue 2_000
    */
-  readonly closeTimeoutMs?: number;
+  readonly shutdownMs?: number;
   /**
    * Whether a caller's access was revoked, typically `Access.isRevoked`. The hub rejects everything
    * from such a caller, and `Hub.closeRevoked` ends its connections.
@@ -199,11 +200,7 @@ export function resolveOptions(options: HubOptions): ResolvedOptions {
   return {
     ...options,
     ...resolveLimits(options, DEFAULT_LIMITS),
-    closeTimeoutMs: checkDuration(
-      'closeTimeoutMs',
-      options.closeTimeoutMs ?? DEFAULT_CLOSE_TIMEOUT_MS,
-      0,
-    ),
+    shutdownMs: checkDuration('shutdownMs', options.shutdownMs ?? DEFAULT_SHUTDOWN_MS, 0),
     role: options.role ?? 'collector',
     replayAll: options.replayAll ?? true,
   };

@@ -1,8 +1,8 @@
-import { type AepEvent, comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
-import { isNextPosition } from '@aepkit/envelope/helpers';
+import type { Delivery } from '@aepkit/binding';
+import { comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
+import { hasGapBefore } from '@aepkit/replay-buffer';
 import { BoundedMap } from '@aepkit/utils';
 
-import type { Delivery } from './contracts.js';
 import type { Exhausted } from './event-log.js';
 import type { LiveSubscription } from './fanout.js';
 
@@ -81,7 +81,7 @@ export class PendingGapMarkers {
       for (const [subscription, { from, after }] of this.#bySession.get(position.session) ?? []) {
         if (from !== undefined && comparePositions(position, from) < 0) continue;
         this.#delete(position.session, subscription);
-        if (after === undefined || hasGapBefore(event, position, after)) {
+        if (after === undefined || hasGapBefore(event, after)) {
           yield { marker: position, subscription };
         }
       }
@@ -103,16 +103,4 @@ export class PendingGapMarkers {
 /** Whether `existing` is due no later than `other`. No position means immediately. */
 function isDueFirst(existing: SeqPosition | undefined, other: SeqPosition | undefined): boolean {
   return existing === undefined || (other !== undefined && comparePositions(existing, other) <= 0);
-}
-
-/** Whether Events are missing between a position and the first known Event after it. */
-function hasGapBefore(
-  { type }: AepEvent,
-  { epoch, seq }: SeqPosition,
-  after: SeqPosition,
-): boolean {
-  // Nothing can precede the start of a session.
-  if (type === 'session.started' || (epoch === 0 && seq === 0)) return false;
-  if (comparePositions({ epoch, seq }, after) <= 0) return false;
-  return !isNextPosition({ epoch, seq }, after);
 }

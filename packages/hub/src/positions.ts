@@ -1,7 +1,7 @@
+import type { DeliveredPosition } from '@aepkit/binding';
 import { comparePositions } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
-import type { DeliveredPosition } from './contracts.js';
 import type { SourcePosition } from './delivery.js';
 
 /** Maximum number of positions that `Sink.close` gets. */

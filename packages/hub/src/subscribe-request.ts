@@ -6,11 +6,16 @@ import {
   FilterError,
   parseFilter,
 } from '@aepkit/attr-match';
-import { CAPTURES, type Position } from '@aepkit/envelope';
-import { isCapture, lowestPositions, parseJson } from '@aepkit/envelope/helpers';
-import { isCount, isObject, own } from '@aepkit/utils';
+import {
+  type FilterRequest,
+  type FromRequest,
+  parseCapture,
+  parseFrom,
+  RouteError,
+} from '@aepkit/binding';
+import { CAPTURES } from '@aepkit/envelope';
 
-import type { Ceiling, FilterRequest, SubscribeRequest } from './contracts.js';
+import type { SubscribeRequest } from './contracts.js';
 import { HubError } from './errors.js';
 import type { ReplayFrom } from './event-log.js';
 import { CEILINGS, type LiveSubscription } from './fanout.js';
@@ -26,8 +31,6 @@ interface ParsedRequest extends Pick<
 
 const MAX_ID_LENGTH = 256;
 const MATCH_ALL: Filter = compileFilter({});
-/** Valid positions nest two levels deep. Allowing more gives a better error message. */
-const MAX_FROM_DEPTH = 8;
 
 /**
  * Validates and normalizes a subscription request (AEP-0003 §6.5).
@@ -52,7 +55,7 @@ export function parseRequest(
 
   // The stricter of the two ceilings wins.
   const rank = Math.min(
-    CEILINGS.indexOf(parseCapture(request.capture)),
+    CEILINGS.indexOf(parsing(() => parseCapture(request.capture))),
     CEILINGS.indexOf(principal.ceiling),
   );
   // Fail closed: `lower` would treat rank -1 as no ceiling at all.
@@ -66,7 +69,7 @@ export function parseRequest(
   // As in the reference relay, a replay without `from` covers the sessions in the filter.
   const impliedFrom =
     live || requestedFilter.sessions === undefined ? undefined : ({ type: 'all' } as const);
-  const from = limitToFilter(parseFrom(request.from, options) ?? impliedFrom, filter);
+  const from = limitToFilter(toReplayFrom(request.from, options) ?? impliedFrom, filter);
   return { id, filter, senders, rank, from, live };
 }
 
@@ -113,83 +116,27 @@ function applyRestriction(filter: Filter, only: Restriction | undefined): Filter
   return toFilter({ value });
 }
 
-function parseCapture(capture: unknown): Ceiling {
-  if (capture === undefined || isCapture(capture)) return capture;
-  // If an unknown ceiling were ignored, the consumer would get more than it asked for.
-  throw new HubError('invalid-filter', `capture: expected one of ${CAPTURES.join(', ')}`);
-}
-
-function parseFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefined {
-  if (from === undefined) return undefined;
-  const value = unwrapFrom(from);
-  if (value === 'all') {
-    if (!options.replayAll) {
-      throw new HubError(
-        'invalid-filter',
-        'from: "all" is not offered here. Pass a list of positions instead',
-      );
-    }
-    return { type: 'all' };
-  }
-  if (!Array.isArray(value)) {
-    throw new HubError('invalid-filter', 'from: expected "all" or an array of positions');
-  }
-  if (value.length > options.maxPositions) {
-    throw new HubError(
-      'limit-exceeded',
-      `from: ${value.length} positions exceed the limit of ${options.maxPositions}. Split them over several subscriptions`,
-    );
-  }
-  const bySession = lowestPositions(value.map(parsePosition));
-  return { type: 'positions', positions: [...bySession.values()] };
-}
-
-/** Unwraps any form of `FromRequest`, without validating it. */
-function unwrapFrom(from: unknown): unknown {
-  if (!isObject(from)) return from;
-  if (typeof from.text === 'string') return from.text === 'all' ? 'all' : parseFromText(from.text);
-  return Object.hasOwn(from, 'value') ? from.value : from;
-}
-
-/**
- * Parses `from` in a URL, where `all` must be unquoted. The JSON string `"all"` becomes undefined,
- * which `parseFrom` rejects.
- */
-function parseFromText(text: string): unknown {
+/** Runs one of the parsers that bindings share, and turns its rejection into a `HubError`. */
+function parsing<T>(parse: () => T): T {
   try {
-    const value = parseJson(text, { maxDepth: MAX_FROM_DEPTH });
-    return value === 'all' ? undefined : value;
+    return parse();
   } catch (error) {
-    throw new HubError(
-      'invalid-filter',
-      `from: ${error instanceof Error ? error.message : 'not JSON'}. Send all, or a JSON array of positions`,
-      { cause: error },
-    );
+    if (!(error instanceof RouteError)) throw error;
+    const code = error.code === 'limit-exceeded' ? 'limit-exceeded' : 'invalid-filter';
+    throw new HubError(code, error.message);
   }
 }
 
-function parsePosition(position: unknown, i: number): Position {
-  const path = `from[${i}]`;
-  if (!isObject(position)) throw new HubError('invalid-filter', `${path}: expected an object`);
-  const session = own(position, 'session');
-  if (typeof session !== 'string' || session === '') {
-    throw new HubError('invalid-filter', `${path}.session: expected a non-empty string`);
-  }
-  return {
-    session,
-    epoch: readCount(position, 'epoch', path),
-    // The reference clients use -1 for the position before seq 0.
-    seq: own(position, 'seq') === -1 ? -1 : readCount(position, 'seq', path),
-  };
-}
-
-function readCount(position: Record<string, unknown>, name: 'epoch' | 'seq', path: string): number {
-  const value = own(position, name);
-  if (!isCount(value)) {
-    throw new HubError('invalid-filter', `${path}.${name}: expected an integer of at least 0`);
-  }
-  // Adding 0 turns -0 into 0.
-  return value + 0;
+function toReplayFrom(
+  request: FromRequest | undefined,
+  { maxPositions, replayAll }: ResolvedOptions,
+): ReplayFrom | undefined {
+  const from = parsing(() => parseFrom(request, maxPositions));
+  if (from === undefined) return undefined;
+  if (from !== 'all') return { type: 'positions', positions: from };
+  if (replayAll) return { type: 'all' };
+  const detail = 'from: "all" is not offered here. Pass a list of positions instead';
+  throw new HubError('invalid-filter', detail);
 }
 
 /**

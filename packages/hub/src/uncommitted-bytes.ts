@@ -1,5 +1,6 @@
 import type { Principal } from '@aepkit/access';
-import { FairBudget } from '@aepkit/access/fair-budget';
+import { senderOf } from '@aepkit/access/principal';
+import { FairBudget } from '@aepkit/binding';
 
 /** Larger batches are only charged this much, so that they always fit into an empty budget. */
 const MAX_BATCH_BYTES = 16_777_216;
@@ -15,15 +16,15 @@ export class UncommittedBytes {
   }
 
   hasRoom(caller: Principal, bytes: number): boolean {
-    return this.#budget.hasRoom(caller, Math.min(bytes, this.#maxBatchBytes));
+    return this.#budget.hasRoom(senderOf(caller), Math.min(bytes, this.#maxBatchBytes));
   }
 
   /** Reserves room for a batch that passed {@link hasRoom}, and returns a release function. */
   take(caller: Principal, bytes: number): () => void {
     const amount = Math.min(bytes, this.#maxBatchBytes);
-    const isTaken = this.#budget.take(caller, amount);
+    const isTaken = this.#budget.take(senderOf(caller), amount);
     return () => {
-      if (isTaken) this.#budget.release(caller, amount);
+      if (isTaken) this.#budget.release(senderOf(caller), amount);
     };
   }
 }

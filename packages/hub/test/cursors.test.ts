@@ -84,7 +84,7 @@ it('cursors follow Events, come seldom without a match, and never unasked or whi
 
 it('a slow consumer gets no cursor past its queue, and is disconnected instead of losing Events', async () => {
   const clock = fakeClock();
-  const hub = createHub({ maxQueueBytes: 1000 });
+  const hub = createHub({ queueBytes: 1000 });
   const { sink, cursors } = await subscribe(hub, { cursor: '' });
   sink.room = 0;
   for (const session of 'abcdefgh') {

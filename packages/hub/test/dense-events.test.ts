@@ -2,7 +2,6 @@
 import { buildWire } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { EVENT_LIMITS, readEvents } from '../src/batch/index.js';
 import { createHub } from '../src/index.js';
 import { EVERYTHING, POST, TestSink } from './support.js';
 
@@ -24,18 +23,4 @@ it("a dense Event counts by its parsed size in a slow consumer's queue", async (
   await hub.ingest([buildWire()], POST);
   await hub.ingest([dense], POST);
   expect(hub.stats().queuedBytes).toBeGreaterThan(5 * dense.json.length);
-});
-
-it('large dense bodies are parsed one after the other, and hold up no others', async () => {
-  const order: string[] = [];
-  async function read(name: string, line: string, count: number) {
-    await readEvents(Buffer.from(`${line}\n`.repeat(count)), 'batch', EVENT_LIMITS);
-    order.push(name);
-  }
-  await Promise.all([
-    read('long', dense.json, 5),
-    read('short', dense.json, 2),
-    read('plain', plain.json, 3),
-  ]);
-  expect(order).toEqual(['plain', 'long', 'short']);
 });

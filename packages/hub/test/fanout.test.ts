@@ -1,8 +1,8 @@
+import type { DeliveryBatch, Encoder, Sink } from '@aepkit/binding';
 import { type AepEvent, type Capture, parseEvent, type WireEvent } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import type { DeliveryBatch, Encoder, Sink } from '../src/index.js';
 import { EVERYTHING, POST, settle, testEndpoint, TestSink, textEncoder } from './support.js';
 
 function outcome(capture: Capture | undefined, more: object = {}): WireEvent {

@@ -143,7 +143,7 @@ describe('many', () => {
   });
 
   it('hub sends a large commit in few writes, and stops after the first if the sink is full', async () => {
-    const endpoint = testEndpoint({ maxQueueBytes: 500_000 });
+    const endpoint = testEndpoint({ queueBytes: 500_000 });
     const [quick, stuck] = [new TestSink(), new TestSink(1)];
     for (const sink of [quick, stuck]) {
       endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
@@ -171,7 +171,7 @@ describe('many', () => {
 
 describe('a sink', () => {
   it('hub accepts calls from every callback of a sink', async () => {
-    const endpoint = testEndpoint({ maxQueueBytes: 2_000 });
+    const endpoint = testEndpoint({ queueBytes: 2_000 });
     const sink = new TestSink();
     const connection = endpoint.hub.connect({ sink, principal: EVERYTHING });
     let calls = 0;
@@ -198,7 +198,7 @@ describe('a sink', () => {
   });
 
   it('hub closes and serves others although one sink stays full', async () => {
-    const endpoint = testEndpoint({ closeTimeoutMs: 1 });
+    const endpoint = testEndpoint({ shutdownMs: 1 });
     const stuck: WireEvent[] = [];
     endpoint.hub
       .connect({

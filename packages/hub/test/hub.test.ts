@@ -190,9 +190,9 @@ describe('close', () => {
     expect(sink.closing).toBeUndefined();
   });
 
-  it('hub waits at most closeTimeoutMs for consumers and log', async () => {
+  it('hub waits at most shutdownMs for consumers and log', async () => {
     const clock = fakeClock();
-    const { hub, publish } = testEndpoint({ closeTimeoutMs: 500 });
+    const { hub, publish } = testEndpoint({ shutdownMs: 500 });
     const sink = new TestSink(1);
     hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
     for (const event of buildSession(3)) await publish(event);
@@ -289,7 +289,7 @@ describe('options', () => {
     'maxSubscriptions',
     'maxPositions',
     'maxUncommittedBytes',
-    'maxQueueBytes',
+    'queueBytes',
     'replayStallMs',
     'replayWriteBytes',
   ])('hub accepts a whole number above 0 or Infinity for %s', (name) => {
@@ -314,14 +314,14 @@ describe('options', () => {
   });
 
   it('hub rejects waits that no timer can count', () => {
-    for (const name of ['replayStallMs', 'closeTimeoutMs']) {
+    for (const name of ['replayStallMs', 'shutdownMs']) {
       expect(() => createHub({ log: new TestLog(), id: 'x', [name]: 2 ** 31 })).toThrow(RangeError);
     }
   });
 
   it('hub sets no timers if its waits are Infinity', async () => {
     const clock = fakeClock();
-    const { hub, publish } = testEndpoint({ replayStallMs: Infinity, closeTimeoutMs: Infinity });
+    const { hub, publish } = testEndpoint({ replayStallMs: Infinity, shutdownMs: Infinity });
     await publish(...buildSession(2));
     hub
       .connect({ sink: new TestSink(1), principal: EVERYTHING })
@@ -332,8 +332,8 @@ describe('options', () => {
     await closed;
   });
 
-  it('hub closes without waiting for slow consumers if closeTimeoutMs is 0', async () => {
-    const { hub, publish } = testEndpoint({ closeTimeoutMs: 0 });
+  it('hub closes without waiting for slow consumers if shutdownMs is 0', async () => {
+    const { hub, publish } = testEndpoint({ shutdownMs: 0 });
     const sink = new TestSink(1);
     hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
     for (const event of buildSession(2)) await publish(event);

@@ -1,14 +1,12 @@
 import type { Principal, Scope } from '@aepkit/access';
+import type { CloseReason, DeliveredPosition, Encoder, Sink } from '@aepkit/binding';
 import type { Position, WireEvent } from '@aepkit/envelope';
 import { tick } from '@aepkit/testkit';
 
 import {
   type Admission,
-  type CloseReason,
   type CommittedBatch,
   createHub,
-  type DeliveredPosition,
-  type Encoder,
   type EventLog,
   type Exhausted,
   type Hub,
@@ -18,7 +16,6 @@ import {
   type Replayed,
   type ReplayFrom,
   type ReplayHint,
-  type Sink,
 } from '../src/index.js';
 
 export function principal(...scopes: Scope[]): Principal {

@@ -1,7 +1,6 @@
 import { setMaxListeners } from 'node:events';
 
-import type { RouterOptions } from '@aepkit/control';
-import type { Commands, EventLog } from '@aepkit/hub';
+import type { Commands, EventLog, RouterOptions } from '@aepkit/hub';
 import { REPLAY_LIMITS } from '@aepkit/hub/durable';
 import { checkLimit, delay, resolveLimits, systemTimers } from '@aepkit/utils';
 

@@ -3,9 +3,17 @@
 import { randomUUID } from 'node:crypto';
 
 import { senderOf } from '@aepkit/access/principal';
-import { createRouter, type Router, type RouterOptions } from '@aepkit/control';
+import type { RosterEntry } from '@aepkit/binding';
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import type { Commands, PeerConnection, Refused, RosterEntry, Routed } from '@aepkit/hub';
+import {
+  type Commands,
+  createRouter,
+  type PeerConnection,
+  type Refused,
+  type Routed,
+  type Router,
+  type RouterOptions,
+} from '@aepkit/hub';
 import { coalesced, ignoreErrors, serial, systemTimers, within } from '@aepkit/utils';
 
 import { decodePeer, encodePeer, EXPIRY_CUTOFF, replicaOf, SharedClaims } from './claims.js';

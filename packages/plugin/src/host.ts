@@ -2,9 +2,10 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 import type { Access, Principal, Scope } from '@aepkit/access';
+import type { Backend } from '@aepkit/binding';
 import type { JsonValue, Position } from '@aepkit/envelope';
 import type { EventLog, Hub } from '@aepkit/hub';
-import type { RejectedRequest, RouteError } from '@aepkit/utils/http';
+import type { RouteError } from '@aepkit/utils/http';
 import type { Context, Hono } from 'hono';
 
 import type { Ignored } from './ignored.js';
@@ -24,6 +25,8 @@ export interface RouteOptions {
 export interface Host {
   /** The endpoint's id. */
   readonly id: string;
+  /** What a binding serves. It applies the endpoint's access rules and limits for you. */
+  readonly backend: Backend;
   /** Stores Events, and sends them to consumers. It enforces scopes and revoked tokens. */
   readonly hub: Hub;
   /** Authenticates callers, and enforces the rate limit. */
@@ -92,18 +95,6 @@ export interface Host {
    * @throws TypeError if the name is taken, or the name or label is invalid
    */
   metric(metric: Metric): void;
-  /**
-   * Logs a message that your binding rejected, and counts it in `GET /metrics` and
-   * {@link Host.ignored}. Warnings are throttled to one per kind per minute, so a retrying client
-   * can't flood the log.
-   *
-   * @param caller who sent it, if known
-   * @example
-   * ```ts
-   * host.reportRejection('mqtt', toRejection(error).describe(error), caller);
-   * ```
-   */
-  reportRejection(binding: string, rejection: RejectedRequest, caller?: Principal): void;
 
   /**
    * Provides a service to later plugins.

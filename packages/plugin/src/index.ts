@@ -9,7 +9,6 @@ export type {
   StoredSession,
   UpgradeHandler,
 } from './host.js';
-export { type BatchLimits, toBatchLimits } from './batch-limits.js';
 export type { DoctorContext, Finding } from './doctor.js';
 export {
   type EditableSetting,

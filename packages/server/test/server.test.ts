@@ -7,7 +7,7 @@ import { attachWebSocket, webSocketBinding } from '@aepkit/binding-ws';
 import { connect } from '@aepkit/client';
 import { connect as connectHttp, discover } from '@aepkit/client/http';
 import { type AepEvent, wireEvent } from '@aepkit/envelope';
-import { createHub } from '@aepkit/hub';
+import { createBackend, createHub } from '@aepkit/hub';
 import { buildEvent, buildWire, FROM_LOOPBACK, watchLog } from '@aepkit/testkit';
 import { serve, type ServerType } from '@hono/node-server';
 import express from 'express';
@@ -260,7 +260,7 @@ it('close ends open streams and frees the port', async () => {
 it("a single binding takes the result of Hono's serve, and a single token", async () => {
   const server = serve({ fetch: new Hono().fetch, ...LOOPBACK });
   const access = new Access({ host: '127.0.0.1', tokens: singleToken(token) });
-  attachWebSocket(server, webSocketBinding({ hub: createHub(), access }));
+  attachWebSocket(server, webSocketBinding(createBackend({ hub: createHub(), access })));
   const url = await originOf(server);
   await using client = connect(url, { token });
   await client.send(buildEvent());

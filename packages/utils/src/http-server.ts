@@ -1,5 +1,6 @@
 // Helpers for HTTP servers: error responses and query parameters.
 import { CodedError, isStatusError } from './errors.js';
+import { parseRetryAfter } from './http-client.js';
 import { ignoreErrors } from './values.js';
 
 /** Describes a rejected request for metrics, without its token or content. */
@@ -38,6 +39,11 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
 
   static override [Symbol.hasInstance](value: unknown): value is RouteError {
     return isStatusError(value, 'RouteError');
+  }
+
+  /** The `retry-after` header in milliseconds, for protocols that have no headers. */
+  get retryAfterMs(): number | undefined {
+    return parseRetryAfter(this.headers['retry-after'] ?? null);
   }
 
   /**

@@ -8,6 +8,8 @@ export {
   isWebPage,
   MAX_RETRY_AFTER_MS,
   parseRetryAfter,
+  requestHeaders,
+  type RequestOptions,
   resolveBelow,
   responseObject,
   responseText,

@@ -151,7 +151,8 @@ export const config = defineConfig(
   {
     files: [
       'apps/*/src/**',
-      'packages/{plugins,monitor/plugins}/*/src/**',
+      'packages/endpoint/src/plugins/**',
+      'packages/monitor/plugins/*/src/**',
       'packages/{commands,monitor/commands}/src/**',
     ],
     ignores: [

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { findPackageJSON } from 'node:module';
-import { basename, dirname, resolve, sep } from 'node:path';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { mayImport } from './layers.mjs';
+import { BINDING_ENTRIES, mayImport } from './layers.mjs';
 
 const IMPORTS = 'ImportDeclaration, ImportExpression, ExportNamedDeclaration, TSImportType';
 
@@ -16,20 +16,32 @@ export const layerRule = {
     schema: [],
     messages: {
       layer: '{{name}} may not import {{specifier}}. See tools/eslint-config/src/layers.mjs',
+      entry: 'the rest of a binding has to work without its {{entry}} entry',
       path: 'import another package by its name, not by a path',
     },
   },
   create({ filename, report }) {
     const manifest = findPackageJSON(pathToFileURL(filename));
     const name = basename(JSON.parse(readFileSync(manifest, 'utf8')).name);
+    const partOf = (file) => relative(join(dirname(manifest), 'src'), file).split(/[./\\]/)[0];
+    const part = partOf(filename);
+
+    function checkPath(node, target) {
+      const entry = partOf(target);
+      if (!target.startsWith(dirname(manifest) + sep)) {
+        report({ node, messageId: 'path' });
+      } else if (name.startsWith('binding-') && entry in BINDING_ENTRIES && entry !== part) {
+        report({ node, messageId: 'entry', data: { entry } });
+      }
+    }
+
     return {
       [IMPORTS]({ source: node }) {
         const specifier = node?.value;
         if (typeof specifier !== 'string') return;
         if (specifier.startsWith('.')) {
-          const target = resolve(dirname(filename), specifier);
-          if (!target.startsWith(dirname(manifest) + sep)) report({ node, messageId: 'path' });
-        } else if (!mayImport(name, specifier)) {
+          checkPath(node, resolve(dirname(filename), specifier));
+        } else if (!mayImport(name, specifier, part)) {
           report({ node, messageId: 'layer', data: { name, specifier } });
         }
       },

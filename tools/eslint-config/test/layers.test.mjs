@@ -10,15 +10,15 @@ import { KIT, mayImport, MONITOR } from '../src/layers.mjs';
 
 const ROOT = join(import.meta.dirname, '../../..');
 
-/** Returns the problems of code in the package `hub`. */
-function lint(code) {
+/** Returns the problems of code in a file below `packages`. */
+function lint(code, path = 'hub/src/hub.ts') {
   const config = {
     files: ['**/*.ts'],
     languageOptions: { parser: tseslint.parser },
     plugins: { aepkit: { rules: { layers: layerRule } } },
     rules: { 'aepkit/layers': 'error' },
   };
-  const file = join(ROOT, 'packages/hub/src/hub.ts');
+  const file = join(ROOT, 'packages', path);
   return new Linter({ cwd: ROOT }).verify(code, config, file).map(({ messageId }) => messageId);
 }
 
@@ -42,6 +42,33 @@ it('the linter accepts lower layers and files of the same package', () => {
 });
 
 it.each([
+  ['binding-http', 'hono.ts', 'hono'],
+  ['binding-sse', 'hono.ts', 'hono/utils/accept'],
+  ['binding-mqtt', 'plugin.ts', '@aepkit/plugin'],
+  ['binding-weida', 'plugin/listen.ts', '@aepkit/config/folders'],
+  ['binding-weida', 'client/dial.ts', '@aepkit/client/resume'],
+])('in %s, only the entry of %s may import %s', (name, file, specifier) => {
+  const code = `import '${specifier}';`;
+  expect(lint(code, `${name}/src/${file}`)).toEqual([]);
+  expect(lint(code, `${name}/src/index.ts`)).toEqual(['layer']);
+});
+
+it("a binding's root may not reach an optional dependency through another entry", () => {
+  expect(lint("export { x } from './hono.js';", 'binding-http/src/index.ts')).toEqual(['entry']);
+  expect(lint("import './index.js';", 'binding-mqtt/src/plugin.ts')).toEqual([]);
+});
+
+it.each([
+  ['binding-http', '@aepkit/hub'],
+  ['binding-ws', '@aepkit/access'],
+  ['binding-jsonl', '@aepkit/replay-buffer'],
+  ['binding-mqtt', '@aepkit/hub'],
+  ['hub', '@aepkit/binding-jsonl'],
+  ['hub', '@aepkit/client'],
+  ['client', '@aepkit/binding-http'],
+  ['emitter', '@aepkit/hub'],
+  ['endpoint', '@aepkit/binding-ws'],
+  ['relay', '@aepkit/binding-sse/hono'],
   ['envelope', '@aepkit/taxonomy'],
   ['envelope', '@aepkit/utils/files'],
   ['taxonomy', '@aepkit/attr-match'],
@@ -62,7 +89,7 @@ function namesIn(pattern) {
   return manifests.map((file) => JSON.parse(readFileSync(join(ROOT, file), 'utf8')).name).sort();
 }
 
-const kit = [...namesIn('packages/{*,plugins/*}'), '@aepkit/conformance'];
+const kit = [...namesIn('packages/*'), '@aepkit/conformance'];
 const monitor = namesIn('packages/monitor/{*,plugins/*}');
 const listed = (layers) =>
   layers.flatMap(({ packages }) => packages).map((name) => `@aepkit/${name}`);

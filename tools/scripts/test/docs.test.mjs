@@ -8,7 +8,7 @@ const pages = globSync(
   [
     '*.md',
     '{docs,docs/*,spec,conformance}/*.md',
-    '{apps,packages,packages/plugins,packages/monitor,packages/monitor/plugins,tools}/*/{.,docs}/*.md',
+    '{apps,packages,packages/monitor,packages/monitor/plugins,tools}/*/{.,docs}/*.md',
   ],
   { cwd: ROOT },
 );

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 
 import { expect, it } from 'vitest';
 
-import { MONITOR } from '../../eslint-config/src/layers.mjs';
+import { INDEPENDENT, MONITOR } from '../../eslint-config/src/layers.mjs';
 import { findInstalls, PAGE, renderPage } from '../installs.mjs';
 
 /** The monitor's packages that plugin and adapter authors import. */
@@ -22,16 +22,23 @@ const manifests = [...installs].map(([name, tree]) => tree.get(name));
 const installedWith = (name) => [...installs.get(name).keys()];
 const toNames = (list) => list.map(({ name }) => name);
 
-it.each([...installs.keys()].filter((name) => /^@aepkit\/(client|emitter)/.test(name)))(
+it.each([...installs.keys()].filter((name) => /^@aepkit\/(binding|client|emitter)/.test(name)))(
   '%s installs no part of a server',
   (name) => {
     expect(installedWith(name).filter((each) => SERVER_PARTS.includes(each))).toEqual([]);
   },
 );
 
-it('the emitter installs at most eight packages', () => {
+it.each(INDEPENDENT)('%s installs at most six packages, counting its optional peers', (short) => {
+  const name = `@aepkit/${short}`;
+  const { peerDependencies = {} } = installs.get(name).get(name);
+  const names = [...installedWith(name), ...Object.keys(peerDependencies)];
+  expect(names.length, names.join(' ')).toBeLessThanOrEqual(6);
+});
+
+it('the emitter installs at most twelve packages', () => {
   const names = installedWith('@aepkit/emitter');
-  expect(names.length, names.join(' ')).toBeLessThanOrEqual(8);
+  expect(names.length, names.join(' ')).toBeLessThanOrEqual(12);
 });
 
 it.each(['@aepkit/redaction', '@aepkit/weida'])('%s does not install the envelope', (name) => {

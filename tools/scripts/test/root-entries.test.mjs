@@ -40,6 +40,6 @@ it('every package with a single plugin exports it as the default, for --plugins'
     if (/binding-/.test(name)) return './plugin' in exports ? { dir, name: `${name}/plugin` } : [];
     return /plugin-(?!core|live)/.test(name) ? { dir, name } : [];
   });
-  expect(plugins.map(({ name }) => name)).toContain('@aepkit/plugin-redact');
+  expect(plugins.map(({ name }) => name)).toContain('@aepkit/binding-mqtt/plugin');
   expect(await findFailing(plugins, (module) => module.default?.setup !== undefined)).toEqual([]);
 });

@@ -100,7 +100,7 @@ describe.each(['collector', 'relay'])('the line binding in aep %s', (program) =>
     expect(await reader.closed()).toBe('# subscribed\n# revoked\n');
     const [rejected, accepted] = buildSession(2).map(({ json }) => json);
     sender.write(`${rejected}\n`);
-    await sender.until(/# forbidden /);
+    await sender.until(/# unauthorized /);
     other.write(`${accepted}\n`);
     await other.until(/\}\n/);
     expect(other.received()).toBe(`# subscribed\n${accepted}\n`);

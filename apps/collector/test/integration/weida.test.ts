@@ -1,7 +1,7 @@
 // The binding for weida in a collector, with our client. It must have the rules of HTTP.
 import { writeFileSync } from 'node:fs';
 
-import { connect, createIdentity, type Identity, loadIdentity } from '@aepkit/client-weida';
+import { connect, createIdentity, type Identity, loadIdentity } from '@aepkit/binding-weida/client';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describeQuic, hasQuic, reserveUdpPort } from '@aepkit/testkit/quic';
 import { needs } from '@aepkit/testkit/system';

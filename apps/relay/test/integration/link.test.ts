@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import { connect } from '@aepkit/client';
-import { UPSTREAMS } from '@aepkit/plugin-upstream';
+import { UPSTREAMS } from '@aepkit/endpoint/plugins';
 import { buildSession, buildWire, reservePort, tempDir, watchLog } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 

@@ -1,7 +1,7 @@
 import { addAbortListener } from 'node:events';
 import { PassThrough } from 'node:stream';
 
-import type { EndpointResponse } from '@aepkit/client/resume';
+import type { EndpointResponse } from '@aepkit/binding';
 import { isCount, tryParseJson } from '@aepkit/utils';
 import { connect, ErrorWithReasonCode, type MqttClient } from 'mqtt';
 

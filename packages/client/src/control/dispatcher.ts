@@ -1,6 +1,6 @@
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import { isAck } from '@aepkit/envelope/helpers';
-import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
 import type { FieldSpec } from '@aepkit/taxonomy';
 import {
   after,

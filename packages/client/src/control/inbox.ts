@@ -1,3 +1,4 @@
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
 import {
   type AepEvent,
   type Capture,
@@ -6,7 +7,6 @@ import {
   type WireEvent,
 } from '@aepkit/envelope';
 import { captureRank, isAck } from '@aepkit/envelope/helpers';
-import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
 import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/utils';
 
 import type { RejectReason } from './acks.js';

@@ -1,9 +1,9 @@
 import { abortable } from '@aepkit/utils';
+import { requestHeaders } from '@aepkit/utils/http';
 
 import { type AddressLookup, resolveTarget } from '../address.js';
 import type { ClientOptions } from '../client.js';
 import { ClientError } from '../errors.js';
-import { requestHeaders } from '../request-headers.js';
 import { routeUrl } from '../route-url.js';
 
 export interface HttpTarget {

@@ -1,3 +1,4 @@
+import { isCursor } from '@aepkit/binding';
 import {
   comparePositions,
   dedupeKey,
@@ -5,7 +6,6 @@ import {
   sessionKey,
   type WireEvent,
 } from '@aepkit/envelope';
-import { isCursor } from '@aepkit/envelope/wire';
 import { BoundedMap, isObject, resolveLimits } from '@aepkit/utils';
 
 import { ClientError } from '../errors.js';

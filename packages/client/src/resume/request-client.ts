@@ -1,19 +1,62 @@
-import type { Client, Sendable, SendOptions } from '../client.js';
+import type { PostBatch, StreamTransport } from '@aepkit/binding';
+
+import type { Client, ClientOptions, Sendable, SendOptions } from '../client.js';
 import { ClientError, closedError } from '../errors.js';
 import type { EventOf, TypeFilter } from '../event-of.js';
-import type { BatchUploader, Receipt } from './batch-uploader.js';
-import type { StreamOptions } from './stream-parts.js';
-import type { Subscription } from './subscription.js';
+import { type BatchOptions, BatchUploader, type Receipt } from './batch-uploader.js';
+import type { StreamLimits, StreamOptions } from './stream-parts.js';
+import { StreamSubscription } from './stream-subscription.js';
 
-/** A client for a request-based transport, with one request per batch and one per stream. */
-export abstract class RequestClient<Stream extends Subscription> implements Client {
-  protected abstract readonly uploader: BatchUploader;
-  /** Aborts when the client is closed, by `close` or by the signal in its options. */
-  protected readonly closed: AbortSignal;
+/** The client half of a binding that makes one request per batch, and one per stream. */
+export interface Transport extends StreamTransport {
+  /**
+   * If this or `open` rejects with a {@link ClientError}, its code decides whether to retry. Any
+   * other error means that there was no response, and is retried.
+   */
+  readonly post: PostBatch;
+  /** Called once when the client is closed, to release what `post` keeps open. */
+  close?(): void;
+}
+
+/** Set a limit to `Infinity` to disable it. `token` is only used to scrub it from messages. */
+export type RequestClientOptions = Omit<ClientOptions, 'headers' | 'endpoints'> &
+  BatchOptions &
+  StreamLimits;
+
+/**
+ * Creates a client over any transport. It does the batching, retrying, reconnecting and resuming.
+ *
+ * @throws RangeError if an option is invalid
+ * @example
+ * ```ts
+ * export const connect = (url, options) => createClient(myTransport(url, options.token), options);
+ * ```
+ */
+export function createClient(
+  transport: Transport,
+  options: RequestClientOptions = {},
+): RequestClient {
+  return new RequestClient(transport, options);
+}
+
+/** What {@link createClient} returns. `await using` closes it. */
+export class RequestClient implements Client {
+  readonly #transport: Transport;
+  readonly #options: RequestClientOptions;
+  readonly #uploader: BatchUploader;
   readonly #stop = new AbortController();
+  /** Aborts when the client is closed, by `close` or by the signal in its options. */
+  readonly #closed: AbortSignal;
 
-  constructor(signal: AbortSignal | undefined) {
-    this.closed = combineSignals(this.#stop.signal, signal);
+  constructor(transport: Transport, options: RequestClientOptions) {
+    this.#transport = transport;
+    this.#options = options;
+    this.#uploader = new BatchUploader(options, (lines, signal) => transport.post(lines, signal));
+    this.#closed = combineSignals(this.#stop.signal, options.signal);
+    // A listener keeps the client alive for as long as the signal in its options.
+    if (transport.close !== undefined) {
+      this.#closed.addEventListener('abort', () => transport.close?.());
+    }
   }
 
   /**
@@ -25,13 +68,14 @@ export abstract class RequestClient<Stream extends Subscription> implements Clie
    */
   subscribe<const Type extends string>(
     options: StreamOptions & TypeFilter<Type>,
-  ): AsyncIterable<EventOf<Type>> & Stream;
-  subscribe(options?: StreamOptions): Stream;
-  subscribe(options: StreamOptions = {}): Stream {
-    if (this.closed.aborted) throw closedError();
-    return this.createSubscription({
+  ): AsyncIterable<EventOf<Type>> & StreamSubscription;
+  subscribe(options?: StreamOptions): StreamSubscription;
+  subscribe(options: StreamOptions = {}): StreamSubscription {
+    if (this.#closed.aborted) throw closedError();
+    return new StreamSubscription(this.#transport, {
+      ...this.#options,
       ...options,
-      signal: combineSignals(this.closed, options.signal),
+      signal: combineSignals(this.#closed, options.signal),
     });
   }
 
@@ -44,10 +88,10 @@ export abstract class RequestClient<Stream extends Subscription> implements Clie
    */
   async send(events: Sendable, { signal }: SendOptions = {}): Promise<Receipt> {
     try {
-      return await this.uploader.send(events, { signal: combineSignals(this.closed, signal) });
+      return await this.#uploader.send(events, { signal: combineSignals(this.#closed, signal) });
     } catch (error) {
       const isAborted = error instanceof ClientError && error.code === 'aborted';
-      throw isAborted && this.closed.aborted ? closedError({ accepted: error.accepted }) : error;
+      throw isAborted && this.#closed.aborted ? closedError({ accepted: error.accepted }) : error;
     }
   }
 
@@ -60,8 +104,6 @@ export abstract class RequestClient<Stream extends Subscription> implements Clie
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
-
-  protected abstract createSubscription(options: StreamOptions): Stream;
 }
 
 function combineSignals(first: AbortSignal, second: AbortSignal | undefined): AbortSignal {

@@ -1,16 +1,20 @@
+import type { Identity, Role } from '@aepkit/binding';
+import {
+  type EndpointHello,
+  type ErrorFrame,
+  SOCKET_LIMITS,
+  type WebSocketConstructor,
+} from '@aepkit/binding-ws/client';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { SUPPORTED_VERSIONS } from '@aepkit/envelope/helpers';
-import type { ErrorFrame, HelloFrame, Identity, Role } from '@aepkit/envelope/wire';
 import { backgroundTimers, resolveLimits, systemTimers, type Timers } from '@aepkit/utils';
-import { bearer } from '@aepkit/utils/http';
+import { bearer, requestHeaders } from '@aepkit/utils/http';
 
 import { type Address, type AddressLookup, resolveTarget } from '../address.js';
 import type { ClientOptions } from '../client.js';
-import { requestHeaders } from '../request-headers.js';
 import type { BatchOptions } from '../resume/batch-uploader.js';
 import type { Closed, Rejected, ResumeItem } from '../resume/items.js';
 import { routeUrl } from '../route-url.js';
-import type { WebSocketConstructor } from './client-socket.js';
 
 /**
  * Why a connection ended.
@@ -31,30 +35,11 @@ export type ClosedReason =
 /** What a WebSocket subscription's `items()` yields. */
 export type SocketItem = ResumeItem<ClosedReason>;
 
-/** The endpoint's `hello`, with the selected version (AEP-0003 §4). */
-export type EndpointHello = HelloFrame & { readonly version: string };
-
 /** The status of the connection that carries Events and commands. */
 export type SocketStatus =
   { readonly type: 'open'; readonly endpoint: EndpointHello } | Closed<ClosedReason> | Rejected;
 
-const LIMITS = {
-  /**
-   * Timeout for connecting and receiving the endpoint's `hello`, in milliseconds.
-   * @defaultValue 15_000
-   */
-  connectTimeoutMs: 15_000,
-  /**
-   * Ping interval in milliseconds (AEP-0003 §3.5).
-   * @defaultValue 30_000
-   */
-  pingIntervalMs: 30_000,
-  /**
-   * How long the endpoint may stay silent before the client reconnects, in milliseconds (AEP-0003
-   * §3.5).
-   * @defaultValue 90_000
-   */
-  idleTimeoutMs: 90_000,
+const CLIENT_LIMITS = {
   /**
    * Timeout for a `roster` request, in milliseconds.
    * @defaultValue 10_000
@@ -80,12 +65,9 @@ const LIMITS = {
    * @defaultValue 1 MiB, which is most endpoints' limit
    */
   maxEventBytes: 1_048_576,
-  /**
-   * Maximum size of an incoming message in bytes.
-   * @defaultValue 4 MiB
-   */
-  maxMessageBytes: 4_194_304,
 };
+
+const LIMITS: typeof SOCKET_LIMITS & typeof CLIENT_LIMITS = { ...SOCKET_LIMITS, ...CLIENT_LIMITS };
 
 /** Never log `url`: it contains the token if `tokenIn` is `query`. */
 export interface SocketTarget {

@@ -1,6 +1,6 @@
-import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { isWireEvent } from '@aepkit/envelope/helpers';
-import { CLOSE_CODES, type ErrorFrame } from '@aepkit/envelope/wire';
+import { CLOSE_CODES, type ErrorFrame } from '@aepkit/binding-ws/client';
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import { toWireEvent } from '@aepkit/envelope/helpers';
 import {
   defined,
   groupAdjacent,
@@ -208,7 +208,7 @@ export class SendQueue {
   }
 
   #createEntry(event: WireEvent | AepEvent, index: number, call: SendCall): Entry {
-    const wire = isWireEvent(event) ? event : wireEvent(event);
+    const wire = toWireEvent(event);
     const size = utf8Length(wire.json);
     if (size > this.#settings.maxEventBytes) {
       throw new ClientError(

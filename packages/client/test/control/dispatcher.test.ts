@@ -1,5 +1,5 @@
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
 import { type AepEvent, parseEvent } from '@aepkit/envelope';
-import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
 import { checkEmission, validatePayload } from '@aepkit/taxonomy';
 import { buildEvent, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';

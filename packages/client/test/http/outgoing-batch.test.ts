@@ -1,9 +1,7 @@
-import { EnvelopeError } from '@aepkit/envelope';
-import { buildEvent, buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { encodeEvent, splitBatches } from '../../src/resume/batch-uploader.js';
+import { splitBatches } from '../../src/resume/batch-uploader.js';
 
 const linesOf = (...sizes: readonly number[]): string[] => sizes.map((size) => 'a'.repeat(size));
 const shape = (
@@ -15,19 +13,6 @@ const shape = (
     offset,
     own.map(({ length }) => length),
   ]);
-
-describe('encodeEvent', () => {
-  it('encodeEvent keeps the text of a WireEvent', () => {
-    const wire = { ...buildWire(), json: '{"as":"received", "n": 1.0}' };
-    expect(encodeEvent(wire)).toBe('{"as":"received", "n": 1.0}');
-  });
-
-  it('encodeEvent serialises an Event, and rejects an invalid one', () => {
-    const event = buildEvent({ json: 'x', event: 'y' });
-    expect(JSON.parse(encodeEvent(event))).toEqual(event);
-    expect(() => encodeEvent(buildEvent({ id: undefined }))).toThrow(EnvelopeError);
-  });
-});
 
 describe('splitBatches', () => {
   it('splitBatches limits the number of Events', () => {

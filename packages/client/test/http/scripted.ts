@@ -2,9 +2,7 @@ import type { WireEvent } from '@aepkit/envelope';
 import { tick } from '@aepkit/testkit';
 import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 
-import { type SseItem } from '../../src/http/index.js';
-import { SseSubscription } from '../../src/http/sse-subscription.js';
-import { type SseSubscriptionOptions } from '../../src/http/stream-request.js';
+import { type SseItem, type SseOptions, sseSubscription } from './transports.js';
 
 /** A request to a scripted endpoint, and the stream of its response. */
 export interface ScriptedRequest {
@@ -99,14 +97,14 @@ function scriptedFetch() {
 
 /** A consumer with a scripted endpoint and a manual clock. */
 export function scripted(
-  options: Partial<SseSubscriptionOptions> = {},
+  options: Partial<SseOptions> = {},
   handler?: (item: SseItem) => void | Promise<void>,
 ) {
   const clock = fakeClock();
   fakeRandom(0.5);
   const endpoint = scriptedFetch();
   const items: SseItem[] = [];
-  const consumer = new SseSubscription({
+  const consumer = sseSubscription({
     url: 'http://127.0.0.1:1/stream',
     fetch: endpoint.fetch,
     ...options,

@@ -2,7 +2,7 @@ import { buildWire, type EventOverrides } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { Memory } from '../../src/resume/index.js';
+import { Memory } from '../../src/resume/memory.js';
 import { ProcessedPositions } from '../../src/resume/positions.js';
 
 const names = ['__proto__', 'constructor', 'toString', '0', 'a:b', ' ', 'é'];

@@ -2,7 +2,7 @@ import { buildWire, type EventOverrides } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { Memory } from '../../src/resume/index.js';
+import { Memory } from '../../src/resume/memory.js';
 
 const SOURCE = 'aep://test/agent/a1/session/s1';
 const at = (seq: number, overrides: EventOverrides = {}) =>

@@ -1,7 +1,7 @@
 import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { expect, it, vi } from 'vitest';
 
-import { Reconnector } from '../../src/resume/index.js';
+import { Reconnector } from '../../src/resume/reconnector.js';
 
 it('Reconnector doubles its delay from 500 ms to 30 s, until a connection was useful', () => {
   fakeClock();

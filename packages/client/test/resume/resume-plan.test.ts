@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { type ResumeOptions, resumePlan } from '../../src/resume/index.js';
+import { type ResumeOptions, resumePlan } from '../../src/resume/resume-plan.js';
 
 const position = (session: string, seq = 1) => ({ session, epoch: 0, seq });
 

@@ -1,3 +1,4 @@
+import { parseAckWindow } from '@aepkit/binding';
 import { connect, type SocketClient, type SocketStatus } from '@aepkit/client';
 import {
   type CommandOutcome,
@@ -7,7 +8,6 @@ import {
 } from '@aepkit/client/control';
 import { connect as connectHttp } from '@aepkit/client/http';
 import { createId, type JsonObject, sourceUri, type WireEvent } from '@aepkit/envelope';
-import { parseAckWindow } from '@aepkit/envelope/wire';
 import { defined } from '@aepkit/utils';
 
 import { CliError, EXIT } from '../command.js';

@@ -1,8 +1,8 @@
-import { type Line, readLines } from '@aepkit/binding-jsonl/logs';
 import { formatCount } from '@aepkit/utils';
 
 import { CliError } from '../command.js';
 import type { Context } from '../context.js';
+import { type Line, readLines } from '../logs/index.js';
 import { inBatches } from './batches.js';
 import { eventIssues, issueText } from './event-text.js';
 

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-import { isLogPositions, type LogPositionStore } from '@aepkit/binding-jsonl/logs';
 import type { PositionStore, SavedPosition } from '@aepkit/client/http';
 import { stateFolder } from '@aepkit/config/folders';
 import type { CursorStore } from '@aepkit/subscription-model/client';
@@ -11,6 +10,7 @@ import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { CliError, EXIT } from '../command.js';
 import type { Context } from '../context.js';
+import { isLogPositions, type LogPositionStore } from '../logs/index.js';
 
 /** The file where `aep tail` saves its progress. */
 export interface PositionFile {

@@ -1,4 +1,3 @@
-import { type Line, readLines } from '@aepkit/binding-jsonl/logs';
 import type { AepEvent } from '@aepkit/envelope';
 import { type PayloadIssue, StreamValidator } from '@aepkit/taxonomy';
 import { formatCount } from '@aepkit/utils';
@@ -6,6 +5,7 @@ import { Command } from '@commander-js/extra-typings';
 
 import { EXIT, type FlagsOf, positive } from '../command.js';
 import type { Context } from '../context.js';
+import { type Line, readLines } from '../logs/index.js';
 import { escapeText } from '../terminal.js';
 import { eventIssues, issueText } from './event-text.js';
 

@@ -2,7 +2,8 @@
 // or key instead of a token.
 import { resolve } from 'node:path';
 
-import type { WeidaClient, WeidaClientOptions } from '@aepkit/client-weida';
+import type { WeidaClientOptions } from '@aepkit/binding-weida/client';
+import type { RequestClient } from '@aepkit/client/resume';
 import { errorMessage } from '@aepkit/utils';
 
 import { CliError, EXIT } from '../command.js';
@@ -51,8 +52,8 @@ export async function connectWeida(
   address: string,
   keyFile: string | undefined,
   options: WeidaClientOptions = {},
-): Promise<WeidaClient> {
-  const { connect, loadIdentity } = await import('@aepkit/client-weida');
+): Promise<RequestClient> {
+  const { connect, loadIdentity } = await import('@aepkit/binding-weida/client');
   try {
     const identity = keyFile === undefined ? undefined : await loadIdentity(keyFile);
     return connect(address, { ...options, identity });

@@ -1,4 +1,5 @@
-import { createHub, type DeliveryBatch, type Ingress, type Sink } from '@aepkit/hub';
+import type { DeliveryBatch, Sink } from '@aepkit/binding';
+import { createHub, type Ingress } from '@aepkit/hub';
 import { tick } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 

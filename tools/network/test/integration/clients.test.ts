@@ -2,11 +2,15 @@
 import { getEventListeners } from 'node:events';
 
 import { connect as connectMqtt } from '@aepkit/binding-mqtt/client';
+import { connect as connectWeida } from '@aepkit/binding-weida/client';
 import { connect as connectSocket } from '@aepkit/client';
-import type { PositionStore, SavedPosition } from '@aepkit/client/http';
-import { connect as connectHttp, type Retry } from '@aepkit/client/http';
+import {
+  connect as connectHttp,
+  type PositionStore,
+  type Retry,
+  type SavedPosition,
+} from '@aepkit/client/http';
 import type { BatchOptions, Client } from '@aepkit/client/resume';
-import { connect as connectWeida } from '@aepkit/client-weida';
 import { createId } from '@aepkit/envelope';
 import { HubError } from '@aepkit/hub';
 import { RouteError } from '@aepkit/plugin';

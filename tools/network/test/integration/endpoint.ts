@@ -1,4 +1,4 @@
-import mqtt from '@aepkit/binding-mqtt';
+import mqtt from '@aepkit/binding-mqtt/plugin';
 import { connect } from '@aepkit/client/http';
 import { startCollector } from '@aepkit/collector';
 import type { Hub } from '@aepkit/hub';

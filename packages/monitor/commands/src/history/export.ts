@@ -1,4 +1,3 @@
-import { type Leftover, writeLogs } from '@aepkit/binding-jsonl/logs';
 import { readJsonl } from '@aepkit/binding-jsonl/reader';
 import { JsonlWriteError, LOG_EXTENSION } from '@aepkit/binding-jsonl/writer';
 import {
@@ -14,6 +13,7 @@ import {
   UNTIL_FLAG,
 } from '@aepkit/commands';
 import { createMatcher, inBatches } from '@aepkit/commands/events';
+import { type Leftover, writeLogs } from '@aepkit/commands/logs';
 import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
 import { defined, formatCount } from '@aepkit/utils';

@@ -1,8 +1,8 @@
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
-import { findLogs, mergeByTime, readLines } from '@aepkit/binding-jsonl/logs';
 import { clientCommand, CliError, EXIT, type FlagsOf, pastTime } from '@aepkit/commands';
 import { MAX_LINE_BYTES } from '@aepkit/commands/events';
+import { findLogs, mergeByTime, readLines } from '@aepkit/commands/logs';
 import { formatCount } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
 

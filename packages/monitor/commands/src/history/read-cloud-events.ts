@@ -1,10 +1,10 @@
 import { createReadStream } from 'node:fs';
 import { addAbortSignal } from 'node:stream';
 
-import type { Line } from '@aepkit/binding-jsonl/logs';
 import { CloudEventError, fromCloudEvent, splitBatch } from '@aepkit/cloudevents';
 import { CliError, EXIT } from '@aepkit/commands';
 import { MAX_LINE_BYTES } from '@aepkit/commands/events';
+import type { Line } from '@aepkit/commands/logs';
 import { EnvelopeError } from '@aepkit/envelope';
 import { decodeUtf8 } from '@aepkit/envelope/helpers';
 import { type BufferedLine, errorMessage, LineBuffer } from '@aepkit/utils';

@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream';
 
-import type { Line } from '@aepkit/binding-jsonl/logs';
 import { ClientError, connect } from '@aepkit/client/http';
 import { CliError, describeSendError, EXIT, findEndpoint } from '@aepkit/commands';
 import { inBatches, issueText } from '@aepkit/commands/events';
+import type { Line } from '@aepkit/commands/logs';
 import { formatCount } from '@aepkit/utils';
 import type { FetchLike } from '@aepkit/utils/http';
 

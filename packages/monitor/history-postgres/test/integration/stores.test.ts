@@ -9,7 +9,7 @@ import { PGlite } from '@electric-sql/pglite';
 import { pg_trgm } from '@electric-sql/pglite/contrib/pg_trgm';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { topology } from '../../../../control/test/topology.js';
+import { topology } from '../../../../hub/test/router/topology.js';
 import { arrive, at, sender, tested, testStore } from '../../../history/test/support.js';
 import { historyOn } from '../../src/open-history.js';
 import { HISTORY_SCHEMA } from '../../src/schema.js';
@@ -107,10 +107,10 @@ topology.start = async (options) => {
   return { replicas, settle };
 };
 
-describe.each(['router', 'loop'])(
+describe.each(['hub/test/router/router', 'server/test/command-loop'])(
   '%s, with sender and target at different replicas',
-  async (name) => {
-    await import(`../../../../control/test/${name}.test.ts`);
+  async (path) => {
+    await import(/* @vite-ignore */ `../../../../${path}.test.ts`);
   },
 );
 

@@ -3,12 +3,7 @@ import { stat } from 'node:fs/promises';
 import { relative } from 'node:path';
 
 import { type Principal, senderOf } from '@aepkit/access';
-import {
-  followLogs,
-  isLogPositions,
-  type LogNote,
-  type LogPositions,
-} from '@aepkit/binding-jsonl/logs';
+import { followLogs, isLogPositions, type LogNote, type LogPositions } from '@aepkit/commands/logs';
 import { type Hub, IngestQueue } from '@aepkit/hub';
 import type { Ignored, IgnoredInput, Log, State, StateDefinition } from '@aepkit/plugin';
 import { delay, errorMessage, own, systemTimers } from '@aepkit/utils';

@@ -1,9 +1,9 @@
 // To follow a hook call through the code, start in `hooks/route.ts`.
 import { AGENTS } from '@aepkit/agents';
+import { REDACTION } from '@aepkit/endpoint/plugins';
 import { parseCeilings } from '@aepkit/hook-client/protocol';
 import { definePlugin, type Host, optional, type Services } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-core';
-import { REDACTION } from '@aepkit/plugin-redact';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
 import { previewRoute } from './approvals/previews.js';

@@ -2,7 +2,6 @@
 import { AGENTS } from '@aepkit/agents';
 import type { AddRoute } from '@aepkit/api/server';
 import { ARMED_FILE } from '@aepkit/hook-client/protocol';
-import { toBatchLimits } from '@aepkit/plugin';
 import { backgroundTimers, within } from '@aepkit/utils';
 
 import { Approvals } from './approvals/approvals.js';
@@ -38,7 +37,7 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   const live = wireSessions(deps, ingest, marker);
   const { sessions, reconciler } = live;
   const { approvals, serverPrompts } = wireApprovals(deps, ingest, live);
-  const limits = toBatchLimits(values);
+  const { limits } = host.backend;
   const route = new HookRoute({ ...ingest, ...live, limits, agents, approvals, serverPrompts });
   const startCommand = program?.startCommand;
   const server = new HookServer({ host, data, ingest, route, startCommand });

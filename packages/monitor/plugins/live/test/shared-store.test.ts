@@ -1,9 +1,9 @@
 // Collectors that share a PostgreSQL database follow no agents.
 import { OWNER } from '@aepkit/access';
+import { redactPlugin } from '@aepkit/endpoint/plugins';
 import { fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import type { Plugin } from '@aepkit/plugin';
 import { apiPlugin } from '@aepkit/plugin-core';
-import { redactPlugin } from '@aepkit/plugin-redact';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';

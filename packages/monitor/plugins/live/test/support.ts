@@ -1,6 +1,7 @@
 // The live plugins on a real history. That starts a thread, so prefer `fakes.ts` where it will do.
 import { homedir } from 'node:os';
 
+import { redactPlugin } from '@aepkit/endpoint/plugins';
 import {
   type Caller,
   type CallOptions,
@@ -12,7 +13,6 @@ import { type AepEvent, createId } from '@aepkit/envelope';
 import { fetchAsHook } from '@aepkit/hook-client/testing';
 import type { Plugin } from '@aepkit/plugin';
 import { apiPlugin, browserKeysPlugin, historyApiPlugin } from '@aepkit/plugin-core';
-import { redactPlugin } from '@aepkit/plugin-redact';
 import { HISTORY, historyStore } from '@aepkit/storage';
 import { readRecording, type RecordedLine } from '@aepkit/testkit';
 

@@ -1,5 +1,6 @@
 import { ROUTES } from '@aepkit/api';
 import { ConfigError } from '@aepkit/config';
+import { REDACTION } from '@aepkit/endpoint/plugins';
 import {
   definePlugin,
   defineService,
@@ -8,7 +9,6 @@ import {
   type SettingsControl,
 } from '@aepkit/plugin';
 import { ALTERNATIVES, API, DECISIONS, type FindAlternative, NOTIFY } from '@aepkit/plugin-core';
-import { REDACTION } from '@aepkit/plugin-redact';
 import { HISTORY } from '@aepkit/storage';
 
 import type { Channel } from './channel.js';

@@ -19,9 +19,9 @@ import {
   type Work,
 } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
+import type { Redaction } from '@aepkit/endpoint/plugins';
 import { type AepEvent, createId } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
-import type { Redaction } from '@aepkit/plugin-redact';
 import { listWarnings, toMarkedString } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { cutText, elementsOf, own } from '@aepkit/utils';

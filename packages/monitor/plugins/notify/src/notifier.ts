@@ -1,10 +1,10 @@
 // Turns triggers (an open request, or the end of a turn) into messages on every channel.
 import { setMaxListeners } from 'node:events';
 
+import type { Redaction } from '@aepkit/endpoint/plugins';
 import type { History } from '@aepkit/history';
 import type { Log } from '@aepkit/plugin';
 import type { Announcement, Decide, FindAlternative } from '@aepkit/plugin-core';
-import type { Redaction } from '@aepkit/plugin-redact';
 import {
   backgroundTimers,
   delay,

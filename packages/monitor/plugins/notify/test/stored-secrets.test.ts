@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 
+import { redactPlugin } from '@aepkit/endpoint/plugins';
 import { startPlugins } from '@aepkit/endpoint/testing';
 import { apiPlugin, auditPlugin, historyApiPlugin, settingsPlugin } from '@aepkit/plugin-core';
-import { redactPlugin } from '@aepkit/plugin-redact';
 import { historyStore } from '@aepkit/storage';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';

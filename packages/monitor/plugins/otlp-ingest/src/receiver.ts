@@ -86,7 +86,9 @@ export class Receiver {
 
     const contentType = { 'content-type': CONTENT_TYPES[encoding] };
     try {
-      const rejection = await this.#bodies.take(c, caller, (bytes) => handleBody(bytes, encoding));
+      const rejection = await this.#bodies.take(c, senderOf(caller), (bytes) =>
+        handleBody(bytes, encoding),
+      );
       return new Response(encodeResponse(encoding, rejection), { headers: contentType });
     } catch (error) {
       const { status, message, headers } = toRouteError(error);

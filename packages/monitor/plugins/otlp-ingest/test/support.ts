@@ -1,9 +1,9 @@
 import { createClient } from '@aepkit/api/client';
+import { redactPlugin } from '@aepkit/endpoint/plugins';
 import { type CallOptions, startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import { CONTENT_TYPES, encodeTraces, type Encoding, type Span } from '@aepkit/otlp';
 import { apiPlugin, historyApiPlugin } from '@aepkit/plugin-core';
 import { hooksPlugin } from '@aepkit/plugin-live';
-import { redactPlugin } from '@aepkit/plugin-redact';
 import { historyStore } from '@aepkit/storage';
 
 import { otlpIngestPlugin } from '../src/index.js';

@@ -1,9 +1,9 @@
 // Implements the `uplink-answers` setting.
 import type { Principal } from '@aepkit/access';
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
 import { connect, type SocketClient } from '@aepkit/client';
 import { acceptsRespond, RESPOND } from '@aepkit/client/control';
 import type { WireEvent } from '@aepkit/envelope';
-import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/envelope/wire';
 import type { History } from '@aepkit/history';
 import type { PeerConnection } from '@aepkit/hub';
 import type { Host } from '@aepkit/plugin';

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { honoRequestInfo, isLocal, type Principal } from '@aepkit/access';
+import { isLocal, type Principal } from '@aepkit/access';
 import { type BrowserKeyInfo, ROUTES } from '@aepkit/api';
+import { honoRequestInfo } from '@aepkit/binding';
 import { list } from '@aepkit/config';
 import { definePlugin, RouteError } from '@aepkit/plugin';
 import { API, OWNER_BROWSERS } from '@aepkit/plugin-core';

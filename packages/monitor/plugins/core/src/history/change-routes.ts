@@ -1,7 +1,7 @@
-import type { Principal } from '@aepkit/access';
-import { FairBudget } from '@aepkit/access/fair-budget';
+import { type Principal, senderOf } from '@aepkit/access';
 import { type Changes, ROUTES } from '@aepkit/api';
 import type { AddRoute, StreamMessage } from '@aepkit/api/server';
+import { FairBudget } from '@aepkit/binding';
 import type { History } from '@aepkit/history';
 import { delay, systemTimers, within } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
@@ -42,7 +42,7 @@ export function changeRoutes(
     ({ after, person }, caller, c) => {
       const senders = selectSenders(caller, person, readPeople());
       const scopedHistory = senders === undefined ? history : limitHistory(history, senders);
-      if (!budget.take(caller)) {
+      if (!budget.take(senderOf(caller))) {
         throw new RouteError(
           503,
           'unavailable',
@@ -64,7 +64,7 @@ export function changeRoutes(
           yield* streamUpdates(scopedHistory, { after: revision, caller }, client.signal);
         } finally {
           clients.delete(client);
-          budget.release(caller);
+          budget.release(senderOf(caller));
         }
       };
     },

@@ -5,11 +5,18 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { emitsAs, type Principal, toKeylessSender } from '@aepkit/access';
 import { ROUTES } from '@aepkit/api';
 import { type AddRoute, invalidParameter } from '@aepkit/api/server';
-import { httpBinding } from '@aepkit/binding-http';
+import { httpBinding } from '@aepkit/binding-http/hono';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
-import { type Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
-import type { BatchLimits, Host } from '@aepkit/plugin';
+import {
+  type BackendOptions,
+  createBackend,
+  type Hub,
+  HubError,
+  type IngestReceipt,
+  type Ingress,
+} from '@aepkit/hub';
+import type { Host } from '@aepkit/plugin';
 import { RouteError } from '@aepkit/utils/http';
 import { Hono } from 'hono';
 
@@ -46,13 +53,16 @@ interface ImportRequest {
  */
 export function importRoutes(
   host: Host,
-  { api, history, limits }: { api: AddRoute; history: History; limits: BatchLimits },
+  { api, history }: { api: AddRoute; history: History },
 ): void {
   // The HTTP binding reads the body, and knows nothing about uplinks. `requests` carries the uplink
   // header to `ingest`, and the count of duplicates back.
   const requests = new AsyncLocalStorage<ImportRequest>();
 
-  const hub: Pick<Hub, 'ingest' | 'info'> = {
+  const hub: BackendOptions['hub'] = {
+    maxConnections: host.hub.maxConnections,
+    connect: (options) => host.hub.connect(options),
+    sync: () => host.hub.sync(),
     info: () => host.hub.info(),
     async ingest(events, { principal }) {
       assertMayImportCommands(events, principal);
@@ -83,14 +93,13 @@ export function importRoutes(
     c.res.headers.set('aep-duplicates', String(request.duplicates));
     if (request.leftOut.length > 0) c.res.headers.set(LEFT_OUT_HEADER, request.leftOut.join());
   });
-  const binding = httpBinding({
-    ...limits,
+  const backend = createBackend({
+    ...host.backend.limits,
     hub,
     access: host.access,
-    endpoints: (path) => host.endpoints(path),
-    onRejection: (rejection) => host.log.debug({ rejection }, 'a request was rejected'),
+    onRejection: (_binding, rejection) => host.log.debug({ rejection }, 'a request was rejected'),
   });
-  app.route('/', binding);
+  app.route('/', httpBinding(backend, { endpoints: (path) => host.endpoints(path) }));
   host.mount('/api/import', app);
 
   api(ROUTES['GET /api/uplinks/{id}'], async ({ id }, caller) => {

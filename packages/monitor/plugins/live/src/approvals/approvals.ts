@@ -1,7 +1,7 @@
-import { emitsAs, OWNER, type Principal } from '@aepkit/access';
-import { FairBudget } from '@aepkit/access/fair-budget';
+import { emitsAs, OWNER, type Principal, senderOf } from '@aepkit/access';
 import type { HookAdapter, HookRecord } from '@aepkit/adapter-kit';
 import { locateRequest } from '@aepkit/agents/locate';
+import { FairBudget } from '@aepkit/binding';
 import { acceptsRespond, RESPOND } from '@aepkit/client/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { Ingress } from '@aepkit/hub';
@@ -66,15 +66,15 @@ export class Approvals {
     const { times, sessions } = this.#deps;
     const limit = times.get(agent);
     // `waitMs` is NaN if the hook command did not offer to wait.
-    const canWait = waitMs >= 1 && !sessions.isClosed && this.#slots.hasRoom(caller);
+    const canWait = waitMs >= 1 && !sessions.isClosed && this.#slots.hasRoom(senderOf(caller));
     return limit !== undefined && canWait ? Date.now() + Math.min(limit, waitMs) : undefined;
   }
 
   /** Stores a call that may wait until `deadline`. Rejects as {@link HookIngest.take} does. */
   async take(record: HookRecord, deadline: number, principal: Principal): Promise<StoredCall> {
-    const hasSlot = this.#slots.take(principal);
+    const hasSlot = this.#slots.take(senderOf(principal));
     const releaseSlot = (): void => {
-      if (hasSlot) this.#slots.release(principal);
+      if (hasSlot) this.#slots.release(senderOf(principal));
     };
     let stored: StoredCall | undefined;
     try {

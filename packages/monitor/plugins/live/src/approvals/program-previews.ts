@@ -2,7 +2,7 @@
 // is kept while that HTTP request stays open, and the program only accepts Allow during that time.
 import { addAbortListener } from 'node:events';
 
-import { emitsAs, LOCAL_PROGRAMS } from '@aepkit/access';
+import { emitsAs, LOCAL_PROGRAMS, senderOf } from '@aepkit/access';
 import { parsePayload } from '@aepkit/adapter-kit';
 import { bodyReader } from '@aepkit/binding-http';
 import { checkAnswer, RESPOND } from '@aepkit/client/control';
@@ -72,7 +72,7 @@ export function serveProgramPreviews(
     if (request?.type !== 'attention.requested' || !isOwn) {
       throw new RouteError(404, 'unknown-request', 'no local program has made this request');
     }
-    const fullRequest = await bodies.take(c, caller, (bytes) => {
+    const fullRequest = await bodies.take(c, senderOf(caller), (bytes) => {
       // Any agent can read the agent key, and could post harmless text for someone else's request.
       if (digestPreview(bytes) !== own(request.data, PREVIEW_DIGEST)) return undefined;
       const body = ignoreErrors(() => parsePayload(bytes));
@@ -103,7 +103,7 @@ export function serveProgramPreviews(
   return {
     findPreview(session, id) {
       const preview = entries.get(requestKey({ session, id }))?.preview;
-      return preview && { preview, sender: LOCAL_PROGRAMS };
+      return preview && { preview, sender: LOCAL_PROGRAMS, senderOf };
     },
     close() {
       for (const { release } of entries.values()) release();

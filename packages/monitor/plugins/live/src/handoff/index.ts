@@ -2,9 +2,9 @@ import { OWNER, senderOf } from '@aepkit/access';
 import { AGENTS } from '@aepkit/agents';
 import { findAddOns } from '@aepkit/agents/hooks';
 import { ROUTES } from '@aepkit/api';
+import { REDACTION } from '@aepkit/endpoint/plugins';
 import { definePlugin, RouteError } from '@aepkit/plugin';
 import { API, readRecap } from '@aepkit/plugin-core';
-import { REDACTION } from '@aepkit/plugin-redact';
 import { HISTORY } from '@aepkit/storage';
 
 import { tryLoadAgent } from '../shared/agents.js';

@@ -1,6 +1,6 @@
 import { addAbortListener } from 'node:events';
 
-import { FairQueue, type Principal } from '@aepkit/access';
+import { FairQueue, type Principal, senderOf } from '@aepkit/access';
 import {
   AdapterError,
   formatTicket,
@@ -10,6 +10,7 @@ import {
 } from '@aepkit/adapter-kit';
 import { type Agent, findCaller } from '@aepkit/agents';
 import { findAgentProcess } from '@aepkit/agents/process';
+import type { Limits } from '@aepkit/binding';
 import { bodyReader } from '@aepkit/binding-http';
 import type { Capture } from '@aepkit/envelope';
 import { isCapture } from '@aepkit/envelope/helpers';
@@ -19,7 +20,7 @@ import {
   TICKET_HEADER,
   TICKET_TYPE,
 } from '@aepkit/hook-client/protocol';
-import { type BatchLimits, json, RouteError } from '@aepkit/plugin';
+import { json, RouteError } from '@aepkit/plugin';
 import {
   BoundedMap,
   countJsonValues,
@@ -53,7 +54,7 @@ const PARENT_HEADER = 'aep-parent';
 const MAX_REPORTS = 256;
 
 interface HookRouteDeps extends Ingest {
-  readonly limits: BatchLimits;
+  readonly limits: Limits;
   readonly agents: readonly Agent[];
   readonly approvals: Approvals;
   readonly sessions: Sessions;
@@ -210,7 +211,7 @@ export class HookRoute {
     { c, adapter, principal }: HookRequest,
     bytes: Uint8Array,
   ): Promise<BodyResult> {
-    const records = parseRecords(bytes, this.#deps.limits.maxLines);
+    const records = parseRecords(bytes, this.#deps.limits.maxBatch);
     // A new call must not overtake older ones in a spool.
     if (c.req.header(IDEMPOTENCY_KEY_HEADER) !== undefined) await this.#deps.spools.flush();
 
@@ -243,7 +244,7 @@ export class HookRoute {
   #ingestBody(request: HookRequest, type: string): Promise<BodyResult> {
     /** Distinguishes read errors from storage errors. */
     let isBodyRead = false;
-    const result = this.#bodies.take(request.c, request.principal, (bytes) => {
+    const result = this.#bodies.take(request.c, senderOf(request.principal), (bytes) => {
       isBodyRead = true;
       return this.#queue.run(request.principal, () =>
         type === RECORDS_TYPE

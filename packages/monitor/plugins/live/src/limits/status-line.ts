@@ -1,6 +1,6 @@
 // Receives an agent's status line input from `status-line.sh` in `@aepkit/agents`, and responds
 // with aepkit's part of the line.
-import { isTrusted } from '@aepkit/access';
+import { isTrusted, senderOf } from '@aepkit/access';
 import { computeStatus } from '@aepkit/activity';
 import { type Gauges, parsePayload } from '@aepkit/adapter-kit';
 import { bodyReader } from '@aepkit/binding-http';
@@ -25,7 +25,9 @@ export function statusLineRoute(
   const bodies = bodyReader({ maxBodyBytes: MAX_INPUT_BYTES });
   return async (c, caller) => {
     const agent = c.req.param('agent') ?? '';
-    const input = await bodies.take(c, caller, (bytes) => ignoreErrors(() => parsePayload(bytes)));
+    const input = await bodies.take(c, senderOf(caller), (bytes) =>
+      ignoreErrors(() => parsePayload(bytes)),
+    );
     const report = (await tryLoadAgent(agent))?.readStatusLine?.(input);
     if (report === undefined) {
       throw new RouteError(400, 'invalid-payload', 'send the status line input as JSON');

@@ -2,8 +2,8 @@
 import { OWNER, type Principal } from '@aepkit/access';
 import { type Abilities, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
+import { parseAccepts } from '@aepkit/binding';
 import type { CommandOutcome } from '@aepkit/client/control';
-import { parseAccepts } from '@aepkit/envelope/wire';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import { callbackSink, type Hub } from '@aepkit/hub';
 import { RouteError } from '@aepkit/plugin';

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { Session, SessionList } from '@aepkit/api';
 import { changeSettings, type SettingChanges } from '@aepkit/config';
 import { collectSettings, httpPlugin } from '@aepkit/endpoint';
+import { redactPlugin } from '@aepkit/endpoint/plugins';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import { createId } from '@aepkit/envelope';
 import { fetchAsHook } from '@aepkit/hook-client/testing';
@@ -14,7 +15,6 @@ import {
   historyApiPlugin,
 } from '@aepkit/plugin-core';
 import { LIVE_PLUGINS } from '@aepkit/plugin-live';
-import { redactPlugin } from '@aepkit/plugin-redact';
 import { historyStore } from '@aepkit/storage';
 import { buildEvent, type Receiver, startReceiver, tempDir } from '@aepkit/testkit';
 import { stubHome } from '@aepkit/testkit/system';

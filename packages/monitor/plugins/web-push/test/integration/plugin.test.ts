@@ -1,8 +1,8 @@
 // The push service is a stand-in, which decrypts and verifies what it gets.
+import { redactPlugin } from '@aepkit/endpoint/plugins';
 import { type Caller, startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import { apiPlugin, browserKeysPlugin, historyApiPlugin } from '@aepkit/plugin-core';
 import { notifyPlugin } from '@aepkit/plugin-notify';
-import { redactPlugin } from '@aepkit/plugin-redact';
 import { historyStore } from '@aepkit/storage';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { openPairingLink } from '@aepkit/testkit/browser-keys';

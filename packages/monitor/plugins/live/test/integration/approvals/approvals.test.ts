@@ -1,18 +1,18 @@
 import type { Principal } from '@aepkit/access';
 import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
 import { adapter as codex } from '@aepkit/adapters/codex';
+import type { Sink } from '@aepkit/binding';
 import { createDispatcher, type Dispatcher } from '@aepkit/client/control';
-import { createRouter } from '@aepkit/control';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
 import {
   createHub,
+  createRouter,
   type EventLog,
   type Hub,
   HubError,
   type PeerConnection,
-  type Sink,
 } from '@aepkit/hub';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { buildWire, tempDir, tick } from '@aepkit/testkit';

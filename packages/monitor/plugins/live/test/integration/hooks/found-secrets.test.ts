@@ -4,8 +4,8 @@ import { dirname } from 'node:path';
 
 import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
 import type { ImportProgress } from '@aepkit/api';
+import { REDACTION } from '@aepkit/endpoint/plugins';
 import { createId } from '@aepkit/envelope';
-import { REDACTION } from '@aepkit/plugin-redact';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 

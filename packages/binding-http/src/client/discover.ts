@@ -1,0 +1,154 @@
+import { ResponseError } from '@aepkit/binding';
+import type { JsonObject } from '@aepkit/envelope';
+import { parseJson } from '@aepkit/envelope/helpers';
+import {
+  defined,
+  ignoreErrors,
+  isObject,
+  own,
+  resolveLimits,
+  systemTimers,
+  withDeadline,
+} from '@aepkit/utils';
+import { requestHeaders, type RequestOptions, responseText } from '@aepkit/utils/http';
+
+const LIMITS = {
+  /**
+   * Timeout for fetching the document, in milliseconds.
+   * @defaultValue 10_000
+   */
+  requestTimeoutMs: 10_000,
+  /**
+   * Maximum document size in bytes.
+   * @defaultValue 1 MiB
+   */
+  maxMessageBytes: 1_048_576,
+};
+
+/** URLs of an endpoint's routes. */
+export interface Endpoints {
+  readonly events?: string;
+  readonly stream?: string;
+  readonly socket?: string;
+}
+
+/** A parsed discovery document (AEP-0003 §3.4). */
+export interface Discovery {
+  /** URL of the document, after redirects. */
+  readonly url: string;
+  /** The `aep` member: the protocol versions that the endpoint supports. */
+  readonly versions: readonly string[];
+  /**
+   * Full URLs. `socket` starts with `ws:` or `wss:`. They may have a different origin from `url`,
+   * so check them before you send a token there.
+   */
+  readonly endpoints: Endpoints;
+  readonly role?: string;
+  readonly capabilities?: JsonObject;
+  /** The whole document, including unknown members. */
+  readonly document: JsonObject;
+}
+
+/** Set a limit to `Infinity` to disable it. */
+export interface DiscoverOptions extends RequestOptions, Partial<Readonly<typeof LIMITS>> {}
+
+/**
+ * Fetches a discovery document (AEP-0003 §3.4), given the URL of an endpoint's `/events` or
+ * `/.well-known/aep`. Unknown members are ignored.
+ *
+ * @throws {@link ResponseError} if the status isn't 200, or with the code `invalid-document`
+ * @throws the error of `fetch` if there is no response in time
+ * @example
+ * ```ts
+ * const { endpoints } = await discover('http://127.0.0.1:8787/events');
+ * ```
+ */
+export function discover(url: string | URL, options: DiscoverOptions = {}): Promise<Discovery> {
+  const { fetch = globalThis.fetch } = options;
+  const { requestTimeoutMs, maxMessageBytes } = resolveLimits(options, LIMITS);
+  const headers = { ...requestHeaders(options), accept: 'application/json' };
+
+  return withDeadline(systemTimers, requestTimeoutMs, options.signal, async (signal) => {
+    const response = await fetch(String(url), {
+      method: 'GET',
+      headers,
+      signal,
+      credentials: 'omit',
+    });
+    const { status } = response;
+    if (status !== 200) {
+      await response.body?.cancel();
+      throw new ResponseError({ status, body: {} });
+    }
+    const text = await responseText(response, maxMessageBytes);
+    if (text === undefined) throw invalidDocument('it is too large');
+    return parseDocument(text, response.url || String(url));
+  });
+}
+
+function parseDocument(text: string, url: string): Discovery {
+  // The size was limited while the response was read.
+  const document = ignoreErrors(() => parseJson(text, { maxBytes: Infinity }));
+  if (!isObject(document)) throw invalidDocument('it is not a JSON object');
+  const { aep, endpoints } = document;
+  // Many serializers write an absent member as null.
+  const role = document.role ?? undefined;
+  const capabilities = document.capabilities ?? undefined;
+  if (
+    !Array.isArray(aep) ||
+    !aep.every((version): version is string => typeof version === 'string')
+  ) {
+    throw invalidDocument('the list of AEP versions must be an array of strings');
+  }
+  if (!isObject(endpoints)) throw invalidDocument('endpoints must be an object');
+  if (role !== undefined && typeof role !== 'string') {
+    throw invalidDocument('role must be a string');
+  }
+  if (capabilities !== undefined && !isObject(capabilities)) {
+    throw invalidDocument('capabilities must be an object');
+  }
+
+  const events = resolveEndpoint(endpoints, 'events', url);
+  const stream = resolveEndpoint(endpoints, 'stream', url);
+  const socket = resolveEndpoint(endpoints, 'socket', url)?.replace(/^http/, 'ws');
+  return defined({
+    url,
+    versions: aep,
+    endpoints: defined({ events, stream, socket }),
+    role,
+    capabilities,
+    document,
+  });
+}
+
+function resolveEndpoint(
+  endpoints: JsonObject,
+  name: 'events' | 'stream' | 'socket',
+  url: string,
+): string | undefined {
+  const reference = own(endpoints, name);
+  if (reference === undefined || reference === null) return undefined;
+  if (typeof reference !== 'string' || !URL.canParse(reference, url)) {
+    throw invalidDocument(`endpoints.${name} must be a URL reference`);
+  }
+  const { href, protocol } = new URL(withPrefix(reference, endpoints, url), url);
+  const allowed = name === 'socket' ? /^(?:https?|wss?):$/ : /^https?:$/;
+  if (!allowed.test(protocol)) throw invalidDocument(`endpoints.${name} has an unsupported scheme`);
+  return href;
+}
+
+/**
+ * Adds a proxy's path prefix if the endpoint is unaware of it, which shows when it advertises
+ * `/events` in a document that came from a longer path.
+ */
+function withPrefix(reference: string, { events }: JsonObject, url: string): string {
+  const { pathname } = new URL(url);
+  const omitsPrefix = events === '/events' && pathname.endsWith(events);
+  const isFromRoot = /^\/(?!\/)/.test(reference);
+  return omitsPrefix && isFromRoot ? pathname.slice(0, -events.length) + reference : reference;
+}
+
+function invalidDocument(problem: string): ResponseError {
+  const body = { error: 'invalid-document', detail: `invalid discovery document: ${problem}` };
+  return new ResponseError({ status: 200, body });
+}

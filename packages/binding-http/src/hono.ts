@@ -1,0 +1,109 @@
+// `@aepkit/binding-http/hono`: routes for a backend. It's the only entry that needs Hono.
+import type { Backend } from '@aepkit/binding';
+import { defined } from '@aepkit/utils';
+import { type Context, Hono } from 'hono';
+
+import { methodNotAllowed } from './http-statuses.js';
+import { receive } from './receive.js';
+import { requestView } from './request.js';
+import { corsHeaders, errorResponse, preflightHeaders, receipt } from './response.js';
+
+/**
+ * The routes listed in the discovery document (AEP-0003 §3.4). Each must be an absolute path or a
+ * full URL: the document is served at both `/events` and `/.well-known/aep`, where a relative
+ * reference would resolve differently.
+ */
+export interface HttpEndpoints {
+  /**
+   * Include the prefix, if you mount the binding under one.
+   * @defaultValue '/events'
+   */
+  readonly events?: string;
+  /** Left out of the document unless set. */
+  readonly stream?: string;
+  /** Left out of the document unless set. */
+  readonly socket?: string;
+}
+
+export interface HttpBindingOptions {
+  /**
+   * The routes to list in the discovery document. If they change or include other bindings, pass a
+   * function that takes the request path and returns all of them.
+   */
+  readonly endpoints?: HttpEndpoints | ((requestPath: string) => Readonly<Record<string, string>>);
+}
+
+function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints): HttpEndpoints {
+  for (const [name, reference] of Object.entries({ events, stream, socket })) {
+    if (reference === undefined) continue;
+    const isPath = reference.startsWith('/') && !reference.startsWith('//');
+    const isUrl = URL.canParse(reference) && /^(?:https?|wss?):$/.test(new URL(reference).protocol);
+    if (!isPath && !isUrl) {
+      throw new TypeError(
+        `endpoints.${name} must start with "/" or be a full http, https, ws or wss URL`,
+      );
+    }
+  }
+  return defined({ events, stream, socket });
+}
+
+/**
+ * Creates the routes of the HTTP POST binding (AEP-0003 §3.2, §3.4): `POST /events`, `GET /events`
+ * and `GET /.well-known/aep`. Mount them with `app.route('/', httpBinding(…))`. If you use a
+ * prefix, set the full paths in `endpoints`.
+ *
+ * A POST is checked for host and origin, the `emit` scope, version, content type, size, content and
+ * its token's restrictions, in that order, and is accepted atomically.
+ *
+ * @throws TypeError if an endpoint is invalid
+ * @example
+ * ```ts
+ * serve({ fetch: httpBinding(backend).fetch, port: 4319, hostname: '127.0.0.1' });
+ * ```
+ */
+export function httpBinding(backend: Backend, { endpoints = {} }: HttpBindingOptions = {}): Hono {
+  const routes = typeof endpoints === 'function' ? endpoints : resolveEndpoints(endpoints);
+  const settings = { backend, endpoints: routes };
+  // Hono has a fast path for routes with a single handler.
+  const app = new Hono();
+  app.all('/events', (c) => respond(c, 'events', settings));
+  app.all('/.well-known/aep', (c) => respond(c, 'discovery', settings));
+  return app;
+}
+
+async function respond(
+  c: Context,
+  route: 'events' | 'discovery',
+  { backend, endpoints }: Required<HttpBindingOptions> & { readonly backend: Backend },
+): Promise<Response> {
+  const request = requestView(c);
+  const { method } = c.req;
+  const { info } = request;
+  const origin = request.header('origin') === undefined ? undefined : backend.crossOrigin(info);
+  const cors = corsHeaders(origin);
+
+  try {
+    if (method === 'POST' && route === 'events') {
+      const caller = await backend.admit(info, 'emit');
+      return receipt(await receive(request, caller, backend.limits), cors);
+    }
+
+    // `GET /events` also serves the discovery document.
+    if (method === 'GET' || method === 'HEAD') {
+      backend.checkDiscovery(info);
+      const { versions: aep, role, capabilities } = backend.describe();
+      const routes = typeof endpoints === 'function' ? endpoints(c.req.path) : endpoints;
+      return new Response(JSON.stringify({ aep, role, endpoints: routes, capabilities }), {
+        headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...cors },
+      });
+    }
+
+    backend.checkOrigin(info);
+    if (method === 'OPTIONS' && origin !== undefined) {
+      return new Response(null, { status: 204, headers: preflightHeaders(origin) });
+    }
+    throw methodNotAllowed(route === 'events' ? 'GET, HEAD, POST' : 'GET, HEAD');
+  } catch (error) {
+    return errorResponse(request, backend.reject('http', error), cors);
+  }
+}

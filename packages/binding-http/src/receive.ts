@@ -1,0 +1,108 @@
+import {
+  callbackFailure,
+  type CallbackOptions,
+  type Caller,
+  type Limits,
+  type RouteError,
+  toLimits,
+  toRejection,
+} from '@aepkit/binding';
+import { readEvents } from '@aepkit/binding/node';
+import { isCommand, type WireEvent } from '@aepkit/envelope';
+import { isSupportedVersion, SUPPORTED_VERSIONS } from '@aepkit/envelope/helpers';
+
+import { methodNotAllowed, rejection } from './http-statuses.js';
+import { type BodyOwner, readBody } from './read-body.js';
+import { parseContentType, type RequestView, requestView } from './request.js';
+import { errorResponse, receipt } from './response.js';
+
+/** Set a limit to `Infinity` to disable it. */
+export type ReceiveOptions = Partial<Limits> & CallbackOptions;
+
+/** The bodies that all calls of `receiveEvents` are reading or handling. */
+let pendingBytes = 0;
+
+/**
+ * Answers one POST of Events (AEP-0003 §3.2), after your own login. It checks the version, the
+ * content type and the limits, decompresses and validates the body, and refuses commands.
+ *
+ * `handle` is called once, and only if every Event is valid. The sender gets 202 when it resolves.
+ * If it throws a `RouteError`, that becomes the response. Any other error becomes a 503, after
+ * which senders retry, so expect the same `source` and `id` again.
+ *
+ * @throws RangeError if a limit is invalid
+ * @example
+ * ```ts
+ * app.post('/events', login, (c) => receiveEvents(c.req.raw, (events) => queue.add(events)));
+ * ```
+ */
+export async function receiveEvents(
+  request: Request,
+  handle: (events: WireEvent[]) => unknown,
+  options: ReceiveOptions = {},
+): Promise<Response> {
+  const limits = toLimits(options);
+  const view = requestView({ req: { raw: request }, env: undefined });
+
+  async function store(events: WireEvent[]): Promise<void> {
+    refuseCommands(events);
+    try {
+      await handle(events);
+    } catch (error) {
+      throw callbackFailure(error, options);
+    }
+  }
+
+  const caller: Sender = {
+    sender: '',
+    ingest: (body, shape = 'batch') => readEvents(body, shape, limits, store),
+    reserve(bytes) {
+      const fits = pendingBytes + bytes <= limits.maxPendingBytes;
+      if (fits) pendingBytes += bytes;
+      return fits;
+    },
+    release(bytes) {
+      pendingBytes -= bytes;
+    },
+  };
+
+  try {
+    if (request.method !== 'POST') throw methodNotAllowed('POST');
+    return receipt(await receive(view, caller, limits));
+  } catch (error) {
+    return errorResponse(view, toRejection(error));
+  }
+}
+
+type Sender = BodyOwner & Pick<Caller, 'ingest'>;
+
+/** Reads an admitted POST, and resolves with the number of its Events once they're stored. */
+export function receive(request: RequestView, caller: Sender, limits: Limits): Promise<number> {
+  const version = request.header('aep-version');
+  if (!isSupportedVersion(version)) throw unsupportedVersion(version);
+  const shape = parseContentType(request.header('content-type'));
+  const { maxEventBytes, maxBodyBytes, bodyTimeoutMs: timeoutMs } = limits;
+  const maxBytes = shape === 'single' ? Math.min(maxEventBytes, maxBodyBytes) : maxBodyBytes;
+  return readBody(request, caller, { maxBytes, timeoutMs }, (body) => caller.ingest(body, shape));
+}
+
+/** Commands need an authenticated duplex connection (AEP-0004 §4.1). */
+function refuseCommands(events: readonly WireEvent[]): void {
+  const index = events.findIndex(({ event }) => isCommand(event.type));
+  if (index < 0) return;
+  const detail = 'commands need a duplex connection. Use the WebSocket';
+  throw rejection('command-refused', detail, { index, code: 'command-refused' });
+}
+
+function unsupportedVersion(version: string | undefined): RouteError {
+  // A 426 normally has an Upgrade header, but HTTP/2 forbids it, so a client behind a proxy would
+  // never see the response.
+  const versions = SUPPORTED_VERSIONS;
+  const detail =
+    version === undefined
+      ? 'the AEP-Version header is missing'
+      : 'AEP-Version is not a supported version';
+  return rejection('unsupported-version', `${detail}; send AEP-Version: ${versions.join(' or ')}`, {
+    versions,
+  });
+}

@@ -1,0 +1,122 @@
+import { once } from 'node:events';
+import type { Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { gzipSync } from 'node:zlib';
+
+import { buildSession, buildWire, rawClient } from '@aepkit/testkit';
+import { serve } from '@hono/node-server';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { receiveEvents, type ReceiveOptions, RouteError, type WireEvent } from '../src/index.js';
+import { head, lines } from './support.js';
+
+const HEADERS = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
+
+function request(body: string | Uint8Array<ArrayBuffer>, headers = {}, method = 'POST'): Request {
+  return new Request('http://test/events', { method, body, headers: { ...HEADERS, ...headers } });
+}
+
+async function outcomeOf(responding: Promise<Response>): Promise<object> {
+  const response = await responding;
+  return { status: response.status, ...((await response.json()) as object) };
+}
+
+it('receiveEvents passes a batch on byte for byte, and answers only after the callback', async () => {
+  const events = buildSession(3, { data: { text: 'zwölf 👍' } });
+  const stored = Promise.withResolvers<undefined>();
+  const handle = vi.fn((_events: WireEvent[]) => stored.promise);
+  const answered = vi.fn();
+  const body = new Uint8Array(gzipSync(lines(events)));
+  const outcome = outcomeOf(receiveEvents(request(body, { 'content-encoding': 'gzip' }), handle));
+  void outcome.then(answered);
+
+  await expect.poll(() => handle).toHaveBeenCalledOnce();
+  expect(handle.mock.calls[0]?.[0].map(({ json }) => json)).toEqual(events.map(({ json }) => json));
+  expect(answered).not.toHaveBeenCalled();
+  stored.resolve(undefined);
+  expect(await outcome).toEqual({ status: 202, accepted: 3 });
+});
+
+const one = buildWire();
+const command = buildWire({ type: 'control.cancel', seq: undefined, data: {} });
+
+it.each<[string, Request, ReceiveOptions, object]>([
+  ['another method', request(one.json, {}, 'PUT'), {}, { status: 405 }],
+  ['another version', request(one.json, { 'aep-version': '9' }), {}, { status: 426 }],
+  ['another media type', request(one.json, { 'content-type': 'text/plain' }), {}, { status: 415 }],
+  ['an invalid line', request(`${one.json}\n\n{}`), {}, { status: 400, index: 1, line: 3 }],
+  ['a command', request(lines([one, command])), {}, { error: 'command-refused', index: 1 }],
+  ['a large Event', request(one.json), { maxEventBytes: 10 }, { status: 413 }],
+  ['a large body', request(lines([one])), { maxBodyBytes: one.json.length }, { status: 413 }],
+  ['too many Events', request(lines(buildSession(3))), { maxBatch: 2 }, { status: 413 }],
+  ['an Event over 1 MiB, by default', request('x'.repeat(1_048_577)), {}, { status: 413 }],
+])('receiveEvents refuses %s without calling back', async (_, refused, options, expected) => {
+  const handle = vi.fn();
+  expect(await outcomeOf(receiveEvents(refused, handle, options))).toMatchObject(expected);
+  expect(handle).not.toHaveBeenCalled();
+});
+
+it.each([
+  ['rejects', (error: Error) => Promise.reject(error)],
+  [
+    'throws',
+    (error: Error) => {
+      throw error;
+    },
+  ],
+])('if the callback %s, the sender gets a 503 and the console the error', async (_, fail) => {
+  using logged = vi.spyOn(console, 'error').mockReturnValue();
+  const error = new Error('postgres://secret');
+  const response = await receiveEvents(request(one.json), () => fail(error));
+  expect([response.status, response.headers.get('retry-after')]).toEqual([503, '1']);
+  expect(await response.text()).not.toContain('secret');
+  expect(logged.mock.calls).toEqual([[error]]);
+});
+
+it("the callback's RouteError becomes the response, and isn't reported", async () => {
+  const onError = vi.fn();
+  const refuse = () => Promise.reject(new RouteError(403, 'forbidden', 'not your agent'));
+  expect(await outcomeOf(receiveEvents(request(one.json), refuse, { onError }))).toEqual({
+    status: 403,
+    error: 'forbidden',
+    detail: 'not your agent',
+  });
+  expect(onError).not.toHaveBeenCalled();
+});
+
+it('all calls share maxPendingBytes, and a failed one frees its part', async () => {
+  const size = one.json.length;
+  const options = { maxBodyBytes: size, maxPendingBytes: 2 * size, onError: () => undefined };
+  const stored = Promise.withResolvers<never>();
+  const handle = vi.fn(() => stored.promise);
+  const post = (callback: () => unknown) =>
+    outcomeOf(receiveEvents(request(one.json), callback, options));
+
+  const waiting = [post(handle), post(handle)];
+  await expect.poll(() => handle).toHaveBeenCalledTimes(2);
+  expect(await post(vi.fn())).toMatchObject({ status: 503, error: 'overloaded' });
+  stored.reject(new Error('the queue is down'));
+  await Promise.all(waiting);
+  expect(await post(vi.fn())).toMatchObject({ status: 202 });
+});
+
+it.each([
+  ['too large', '1388\r\n' + 'x'.repeat(5000) + '\r\n', { maxBodyBytes: 4000 }, 413],
+  ['too slow', '1\r\n{\r\n', { bodyTimeoutMs: 1 }, 408],
+])('on a Node server, a sender learns that its unfinished body is %s', async (...row) => {
+  const [, chunk, options, status] = row;
+  const server = serve({
+    fetch: (incoming) => receiveEvents(incoming, vi.fn(), options),
+    hostname: '127.0.0.1',
+    port: 0,
+    overrideGlobalObjects: false,
+  }) as Server;
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+
+  const client = await rawClient(port);
+  client.write(head(port, { ...HEADERS, 'transfer-encoding': 'chunked' }) + chunk);
+  await client.until(new RegExp(`^HTTP/1.1 ${status} `));
+  client.destroy();
+});

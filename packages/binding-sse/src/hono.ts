@@ -1,0 +1,69 @@
+// `@aepkit/binding-sse/hono`: the route for a backend. It's the only entry that needs Hono.
+import { type Backend, honoRequestInfo, toStreamError } from '@aepkit/binding';
+import { Hono } from 'hono';
+
+import type { NodeResponse } from './response-writer.js';
+import {
+  errorResponse,
+  type HeartbeatOptions,
+  readParameters,
+  resolveHeartbeat,
+  STREAM_HEADERS,
+  subscribe,
+} from './stream.js';
+
+export type SseBindingOptions = HeartbeatOptions;
+
+const PREFLIGHT_HEADERS = {
+  'Access-Control-Allow-Methods': 'GET',
+  'Access-Control-Allow-Headers': 'Accept, Authorization, Last-Event-ID',
+  'Access-Control-Max-Age': '600',
+};
+
+/**
+ * Creates the route `GET /stream` (AEP-0003 §3.3). Each request is one subscription, and receives
+ * replayed and live Events as SSE.
+ *
+ * It writes to the raw response on `@hono/node-server`, and to a web stream elsewhere. An invalid
+ * request is rejected before the stream starts, with 400 (`invalid-filter` or `limit-exceeded`),
+ * 401 or 403 (`unauthorized`), 405, 406 or 503.
+ *
+ * @throws RangeError if an option is invalid
+ * @example
+ * ```ts
+ * const app = new Hono().route('/', sseBinding(backend));
+ * serve({ fetch: app.fetch, port: 4319 });
+ * ```
+ */
+export function sseBinding(backend: Backend, options: SseBindingOptions = {}): Hono {
+  const heartbeatMs = resolveHeartbeat(options);
+  const app = new Hono();
+  app.all('/stream', async (c) => {
+    const info = honoRequestInfo(c);
+    // Error responses need these headers too, or a cross-origin page couldn't read the status.
+    const cors = corsHeaders(backend.crossOrigin(info));
+    if (cors !== undefined && c.req.method === 'OPTIONS') {
+      return c.body(null, 204, { ...cors, ...PREFLIGHT_HEADERS });
+    }
+
+    try {
+      const parameters = readParameters(c.req.raw);
+      const caller = await backend.admit(
+        { ...info, queryToken: parameters.access_token },
+        'observe',
+      );
+      const { outgoing } = (c.env ?? {}) as { readonly outgoing?: NodeResponse };
+      const body = await subscribe(caller, { info, parameters, outgoing, heartbeatMs });
+      return c.body(body, 200, { ...STREAM_HEADERS, ...cors });
+    } catch (error) {
+      return errorResponse(backend.reject('sse', toStreamError(error)), cors);
+    }
+  });
+  return app;
+}
+
+function corsHeaders(origin: string | undefined): Record<string, string> | undefined {
+  return origin === undefined
+    ? undefined
+    : { 'Access-Control-Allow-Origin': origin, Vary: 'Origin' };
+}

@@ -1,0 +1,32 @@
+// `@aepkit/binding-weida/client`: the standard aepkit client over weida.
+import { createClient, type RequestClient, type RequestClientOptions } from '@aepkit/client/resume';
+import type { Identity } from '@aepkit/weida';
+
+import { toTarget } from './dial.js';
+import { weidaTransport } from './transport.js';
+
+export { ClientError } from '@aepkit/client/resume';
+export { createIdentity, type Identity, loadIdentity } from '@aepkit/weida';
+
+/** Set a limit to `Infinity` to disable it. */
+export interface WeidaClientOptions extends Omit<RequestClientOptions, 'token'> {
+  /** The key that identifies this client at a `weida://` address. A Unix socket needs none. */
+  readonly identity?: Identity | undefined;
+}
+
+/**
+ * Creates a client that sends Events as weida requests, and reads them as streamed replies. It
+ * connects on first use.
+ *
+ * @param address a Unix socket path, or a weida address such as `weida://FINGERPRINT@HOST:PORT`
+ * @throws TypeError if the address is invalid, or needs an `identity`
+ * @throws RangeError if an option is out of range
+ * @example
+ * ```ts
+ * await using client = connect('/run/aep.sock');
+ * for await (const event of client.subscribe({ from: 'all' })) console.log(event.type);
+ * ```
+ */
+export function connect(address: string, options: WeidaClientOptions = {}): RequestClient {
+  return createClient(weidaTransport(toTarget(address, options.identity)), options);
+}

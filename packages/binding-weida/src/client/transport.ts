@@ -1,0 +1,112 @@
+import { isCursor, type StreamMessage, type StreamRequest } from '@aepkit/binding';
+import type { Transport } from '@aepkit/client/resume';
+import { decodeUtf8 } from '@aepkit/envelope/helpers';
+import {
+  type BufferedLine,
+  elementsOf,
+  ignoreErrors,
+  isCount,
+  isObject,
+  LineBuffer,
+  tryParseJson,
+  utf8Length,
+} from '@aepkit/utils';
+
+import { dial, readReply, type Target, toFatalError } from './dial.js';
+
+const LF = 0x0a;
+const MAX_REASON_LENGTH = 100;
+/** The largest `/stream` request that aepkit endpoints accept. */
+const MAX_REQUEST_BYTES = 1_048_576;
+
+/**
+ * Opens each stream on its own connection. Streams on one QUIC connection share its window, so a
+ * few slow readers would stall all the others.
+ */
+export function weidaTransport(target: Target): Transport {
+  const sender = dial(target);
+  return {
+    async post(lines, signal) {
+      const options = { signal, timeoutMs: Infinity, contentType: 'application/x-ndjson' };
+      try {
+        return await readReply(await sender.request('/events', `${lines.join('\n')}\n`, options));
+      } catch (error) {
+        throw toFatalError(error, target) ?? error;
+      }
+    },
+
+    close: () => void sender.drain(0),
+
+    async open(request, { signal, maxMessageBytes }) {
+      const peer = dial(target);
+      signal.addEventListener('abort', () => void peer.drain(0));
+      try {
+        const options = { signal, timeoutMs: Infinity, contentType: 'application/json' };
+        const reply = await peer.request('/stream', encodeRequest(request), options);
+        if (reply.header.contentType !== 'application/x-ndjson') return await readReply(reply);
+        return { messages: readLines(reply, maxMessageBytes) };
+      } catch (error) {
+        throw toFatalError(error, target) ?? error;
+      }
+    },
+
+    fit(request, positions) {
+      let bytes = utf8Length(encodeRequest(request));
+      const overflowIndex = positions.findIndex((position) => {
+        bytes += utf8Length(JSON.stringify(position)) + 1;
+        return bytes > MAX_REQUEST_BYTES;
+      });
+      return overflowIndex < 0 ? positions.length : overflowIndex;
+    },
+  };
+}
+
+/** Splices in the filter's original text, so that large numbers stay exact. */
+function encodeRequest({ filter, ...request }: StreamRequest): string {
+  const json = JSON.stringify(request);
+  return filter === undefined ? json : `{"filter":${filter},${json.slice(1)}`;
+}
+
+async function* readLines(
+  chunks: AsyncIterable<Uint8Array>,
+  maxBytes: number,
+): AsyncGenerator<StreamMessage[]> {
+  const buffer = new LineBuffer(maxBytes);
+  for await (const chunk of chunks) {
+    const messages: StreamMessage[] = [];
+    let start = 0;
+    for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
+      const message = readLine(buffer.finish(chunk.subarray(start, end)), maxBytes);
+      if (message !== undefined) messages.push(message);
+      start = end + 1;
+    }
+    buffer.append(chunk.subarray(start));
+    yield messages;
+  }
+}
+
+function readLine({ bytes, size }: BufferedLine, maxBytes: number): StreamMessage | undefined {
+  if (size > maxBytes) {
+    return { type: 'invalid', code: 'too-large', detail: `the line exceeds ${maxBytes} bytes` };
+  }
+  const json = ignoreErrors(() => decodeUtf8(bytes));
+  if (json === undefined) {
+    return { type: 'invalid', code: 'invalid-utf8', detail: 'the line is not valid UTF-8' };
+  }
+  return json.startsWith('[')
+    ? readNotice(elementsOf(tryParseJson(json)))
+    : { type: 'event', json };
+}
+
+/** A later version may add notices, so an unknown one is ignored. */
+function readNotice([type, value]: readonly unknown[]): StreamMessage | undefined {
+  if (type === 'ping' || type === 'withheld') return { type };
+  if (type === 'cursor' && isCursor(value)) return { type, cursor: value };
+  if (type === 'closing' && typeof value === 'string') {
+    return { type, reason: value.slice(0, MAX_REASON_LENGTH) };
+  }
+  if (type !== 'exhausted' || !isObject(value)) return undefined;
+  const { session, epoch, seq } = value;
+  const isPosition = typeof session === 'string' && isCount(epoch) && isCount(seq);
+  return isPosition ? { type, earliest: { session, epoch, seq } } : undefined;
+}

@@ -1,0 +1,316 @@
+import type { WireEvent } from '@aepkit/envelope';
+import { isLargerThan } from '@aepkit/envelope/helpers';
+import { after, defined, isNonEmptyString, type Timers } from '@aepkit/utils';
+
+import { type DecodedMessage, decodeMessage } from '../decode-message.js';
+import {
+  CLOSE_CODES,
+  encodeFrame,
+  type ErrorFrame,
+  type Frame,
+  type HelloFrame,
+} from '../frame.js';
+import {
+  CLOSE_TIMEOUT_MS,
+  closeSocket,
+  onSocketEnd,
+  type SocketEnd,
+  type WebSocketLike,
+} from './web-socket.js';
+
+/** The default limits on a client's socket. */
+export const SOCKET_LIMITS = {
+  /**
+   * Timeout for connecting and receiving the endpoint's `hello`, in milliseconds.
+   * @defaultValue 15_000
+   */
+  connectTimeoutMs: 15_000,
+  /**
+   * Ping interval in milliseconds (AEP-0003 §3.5).
+   * @defaultValue 30_000
+   */
+  pingIntervalMs: 30_000,
+  /**
+   * How long the endpoint may stay silent before its socket is closed, in milliseconds (AEP-0003
+   * §3.5).
+   * @defaultValue 90_000
+   */
+  idleTimeoutMs: 90_000,
+  /**
+   * Maximum size of an incoming message in bytes.
+   * @defaultValue 4 MiB
+   */
+  maxMessageBytes: 4_194_304,
+};
+
+/** What a client says about itself (AEP-0003 §4). */
+export type ClientHello = Omit<HelloFrame, 'type' | 'versions'>;
+
+/** The endpoint's `hello`, with the selected version (AEP-0003 §4). */
+export type EndpointHello = HelloFrame & { readonly version: string };
+
+export interface ClientSocketSettings extends Readonly<typeof SOCKET_LIMITS> {
+  /** The protocol versions to offer, newest first. */
+  readonly versions: readonly string[];
+  readonly timers: Timers;
+}
+
+/**
+ * Why a socket ended.
+ *
+ * - `not-opened`: it closed before the endpoint's `hello`.
+ * - `refused`: the endpoint answered our `hello` with an `error` frame.
+ * - `no-response`: there was no `hello` in time.
+ * - `ended`: the endpoint closed it. `detail` is its reason.
+ * - `unavailable`: the endpoint closed it with 1013.
+ * - `cut`: the connection was lost.
+ * - `silent`: nothing arrived for `idleTimeoutMs`.
+ * - `protocol`: the endpoint violated AEP-0003, for example with a binary message.
+ */
+export type SocketFailure =
+  | { readonly reason: 'not-opened'; readonly end: SocketEnd }
+  | { readonly reason: 'refused'; readonly frame: ErrorFrame }
+  | {
+      readonly reason: 'no-response' | 'ended' | 'unavailable' | 'cut' | 'silent' | 'protocol';
+      /** The WebSocket close code. */
+      readonly code?: number | undefined;
+      readonly detail?: string | undefined;
+    };
+
+/** These callbacks must not throw. */
+export interface SocketEvents {
+  /** Both sides have sent `hello`. */
+  opened(endpoint: EndpointHello): void;
+  event(wire: WireEvent): void;
+  /** A frame other than `closing`, `ping`, and the `pong` for an automatic ping. */
+  frame(frame: Frame): void;
+  invalid(code: string, detail: string): void;
+  /** The connection has survived a ping interval. */
+  stable?(): void;
+  /** The socket has ended, other than by {@link ClientSocket.close}. This is the last call. */
+  failed(failure: SocketFailure): void;
+}
+
+/** Reported when the endpoint sent no close code (RFC 6455 §7.4.1). */
+const MISSING_CLOSE_CODES: ReadonlySet<number> = new Set([1005, 1006]);
+/** Text from the endpoint is truncated to this length. */
+const MAX_DETAIL_LENGTH = 1_000;
+const OPEN = 1;
+/** The `t` of automatic pings. It distinguishes their pongs from those that confirm Events. */
+const KEEPALIVE_PING = 'alive';
+/** Pings are not answered above this number of unsent bytes. */
+const MAX_PONG_BACKLOG = 1_048_576;
+
+/**
+ * The transport beneath `openSocket` and `@aepkit/client`. It exchanges `hello` on one socket,
+ * sends pings and detects a silent endpoint, but never reconnects.
+ */
+export class ClientSocket {
+  readonly #settings: ClientSocketSettings;
+  readonly #events: SocketEvents;
+  /** Undefined once it has ended. */
+  #socket: WebSocketLike | undefined;
+  /** The reason in the endpoint's `closing` frame. */
+  #closingReason: string | undefined;
+  /** Whether a message has arrived since the last ping. */
+  #hasReceived = true;
+  #isPaused = false;
+  #cancelTimer: () => void = () => undefined;
+  /** The endpoint's `hello`, while the socket is open. */
+  endpoint: EndpointHello | undefined;
+
+  /** Takes over the socket's `on…` handlers. The socket may be connecting or open. */
+  constructor(
+    socket: WebSocketLike,
+    hello: ClientHello,
+    settings: ClientSocketSettings,
+    events: SocketEvents,
+  ) {
+    this.#socket = socket;
+    this.#settings = settings;
+    this.#events = events;
+
+    const sayHello = () => this.send({ type: 'hello', versions: settings.versions, ...hello });
+    socket.binaryType = 'arraybuffer';
+    socket.onopen = sayHello;
+    socket.onmessage = ({ data }: { readonly data: unknown }) => this.#handleMessage(data);
+    onSocketEnd(socket, (end) => {
+      socket.onopen = null;
+      socket.onmessage = null;
+      socket.onclose = null;
+      this.#socket = undefined;
+      if (this.endpoint === undefined) this.#fail({ reason: 'not-opened', end });
+      else this.#handleEnd(end);
+    });
+    this.#setTimer(settings.connectTimeoutMs, () =>
+      this.#fail({ reason: 'no-response', detail: 'timed out waiting for hello' }),
+    );
+    if (socket.readyState === OPEN) sayHello();
+  }
+
+  /** Sends a frame or raw JSON on an open connection. Returns false if the socket is closing. */
+  send(message: Frame | string): boolean {
+    const text = typeof message === 'string' ? message : encodeFrame(message);
+    try {
+      this.#socket?.send(text);
+      return this.#socket !== undefined;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Stops reading. Returns false if the socket does not support that. */
+  pause(): boolean {
+    if (this.endpoint === undefined || this.#socket?.pause === undefined) return false;
+    if (!this.#isPaused) this.#socket.pause();
+    this.#isPaused = true;
+    return true;
+  }
+
+  resume(): void {
+    if (!this.#isPaused) return;
+    this.#isPaused = false;
+    this.#hasReceived = true;
+    this.#socket?.resume?.();
+  }
+
+  /** Says `closing` if the handshake is complete, and resolves when the socket has closed. */
+  close(reason: string, code: number = CLOSE_CODES.normal): Promise<void> {
+    // This side delivers no Events to subscriptions, so it has no positions (AEP-0003 §3.5).
+    if (this.endpoint !== undefined) this.send({ type: 'closing', reason, delivered: [] });
+    return this.#release(code);
+  }
+
+  #handleMessage(data: unknown): void {
+    this.#hasReceived = true;
+    if (typeof data !== 'string') {
+      // AEP 0.1 has no binary messages (AEP-0003 §3.5).
+      const detail = 'the endpoint sent a binary message';
+      this.#fail({ reason: 'protocol', detail }, CLOSE_CODES.binary);
+      return;
+    }
+    if (isLargerThan(data, this.#settings.maxMessageBytes)) {
+      const detail = 'a message from the endpoint is too large. Raise maxMessageBytes';
+      this.#fail({ reason: 'protocol', detail }, CLOSE_CODES.tooLarge);
+      return;
+    }
+
+    // Only `maxMessageBytes` applies, since a roster can be larger than any client frame.
+    const message = decodeMessage(data, { maxEventBytes: Infinity, maxFrameLength: Infinity });
+    if (this.endpoint === undefined) this.#handleFirstMessage(message);
+    else if (message.type === 'event') this.#events.event(message.wire);
+    else if (message.type === 'frame') this.#handleFrame(message.frame);
+    else if (message.type === 'invalid') {
+      this.#events.invalid(message.code, truncateDetail(message.detail));
+    }
+  }
+
+  /**
+   * Handles the first frame: `hello`, or an `error` that rejects the connection (AEP-0003 §3.5.1).
+   */
+  #handleFirstMessage(message: DecodedMessage): void {
+    const frame = message.type === 'frame' ? message.frame : undefined;
+    if (frame?.type === 'hello') {
+      this.#handleHello(frame);
+    } else if (frame?.type === 'error') {
+      this.#fail({ reason: 'refused', frame });
+    } else if (message.type === 'invalid' && message.frame === 'hello') {
+      this.#rejectOpening(
+        message.code,
+        truncateDetail(`the endpoint sent an invalid hello: ${message.detail}`),
+      );
+    } else {
+      this.#rejectOpening('hello-required', 'the first message from the endpoint must be a hello');
+    }
+  }
+
+  #handleHello(hello: HelloFrame): void {
+    const [version, ...extraVersions] = hello.versions;
+    if (
+      version === undefined ||
+      extraVersions.length > 0 ||
+      !this.#settings.versions.includes(version)
+    ) {
+      this.#rejectOpening(
+        'version-unsupported',
+        'the endpoint must select one of the offered versions',
+        this.#settings.versions,
+      );
+      return;
+    }
+    this.endpoint = { ...hello, version };
+    this.#schedulePing(0);
+    this.#events.opened(this.endpoint);
+  }
+
+  #rejectOpening(code: string, detail: string, versions?: readonly string[]): void {
+    this.send(defined({ type: 'error', code, detail, versions }));
+    this.#fail({ reason: 'protocol', detail }, CLOSE_CODES.protocol);
+  }
+
+  #handleFrame(frame: Frame): void {
+    if (frame.type === 'ping') {
+      // Don't pile up pongs for an endpoint that isn't reading.
+      if ((this.#socket?.bufferedAmount ?? 0) <= MAX_PONG_BACKLOG) {
+        this.send({ type: 'pong', t: frame.t });
+      }
+    } else if (frame.type === 'pong' && frame.t === KEEPALIVE_PING) {
+      this.#events.stable?.();
+    } else if (frame.type === 'closing') {
+      this.#closingReason = truncateDetail(frame.reason);
+      // The endpoint should close the connection now. Otherwise, do it ourselves.
+      this.#setTimer(CLOSE_TIMEOUT_MS, () =>
+        this.#fail({ reason: 'ended', detail: this.#closingReason }),
+      );
+    } else {
+      this.#events.frame(frame);
+    }
+  }
+
+  /** Sends a ping per interval and counts silent intervals, except while reading is paused. */
+  #schedulePing(silentBeforeMs: number): void {
+    const { pingIntervalMs, idleTimeoutMs } = this.#settings;
+    this.#hasReceived = false;
+    this.#setTimer(pingIntervalMs, () => {
+      const silentMs = this.#hasReceived || this.#isPaused ? 0 : silentBeforeMs + pingIntervalMs;
+      // Set the next timer first, so that `#fail` cancels it.
+      this.#schedulePing(silentMs);
+      if (silentMs >= idleTimeoutMs) this.#fail({ reason: 'silent' });
+      else this.send({ type: 'ping', t: KEEPALIVE_PING });
+    });
+  }
+
+  /** One timer serves each phase in turn: the `hello`, the pings, and the close after `closing`. */
+  #setTimer(ms: number, callback: () => void): void {
+    this.#cancelTimer();
+    this.#cancelTimer = after(this.#settings.timers, ms, callback);
+  }
+
+  /** Handles a socket that closed after the handshake. */
+  #handleEnd({ code, reason }: SocketEnd): void {
+    const closeReason = isNonEmptyString(reason) ? truncateDetail(reason) : undefined;
+    const detail = this.#closingReason ?? closeReason;
+    const hasCloseCode = code !== undefined && !MISSING_CLOSE_CODES.has(code);
+    const isCut = this.#closingReason === undefined && !hasCloseCode;
+
+    if (code === CLOSE_CODES.overload) this.#fail({ reason: 'unavailable', code, detail });
+    else this.#fail({ reason: isCut ? 'cut' : 'ended', code, detail });
+  }
+
+  #fail(failure: SocketFailure, closeCode: number = CLOSE_CODES.normal): void {
+    void this.#release(closeCode);
+    this.#events.failed(failure);
+  }
+
+  async #release(closeCode: number): Promise<void> {
+    const socket = this.#socket;
+    this.#cancelTimer();
+    this.#socket = undefined;
+    this.endpoint = undefined;
+    if (socket !== undefined) await closeSocket(socket, closeCode);
+  }
+}
+
+function truncateDetail(detail: string): string {
+  return detail.slice(0, MAX_DETAIL_LENGTH);
+}

@@ -1,0 +1,56 @@
+import { resolveLimits } from '@aepkit/utils';
+
+/**
+ * The default limits on incoming Events, for every binding. If an endpoint has a setting of the
+ * same name, such as `max-batch` for `maxBatch`, it applies without any further wiring.
+ */
+export const LIMITS = {
+  /**
+   * Maximum Event size in bytes.
+   * @defaultValue 1 MiB
+   */
+  maxEventBytes: 1_048_576,
+  /**
+   * Maximum size of a request's body in bytes, both before and after decompression.
+   * @defaultValue 16 MiB
+   */
+  maxBodyBytes: 16_777_216,
+  /**
+   * Maximum Events per request. Blank lines are counted separately, against the same limit.
+   * @defaultValue 10_000
+   */
+  maxBatch: 10_000,
+  /**
+   * Maximum sessions per request. Each one lengthens the commit, which blocks all other senders.
+   * @defaultValue 500
+   */
+  maxBatchSessions: 500,
+  /**
+   * Maximum combined size of all bodies in flight, in bytes. Beyond it, requests get a 503.
+   * @defaultValue 256 MiB
+   */
+  maxPendingBytes: 268_435_456,
+  /**
+   * Timeout for receiving a body, in milliseconds. Slower requests get a 408.
+   * @defaultValue 60_000
+   */
+  bodyTimeoutMs: 60_000,
+};
+
+/** Limits on incoming Events. `Infinity` disables one. */
+export type Limits = Readonly<typeof LIMITS>;
+
+/**
+ * Picks the limits from some options, and fills in the defaults.
+ *
+ * @throws RangeError if one is invalid
+ */
+export function toLimits(options: Partial<Limits>): Limits {
+  const limits = resolveLimits(options, LIMITS);
+  // The budget only has to fit one Event, so you can disable `maxBodyBytes` and still bound memory
+  // with `maxPendingBytes`.
+  if (limits.maxPendingBytes < Math.min(limits.maxBodyBytes, limits.maxEventBytes)) {
+    throw new RangeError('maxPendingBytes must be large enough for one body');
+  }
+  return limits;
+}

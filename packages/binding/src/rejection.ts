@@ -1,0 +1,57 @@
+import { EnvelopeError } from '@aepkit/envelope';
+import { defined, ignoreErrors } from '@aepkit/utils';
+import { RouteError } from '@aepkit/utils/http';
+
+/**
+ * Returns a version of an error that's safe to send, as `{ error: code, detail: message,
+ * ...members }`. An unexpected error becomes a 500 without details.
+ */
+export function toRejection(error: unknown): RouteError {
+  if (error instanceof RouteError) return error;
+  if (error instanceof EnvelopeError) {
+    const { status, code, message, path } = error;
+    const kind = status === 413 ? 'too-large' : 'invalid-event';
+    return new RouteError(status, kind, message, {}, { path, code });
+  }
+  return new RouteError(500, 'internal-error', 'internal error. See the endpoint log for details');
+}
+
+const ACCESS_STATUSES: readonly number[] = [401, 403, 421];
+
+/**
+ * Translates an error that prevents a stream or a WebSocket from opening. These have fewer codes
+ * than a POST (AEP-0003 §6.5), so the specific one remains only in `members.code`.
+ */
+export function toStreamError(error: unknown): unknown {
+  if (!(error instanceof RouteError)) return error;
+  const { status, code, message, members } = error;
+  if (ACCESS_STATUSES.includes(status)) {
+    const { 'www-authenticate': challenge, ...others } = error.headers;
+    const headers = defined({ ...others, 'WWW-Authenticate': challenge });
+    return new RouteError(status, 'unauthorized', message, headers, members);
+  }
+  const isBusy = code === 'overloaded' || code === 'closing';
+  return isBusy ? new RouteError(status, 'unavailable', message, error.headers, members) : error;
+}
+
+/** An option of the functions that serve a request with your own callback. */
+export interface CallbackOptions {
+  /**
+   * Receives what your callback throws, unless that's a {@link RouteError} which the peer gets.
+   * Otherwise, the peer is only told to try again.
+   * @defaultValue `console.error`
+   */
+  readonly onError?: ((error: unknown) => void) | undefined;
+}
+
+export function reportFailure(error: unknown, { onError }: CallbackOptions): void {
+  // eslint-disable-next-line no-console -- nobody else would ever see the error
+  ignoreErrors(() => (onError ?? console.error)(error));
+}
+
+/** Returns a callback's own `RouteError`. Any other error is reported, and becomes a 503. */
+export function callbackFailure(error: unknown, options: CallbackOptions): RouteError {
+  if (error instanceof RouteError) return error;
+  reportFailure(error, options);
+  return new RouteError(503, 'unavailable', 'the request could not be handled. Try again later');
+}

@@ -1,0 +1,146 @@
+// Serves a subscription from the user's own async iterable, for any binding.
+import type { AepEvent, Capture, EventFilter, Position, WireEvent } from '@aepkit/envelope';
+import { parseJson, toWireEvent } from '@aepkit/envelope/helpers';
+import { backgroundTimers, ignoreErrors, isObject, own, within } from '@aepkit/utils';
+
+import { type Interest, invalidInterest, parseCapture, parseFrom } from './interest.js';
+import { callbackFailure, type CallbackOptions, reportFailure } from './rejection.js';
+import { batchOf, type CloseReason, type Sink } from './sink.js';
+
+/** A consumer that reads nothing for this long is disconnected (AEP-0003 §8.4). */
+const STALL_MS = 30_000;
+
+/** What a consumer asks a {@link Source} for (AEP-0003 §6.5). */
+export interface SourceQuery {
+  /**
+   * What to replay: everything, or the Events after one position in each of these sessions. If it's
+   * undefined, the consumer only wants new Events.
+   */
+  readonly from: 'all' | readonly Position[] | undefined;
+  /** Whether new Events should follow the replay. */
+  readonly live: boolean;
+  /** A JSON object, which `compileFilter` in `@aepkit/attr-match` validates and applies. */
+  readonly filter: EventFilter | undefined;
+  /** The capture ceiling, which `gate` in `@aepkit/taxonomy` applies. */
+  readonly capture: Capture | undefined;
+  /** Aborts when the consumer is gone. */
+  readonly signal: AbortSignal;
+}
+
+/** An Event, or a gap marker: the session's Events before `earliest` are gone (AEP-0003 §5). */
+export type StreamItem =
+  | { readonly type: 'event'; readonly wire: WireEvent }
+  | { readonly type: 'exhausted'; readonly earliest: Position };
+
+/** A string is an Event's JSON. Strings and plain Events are validated before they're sent. */
+export type SourceItem = string | AepEvent | WireEvent | StreamItem;
+
+type SourceItems = AsyncIterable<SourceItem> | Iterable<SourceItem>;
+
+/**
+ * Returns the Events for one consumer. They're pulled only as fast as the consumer reads, and the
+ * stream ends when they do. To refuse, throw a `RouteError` before you return them.
+ */
+export type Source = (query: SourceQuery) => SourceItems | Promise<SourceItems>;
+
+export interface SourceOptions extends CallbackOptions {
+  /**
+   * Which of `filter` and `capture` your source applies. A request with any other is refused, since
+   * ignoring it would send more than the consumer asked for.
+   * @defaultValue neither
+   */
+  readonly applies?: readonly ('filter' | 'capture')[] | undefined;
+}
+
+interface Subscriber {
+  /** The subscription's id. */
+  readonly id: string;
+  readonly interest: Interest;
+  readonly sink: Sink;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Like `Caller.subscribe`, with a {@link Source} in place of a log.
+ *
+ * @throws RouteError if the request is invalid, or the source refuses or fails to start
+ */
+export async function subscribeToSource(
+  source: Source,
+  subscriber: Subscriber,
+  options: SourceOptions,
+): Promise<void> {
+  const { id, sink, signal } = subscriber;
+  const query = toQuery(subscriber, options);
+  let items: SourceItems;
+  try {
+    items = await source(query);
+  } catch (error) {
+    throw callbackFailure(error, options);
+  }
+  if (!signal.aborted) sink.subscribed?.({ subscription: id, withheld: false });
+
+  // This runs even if the consumer has left, so that the iterator gets to clean up.
+  void deliver(items, subscriber)
+    .catch((error: unknown): CloseReason => {
+      // Many sources end by throwing the signal's reason.
+      if (!signal.aborted) reportFailure(error, options);
+      return 'unavailable';
+    })
+    .then((reason) => {
+      if (!signal.aborted) sink.close(reason, []);
+    });
+}
+
+function toQuery({ interest, signal }: Subscriber, { applies = [] }: SourceOptions): SourceQuery {
+  const query = {
+    from: parseFrom(interest.from),
+    live: interest.live !== false,
+    filter: parseFilter(interest.filter),
+    capture: parseCapture(interest.capture),
+    signal,
+  };
+  const restricts = {
+    filter: Object.keys(query.filter ?? {}).length > 0,
+    capture: (query.capture ?? 'full') !== 'full',
+  };
+  for (const name of ['filter', 'capture'] as const) {
+    if (restricts[name] && !applies.includes(name)) {
+      throw invalidInterest(`${name}: not supported by this endpoint. Leave it out`);
+    }
+  }
+  return query;
+}
+
+function parseFilter(filter: Interest['filter']): EventFilter | undefined {
+  if (filter === undefined) return undefined;
+  const value = 'text' in filter ? ignoreErrors(() => parseJson(filter.text)) : filter.value;
+  if (!isObject(value)) throw invalidInterest('filter: expected a JSON object');
+  return value;
+}
+
+/** Resolves with the reason to close the sink. */
+async function deliver(items: SourceItems, { id, sink, signal }: Subscriber): Promise<CloseReason> {
+  for await (const item of items) {
+    if (signal.aborted) break;
+    const next = toStreamItem(item);
+    if (next.type === 'exhausted') {
+      sink.exhausted(next.earliest, id);
+    } else if (!sink.write(batchOf(next.wire))) {
+      const drained = sink.drained().then(() => true);
+      if ((await within(backgroundTimers, STALL_MS, drained, signal)) !== true) {
+        return 'slow-consumer';
+      }
+    }
+  }
+  return 'replay-complete';
+}
+
+function toStreamItem(item: SourceItem): StreamItem {
+  // The type of an Event always has a dot.
+  const type = own(item, 'type');
+  if (type === 'event' || type === 'exhausted') return item as StreamItem;
+  // The size was limited when the Event was accepted.
+  const wire = toWireEvent(item as Exclude<SourceItem, StreamItem>, { maxBytes: Infinity });
+  return { type: 'event', wire };
+}

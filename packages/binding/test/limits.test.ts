@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest';
+
+import { LIMITS, type Limits, toLimits } from '../src/index.js';
+
+it('toLimits fills in the defaults, and ignores other options', () => {
+  const options = Object.freeze({ maxBatch: 5, token: 'secret' });
+  expect(toLimits(options)).toEqual({ ...LIMITS, maxBatch: 5 });
+});
+
+it('Infinity disables any limit', () => {
+  const off = Object.fromEntries(Object.keys(LIMITS).map((name) => [name, Infinity]));
+  expect(toLimits(off)).toEqual(off);
+});
+
+it.each<[Partial<Limits>]>([
+  [{ maxEventBytes: 0 }],
+  [{ maxBodyBytes: 1.5 }],
+  [{ maxBatch: -1 }],
+  [{ maxPendingBytes: Number.NaN }],
+  [{ maxPendingBytes: 1_000 }],
+  [{ bodyTimeoutMs: 0 }],
+  [{ bodyTimeoutMs: 2_147_483_648 }],
+])('toLimits rejects %j', (options) => {
+  expect(() => toLimits(options)).toThrow(RangeError);
+});

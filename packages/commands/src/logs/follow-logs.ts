@@ -1,0 +1,288 @@
+import type { BigIntStats } from 'node:fs';
+import { realpath, stat } from 'node:fs/promises';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+
+import {
+  type FollowItem,
+  followJsonl,
+  JsonlFollowError,
+  type ListSiblings,
+} from '@aepkit/binding-jsonl/follow';
+import type { WireEvent } from '@aepkit/envelope';
+import { defined, delay, systemTimers } from '@aepkit/utils';
+
+import { JsonlLogsError } from './errors.js';
+import { walkLogs } from './find-logs.js';
+import { FolderIndex } from './folder-index.js';
+import { LogCursor, type LogPositionStore } from './log-cursor.js';
+import { type Line, readLines, type ReadLinesOptions, STANDARD_INPUT } from './read-lines.js';
+
+const MIN_POLL_INTERVAL_MS = 500;
+/** The poll interval is at least this many times the duration of the last scan. */
+const POLL_BACKOFF_FACTOR = 10;
+/** How long to keep reading the old logs after a symlink is retargeted. */
+const LINGER_MS = 60_000;
+const MIN_TRIM_BATCH = 100;
+
+/**
+ * Anything in a log other than an Event. These two are each reported once:
+ *
+ * - `unreadable`: a log or subfolder is skipped until it changes.
+ * - `left-out`: a file or link in the folder isn't a log.
+ */
+export type LogNote =
+  | Exclude<FollowItem | Line, { readonly type: 'event' }>
+  | { readonly type: 'left-out' }
+  | { readonly type: 'unreadable'; readonly error: JsonlFollowError | JsonlLogsError };
+
+export interface FollowLogsOptions extends ReadLinesOptions {
+  /**
+   * Where to start in an existing log with no saved position. `oldest` includes its rotated files.
+   *
+   * @defaultValue `'start'`
+   */
+  readonly from?: 'start' | 'oldest' | 'end';
+  /** If set, starts this many Events from the end. */
+  readonly last?: number | undefined;
+  /**
+   * Ends after the existing Events, instead of waiting for more.
+   *
+   * @defaultValue false
+   */
+  readonly once?: boolean;
+  /** Filters the Events. Only matching ones count toward `last`. */
+  readonly matches?: (event: WireEvent) => boolean;
+  /** Lets the next call resume where this one stopped. */
+  readonly positions?: LogPositionStore | undefined;
+  /** Called for invalid lines, and for changes such as a rotation. */
+  readonly onNote?: (path: string, note: LogNote) => void;
+}
+
+/**
+ * Yields the Events from a log, from every log under a folder, or from standard input (`-`),
+ * surviving rotation and truncation. A folder is polled at most twice a second, with one log open
+ * at a time. Symlinks are followed, and a log is read only once even if several point to it. Errors
+ * from the position store propagate to the caller.
+ *
+ * @throws {@link JsonlLogsError} `missing`, `unreadable` or `not-followable` if `root` can't be
+ * read
+ */
+export async function* followLogs(
+  root: string,
+  options: FollowLogsOptions = {},
+): AsyncGenerator<WireEvent> {
+  const store = options.positions;
+  const cursor = new LogCursor((await store?.load()) ?? {}, store);
+  const follower = new LogsFollower(root, cursor, options);
+  try {
+    yield* root === STANDARD_INPUT ? follower.readInput() : follower.readPath();
+  } catch (cause) {
+    if (!(cause instanceof JsonlFollowError)) throw cause;
+    const message = `cannot follow ${root}: ${cause.message}`;
+    throw new JsonlLogsError('not-followable', message, { path: root, cause });
+  } finally {
+    await cursor.save();
+  }
+}
+
+/** A log in the followed folder. */
+interface TrackedLog {
+  /** Real paths of its files. */
+  readonly files: readonly string[];
+  /** When a scan last found it. */
+  readonly foundAt: number;
+  /** The state of its files when it was last read. */
+  readonly fingerprint?: string | undefined;
+}
+
+class LogsFollower {
+  readonly #root: string;
+  readonly #cursor: LogCursor;
+  readonly #options: FollowLogsOptions;
+  /** Keyed by real path. */
+  readonly #logs = new Map<string, TrackedLog>();
+  /** Paths that the last scan skipped. */
+  #skippedPaths = new Set<string>();
+  /** Where to begin in a log that has no position. */
+  #start: 'start' | 'oldest' | 'end';
+  /** Position keys are relative to this path. A symlinked root may be retargeted later. */
+  #base = '';
+  /** How long the last scan took. */
+  #scanMs = 0;
+
+  constructor(root: string, cursor: LogCursor, options: FollowLogsOptions) {
+    this.#root = root;
+    this.#cursor = cursor;
+    this.#options = options;
+    this.#start = options.from ?? 'start';
+  }
+
+  async *readInput(): AsyncGenerator<WireEvent> {
+    const { last } = this.#options;
+    const events = this.#selectEvents(STANDARD_INPUT, readLines([STANDARD_INPUT], this.#options));
+    yield* last === undefined ? events : await takeLast(events, last, { byTime: false });
+  }
+
+  async *readPath(): AsyncGenerator<WireEvent> {
+    const path = this.#root;
+    const { last, once = false } = this.#options;
+    const stats = await stat(path).catch(() => undefined);
+    if (stats === undefined && once) {
+      throw new JsonlLogsError('missing', `${path} does not exist`, { path });
+    }
+
+    const isFolder = stats?.isDirectory() === true;
+    this.#base = isFolder ? await resolveParent(path) : path;
+    // `takeLast` advances the cursor to the end of each log, so the second `yield*` doesn't repeat
+    // any Events.
+    if (last !== undefined && stats !== undefined) {
+      const existing = isFolder ? this.#readChangedLogs() : this.#readLog(path, { once: true });
+      yield* await takeLast(existing, last, { byTime: isFolder });
+    }
+    yield* isFolder ? this.#followFolder() : this.#readLog(path, { once });
+  }
+
+  async *#followFolder(): AsyncGenerator<WireEvent> {
+    const { once = false, signal } = this.#options;
+    for (;;) {
+      yield* this.#readChangedLogs();
+      if (once) return;
+
+      await delay(
+        systemTimers,
+        Math.max(MIN_POLL_INTERVAL_MS, this.#scanMs * POLL_BACKOFF_FACTOR),
+        signal,
+      );
+      if (signal?.aborted === true) return;
+    }
+  }
+
+  /** Reads the logs sequentially, so that only one file is open at a time. */
+  async *#readChangedLogs(): AsyncGenerator<WireEvent> {
+    const changed = await this.#findChangedLogs();
+    // The index is built after `stats`, so it's complete for any log that hasn't been replaced or
+    // truncated since.
+    const index = new FolderIndex();
+    for (const { path, stats } of changed) {
+      if (this.#options.signal?.aborted === true) return;
+      const listSiblings: ListSiblings = async (file) =>
+        hasOnlyGrown(stats, await statFile(path)) ? await index.findSiblings(file) : undefined;
+      try {
+        yield* this.#readLog(path, { once: true, listSiblings });
+      } catch (error) {
+        if (!(error instanceof JsonlFollowError)) throw error;
+        this.#options.onNote?.(path, { type: 'unreadable', error });
+      }
+    }
+    // A log that appears later is entirely new, including any files already rotated out of it.
+    this.#start = 'oldest';
+  }
+
+  /** Also forgets the logs that are gone. */
+  async #findChangedLogs(): Promise<{ path: string; stats: BigIntStats | undefined }[]> {
+    const startedAt = performance.now();
+    await this.#scan(startedAt);
+    const changed = [];
+    for (const [path, log] of this.#logs) {
+      if (this.#options.signal?.aborted === true) return [];
+      const fileStats = await Promise.all(log.files.map(statFile));
+      const fingerprint = fileStats.map(toFingerprint).join('');
+      if (log.foundAt < startedAt && (fingerprint === '' || startedAt - log.foundAt > LINGER_MS)) {
+        this.#logs.delete(path);
+      } else if (fingerprint !== log.fingerprint) {
+        this.#logs.set(path, { ...log, fingerprint });
+        changed.push({ path, stats: fileStats[log.files.indexOf(path)] });
+      }
+    }
+
+    const { positions } = this.#cursor;
+    for (const name of positions.keys()) {
+      if (!this.#logs.has(resolve(this.#base, name))) positions.delete(name);
+    }
+    this.#scanMs = performance.now() - startedAt;
+    return changed;
+  }
+
+  async #scan(foundAt: number): Promise<void> {
+    const reported = this.#skippedPaths;
+    this.#skippedPaths = new Set();
+    const report = (path: string, note: LogNote): void => {
+      this.#skippedPaths.add(path);
+      if (!reported.has(path)) this.#options.onNote?.(path, note);
+    };
+    const logs = walkLogs(this.#root, {
+      onLeftOut: (path) => report(path, { type: 'left-out' }),
+      onUnreadable: (error) => report(error.path ?? this.#root, { type: 'unreadable', error }),
+    });
+    for await (const log of logs) {
+      if (this.#options.signal?.aborted === true) return;
+      const { realPath } = log;
+      const files = log.files.map((file) => join(dirname(realPath), basename(file)));
+      const fingerprint = this.#logs.get(realPath)?.fingerprint;
+      this.#logs.set(realPath, { files, foundAt, fingerprint });
+    }
+  }
+
+  /** Yields the Events of one log. With `once`, it stops at the end of the file. */
+  #readLog(
+    path: string,
+    { once, listSiblings }: { readonly once: boolean; readonly listSiblings?: ListSiblings },
+  ): AsyncGenerator<WireEvent> {
+    const { signal, maxLineBytes } = this.#options;
+    const log = relative(this.#base, path);
+    const from = this.#cursor.positions.get(log) ?? this.#start;
+    const options = defined({ from, once, watch: !once, signal, maxLineBytes });
+    const follower = followJsonl(path, { ...options, listSiblings });
+    return this.#selectEvents(path, this.#cursor.track(log, follower));
+  }
+
+  async *#selectEvents(
+    path: string,
+    items: AsyncIterable<FollowItem | Line>,
+  ): AsyncGenerator<WireEvent> {
+    const { matches = () => true, onNote } = this.#options;
+    for await (const item of items) {
+      if (item.type !== 'event') onNote?.(path, item);
+      else if (matches(item)) yield item;
+    }
+  }
+}
+
+/** Returns the last `count` Events, using bounded memory. With `byTime`, they're sorted by time. */
+async function takeLast(
+  events: AsyncIterable<WireEvent>,
+  count: number,
+  { byTime }: { readonly byTime: boolean },
+): Promise<WireEvent[]> {
+  let buffer: WireEvent[] = [];
+  const trimBuffer = (): WireEvent[] => {
+    if (byTime) buffer.sort((a, b) => Date.parse(a.event.time) - Date.parse(b.event.time));
+    return buffer.slice(Math.max(0, buffer.length - count));
+  };
+  for await (const wire of events) {
+    buffer.push(wire);
+    // Trimming involves a sort, so do it in batches.
+    if (buffer.length >= 2 * count + MIN_TRIM_BATCH) buffer = trimBuffer();
+  }
+  return trimBuffer();
+}
+
+/** Resolves the symlinks in a path, except for its last segment. */
+async function resolveParent(path: string): Promise<string> {
+  const absolute = resolve(path);
+  return join(await realpath(dirname(absolute)), basename(absolute));
+}
+
+function statFile(path: string): Promise<BigIntStats | undefined> {
+  return stat(path, { bigint: true }).catch(() => undefined);
+}
+
+/** Returns a string that changes when a file is written or replaced. Empty if it is missing. */
+function toFingerprint(stats: BigIntStats | undefined): string {
+  return stats === undefined ? '' : `${stats.ino}:${stats.size}:${stats.mtimeNs} `;
+}
+
+/** Whether a file is unchanged or has only grown. */
+function hasOnlyGrown(before: BigIntStats | undefined, now: BigIntStats | undefined): boolean {
+  return before?.ino === now?.ino && (before?.size ?? 0n) <= (now?.size ?? 0n);
+}

@@ -1,0 +1,40 @@
+import { list, string } from '@aepkit/config';
+import { definePlugin, json } from '@aepkit/plugin';
+
+import { loadVerifier } from './load-verifier.js';
+
+/**
+ * Verifies the identity document in each peer's `hello`, and serves the results at
+ * `GET /identities` (AEP-0003 §8.3). It can also reserve agent names for verified peers.
+ */
+export const identityPlugin = definePlugin({
+  name: 'identity',
+  settings: {
+    'identity-keys': string({
+      help: 'File of operator public keys, as printed by `aep identity keygen`. Used to verify agent identity documents.',
+    }),
+    'identity-required': list({
+      help: 'Agents that must present a valid identity document before their Events are accepted.',
+    }),
+  },
+  async check({ 'identity-keys': file, 'identity-required': required }) {
+    if (file !== undefined) await loadVerifier(file);
+    else if (required.length > 0) throw new Error('identity-required needs identity-keys');
+  },
+  async setup(host, { 'identity-keys': file, 'identity-required': required }) {
+    if (file === undefined) return undefined;
+
+    // The policy loads `jose`, which an endpoint without keys does not need.
+    const { IdentityPolicy } = await import('./policy.js');
+    const policy = new IdentityPolicy(await loadVerifier(file), new Set(required));
+    host.hub.addPolicy(policy);
+    host.route('/identities', ['GET'], 'observe', () => json({ identities: policy.list() }));
+    host.metric({
+      name: 'aep_identity_documents_total',
+      help: 'Identity documents that peers have presented.',
+      label: 'result',
+      read: () => policy.counts,
+    });
+    return { describe: () => 'verifying identity documents' };
+  },
+});

@@ -1,0 +1,126 @@
+import { toStranger } from '@aepkit/access';
+import { type RedactionValues, redactorOptions } from '@aepkit/config/redaction';
+import { definePlugin, defineService, type Log } from '@aepkit/plugin';
+import {
+  createRedactor,
+  type Redactor,
+  type RedactorOptions,
+  SessionSecrets,
+} from '@aepkit/redaction';
+import { errorMessage } from '@aepkit/utils';
+
+import { Pipeline } from './pipeline.js';
+import { pickRedactionValues, settings } from './settings.js';
+
+/** The user's redaction settings, for a plugin that redacts the Events it creates. */
+export interface Redaction {
+  /** The current values, as `redactorOptions` in `@aepkit/config/redaction` expects them. */
+  values(): RedactionValues;
+  /** Calls `apply` before new values take effect. If it rejects, the old ones are kept. */
+  onChange(apply: (values: RedactionValues) => void | Promise<void>): void;
+  /** The secrets that plugins have found so far, by session id. They are only ever in memory. */
+  readonly secrets: SessionSecrets;
+  /**
+   * Removes secrets from a session's text before it leaves the endpoint, regardless of its capture
+   * level. Home folders and personal data are kept.
+   */
+  hideSecrets(text: string, from: { readonly session: string; readonly sender: string }): string;
+}
+
+/** The service that gives a plugin the {@link Redaction} settings. */
+export const REDACTION = defineService<Redaction>('@aepkit/endpoint/redaction');
+
+/** Owns the `redact-*` settings, and redacts `full` Events at ingest or fan-out (AEP-0003 §6.4). */
+export const redactPlugin = definePlugin({
+  name: 'redact',
+  settings,
+  provides: [REDACTION],
+  check(values) {
+    createRedactor(loadOptions(values));
+  },
+  setup(host, values) {
+    const { hub, log } = host;
+    const { 'redact-at': at, 'max-event-bytes': maxBytes } = values;
+    const listeners: Parameters<Redaction['onChange']>[0][] = [];
+    let currentValues = pickRedactionValues(values);
+    let options = loadOptions(currentValues);
+    let redactor = createRedactor(options);
+    const secrets = new SessionSecrets();
+    host.provide(REDACTION, {
+      values: () => currentValues,
+      onChange: (apply) => void listeners.push(apply),
+      secrets,
+      hideSecrets(text, from) {
+        // The text is untrusted, so work on a copy rather than let it add to the known secrets.
+        const sessionRedactor = redactor.remembering();
+        const knownSecrets = secrets.of(from.session, toStranger(from.sender));
+        for (const secret of knownSecrets.values()) sessionRedactor.memory.add(secret);
+        return replaceSecrets(text, sessionRedactor);
+      },
+    });
+
+    const pipeline = new Pipeline({
+      maxBytes,
+      isAtIngest: at === 'ingest',
+      secrets,
+      readOptions: () => options,
+      onError: (error) => log.error({ err: error }, 'the redaction thread failed'),
+    });
+    if (at !== 'off') {
+      hub.redactWith({ at, redact: (events, caller) => pipeline.redact(events, caller) });
+    }
+
+    return {
+      start() {
+        warnAboutUnsetVariables(currentValues, log);
+        if (at === 'off' && listeners.length === 0 && hasCustomSecrets(currentValues)) {
+          log.warn({}, 'your redact-* settings have no effect while redact-at is off');
+        }
+      },
+      describe: () => (at === 'off' ? undefined : `redacting at ${at}`),
+      async reload(newValues) {
+        const next = pickRedactionValues(newValues);
+        const nextOptions = loadOptions(next);
+        for (const apply of listeners) await apply(next);
+        currentValues = next;
+        options = nextOptions;
+        redactor = createRedactor(options);
+      },
+      close: () => pipeline.close(),
+    };
+  },
+});
+
+function replaceSecrets(text: string, redactor: Redactor): string {
+  let result = '';
+  let offset = 0;
+  for (const { kind, start, end } of redactor.find(text)) {
+    if (kind !== 'secret') continue;
+    result += `${text.slice(offset, start)}[REDACTED:secret]`;
+    offset = end;
+  }
+  return result + text.slice(offset);
+}
+
+function loadOptions(values: RedactionValues): RedactorOptions {
+  try {
+    return redactorOptions(values);
+  } catch (error) {
+    throw new Error(`cannot read redact-file: ${errorMessage(error)}`, { cause: error });
+  }
+}
+
+function hasCustomSecrets(values: RedactionValues): boolean {
+  const { 'redact-env': variables, 'redact-file': file, 'redact-prefix': prefixes } = values;
+  return file !== undefined || variables.length > 0 || prefixes.length > 0;
+}
+
+function warnAboutUnsetVariables({ 'redact-env': variables }: RedactionValues, log: Log): void {
+  for (const variable of variables) {
+    if ((process.env[variable] ?? '') !== '') continue;
+    log.warn(
+      { variable },
+      'redact-env names a variable that is not set, so its value cannot be removed from content',
+    );
+  }
+}

@@ -1,0 +1,176 @@
+// Loaded lazily, only if the plugin is enabled.
+import type { IncomingMessage } from 'node:http';
+import type { Duplex } from 'node:stream';
+
+import type { Principal } from '@aepkit/access';
+import { requestInfo, toStreamError } from '@aepkit/binding';
+import { type Capture, CAPTURES } from '@aepkit/envelope';
+import { isCapture } from '@aepkit/envelope/helpers';
+import { callbackSink, type Connection, HubError, toRouteError } from '@aepkit/hub';
+import { type Host, RouteError, type UpgradeHandler } from '@aepkit/plugin';
+import {
+  type EventStream,
+  type Filter,
+  runProducer,
+  SubscriptionProducer,
+  type TextDuplex,
+} from '@aepkit/subscription-model';
+import { webSocketAcceptor } from '@aepkit/subscription-model/websocket';
+import { Wakeup } from '@aepkit/utils';
+import { queryParameters } from '@aepkit/utils/http';
+import { rejectUpgrade } from '@aepkit/utils/upgrade';
+
+import { Streams } from './streams.js';
+
+/** A consumer only sends filters, of at most 64 KiB, and acknowledgements. */
+const MAX_MESSAGE_BYTES = 131_072;
+/** Their product matches the hub's limit on subscriptions per connection. */
+const MAX_SESSIONS = 4;
+const MAX_SUBSCRIPTIONS_PER_SESSION = 25;
+
+/** Both of the stronger modes promise durability (§4 of the model). */
+const IN_MEMORY = {
+  modes: ['best_effort'],
+  rejectDowngrade:
+    'this endpoint keeps Events only in memory. Ask for the delivery mode best_effort, or start the relay with --store',
+} as const;
+
+/** An authenticated caller and the ceiling it requested. */
+interface Admission {
+  readonly caller: Principal;
+  readonly capture: Capture | undefined;
+}
+
+/** Serves the log to consumers of the subscription model. */
+export class SubscriptionServer {
+  readonly #host: Host;
+  readonly #streams: Streams;
+  readonly #queueBytes: number;
+  readonly #accept = webSocketAcceptor({ maxMessageBytes: MAX_MESSAGE_BYTES });
+  readonly #sockets = new Set<Duplex>();
+  readonly #socketClosed = new Wakeup();
+
+  /** @param queueBytes limit on unacknowledged Events per connection */
+  constructor(host: Host, queueBytes: number) {
+    this.#host = host;
+    this.#streams = new Streams(host);
+    this.#queueBytes = queueBytes;
+  }
+
+  /** Responds to a rejected upgrade as `GET /stream` does. */
+  readonly handleUpgrade: UpgradeHandler = (request, socket, head) => {
+    // Without a listener, a connection reset would crash the process.
+    socket.on('error', () => socket.destroy());
+    try {
+      const admission = this.#admit(request);
+      const shutdown = new AbortController();
+      const connection = this.#register(admission.caller, shutdown);
+      this.#sockets.add(socket);
+      socket.once('close', () => {
+        connection.close();
+        this.#sockets.delete(socket);
+        this.#socketClosed.wake();
+      });
+      this.#accept(request, socket, head, (duplex) => this.#serve(duplex, admission, shutdown));
+    } catch (thrown) {
+      const error = toStreamError(toRouteError(thrown));
+      rejectUpgrade(socket, this.#host.backend.reject('subscriptions', error));
+    }
+  };
+
+  /** Resolves once all sockets have closed. By now, the hub has ended their sessions. */
+  async closed(): Promise<void> {
+    while (this.#sockets.size > 0) await this.#socketClosed.wait();
+  }
+
+  #admit(request: IncomingMessage): Admission {
+    const query = queryParameters(
+      request.url ?? '',
+      ['access_token', 'capture'],
+      'invalid-request',
+    );
+    const info = requestInfo(request, query.get('access_token'));
+    const caller = this.#host.access.admit(info, 'observe', { queryToken: true });
+    if (caller.only?.sender !== undefined && this.#host.store.events.findSessions === undefined) {
+      throw new RouteError(
+        403,
+        'unauthorized',
+        'the token is limited to its own sessions, but this endpoint cannot look those up. Use another token, a collector, or a relay with --store postgres://…',
+      );
+    }
+    const capture = query.get('capture');
+    if (capture === undefined || isCapture(capture)) return { caller, capture };
+    throw new RouteError(400, 'invalid-filter', `capture: expected one of ${CAPTURES.join(', ')}`);
+  }
+
+  /**
+   * Registers an idle hub connection, so that the socket counts toward the caller's limit and is
+   * closed on shutdown or token revocation.
+   */
+  #register(principal: Principal, shutdown: AbortController): Connection {
+    const sink = {
+      ...callbackSink(() => undefined),
+      close: (reason: string) => shutdown.abort(reason),
+    };
+    try {
+      return this.#host.hub.connect({ sink, principal, positions: false });
+    } catch (error) {
+      if (!(error instanceof HubError)) throw error;
+      const status = error.code === 'unauthorized' ? error.status : 503;
+      throw new RouteError(status, error.code, error.detail, { 'Retry-After': '1' });
+    }
+  }
+
+  /** `shutdown`'s abort reason is sent in `session.closed`. */
+  #serve(duplex: TextDuplex, admission: Admission, shutdown: AbortController): void {
+    const onFailure = (): void => shutdown.abort('unavailable');
+    const { stream, leave } = this.#streams.join({ ...admission, onFailure });
+    const producer = this.#createProducer(stream, admission.caller, shutdown);
+    shutdown.signal.addEventListener('abort', () => {
+      producer.close(shutdown.signal.reason as string);
+      duplex.close();
+      leave();
+    });
+    runProducer(producer, duplex, { transport: 'websocket' })
+      .catch((error: unknown) => this.#host.log.error({ err: error }, 'a WebSocket failed'))
+      .finally(() => shutdown.abort('disconnected'));
+  }
+
+  #createProducer(
+    stream: EventStream,
+    caller: Principal,
+    shutdown: AbortController,
+  ): SubscriptionProducer {
+    const { id, log, store } = this.#host;
+    return new SubscriptionProducer({
+      source: `harness:${id}`,
+      stream,
+      ...(store.events.durable === true ? {} : IN_MEMORY),
+      maxSessions: MAX_SESSIONS,
+      maxSubscriptionsPerSession: MAX_SUBSCRIPTIONS_PER_SESSION,
+      maxUnacknowledgedBytes: Math.floor(this.#queueBytes / MAX_SESSIONS),
+      authorize: (filter) => authorize(filter, caller),
+      onIncident(incident) {
+        // Dead-lettering would lose the Event, so end the session and let the consumer resume from
+        // its cursor.
+        if (incident.type === 'dead-letter' && incident.cause === 'timeout') {
+          shutdown.abort('slow-consumer');
+        }
+        if (incident.type === 'stream-failed' || incident.type === 'connection-failed') {
+          log.error({ err: incident.error }, 'a consumer could not be served');
+        }
+      },
+    });
+  }
+}
+
+/**
+ * Rejects a filter that can't match any session the caller may read. This is only a courtesy, since
+ * the stream enforces the restriction.
+ */
+function authorize({ source }: Filter, { only }: Principal): true | string {
+  const allowed = only?.session;
+  if (allowed === undefined || source.session_id === undefined) return true;
+  if ([source.session_id].flat().some((session) => allowed.includes(session))) return true;
+  return 'the token is restricted to other sessions. Change the filter, or use another token';
+}

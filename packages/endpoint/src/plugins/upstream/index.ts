@@ -1,0 +1,77 @@
+import { definePlugin, defineService, type StoredSession } from '@aepkit/plugin';
+
+import { CHAIN_MEMBER, chainToJson, LocalChain } from './chain.js';
+import { Link, type LinkState } from './link.js';
+import { loadUpstreams } from './load-upstreams.js';
+import { settings } from './settings.js';
+
+export type { LinkState } from './link.js';
+
+/** Minimum number of sessions whose position a link remembers. */
+const MIN_SESSIONS = 10_000;
+
+/** Returns the state of the link to each upstream, by URL. */
+export const UPSTREAMS = defineService<() => ReadonlyMap<string, LinkState>>(
+  '@aepkit/endpoint/upstreams',
+);
+
+/** Reads all Events from the endpoints in the `upstream` setting. */
+export const upstreamPlugin = definePlugin({
+  name: 'upstream',
+  settings,
+  provides: [UPSTREAMS],
+  async check(values) {
+    await loadUpstreams(values);
+  },
+  async setup(host, values) {
+    const { hub, log, ignored, store } = host;
+    const upstreams = await loadUpstreams(values);
+    const chain = new LocalChain(host.id);
+    const maxSessions = Math.max(MIN_SESSIONS, store.sessions);
+    let positions: readonly StoredSession[] = [];
+    let links: readonly Link[] = [];
+
+    host.announce(CHAIN_MEMBER, () => chainToJson(chain));
+    host.provide(UPSTREAMS, () => new Map(links.map((link) => [link.url, link.state])));
+    host.metric({
+      name: 'aep_upstreams',
+      help: 'Links to upstreams.',
+      label: 'state',
+      read: () => countByState(links),
+    });
+
+    return {
+      async start() {
+        if (upstreams.length > 0) positions = await store.positions();
+      },
+      ready() {
+        links = upstreams.map(
+          (upstream) =>
+            new Link({
+              upstream,
+              asOwner: values['upstream-as-owner'],
+              chain,
+              hub,
+              log,
+              ignored,
+              positions,
+              maxSessions,
+            }),
+        );
+      },
+      describe() {
+        if (links.length === 0) return undefined;
+        return `reading from ${links.map(({ url }) => url).join(', ')}`;
+      },
+      async stop() {
+        await Promise.all(links.map((link) => link.close()));
+      },
+    };
+  },
+});
+
+function countByState(links: readonly Link[]): Record<LinkState, number> {
+  const counts = { connecting: 0, open: 0, rejected: 0 };
+  for (const { state } of links) counts[state] += 1;
+  return counts;
+}

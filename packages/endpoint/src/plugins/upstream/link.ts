@@ -1,0 +1,300 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import { type Principal, senderOf } from '@aepkit/access';
+import type { Discovery, SavedPosition } from '@aepkit/client/http';
+import type { ResumeItem } from '@aepkit/client/resume';
+import { type Exhausted, type Hub, IngestQueue } from '@aepkit/hub';
+import type { Ignored, Log } from '@aepkit/plugin';
+import { delay, errorMessage, systemTimers } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
+import { backoffMs } from '@aepkit/utils/http';
+
+import { EndpointError } from '../../errors.js';
+import type { LocalChain } from './chain.js';
+import { type Upstream, upstreamError, withOwnerToken } from './load-upstreams.js';
+import {
+  inspectUpstream,
+  openUpstream,
+  type OpenUpstreamOptions,
+  RETRY_MS,
+} from './open-upstream.js';
+
+/** Per connection, since an upstream can report any number of gaps. */
+const MAX_LOGGED_GAPS = 20;
+/** Upstream-controlled strings are truncated in the log. */
+const MAX_LOGGED_CHARS = 300;
+/** Minimum and maximum interval between loop checks. */
+const MIN_RECHECK_MS = 500;
+const MAX_RECHECK_MS = 10_000;
+/** This many redelivered Events are a sign of a loop. */
+const LOOP_THRESHOLD_EVENTS = 64;
+const BACKOFF = { minMs: RETRY_MS.minBackoffMs, maxMs: RETRY_MS.maxBackoffMs };
+
+/** The upstream has already authorized its Events. Commands are stored, but never routed. */
+const LINK_PRINCIPAL: Principal = {
+  name: 'upstream',
+  // No token can have this name.
+  sender: 'plugin:upstream',
+  scopes: new Set(['emit'] as const),
+  authenticated: true,
+};
+
+/** `rejected` means that the upstream refuses this endpoint, or is misconfigured. */
+export type LinkState = 'connecting' | 'open' | 'rejected';
+
+export interface LinkOptions extends Pick<OpenUpstreamOptions, 'maxSessions'> {
+  /** Each session's last position from earlier runs. */
+  readonly positions: readonly SavedPosition[];
+  readonly upstream: Upstream;
+  /**
+   * Whether to use the owner token if the upstream is the user's own collector.
+   * @defaultValue true
+   */
+  readonly asOwner?: boolean;
+  readonly hub: Pick<Hub, 'ingest' | 'missed'>;
+  readonly chain: LocalChain;
+  readonly log: Log;
+  readonly ignored: Pick<Ignored, 'add'>;
+}
+
+/**
+ * Replays an upstream's stored Events and then follows it, resuming after each disconnect. If the
+ * upstream evicted Events in the meantime, this endpoint's consumers get a gap marker.
+ */
+export class Link {
+  readonly url: string;
+  state: LinkState = 'connecting';
+  readonly #options: LinkOptions;
+  readonly #queue: IngestQueue;
+  readonly #stop = new AbortController();
+  readonly #running: Promise<void>;
+  #positions: readonly SavedPosition[];
+  #cursor: string | undefined;
+  /** The last problem logged, so that retries don't repeat it. */
+  #lastProblem: string | undefined;
+  /** Since the stream last opened. Each loop check also resets `redelivered`. */
+  #counts = { attempts: 0, gaps: 0, invalid: 0, redelivered: 0 };
+
+  constructor(options: LinkOptions) {
+    this.url = options.upstream.url;
+    this.#options = options;
+    this.#positions = options.positions;
+    this.#queue = new IngestQueue(options.hub, {
+      from: { principal: LINK_PRINCIPAL, via: 'link' },
+      onRejected: (error) => {
+        this.#countLoss('Event', `rejected: ${errorCode(error) ?? 'internal-error'}`);
+        this.#log('error', 'cannot store an Event from the upstream', { err: error });
+      },
+      signal: this.#stop.signal,
+    });
+    this.#running = this.#run();
+  }
+
+  async close(): Promise<void> {
+    this.#stop.abort();
+    await this.#running;
+  }
+
+  async #run(): Promise<void> {
+    do {
+      await this.#connect().catch((error: unknown) => this.#reportFailure(error));
+    } while (await this.#waitForNextAttempt());
+    this.#options.chain.upstreams.delete(this.url);
+    await this.#queue.flush();
+  }
+
+  /** Returns false if the link was closed meanwhile. */
+  #waitForNextAttempt(): Promise<boolean> {
+    const waitMs = backoffMs(this.#counts.attempts, BACKOFF);
+    this.#counts.attempts += 1;
+    return delay(systemTimers, waitMs, this.#stop.signal);
+  }
+
+  /** Reads until the stream ends, or until a check rejects the upstream. */
+  async #connect(): Promise<void> {
+    const { chain, maxSessions, upstream: configuredUpstream, asOwner = true } = this.#options;
+    const upstream = asOwner ? await withOwnerToken(configuredUpstream) : configuredUpstream;
+    const inspect = (): Promise<Discovery> => inspectUpstream(upstream, chain, this.#stop.signal);
+    const check = (): Promise<unknown> =>
+      inspect().catch((error: unknown) => {
+        // Any other error means that the upstream is unreachable, which the stream reports itself.
+        if (error instanceof EndpointError) throw error;
+      });
+
+    const stream = openUpstream(await inspect(), {
+      token: upstream.token,
+      id: chain.id,
+      positions: {
+        load: () => this.#positions,
+        // Positions are read once, when the stream ends.
+        save: () => undefined,
+        loadCursor: () => this.#cursor,
+        saveCursor: (cursor) => {
+          this.#cursor = cursor;
+        },
+      },
+      maxSessions,
+    });
+    const ended = new AbortController();
+    const reading = this.#read(stream.subscription.items(), upstream, check);
+    try {
+      await Promise.race([
+        reading,
+        this.#watchForLoop(check, AbortSignal.any([this.#stop.signal, ended.signal])),
+      ]);
+    } finally {
+      ended.abort();
+      await Promise.allSettled([stream.close(), reading]);
+      this.state = 'connecting';
+      // A stream that did not open has no positions.
+      const positions = stream.subscription.positions();
+      if (positions.length > 0) this.#positions = positions;
+    }
+  }
+
+  /**
+   * A new link elsewhere can create a loop at any time, and since hubs forward duplicates to live
+   * consumers, Events would circulate forever.
+   */
+  async #watchForLoop(check: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
+    const { upstreams } = this.#options.chain;
+    let pauseMs = 0;
+    let checkedAt = 0;
+    while (await delay(systemTimers, MIN_RECHECK_MS, signal)) {
+      if (
+        performance.now() < checkedAt + pauseMs &&
+        this.#counts.redelivered < LOOP_THRESHOLD_EVENTS
+      ) {
+        continue;
+      }
+      this.#counts.redelivered = 0;
+      checkedAt = performance.now();
+      const previousChain = upstreams.get(this.url);
+      await check();
+      // Changes ripple through the chain, so check again soon after one.
+      pauseMs = isDeepStrictEqual(previousChain, upstreams.get(this.url))
+        ? Math.min(2 * pauseMs + MIN_RECHECK_MS, MAX_RECHECK_MS)
+        : 0;
+    }
+  }
+
+  async #read(
+    items: AsyncIterable<ResumeItem>,
+    upstream: Upstream,
+    check: () => Promise<unknown>,
+  ): Promise<void> {
+    for await (const item of items) {
+      if (item.type === 'event') {
+        if (item.redelivered === true) this.#counts.redelivered += 1;
+        await this.#queue.add(item);
+      } else if (item.type === 'open') {
+        // A different endpoint may have taken over the address since the last check.
+        await check();
+        this.#handleOpen(upstream);
+      } else if (item.type === 'gap') {
+        await this.#reportGap(item);
+      } else if (item.type === 'closed') {
+        this.state = 'connecting';
+        this.#log('warn', 'lost the connection to the upstream; trying again', {
+          reason: [item.reason, item.detail].filter(Boolean).join(': '),
+        });
+      } else if (item.type === 'rejected') {
+        throw upstreamError(
+          `it rejects the connection: ${item.code}: ${item.detail}`.slice(0, MAX_LOGGED_CHARS),
+        );
+      } else if (item.type === 'invalid') {
+        this.#reportInvalid(item.code);
+      }
+    }
+  }
+
+  #handleOpen({ token }: Upstream): void {
+    this.state = 'open';
+    this.#lastProblem = undefined;
+    this.#counts = { attempts: 0, gaps: 0, invalid: 0, redelivered: 0 };
+    this.#log('info', 'reading from upstream');
+    if (token !== undefined) return;
+    this.#log(
+      'warn',
+      'there is no token for this upstream, so it may send names and numbers only. For content, set upstream-token-file to a file with one of its tokens',
+    );
+  }
+
+  #reportInvalid(code: string): void {
+    this.#countLoss('message', `skipped: not an Event (${code})`);
+    this.#counts.invalid += 1;
+    if (this.#counts.invalid > 1) return;
+    this.#log('warn', 'the upstream sent something that is not an Event', { code });
+  }
+
+  async #reportGap({
+    reason,
+    session,
+    earliest,
+  }: Extract<ResumeItem, { type: 'gap' }>): Promise<void> {
+    this.#countLoss('gap', 'left Events missing: the upstream had dropped them');
+    this.#counts.gaps += 1;
+    const count = this.#counts.gaps;
+    if (count <= MAX_LOGGED_GAPS) {
+      const message =
+        session === undefined
+          ? 'Events may be missing, because the upstream cannot replay all its sessions'
+          : 'Events are missing, because the upstream has dropped them';
+      this.#log('warn', message, {
+        reason,
+        session: session?.slice(0, MAX_LOGGED_CHARS),
+        earliest,
+      });
+    }
+    if (count === MAX_LOGGED_GAPS) {
+      this.#log('warn', 'further gaps on this connection are not logged');
+    }
+    await this.#queue.flush();
+    const hasPosition = session !== undefined && earliest !== undefined;
+    await this.#recordLoss(
+      hasPosition ? { session, epoch: earliest.epoch, seq: earliest.seq } : undefined,
+    );
+  }
+
+  /** Retries while the store is down, since the loss must be recorded before any later Event. */
+  async #recordLoss(earliest: Exhausted | undefined): Promise<void> {
+    for (;;) {
+      try {
+        await this.#options.hub.missed(earliest);
+        return;
+      } catch (error) {
+        if (!(await delay(systemTimers, BACKOFF.minMs, this.#stop.signal))) throw error;
+      }
+    }
+  }
+
+  #reportFailure(error: unknown): void {
+    this.state = error instanceof EndpointError ? 'rejected' : 'connecting';
+    if (this.#stop.signal.aborted || this.#lastProblem === errorMessage(error)) return;
+    this.#lastProblem = errorMessage(error);
+    if (this.state === 'rejected') {
+      this.#log('error', 'cannot read from this upstream; trying again', {
+        reason: this.#lastProblem,
+      });
+    } else {
+      this.#log('warn', 'the upstream is not responding; trying again', {
+        reason: this.#lastProblem,
+      });
+    }
+  }
+
+  #countLoss(unit: string, reason: string): void {
+    const remedy = 'See the endpoint log for details.';
+    this.#options.ignored.add({
+      sender: senderOf(LINK_PRINCIPAL),
+      origin: this.url,
+      unit,
+      reason,
+      remedy,
+    });
+  }
+
+  #log(level: keyof Log, message: string, info: object = {}): void {
+    this.#options.log[level]({ upstream: this.url, ...info }, message);
+  }
+}

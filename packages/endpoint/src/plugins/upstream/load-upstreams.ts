@@ -1,0 +1,108 @@
+import { isLoopbackHost } from '@aepkit/access';
+import { ownerTokenFile, readOwnerToken } from '@aepkit/access/owner-token';
+import { dataSettings, loadSomeSettings, type Values } from '@aepkit/config';
+import { settingsFile } from '@aepkit/config/folders';
+
+import { readTokenFile } from '../../endpoint-access.js';
+import { EndpointError } from '../../errors.js';
+import type { settings } from './settings.js';
+
+/** An endpoint to read from. */
+export interface Upstream {
+  /** The base URL, with a trailing slash. */
+  readonly url: string;
+  readonly token: string | undefined;
+}
+
+const TOKEN = /^[A-Za-z0-9._~+/-]+=*$/;
+
+/**
+ * Returns the configured upstreams with their tokens.
+ *
+ * @throws {@link EndpointError} if a URL, a token or the token file is unusable
+ */
+export async function loadUpstreams(
+  values: Omit<Values<typeof settings>, 'upstream-as-owner'>,
+): Promise<readonly Upstream[]> {
+  const urls = values.upstream.map(parseBaseUrl);
+  const duplicate = urls.find((url, index) => urls.indexOf(url) !== index);
+  if (duplicate !== undefined) throw upstreamError(`the upstream ${duplicate} is given twice`);
+
+  const tokens = new Map<string, string>();
+  // Errors never quote `token` or `url`, since even the URL may be a misplaced token.
+  const assignToken = (location: string, token: string, url?: string): void => {
+    if (!TOKEN.test(token)) {
+      throw upstreamError(`the token in ${location} has characters that a header cannot contain`);
+    }
+    if (url === undefined && urls.length !== 1) {
+      throw upstreamError(
+        `the token in ${location} needs exactly one upstream; for several, add a "URL token" line for each to upstream-token-file`,
+      );
+    }
+    const upstream =
+      url === undefined
+        ? urls[0]
+        : urls.find((candidate) => URL.canParse(url) && parseBaseUrl(url) === candidate);
+    if (upstream === undefined) {
+      throw upstreamError(`the URL in ${location} is not one of the upstreams`);
+    }
+    tokens.set(upstream, token);
+  };
+
+  const file = values['upstream-token-file'];
+  const lines = (await readTokenFile(file)).split(/\r?\n/);
+  for (const [index, line] of lines.entries()) {
+    const [first = '', second, ...extraFields] = line.trim().split(/[ \t]+/);
+    const location = `line ${index + 1} of ${file}`;
+    if (first === '' || first.startsWith('#')) continue;
+    if (extraFields.length > 0) throw upstreamError(`${location} must be a token, or "URL token"`);
+    if (second === undefined) assignToken(location, first);
+    else assignToken(location, second, first);
+  }
+  if (values['upstream-token'] !== undefined) {
+    assignToken('upstream-token', values['upstream-token']);
+  }
+  return urls.map((url) => ({ url, token: tokens.get(url) }));
+}
+
+/**
+ * Falls back to the owner token, which changes at each start, if the upstream is this user's own
+ * collector. The origin must match exactly, because `localhost` could reach another user's program
+ * instead of `127.0.0.1`.
+ */
+export async function withOwnerToken(upstream: Upstream): Promise<Upstream> {
+  if (upstream.token !== undefined) return upstream;
+  const { data } = loadSomeSettings(dataSettings, {
+    env: process.env,
+    userConfig: settingsFile(),
+  }).values;
+  const owner = await readOwnerToken(ownerTokenFile(data));
+  return owner !== undefined && new URL(owner.url).origin === new URL(upstream.url).origin
+    ? { ...upstream, token: owner.token }
+    : upstream;
+}
+
+function parseBaseUrl(text: string): string {
+  const url = URL.parse(text);
+  if (url === null || !/^https?:$/.test(url.protocol)) {
+    // `localhost:8787` parses as a scheme and a path. Only echo input of that form, since anything
+    // else may contain a password.
+    const suggestion = /^[\w.-]+:\d{1,5}\/?$/.test(text)
+      ? `; did you mean http://${text}?`
+      : ', such as http://127.0.0.1:8787';
+    throw upstreamError(`an upstream must be an http or https URL${suggestion}`);
+  }
+  if (url.username !== '' || url.password !== '') {
+    throw upstreamError('put the upstream token in upstream-token-file, not in the URL');
+  }
+  // AEP-0003 §8.1 requires TLS between machines. Plain HTTP is allowed for loopback, which includes
+  // the local end of a tunnel.
+  if (url.protocol === 'http:' && !isLoopbackHost(url.hostname)) {
+    throw upstreamError(`${url.host} is another machine: use https`);
+  }
+  return url.origin + url.pathname.replace(/\/?$/, '/');
+}
+
+export function upstreamError(message: string): EndpointError {
+  return new EndpointError('upstream-unusable', message);
+}

@@ -1,0 +1,30 @@
+import { AccessError } from '@aepkit/access';
+import { RouteError } from '@aepkit/binding';
+import { defined } from '@aepkit/utils';
+
+import { HubError } from './errors.js';
+
+/**
+ * Translates a hub or access error into the response of AEP-0003 §3.2, with its own code in
+ * `members.code`. Other errors pass through.
+ */
+export function toRouteError(error: unknown): unknown {
+  if (error instanceof HubError) return fromHub(error);
+  return error instanceof AccessError ? fromAccess(error) : error;
+}
+
+function fromHub({ status, code, detail, index, refusal }: HubError): RouteError {
+  if (refusal !== undefined) return new RouteError(status, refusal.code, refusal.detail);
+  // The hub sees only accepted tokens, so its `unauthorized` means a missing permission.
+  const kind = code === 'unauthorized' ? 'forbidden' : code;
+  return new RouteError(status, kind, detail, {}, defined({ index, code }));
+}
+
+function fromAccess({ status, code, message, wwwAuthenticate }: AccessError): RouteError {
+  if (status === 401) {
+    const headers = defined({ 'www-authenticate': wwwAuthenticate });
+    return new RouteError(status, 'unauthorized', message, headers, { code });
+  }
+  const kind = code === 'insufficient-scope' ? 'forbidden' : code;
+  return new RouteError(status, kind, message, {}, { code });
+}

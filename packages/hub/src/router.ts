@@ -1,0 +1,390 @@
+import { emitsAs, mayAccess, mayAccessSender, type Principal } from '@aepkit/access/principal';
+import { parseAccepts, type RosterEntry } from '@aepkit/binding';
+import {
+  type AepEvent,
+  comparePositions,
+  dedupeKey,
+  isCommand,
+  type SeqPosition,
+  type WireEvent,
+} from '@aepkit/envelope';
+import { epochOf } from '@aepkit/envelope/helpers';
+import { BoundedMap, defined, ignoreErrors, own } from '@aepkit/utils';
+
+import type { Commands, Handed, PeerConnection, Refused } from './contracts.js';
+
+/** Maximum claims per connection. The same limit applies to its ended sessions. */
+export const MAX_CLAIMS = 10_000;
+/** Maximum number of commands that the router remembers per connection. */
+export const MAX_HANDED = 10_000;
+/** Maximum combined key length in each of a connection's maps, in UTF-16 code units. */
+export const MAX_LENGTH: number = 1024 * 1024;
+
+/** What the `allow` policy decides on (AEP-0004 §4.3). */
+export interface PolicyRequest {
+  /** Who sent the command. */
+  readonly principal: Principal;
+  readonly command: WireEvent;
+  /** The addressed session, and the connections that claim it. */
+  readonly target: {
+    readonly session: string;
+    readonly run?: string;
+    readonly claimants: readonly PeerConnection[];
+  };
+}
+
+/** A command that wasn't delivered, for audit logs (AEP-0004 §8). */
+export interface RejectedCommand extends Refused {
+  readonly command: WireEvent;
+  readonly from: PeerConnection;
+}
+
+export interface RouterOptions {
+  /**
+   * Decides who may send commands to whom. Anything but `allow` denies, including an exception.
+   * @defaultValue allows every authenticated sender with the `control` scope
+   */
+  readonly allow?: (request: PolicyRequest) => 'allow' | 'deny';
+  /**
+   * Looks up a session's sender, like a log's `findSender`. If set, only that sender's claims
+   * receive the session's commands.
+   */
+  readonly findSender?: (session: string) => string | undefined;
+  /**
+   * Called when another connection claims the same session, possibly while an earlier probe is
+   * still running. Close `connection` if it's dead (AEP-0004 §4.5). Without this option, a dead
+   * connection keeps its claims until it times out.
+   */
+  readonly probe?: (connection: PeerConnection) => void;
+  /** Called for each command that wasn't delivered. Must not throw. */
+  readonly onRejection?: (rejection: RejectedCommand) => void;
+  /**
+   * Called when a connection's {@link Claims} change. Read them in a later tick. Must not throw.
+   */
+  readonly onChange?: (connection: PeerConnection) => void;
+}
+
+/** A connection's routing state, for sharing with routers in other processes. */
+export interface Claims {
+  readonly sessions: readonly string[];
+  /** Keys of the commands it received, used to route retries after a session ends. */
+  readonly handed: readonly string[];
+}
+
+/** A connection that has sent its `hello`. */
+interface Peer {
+  readonly connection: PeerConnection;
+  readonly accepts: ReadonlySet<string> | undefined;
+  /** Sessions it claims, each with the sender of its Events. */
+  readonly claims: BoundedMap<string>;
+  /** Where each ended session stopped, so that late Events can't reclaim it. */
+  readonly ended: BoundedMap<SeqPosition>;
+  /** The delivery order of the commands it received, keyed by session, source and id. */
+  readonly handed: BoundedMap<number>;
+}
+
+/**
+ * Creates a command router for `createHub({ commands })`. It doesn't open connections or start
+ * timers.
+ *
+ * A connection claims a session with its first Event that has a `seq`, and holds the claim until
+ * the session or the connection ends. A later `session.started` reclaims an ended session. A
+ * command is delivered only if exactly one connection claims its session.
+ *
+ * @example
+ * ```ts
+ * const router = createRouter({
+ *   allow: ({ principal }) => (principal.name === 'ops' ? 'allow' : 'deny'),
+ * });
+ * const hub = createHub({ log, id: 'relay-1', commands: router });
+ * ```
+ */
+export function createRouter(options: RouterOptions = {}): Router {
+  return new Router(options);
+}
+
+/** Tracks claims, routes commands and builds the roster. */
+export class Router implements Commands {
+  readonly #options: RouterOptions;
+  readonly #peers = new Map<string, Peer>();
+  /** The reverse index of `Peer.claims`. */
+  readonly #claimants = new Map<string, Set<Peer>>();
+  #deliveryCount = 0;
+
+  constructor(options: RouterOptions) {
+    this.#options = options;
+  }
+
+  /** Adds a connection. It doesn't claim any session yet. */
+  hello(connection: PeerConnection): void {
+    this.#addPeer(connection);
+  }
+
+  /** Returns a connection's claims, for {@link Router.mirror} in another process. */
+  claimsOf({ id }: PeerConnection): Claims {
+    const peer = this.#peers.get(id);
+    return { sessions: [...(peer?.claims.keys() ?? [])], handed: [...(peer?.handed.keys() ?? [])] };
+  }
+
+  /** Adds or replaces a connection that lives in another process. Remove it with `closed`. */
+  mirror(connection: PeerConnection, { sessions, handed }: Claims): void {
+    this.closed(connection);
+    const peer = this.#addPeer(connection);
+    for (const session of sessions) this.#claim(peer, session, emitsAs(connection.principal));
+    // Rank remote deliveries last, so that a local connection with the same command wins the retry.
+    // Otherwise, two processes could bounce it back and forth.
+    for (const key of handed) peer.handed.set(key, Number.MAX_SAFE_INTEGER, key.length);
+  }
+
+  #addPeer(connection: PeerConnection): Peer {
+    const peer: Peer = {
+      connection,
+      accepts: parseAccepts(connection.capabilities),
+      claims: new BoundedMap(MAX_CLAIMS, {
+        maxSize: MAX_LENGTH,
+        onEvict: (_, session) => this.#release(peer, session),
+      }),
+      ended: new BoundedMap(MAX_CLAIMS, { maxSize: MAX_LENGTH }),
+      handed: new BoundedMap(MAX_HANDED, { maxSize: MAX_LENGTH }),
+    };
+    this.#peers.set(connection.id, peer);
+    return peer;
+  }
+
+  /** Starts or ends a claim after a connection has sent an Event. */
+  seen(
+    connection: PeerConnection,
+    { event }: WireEvent,
+    sender: string = emitsAs(connection.principal),
+  ): void {
+    const peer = this.#peers.get(connection.id);
+    const { session, type } = event;
+    if (peer === undefined || connection.role === 'consumer' || session === undefined) return;
+    if (event.seq === undefined) return;
+
+    const position = { epoch: epochOf(event), seq: event.seq };
+    const end = peer.ended.get(session);
+    // Events from before the session's end are late or redelivered, and don't affect the claim.
+    if (end !== undefined && comparePositions(position, end) <= 0) return;
+
+    if (type === 'session.ended') {
+      this.#endClaim(peer, session, position);
+    } else if (end === undefined || type === 'session.started') {
+      // Agents resume sessions under their old names. Only `session.started` proves a resume,
+      // because an ended session can still send acks.
+      this.#startClaim(peer, session, sender);
+    }
+  }
+
+  /** Ends the claim of a connection whose Event was rejected. */
+  unclaim(connection: PeerConnection, session: string): void {
+    const peer = this.#peers.get(connection.id);
+    if (peer?.claims.delete(session) !== true) return;
+    this.#release(peer, session);
+    this.#options.onChange?.(peer.connection);
+  }
+
+  /** Removes a connection, and releases its claims. */
+  closed(connection: Pick<PeerConnection, 'id'>): void {
+    const peer = this.#peers.get(connection.id);
+    if (peer === undefined) return;
+    this.#peers.delete(connection.id);
+    for (const session of peer.claims.keys()) this.#release(peer, session);
+  }
+
+  /**
+   * Sends a command to the connection that claims its session. Returns `handed` with that
+   * connection's id, or `refused` with the reason.
+   *
+   * @param sender the session's sender, if already known. Otherwise, `findSender` is called
+   */
+  route(
+    command: WireEvent,
+    from: PeerConnection,
+    sender: string | undefined = this.#options.findSender?.(command.event.session ?? ''),
+  ): Handed | Refused {
+    const target = this.#findTarget(command, from, sender);
+    const result = 'type' in target ? target : this.#send(command, target, from);
+    if (result.type === 'refused') this.#options.onRejection?.({ ...result, command, from });
+    return result;
+  }
+
+  /** Returns the sender of the oldest claim on a session, if there is one. */
+  findClaimant(session: string): string | undefined {
+    const [peer] = this.#claimants.get(session) ?? [];
+    return peer?.claims.get(session);
+  }
+
+  /** Lists claimed sessions with their agents' capabilities, optionally only for some senders. */
+  roster(senders?: readonly string[]): readonly RosterEntry[] {
+    return [...this.#peers.values()].flatMap(({ connection, claims }) => {
+      const { agent, instance, capabilities } = connection;
+      const declaration = defined({
+        agent,
+        instance,
+        control: own(capabilities, 'control'),
+        emits: own(capabilities, 'emits'),
+      });
+      return [...claims.keys()]
+        .filter((session) => senders?.includes(claims.get(session) ?? '') ?? true)
+        .map((session) => ({ session, ...declaration }));
+    });
+  }
+
+  #startClaim(peer: Peer, session: string, sender: string): void {
+    if (peer.claims.get(session) === sender) return;
+    const rivals = [...(this.#claimants.get(session) ?? [])].filter((other) => other !== peer);
+    if (!this.#claim(peer, session, sender)) return;
+
+    this.#options.onChange?.(peer.connection);
+    // The older connections may be half-open leftovers from the same emitter, but the router isn't
+    // allowed to merge claims or pick one (AEP-0004 §4.5).
+    this.#probe(rivals);
+  }
+
+  #endClaim(peer: Peer, session: string, position: SeqPosition): void {
+    if (peer.claims.delete(session)) this.#release(peer, session);
+    peer.ended.set(session, position, session.length);
+    this.#options.onChange?.(peer.connection);
+  }
+
+  #release(peer: Peer, session: string): void {
+    const owners = this.#claimants.get(session);
+    owners?.delete(peer);
+    if (owners?.size === 0) this.#claimants.delete(session);
+  }
+
+  #claim(peer: Peer, session: string, sender: string): boolean {
+    if (!peer.claims.set(session, sender, session.length)) return false;
+    const owners = this.#claimants.get(session) ?? new Set();
+    this.#claimants.set(session, owners.add(peer));
+    return true;
+  }
+
+  /**
+   * Routes a retry after its session has ended: the connection that received the original still has
+   * the ack (AEP-0004 §2.3).
+   */
+  #findPreviousRecipient(key: string): Peer[] {
+    const order = ({ handed }: Peer): number => handed.get(key) ?? 0;
+    const receivers = [...this.#peers.values()].filter(({ handed }) => handed.has(key));
+    return receivers.sort((a, b) => order(a) - order(b)).slice(0, 1);
+  }
+
+  /**
+   * Ignores other senders' claims. They can exist because a claim starts before the log has checked
+   * its Event, and survives a transfer of the session.
+   */
+  #findOwners(command: AepEvent, sender: string | undefined): Peer[] {
+    const { session = '' } = command;
+    const claimants = [...(this.#claimants.get(session) ?? [])].filter(
+      ({ claims }) => sender === undefined || claims.get(session) === sender,
+    );
+    return claimants.length > 0 ? claimants : this.#findPreviousRecipient(handedKey(command));
+  }
+
+  #probe(peers: Iterable<Peer>): void {
+    for (const { connection } of peers) this.#options.probe?.(connection);
+  }
+
+  #isAllowed(
+    command: WireEvent,
+    from: PeerConnection,
+    session: string,
+    owners: readonly Peer[],
+  ): boolean {
+    if (this.#options.allow === undefined) return true;
+    const target = defined({
+      session,
+      run: command.event.run,
+      claimants: owners.map(({ connection }) => connection),
+    });
+    const request = { principal: from.principal, command, target };
+    return ignoreErrors(() => this.#options.allow?.(request)) === 'allow';
+  }
+
+  /** Checks in the order of AEP-0004 §4: sender, command, policy, claims, `accepts`. */
+  #findTarget(
+    command: WireEvent,
+    from: PeerConnection,
+    sender: string | undefined,
+  ): Peer | Refused {
+    const { type, session } = command.event;
+    if (!from.principal.authenticated || !from.principal.scopes.has('control')) {
+      return rejection(
+        'unauthorized',
+        'commands need authentication and the control scope. Use a token that has it',
+      );
+    }
+    if (!isCommand(type) || session === undefined || command.event.seq !== undefined) {
+      return rejection('no-route', 'the Event is not a command for a session');
+    }
+
+    const owners = this.#findOwners(command.event, sender);
+    if (!this.#isAllowed(command, from, session, owners)) {
+      return rejection('unauthorized', 'denied by the command policy of this endpoint');
+    }
+    const [target] = owners;
+    const agent = target?.connection.agent;
+    if (
+      !mayAccess(from.principal, { agent, session }) ||
+      !mayAccessSender(from.principal, sender)
+    ) {
+      return rejection(
+        'unauthorized',
+        'the token is restricted to other agents or sessions. Use another token',
+      );
+    }
+
+    if (target === undefined) return rejection('no-route', 'no connected emitter owns the session');
+    if (owners.length > 1) {
+      this.#probe(owners);
+      return rejection('ambiguous', `${owners.length} connections claim the session`);
+    }
+    return checkTarget(target, type) ?? target;
+  }
+
+  #send(command: WireEvent, { connection, handed }: Peer, from: PeerConnection): Handed | Refused {
+    // Remember the command first, because a peer may answer within the call.
+    const key = handedKey(command.event);
+    const isRetry = handed.has(key);
+    if (!isRetry) {
+      handed.set(key, this.#deliveryCount, key.length);
+      this.#deliveryCount += 1;
+      this.#options.onChange?.(connection);
+    }
+    // Only `false` guarantees that nothing was written. An exception counts as sent, or the target
+    // could execute a command that the hub never stored.
+    if (ignoreErrors(() => connection.send(command, from)) !== false) {
+      return { type: 'handed', connection: connection.id };
+    }
+    if (!isRetry) handed.delete(key);
+    return rejection('no-route', 'the target connection no longer accepts commands');
+  }
+}
+
+/** Returns a rejection if the session's owner can't receive this type of command. */
+function checkTarget({ connection, accepts }: Peer, type: string): Refused | undefined {
+  if (!connection.principal.authenticated) {
+    return rejection(
+      'unauthorized',
+      'the agent connected without a token, so it cannot receive commands. Give it a token with the emit scope',
+    );
+  }
+  if (accepts === undefined) {
+    return rejection('unsupported', 'the target does not accept commands');
+  }
+  if (!accepts.has(type)) {
+    return rejection('unsupported', 'the target does not accept this type');
+  }
+  return undefined;
+}
+
+/** Includes the session, because a copy addressed to another session is a different command. */
+function handedKey(command: AepEvent): string {
+  return dedupeKey({ source: command.session ?? '', id: dedupeKey(command) });
+}
+
+function rejection(code: Refused['code'], detail: string): Refused {
+  return { type: 'refused', code, detail };
+}
