@@ -71,10 +71,12 @@ export async function streamEvents(
   };
   try {
     const parameters = readParameters(request);
-    const body = await subscribe(caller, { info: requestInfo(request), parameters, heartbeatMs });
+    const { signal } = request;
+    const info = requestInfo(request);
+    const body = await subscribe(caller, { info, parameters, heartbeatMs, signal });
     // A server may never read or cancel the response to a client that has already left.
-    if (request.signal.aborted) await body.cancel();
-    return new Response(request.signal.aborted ? null : body, { headers: STREAM_HEADERS });
+    if (signal.aborted) await body.cancel();
+    return new Response(signal.aborted ? null : body, { headers: STREAM_HEADERS });
   } catch (error) {
     return errorResponse(toRejection(toStreamError(error)));
   }
@@ -104,12 +106,14 @@ interface AdmittedRequest {
   readonly parameters: StreamParameters;
   readonly heartbeatMs: number;
   readonly outgoing?: NodeResponse | undefined;
+  /** Aborts if the client leaves. Once there's a response, its body reports that instead. */
+  readonly signal?: AbortSignal;
 }
 
 /** Subscribes, and returns the response body. Throws to reject the request. */
 export async function subscribe(
   caller: Pick<Caller, 'subscribe'>,
-  { info, parameters, heartbeatMs, outgoing }: AdmittedRequest,
+  { info, parameters, heartbeatMs, outgoing, signal }: AdmittedRequest,
 ): Promise<ReadableStream<Uint8Array>> {
   if (!acceptsEventStream(info.header('accept') ?? undefined)) {
     throw new RouteError(406, 'not-acceptable', 'This resource is a text/event-stream.');
@@ -127,7 +131,12 @@ export async function subscribe(
     onClose: () => closed.abort(),
   });
   const resumed = typeof lastPosition === 'object' ? { from: [lastPosition] } : {};
-  await caller.subscribe({ ...resumed, ...toInterest(parameters) }, sink, closed.signal);
+  const leave = (): void => closed.abort();
+  if (signal?.aborted === true) leave();
+  signal?.addEventListener('abort', leave);
+  await caller
+    .subscribe({ ...resumed, ...toInterest(parameters) }, sink, closed.signal)
+    .finally(() => signal?.removeEventListener('abort', leave));
   return sink.body;
 }
 

@@ -1,5 +1,5 @@
 // `streamEvents` and `readStream`, without a backend.
-import { once } from 'node:events';
+import { EventEmitter, on, once } from 'node:events';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
@@ -152,6 +152,34 @@ describe('streamEvents', () => {
     await get(source, '', {}, { signal: AbortSignal.abort() });
     await expect.poll(() => state.hasEnded).toBe(true);
   });
+
+  it('a source that is still starting learns that the client has left', async () => {
+    const left = new AbortController();
+    const onError = vi.fn();
+    const source: Source = ({ signal }) => once(new EventEmitter(), 'never', { signal });
+    const response = get(source, '', { onError }, { signal: left.signal });
+    left.abort();
+    expect((await response).body).toBeNull();
+    expect(onError).not.toHaveBeenCalled();
+  });
+
+  it('an iterator that is waiting and ignores the signal is still ended', async () => {
+    const bus = new EventEmitter();
+    const response = await get(() => on(bus, 'event') as AsyncIterable<never>);
+    await response.body!.cancel();
+    await expect.poll(() => bus.listenerCount('event')).toBe(0);
+  });
+
+  it('gap markers wait for the consumer too', async () => {
+    let pulled = 0;
+    const earliest = { session: 'x'.repeat(4000), epoch: 0, seq: 1 };
+    const response = await get(function* () {
+      for (; ; pulled += 1) yield { type: 'exhausted', earliest };
+    });
+    await tick();
+    expect(pulled).toBeLessThan(30);
+    await response.body!.cancel();
+  });
 });
 
 function toMatcher(expected: string | RegExp): unknown {
@@ -212,6 +240,11 @@ describe('readStream', () => {
     const items = read(`data: ${buildWire().json}\n\n${end}`, options);
     expect((await items.next()).value).toMatchObject({ type: 'event' });
     await expect(items.next()).rejects.toMatchObject(error);
+  });
+
+  it('readStream says when the connection breaks', async () => {
+    const items = read(new ReadableStream({ pull: (stream) => stream.error(new TypeError()) }));
+    await expect(items.next()).rejects.toMatchObject({ name: 'StreamError', code: 'cut' });
   });
 
   it('readStream gives up on a silent endpoint', async () => {

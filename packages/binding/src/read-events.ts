@@ -68,7 +68,7 @@ export async function readEvents(
   const events = await (isDense ? denseBodyQueue(read) : read());
   try {
     await store(events);
-    return events.length;
+    return spans.length;
   } catch (error) {
     const index = error instanceof RouteError ? error.members.index : undefined;
     throw isCount(index) ? locate(error, { index, line: spans[index]?.line ?? 1 }) : error;

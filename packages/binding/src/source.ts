@@ -1,7 +1,15 @@
 // Serves a subscription from the user's own async iterable, for any binding.
 import type { AepEvent, Capture, EventFilter, Position, WireEvent } from '@aepkit/envelope';
 import { parseJson, toWireEvent } from '@aepkit/envelope/helpers';
-import { backgroundTimers, ignoreErrors, isObject, own, within } from '@aepkit/utils';
+import {
+  abortable,
+  backgroundTimers,
+  delay,
+  ignoreErrors,
+  isObject,
+  own,
+  within,
+} from '@aepkit/utils';
 
 import { type Interest, invalidInterest, parseCapture, parseFrom } from './interest.js';
 import { callbackFailure, type CallbackOptions, reportFailure } from './rejection.js';
@@ -9,6 +17,10 @@ import { batchOf, type CloseReason, type Sink } from './sink.js';
 
 /** A consumer that reads nothing for this long is disconnected (AEP-0003 §8.4). */
 const STALL_MS = 30_000;
+/**
+ * Without pauses, a source that never waits would block the process while its consumer keeps up.
+ */
+const ITEMS_PER_TURN = 256;
 
 /** What a consumer asks a {@link Source} for (AEP-0003 §6.5). */
 export interface SourceQuery {
@@ -76,6 +88,8 @@ export async function subscribeToSource(
   try {
     items = await source(query);
   } catch (error) {
+    // Many sources end by throwing the signal's reason.
+    if (signal.aborted) return;
     throw callbackFailure(error, options);
   }
   if (!signal.aborted) sink.subscribed?.({ subscription: id, withheld: false });
@@ -83,7 +97,6 @@ export async function subscribeToSource(
   // This runs even if the consumer has left, so that the iterator gets to clean up.
   void deliver(items, subscriber)
     .catch((error: unknown): CloseReason => {
-      // Many sources end by throwing the signal's reason.
       if (!signal.aborted) reportFailure(error, options);
       return 'unavailable';
     })
@@ -121,19 +134,30 @@ function parseFilter(filter: Interest['filter']): EventFilter | undefined {
 
 /** Resolves with the reason to close the sink. */
 async function deliver(items: SourceItems, { id, sink, signal }: Subscriber): Promise<CloseReason> {
-  for await (const item of items) {
-    if (signal.aborted) break;
-    const next = toStreamItem(item);
-    if (next.type === 'exhausted') {
-      sink.exhausted(next.earliest, id);
-    } else if (!sink.write(batchOf(next.wire))) {
-      const drained = sink.drained().then(() => true);
-      if ((await within(backgroundTimers, STALL_MS, drained, signal)) !== true) {
-        return 'slow-consumer';
+  // `for await` wouldn't end an iterator that's waiting for its next item.
+  const iterator =
+    Symbol.asyncIterator in items ? items[Symbol.asyncIterator]() : items[Symbol.iterator]();
+  try {
+    for (let count = 1; ; count += 1) {
+      const next = await abortable(Promise.resolve(iterator.next()), signal);
+      if (signal.aborted || next === undefined || next.done === true) return 'replay-complete';
+      if (!write(sink, toStreamItem(next.value), id)) {
+        const drained = sink.drained().then(() => true);
+        const hasRoom = await within(backgroundTimers, STALL_MS, drained, signal);
+        if (hasRoom !== true) return 'slow-consumer';
       }
+      if (count % ITEMS_PER_TURN === 0) await delay(backgroundTimers, 0, signal);
     }
+  } finally {
+    await iterator.return?.();
   }
-  return 'replay-complete';
+}
+
+/** Returns false if the sink may be full. */
+function write(sink: Sink, item: StreamItem, id: string): boolean {
+  if (item.type === 'event') return sink.write(batchOf(item.wire));
+  sink.exhausted(item.earliest, id);
+  return false;
 }
 
 function toStreamItem(item: SourceItem): StreamItem {
