@@ -147,16 +147,20 @@ function callbackConnection(
     return controller.signal;
   }
 
+  function fail(thrown: unknown): RouteError {
+    const error = callbackFailure(thrown, options);
+    // The frame has no `cause` or `id`, which would tell the peer to give up.
+    if (isTemporaryStatus(error.status)) server.endWithError('unavailable', error.message);
+    return error;
+  }
+
   return {
     async ingest(events) {
       if (onEvents === undefined) throw unauthorized('this endpoint accepts no Events');
       try {
         await onEvents([...events], peer);
-      } catch (thrown) {
-        const error = callbackFailure(thrown, options);
-        // The frame has no `cause`, which would tell the peer to give up on an Event.
-        if (isTemporaryStatus(error.status)) server.endWithError('unavailable', error.message);
-        throw error;
+      } catch (error) {
+        throw fail(error);
       }
     },
     async subscribe(id, interest) {
@@ -167,7 +171,7 @@ function callbackConnection(
         await subscribeToSource(source, { id, interest, sink, signal }, options);
       } catch (error) {
         unsubscribe(id);
-        throw error;
+        throw fail(error);
       }
     },
     unsubscribe,

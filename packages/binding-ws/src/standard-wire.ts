@@ -35,6 +35,7 @@ export function standardWire(
   /** Bytes received since `pause`, or undefined while we're reading. */
   let overrunBytes: number | undefined;
   let cancelPoll: (() => void) | undefined;
+  let isLeaving = false;
   const buffered = (): number => socket.bufferedAmount ?? 0;
 
   function poll(): void {
@@ -46,9 +47,15 @@ export function standardWire(
     });
   }
 
+  function leave(): void {
+    if (!isLeaving) listener().receive('leaving');
+    isLeaving = true;
+  }
+
   function send(text: string): void {
-    if (socket.readyState !== OPEN) return;
-    socket.send(text);
+    // No event announces the peer's close frame, and the peer can put off `close` for long.
+    if (socket.readyState === OPEN) socket.send(text);
+    else leave();
     poll();
   }
 
@@ -63,7 +70,7 @@ export function standardWire(
 
   function hangUp(code: number, reason: string): void {
     close(code, reason);
-    listener().receive('leaving');
+    leave();
   }
 
   function receive(bytes: Uint8Array): void {
@@ -79,13 +86,13 @@ export function standardWire(
   }
 
   socket.addEventListener('message', ({ data }) => {
-    if (socket.readyState !== OPEN) return;
+    if (isLeaving) return;
     listener().alive();
     if (typeof data === 'string') receive(Buffer.from(data));
     else listener().receive('binary');
   });
   socket.on?.('pong', () => listener().alive());
-  socket.addEventListener('error', () => listener().receive('leaving'));
+  socket.addEventListener('error', leave);
   socket.addEventListener('close', closed);
   if (socket.readyState > OPEN) queueMicrotask(closed);
 

@@ -263,11 +263,12 @@ describe('InboundQueue', () => {
     expect(peer.clock.pending()).toBe(0);
   });
 
-  it('server stops waiting when the peer has disconnected', async () => {
+  it('server stops waiting soon after the peer has disconnected', async () => {
     const peer = await slow();
     peer.state.room = false;
     await peer.say(event('1'));
     peer.connection.closed();
+    await peer.clock.advance(10_000);
     expect(peer.clock.pending()).toBe(0);
   });
 });

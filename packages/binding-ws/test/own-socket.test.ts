@@ -105,6 +105,12 @@ describe('the handshake', () => {
     expect(await peers[0]).toBeUndefined();
   });
 
+  it('a refused upgrade has its status', async () => {
+    const { server, open } = await listen({});
+    server.options.verifyClient = () => false;
+    await expect(open(CONSUMER)).rejects.toMatchObject({ code: 'not-opened', status: 401 });
+  });
+
   it('acceptSocket gives up on a silent peer, and pings one that said hello', async () => {
     const clock = fakeClock();
     const silent = new StandardSocket();
@@ -164,9 +170,39 @@ describe('Events from the peer', () => {
     await using client = await open(EMITTER);
     await expect(
       client.send(['a', 'bad', 'b'].map((id) => buildWire({ id }))),
-    ).rejects.toMatchObject({ code: 'unauthorized', message: 'not yours' });
+    ).rejects.toMatchObject({ code: 'unauthorized', message: 'not yours', eventId: 'bad' });
     await client.send([buildWire({ id: 'c' })]);
     expect(kept).toEqual(['a', 'b', 'c']);
+  });
+
+  it("send fails even if the refusal doesn't name its Event", async () => {
+    await using client = await (await listen({ maxEventBytes: 1000, onEvents() {} })).open(EMITTER);
+    const sends = ['a', 'x'.repeat(2000), 'b'].map((id) => client.send([buildWire({ id })]));
+    expect(await Promise.allSettled(sends)).toMatchObject([
+      { status: 'fulfilled' },
+      { reason: { code: 'invalid-event' } },
+      { status: 'fulfilled' },
+    ]);
+  });
+
+  it.each([
+    [1, 3],
+    [10_000, 1],
+  ])('if a peer sends and hangs up, a callback that takes %i ms gets %i Events', async (ms, n) => {
+    const clock = fakeClock();
+    const onEvents = vi.fn(
+      (_: WireEvent[]) => new Promise((resolve) => setTimeout(resolve, ms + 1)),
+    );
+    const socket = new StandardSocket();
+    const accepting = acceptSocket(socket as unknown as AcceptedSocket, { onEvents });
+    for (const message of [BOTH, ...buildSession(3).map(({ json }) => json)]) {
+      await socket.say(message);
+    }
+    socket.readyState = 3;
+    socket.dispatchEvent(new Event('close'));
+    await clock.advance(60_000);
+    await (await accepting)!.closed;
+    expect(onEvents.mock.calls.flatMap(([events]) => events)).toHaveLength(n);
   });
 
   it('send fails if the endpoint hangs up instead of confirming', async () => {
@@ -262,6 +298,23 @@ describe('Events to the peer', () => {
     expect(socket.heard).toHaveLength(5);
   });
 
+  it("a source that never waits lets other work run, and ends at the peer's close frame", async () => {
+    const wire = buildWire();
+    let hasEnded = false;
+    let signal: AbortSignal | undefined;
+    const socket = await greeted({
+      *source(query) {
+        ({ signal } = query);
+        for (let count = 0; count < 100_000; count += 1) yield wire;
+        hasEnded = true;
+      },
+    });
+    await socket.say({ type: 'subscribe', id: 's' });
+    socket.readyState = 2;
+    await expect.poll(() => signal?.aborted).toBe(true);
+    expect(hasEnded).toBe(false);
+  });
+
   it('a connection has at most 100 subscriptions, each with its own id', async () => {
     const buffer = new ReplayBuffer();
     const socket = await greeted({ source: ({ signal }) => buffer.follow('all', { signal }) });
@@ -275,12 +328,18 @@ describe('Events to the peer', () => {
     expect(socket.heard.at(-1)).toEqual({ type: 'subscribed', id: '101' });
   });
 
-  it('a source that fails to start ends the connection, so that the consumer tries again', async () => {
-    const onError = vi.fn();
-    const socket = await greeted({ source: () => Promise.reject(new Error('down')), onError });
-    await socket.say({ type: 'subscribe', id: 's' });
-    expect([socket.closedWith, onError.mock.calls.length]).toEqual([1013, 1]);
-  });
+  it.each([
+    [new Error('down'), 1],
+    [new RouteError(503, 'closing', 'bye'), 0],
+  ])(
+    'a source that starts with %s ends the connection, to invite a retry',
+    async (error, reports) => {
+      const onError = vi.fn();
+      const socket = await greeted({ source: () => Promise.reject(error), onError });
+      await socket.say({ type: 'subscribe', id: 's' });
+      expect([socket.closedWith, onError.mock.calls.length]).toEqual([1013, reports]);
+    },
+  );
 
   it('the endpoint can send a command, and say goodbye', async () => {
     const { open, peers } = await listen({});

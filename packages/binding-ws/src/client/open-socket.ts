@@ -56,6 +56,20 @@ export type SocketMessage =
  */
 export class SocketError extends CodedError<string> {
   override readonly name = 'SocketError';
+  /** The HTTP status of a refused upgrade. Only sockets from `ws` reveal it. */
+  readonly status: number | undefined;
+  /** The `id` of the first Event that was refused, if the endpoint names it. */
+  readonly eventId: string | undefined;
+
+  constructor(
+    code: string,
+    message: string,
+    details: Partial<Pick<SocketError, 'status' | 'eventId'>> = {},
+  ) {
+    super(code, message);
+    this.status = details.status;
+    this.eventId = details.eventId;
+  }
 }
 
 /**
@@ -141,6 +155,9 @@ export class OpenSocket implements AsyncIterable<SocketMessage>, AsyncDisposable
   /**
    * Sends Events or a command, followed by a `ping`, and resolves at its `pong`. An aepkit endpoint
    * has stored them by then, and any other has at least read them.
+   *
+   * The `pong` queues behind a subscription's Events, so don't await this inside the loop that
+   * reads them. A large replay would end in `overrun`.
    *
    * @throws {@link SocketError} if one is refused, in which case the others may have been accepted,
    * or if the socket ends first
@@ -236,6 +253,7 @@ export class OpenSocket implements AsyncIterable<SocketMessage>, AsyncDisposable
       this.#calls.get(frame.id)?.resolve();
     } else if (frame.type === 'pong') {
       this.#calls.get(frame.t)?.resolve();
+      this.#calls.delete(frame.t);
     } else if (frame.type !== 'error' || !this.#rejectCalls(frame)) {
       this.#push({ type: 'frame', frame });
     }
@@ -243,8 +261,13 @@ export class OpenSocket implements AsyncIterable<SocketMessage>, AsyncDisposable
 
   /** Returns whether the error was about one of our calls. */
   #rejectCalls(frame: ErrorFrame): boolean {
-    const { id, cause = '' } = frame;
-    const calls = [...this.#calls].filter(([key, call]) => key === id || call.eventIds.has(cause));
+    const { id, cause } = frame;
+    const pending = [...this.#calls];
+    // Answers come in order, so an error that names nothing may be about the oldest `send`.
+    const calls =
+      id === undefined && cause === undefined
+        ? pending.filter(([, call]) => call.eventIds.size > 0).slice(0, 1)
+        : pending.filter(([key, call]) => key === id || call.eventIds.has(cause ?? ''));
     for (const [, call] of calls) call.reject(toRefusal(frame));
     return calls.length > 0;
   }
@@ -273,8 +296,8 @@ function lengthOf(message: SocketMessage): number {
   return MESSAGE_OVERHEAD + JSON.stringify(message).length;
 }
 
-function toRefusal({ code, detail }: ErrorFrame): SocketError {
-  return new SocketError(code, detail ?? `the endpoint responded with ${code}`);
+function toRefusal({ code, detail, cause }: ErrorFrame): SocketError {
+  return new SocketError(code, detail ?? `the endpoint responded with ${code}`, { eventId: cause });
 }
 
 /** The socket's own error is left out, because it can contain the URL with a token. */
@@ -289,5 +312,6 @@ function toSocketError(failure: SocketFailure): SocketError {
     status === undefined
       ? 'the socket closed before the handshake. Check the URL and the token'
       : `the server responded with ${status} instead of opening a WebSocket`,
+    { status },
   );
 }
