@@ -68,7 +68,8 @@ export async function serveSocket(socket: Socket, context: ServerContext): Promi
   // MQTT requires hanging up on a malformed topic, which the broker does before we see the message.
   broker.on('clientError', (_client, { message }) => {
     if (!/PUBLISH|topic/.test(message)) return;
-    context.backend.reject('mqtt', new RouteError(400, 'invalid-topic', message));
+    const error = new RouteError(400, 'invalid-request', message, {}, { code: 'invalid-topic' });
+    context.backend.reject('mqtt', error);
   });
   broker.on('ping', () => connection.packetEnded());
   socket.on('close', () => {
@@ -104,6 +105,8 @@ class MqttConnection {
   readonly #outbox: Outbox;
   readonly #context: ServerContext;
   readonly #inOrder = serial();
+  /** Keeps an UNSUBSCRIBE from overtaking its SUBSCRIBE, which has to wait for the backend. */
+  readonly #streamChanges = serial();
   /** The caller's token and address, which are rechecked for every packet. */
   #request: RequestInfo = connectionInfo({ encrypted: false, remoteAddress: undefined });
   /** Set once the caller has authenticated. */
@@ -199,7 +202,7 @@ class MqttConnection {
     this.packetEnded();
     try {
       if (topic === STATUS_TOPIC) this.#outbox.wantsStatus = true;
-      else await this.#openStream(topic);
+      else await this.#streamChanges(() => this.#openStream(topic));
       return true;
     } catch (error) {
       await this.#outbox.sendError(this.#reject(error));
@@ -209,9 +212,11 @@ class MqttConnection {
 
   unsubscribe(topics: readonly string[]): void {
     if (topics.includes(STATUS_TOPIC)) this.#outbox.wantsStatus = false;
-    if (this.#stream === undefined || !topics.includes(this.#stream.topic)) return;
-    this.#stream.ended.abort();
-    this.#stream = undefined;
+    void this.#streamChanges(() => {
+      if (this.#stream === undefined || !topics.includes(this.#stream.topic)) return;
+      this.#stream.ended.abort();
+      this.#stream = undefined;
+    });
   }
 
   /**
@@ -257,7 +262,7 @@ class MqttConnection {
     try {
       await caller.subscribe(interest, this.#outbox.sink(topic), stream.ended.signal);
     } catch (error) {
-      if (this.#stream === stream) this.#stream = undefined;
+      this.#stream = undefined;
       throw error;
     }
   }

@@ -64,6 +64,18 @@ it('a plain client gets Events only through the hub, even with the id of another
   await expect.poll(() => reader.messages).toMatchObject([{ id: 'plain', capture: 'metadata' }]);
 });
 
+it('an UNSUBSCRIBE takes effect even if it arrives together with its SUBSCRIBE', async () => {
+  const { client, messages } = await open();
+  const topic = (session: string) => `aep/stream/filter={"session":"${session}"}`;
+  await Promise.all([
+    client.subscribeAsync(topic('old')),
+    client.unsubscribeAsync(topic('old')),
+    client.subscribeAsync(topic('new')),
+  ]);
+  await client.publishAsync('aep/events', `${event('old').json}\n${event('new').json}`, { qos: 1 });
+  await expect.poll(() => messages).toMatchObject([{ id: 'new' }]);
+});
+
 it('a client without a token is told that its Events have no text', async () => {
   const { client, messages } = await open();
   await client.subscribeAsync('aep/status');
