@@ -145,7 +145,7 @@ describe('a login of your own', () => {
     expect(await backend.admit(from(origin))).toMatchObject({ sender: EVERYTHING.name });
   });
 
-  it.each(['https://evil.example', 'https://aep.example:8443', 'null'])(
+  it.each(['https://evil.example', 'https://aep.example:8443', 'http://aep.example', 'null'])(
     'it is never asked about the origin %s',
     async (origin) => {
       const access = vi.fn(() => EVERYTHING);
@@ -163,6 +163,15 @@ describe('a login of your own', () => {
   ])('it refuses a user who %s', async (_, user) => {
     const { backend } = setUp({ access: () => ({ ...EVERYTHING, ...user }) });
     await expect(backend.admit(from(), 'emit')).rejects.toMatchObject({ code: 'forbidden' });
+  });
+
+  it('it gets a token in the URL for a stream, but not for a POST', async () => {
+    const access = vi.fn((_: RequestInfo) => EVERYTHING);
+    const { backend } = setUp({ access });
+    const request = { ...from(), queryToken: 'secret' };
+    await backend.admit(request, 'observe');
+    await backend.admit(request, 'emit');
+    expect(access.mock.calls.map(([{ queryToken }]) => queryToken)).toEqual(['secret', undefined]);
   });
 
   it('it admits no user or key of a transport', async () => {
