@@ -86,7 +86,7 @@ export function standardWire(
   }
 
   socket.addEventListener('message', ({ data }) => {
-    if (isLeaving) return;
+    if (socket.readyState !== OPEN) return;
     listener().alive();
     if (typeof data === 'string') receive(Buffer.from(data));
     else listener().receive('binary');

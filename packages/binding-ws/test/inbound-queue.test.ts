@@ -263,6 +263,16 @@ describe('InboundQueue', () => {
     expect(peer.clock.pending()).toBe(0);
   });
 
+  it('server gives up the queue of a disconnected peer when another claims its session', async () => {
+    const peer = await slow();
+    peer.state.room = false;
+    await peer.say(event('1'));
+    peer.connection.closed();
+    expect(peer.calls.closed).toBe(0);
+    peer.probe();
+    expect(peer.calls.closed).toBe(1);
+  });
+
   it('server stops waiting soon after the peer has disconnected', async () => {
     const peer = await slow();
     peer.state.room = false;

@@ -176,8 +176,12 @@ describe('Events from the peer', () => {
   });
 
   it("send fails even if the refusal doesn't name its Event", async () => {
-    await using client = await (await listen({ maxEventBytes: 1000, onEvents() {} })).open(EMITTER);
-    const sends = ['a', 'x'.repeat(2000), 'b'].map((id) => client.send([buildWire({ id })]));
+    const { open } = await listen({ maxEventBytes: 1000, onEvents: () => settle() });
+    await using client = await open(EMITTER);
+    const long = 'x'.repeat(2000);
+    const sends = [['a'], [long, 'b', long], ['c']].map((ids) =>
+      client.send(ids.map((id) => buildWire({ id }))),
+    );
     expect(await Promise.allSettled(sends)).toMatchObject([
       { status: 'fulfilled' },
       { reason: { code: 'invalid-event' } },
@@ -203,6 +207,14 @@ describe('Events from the peer', () => {
     await clock.advance(60_000);
     await (await accepting)!.closed;
     expect(onEvents.mock.calls.flatMap(([events]) => events)).toHaveLength(n);
+  });
+
+  it('once you have closed the socket, nothing more reaches onEvents', async () => {
+    const onEvents = vi.fn();
+    const socket = await greeted({ onEvents });
+    socket.close(1008);
+    await socket.say(buildWire().json);
+    expect(onEvents).not.toHaveBeenCalled();
   });
 
   it('send fails if the endpoint hangs up instead of confirming', async () => {
@@ -313,6 +325,23 @@ describe('Events to the peer', () => {
     socket.readyState = 2;
     await expect.poll(() => signal?.aborted).toBe(true);
     expect(hasEnded).toBe(false);
+  });
+
+  it("a source isn't pulled for a closed socket while its Events are still being stored", async () => {
+    const closed = Promise.withResolvers<undefined>();
+    let pulled = 0;
+    const socket = await greeted({
+      onEvents: () => new Promise(() => undefined),
+      async *source() {
+        await closed.promise;
+        for (; pulled < 100; pulled += 1) yield buildWire();
+      },
+    });
+    await socket.say({ type: 'subscribe', id: 's' }, buildWire().json);
+    socket.dispatchEvent(new Event('close'));
+    closed.resolve(undefined);
+    await settle();
+    expect(pulled).toBe(0);
   });
 
   it('a connection has at most 100 subscriptions, each with its own id', async () => {

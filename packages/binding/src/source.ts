@@ -8,6 +8,7 @@ import {
   ignoreErrors,
   isObject,
   own,
+  systemTimers,
   within,
 } from '@aepkit/utils';
 
@@ -35,7 +36,7 @@ export interface SourceQuery {
   readonly filter: EventFilter | undefined;
   /** The capture ceiling, which `gate` in `@aepkit/taxonomy` applies. */
   readonly capture: Capture | undefined;
-  /** Aborts when the consumer is gone. */
+  /** Aborts when the consumer is gone. Nothing else can end a generator while it's waiting. */
   readonly signal: AbortSignal;
 }
 
@@ -134,7 +135,7 @@ function parseFilter(filter: Interest['filter']): EventFilter | undefined {
 
 /** Resolves with the reason to close the sink. */
 async function deliver(items: SourceItems, { id, sink, signal }: Subscriber): Promise<CloseReason> {
-  // `for await` wouldn't end an iterator that's waiting for its next item.
+  // Unlike `for await`, this also ends a waiting iterator, such as that of `events.on`.
   const iterator =
     Symbol.asyncIterator in items ? items[Symbol.asyncIterator]() : items[Symbol.iterator]();
   try {
@@ -146,7 +147,7 @@ async function deliver(items: SourceItems, { id, sink, signal }: Subscriber): Pr
         const hasRoom = await within(backgroundTimers, STALL_MS, drained, signal);
         if (hasRoom !== true) return 'slow-consumer';
       }
-      if (count % ITEMS_PER_TURN === 0) await delay(backgroundTimers, 0, signal);
+      if (count % ITEMS_PER_TURN === 0) await delay(systemTimers, 0, signal);
     }
   } finally {
     await iterator.return?.();

@@ -237,10 +237,12 @@ export class OpenSocket implements AsyncIterable<SocketMessage>, AsyncDisposable
     for (const message of messages) this.#socket.send(message);
 
     const answer = call.promise.then(() => true);
-    const isAnswered = await within(systemTimers, this.#timeoutMs, answer).finally(() =>
-      this.#calls.delete(id),
-    );
+    const isAnswered = await within(systemTimers, this.#timeoutMs, answer).finally(() => {
+      // A `send` stays until its `pong`, or its other errors would be blamed on the next one.
+      if (eventIds.size === 0) this.#calls.delete(id);
+    });
     if (isAnswered !== true) {
+      this.#calls.delete(id);
       throw new SocketError('timeout', 'the endpoint did not answer in time');
     }
   }
@@ -286,6 +288,7 @@ export class OpenSocket implements AsyncIterable<SocketMessage>, AsyncDisposable
   #finish(error: SocketError, isNormal: boolean): void {
     this.#end ??= { error, isNormal };
     for (const call of this.#calls.values()) call.reject(error);
+    this.#calls.clear();
     this.#arrival.wake();
   }
 }
