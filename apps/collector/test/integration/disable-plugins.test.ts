@@ -37,9 +37,14 @@ it('without any optional plugin, a collector still stores and serves Events', as
   expect(await statusOf('/api/uplink')).toBe(404);
 });
 
-it('the setting plugins accepts the package of every optional plugin', async () => {
+it('the setting plugins accepts every optional plugin that has a package', async () => {
   const { resolve } = createRequire(import.meta.url);
-  const plugins = optional.map((name) => resolve(`@aepkit/plugin-${name}`));
+  const partsOfEndpoint = ['identity', 'subscriptions', 'upstream'];
+  const plugins = optional
+    .filter((name) => !partsOfEndpoint.includes(name))
+    .map((name) =>
+      resolve(name === 'weida' ? '@aepkit/binding-weida/plugin' : `@aepkit/plugin-${name}`),
+    );
   const { statusOf } = await start({ 'disable-plugins': optional, plugins });
   expect(await statusOf('/api/uplink')).toBe(200);
 });
