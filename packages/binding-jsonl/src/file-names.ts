@@ -109,7 +109,7 @@ export function rotatedPath(path: string, nowMs: number, suffix: string): string
 
 /**
  * Whether a name looks like a rotated file of the log `base`: it starts with `base` and a dot or
- * hyphen, and is neither `.jsonl` nor compressed. This covers {@link rotatedPath} and common
+ * hyphen, and is neither `.jsonl` nor compressed. This covers our own rotation and common
  * rotation tools (`log.1`, `log-20260131`).
  */
 export function isRotatedName(name: string, base: string): boolean {

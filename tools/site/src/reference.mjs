@@ -15,7 +15,8 @@ import { ROOT } from './pages.mjs';
  */
 export async function writeReference(folder, site) {
   const { packages } = await getPackages(ROOT);
-  const entries = packages
+  // TypeDoc puts a re-exported name into the first module that has it.
+  const entries = dependenciesFirst(packages)
     .filter(({ packageJson }) => packageJson.private !== true)
     .flatMap(listEntries);
 
@@ -50,6 +51,18 @@ export async function writeReference(folder, site) {
   app.validate(project);
   await app.generateDocs(project, folder);
   return !app.logger.hasErrors() && !app.logger.hasWarnings();
+}
+
+function dependenciesFirst(packages) {
+  const sorted = new Set();
+  function add(each) {
+    if (sorted.has(each)) return;
+    const { dependencies = {} } = each.packageJson;
+    for (const other of packages) if (other.packageJson.name in dependencies) add(other);
+    sorted.add(each);
+  }
+  for (const each of packages) add(each);
+  return [...sorted];
 }
 
 /** Returns name, declaration file and description of each entry. */
