@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 import { type Backend, type Caller, requestInfo, RouteError, toStreamError } from '@aepkit/binding';
-import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
+import { Wakeup } from '@aepkit/utils';
 import { queryParameters } from '@aepkit/utils/http';
 import { rejectUpgrade } from '@aepkit/utils/upgrade';
 import type { ServerOptions, WebSocket, WebSocketServer } from 'ws';
@@ -138,8 +138,8 @@ export class WebSocketBinding {
   }
 
   /** Authenticates an upgrade request, or throws to reject it. */
-  async #admit(request: IncomingMessage): Promise<Caller> {
-    const { maxUrlChars, helloTimeoutMs } = this.#options;
+  #admit(request: IncomingMessage): Promise<Caller> {
+    const { maxUrlChars } = this.#options;
     const { url = '' } = request;
     if (url.length > maxUrlChars) {
       const message = `The URL is longer than ${maxUrlChars} characters.`;
@@ -147,10 +147,7 @@ export class WebSocketBinding {
     }
 
     const token = queryParameters(url, ['access_token'], 'invalid-request').get('access_token');
-    const admitting = this.#backend.admit(requestInfo(request, token));
-    const caller = await within(backgroundTimers, helloTimeoutMs, admitting);
-    if (caller !== undefined) return caller;
-    throw new RouteError(503, 'unavailable', 'The login took too long.', RETRY_AFTER);
+    return this.#backend.admit(requestInfo(request, token));
   }
 
   #accept(ws: WebSocket, socket: Duplex, caller: Caller): void {

@@ -218,15 +218,6 @@ describe('the upgrade', () => {
     }
   });
 
-  it('server answers 503 if the login takes too long', async () => {
-    const { port } = await endpoint({
-      ws: { access: () => new Promise(() => undefined), helloTimeoutMs: 1 },
-    });
-    const client = await rawClient(port);
-    client.write(upgradeRequest());
-    expect(await client.closed()).toMatch(/^HTTP\/1\.1 503 /);
-  });
-
   it('server answers 500 after an internal error, and informs the app', async () => {
     const rejections: RejectedRequest[] = [];
     const { port } = await endpoint({

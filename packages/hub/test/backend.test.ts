@@ -2,6 +2,7 @@ import { Access, singleToken } from '@aepkit/access';
 import { connectionInfo, type Peer, type RequestInfo } from '@aepkit/binding';
 import type { WireEvent } from '@aepkit/envelope';
 import { buildSession, buildWire } from '@aepkit/testkit';
+import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, vi } from 'vitest';
 
 import { type BackendOptions, createBackend, createHub, memoryLog } from '../src/index.js';
@@ -172,6 +173,14 @@ describe('a login of your own', () => {
     await backend.admit(request, 'observe');
     await backend.admit(request, 'emit');
     expect(access.mock.calls.map(([{ queryToken }]) => queryToken)).toEqual(['secret', undefined]);
+  });
+
+  it('it has 10 seconds to answer', async () => {
+    const clock = fakeClock();
+    const { backend } = setUp({ access: () => new Promise(() => undefined) });
+    const outcome = backend.admit(from()).catch((error: unknown) => error);
+    await clock.advance(10_000);
+    expect(await outcome).toMatchObject({ status: 503 });
   });
 
   it('it admits no user or key of a transport', async () => {
