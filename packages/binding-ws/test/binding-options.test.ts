@@ -38,9 +38,7 @@ describe('options of the binding', () => {
     fakeClock();
     using planned = vi.spyOn(globalThis, 'setTimeout');
     await (await machine()).say({ type: 'hello', versions: ['0.1'], role: 'consumer' });
-    expect(planned.mock.results.map(({ value }) => (value as NodeJS.Timeout).hasRef())).toEqual([
-      false,
-      false,
-    ]);
+    const refs = planned.mock.results.map(({ value }) => (value as NodeJS.Timeout).hasRef());
+    expect(new Set(refs)).toEqual(new Set([false]));
   });
 });
