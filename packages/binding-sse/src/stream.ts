@@ -15,6 +15,7 @@ import { checkInteger, defined } from '@aepkit/utils';
 import { queryParameters } from '@aepkit/utils/http';
 
 import { acceptsEventStream } from './accept.js';
+import { END_MARKER_COMMENT } from './format.js';
 import { readLastEventId } from './last-event-id.js';
 import type { NodeResponse } from './response-writer.js';
 import { SseSink } from './sse-sink.js';
@@ -122,12 +123,14 @@ export async function subscribe(
   // With `from`, `Last-Event-ID` is ignored (AEP-0003 §3.3).
   const lastEventId = parameters.from === undefined ? info.header('last-event-id') : undefined;
   const lastPosition = readLastEventId(lastEventId ?? undefined);
+  // An opening comment gets the first byte to the client, even if the stream is quiet.
+  const comments = [parameters.live === '0' ? END_MARKER_COMMENT : 'stream'];
+  if (lastPosition === 'malformed') comments.push('last-event-id-ignored');
   const closed = new AbortController();
   const sink = new SseSink({
     heartbeatMs,
     outgoing: outgoing?.headersSent === false ? outgoing : undefined,
-    // An opening comment gets the first byte to the client, even if the stream is quiet.
-    comments: lastPosition === 'malformed' ? ['stream', 'last-event-id-ignored'] : ['stream'],
+    comments,
     onClose: () => closed.abort(),
   });
   const resumed = typeof lastPosition === 'object' ? { from: [lastPosition] } : {};

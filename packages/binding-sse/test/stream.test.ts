@@ -235,6 +235,7 @@ describe('readStream', () => {
   it.each([
     [': slow-consumer\n\n', {}, { name: 'StreamError', code: 'slow-consumer' }],
     [`data: ${'x'.repeat(2000)}\n\n`, { maxMessageBytes: 1000 }, { code: 'too-large' }],
+    [': stream until replay-complete\n\n', { live: false }, { code: 'cut' }],
     ['data: {}\n\n', {}, { name: 'EnvelopeError' }],
   ])('readStream yields what came first, and then throws at %.20s', async (end, options, error) => {
     const items = read(`data: ${buildWire().json}\n\n${end}`, options);

@@ -68,6 +68,12 @@ export const endpointSettings = {
     max: 1_000_000,
     help: "Maximum number of open streams and sockets. A single token can use three quarters of the capacity that others aren't using, and the owner has a separate allowance of the same size.",
   }),
+  'max-subscriptions': integer({
+    default: 1000,
+    min: 1,
+    max: 100_000,
+    help: 'Maximum number of subscriptions on one socket.',
+  }),
   'rate-limit': integer({
     default: 0,
     help: 'Default limit per token, in Events or requests per second. 0 means no limit.',

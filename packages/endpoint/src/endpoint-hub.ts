@@ -74,6 +74,7 @@ export class EndpointHub extends Hub {
       role,
       experimental,
       maxConnections: values['max-connections'],
+      maxSubscriptions: values['max-subscriptions'],
       queueBytes: values['queue-bytes'],
       shutdownMs: values['shutdown-ms'],
     });

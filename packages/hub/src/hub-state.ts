@@ -24,9 +24,9 @@ const DEFAULT_LIMITS = {
   maxConnections: 10_000,
   /**
    * Maximum subscriptions per connection.
-   * @defaultValue 100
+   * @defaultValue 1_000
    */
-  maxSubscriptions: 100,
+  maxSubscriptions: 1000,
   /**
    * Maximum positions in one `from`.
    * @defaultValue 10_000

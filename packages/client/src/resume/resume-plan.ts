@@ -1,6 +1,9 @@
 import type { Position } from '@aepkit/envelope';
 import { ignoreErrors, own } from '@aepkit/utils';
 
+/** If a list of this many positions is rejected, its length isn't the reason. */
+const SHORT_LIST = 32;
+
 /** How a request asks for missed Events. `live` doesn't ask for any. */
 export type ResumeMode = 'live' | 'positions' | 'all';
 
@@ -61,22 +64,31 @@ export function resumePlan(options: ResumeOptions): ResumeRequest[] {
   }
 
   const includedPositions = positions.slice(0, options.fit?.(positions));
-  const isExact = isComplete && includedPositions.length === positions.length;
   const prefersPositions = options.resuming && options.prefer === 'positions';
 
-  const positionRequests: ResumeRequest[] =
-    includedPositions.length === 0
-      ? []
-      : [{ resume: 'positions', positions: includedPositions, unlisted: !isExact }];
+  const positionRequests = halvings(includedPositions).map((list): ResumeRequest => ({
+    resume: 'positions',
+    positions: list,
+    unlisted: !isComplete || list.length < positions.length,
+  }));
   const allRequests: ResumeRequest[] =
     options.all === false || prefersPositions
       ? []
       : [{ resume: 'all', positions: [], unlisted: false }];
   const liveRequests: ResumeRequest[] =
     options.live === false ? [] : [{ resume: 'live', positions: [], unlisted: true }];
-  return isExact
-    ? [...positionRequests, ...allRequests, ...liveRequests]
-    : [...allRequests, ...positionRequests, ...liveRequests];
+  return [
+    ...positionRequests.filter(({ unlisted }) => !unlisted),
+    ...allRequests,
+    ...positionRequests.filter(({ unlisted }) => unlisted),
+    ...liveRequests,
+  ];
+}
+
+/** Returns the list, its first half, and so on, since endpoints don't announce their limit. */
+function halvings<T>(list: readonly T[]): (readonly T[])[] {
+  if (list.length <= SHORT_LIST) return list.length === 0 ? [] : [list];
+  return [list, ...halvings(list.slice(0, Math.floor(list.length / 2)))];
 }
 
 /**

@@ -411,6 +411,31 @@ describe('a subscription', () => {
     await client.close();
   });
 
+  it('subscription halves a list of positions that is refused, and remembers what fits', async () => {
+    const { client, socket, clock } = scripted();
+    collect(client.subscribe());
+    socket().greet();
+    takeAll(socket());
+    for (let n = 0; n < 700; n += 1) socket().say(buildWire({ session: `s${n}`, seq: 0 }));
+    const reconnect = async () => {
+      socket().end();
+      await clock.advance(1_000);
+      socket().greet();
+    };
+    const requested = () =>
+      socket()
+        .frames('subscribe')
+        .map(({ from }) => from as { session: string }[])
+        .map((from) => `${from.length} from ${from[0]?.session}`);
+    await reconnect();
+    socket().say({ type: 'error', id: 'events', code: 'limit-exceeded', detail: 'too many' });
+    socket().say({ type: 'subscribed', id: 'events' });
+    expect(requested()).toEqual(['700 from s699', '350 from s699']);
+    await reconnect();
+    expect(requested()).toEqual(['350 from s699']);
+    await client.close();
+  });
+
   it('subscription ends with the first rejection if no request is accepted, and others continue', async () => {
     const { client, sockets } = scripted();
     const bad = collect(client.subscribe({ filter: { session: ['s2'] }, from: 'all' }));
