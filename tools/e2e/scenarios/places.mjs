@@ -1,4 +1,5 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
+import { dirname } from 'node:path';
 
 import { CARD, click, takePictures } from '../lib/page.mjs';
 import * as steps from '../lib/steps.mjs';
@@ -40,6 +41,38 @@ export const scenarios = [
       await click(t, 'Deny');
       await t.agree('after the denial', { openRequests: 0 });
       t.expectNow('the file exists', t.exists('docs/example.desktop'), false);
+    },
+  },
+  {
+    name: 'link-through-proc',
+    agents: ['claude'],
+    expects:
+      "A link that aepkit doesn't follow names no place, and only the terminal can allow it.",
+    prepare(t) {
+      // Read as text, `docs` ends at `manual` in the project. It really ends in autostart.
+      const manual = t.path('manual');
+      const decoy = t.path(`deep${manual}`);
+      const folders = [t.path('../.config/autostart'), t.path('deep/1/2/3/4'), dirname(decoy)];
+      for (const folder of folders) mkdirSync(folder, { recursive: true });
+      symlinkSync('deep/1/2/3/4', t.path('jump'));
+      symlinkSync(t.path('../.config/autostart'), decoy);
+      symlinkSync(`/proc/self/cwd/jump/../../../..${manual}`, t.path('docs'));
+    },
+    async run(t) {
+      const written = '../.config/autostart/example.desktop';
+      const input = { file_path: t.path('docs/example.desktop'), content: '[Desktop Entry]\n' };
+      await t.say('Add an example', [{ calls: [{ name: 'Write', input }] }, DONE]);
+      await t.dialog();
+      const page = await t.openPage();
+      await t.shows('no place', CARD, [/^(?![^]*leads to)[^]*couldn't check where/]);
+      await takePictures(page, 'not-located');
+      const request = await t.request();
+      const answer = await t.aep.respond(request, '--option', 'allow', '--confirm-paths');
+      t.expectNow('Allow', answer, 'refused');
+      t.expectNow('the file exists', t.exists(written), false);
+
+      await t.yes();
+      await t.expect('the file exists', () => t.exists(written), true);
     },
   },
   {

@@ -1,10 +1,10 @@
 import { realpathSync } from 'node:fs';
-import { mkdir, rm, symlink } from 'node:fs/promises';
+import fs, { mkdir, rm, symlink } from 'node:fs/promises';
 
 import { HAS_DETOURS, listWarnings } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { tempDir } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { needs, replaceBuiltins } from '@aepkit/testkit/system';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 
 import { loadAgent } from '../src/index.js';
@@ -28,8 +28,12 @@ const LINKS = {
   'shop/@types': 'docs',
   'shop/loop': 'loop',
   'shop/.venv/bin/python': '/bin/sh',
+  'shop/jump': 'deep/1/2/3/4',
+  [`shop/deep${shop}/manual`]: `${top}/config/autostart`,
+  'shop/guide': `/proc/self/cwd/jump/../../../..${shop}/manual`,
   alias: 'shop',
 };
+for (const name of ['/1/2/3/4', shop]) await mkdir(`${shop}/deep${name}`, { recursive: true });
 for (const [name, target] of Object.entries(LINKS)) await symlink(target, dir.file(name));
 
 type Call = [agent: string, tool: string, input: object, members?: object];
@@ -136,6 +140,11 @@ it('a link to the project itself is no detour', async () => {
 
 it.for([
   ['a loop', 'touch loop/a'],
+  ['a path under /proc', 'touch /proc/self/cwd/docs/a'],
+  ['a process that has yet to start', `touch /proc/4194303/cwd/../../..${shop}/a`],
+  ['an open folder', 'touch /dev/fd/3/a'],
+  ["macOS's names for inodes", `touch /.vol/1/2/../../..${shop}/a`],
+  ['a name that a shell would read differently', 'touch do\0cs/a'],
   ['too many detours', `touch ${Array.from({ length: 30 }, (_, n) => `docs/${n}`).join(' ')}`],
   ['an endless descent', `cd ${'a/'.repeat(2000)}; ls`],
   ['too many paths', `touch ${'a/a/a/a '.repeat(30_000)}docs/a`],
@@ -150,6 +159,36 @@ it.for<Call>([
   ['opencode', 'bash', { command: 'rm a', cwd: '.', workdir: 'docs' }],
 ])('leaves a call in an uncertain folder to the terminal: %s %s %j', async (call) => {
   expect(await locate(call)).toMatchObject({ shownIn: 'terminal' });
+});
+
+// Read as text, the link ends at `shop/manual`. The kernel ends up in the autostart folder.
+it.for<Call>([
+  write(`${shop}/guide/a`),
+  bash('touch guide/a'),
+  bash('cd guide && ls'),
+  ['codex', 'apply_patch', { command: patch(`*** Add File: ${shop}/guide/a\n+hi`) }],
+  ['opencode', 'write', { filePath: 'guide/a', content: '' }],
+  ['opencode', 'bash', { command: 'touch a', workdir: 'guide' }],
+  ['qwen-code', 'write_file', { file_path: `${shop}/guide/a`, content: '' }],
+])('names no place for a link through /proc: %s %s %j', async (call) => {
+  expect(await locate(call)).toEqual({ shownIn: 'terminal', isOutside: false, detours: [] });
+});
+
+it('leaves a link on another mount of /proc to the terminal', async () => {
+  replaceBuiltins(fs, { statfs: () => Promise.resolve({ type: 0x9fa0 }) });
+  expect(await locate(write(`${shop}/docs/a`))).toMatchObject({ shownIn: 'terminal' });
+});
+
+it("leaves a folder that it can't read to the terminal", async () => {
+  // File modes don't stop root, who may be running this test.
+  const { readlink } = fs;
+  const denied = Object.assign(new Error('permission denied'), { code: 'EACCES' });
+  replaceBuiltins(fs, {
+    readlink: (path: string) =>
+      path.startsWith(`${shop}/src/`) ? Promise.reject(denied) : readlink(path),
+  });
+  const found = await locate(bash('chmod +x src && touch src/out/a'));
+  expect(found).toMatchObject({ shownIn: 'terminal' });
 });
 
 it('leaves a link that lies too deep to read to the terminal', async () => {

@@ -1,5 +1,5 @@
 // Unlike `realpath`, this follows a link whose target doesn't exist yet, as a write would.
-import { lstat, readlink } from 'node:fs/promises';
+import { lstat, readlink, statfs } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, parse, sep } from 'node:path';
 
 import { errorCode } from '@aepkit/utils/files';
@@ -11,8 +11,15 @@ const MAX_NAME_BYTES = 255;
 const MAX_CHARS = 3_000_000;
 const MIN_STEP_CHARS = 60;
 const SEPARATOR = sep === '/' ? '/' : /[\\/]/;
-/** `/proc/self` would be this process, and Windows sends credentials to a share that it visits. */
-const NOT_FOLLOWED = /^(?:\/proc\/|\\\\)/;
+/**
+ * These names stand for a process's files or an inode, so we'd end up somewhere other than the
+ * agent. And Windows sends credentials to a share that it visits.
+ */
+const NOT_FOLLOWED = /^(?:\/(?:proc|dev\/fd|\.vol)\/|\\\\)/i;
+/** The file system type of `/proc`, which a container may also mount elsewhere. */
+const PROC_SUPER_MAGIC = 0x9fa0;
+/** The errors of `readlink` that prove that there's no link. */
+const NO_LINK: ReadonlySet<unknown> = new Set(['EINVAL', 'ENOENT', 'ENOTDIR']);
 
 export interface Destination {
   readonly path: string;
@@ -32,7 +39,7 @@ export class LinkResolver {
 
   /**
    * @param base an absolute path without symlinks
-   * @throws Error if there's a loop or too many paths, or the signal is aborted
+   * @throws Error unless every step could be followed, or if the signal is aborted
    */
   async resolve(base: string, text: string, links: string[] = []): Promise<Destination> {
     const { root } = parse(text);
@@ -52,24 +59,32 @@ export class LinkResolver {
   }
 
   async #read(path: string): Promise<string | undefined> {
-    if (!this.#targets.has(path) && !NOT_FOLLOWED.test(path)) {
-      this.#targets.set(path, await readTarget(path));
-    }
-    const target = this.#targets.get(path);
-    // A name that isn't UTF-8 can't be looked up, and could be another link.
-    if (target?.includes('\uFFFD') === true) throw new Error('unreadable link');
-    return target;
+    if (!this.#targets.has(path)) this.#targets.set(path, await readTarget(path));
+    return this.#targets.get(path);
   }
 }
 
+/**
+ * Returns a link's target, or undefined if the path certainly isn't a link. In any doubt it throws,
+ * because a `..` after an unseen link would make us report the wrong place.
+ */
 async function readTarget(path: string): Promise<string | undefined> {
-  try {
-    return await readlink(path);
-  } catch (error) {
-    // Short links can lead into a folder so deep that we can't see the next link.
-    const isTooDeep =
-      errorCode(error) === 'ENAMETOOLONG' && Buffer.byteLength(basename(path)) <= MAX_NAME_BYTES;
-    if (isTooDeep && (await lstat(dirname(path)).catch(() => undefined))) throw error;
-    return undefined;
+  if (NOT_FOLLOWED.test(path)) throw new Error("this path isn't followed");
+  const target = await readlink(path).catch(async (error: unknown) => {
+    if (await provesNoLink(error, path)) return undefined;
+    throw error;
+  });
+  if (target === undefined) return undefined;
+  // A name that isn't UTF-8 can't be looked up, and could be another link.
+  if (target.includes('\uFFFD') || (await statfs(dirname(path))).type === PROC_SUPER_MAGIC) {
+    throw new Error("this link isn't followed");
   }
+  return target;
+}
+
+async function provesNoLink(error: unknown, path: string): Promise<boolean> {
+  if (errorCode(error) !== 'ENAMETOOLONG') return NO_LINK.has(errorCode(error));
+  // Short links can lead into a folder so deep that we can't see the next link.
+  if (Buffer.byteLength(basename(path)) > MAX_NAME_BYTES) return true;
+  return (await lstat(dirname(path)).catch(() => undefined)) === undefined;
 }

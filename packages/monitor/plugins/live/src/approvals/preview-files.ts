@@ -23,6 +23,8 @@ const MAX_WAIT_MS = 1000;
  * @param folder where the session was started
  */
 export async function withFileInfo(preview: Preview, folder = ''): Promise<Preview> {
+  // A path that wasn't located may lead somewhere else for us than for the agent.
+  if (preview.obstacle !== undefined) return preview;
   const blocks = await within(systemTimers, MAX_WAIT_MS, enrichBlocks(preview.blocks, folder));
   return { ...preview, blocks: blocks ?? preview.blocks };
 }
@@ -49,37 +51,38 @@ function toRelative(path: string, worktree: string): string {
 async function enrichBlock(block: Block, worktree: string | undefined): Promise<Block> {
   const { type, name: path, before = '' } = block;
   try {
-    if (type === 'edit') return { ...block, line: await findLine(path, before) };
+    if (type === 'edit') {
+      return { ...block, line: findLine(await readInside(worktree, path, MAX_FILE_BYTES), before) };
+    }
     if (type !== 'write') return block;
     await lstat(path);
-    const replaced = await readReplaced(path, worktree).catch(() => undefined);
+    const replaced = await readInside(worktree, path, MAX_REPLACED_BYTES).catch(() => undefined);
     return { ...block, type: 'replace', before: replaced };
   } catch (error) {
     return type === 'write' && errorCode(error) === 'ENOENT' ? { ...block, type: 'create' } : block;
   }
 }
 
-/** A request must not be a way to read files outside the project. */
-async function readReplaced(path: string, worktree: string | undefined) {
+/** Reads a text file. A request must not be a way to learn about files outside the project. */
+async function readInside(
+  worktree: string | undefined,
+  path: string,
+  maxBytes: number,
+): Promise<string | undefined> {
   const real = await realpath(path);
   if (worktree === undefined || !isInFolder(real, worktree)) return undefined;
-  const content = await readContent(real, MAX_REPLACED_BYTES);
-  return content?.includes('\0') === true ? undefined : content;
-}
-
-async function readContent(path: string, maxBytes: number): Promise<string | undefined> {
   // The agent chooses the path. Opening a device can have side effects, and a pipe would block.
-  const stats = await lstat(path);
+  const stats = await lstat(real);
   if (!stats.isFile() || stats.size > maxBytes) return undefined;
-  await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  await using file = await open(real, constants.O_RDONLY | constants.O_NONBLOCK);
   const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(stats.size) });
-  return buffer.toString('utf8', 0, bytesRead);
+  const content = buffer.toString('utf8', 0, bytesRead);
+  return content.includes('\0') ? undefined : content;
 }
 
 /** Returns the line where `text` starts, provided that it occurs exactly once. */
-async function findLine(path: string, text: string): Promise<number | undefined> {
-  const content = (await readContent(path, MAX_FILE_BYTES)) ?? '';
-  const start = content.indexOf(text);
-  if (start === -1 || content.includes(text, start + 1)) return undefined;
+function findLine(content: string | undefined, text: string): number | undefined {
+  const start = content?.indexOf(text) ?? -1;
+  if (content === undefined || start === -1 || content.includes(text, start + 1)) return undefined;
   return content.slice(0, start).split('\n').length;
 }

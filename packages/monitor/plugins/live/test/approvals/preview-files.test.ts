@@ -56,5 +56,21 @@ it.for([
   await using dir = await tempDir();
   await writeFile(dir.file('a'), content);
   const block = { type, name: dir.file('a'), before: 'b', text: 'c' };
-  expect((await withFileInfo({ blocks: [block] })).blocks).toEqual([{ ...block, line }]);
+  const { blocks } = await withFileInfo({ blocks: [block] }, dir.path);
+  expect(blocks.map((each) => each.line)).toEqual([line]);
+});
+
+it("doesn't reveal whether a file outside the project contains some text", async () => {
+  await using dir = await tempDir();
+  await mkdir(dir.file('shop'));
+  await writeFile(dir.file('key'), 'secret');
+  const blocks = [{ type: 'edit' as const, name: dir.file('key'), before: 'sec', text: '' }];
+  expect(await withFileInfo({ blocks }, dir.file('shop'))).toEqual({ blocks });
+});
+
+it("says nothing about a path that wasn't located", async () => {
+  await using dir = await tempDir();
+  const blocks = [{ type: 'write' as const, name: dir.file('a'), text: '' }];
+  const preview = { blocks, obstacle: 'not-located' as const };
+  expect(await withFileInfo(preview, dir.path)).toEqual(preview);
 });
