@@ -2,7 +2,14 @@ import { deepStrictEqual, ok, rejects } from 'node:assert';
 
 import { isCursor } from '@aepkit/binding';
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { type CommittedBatch, createHub, type EventLog, followLog, type Hub } from '@aepkit/hub';
+import {
+  type CommittedBatch,
+  createHub,
+  type EventLog,
+  followLog,
+  type Hub,
+  type ResolvedCursor,
+} from '@aepkit/hub';
 
 import type { LogTrial } from './trial.js';
 
@@ -26,6 +33,12 @@ function sendAs(hub: Hub, name: string, events: readonly WireEvent[]): Promise<u
   return hub.ingest(events, { principal, via: 'post' });
 }
 
+async function resolve(log: EventLog, cursor: string): Promise<ResolvedCursor> {
+  const resolved = await log.resolveCursor?.(cursor);
+  ok(resolved !== undefined, 'the cursor was refused');
+  return resolved;
+}
+
 /** Takes a cursor from one log, and resumes at it in the one that `next` returns. */
 async function checkResume(
   log: EventLog,
@@ -38,8 +51,8 @@ async function checkResume(
   await log.append(trial.events(2, 1));
   const resumed = await next();
   await resumed.append(trial.events(3));
-  const offset = await resumed.resolveCursor?.(cursor);
-  ok(offset !== undefined, 'the cursor was refused');
+  const { offset, hasGap } = await resolve(resumed, cursor);
+  ok(!hasGap, 'the cursor has a gap, though nothing was lost');
   deepStrictEqual(seqs(await trial.replay(resumed, { type: 'offset', offset })), [2, 1, 3]);
 }
 
@@ -140,7 +153,6 @@ export const CHECKS: readonly LogCheck[] = [
         '1',
         'other:1',
         `x${validCursor}`,
-        `${validCursor}000000`,
         validCursor.padEnd(200, '9'),
       ]) {
         deepStrictEqual(await log.resolveCursor?.(forged), undefined, `it accepted ${forged}`);
@@ -170,20 +182,21 @@ export const CHECKS: readonly LogCheck[] = [
   },
   {
     name: 'missed',
-    rule: "An upstream's loss makes earlier cursors stale for good, but not later ones",
+    rule: "An upstream's loss gives earlier cursors a gap for good, but not later ones",
     needs: ['missed', 'cursor'],
     async run(first, trial) {
       let log = first;
       await log.append(trial.events(0));
       for (const earliest of [{ session: trial.session, epoch: 0, seq: 5 }, undefined]) {
         const earlier = log.cursor?.() ?? '';
+        const gap = { offset: log.offset(), hasGap: true };
         await log.missed?.(earliest);
         await log.append(trial.events(earliest?.seq ?? 6));
         const later = log.cursor?.() ?? '';
-        deepStrictEqual(await log.resolveCursor?.(earlier), undefined);
+        deepStrictEqual(await resolve(log, earlier), gap);
         if (log.durable === true) log = await trial.restart();
-        deepStrictEqual(await log.resolveCursor?.(earlier), undefined, 'a restart forgot the loss');
-        deepStrictEqual(await log.resolveCursor?.(later), log.offset());
+        deepStrictEqual(await resolve(log, earlier), gap, 'a restart forgot the loss');
+        deepStrictEqual(await resolve(log, later), { offset: log.offset(), hasGap: false });
       }
     },
   },

@@ -1,7 +1,7 @@
 import { isCursor } from '@aepkit/binding';
 import { after, backgroundTimers, ignoreErrors } from '@aepkit/utils';
 
-import type { EventLog, LogOffset } from './event-log.js';
+import type { EventLog, LogOffset, ResolvedCursor } from './event-log.js';
 
 /** How often an active consumer gets a cursor. */
 const TICK_MS = 1000;
@@ -11,7 +11,7 @@ const QUIET_TICKS = 5;
 /** A connection with a subscription that has asked for cursors. */
 export interface CursorConsumer {
   offerCursor(options: { readonly evenIfQuiet: boolean }): void;
-  withdrawCursor(): void;
+  reportLoss(): void;
 }
 
 /** Sends periodic cursors (spec/aepkit-cursor.md). The timer only runs while the log is active. */
@@ -44,11 +44,11 @@ export class Cursors {
   }
 
   /** Also accepts a mid-replay checkpoint, `CURSOR~OFFSET`, which is valid as long as CURSOR is. */
-  async resolve(cursor: string): Promise<LogOffset | undefined> {
+  async resolve(cursor: string): Promise<ResolvedCursor | undefined> {
     if (!isCursor(cursor)) return undefined;
-    const [logCursor = '', checkpoint = Infinity] = cursor.split('~');
-    const offset = await this.#log.resolveCursor?.(logCursor);
-    return offset === undefined ? undefined : Math.min(offset, Number(checkpoint));
+    const [, logCursor = cursor, checkpoint = Infinity] = /^(.*)~(\d+)$/.exec(cursor) ?? [];
+    const resolved = await this.#log.resolveCursor?.(logCursor);
+    return resolved && { ...resolved, offset: Math.min(resolved.offset, Number(checkpoint)) };
   }
 
   committed(): void {
@@ -57,9 +57,9 @@ export class Cursors {
     this.#stopAtTick = this.#ticks + QUIET_TICKS;
   }
 
-  /** Invalidates all cursors. Used when Events were lost from unknown sessions. */
-  withdraw(): void {
-    for (const consumer of this.consumers) consumer.withdrawCursor();
+  /** Tells every consumer that Events were lost from unknown sessions. */
+  reportLoss(): void {
+    for (const consumer of this.consumers) consumer.reportLoss();
   }
 
   remove(consumer: CursorConsumer): void {

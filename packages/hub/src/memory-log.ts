@@ -61,7 +61,8 @@ export function memoryLog(buffer: ReplayBuffer = new ReplayBuffer()): EventLog {
     },
     resolveCursor(cursor) {
       const { tag, offset } = splitCursor(cursor);
-      return Promise.resolve(tag === id && buffer.isResumable(offset) ? offset : undefined);
+      const isOurs = tag === id && offset <= buffer.offset;
+      return Promise.resolve(isOurs ? { offset, hasGap: buffer.hasLossAfter(offset) } : undefined);
     },
     missed: (earliest) => (earliest === undefined ? buffer.markLoss() : buffer.missed(earliest)),
     replay: (from, upTo, hint) => toAsync(buffer.replay(from, upTo, hint)),

@@ -23,13 +23,15 @@ export interface GapCondition {
 export const MAX_GAP_SESSIONS = 20_000;
 /** Maximum combined length of their names, in UTF-16 code units. */
 export const MAX_GAP_LENGTH: number = 8 * 1024 * 1024;
+/** Maximum number of pending markers for one session and subscription. */
+export const MAX_SESSION_GAPS = 100;
 
 /**
  * A gap marker tells a consumer that Events are missing, and names the earliest one available
  * (AEP-0003 §5). If there is none yet, the marker waits here for the session's next Event.
  */
 export class PendingGapMarkers {
-  readonly #bySession = new BoundedMap<Map<LiveSubscription, GapCondition>>(MAX_GAP_SESSIONS, {
+  readonly #bySession = new BoundedMap<Map<LiveSubscription, GapCondition[]>>(MAX_GAP_SESSIONS, {
     maxSize: MAX_GAP_LENGTH,
     canEvict: () => false,
   });
@@ -51,22 +53,18 @@ export class PendingGapMarkers {
    * upstream has reported losses in very many sessions.
    */
   add(session: string, subscription: LiveSubscription, condition: GapCondition = {}): boolean {
-    const conditions = this.#bySession.get(session) ?? new Map<LiveSubscription, GapCondition>();
-    const existing = conditions.get(subscription);
-    const isUncertain = condition.after !== undefined;
-    if (isUncertain && (existing !== undefined || this.#uncertainCount >= this.#maxUncertain)) {
-      return true;
-    }
-    // If a certain marker is due no later than the new one, it covers both losses.
-    const hasCertainMarker = existing !== undefined && existing.after === undefined;
-    if (hasCertainMarker && isDueFirst(existing.from, condition.from)) return true;
+    const bySubscription =
+      this.#bySession.get(session) ?? new Map<LiveSubscription, GapCondition[]>();
+    const pending = bySubscription.get(subscription) ?? [];
+    const isFull = pending.length > 0 || this.#uncertainCount >= this.#maxUncertain;
+    if (isUncertain(condition) && isFull) return true;
+    if (pending.some((other) => isSameGap(other, condition))) return true;
 
-    const fits = this.#bySession.set(session, conditions, session.length);
+    const fits = this.#bySession.set(session, bySubscription, session.length);
     // Without room, only an uncertain marker may be left out.
-    if (!fits) return isUncertain;
-    if (isUncertain) this.#uncertainCount++;
-    else if (existing?.after !== undefined) this.#uncertainCount--;
-    conditions.set(subscription, condition);
+    if (!fits || pending.length >= MAX_SESSION_GAPS) return isUncertain(condition);
+    if (isUncertain(condition)) this.#uncertainCount++;
+    bySubscription.set(subscription, [...pending, condition]);
     return true;
   }
 
@@ -78,10 +76,11 @@ export class PendingGapMarkers {
       if (this.#bySession.size === 0) break;
       const position = positionOf(event);
       if (position === undefined) continue;
-      for (const [subscription, { from, after }] of this.#bySession.get(position.session) ?? []) {
-        if (from !== undefined && comparePositions(position, from) < 0) continue;
-        this.#delete(position.session, subscription);
-        if (after === undefined || hasGapBefore(event, after)) {
+      const isDue = ({ from }: GapCondition): boolean =>
+        from === undefined || comparePositions(position, from) >= 0;
+      for (const subscription of this.#bySession.get(position.session)?.keys() ?? []) {
+        const due = this.#take(position.session, subscription, isDue);
+        if (due.some(({ after }) => after === undefined || hasGapBefore(event, after))) {
           yield { marker: position, subscription };
         }
       }
@@ -89,18 +88,31 @@ export class PendingGapMarkers {
   }
 
   remove(subscription: LiveSubscription): void {
-    for (const session of [...this.#bySession.keys()]) this.#delete(session, subscription);
+    for (const session of [...this.#bySession.keys()])
+      this.#take(session, subscription, () => true);
   }
 
-  #delete(session: string, subscription: LiveSubscription): void {
-    const conditions = this.#bySession.get(session);
-    if (conditions?.get(subscription)?.after !== undefined) this.#uncertainCount--;
-    conditions?.delete(subscription);
-    if (conditions?.size === 0) this.#bySession.delete(session);
+  #take(
+    session: string,
+    subscription: LiveSubscription,
+    isTaken: (condition: GapCondition) => boolean,
+  ): GapCondition[] {
+    const bySubscription = this.#bySession.get(session);
+    const pending = bySubscription?.get(subscription) ?? [];
+    const taken = pending.filter(isTaken);
+    const rest = pending.filter((condition) => !isTaken(condition));
+    this.#uncertainCount -= taken.filter(isUncertain).length;
+    if (rest.length > 0) bySubscription?.set(subscription, rest);
+    else bySubscription?.delete(subscription);
+    if (bySubscription?.size === 0) this.#bySession.delete(session);
+    return taken;
   }
 }
 
-/** Whether `existing` is due no later than `other`. No position means immediately. */
-function isDueFirst(existing: SeqPosition | undefined, other: SeqPosition | undefined): boolean {
-  return existing === undefined || (other !== undefined && comparePositions(existing, other) <= 0);
+function isUncertain({ after }: GapCondition): boolean {
+  return after !== undefined;
+}
+
+function isSameGap(a: GapCondition, b: GapCondition): boolean {
+  return !isUncertain(a) && a.from?.epoch === b.from?.epoch && a.from?.seq === b.from?.seq;
 }

@@ -4,7 +4,14 @@ import type { WireEvent } from '@aepkit/envelope';
 import { defined, Fifo } from '@aepkit/utils';
 
 import { SharedBatch, SharedDelivery } from './delivery.js';
-import type { EventLog, LogOffset, Replayed, ReplayFrom, ReplayHint } from './event-log.js';
+import {
+  type EventLog,
+  type LogOffset,
+  type Replayed,
+  type ReplayFrom,
+  type ReplayHint,
+  replayRemaining,
+} from './event-log.js';
 import {
   CEILINGS,
   type LiveSubscription,
@@ -155,6 +162,7 @@ function withoutSubscription(
 /** Events for one write, or a marker from the log. `offset` tracks an offset replay's progress. */
 export type ReplayStep =
   | (QueuedBatch & { readonly type: 'events'; readonly offset: LogOffset | undefined })
+  | { readonly type: 'gap' }
   | Exclude<Replayed, { readonly type: 'event' }>;
 
 /**
@@ -164,9 +172,10 @@ export type ReplayStep =
  */
 export async function* readReplay(
   { options, fanout }: Pick<HubState, 'options' | 'fanout'>,
-  { from, upTo, subscriptions }: ReplaySegment,
+  segment: ReplaySegment,
 ): AsyncGenerator<ReplayStep> {
-  if (from === undefined || subscriptions.every(({ closed }) => closed)) return;
+  const { subscriptions } = segment;
+  if (subscriptions.every(({ closed }) => closed)) return;
   const sole = soleElement(subscriptions);
   // Logs may parse Events lazily, so skipping the empty filter avoids parsing altogether.
   const wantsAll = sole?.filter.text === '{}';
@@ -182,15 +191,12 @@ export async function* readReplay(
   });
 
   let scannedChars = 0;
-  const hint = subscriptions.some(isLimitedToSenders)
-    ? await limitToSenders(options.log, subscriptions)
-    : toReplayHint(subscriptions);
-  for await (const chunk of options.log.replay(from, upTo, hint)) {
+  for await (const chunk of readLog(options.log, segment)) {
     for (const step of chunk) {
       if (step.type !== 'event') {
         // A gap marker goes between the previous session's Events and its own (AEP-0003 §5).
-        if (step.type === 'exhausted') yield takeStep();
-        if (step.type === 'exhausted' || step.gap === true) yield step;
+        if (step.type !== 'session-end') yield takeStep();
+        if (step.type !== 'session-end' || step.gap === true) yield step;
         continue;
       }
       const matching = wantsAll
@@ -210,6 +216,23 @@ export async function* readReplay(
     }
   }
   yield takeStep();
+}
+
+/** A replay from a cursor carries on after a gap. A catch-up throws, as it can't report one. */
+async function* readLog(
+  log: EventLog,
+  { type, from, upTo, subscriptions }: ReplaySegment,
+): AsyncGenerator<readonly (Replayed | { readonly type: 'gap' })[]> {
+  // A cursor issued by another process can be ahead of this one.
+  if (from === undefined || (from.type === 'offset' && from.offset >= upTo)) return;
+  const hint = subscriptions.some(isLimitedToSenders)
+    ? await limitToSenders(log, subscriptions)
+    : toReplayHint(subscriptions);
+  const chunks =
+    type === 'replay' && from.type === 'offset' && from.skipEvicted !== true
+      ? replayRemaining(log, from.offset, upTo, hint)
+      : log.replay(from, upTo, hint);
+  for await (const chunk of chunks) yield chunk === 'gap' ? [{ type: 'gap' }] : chunk;
 }
 
 function toDelivery(stored: WireEvent, rank: number, redacts: boolean): SharedDelivery {

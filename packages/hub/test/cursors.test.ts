@@ -31,21 +31,67 @@ it('a cursor replaces from, and is repeated to say so', async () => {
 it.each<[string, (hub: Hub, cursor: string) => Promise<string>]>([
   ['is malformed', async () => 'a\nb'],
   ['is from another log', () => takeCursor(createHub())],
+  ['has a malformed checkpoint', async (_, cursor) => `${cursor}~x`],
   ['lies ahead', async (_, cursor) => `${cursor}9`],
-  ['is followed by evicted Events', (hub, cursor) => emit(hub, 'evicted').then(() => cursor)],
-  [
-    'is followed by a gap of an upstream',
-    async (hub, cursor) => {
-      await hub.missed({ session: 'other', epoch: 0, seq: 5 });
-      return cursor;
-    },
-  ],
 ])('a cursor that %s is refused, and from applies', async (_, spoil) => {
   const hub = createHub({ log: memoryLog(new ReplayBuffer({ sessions: 1 })) });
   const cursor = await spoil(hub, await takeCursor(hub));
   await emit(hub, 'stored');
   const { sessions, cursors } = await subscribe(hub, { from: 'all', cursor });
-  expect([sessions(), cursors.at(-2)]).toEqual([['stored'], '']);
+  expect([sessions(), cursors[0]]).toEqual([['stored'], '']);
+});
+
+it.each([
+  ['', [], 'abc'],
+  [' and a gap, once one is evicted', [''], 'abcd'],
+])('a cursor gets the three sessions that fit%s', async (_, gaps, missed) => {
+  const hub = createHub({ log: memoryLog(new ReplayBuffer({ sessions: 3 })) });
+  await emit(hub, 'before');
+  const cursor = await takeCursor(hub);
+  for (const session of missed) await emit(hub, session);
+  const { sessions, cursors } = await subscribe(hub, { cursor });
+  expect(sessions().join('')).toBe(missed.slice(-3));
+  expect(cursors).toEqual([cursor, ...gaps, await takeCursor(hub)]);
+});
+
+it('a cursor gets the Events on both sides of a gap, once each', async () => {
+  const hub = createHub({ log: memoryLog(new ReplayBuffer({ perSession: 1, chunk: 1 })) });
+  const cursor = await takeCursor(hub);
+  for (const session of 'abc') await emit(hub, session, { seq: 0 });
+  await emit(hub, 'b', { id: 'b9', seq: 9 });
+  const { sessions, cursors } = await subscribe(hub, { cursor });
+  expect([sessions(), cursors.slice(0, -1)]).toEqual([
+    ['a', 'c', 'b'],
+    [cursor, expect.stringMatching(/~1$/), ''],
+  ]);
+});
+
+it("an upstream's loss is reported, and costs a cursor nothing else", async () => {
+  const hub = createHub();
+  await emit(hub, 'before');
+  const cursor = await takeCursor(hub);
+  await emit(hub, 'a');
+  await hub.missed();
+  await emit(hub, 'b');
+  const { sessions, cursors } = await subscribe(hub, { from: 'all', cursor });
+  expect([sessions(), cursors.slice(0, -1)]).toEqual([
+    ['a', 'b'],
+    [cursor, ''],
+  ]);
+});
+
+it('a slow consumer gets a marker for each gap in a session', async () => {
+  const hub = createHub();
+  const { sink } = await subscribe(hub, {});
+  sink.room = 0;
+  await emit(hub, 's', { seq: 0 });
+  for (const seq of [5, 9]) {
+    await hub.missed({ session: 's', epoch: 0, seq });
+    await emit(hub, 's', { id: `s${seq}`, seq });
+  }
+  sink.drain(Infinity);
+  await settle();
+  expect(hub.stats().gaps).toBe(2);
 });
 
 it("another's cursor widens neither the sessions nor the ceiling of a token", async () => {
@@ -115,7 +161,7 @@ it('a closed hub leaves no timer for cursors behind', async () => {
   expect(clock.pending()).toBe(0);
 });
 
-it("a loss without a position withdraws a live consumer's cursor", async () => {
+it('a loss without a position is reported to a live consumer', async () => {
   const hub = createHub();
   const { cursors } = await subscribe(hub, { cursor: '' });
   await hub.missed();

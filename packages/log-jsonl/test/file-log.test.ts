@@ -34,7 +34,7 @@ async function read(log: FileLog, offset = 0) {
 }
 
 it.each([5, 300])(
-  'a batch that lost its last %i bytes is ignored, and so is its cursor',
+  'a batch that lost its last %i bytes is ignored, and its cursor has a gap',
   async (bytes) => {
     const { open, files } = await setup();
     const before = await open();
@@ -52,8 +52,8 @@ it.each([5, 300])(
     const log = await open({ onError });
     expect(await read(log)).toEqual([0, 3, 4, 5]);
     expect([await log.resolveCursor!(kept), await log.resolveCursor!(lost)]).toEqual([
-      1,
-      undefined,
+      { offset: 1, hasGap: false },
+      { offset: 1, hasGap: true },
     ]);
     expect(onError).not.toHaveBeenCalled();
   },
@@ -81,7 +81,7 @@ it.each([
     buildWire({ type: 'agent.heartbeat', session: undefined, seq: undefined, epoch: undefined })
       .json,
   ],
-])('damage to line %i, in the last batch, makes earlier cursors stale', async (index, text) => {
+])('damage to line %i, in the last batch, gives earlier cursors a gap', async (index, text) => {
   const { open, files } = await setup();
   const before = await open();
   await before.append([event(0)]);
@@ -92,8 +92,8 @@ it.each([
   writeFileSync(file, readFileSync(file, 'utf8').split('\n').with(index, text).join('\n'));
   const log = await open();
   await log.append([event(3)]);
-  expect(await log.resolveCursor!(cursor)).toBeUndefined();
-  expect(await log.resolveCursor!(log.cursor!())).toBe(log.offset());
+  expect(await log.resolveCursor!(cursor)).toEqual({ offset: 1, hasGap: true });
+  expect(await log.resolveCursor!(log.cursor!())).toEqual({ offset: log.offset(), hasGap: false });
 });
 
 it('the oldest files make room, and later cursors keep their place', async () => {
@@ -108,7 +108,7 @@ it('the oldest files make room, and later cursors keep their place', async () =>
   expect(files().reduce((sum, file) => sum + statSync(file).size, 0)).toBeLessThanOrEqual(50_000);
   const log = await open();
   expect(await log.resolveCursor!(cursors[0]!)).toBeUndefined();
-  expect(await read(log, await log.resolveCursor!(cursors[97]!))).toEqual([98, 99]);
+  expect(await read(log, (await log.resolveCursor!(cursors[97]!))?.offset)).toEqual([98, 99]);
 });
 
 it('a failed write leaves no trace, and the next one succeeds', async () => {

@@ -7,12 +7,12 @@ import type { ResumeMode } from './resume-plan.js';
  * Why Events may be missing. `after` is the position in the {@link GapItem}.
  *
  * - `exhausted`: the endpoint reported that it no longer has the Events after `after`.
- * - `not-stored`: a replay of everything contained neither the Event at `after` nor the next one,
+ * - `not-stored`: a replay contained neither the Event at `after` nor the next one,
  *   or the endpoint has no replay buffer.
  * - `not-listed`: the request could not name every session, and the endpoint rejected `all`. Events
  *   of other sessions may be missing.
- * - `stale-cursor`: the endpoint can't continue at the cursor, because it has lost or dropped
- *   Events since. The subscription resumes by position instead.
+ * - `stale-cursor`: the endpoint has lost or dropped Events since the cursor, and sends the rest.
+ *   If it doesn't know the cursor at all, the subscription resumes by position instead.
  */
 export type GapReason = 'exhausted' | 'not-stored' | 'not-listed' | 'stale-cursor';
 

@@ -116,6 +116,8 @@ export class Memory {
   /** Incremented for each connection. */
   #connectionNumber = 0;
   #beganLive = false;
+  /** Whether a session that skips positions on this connection has a gap. */
+  #findsGaps = false;
   /** Whether the connection is replaying from a cursor, and so in arrival order. */
   #isAtCursor = false;
   /** The key of the last new Event in a session, if it came after the last cursor. */
@@ -168,6 +170,7 @@ export class Memory {
   /** Call this for each new connection, with the `resume` and `positions` that it requests. */
   connected(resume: ResumeMode, positions: readonly Position[]): void {
     this.#resume = resume;
+    this.#findsGaps = resume === 'all';
     this.#isAtCursor = false;
     this.#repeatsUntil = undefined;
     this.#replayStarts = new Map(positions.map((position) => [position.session, position]));
@@ -181,13 +184,14 @@ export class Memory {
   /** Call this when the endpoint confirms that it's replaying from the cursor instead. */
   resumedAtCursor(): void {
     this.#resume = 'live';
+    this.#findsGaps = false;
     this.#isAtCursor = true;
     this.#repeatsUntil = this.#lastKey;
   }
 
-  /** Call this when the endpoint withdraws the cursor. Its replay falls back to `resume`. */
-  lostCursor(resume: ResumeMode, positions: readonly Position[]): void {
-    if (this.#isAtCursor) this.connected(resume, positions);
+  /** Call this when the endpoint reports a gap, and carries on with what it has left. */
+  lostEvents({ isFiltered }: { readonly isFiltered: boolean }): void {
+    this.#findsGaps ||= !isFiltered;
   }
 
   /**
@@ -322,7 +326,7 @@ export class Memory {
     return replayStart === undefined || comparePositions(position, replayStart) <= 0;
   }
 
-  /** A full replay has no gap markers (AEP-0003 §5), so check how far back it reaches. */
+  /** A replay of `all` or from a cursor has no gap markers, so check how far back it reaches. */
   #checkForGap(progress: SessionProgress, position: Position): Missing | undefined {
     const { resumed, replay } = progress;
     if (resumed === undefined || replay === 'over') return undefined;
@@ -331,7 +335,7 @@ export class Memory {
     if (order > 0 || (order < 0 && replay === 'at')) progress.replay = 'over';
     else progress.replay = order === 0 ? 'at' : 'before';
     const startsLate = replay === 'nothing' && order > 0 && !isNextPosition(position, resumed);
-    if (!startsLate || this.#resume !== 'all') return undefined;
+    if (!startsLate || !this.#findsGaps) return undefined;
     return {
       source: progress.source,
       session: progress.session,

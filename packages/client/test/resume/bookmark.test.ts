@@ -36,3 +36,15 @@ it('a replay without the last Event is in doubt only if something was dropped', 
   expect(replay(at(2), [at(1)]).isComplete).toBe(false);
   expect(replay(at(2), [at(3)]).isComplete).toBe(true);
 });
+
+it.each([
+  [false, { after: { seq: 2 }, earliest: { seq: 7 } }],
+  [true, undefined],
+])('after a gap, skipped positions show what is missing (filter: %s)', (isFiltered, expected) => {
+  const memory = new Memory();
+  memory.restore([{ source: 'aep://a', session: 's1', epoch: 0, seq: 2 }]);
+  memory.connected('positions', []);
+  memory.resumedAtCursor();
+  memory.lostEvents({ isFiltered });
+  expect({ missing: memory.judge(at(7)).missing }).toMatchObject({ missing: expected });
+});

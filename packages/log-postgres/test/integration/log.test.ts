@@ -131,7 +131,9 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
     await writer.append(buildSession(1500));
     await reader.sync();
     expect(cursors.size).toBeGreaterThan(1);
-    for (const [offset, cursor] of cursors) expect(await writer.resolveCursor(cursor)).toBe(offset);
+    for (const [offset, cursor] of cursors) {
+      expect(await writer.resolveCursor(cursor)).toEqual({ offset, hasGap: false });
+    }
 
     const foreign = await open(await server.createDatabase());
     for (const cursor of [
@@ -161,7 +163,7 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
     await log.append([at('new', 0)]);
     expect([log.offset(), await log.resolveCursor(kept), await log.resolveCursor(lost)]).toEqual([
       2,
-      1,
+      { offset: 1, hasGap: false },
       undefined,
     ]);
     await expect.poll(() => seen, PATIENT).toContain('new0');
@@ -205,6 +207,7 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
 
   it('retention removes old Events, commits and duplicates, and every replay reports the gap', async () => {
     const log = await open();
+    const expired = log.cursor();
     const old = buildSession(1500, { session: 'a' });
     await log.append(old);
     await log.append(old.slice(0, 1));
@@ -217,7 +220,8 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
     const evicted = { code: 'replay-evicted' };
     await expect(running.next()).rejects.toMatchObject(evicted);
     await expect(replayed(log, { type: 'offset', offset: 1499 })).rejects.toMatchObject(evicted);
-    expect(await log.resolveCursor(cursor)).toBe(offset);
+    expect(await log.resolveCursor(cursor)).toEqual({ offset, hasGap: false });
+    expect(await log.resolveCursor(expired)).toEqual({ offset: 0, hasGap: true });
     expect(await replayed(log, { type: 'offset', offset })).toEqual(['a1500']);
     expect(await replayed(log, { type: 'offset', offset: 0, skipEvicted: true })).toEqual([
       'a1500',

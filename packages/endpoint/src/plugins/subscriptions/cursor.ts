@@ -1,5 +1,5 @@
 import { createId } from '@aepkit/envelope';
-import type { EventLog } from '@aepkit/hub';
+import type { EventLog, ResolvedCursor } from '@aepkit/hub';
 import type { ReadableLog } from '@aepkit/plugin';
 
 /** A position in the log. */
@@ -27,7 +27,8 @@ export function cursorsOf(log: ReadableLog): LogCursors {
   });
   return {
     cursor: () => id,
-    resolveCursor: (cursor) => Promise.resolve(cursor === id ? log.offset() : undefined),
+    resolveCursor: (cursor) =>
+      Promise.resolve(cursor === id ? { offset: log.offset(), hasGap: false } : undefined),
   };
 }
 
@@ -40,19 +41,26 @@ export function formatCursor({ offset, knownUpTo }: LogPosition, logCursor: stri
 }
 
 /**
- * Parses a cursor, or returns `undefined` if the log can't resolve it. `earliest` means everything
- * that's still stored, and `earliest:CURSOR` whatever is stored after that cursor. Both are always
- * valid.
+ * Parses a cursor, or returns `undefined` if it's unknown or has a gap, which this protocol can
+ * only report with a rejection. `earliest` means everything that's still stored, and
+ * `earliest:CURSOR` whatever is stored after that cursor. Both are always valid.
  */
 export async function parseCursor(text: string, log: LogCursors): Promise<LogPosition | undefined> {
-  const position = await parseExact(text.replace(EARLIEST, ''), log);
-  return EARLIEST.test(text) ? { offset: position?.offset ?? 0, knownUpTo: Infinity } : position;
+  const parsed = await parseExact(text.replace(EARLIEST, ''), log);
+  if (EARLIEST.test(text)) return { offset: parsed?.offset ?? 0, knownUpTo: Infinity };
+  return parsed?.hasGap === false ? parsed : undefined;
 }
 
-async function parseExact(text: string, log: LogCursors): Promise<LogPosition | undefined> {
-  const { offset, knownUpTo = 0, logCursor } = CURSOR.exec(text)?.groups ?? {};
-  if (logCursor === undefined) return undefined;
-  const position = { offset: Number(offset), knownUpTo: Number(knownUpTo) };
-  const maxValidOffset = (await log.resolveCursor(logCursor)) ?? -1;
-  return Math.max(position.offset, position.knownUpTo) <= maxValidOffset ? position : undefined;
+async function parseExact(
+  text: string,
+  log: LogCursors,
+): Promise<(LogPosition & ResolvedCursor) | undefined> {
+  const groups = CURSOR.exec(text)?.groups;
+  const resolved = groups && (await log.resolveCursor(groups.logCursor ?? ''));
+  if (groups === undefined || resolved === undefined) return undefined;
+  const offset = Number(groups.offset);
+  const knownUpTo = Number(groups.knownUpTo ?? 0);
+  // Only a loss can put a position beyond the log's cursor.
+  if (Math.max(offset, knownUpTo) > resolved.offset && !resolved.hasGap) return undefined;
+  return { offset: Math.min(offset, resolved.offset), knownUpTo, hasGap: resolved.hasGap };
 }

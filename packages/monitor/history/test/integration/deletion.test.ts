@@ -156,6 +156,17 @@ it('a replay ends with an error if its Events are deleted meanwhile', async () =
   }
 });
 
+it('a cursor outlives the deletion of its last Event, with a gap', async () => {
+  await using store = await testStore();
+  const { history } = store;
+  await history.append([at(0, { session: 'a' })]);
+  const cursor = history.cursor!();
+  await history.append([at(0, { session: 'b' })]);
+  await history.delete([1]);
+  expect(await history.resolveCursor!(cursor)).toEqual({ offset: 1, hasGap: true });
+  expect(await history.resolveCursor!(`${'0'.repeat(16)}:2`)).toBeUndefined();
+});
+
 it('prune keeps sessions with an Event or a command after keepAfter', async () => {
   await using store = await testStore();
   await store.history.append([
