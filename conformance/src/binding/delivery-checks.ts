@@ -61,6 +61,19 @@ export const SEND_CHECKS: readonly BindingCheck[] = [
     },
   },
   {
+    name: 'redeliveries',
+    rule: 'A subscriber that asks for redeliveries gets an Event each time it is sent',
+    section: 'AEP-0003 §5',
+    async run(trial) {
+      const client = trial.connect();
+      const inbox = await trial.subscribe(client, { redeliveries: true });
+      const first = trial.event();
+      const events = [first, first, trial.event()];
+      for (const event of events) await client.send(event);
+      await inbox.expect(events);
+    },
+  },
+  {
     name: 'invalid-event',
     rule: 'An invalid Event is rejected and reported, and the client still works',
     section: 'AEP-0003 §3.2',

@@ -82,6 +82,7 @@ const MISTAKES: Record<string, Mistake> = {
   duplicates: sending((events, send) =>
     send(toEvents(events).map((event) => ({ ...event, id: crypto.randomUUID() }))),
   ),
+  redeliveries: subscribing(({ redeliveries: _, ...options }) => options),
   'invalid-event': hidesErrors,
   'too-large': sending(() => Promise.reject(new ClientError('network', 'try again'))),
   'large-batch': sending((events, send) => send(events.slice(0, 50))),

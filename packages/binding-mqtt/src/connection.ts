@@ -248,7 +248,7 @@ class MqttConnection {
     const caller = await this.#context.backend.admit(this.#request, 'observe');
     const interest = parseStreamTopic(topic);
     if (interest === undefined) {
-      const detail = `subscribe to ${STREAM_TOPIC}, or to a query below it with filter, from, capture, live and cursor`;
+      const detail = `subscribe to ${STREAM_TOPIC}, or to a query below it with filter, from, capture, live, cursor and redeliveries`;
       throw new RouteError(404, 'not-found', detail);
     }
     if (this.#stream !== undefined) {

@@ -38,7 +38,7 @@ export type Status =
   /** The endpoint is closing the connection, with a `CloseReason`. */
   | { readonly type: 'closing'; readonly reason: string };
 
-const STREAM_PARAMETERS = ['filter', 'from', 'capture', 'live', 'cursor'] as const;
+const STREAM_PARAMETERS = ['filter', 'from', 'capture', 'live', 'cursor', 'redeliveries'] as const;
 
 /** The same parameters as for `GET /stream` (AEP-0003 §3.3). */
 type StreamQuery = Readonly<Partial<Record<(typeof STREAM_PARAMETERS)[number], string>>>;
@@ -61,7 +61,15 @@ export function parseStreamTopic(topic: string): Interest | undefined {
   const validNames = STREAM_PARAMETERS.filter((name) => parameters.has(name));
   if (validNames.length !== parameters.size) return undefined;
 
-  const { filter, from, capture, live, cursor }: StreamQuery = Object.fromEntries(parameters);
+  const { filter, from, capture, live, cursor, redeliveries }: StreamQuery =
+    Object.fromEntries(parameters);
   const asText = (json?: string) => (json === undefined ? undefined : { text: json });
-  return { filter: asText(filter), from: asText(from), capture, cursor, live: live !== '0' };
+  return {
+    filter: asText(filter),
+    from: asText(from),
+    capture,
+    cursor,
+    live: live !== '0',
+    redeliveries: redeliveries === '1',
+  };
 }

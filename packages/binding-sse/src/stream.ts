@@ -2,6 +2,7 @@ import {
   type Caller,
   CURSOR,
   type Interest,
+  REDELIVERIES,
   type RequestInfo,
   requestInfo,
   RouteError,
@@ -25,7 +26,7 @@ const MAX_HEARTBEAT_MS = 30_000;
 const MAX_QUERY_CHARS = 65_536;
 
 /** Parameters of `GET /stream` (AEP-0003 §3.3). */
-const PARAMETERS = ['filter', 'capture', 'from', 'live', 'access_token', CURSOR];
+const PARAMETERS = ['filter', 'capture', 'from', 'live', 'access_token', CURSOR, REDELIVERIES];
 
 type StreamParameters = Readonly<Record<string, string>>;
 
@@ -151,6 +152,7 @@ function toInterest(parameters: StreamParameters): Interest {
     capture,
     from: asJson(from),
     cursor,
+    redeliveries: parameters[REDELIVERIES] === '1' || undefined,
     live: live !== '0',
   });
 }

@@ -8,7 +8,7 @@ import { StreamSink } from './stream-sink.js';
 
 /** Enough for thousands of positions. */
 const MAX_REQUEST_BYTES = 1_048_576;
-const REQUEST_FIELDS = ['filter', 'capture', 'from', 'live', 'cursor'];
+const REQUEST_FIELDS = ['filter', 'capture', 'from', 'live', 'cursor', 'redeliveries'];
 
 /** Creates the `/stream` handler, which subscribes and resolves to the streamed reply. */
 export function createStreamHandler(
@@ -51,6 +51,7 @@ function parseRequest(body: Uint8Array): Interest {
     from: from === undefined ? undefined : { value: from },
     live,
     cursor: typeof cursor === 'string' ? cursor : undefined,
+    redeliveries: value.redeliveries === true,
   };
 }
 

@@ -1,4 +1,4 @@
-import { CURSOR, type Identity, isCursor } from '@aepkit/binding';
+import { CURSOR, type Identity, isCursor, REDELIVERIES } from '@aepkit/binding';
 import { EnvelopeError, parseEvent, type WireEvent } from '@aepkit/envelope';
 import { decodeUtf8, DEFAULT_MAX_BYTES, parseJson } from '@aepkit/envelope/helpers';
 import { defined, isCount, isNonEmptyString, isObject, tryParseJson } from '@aepkit/utils';
@@ -188,9 +188,17 @@ export const FRAME_READERS: Readonly<
   hello: readHello,
   // `filter`, `from` and `capture` are passed on unchecked, even if they are null. Dropping an
   // invalid filter or capture level would deliver too much.
-  subscribe: ({ id, filter, from, capture, [CURSOR]: cursor }) =>
+  subscribe: ({ id, filter, from, capture, [CURSOR]: cursor, [REDELIVERIES]: redeliveries }) =>
     isNonEmptyString(id)
-      ? defined({ type: 'subscribe', id, filter, from, capture, [CURSOR]: asString(cursor) })
+      ? defined({
+          type: 'subscribe',
+          id,
+          filter,
+          from,
+          capture,
+          [CURSOR]: asString(cursor),
+          [REDELIVERIES]: redeliveries === true || undefined,
+        })
       : invalid('invalid-filter', INVALID_ID),
   subscribed: ({ id, withheld }) =>
     withheld === true && isNonEmptyString(id)

@@ -31,6 +31,8 @@ export interface SubscribeFrame {
   readonly capture?: unknown;
   /** Our extension: the cursor to resume at, or an empty string to get one. */
   readonly 'aepkit.cursor'?: string | undefined;
+  /** Our extension: with a cursor, also asks for resent Events. */
+  readonly 'aepkit.redeliveries'?: true | undefined;
 }
 
 /**

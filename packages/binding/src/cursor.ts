@@ -4,6 +4,8 @@
  * The extension's name in `capabilities.experimental`, `subscribe` frames and SSE query strings.
  */
 export const CURSOR = 'aepkit.cursor';
+/** The parameter with which a consumer that has a cursor asks for resent Events. */
+export const REDELIVERIES = 'aepkit.redeliveries';
 
 /**
  * Whether a value is a well-formed cursor. The empty string is valid, and means "no cursor yet".

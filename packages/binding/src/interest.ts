@@ -34,6 +34,12 @@ export interface Interest {
    */
   readonly cursor?: string | undefined;
   /**
+   * With a cursor, also delivers Events that are resent after they were stored. Commands and their
+   * acks are redelivered in any case.
+   * @defaultValue false
+   */
+  readonly redeliveries?: boolean | undefined;
+  /**
    * Set to `false` to end the subscription after the replay.
    * @defaultValue true
    */

@@ -167,3 +167,22 @@ it('a loss without a position is reported to a live consumer', async () => {
   await hub.missed();
   expect(cursors[1]).toBe('');
 });
+
+it('a resent Event reaches a consumer with a cursor only on request, unless it is a command or ack', async () => {
+  const hub = createHub();
+  const batch = [
+    buildWire({ session: 'a' }),
+    buildWire({ session: 'b', type: 'control.accepted' }),
+  ];
+  await hub.ingest(batch, POST);
+  const consumers = await Promise.all(
+    [{ cursor: '' }, { cursor: '', redeliveries: true }, {}].map((each) => subscribe(hub, each)),
+  );
+  await hub.ingest(batch, POST);
+  await emit(hub, 'new');
+  expect(consumers.map(({ sessions }) => sessions().join())).toEqual([
+    'b,new',
+    'a,b,new',
+    'a,b,new',
+  ]);
+});
