@@ -50,7 +50,7 @@ const settings = {
     default: 1000,
     min: 1,
     max: 10_000_000,
-    help: 'Maximum number of stored sessions. The least recently active is evicted first.',
+    help: 'Maximum number of sessions without `--store`. The least recently active is evicted first.',
   }),
   'owner-token': string({
     env: 'AEP_OWNER_TOKEN_FILE',
@@ -69,7 +69,7 @@ export const relayStore = defineStore({
     if (store === undefined) {
       return {
         id: createId(),
-        events: memoryLog(new ReplayBuffer(toBufferOptions(values))),
+        events: memoryLog(new ReplayBuffer({ ...toBufferOptions(values), sessions })),
         sessions,
       };
     }
@@ -79,10 +79,10 @@ export const relayStore = defineStore({
   },
 });
 
-function toBufferOptions({ buffer, sessions, 'buffer-bytes': bytes }: StoreValues) {
+function toBufferOptions({ buffer, 'buffer-bytes': bytes }: StoreValues) {
   // By default the buffer copies each text, because a slice of a batch would keep the whole batch
   // in memory. Our bindings decode each Event separately.
-  return { perSession: buffer, sessions, bytes, copy: false };
+  return { perSession: buffer, bytes, copy: false };
 }
 
 async function openFolder(path: string, values: StoreValues, log: Log): Promise<OpenStore> {

@@ -1,28 +1,50 @@
 // The file format. Each batch ends with a marker, so a torn batch is ignored as a whole. The marker
 // is itself an Event, which keeps the files readable by any AEP tool. It can't be forged: it has no
 // session, and Events without a session are never stored for a sender.
-import { createReadStream } from 'node:fs';
-
-import { readJsonl } from '@aepkit/binding-jsonl/reader';
-import { AEP_VERSION, createId, type WireEvent } from '@aepkit/envelope';
+import { AEP_VERSION, createId, parseEvent, type WireEvent } from '@aepkit/envelope';
 import type { Exhausted, LogOffset } from '@aepkit/hub';
-import { isCount, isObject } from '@aepkit/utils';
+import { ignoreErrors, isCount, isObject } from '@aepkit/utils';
 
+const LF = 0x0a;
 const SENDER = 'aepkit.sender';
 const AFTER = 'aepkit.after';
+const COUNT = 'aepkit.count';
 const MISSED = 'aepkit.missed';
+const BOOKMARKS = 'aepkit.bookmarks';
+/** Only lines with this text can be markers, so the others needn't be parsed to find them. */
+const MARKER_HINT = Buffer.from(`${SENDER}"`);
 
-export interface StoredBatch {
-  readonly events: readonly WireEvent[];
+/** What a marker says about its batch. */
+export interface Notes {
   readonly sender: string;
-  /** The offset before the commit that the batch was part of. */
-  readonly after: LogOffset;
   /** A loss that an upstream has reported. */
   readonly missed?: Exhausted | 'unknown' | undefined;
+  readonly bookmarks?: readonly Bookmark[] | undefined;
 }
 
-export function toLines({ events, sender, after, missed }: StoredBatch): WireEvent[] {
-  if (events.length === 0 && missed === undefined) return [];
+export type Bookmark = readonly [name: string, text: string];
+
+export interface NewBatch extends Notes {
+  readonly events: readonly WireEvent[];
+}
+
+/** A batch in a file. Its Events have the offsets in `(after, end]`. */
+export interface Batch extends Notes {
+  readonly after: LogOffset;
+  readonly end: LogOffset;
+  /** In bytes, including the marker. */
+  readonly size: number;
+}
+
+export interface ReadBatch extends Batch {
+  /** The lines since the previous marker. */
+  readonly lines: readonly Buffer[];
+}
+
+export function toLines(
+  { events, sender, missed, bookmarks }: NewBatch,
+  after: LogOffset,
+): WireEvent[] {
   const event = {
     aep: AEP_VERSION,
     id: createId(),
@@ -33,42 +55,95 @@ export function toLines({ events, sender, after, missed }: StoredBatch): WireEve
     data: {
       [SENDER]: sender,
       [AFTER]: after,
+      [COUNT]: events.length,
       ...(missed && { [MISSED]: missed === 'unknown' ? missed : { ...missed } }),
+      ...(bookmarks && { [BOOKMARKS]: Object.fromEntries(bookmarks) }),
     },
   } as const;
   return [...events, { event, json: JSON.stringify(event) }];
 }
 
-/** Yields a file's complete batches. `isDamaged` is set if a batch had an unreadable line. */
-export async function* readBatches(
-  path: string,
-): AsyncGenerator<StoredBatch & { readonly isDamaged: boolean }> {
-  const events: WireEvent[] = [];
-  let isDamaged = false;
-  for await (const line of readJsonl(createReadStream(path), { maxLineBytes: Infinity })) {
-    if (line.type !== 'event') {
-      isDamaged ||= line.type !== 'tail' && line.type !== 'note';
-    } else if (line.event.session !== undefined) {
-      events.push(line);
-    } else {
-      const { [SENDER]: sender, [AFTER]: after, [MISSED]: loss } = line.event.data ?? {};
-      if (typeof sender !== 'string' || !isCount(after)) {
-        isDamaged = true;
-        continue;
-      }
-      yield { events: events.splice(0), sender, after, missed: readLoss(loss), isDamaged };
-      isDamaged = false;
+/** Yields the complete batches in part of a file. `offset` is where the previous batch ended. */
+export function* splitBatches(bytes: Buffer, offset: LogOffset): Generator<ReadBatch> {
+  const lines: Buffer[] = [];
+  let end = offset;
+  let batchStart = 0;
+  let hint = bytes.indexOf(MARKER_HINT);
+  for (const line of splitLines(bytes)) {
+    const lineEnd = line.byteOffset - bytes.byteOffset + line.length + 1;
+    const isCandidate = hint >= 0 && hint < lineEnd;
+    if (isCandidate) hint = bytes.indexOf(MARKER_HINT, lineEnd);
+    const marker = isCandidate ? parseMarker(line) : undefined;
+    if (marker === undefined) {
+      lines.push(line);
+      continue;
     }
+    // Markers of earlier versions have no count, and share their offset with the whole commit.
+    const after = Math.max(end, marker.after);
+    end = after + (marker.count ?? lines.length);
+    yield { ...marker, after, end, size: lineEnd - batchStart, lines: lines.splice(0) };
+    batchStart = lineEnd;
   }
-  // The damaged line may be the last marker.
-  if (isDamaged) yield { events: [], sender: '', after: 0, isDamaged };
 }
 
-function readLoss(value: unknown): StoredBatch['missed'] {
+/**
+ * Returns the Events that certainly belong to a batch, which are its last ones. A damaged line may
+ * have been a marker, so those before it may be another sender's.
+ */
+export function readEvents({ lines, after, end }: ReadBatch): WireEvent[] {
+  const parsed = lines.map(parseLine);
+  const events = parsed.slice(parsed.lastIndexOf(undefined) + 1) as WireEvent[];
+  const count = end - after;
+  const isOwn = events.length === count || events.length < Math.min(count, lines.length);
+  return isOwn ? events : [];
+}
+
+/** Whether the bytes after a file's last marker are more than a torn batch. */
+export function isDamagedTail(bytes: Buffer): boolean {
+  return [...splitLines(bytes)].some((line) => parseLine(line) === undefined);
+}
+
+function* splitLines(bytes: Buffer): Generator<Buffer> {
+  let start = 0;
+  for (let end = bytes.indexOf(LF); end >= 0; end = bytes.indexOf(LF, start)) {
+    yield bytes.subarray(start, end);
+    start = end + 1;
+  }
+}
+
+function parseLine(line: Buffer): WireEvent | undefined {
+  const wire = ignoreErrors(() => parseEvent(line, { maxBytes: Infinity }));
+  return wire?.event.session === undefined ? undefined : wire;
+}
+
+function parseMarker(
+  line: Buffer,
+): (Notes & { after: LogOffset; count?: number | undefined }) | undefined {
+  const event = ignoreErrors((): unknown => JSON.parse(line.toString()));
+  if (!isObject(event) || event.session !== undefined || !isObject(event.data)) return undefined;
+  const { [SENDER]: sender, [AFTER]: after, [COUNT]: count } = event.data;
+  if (typeof sender !== 'string' || !isCount(after)) return undefined;
+  return {
+    sender,
+    after,
+    count: isCount(count) ? count : undefined,
+    missed: readLoss(event.data[MISSED]),
+    bookmarks: readBookmarks(event.data[BOOKMARKS]),
+  };
+}
+
+function readLoss(value: unknown): Notes['missed'] {
   if (value === 'unknown') return value;
   if (!isObject(value)) return undefined;
   const { session, epoch, seq } = value;
   return typeof session === 'string' && isCount(epoch) && isCount(seq)
     ? { session, epoch, seq }
     : undefined;
+}
+
+function readBookmarks(value: unknown): Notes['bookmarks'] {
+  if (!isObject(value)) return undefined;
+  return Object.entries(value).flatMap(([name, text]) =>
+    typeof text === 'string' ? [[name, text] as const] : [],
+  );
 }

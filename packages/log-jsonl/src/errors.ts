@@ -4,7 +4,7 @@ import { CodedError } from '@aepkit/utils';
  * An error from a file log. Its `code` is one of:
  *
  * - `locked`: another process has the folder open.
- * - `damaged`: a line other than a file's last one is unreadable, and was skipped.
+ * - `damaged`: a line other than a file's last one is unreadable, or a write didn't arrive intact.
  * - `closed`: the log has been closed.
  */
 export class FileLogError extends CodedError<'locked' | 'damaged' | 'closed'> {

@@ -1,21 +1,38 @@
 import { randomUUID } from 'node:crypto';
-import { readdir, rm, stat, truncate } from 'node:fs/promises';
+import { statSync } from 'node:fs';
+import { open, readdir, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { JsonlWriter } from '@aepkit/binding-jsonl/writer';
 import type { WireEvent } from '@aepkit/envelope';
-import type { LogOffset } from '@aepkit/hub';
-import { own } from '@aepkit/utils';
-import { errorCode } from '@aepkit/utils/files';
+import { type LogOffset, type ResolvedCursor, splitCursor } from '@aepkit/hub';
+import { own, serial } from '@aepkit/utils';
+import { errorCode, orMissing } from '@aepkit/utils/files';
+
+import {
+  type Batch,
+  isDamagedTail,
+  type NewBatch,
+  readEvents,
+  splitBatches,
+  toLines,
+} from './batches.js';
+import { FileLogError } from './errors.js';
 
 const FILE_NAME = /^(\d{10})-([\da-f]{8})\.jsonl$/;
+const TAG = /^[\da-f]{8}$/;
+/** The cursor tag while the log has no files. */
+const EMPTY_TAG = 'start';
 /** Space is freed one file at a time, so the size limit is split across this many. */
 const SEGMENT_COUNT = 8;
 /** Every file counts as at least this size, so frequent restarts can't pile up tiny files. */
 const MIN_FILE_BYTES = 4096;
+/** A block ends with the batch that takes it to this size. */
+const BLOCK_BYTES = 131_072;
+const SCAN_BYTES = 1_048_576;
 
 /** One log file. Each run starts a new one, so nothing is ever appended after a torn line. */
-export interface Segment {
+interface Segment {
   readonly path: string;
   readonly number: number;
   /** Random, so that after a restore, an old cursor can't match a new file with the same number. */
@@ -23,7 +40,21 @@ export interface Segment {
   bytes: number;
   /** The offset after its last Event. */
   end: LogOffset;
+  isDamaged?: boolean;
 }
+
+/** Consecutive batches of one file, which are read together. */
+export interface Block {
+  readonly segment: Segment;
+  /** Where it starts in the file. */
+  readonly position: number;
+  size: number;
+  readonly after: LogOffset;
+  end: LogOffset;
+}
+
+/** A batch with its readable Events. The last of them has the offset `end`. */
+export type StoredBatch = Batch & NewBatch;
 
 export interface SegmentOptions {
   readonly path: string;
@@ -32,11 +63,19 @@ export interface SegmentOptions {
   readonly onError: (error: unknown) => void;
 }
 
-/** A log's files. Calls must not overlap. */
+/** A log's files, and an index of their blocks. Calls that write must not overlap. */
 export class Segments {
   /** Oldest first. */
-  readonly all: Segment[] = [];
+  readonly blocks: Block[] = [];
+  readonly bookmarks: Map<string, string> = new Map<string, string>();
+  /** The offset after the last batch. */
+  end: LogOffset = 0;
+  /** The offset at which Events were last lost. */
+  #lossOffset = -1;
+  readonly #all: Segment[] = [];
   readonly #options: SegmentOptions;
+  /** A block can be as large as a request, so consumers take turns. */
+  readonly #reads = serial();
   #current: { readonly segment: Segment; readonly writer: JsonlWriter } | undefined;
 
   constructor(options: SegmentOptions) {
@@ -44,45 +83,104 @@ export class Segments {
   }
 
   get bytes(): number {
-    return this.all.reduce((sum, { bytes }) => sum + Math.max(bytes, MIN_FILE_BYTES), 0);
+    return this.#all.reduce((sum, { bytes }) => sum + Math.max(bytes, MIN_FILE_BYTES), 0);
   }
 
+  /** The offset before the oldest Event. */
+  get start(): LogOffset {
+    return this.blocks[0]?.after ?? this.end;
+  }
+
+  /** Indexes the files. It parses only their markers. */
   async load(): Promise<void> {
+    const { onError } = this.#options;
     for (const name of (await readdir(this.#options.path)).sort()) {
       const [, number, tag] = FILE_NAME.exec(name) ?? [];
       if (tag === undefined) continue;
       const path = join(this.#options.path, name);
-      this.all.push({ path, number: Number(number), tag, bytes: (await stat(path)).size, end: 0 });
+      await this.#scan({ path, number: Number(number), tag, bytes: 0, end: this.end });
+    }
+    // A crash can leave Events unflushed, and their resend is acknowledged without another write.
+    const newest = this.#all.at(-1);
+    if (newest !== undefined) await flush(newest.path).catch(onError);
+
+    // If the files have filled the disk, no write succeeds until a lower limit has made room.
+    await this.#trim(0);
+    if (newest !== undefined && this.#all.length === 0) {
+      await this.append([{ events: [], sender: '' }]).catch(onError);
     }
   }
 
-  /** Appends all of the lines or none. */
-  async append(lines: readonly WireEvent[], offset: LogOffset): Promise<void> {
-    const { maxBytes, onError } = this.#options;
+  /** Appends all of the batches or none. */
+  async append(batches: readonly NewBatch[]): Promise<void> {
+    const { maxBytes } = this.#options;
     if ((this.#current?.segment.bytes ?? 0) >= maxBytes / SEGMENT_COUNT) await this.close();
-    this.#current ??= this.#create(offset);
+    this.#current ??= this.#create();
     const { segment, writer } = this.#current;
-    try {
-      await writer.append(lines);
-    } catch (error) {
-      await this.close();
-      const rollback =
-        segment.bytes === 0
-          ? rm(segment.path, { force: true })
-          : truncate(segment.path, segment.bytes);
-      await rollback.catch(onError);
-      // The hub passes `advice` on to senders, who shouldn't learn the path.
-      const isFull = ['ENOSPC', 'EDQUOT'].includes(errorCode(own(error, 'cause')) ?? '');
-      throw Object.assign(error as Error, {
-        advice: isFull ? 'the disk is full' : "its files can't be written",
+    const isNew = segment.bytes === 0;
+
+    let { end } = this;
+    const written = batches.map((batch, index) => {
+      const after = end;
+      end += batch.events.length;
+      // Each file starts with all bookmarks, so that they outlive the files before it.
+      const bookmarks =
+        isNew && index === 0 && this.bookmarks.size > 0
+          ? [...this.bookmarks, ...(batch.bookmarks ?? [])]
+          : batch.bookmarks;
+      const lines = toLines({ ...batch, bookmarks }, after);
+      return { ...batch, after, end, lines, size: sizeOf(lines) };
+    });
+    await this.#write(
+      segment,
+      writer,
+      written.flatMap(({ lines }) => lines),
+      written.reduce((sum, { size }) => sum + size, 0),
+    );
+
+    if (isNew) this.#all.push(segment);
+    for (const batch of written) this.#index(segment, batch);
+    await this.#trim(1);
+  }
+
+  /** Returns the first block that ends after an offset. */
+  findBlock(offset: LogOffset): Block | undefined {
+    let low = 0;
+    let high = this.blocks.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.blocks[middle]?.end ?? Infinity) > offset) high = middle;
+      else low = middle + 1;
+    }
+    return this.blocks[low];
+  }
+
+  /** Returns a block's batches, or none if its file is gone. */
+  read({ segment, position, size, after }: Block): Promise<StoredBatch[]> {
+    return this.#reads(async () => {
+      const bytes = await orMissing(readRange(segment.path, position, size));
+      return Array.from(splitBatches(bytes ?? Buffer.alloc(0), after), (batch) => {
+        const events = readEvents(batch);
+        if (events.length < batch.lines.length) this.#reportDamage(segment, batch.after);
+        return { ...batch, events };
       });
+    });
+  }
+
+  cursor(offset: LogOffset): string {
+    return `${this.#all.at(-1)?.tag ?? EMPTY_TAG}:${offset}`;
+  }
+
+  resolveCursor(cursor: string): ResolvedCursor | undefined {
+    const { tag, offset } = splitCursor(cursor);
+    if (offset === Infinity) return undefined;
+    const end = tag === EMPTY_TAG ? 0 : this.#all.find((segment) => segment.tag === tag)?.end;
+    if (end === undefined) {
+      const mayBeDeleted = TAG.test(tag) && this.start > 0 && offset <= this.start;
+      return mayBeDeleted ? { offset, hasGap: true } : undefined;
     }
-    if (segment.bytes === 0) this.all.push(segment);
-    for (const { json } of lines) segment.bytes += Buffer.byteLength(json) + 1;
-    while (this.all.length > 1 && this.bytes > maxBytes) {
-      const oldest = this.all.shift();
-      if (oldest !== undefined) await rm(oldest.path, { force: true }).catch(onError);
-    }
+    // A cursor beyond the end of its file has seen Events that a power failure has undone.
+    return { offset: Math.min(offset, end), hasGap: offset > end || offset <= this.#lossOffset };
   }
 
   /** Closes the current file. The next append starts another. */
@@ -91,9 +189,85 @@ export class Segments {
     this.#current = undefined;
   }
 
-  #create(end: LogOffset): { segment: Segment; writer: JsonlWriter } {
+  async #scan(segment: Segment): Promise<void> {
+    const { size } = await stat(segment.path);
+    let length = SCAN_BYTES;
+    for (let isDone = false; !isDone;) {
+      const position = segment.bytes;
+      const bytes = await readRange(segment.path, position, Math.min(length, size - position));
+      for (const batch of splitBatches(bytes, this.end)) {
+        this.#index(segment, batch);
+        const isComplete = batch.lines.length === batch.end - batch.after;
+        if (!isComplete) this.#reportDamage(segment, batch.after);
+      }
+      isDone = position + length >= size;
+      const tail = bytes.subarray(segment.bytes - position);
+      if (isDone && isDamagedTail(tail)) this.#reportDamage(segment, this.end);
+      if (segment.bytes === position) length *= 2;
+    }
+    segment.bytes = size;
+    this.#all.push(segment);
+  }
+
+  #index(segment: Segment, { after, end, size, missed, bookmarks = [] }: Batch): void {
+    const last = this.blocks.at(-1);
+    if (last?.segment === segment && last.size < BLOCK_BYTES) {
+      last.size += size;
+      last.end = end;
+    } else {
+      this.blocks.push({ segment, position: segment.bytes, size, after, end });
+    }
+    segment.bytes += size;
+    segment.end = end;
+    this.end = end;
+    if (missed !== undefined) this.#lossOffset = end;
+    for (const [name, text] of bookmarks) this.bookmarks.set(name, text);
+  }
+
+  #reportDamage(segment: Segment, offset: LogOffset): void {
+    this.#lossOffset = Math.max(this.#lossOffset, offset);
+    if (segment.isDamaged === true) return;
+    segment.isDamaged = true;
+    this.#options.onError(new FileLogError('damaged', `skipped a damaged line in ${segment.path}`));
+  }
+
+  async #write(
+    { path, bytes }: Segment,
+    writer: JsonlWriter,
+    lines: readonly WireEvent[],
+    size: number,
+  ): Promise<void> {
+    try {
+      await writer.append(lines);
+      // After a short write, the writer repeats the torn line, which would read as damage.
+      if (statSync(path).size !== bytes + size) {
+        throw new FileLogError('damaged', `${path} doesn't have the size that was written`);
+      }
+    } catch (error) {
+      await this.close();
+      const rollback = bytes === 0 ? rm(path, { force: true }) : truncate(path, bytes);
+      await rollback.catch(this.#options.onError);
+      // The hub passes `advice` on to senders, who shouldn't learn the path.
+      const isFull = ['ENOSPC', 'EDQUOT'].includes(errorCode(own(error, 'cause')) ?? '');
+      throw Object.assign(error as Error, {
+        advice: isFull ? 'the disk is full' : "its files can't be written",
+      });
+    }
+  }
+
+  /** Deletes the oldest files until the rest fit, or only `minFiles` are left. */
+  async #trim(minFiles: number): Promise<void> {
+    const { maxBytes, onError } = this.#options;
+    while (this.#all.length > minFiles && this.bytes > maxBytes) {
+      const oldest = this.#all.shift();
+      this.blocks.splice(0, this.blocks.findLastIndex(({ segment }) => segment === oldest) + 1);
+      if (oldest !== undefined) await rm(oldest.path, { force: true }).catch(onError);
+    }
+  }
+
+  #create(): { segment: Segment; writer: JsonlWriter } {
     const { fsync, onError } = this.#options;
-    const number = (this.all.at(-1)?.number ?? 0) + 1;
+    const number = (this.#all.at(-1)?.number ?? 0) + 1;
     const tag = randomUUID().slice(0, 8);
     const path = join(this.#options.path, `${String(number).padStart(10, '0')}-${tag}.jsonl`);
     // The hub already limits both Event size and queue length.
@@ -104,6 +278,23 @@ export class Segments {
       maxLineBytes: Infinity,
       maxQueuedBytes: Infinity,
     });
-    return { segment: { path, number, tag, bytes: 0, end }, writer };
+    return { segment: { path, number, tag, bytes: 0, end: this.end }, writer };
   }
+}
+
+function sizeOf(lines: readonly WireEvent[]): number {
+  return lines.reduce((sum, { json }) => sum + Buffer.byteLength(json) + 1, 0);
+}
+
+async function readRange(path: string, position: number, length: number): Promise<Buffer> {
+  const file = await open(path);
+  const { buffer, bytesRead } = await file
+    .read(Buffer.allocUnsafe(length), { position })
+    .finally(() => file.close());
+  return buffer.subarray(0, bytesRead);
+}
+
+async function flush(path: string): Promise<void> {
+  const file = await open(path, 'r+');
+  await file.datasync().finally(() => file.close());
 }

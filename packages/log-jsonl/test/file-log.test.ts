@@ -1,132 +1,103 @@
-import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { appendFileSync, readFileSync, statSync } from 'node:fs';
 
 import { JsonlWriter } from '@aepkit/binding-jsonl/writer';
-import { buildWire, tempDir } from '@aepkit/testkit';
+import { buildWire } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
+import { withResolvers } from '@aepkit/utils';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { type FileLog, type FileLogOptions, openFileLog } from '../src/index.js';
+import { event, read, setup } from './support.js';
 
-const event = (seq: number, more = {}) => buildWire({ id: `e${seq}`, seq, ...more });
-
-async function setup(name = 'events') {
-  const dir = await tempDir();
-  onTestFinished(dir.remove);
-  const path = dir.file(name);
-  return {
-    path,
-    files: () =>
-      readdirSync(path)
-        .filter((file) => file.endsWith('.jsonl'))
-        .map((file) => join(path, file)),
-    async open(options: Partial<FileLogOptions> = {}) {
-      const log = await openFileLog({ path, ...options });
-      onTestFinished(log.close);
-      return log;
-    },
-  };
+/** Replaces the next write. Inside `write`, `writer.append` is the real one. */
+function interceptWrite(
+  write: (writer: JsonlWriter, lines: Parameters<JsonlWriter['append']>[0]) => Promise<void>,
+) {
+  const append = vi.spyOn(JsonlWriter.prototype, 'append');
+  onTestFinished(() => append.mockRestore());
+  append.mockImplementationOnce(function (this: JsonlWriter, lines) {
+    return write(this, lines);
+  });
 }
 
-async function read(log: FileLog, offset = 0) {
-  const chunks = await Array.fromAsync(log.replay({ type: 'offset', offset }, log.offset()));
-  return chunks.flat().flatMap((step) => (step.type === 'event' ? step.wire.event.seq : []));
-}
-
-it.each([5, 300])(
-  'a batch that lost its last %i bytes is ignored, and its cursor has a gap',
-  async (bytes) => {
-    const { open, files } = await setup();
-    const before = await open();
-    await before.append([event(0)]);
-    const kept = before.cursor!();
-    await before.append([event(1), event(2)]);
-    const lost = before.cursor!();
-    await before.close();
-    truncateSync(files()[0]!, statSync(files()[0]!).size - bytes);
-
-    const onError = vi.fn();
-    const between = await open({ onError });
-    await between.append([event(3), event(4), event(5)]);
-    await between.close();
-    const log = await open({ onError });
-    expect(await read(log)).toEqual([0, 3, 4, 5]);
-    expect([await log.resolveCursor!(kept), await log.resolveCursor!(lost)]).toEqual([
-      { offset: 1, hasGap: false },
-      { offset: 1, hasGap: true },
-    ]);
-    expect(onError).not.toHaveBeenCalled();
-  },
-);
-
-it('a damaged line is reported, and a replay across it does not pass for complete', async () => {
-  const { open, files } = await setup();
-  const before = await open();
-  for (const seq of [0, 1, 2]) await before.append([event(seq)]);
-  await before.close();
-  writeFileSync(files()[0]!, readFileSync(files()[0]!, 'utf8').replace('"e1"', '?'));
-  const onError = vi.fn();
-  const log = await open({ onError });
-  expect(onError.mock.calls).toMatchObject([[{ code: 'damaged' }]]);
-  await expect(read(log)).rejects.toMatchObject({ code: 'replay-evicted' });
-  expect(await read(log, 2)).toEqual([2]);
-});
-
-it.each([
-  [2, '?'],
-  [3, '  '],
-  [4, '?'],
+it.each<[string, Parameters<typeof interceptWrite>[0]]>([
+  ['fails', (writer, lines) => writer.append(lines).then(() => Promise.reject(new Error('EIO')))],
   [
-    4,
-    buildWire({ type: 'agent.heartbeat', session: undefined, seq: undefined, epoch: undefined })
-      .json,
+    'repeats a torn line',
+    (writer, lines) => {
+      appendFileSync(writer.path, '{"aep');
+      return writer.append(lines);
+    },
   ],
-])('damage to line %i, in the last batch, gives earlier cursors a gap', async (index, text) => {
-  const { open, files } = await setup();
-  const before = await open();
-  await before.append([event(0)]);
-  const cursor = before.cursor!();
-  await before.append([event(1), event(2)]);
-  await before.close();
-  const [file = ''] = files();
-  writeFileSync(file, readFileSync(file, 'utf8').split('\n').with(index, text).join('\n'));
-  const log = await open();
-  await log.append([event(3)]);
-  expect(await log.resolveCursor!(cursor)).toEqual({ offset: 1, hasGap: true });
-  expect(await log.resolveCursor!(log.cursor!())).toEqual({ offset: log.offset(), hasGap: false });
-});
-
-it('the oldest files make room, and later cursors keep their place', async () => {
-  const { open, files } = await setup();
-  const before = await open({ maxBytes: 50_000 });
-  const cursors = [];
-  for (let seq = 0; seq < 100; seq += 1) {
-    await before.append([event(seq, { data: { text: 'x'.repeat(2000) } })]);
-    cursors.push(before.cursor!());
-  }
-  await before.close();
-  expect(files().reduce((sum, file) => sum + statSync(file).size, 0)).toBeLessThanOrEqual(50_000);
-  const log = await open();
-  expect(await log.resolveCursor!(cursors[0]!)).toBeUndefined();
-  expect(await read(log, (await log.resolveCursor!(cursors[97]!))?.offset)).toEqual([98, 99]);
-});
-
-it('a failed write leaves no trace, and the next one succeeds', async () => {
+])('a write that %s leaves no trace, and its retry succeeds', async (_, write) => {
   const { open } = await setup();
   const log = await open();
   await log.append([event(0)]);
-  const append = vi.spyOn(JsonlWriter.prototype, 'append');
-  onTestFinished(() => append.mockRestore());
-  append.mockImplementationOnce(async function (this: JsonlWriter, lines) {
-    await this.append(lines);
-    throw new Error('the flush failed');
-  });
-  await expect(log.append([event(1)])).rejects.toThrow('flush');
-  await log.append([event(2)]);
+  interceptWrite(write);
+  await expect(log.append([event(1), event(2)])).rejects.toHaveProperty('advice');
+  expect(await log.append([event(2)])).toEqual(['admitted']);
   await log.close();
-  expect([await read(log), await read(await open())]).toEqual([
+  expect(await read(log)).toEqual([0, 2]);
+  expect(await read(await open())).toEqual([0, 2]);
+});
+
+it('a batch is invisible during its write, and a resend meanwhile is a duplicate', async () => {
+  const { open } = await setup();
+  const log = await open();
+  const [written, gate] = [withResolvers(), withResolvers()];
+  interceptWrite((writer, lines) =>
+    writer
+      .append(lines)
+      .then(written.resolve)
+      .then(() => gate.promise),
+  );
+  const listener = vi.fn();
+  log.onCommit(listener);
+  const first = log.append([event(0)]);
+  await written.promise;
+  const [cursor, second, closed] = [log.cursor!(), log.append([event(0), event(1)]), log.close()];
+  expect([await read(log, 0, Infinity), listener.mock.calls]).toEqual([[], []]);
+  gate.resolve();
+  await closed;
+  expect([await first, await second]).toEqual([['admitted'], ['duplicate', 'admitted']]);
+  const reopened = await open();
+  expect(await reopened.resolveCursor!(cursor)).toEqual({ offset: 0, hasGap: false });
+  expect(await read(reopened)).toEqual([0, 1]);
+});
+
+it("an Event can't pass for a marker", async () => {
+  const { open } = await setup();
+  const before = await open();
+  const data = { 'aepkit.sender': 'kim', 'aepkit.after': 7, 'aepkit.bookmarks': { a: 'forged' } };
+  await before.append([
+    event(0, { data }),
+    event(1, { data, type: 'agent.heartbeat', session: undefined, seq: undefined }),
+    event(2),
+  ]);
+  await before.close();
+  const log = await open();
+  expect([await read(log), log.owners.find('s1'), await log.bookmark('a')]).toEqual([
     [0, 2],
-    [0, 2],
+    'owner',
+    undefined,
+  ]);
+});
+
+it('files of the first format, whose batches share an offset and have no count, still open', async () => {
+  const { open, edit } = await setup();
+  const before = await open();
+  await Promise.all([before.append([event(0), event(1)]), before.append([event(2)])]);
+  const cursor = before.cursor!();
+  await before.append([event(3)]);
+  await before.close();
+  edit((lines) =>
+    lines.map((line) => line.replace(/,"aepkit.count":\d/, '').replace('after":2', 'after":0')),
+  );
+  const log = await open({ bytes: 1 });
+  await log.append([event(4)]);
+  expect(await log.resolveCursor!(cursor)).toEqual({ offset: 3, hasGap: false });
+  expect([await read(log), await read(log, 3)]).toEqual([
+    [0, 1, 2, 3, 4],
+    [3, 4],
   ]);
 });
 

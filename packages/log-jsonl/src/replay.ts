@@ -1,0 +1,101 @@
+// The files hold everything, in log order. The buffer is a cache of them, which also sorts each
+// session by position.
+import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
+import { type ReplayBuffer, ReplayEvictedError } from '@aepkit/replay-buffer';
+
+import type { Segments } from './segments.js';
+
+/** A page ends after this much text, in UTF-16 units. A larger block is read again for the rest. */
+const PAGE_LENGTH = 1_048_576;
+
+type OffsetFrom = Omit<Extract<ReplayFrom, { type: 'offset' }>, 'type'>;
+type Step = Required<Extract<Replayed, { type: 'event' }>>;
+
+export interface Contents {
+  readonly segments: Segments;
+  readonly buffer: ReplayBuffer;
+}
+
+/** Implements `EventLog.replay`. */
+export async function* replay(
+  { segments, buffer }: Contents,
+  from: ReplayFrom,
+  upTo: LogOffset,
+  hint: ReplayHint | undefined,
+): AsyncGenerator<readonly Replayed[]> {
+  if (from.type === 'offset') {
+    yield* replayLog({ segments, buffer }, from, upTo);
+    return;
+  }
+  if (from.type === 'all' && buffer.stats().evicted > 0) {
+    const isWanted = ({ wire }: Step): boolean => {
+      const { session = '' } = wire.event;
+      return hint?.sessions?.has(session) !== false && !buffer.has(wire) && !buffer.isFull(session);
+    };
+    for await (const page of readFiles(segments, { offset: 0, skipEvicted: true }, upTo)) {
+      yield page.filter(isWanted);
+    }
+  }
+  yield* buffer.replay(from, upTo, hint);
+}
+
+/** Reads from the buffer until it lacks an Event, and from the files from there on. */
+async function* replayLog(
+  { segments, buffer }: Contents,
+  { offset: after, skipEvicted = false }: OffsetFrom,
+  upTo: LogOffset,
+): AsyncGenerator<readonly Replayed[]> {
+  let offset = skipEvicted ? Math.max(after, segments.start) : after;
+  try {
+    // With a hint, the buffer would pass over Events that it has never seen.
+    for (const chunk of buffer.replay({ type: 'offset', offset }, upTo)) {
+      offset += chunk.length;
+      yield chunk;
+    }
+  } catch (error) {
+    if (!(error instanceof ReplayEvictedError)) throw error;
+    if (offset < segments.start) throw error;
+    yield* readFiles(segments, { offset, skipEvicted }, upTo);
+  }
+}
+
+async function* readFiles(
+  segments: Segments,
+  { offset: after, skipEvicted = false }: OffsetFrom,
+  upTo: LogOffset,
+): AsyncGenerator<readonly Step[]> {
+  let offset = Math.max(after, segments.start);
+  while (offset < upTo) {
+    const { steps, end } = await readPage(segments, offset, upTo);
+    // Checked after the read, since the file may have been deleted during it.
+    if (offset < segments.start) throw new ReplayEvictedError();
+    const before = offset;
+    const page = skipEvicted ? steps : steps.filter((step, i) => step.offset === before + i + 1);
+    yield page;
+    if (!skipEvicted && before + page.length < end) throw new ReplayEvictedError();
+    offset = end;
+  }
+}
+
+/** Returns the readable Events after an offset, up to an `end` of its own choosing. */
+async function readPage(
+  segments: Segments,
+  after: LogOffset,
+  upTo: LogOffset,
+): Promise<{ readonly steps: readonly Step[]; readonly end: LogOffset }> {
+  const block = segments.findBlock(after);
+  if (block === undefined) return { steps: [], end: upTo };
+  const end = Math.min(block.end, upTo);
+  const steps: Step[] = [];
+  let length = 0;
+  for (const batch of await segments.read(block)) {
+    for (const [index, wire] of batch.events.entries()) {
+      const offset = batch.end - batch.events.length + index + 1;
+      if (offset <= after || offset > end) continue;
+      steps.push({ type: 'event', wire, offset });
+      length += wire.json.length;
+      if (length >= PAGE_LENGTH) return { steps, end: offset };
+    }
+  }
+  return { steps, end };
+}

@@ -1,0 +1,187 @@
+import {
+  appendFileSync,
+  copyFileSync,
+  fstatSync,
+  mkdirSync,
+  statSync,
+  truncateSync,
+} from 'node:fs';
+import type { FileHandle } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+
+import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+
+import { event, fileMethods, padded, range, read, sender, setup } from './support.js';
+
+/** A store that knows how much of each file has been flushed. */
+async function setupDisk() {
+  const store = await setup();
+  const flushedBytes = new Map<number, number>();
+  const methods = await fileMethods();
+  for (const name of ['sync', 'datasync'] as const) {
+    const spy = vi.spyOn(methods, name).mockImplementation(async function (this: FileHandle) {
+      const { ino, size } = fstatSync(this.fd);
+      await this.stat();
+      flushedBytes.set(ino, size);
+    });
+    onTestFinished(() => spy.mockRestore());
+  }
+  return {
+    ...store,
+    flushedBytes,
+    /** Returns what a power failure at this moment would leave. */
+    async survivors() {
+      const copy = await setup();
+      mkdirSync(copy.path);
+      // A new file needs its folder to be flushed too.
+      for (const file of flushedBytes.has(statSync(store.path).ino) ? store.files() : []) {
+        const target = join(copy.path, basename(file));
+        copyFileSync(file, target);
+        truncateSync(target, flushedBytes.get(statSync(file).ino) ?? 0);
+      }
+      return await read(await copy.open());
+    },
+  };
+}
+
+describe('a power failure', () => {
+  it("costs nothing that was acknowledged with fsync: 'always'", async () => {
+    const { open, survivors } = await setupDisk();
+    const log = await open({ fsync: 'always' });
+    for (const seq of [0, 1]) await log.append([event(seq)]);
+    expect(await survivors()).toEqual([0, 1]);
+  });
+
+  it('costs only the last second by default', async () => {
+    const clock = fakeClock();
+    const { open, survivors } = await setupDisk();
+    const log = await open();
+    for (const seq of [0, 2]) {
+      await log.append([event(seq)]);
+      await clock.advance(1000);
+      // Writes wait for a flush.
+      await log.append([event(seq + 1)]);
+      expect(await survivors()).toEqual(range(0, seq + 1));
+    }
+  });
+
+  it('costs nothing of a full file, or of a closed log', async () => {
+    fakeClock();
+    const { open, survivors } = await setupDisk();
+    const log = await open({ maxBytes: 80_000 });
+    await log.append([padded(0, 10_000)]);
+    await log.append([event(1)]);
+    expect(await survivors()).toEqual([0]);
+    await log.close();
+    expect(await survivors()).toEqual([0, 1]);
+  });
+
+  it("doesn't cost an Event that a killed run wrote, and the next called a duplicate", async () => {
+    const { open, survivors, flushedBytes, files } = await setupDisk();
+    for (const seq of [0, 1]) {
+      const killed = await open();
+      await killed.append([event(seq)]);
+      await killed.close();
+    }
+    flushedBytes.delete(statSync(files()[1]!).ino);
+    const log = await open({ fsync: 'always' });
+    expect(await log.append([event(1)])).toEqual(['duplicate']);
+    expect(await survivors()).toEqual([0, 1]);
+  });
+
+  it.each([1, 5, 400])(
+    'that tears %i bytes off a batch costs the batch, and gives its cursor a gap',
+    async (bytes) => {
+      const { open, files, size } = await setup();
+      const before = await open();
+      await before.append([event(0)]);
+      const kept = before.cursor!();
+      await before.append([event(1), event(2)]);
+      const lost = before.cursor!();
+      await before.close();
+      truncateSync(files()[0]!, size() - bytes);
+      appendFileSync(files()[0]!, Buffer.alloc(100));
+
+      const onError = vi.fn();
+      const between = await open({ onError });
+      await between.append([event(3), event(4), event(5)]);
+      await between.close();
+      const log = await open({ onError });
+      expect(await read(log)).toEqual([0, 3, 4, 5]);
+      expect(await log.resolveCursor!(kept)).toEqual({ offset: 1, hasGap: false });
+      expect(await log.resolveCursor!(lost)).toEqual({ offset: 1, hasGap: true });
+      expect(onError).not.toHaveBeenCalled();
+    },
+  );
+
+  it('that undoes a batch also undoes the bookmark after it', async () => {
+    const { open, files, size } = await setup();
+    const before = await open();
+    await before.setBookmark('link', 'old');
+    const flushed = size();
+    await Promise.all([before.append([event(0)]), before.setBookmark('link', 'new')]);
+    await before.close();
+    truncateSync(files()[0]!, flushed + 10);
+    expect(await (await open()).bookmark('link')).toBe('old');
+  });
+});
+
+describe.each([
+  ['in the buffer', {}],
+  ['beyond the buffer', { bytes: 1 }],
+])('damage %s', (_, options) => {
+  /** Stores three batches of three Events, and then changes some of their twelve lines. */
+  async function damage(change: (lines: string[]) => string[]) {
+    const { open, edit } = await setup();
+    const before = await open();
+    const cursors = [];
+    for (const [index, name] of ['ada', 'kim', 'lee'].entries()) {
+      const events = range(index * 3, index * 3 + 3).map((seq) => event(seq, { session: name }));
+      await before.append(events, sender(name));
+      cursors.push(before.cursor!());
+    }
+    await before.close();
+    edit(change);
+    const onError = vi.fn();
+    return { log: await open({ ...options, onError }), cursors, onError };
+  }
+
+  it.each<[string, (lines: string[]) => string[], unknown[]]>([
+    ['an Event', (lines) => lines.with(5, '?'), [0, 1, 2, 'gap', 5, 6, 7, 8]],
+    ['a marker', (lines) => lines.with(3, '?'), ['gap', 3, 4, 5, 6, 7, 8]],
+    [
+      "a marker's sender",
+      (lines) => lines.with(3, lines[3]!.replace('sender', 'sendex')),
+      ['gap', 3, 4, 5, 6, 7, 8],
+    ],
+    ['lines around a marker', (lines) => lines.toSpliced(2, 3, '\0'), ['gap', 4, 5, 6, 7, 8]],
+    ['a marker that leaves no trace', (lines) => lines.toSpliced(3, 1), ['gap', 6, 7, 8]],
+  ])(
+    'to %s is reported, and later Events keep their place and sender',
+    async (_name, change, expected) => {
+      const { log, cursors, onError } = await damage(change);
+      expect(await read(log)).toEqual(expected);
+      expect(onError.mock.calls).toMatchObject([[{ code: 'damaged' }]]);
+      expect(log.owners.find('ada')).not.toBe('kim');
+      expect(await log.resolveCursor!(cursors[1]!)).toEqual({ offset: 6, hasGap: false });
+      expect(await read(log, 6)).toEqual([6, 7, 8]);
+    },
+  );
+
+  it.each(['?', '  '])(
+    'that turns the last marker into %j gives earlier cursors a gap',
+    async (text) => {
+      const { log, cursors } = await damage((lines) => lines.with(11, text));
+      await log.append([event(9)]);
+      expect(await log.resolveCursor!(cursors[1]!)).toEqual({ offset: 6, hasGap: true });
+      expect(await read(log, 6)).toEqual([9]);
+      expect(await log.resolveCursor!(log.cursor!())).toEqual({ offset: 7, hasGap: false });
+    },
+  );
+
+  it("to the marker of an upstream's loss doesn't hide the loss", async () => {
+    const { log, cursors } = await damage((lines) => lines.toSpliced(4, 0, '?'));
+    expect(await log.resolveCursor!(cursors[0]!)).toEqual({ offset: 3, hasGap: true });
+  });
+});

@@ -1,0 +1,210 @@
+import { cpSync, rmSync } from 'node:fs';
+
+import { buildWire } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import type { FileLog } from '../src/index.js';
+import { event, padded, range, read, readAll, sender, seqsOf, setup } from './support.js';
+
+/** Each of these fills a file if the limit is 80,000 bytes, and seven of them fit. */
+async function fillFiles(log: FileLog, from: number, to: number): Promise<string[]> {
+  const cursors = [];
+  for (const seq of range(from, to)) {
+    await log.append([padded(seq, 10_000)]);
+    cursors.push(log.cursor!());
+  }
+  return cursors;
+}
+
+it.each([{ sessions: 2 }, { perSession: 2 }, { bytes: 4000 }, { bytes: 1 }])(
+  'a cursor gets every Event, before and after a restart, with a buffer of %j',
+  async (limits) => {
+    const { open } = await setup();
+    const before = await open(limits);
+    // Each session counts down, so a small buffer finds most Events too late.
+    const seqs = range(0, 12).reverse();
+    for (const seq of seqs) {
+      const admissions = await before.append([event(seq, { session: `s${seq % 3}` })]);
+      expect(admissions).toEqual(['admitted']);
+    }
+    expect(await read(before)).toEqual(seqs);
+    await before.close();
+    const log = await open(limits);
+    for (const offset of range(0, 13)) {
+      expect(await read(log, offset)).toEqual(seqs.slice(offset));
+      expect(await read(log, 0, offset)).toEqual(seqs.slice(0, offset));
+    }
+  },
+);
+
+it('a replay moves from the buffer to the files if eviction overtakes it', async () => {
+  const log = await (await setup()).open({ perSession: 4, chunk: 2 });
+  await log.append(range(0, 4).map((seq) => event(seq)));
+  const seqs = [];
+  for await (const chunk of log.replay({ type: 'offset', offset: 0 }, 4)) {
+    seqs.push(...seqsOf(chunk));
+    await log.append(range(4, 8).map((seq) => event(seq)));
+  }
+  expect(seqs).toEqual([0, 1, 2, 3]);
+});
+
+it('large batches are read in bounded chunks, from any offset', async () => {
+  const { open } = await setup();
+  const before = await open();
+  await before.append([padded(0, 200_000, { subject: 'é😀' })]);
+  await before.append(range(1, 6).map((seq) => padded(seq, 400_000)));
+  await before.append([event(6)]);
+  await before.close();
+  const log = await open({ bytes: 1 });
+  await log.append([padded(7, 200_000, { subject: 'é😀' })]);
+  await log.append([event(8)]);
+  const chunks = await Array.fromAsync(log.replay({ type: 'offset', offset: 0 }, 9));
+  expect(chunks.map(seqsOf)).toEqual([[0], [1, 2, 3], [4, 5], [6], [7], [8]]);
+  expect(await read(log, 6)).toEqual([6, 7, 8]);
+});
+
+it('a question that has left the buffer is still in a replay of all, once', async () => {
+  const { open } = await setup();
+  const before = await open({ sessions: 2 });
+  await before.append(range(0, 3).map((seq) => event(seq, { session: `s${seq}` })));
+  expect(await readAll(before)).toEqual([0, 1, 2]);
+  await before.append([event(3, { session: 's0' })]);
+  expect(await readAll(before)).toEqual([0, 1, 2, 3]);
+  await before.close();
+  expect(await readAll(await open({ bytes: 1 }))).toEqual([0, 1, 2, 3]);
+});
+
+it('a replay of all is sorted, and as deep as one by position', async () => {
+  const log = await (await setup()).open({ perSession: 2 });
+  await log.append([0, 2, 1].map((seq) => event(seq)));
+  expect(await readAll(log)).toEqual([1, 2]);
+});
+
+it('an answer is stored even if its session has left the buffer', async () => {
+  const log = await (await setup()).open({ sessions: 1 });
+  await log.append([event(0), event(1, { session: 'other' })]);
+  const answer = buildWire({ type: 'control.attention.respond', seq: undefined, data: {} });
+  expect(await log.append([answer])).toEqual(['admitted']);
+  expect(await read(log, 2)).toEqual([undefined]);
+});
+
+it('duplicates and owners are remembered for more than 1,000 sessions, across a restart', async () => {
+  const { open } = await setup();
+  const before = await open();
+  const events = range(0, 1001).map((seq) => event(seq, { session: `s${seq}` }));
+  await before.append(events, sender('ada'));
+  await before.close();
+  const log = await open();
+  expect([await log.append(events.slice(0, 1)), log.owners.find('s0')]).toEqual([
+    ['duplicate'],
+    'ada',
+  ]);
+});
+
+it("a start refills the buffer from the files' last quarter of its size", async () => {
+  const { open } = await setup();
+  const before = await open();
+  for (const seq of range(0, 4)) await before.append([padded(seq, 200_000)]);
+  await before.close();
+  const log = await open({ bytes: 4 * 400_000 });
+  expect(await log.append([event(1), event(2)])).toEqual(['admitted', 'duplicate']);
+});
+
+it('files are kept up to the last byte of the limit, and then the oldest goes', async () => {
+  const { open, size } = await setup();
+  const before = await open({ maxBytes: 80_000 });
+  await fillFiles(before, 0, 3);
+  await before.close();
+  const exact = await open({ maxBytes: size() });
+  expect([await read(exact), exact.bytes()]).toEqual([[0, 1, 2], size()]);
+  await exact.close();
+  expect(await read(await open({ maxBytes: size() - 1 }))).toEqual(['gap', 1, 2]);
+});
+
+it('a cursor into a deleted file gets a gap and all that is kept', async () => {
+  const { open, size } = await setup();
+  const options = { maxBytes: 80_000, bytes: 1 };
+  const before = await open(options);
+  const cursors = await fillFiles(before, 0, 10);
+  expect(size()).toBeLessThanOrEqual(80_000);
+  await before.close();
+  for (const log of [before, await open(options)]) {
+    expect([await read(log, 2), await read(log, 3)]).toEqual([
+      ['gap', ...range(3, 10)],
+      range(3, 10),
+    ]);
+    expect(
+      await Promise.all(cursors.slice(1, 4).map((cursor) => log.resolveCursor!(cursor))),
+    ).toEqual([
+      { offset: 2, hasGap: true },
+      { offset: 3, hasGap: true },
+      { offset: 4, hasGap: false },
+    ]);
+  }
+});
+
+it.each([false, true])(
+  'a replay fails if its next file is deleted, with skipEvicted: %s',
+  async (skipEvicted) => {
+    const log = await (await setup()).open({ maxBytes: 80_000, bytes: 1 });
+    await fillFiles(log, 0, 7);
+    const replay = log.replay({ type: 'offset', offset: 0, skipEvicted }, 7);
+    const chunks = replay[Symbol.asyncIterator]();
+    await chunks.next();
+    await fillFiles(log, 7, 8);
+    expect(await chunks.next()).toMatchObject({ value: [{ offset: 2 }] });
+    await fillFiles(log, 8, 10);
+    await expect(chunks.next()).rejects.toMatchObject({ code: 'replay-evicted' });
+  },
+);
+
+it('a file that someone has removed is a gap, now and after a restart', async () => {
+  const { open, files } = await setup();
+  const before = await open({ maxBytes: 80_000, bytes: 1 });
+  await fillFiles(before, 0, 3);
+  rmSync(files()[1]!);
+  expect(await read(before)).toEqual([0, 'gap', 2]);
+  await before.close();
+  expect(await read(await open())).toEqual([0, 'gap', 2]);
+});
+
+it('a cursor from another log, or from a file that a restore has undone, is refused', async () => {
+  const [store, backup] = [await setup(), await setup()];
+  const before = await store.open({ maxBytes: 80_000 });
+  await fillFiles(before, 0, 9);
+  await before.close();
+  cpSync(store.path, backup.path, { recursive: true });
+  const [lost = ''] = await fillFiles(await store.open(), 9, 10);
+  const restored = await backup.open();
+  await fillFiles(restored, 20, 22);
+  expect(await restored.resolveCursor!(lost)).toBeUndefined();
+  expect(
+    await (
+      await (await setup()).open()
+    ).resolveCursor!(lost.replace(/\d+$/, '0')),
+  ).toBeUndefined();
+});
+
+it('bookmarks outlive the file that they were saved in', async () => {
+  const { open } = await setup();
+  const before = await open({ maxBytes: 80_000 });
+  await before.setBookmark('a', 'old');
+  await before.setBookmark('b', 'kept');
+  await fillFiles(before, 0, 10);
+  await before.setBookmark('a', 'new');
+  await before.close();
+  const log = await open();
+  expect([await log.bookmark('a'), await log.bookmark('b')]).toEqual(['new', 'kept']);
+});
+
+it('a lower limit makes room at the start, even in a single file, and offsets go on', async () => {
+  const { open, size } = await setup();
+  const before = await open();
+  await before.setBookmark('a', 'kept');
+  await fillFiles(before, 0, 3);
+  await before.close();
+  await (await open({ maxBytes: 20_000 })).close();
+  expect(size()).toBeLessThan(1000);
+  const log = await open();
+  expect([log.offset(), await read(log), await log.bookmark('a')]).toEqual([3, ['gap'], 'kept']);
+});
