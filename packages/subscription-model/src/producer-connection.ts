@@ -172,10 +172,7 @@ export class ConnectionCore implements ProducerConnection, Link {
 
   #handle(message: Message, input: string | Uint8Array): WireError | undefined {
     if (message.type === 'session.opened') return this.#openSession(message);
-    const needsSession =
-      message.type === 'subscription.requested' &&
-      message.session_id === undefined &&
-      this.sessions.size === 0;
+    const needsSession = message.type === 'subscription.requested' && this.sessions.size === 0;
     return (
       (needsSession ? this.#openImplicitSession(message) : undefined) ??
       this.#dispatch(message, input)
@@ -188,7 +185,7 @@ export class ConnectionCore implements ProducerConnection, Link {
    */
   #openImplicitSession(request: Message): WireError | undefined {
     const version = this.version.spec_version ?? MESSAGE_VERSION;
-    const payload = { session_id: `sess_${createId()}`, version };
+    const payload = { session_id: request.session_id ?? `sess_${createId()}`, version };
     return this.#openSession({ ...request, payload }, { type: 'session.opened', payload });
   }
 

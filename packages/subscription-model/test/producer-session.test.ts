@@ -82,10 +82,16 @@ describe('a session', () => {
     ]);
   });
 
+  it('producer opens the session that a first subscription.requested names', () => {
+    const one = rig().peer();
+    one.say('subscription.requested', { types: '*' }, { session_id: 'mine' });
+    expect(one.all.at(-1)).toMatchObject({ type: 'subscription.created', session_id: 'mine' });
+  });
+
   it('producer rejects messages in a session that is unknown, not ready or ended [S-120, S-121, S-125]', () => {
     const { peer, producer, publish } = rig();
     const one = peer();
-    const id = one.say('subscription.requested', { types: '*' });
+    const id = one.say('subscription.cancelled', { subscription_id: 'sub_0001' });
     const [unknown] = one.take();
     expect(unknown).toMatchObject({
       type: 'event.rejected',
@@ -108,8 +114,10 @@ describe('a session', () => {
       const [answer] = one.take();
       expect([answer?.type, errorOf(answer).code]).toEqual(['event.rejected', 'session_error']);
     }
-    one.say('subscription.requested', { types: '*' }, { session_id: undefined });
-    expect(errorOf(one.take()[0]).code).toBe('session_error');
+    for (const session_id of [undefined, 'unknown']) {
+      one.say('subscription.requested', { types: '*' }, { session_id });
+      expect(errorOf(one.take()[0]).code).toBe('session_error');
+    }
     publish('e1');
     expect(one.take()).toEqual([]);
     expect(producer.stats()).toMatchObject({ sessions: 0, subscriptions: 0 });
