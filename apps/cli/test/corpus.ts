@@ -65,7 +65,7 @@ export function mixedCorpus(): string[] {
       '"data":{',
       '"big":9007199254740993123,"data":{"n":1.0e+2,"big":123456789012345678901234567890,',
     ),
-    `{"data":{"text":"\\u00e9\\u0000\\/ caf\u00e9 \u2028 \u{1f600} \\ud83d\\ude00"},"seq":2,"zed":"z","session":"s","agent":"a",` +
+    `{"data":{"text":"\\u00e9\\u0000\\/ caf\u00e9 \u2028 \u{1f600} \\ud83d\\ude00 \\ud83d"},"seq":2,"zed":"z","session":"s","agent":"a",` +
       `"source":"aep://host/agent/a/session/s","time":"${minute(2)}","type":"x.acme.odd.order","id":"odd","aep":"0.1"}`,
     placed('a', 's', 3).replace('{"aep"', '{ \t"aep"'),
     // This session has no other Event yet.

@@ -14,7 +14,7 @@ import type { BindingCheck, BindingTrial } from './trial.js';
 
 /** Returns an Event whose text wouldn't survive being reserialized or split at U+2028. */
 function createFragileEvent(trial: BindingTrial): WireEvent {
-  const data = String.raw`{ "n": 9007199254740993, "x": 1.50, "text": "\u0041 ${'\u2028'} 日本 😀" }`;
+  const data = String.raw`{ "n": 9007199254740993, "x": 1.50, "text": "\u0041 ${'\u2028'} 日本 😀 \ud83d" }`;
   return parseEvent(trial.event({ data: {} }).json.replace('"data":{}', `"data":${data}`));
 }
 

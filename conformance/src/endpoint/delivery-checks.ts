@@ -100,7 +100,8 @@ async function checkIdentity(probe: Probe): Promise<void> {
   const text = `{"data":${data},${JSON.stringify(event).slice(1)}`;
   await probe.emit(text);
 
-  const exactData = (json: string): unknown => own(parseJson(json, { bigints: true }), 'data');
+  const exactData = (json: string): unknown =>
+    own(parseJson(json, { bigints: true, payload: 'data' }), 'data');
   const rewriters: string[] = [];
   for (const reader of readers) {
     const { message, data: json } = await reader.receive(event);

@@ -84,7 +84,7 @@ export const CHECKS: readonly LogCheck[] = [
     name: 'exact-text',
     rule: 'An Event is replayed with the text that it came with',
     async run(log, trial) {
-      const data = String.raw`, "data":{"z":1.0,"n":12345678901234567890,"s":"\u0000 é 😀"}}`;
+      const data = String.raw`, "data":{"z":1.0,"n":12345678901234567890,"s":"\u0000 é 😀","\udc00":"\ud83d"}}`;
       const texts = trial.events(0).map(({ json }) => json.slice(0, -1) + data);
       await log.append(texts.map((text) => parseEvent(text)));
       const replayed = await trial.replay(log.durable === true ? await trial.restart() : log, ALL);

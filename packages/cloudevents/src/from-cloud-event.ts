@@ -46,7 +46,7 @@ export function fromCloudEvent(
   text: string,
   { onDropped, ...limits }: MappingOptions & ParseOptions = {},
 ): WireEvent | undefined {
-  const cloudEvent = parseJson(text, limits);
+  const cloudEvent = parseJson(text, { ...limits, payload: 'data' });
   const type = ownString(cloudEvent, 'type');
   if (!isObject(cloudEvent) || type === undefined) {
     throw new CloudEventError('not-a-cloudevent', 'a CloudEvent is an object with a type');
@@ -75,7 +75,7 @@ export function fromCloudEvent(
  */
 export function splitBatch(text: string, limits?: ParseOptions): string[] {
   if (!text.trimStart().startsWith('[')) return [text];
-  parseJson(text, limits);
+  parseJson(text, { ...limits, payload: 'data' });
   return readMembers(text, '[').map(([, json]) => json);
 }
 

@@ -182,3 +182,10 @@ it('splitBatch returns the CloudEvents of a batch, or the only one', () => {
   expect(splitBatch(` [\n${texts.join(' ,\n')}]`)).toEqual(texts);
   expect(splitBatch(texts[0]!)).toEqual([texts[0]]);
 });
+
+it('half an emoji in data survives a batch of CloudEvents, but not in an attribute', () => {
+  const wire = buildWire({ subject: 'whole', data: { text: 'cut \ud83d' } });
+  const [text = ''] = splitBatch(`[${toCloudEvent(wire)}]`);
+  expect(fromCloudEvent(text)?.event.data).toEqual(wire.event.data);
+  expect(() => fromCloudEvent(text.replace('whole', '\\ud83d'))).toThrow('lone surrogate');
+});

@@ -11,7 +11,7 @@ import { CodedError, isStatusError } from '@aepkit/utils';
  * - `duplicate-member`: an object has the same member twice, with or without escapes in its name.
  * - `too-deep`: more levels of arrays and objects than `maxDepth`.
  * - `too-large`: more bytes than `maxBytes`, or more than 524,288 values.
- * - `lone-surrogate`: a name or a string contains a lone surrogate.
+ * - `lone-surrogate`: a name or a string outside `data` contains a lone surrogate.
  * - `not-an-object`: the value is not a JSON object.
  * - `missing-attribute`: a required context attribute is missing.
  * - `forbidden-attribute`: the type does not allow the attribute (AEP-0001 §5.2).

@@ -6,12 +6,18 @@ export interface TextFinding {
   readonly path: readonly PathSegment[];
 }
 
+interface InspectOptions {
+  /** The outermost member in which strings and names may have escaped lone surrogates. */
+  readonly payload?: string | undefined;
+  /** Gets each number as written. Copy the path to keep it, because the array is reused. */
+  readonly onNumber?: (path: readonly PathSegment[], token: string) => void;
+}
+
 const NUMBER_TOKEN = /[-+.\deE]+/y;
 
 /**
  * Reads a JSON text token by token, and returns the first problem that `JSON.parse` hides: a
- * duplicate member, too many levels, or a lone surrogate. Calls `onNumber` with each number as
- * written and its path. Copy the path to keep it, because the array is reused.
+ * duplicate member, too many levels, or a lone surrogate.
  *
  * `JSON.parse` must accept the text. Takes linear time and needs no recursion. To find problems,
  * try the faster checks in `proof.ts` first.
@@ -20,7 +26,7 @@ const NUMBER_TOKEN = /[-+.\deE]+/y;
 export function inspectText(
   text: string,
   maxDepth: number,
-  onNumber?: (path: readonly PathSegment[], token: string) => void,
+  { payload, onNumber }: InspectOptions = {},
 ): TextFinding | undefined {
   const path: PathSegment[] = [];
   /** For each open container, the member names seen so far, or `undefined` for an array. */
@@ -34,9 +40,9 @@ export function inspectText(
       const value = raw.includes('\\') ? (JSON.parse(`"${raw}"`) as string) : raw;
       if (names !== undefined) path[path.length - 1] = value;
       if (names?.has(value) === true) return { code: 'duplicate-member', path };
-      // If one half of a pair is a raw character and the other an escape, only some readers see a
-      // pair.
-      if (!value.isWellFormed() || !raw.isWellFormed()) return { code: 'lone-surrogate', path };
+      // A raw half has no UTF-8 form, even if an escape completes the pair.
+      const isAllowed = raw.isWellFormed() && (value.isWellFormed() || isInside(path, payload));
+      if (!isAllowed) return { code: 'lone-surrogate', path };
       names?.add(value);
       names = undefined;
       index += raw.length + 1;
@@ -63,6 +69,10 @@ export function inspectText(
   return undefined;
 }
 
+function isInside(path: readonly PathSegment[], member: string | undefined): boolean {
+  return member !== undefined && path.find((segment) => typeof segment === 'string') === member;
+}
+
 /**
  * Whether the brackets and braces of a string nest deeper than `maxDepth`. The string need not be
  * valid JSON.
@@ -86,13 +96,14 @@ interface UnsafeInteger {
 }
 
 /** Returns all numbers of a JSON text that are beyond ±(2^53−1), with their exact values. */
-export function unsafeIntegers(text: string): UnsafeInteger[] {
+export function unsafeIntegers(text: string, payload?: string): UnsafeInteger[] {
   const integers: UnsafeInteger[] = [];
-  inspectText(text, Infinity, (path, token) => {
+  const onNumber = (path: readonly PathSegment[], token: string): void => {
     const double = Number(token);
     if (!Number.isFinite(double) || Math.abs(double) <= Number.MAX_SAFE_INTEGER) return;
     integers.push({ path: [...path], integer: exactInteger(token) });
-  });
+  };
+  inspectText(text, Infinity, { payload, onNumber });
   return integers;
 }
 

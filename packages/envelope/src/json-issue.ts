@@ -3,8 +3,7 @@ import { formatPath, type PathSegment } from '@aepkit/utils';
 import { type EnvelopeErrorCode, type EnvelopeIssue, issueAt } from './errors.js';
 
 /**
- * Returns the first reason why a value isn't acceptable JSON: excessive nesting or a lone
- * surrogate.
+ * Returns the first reason why a value isn't acceptable JSON, such as excessive nesting.
  *
  * @param origin pass `built` for a value created in code, to also reject things like `NaN`
  * @param rootPath the path prefix to report
@@ -22,7 +21,6 @@ export function jsonIssue(
 
 /** The fast path, which doesn't track locations. If it fails, `IssueFinder` has the final say. */
 function isValidJson(value: unknown, levelsLeft: number, isBuilt: boolean): boolean {
-  if (typeof value === 'string') return value.isWellFormed();
   if (typeof value !== 'object' || value === null) return !isBuilt || isJsonScalar(value);
   if (levelsLeft <= 0 || (isBuilt && !isJsonContainer(value))) return false;
   return Array.isArray(value)
@@ -40,7 +38,6 @@ function areValidItems(items: readonly unknown[], levelsLeft: number, isBuilt: b
 function areValidMembers(object: object, levelsLeft: number, isBuilt: boolean): boolean {
   for (const name in object) {
     if (!Object.prototype.hasOwnProperty.call(object, name)) continue;
-    if (!name.isWellFormed()) return false;
     const item = (object as Readonly<Record<string, unknown>>)[name];
     if (item !== undefined && !isValidJson(item, levelsLeft, isBuilt)) return false;
   }
@@ -94,18 +91,11 @@ class IssueFinder {
     const [segment, value] = child;
     this.#path.push(segment);
     if (typeof segment === 'number') return this.#enter(value);
-    if (!segment.isWellFormed()) {
-      return this.#issue('lone-surrogate', 'the name contains a lone surrogate');
-    }
     // JSON.stringify omits an undefined member, but would turn an undefined element into null.
     return value === undefined ? undefined : this.#enter(value);
   }
 
   #enter(value: unknown): EnvelopeIssue | undefined {
-    if (typeof value === 'string') {
-      if (value.isWellFormed()) return undefined;
-      return this.#issue('lone-surrogate', 'the string contains a lone surrogate');
-    }
     if (typeof value === 'object' && value !== null) return this.#enterContainer(value);
     if (!this.#isBuilt || isJsonScalar(value)) return undefined;
     return this.#issue('not-json', 'the value has no JSON form');
@@ -135,6 +125,7 @@ class IssueFinder {
 
 function isJsonScalar(value: unknown): boolean {
   return (
+    typeof value === 'string' ||
     value === null ||
     typeof value === 'boolean' ||
     (typeof value === 'number' && Number.isFinite(value))

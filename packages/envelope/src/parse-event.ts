@@ -1,4 +1,4 @@
-import { formatPath } from '@aepkit/utils';
+import { formatPath, isObject } from '@aepkit/utils';
 
 import { checkEnvelope } from './check-envelope.js';
 import { EnvelopeError, type EnvelopeIssue, issueAt } from './errors.js';
@@ -17,9 +17,11 @@ import { isCompact } from './proof.js';
 /**
  * Parses an Event from a string or UTF-8 bytes (AEP-0001 §5), and keeps its original text.
  *
- * Rejects duplicate members, byte-order marks, invalid UTF-8, lone surrogates, and input that
- * exceeds the limits. Integers in extension attributes are exact, becoming `bigint`s beyond
- * ±(2^53−1). Numbers inside `data` may be rounded in `event`, but never in `json`.
+ * Rejects duplicate members, byte-order marks, invalid UTF-8, lone surrogates in attributes, and
+ * input that exceeds the limits. In `data`, an escaped lone surrogate is kept as it is, because
+ * senders leave them behind when they shorten text. Integers in extension attributes are exact,
+ * becoming `bigint`s beyond ±(2^53−1). Numbers inside `data` may be rounded in `event`, but never
+ * in `json`.
  *
  * `event` is a plain object. Changing it doesn't change `json`, so call {@link wireEvent}
  * afterward.
@@ -47,7 +49,7 @@ export function parseEvent(input: string | Uint8Array, options?: ParseOptions): 
 
   // Report duplicate members first: they make the text ambiguous, and any other issue would only
   // apply to one reading of it.
-  rejectHiddenProblems(text, value, limits.maxDepth);
+  rejectHiddenProblems(text, value, limits.maxDepth, 'data');
   if (typeof lengthOrIssue !== 'number') throw new EnvelopeError(lengthOrIssue);
   const event = value as unknown as AepEvent;
   // The length is always NaN if `JSON.parse` rounded an integer, so most Events skip this search.
@@ -70,7 +72,7 @@ function hasRoundedInteger(event: AepEvent): boolean {
  * like an integer after rounding.
  */
 function restoreIntegers(event: AepEvent, text: string): void {
-  for (const { path, integer } of unsafeIntegers(text)) {
+  for (const { path, integer } of unsafeIntegers(text, 'data')) {
     const [name] = path;
     if (path.length !== 1 || typeof name !== 'string') continue;
     if (integer === undefined) {
@@ -185,7 +187,16 @@ export function isEvent(value: unknown): value is AepEvent {
 function envelopeIssue(value: unknown): EnvelopeIssue | undefined {
   // The length isn't needed here, and a depth of 0 skips measuring `data`.
   const lengthOrIssue = checkEnvelope(value, 0);
-  return typeof lengthOrIssue === 'number' ? undefined : lengthOrIssue;
+  return surrogateIssue(value) ?? (typeof lengthOrIssue === 'number' ? undefined : lengthOrIssue);
+}
+
+function surrogateIssue(value: unknown): EnvelopeIssue | undefined {
+  if (!isObject(value)) return undefined;
+  const isBroken = (text: unknown): boolean => typeof text === 'string' && !text.isWellFormed();
+  const name = Object.keys(value).find((each) => isBroken(each) || isBroken(value[each]));
+  if (name === undefined) return undefined;
+  const detail = 'the string contains a lone surrogate';
+  return issueAt('lone-surrogate', formatPath([name]), 'AEP-0001 §5', detail);
 }
 
 /**

@@ -51,6 +51,11 @@ interface ParseJsonOptions extends ParseOptions {
    * @defaultValue false
    */
   readonly bigints?: boolean;
+  /**
+   * Names the outermost member that holds content, such as `data`. Escaped lone surrogates are
+   * accepted inside it.
+   */
+  readonly payload?: string;
 }
 
 /** Numbers beyond ±(2^53−1) have sixteen digits in a row, or an exponent. */
@@ -74,7 +79,7 @@ export function parseJson(
 ): ExactJsonValue;
 export function parseJson(
   input: string | Uint8Array,
-  options?: ParseOptions & { readonly bigints?: false },
+  options?: ParseJsonOptions & { readonly bigints?: false },
 ): JsonValue;
 export function parseJson(input: string | Uint8Array, options?: ParseJsonOptions): ExactJsonValue {
   const limits = resolveParseLimits(options);
@@ -82,18 +87,18 @@ export function parseJson(input: string | Uint8Array, options?: ParseJsonOptions
   const value = parseNatively(text, limits.maxDepth);
   // Fast path: a value's shortest text has no room for a duplicate member.
   if (!isCompact(text, compactLength(value, walkDepth(limits.maxDepth)))) {
-    rejectHiddenProblems(text, value, limits.maxDepth);
+    rejectHiddenProblems(text, value, limits.maxDepth, options?.payload);
   }
   return options?.bigints === true && MAYBE_UNSAFE.test(text)
-    ? withExactIntegers(value, text)
+    ? withExactIntegers(value, text, options.payload)
     : value;
 }
 
 /** Replaces the rounded integers in a parsed value by the exact ones from its text. */
-function withExactIntegers(value: JsonValue, text: string): ExactJsonValue {
+function withExactIntegers(value: JsonValue, text: string, payload?: string): ExactJsonValue {
   // The value itself may be such an integer, so it needs a container too.
   const root = { value };
-  for (const { path, integer } of unsafeIntegers(text)) {
+  for (const { path, integer } of unsafeIntegers(text, payload)) {
     // A fraction such as 9007199254740993.5 can't be a bigint, so it stays rounded.
     if (integer === undefined) continue;
     const steps = ['value', ...path];
@@ -151,10 +156,17 @@ function hasTooManyValues(text: string): boolean {
 /**
  * Throws for what `JSON.parse` lets through: duplicate members, deep nesting and lone surrogates.
  */
-export function rejectHiddenProblems(text: string, value: JsonValue, maxDepth: number): void {
+export function rejectHiddenProblems(
+  text: string,
+  value: JsonValue,
+  maxDepth: number,
+  payload?: string,
+): void {
   // Fast path: if the text and the value have the same number of members, there are no duplicates.
   // `isProvenByCount` also checks depth and surrogates.
-  const finding = isProvenByCount(text, value, maxDepth) ? undefined : inspectText(text, maxDepth);
+  const finding = isProvenByCount(text, value, maxDepth)
+    ? undefined
+    : inspectText(text, maxDepth, { payload });
   if (finding !== undefined) reject(finding.code, MESSAGES[finding.code], formatPath(finding.path));
 }
 

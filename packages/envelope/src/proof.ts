@@ -3,7 +3,7 @@
 // `isProvenByCount`, prove for most inputs that there are none.
 import { isEscaped, type JsonValue } from '@aepkit/utils';
 
-import { jsonIssue, walkDepth } from './json-issue.js';
+import { walkDepth } from './json-issue.js';
 
 const QUOTE = 0x22;
 const SPACE = 0x20;
@@ -11,8 +11,6 @@ const EIGHT = 0x38;
 const LOWER_CASE_BIT = 0x20;
 const LOWER_D = 0x64;
 const LOWER_U = 0x75;
-/** A surrogate escape, or text that looks like one, such as `\\ud800`. */
-const SURROGATE_ESCAPE = /\\u[dD][89a-fA-F]/;
 
 /**
  * Whether a text is provably the shortest JSON for its value, given the value's `compactLength`. If
@@ -54,13 +52,7 @@ function isSurrogateEscape(text: string, index: number): boolean {
  */
 export function isProvenByCount(text: string, value: JsonValue, maxDepth: number): boolean {
   const members = countMembers(value, walkDepth(maxDepth));
-  if (countNameEnds(text) !== members || !text.isWellFormed()) return false;
-  // The text is well-formed, so only an escape can still hide a lone surrogate.
-  return (
-    !text.includes('\\') ||
-    !SURROGATE_ESCAPE.test(text) ||
-    jsonIssue(value, maxDepth, 'parsed') === undefined
-  );
+  return countNameEnds(text) === members && text.isWellFormed();
 }
 
 /** Counts places where a name may end: an unescaped quote, optional whitespace, a colon. */
@@ -129,10 +121,11 @@ function objectLength(value: object, levelsLeft: number): number {
 }
 
 /**
- * Returns the number of members in a value and everything in it, or NaN if it has more levels than
- * `levelsLeft`.
+ * Returns the number of members in a value and everything in it, or NaN if it has a lone surrogate
+ * or more levels than `levelsLeft`.
  */
 function countMembers(value: unknown, levelsLeft: number): number {
+  if (typeof value === 'string') return value.isWellFormed() ? 0 : Number.NaN;
   if (typeof value !== 'object' || value === null) return 0;
   if (levelsLeft <= 0) return Number.NaN;
   if (Array.isArray(value)) {
@@ -141,6 +134,7 @@ function countMembers(value: unknown, levelsLeft: number): number {
 
   let count = 0;
   for (const name in value) {
+    if (!name.isWellFormed()) return Number.NaN;
     count += 1 + countMembers((value as Record<string, unknown>)[name], levelsLeft - 1);
   }
   return count;

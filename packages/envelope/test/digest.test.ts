@@ -28,7 +28,7 @@ describe('canonicalJson', () => {
     expect(canonicalJson(value)).toBe(text);
   });
 
-  it('canonicalJson rejects values without a JSON form and lone surrogates, and names the place', () => {
+  it('canonicalJson rejects values without a JSON form, and names the place', () => {
     const cases: readonly (readonly [unknown, string])[] = [
       [undefined, 'not-json $'],
       [NaN, 'not-json $'],
@@ -37,13 +37,16 @@ describe('canonicalJson', () => {
       [{ a: Infinity }, 'not-json $.a'],
       [[undefined], 'not-json $[0]'],
       [new Date(0), 'not-json $'],
-      ['\ud83d', 'lone-surrogate $'],
-      [{ '\ude00': 1 }, 'lone-surrogate $["\ufffd"]'],
     ];
     for (const [value, outcome] of cases) {
       expect(brief(thrownBy(() => canonicalJson(value as JsonValue)))).toBe(outcome);
       expect(brief(thrownBy(() => digest(value as JsonValue)))).toBe(outcome);
     }
+  });
+
+  it('canonicalJson escapes a lone surrogate, so that its digest differs from that of U+FFFD', () => {
+    expect(canonicalJson({ '\ude00': '\ud83d' })).toBe(String.raw`{"\ude00":"\ud83d"}`);
+    expect(digest('\ud83d')).not.toBe(digest('\ufffd'));
   });
 
   it('canonicalJson treats __proto__ as a name', () => {

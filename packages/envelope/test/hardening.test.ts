@@ -200,7 +200,7 @@ describe('hostile texts', () => {
       for (const text of [
         `${head},"${name}":1}`,
         event(`{"${name}":1,"${name}":1}`),
-        event(`{"a":{"${name}":{"${name}":["\\ud800"]}}}`),
+        event(`{"a":{"${name}":{"${name}":["\ud800"]}}}`),
       ]) {
         const error = thrownBy(() => parseEvent(text));
         expect(error.message.length).toBeLessThan(600);

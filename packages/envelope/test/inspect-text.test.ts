@@ -21,7 +21,7 @@ describe('inspectText', () => {
     inspectText(
       '{"a":[-1.50e+3,{"b\\u0021":0}, "7", [ 2 ]],"c":true,"d":12345678901234567890 }',
       64,
-      (path, token) => seen.push([path.join('/'), token]),
+      { onNumber: (path, token) => seen.push([path.join('/'), token]) },
     );
     expect(seen).toEqual([
       ['a/0', '-1.50e+3'],
@@ -29,7 +29,7 @@ describe('inspectText', () => {
       ['a/3/0', '2'],
       ['d', '12345678901234567890'],
     ]);
-    inspectText('-7', 64, (path, token) => seen.push([path.join('/'), token]));
+    inspectText('-7', 64, { onNumber: (path, token) => seen.push([path.join('/'), token]) });
     expect(seen.at(-1)).toEqual(['', '-7']);
   });
 

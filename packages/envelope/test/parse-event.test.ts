@@ -223,7 +223,7 @@ describe('parseEvent', () => {
     ).toMatchObject({ code: 'duplicate-member', path: '$.severity' });
   });
 
-  it('parseEvent rejects lone surrogates in names and values, raw or escaped', () => {
+  it('parseEvent rejects lone surrogates in attributes, and unescaped ones anywhere', () => {
     const cases: readonly (readonly [string, string])[] = [
       ['"subject":"\\ud83d"', '$.subject'],
       ['"subject":"\\uDE00x"', '$.subject'],
@@ -232,8 +232,8 @@ describe('parseEvent', () => {
       ['"subject":"\\ud83dx\\ude00"', '$.subject'],
       ['"subject":"\ud83d"', '$.subject'],
       ['"subject":"\ud83d\\ude00"', '$.subject'],
-      ['"data":{"a":["\\ud800"]}', '$.data.a[0]'],
-      ['"data":{"\\udfff":1}', '$.data["\ufffd"]'],
+      ['"data":{"a":["\ud800"]}', '$.data.a[0]'],
+      ['"data":{"a":"\\ud800"},"subject":"\\ud800"', '$.subject'],
       ['"data":{"\ud83d":1}', '$.data["\ufffd"]'],
       ['"acmenote":"\\ud83d"', '$.acmenote'],
     ];
@@ -245,6 +245,17 @@ describe('parseEvent', () => {
         path,
       });
     }
+  });
+
+  it('parseEvent keeps half an emoji in data, and still reads what follows it strictly', () => {
+    const data = String.raw`"data":{"\udfff":["Ship it \ud83d"]}`;
+    const text = withMembers(`${data},"acmebig":9007199254740993`);
+    expect(parseEvent(text)).toMatchObject({
+      json: text,
+      event: { data: { '\udfff': ['Ship it \ud83d'] }, acmebig: 9007199254740993n },
+    });
+    const twice = withMembers(`${data},"run":"a","run":"b"`);
+    expect(thrownBy(() => parseEvent(twice)).code).toBe('duplicate-member');
   });
 
   it('parseEvent accepts surrogate pairs, and strings that only look like escapes', () => {

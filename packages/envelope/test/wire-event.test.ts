@@ -229,8 +229,6 @@ describe('wireEvent', () => {
       [{ a: new Uint8Array(2) }, 'not-json $.data.a'],
       [{ toJSON: () => ({ b: 1 }) }, 'not-json $.data'],
       [cyclic, 'not-json $.data.again'],
-      [{ a: '\ud83d' }, 'lone-surrogate $.data.a'],
-      [{ '\ud83d': 1 }, 'lone-surrogate $.data["\ufffd"]'],
     ];
     for (const [data, outcome] of cases) expect(emit({ ...full, data })).toBe(outcome);
     expect(emit({ ...full, subject: '\ud83d' })).toBe('lone-surrogate $.subject');

@@ -146,8 +146,8 @@ const OPTIONAL_STRINGS = [
 ] as const;
 
 /**
- * Parses a message (C1), keeping unknown fields. Rejects duplicate keys, lone surrogates, invalid
- * UTF-8 and nesting beyond 64 levels.
+ * Parses a message (C1), keeping unknown fields. Rejects duplicate keys, lone surrogates outside
+ * `payload`, invalid UTF-8 and nesting beyond 64 levels.
  *
  * @throws {@link MessageError} if the message is invalid
  * @throws RangeError if the limit is invalid
@@ -161,7 +161,7 @@ export function parseMessage(
     options.maxMessageBytes ?? DEFAULT_MAX_MESSAGE_BYTES,
   );
   try {
-    return checkMessage(parseJson(input, { maxBytes, maxDepth: MAX_DEPTH }));
+    return checkMessage(parseJson(input, { maxBytes, maxDepth: MAX_DEPTH, payload: 'payload' }));
   } catch (cause) {
     if (!(cause instanceof EnvelopeError)) throw cause;
     if (cause.code === 'too-large') {

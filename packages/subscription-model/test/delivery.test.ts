@@ -475,7 +475,7 @@ describe('a control event', () => {
     expect(() => producer.publish({ type: 'nonsense', payload: 1 })).toThrow(
       expect.objectContaining({ name: 'MessageError' }),
     );
-    expect(() => producer.publish({ ...message(), type: 'a.b', payload: '\ud800' })).toThrow(
+    expect(() => producer.publish({ ...message(), type: 'a.b', source: '\ud800' })).toThrow(
       expect.objectContaining({ name: 'MessageError' }),
     );
   });

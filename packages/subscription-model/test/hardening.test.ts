@@ -129,7 +129,7 @@ describe('a hostile peer', () => {
     one.connection.receive(
       JSON.stringify(message({ type: 'subscription.requested', session_id: 'sess_1' })).replace(
         '"payload":{}',
-        '"payload":{"source":"\\ud800"}',
+        '"topic":"\\ud800","payload":{}',
       ),
     );
     one.connection.receive(

@@ -10,7 +10,7 @@ const LINES = [
   // Odd key order, inner white space, escapes for what needs none.
   '{"seq":2, "data" : {"tool":{"name":"\\u0074\\/"}},"session":"s","agent":"a","source":"aep://h/agent/a/session/s","time":"2026-01-01T00:00:00Z","type":"tool.completed","id":"2","aep":"0.1"}',
   // Characters of two, three and four bytes, and separators that some readers take for line ends.
-  '{"aep":"0.1","id":"3 é 語 👩‍💻 \u2028\u0085","type":"tool.completed","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a/session/s","agent":"a","session":"s","seq":3,"data":{"tool":{"name":"\\ud83d\\udc69"}}}',
+  '{"aep":"0.1","id":"3 é 語 👩‍💻 \u2028\u0085","type":"tool.completed","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a/session/s","agent":"a","session":"s","seq":3,"data":{"tool":{"name":"\\ud83d\\udc69 \\ud83d"}}}',
   // Extension attributes, one beyond 2^53.
   '{"aep":"0.1","id":"4","type":"tool.completed","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a/session/s","agent":"a","session":"s","seq":4,"acmebig":9007199254740993,"acmeflag":true,"acmetext":"","__proto":1}'.replace(
     ',"__proto":1',

@@ -121,7 +121,7 @@ describe('a command', () => {
     ],
     ['a command without session', 'control.pause', {} as SendRequest],
     ['a command with an empty session', 'control.pause', { session: '' }],
-    ['a command with invalid text', 'control.pause', { session: 's1', data: { x: '\ud800' } }],
+    ['a command with invalid text', 'control.pause', { session: '\ud800' }],
   ])('dispatcher rejects %s [C-049, C-052, C-004]', (_, type, request) => {
     const { dispatcher, clock } = testUploader();
     expect(() => dispatcher.command(type, request)).toThrow(

@@ -406,7 +406,6 @@ export class HookSession extends SessionState {
   }
 }
 
-/** Digests the JSON text, because `digest` throws for a lone surrogate in a value. */
 export function dataDigest({ data }: Pick<EventInfo, 'data'>): string {
   return digest(JSON.stringify(data ?? null));
 }

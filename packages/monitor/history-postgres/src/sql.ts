@@ -3,8 +3,10 @@ import { checkLimit } from '@aepkit/utils';
 
 /** Serializes a value for `jsonb`, replacing the characters that PostgreSQL can't store. */
 export function jsonb(value: unknown): string {
-  return JSON.stringify(value, (_name, member: unknown) =>
-    typeof member === 'string' ? member.replace(/[\0\p{Surrogate}]/gu, '\ufffd') : member,
+  // Those are escaped, in names too. Matching `\\` keeps an escaped backslash from starting one.
+  return JSON.stringify(value).replace(
+    /(\\\\)|\\u(?:0000|d[89a-f]..)/g,
+    (_match, backslash?: string) => backslash ?? '\ufffd',
   );
 }
 

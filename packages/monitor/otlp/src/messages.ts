@@ -1,5 +1,6 @@
 // OTLP's two encodings share the same messages. Only ids differ: hex in JSON, bytes in protobuf.
 import { isObject } from '@aepkit/utils';
+import protobuf from 'protobufjs';
 
 import { checkProtobufParts, parseOtlpJson } from './count-parts.js';
 import { OtlpError } from './errors.js';
@@ -25,9 +26,17 @@ export function encodeMessage(
   message: object,
   encoding: Encoding,
 ): Uint8Array<ArrayBuffer> {
-  if (encoding === 'json') return Buffer.from(JSON.stringify(message));
+  // A receiver rejects the whole request for half an emoji, which an Event's `data` can contain.
+  if (encoding === 'json') return Buffer.from(JSON.stringify(message, repairString));
+  const writer = protobuf.Writer.create();
+  const writeString = writer.string.bind(writer);
+  writer.string = (text) => writeString(text.toWellFormed());
   // The buffer is never a SharedArrayBuffer, which `fetch`'s types need to know.
-  return getMessageType(name).encode(message).finish() as Uint8Array<ArrayBuffer>;
+  return getMessageType(name).encode(message, writer).finish() as Uint8Array<ArrayBuffer>;
+}
+
+function repairString(_name: string, value: unknown): unknown {
+  return typeof value === 'string' ? value.toWellFormed() : value;
 }
 
 /**

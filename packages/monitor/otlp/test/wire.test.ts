@@ -181,3 +181,9 @@ describe('decodeTraces', () => {
     expect(() => decodeTraces(body, encoding)).toThrow(expect.objectContaining({ code }));
   });
 });
+
+it.each(['protobuf', 'json'] as const)('half an emoji is exported as U+FFFD in %s', (encoding) => {
+  const encode = (text: string) =>
+    encodeTraces([buildSpan(1, 0, { [text]: [text] }, { name: text })], encoding);
+  expect(encode('cut \ud83d')).toEqual(encode('cut \ufffd'));
+});

@@ -18,7 +18,7 @@ const HEAD =
 const ODD_TEXTS: readonly string[] = [
   `{"id":"big","seq":0,${HEAD},"acmeid":9007199254740993,"data":{"id":2512292042121000001,"e":1E400,"f":1.0,"z":-0}}`,
   `{"seq":1,"id":"order",  ${HEAD}, "data" : { "b":1,"a":2 ,"__proto__":{"x":1}}}`,
-  String.raw`{"id":"escapes","seq":2,${HEAD},"data":{"\u0061":"\u0000\/\ud83d\ude00\u00e9","n":"\n"}}`,
+  String.raw`{"id":"escapes","seq":2,${HEAD},"data":{"\u0061":"\u0000\/\ud83d\ude00\u00e9\ud83d","n":"\n"}}`,
   `{"id":"wide","seq":3,${HEAD},"data":{"x":"é😀\u2028\u007f漢"}}`,
 ];
 
