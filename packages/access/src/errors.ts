@@ -40,9 +40,12 @@ export class AccessError extends CodedError<AccessErrorCode> {
   readonly status: AccessStatus;
   /** Value of the `WWW-Authenticate` response header. Set if {@link AccessError.status} is 401. */
   readonly wwwAuthenticate?: string;
+  /** The name of a caller that's known, but lacks a scope. */
+  readonly caller: string | undefined;
 
-  constructor(code: AccessErrorCode, message: string) {
+  constructor(code: AccessErrorCode, message: string, caller?: string) {
     super(code, message);
+    this.caller = caller;
     this.status = STATUS[code];
     if (this.status === 401) this.wwwAuthenticate = 'Bearer';
   }

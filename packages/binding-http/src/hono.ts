@@ -1,5 +1,5 @@
 // `@aepkit/binding-http/hono`: routes for a backend. It's the only entry that needs Hono.
-import type { Backend } from '@aepkit/binding';
+import type { Backend, Caller } from '@aepkit/binding';
 import { defined } from '@aepkit/utils';
 import { type Context, Hono } from 'hono';
 
@@ -82,9 +82,10 @@ async function respond(
   const origin = request.header('origin') === undefined ? undefined : backend.crossOrigin(info);
   const cors = corsHeaders(origin);
 
+  let caller: Caller | undefined;
   try {
     if (method === 'POST' && route === 'events') {
-      const caller = await backend.admit(info, 'emit');
+      caller = await backend.admit(info, 'emit');
       return receipt(await receive(request, caller, backend.limits), cors);
     }
 
@@ -104,6 +105,6 @@ async function respond(
     }
     throw methodNotAllowed(route === 'events' ? 'GET, HEAD, POST' : 'GET, HEAD');
   } catch (error) {
-    return errorResponse(request, backend.reject('http', error), cors);
+    return errorResponse(request, backend.reject('http', error, caller), cors);
   }
 }

@@ -94,6 +94,8 @@ export async function readBody<T>(
   };
   const limits = { maxBytes, timeoutMs, reserve };
 
+  // A graceful stop then waits for the body, even if none of it has arrived yet.
+  reserve(0);
   try {
     // If middleware has read from the Node request, only the web body can still be complete.
     const rawBody =

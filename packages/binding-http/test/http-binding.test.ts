@@ -147,7 +147,7 @@ describe('POST /events', () => {
         line: 1,
       });
       expect(at.kept).toEqual([]);
-      expect(at.rejections).toEqual([{ status: 400, error: 'invalid-event', code }]);
+      expect(at.rejections).toMatchObject([{ status: 400, error: 'invalid-event', code }]);
     },
   );
 
@@ -447,7 +447,7 @@ describe('POST /events', () => {
       500,
       { error: 'internal-error', detail: 'internal error. See the endpoint log for details' },
     ]);
-    expect(rejections).toEqual([{ status: 500, error: 'internal-error', cause: broken }]);
+    expect(rejections).toMatchObject([{ status: 500, error: 'internal-error', cause: broken }]);
   });
 
   it('POST /events adds the line to every error of the hub', async () => {

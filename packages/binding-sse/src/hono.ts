@@ -1,5 +1,5 @@
 // `@aepkit/binding-sse/hono`: the route for a backend. It's the only entry that needs Hono.
-import { type Backend, honoRequestInfo, toStreamError } from '@aepkit/binding';
+import { type Backend, type Caller, honoRequestInfo, toStreamError } from '@aepkit/binding';
 import { Hono } from 'hono';
 
 import type { NodeResponse } from './response-writer.js';
@@ -46,17 +46,15 @@ export function sseBinding(backend: Backend, options: SseBindingOptions = {}): H
       return c.body(null, 204, { ...cors, ...PREFLIGHT_HEADERS });
     }
 
+    let caller: Caller | undefined;
     try {
       const parameters = readParameters(c.req.raw);
-      const caller = await backend.admit(
-        { ...info, queryToken: parameters.access_token },
-        'observe',
-      );
+      caller = await backend.admit({ ...info, queryToken: parameters.access_token }, 'observe');
       const { outgoing } = (c.env ?? {}) as { readonly outgoing?: NodeResponse };
       const body = await subscribe(caller, { info, parameters, outgoing, heartbeatMs });
       return c.body(body, 200, { ...STREAM_HEADERS, ...cors });
     } catch (error) {
-      return errorResponse(backend.reject('sse', toStreamError(error)), cors);
+      return errorResponse(backend.reject('sse', toStreamError(error), caller), cors);
     }
   });
   return app;

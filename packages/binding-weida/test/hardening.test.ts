@@ -77,9 +77,12 @@ describe('a request to /events', () => {
   it('/events limits the bytes of unfinished requests, and frees those of a canceled one', async () => {
     const { hub, peer, ask } = await start({ maxBodyBytes: 4000, maxPendingBytes: 4000 });
     const cancel = new AbortController();
+    const hold = vi.spyOn(hub, 'hold');
     const blocker = peer.request('/events', stall(line(), ' '.repeat(3600)), {
       signal: cancel.signal,
     });
+    // Otherwise, the next request could take the room first.
+    await expect.poll(() => hold).toHaveBeenCalled();
     await expect
       .poll(() => ask('/events', ' '.repeat(1000)))
       .toMatchObject({ code: 'bodies-pending' });

@@ -38,6 +38,8 @@ export interface InvalidMessage {
   readonly id?: string;
   /** The Event's `id`, if it has one. */
   readonly cause?: string;
+  /** What the parser found, for the log. */
+  readonly issue?: { readonly code: string; readonly path: string };
 }
 
 /**
@@ -89,9 +91,12 @@ function decodeText(text: string, maxEventBytes: number, maxFrameLength: number)
   const isLong = text.length > maxFrameLength;
   const eventResult = isLong || text.includes('"aep"') ? readEvent(text, maxEventBytes) : undefined;
   if (eventResult?.type === 'event') return eventResult;
-  if (isLong) return classifyInvalid(text, eventResult?.detail, 'limit-exceeded');
+  if (isLong) {
+    const result = classifyInvalid(text, eventResult?.detail, 'limit-exceeded');
+    return result.type === 'invalid' ? defined({ ...result, issue: eventResult?.issue }) : result;
+  }
 
-  const value = parseJson(text, { bigints: true, maxBytes: Infinity });
+  const value = parseJson(text, { bigints: true, maxBytes: Infinity, payload: 'data' });
   const members = ownMembers(value);
   const { type } = members;
   if (typeof type !== 'string') {
@@ -173,8 +178,9 @@ function readEvent(
 /** `reason` is a message or a parser error. Any other error is a bug, and is rethrown. */
 function invalid(code: InvalidMessageCode, reason: unknown): InvalidMessage {
   if (typeof reason === 'string') return { type: 'invalid', code, detail: reason };
-  if (reason instanceof EnvelopeError) return { type: 'invalid', code, detail: reason.message };
-  throw reason;
+  if (!(reason instanceof EnvelopeError)) throw reason;
+  const issue = { code: reason.code, path: reason.path };
+  return { type: 'invalid', code, detail: reason.message, issue };
 }
 
 type Members = Readonly<Record<string, unknown>>;

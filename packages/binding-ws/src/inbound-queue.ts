@@ -5,7 +5,7 @@ import { after, backgroundTimers, Fifo, jsonWeight } from '@aepkit/utils';
 import type { ResolvedBindingOptions } from './binding-options.js';
 import { type DecodedMessage, decodeMessage } from './decode-message.js';
 import type { Frame, PingFrame } from './frame.js';
-import { isRefusal, toErrorFrame } from './server-frames.js';
+import { isRefusal } from './server-frames.js';
 import type { Message, Wire } from './wire.js';
 
 /** Limits on one batch. The length is in UTF-16 code units. */
@@ -25,6 +25,8 @@ interface InboundHost {
   /** Handles a message that is neither an Event nor a ping. A promise blocks later messages. */
   handle(message: InboundMessage): Promise<void> | undefined;
   send(frame: Frame): void;
+  /** Answers an Event, given by its id, with an `error` frame. */
+  refuse(error: RouteError, cause: string): void;
   /** No more Events can be stored, so the connection must end. */
   fail(error: unknown): void;
   /** Called when {@link InboundQueue.pendingBytes} has decreased. */
@@ -69,6 +71,10 @@ export class InboundQueue {
 
   constructor(host: InboundHost) {
     this.#host = host;
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped;
   }
 
   push(message: Message): void {
@@ -207,9 +213,7 @@ export class InboundQueue {
       );
     } else if (isRefusal(error)) {
       const rejected = batch.events.length === 1 ? batch.events : this.#requeueIndividually(batch);
-      for (const { event } of rejected) {
-        this.#host.send({ type: 'error', ...toErrorFrame(error), cause: event.id });
-      }
+      for (const { event } of rejected) this.#host.refuse(error, event.id);
       this.#settle(batch);
     } else {
       // No pong may acknowledge these Events.

@@ -160,3 +160,11 @@ export function toErrorFrame({ code, message: detail }: RouteError): {
 } {
   return { code: UNAUTHORIZED_CODES.includes(code) ? 'unauthorized' : code, detail };
 }
+
+/** The closest HTTP status for an error code, if it isn't 400. */
+const STATUSES: Readonly<Record<string, number>> = { 'too-large': 413, unavailable: 503 };
+
+/** Describes a rejected message for the backend's log. */
+export function toRouteError(code: string, members?: RouteError['members']): RouteError {
+  return new RouteError(STATUSES[code] ?? 400, code, 'a message was rejected', {}, members);
+}

@@ -36,6 +36,7 @@ export function standardWire(
   let overrunBytes: number | undefined;
   let cancelPoll: (() => void) | undefined;
   let isLeaving = false;
+  let isDraining = false;
   const buffered = (): number => socket.bufferedAmount ?? 0;
 
   function poll(): void {
@@ -60,6 +61,7 @@ export function standardWire(
   }
 
   function close(code: number, reason: string): void {
+    isDraining = code === CLOSE_CODES.shutdown;
     try {
       socket.close(code, reason);
     } catch {
@@ -86,7 +88,7 @@ export function standardWire(
   }
 
   socket.addEventListener('message', ({ data }) => {
-    if (socket.readyState !== OPEN) return;
+    if (socket.readyState !== OPEN && !isDraining) return;
     listener().alive();
     if (typeof data === 'string') receive(Buffer.from(data));
     else listener().receive('binary');

@@ -66,18 +66,24 @@ describe('the end of a connection', () => {
     expect(peer.clock.pending()).toBe(0);
   });
 
-  it('server ignores messages after its closing', async () => {
-    const peer = await opened();
-    peer.connection.end('shutdown');
-    peer.heard();
-    await peer.say(buildWire().json, { type: 'ping' });
-    peer.connection.receive('binary');
-    await settle();
-    expect(peer.heard()).toEqual([]);
-    expect(peer.hub.stats().admitted).toBe(0);
-    peer.connection.closed();
-    expect(peer.clock.pending()).toBe(0);
-  });
+  it.each([
+    ['slow-consumer', 0],
+    ['shutdown', 1],
+  ] as const)(
+    'after closing with %s, server answers nothing, and stores %d Events',
+    async (reason, stored) => {
+      const peer = await opened();
+      peer.connection.end(reason);
+      peer.heard();
+      await peer.say(buildWire().json, { type: 'ping' });
+      peer.connection.receive('binary');
+      await settle();
+      expect(peer.heard()).toEqual([]);
+      expect(peer.hub.stats().admitted).toBe(stored);
+      peer.connection.closed();
+      expect(peer.clock.pending()).toBe(0);
+    },
+  );
 
   it('server closes the connection when the peer does', async () => {
     const peer = await opened();
@@ -167,10 +173,12 @@ describe('the end of a connection', () => {
     ]);
     expect(peer.wire.closed).toEqual({ code, reason });
     expect(sink?.write({ deliveries: [], encoded: () => new Uint8Array() })).toBe(false);
-    await sink?.drained();
+    const drained = sink?.drained();
     sink?.exhausted({ session: 's', epoch: 0, seq: 0 }, 'x');
     sink?.close('shutdown', []);
     expect(peer.heard()).toEqual([]);
+    peer.connection.closed();
+    await drained;
   });
 
   it('server reports an internal error to the app and closes with 1011', async () => {

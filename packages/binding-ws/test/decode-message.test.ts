@@ -145,11 +145,13 @@ describe('decodeMessage', () => {
         type: 'invalid',
         code: 'invalid-event',
         cause: 'e1',
+        issue: { code: 'missing-attribute', path: '$.aep' },
         detail: expect.not.stringContaining('s3cr3t'),
       },
     );
     expect(decodeMessage('{"type":"subscribe","id":"s","filter":{"a":"s3cr3t","a":1}}')).toEqual({
       type: 'invalid',
+      issue: { code: 'duplicate-member', path: '$.filter.a' },
       code: 'invalid-filter',
       frame: 'subscribe',
       id: 's',
@@ -157,6 +159,7 @@ describe('decodeMessage', () => {
     });
     for (const id of ['7', '""', `"${'x'.repeat(1_025)}"`, '"\\ud800"']) {
       expect(decodeMessage(`{"type":"tool.requested","id":${id}}`)).toEqual({
+        issue: expect.any(Object),
         type: 'invalid',
         code: 'invalid-event',
         detail: expect.any(String),

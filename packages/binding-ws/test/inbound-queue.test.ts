@@ -349,7 +349,7 @@ describe('reading', () => {
     const peer = await slow({ binding: { maxUncommittedBytes: 1_000 } });
     await peer.say(event('1', 2_000));
     expect(peer.wire.paused).toBe(true);
-    peer.connection.end('shutdown');
+    peer.connection.end('slow-consumer');
     expect(peer.wire.paused).toBe(false);
   });
 });

@@ -24,14 +24,14 @@ const ACCESS_STATUSES: readonly number[] = [401, 403, 421];
  */
 export function toStreamError(error: unknown): unknown {
   if (!(error instanceof RouteError)) return error;
-  const { status, code, message, members } = error;
+  const { status, code, message, members, caller } = error;
+  const recode = (newCode: string, headers = error.headers): RouteError =>
+    Object.assign(new RouteError(status, newCode, message, headers, members), { caller });
   if (ACCESS_STATUSES.includes(status)) {
     const { 'www-authenticate': challenge, ...others } = error.headers;
-    const headers = defined({ ...others, 'WWW-Authenticate': challenge });
-    return new RouteError(status, 'unauthorized', message, headers, members);
+    return recode('unauthorized', defined({ ...others, 'WWW-Authenticate': challenge }));
   }
-  const isBusy = code === 'overloaded' || code === 'closing';
-  return isBusy ? new RouteError(status, 'unavailable', message, error.headers, members) : error;
+  return code === 'overloaded' || code === 'closing' ? recode('unavailable') : error;
 }
 
 /** An option of the functions that serve a request with your own callback. */

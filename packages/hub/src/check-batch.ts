@@ -14,7 +14,9 @@ import { checkNotClosing, checkNotRevoked, type HubState } from './hub-state.js'
  */
 export function checkBatch(hub: HubState, events: readonly WireEvent[], from: Ingress): number {
   checkNotRevoked(hub, from.principal);
-  checkNotClosing(hub);
+  // A sender may never resend. A connection that has had its goodbye can't acknowledge anything,
+  // so storing its last Events promises nothing, even once the consumers have left.
+  if (hub.isDrained && from.via !== 'connection') checkNotClosing(hub);
 
   let bytes = 0;
   for (const [index, wire] of events.entries()) {
@@ -25,6 +27,7 @@ export function checkBatch(hub: HubState, events: readonly WireEvent[], from: In
     }
     // Commands from an upstream are stored like any other Event, and never routed.
     if (isCommand(wire.event.type) && from.via !== 'link') {
+      checkNotClosing(hub);
       checkCommand(hub, from, { index, isAlone: events.length === 1 });
     } else {
       checkMayEmit(from.principal, wire, index);

@@ -172,6 +172,8 @@ export interface HubState {
   offset: LogOffset;
   /** Set once shutdown has started. */
   closing: Promise<void> | undefined;
+  /** Set once a closing hub has stopped waiting for Events in flight. */
+  isDrained: boolean;
 }
 
 export function reportIncident({ counters, options }: HubState, incident: HubIncident): void {

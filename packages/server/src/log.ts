@@ -1,5 +1,5 @@
+import type { BackendOptions } from '@aepkit/hub';
 import { BoundedMap, defined } from '@aepkit/utils';
-import type { RejectedRequest } from '@aepkit/utils/http';
 
 /** A logger, such as `console` or pino. It never gets a token, a query or an Event's content. */
 export interface Log {
@@ -23,17 +23,19 @@ const MAX_KINDS = 1000;
 
 /**
  * Creates a logger for rejected requests. Anyone can trigger those, so it warns at most once a
- * minute per kind. Repeats go to `debug`, and are counted in the next warning's `repeats`.
+ * minute per kind and token. Repeats go to `debug`, and are counted in the next warning's
+ * `repeats`.
  */
-export function rejectionLogger(log: Log): (binding: string, rejection: RejectedRequest) => void {
+export function rejectionLogger(log: Log): NonNullable<BackendOptions['onRejection']> {
   const kinds = new BoundedMap<{ readonly warnedAt: number; repeats: number }>(MAX_KINDS);
-  return (binding, { status, error, code, cause }) => {
-    const info = defined({ binding, status, error, code });
+  return (binding, { status, error, code, attribute, caller, cause }, principal) => {
+    const info = defined({ binding, status, error, code, attribute, caller });
     if (status === 500) {
       log.error({ ...info, err: cause }, 'a request failed');
       return;
     }
-    const key = Object.values(info).join(' ');
+    // A stranger can pick any address or attribute name, so those don't make a new kind.
+    const key = [binding, status, error, code, principal?.name].join(' ');
     const now = performance.now();
     const lastWarning = kinds.get(key);
     if (lastWarning !== undefined && now - lastWarning.warnedAt < WARN_INTERVAL_MS) {

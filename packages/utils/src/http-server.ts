@@ -1,7 +1,8 @@
 // Helpers for HTTP servers: error responses and query parameters.
 import { CodedError, isStatusError } from './errors.js';
 import { parseRetryAfter } from './http-client.js';
-import { ignoreErrors } from './values.js';
+import { ownString } from './json.js';
+import { defined, ignoreErrors } from './values.js';
 
 /** Describes a rejected request for metrics, without its token or content. */
 export interface RejectedRequest<Code extends string = string> {
@@ -11,6 +12,10 @@ export interface RejectedRequest<Code extends string = string> {
   readonly error: Code;
   /** The `code` member of the response, if it has one. It is more specific than `error`. */
   readonly code?: string;
+  /** The Event's attribute that's to blame, such as `source`. */
+  readonly attribute?: string;
+  /** The name of the caller's token or, if it wasn't admitted, its address. */
+  readonly caller?: string;
   /** The thrown error, if the status is 500 or higher. It's meant for the app's log. */
   readonly cause?: unknown;
 }
@@ -23,6 +28,8 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
   readonly headers: Readonly<Record<string, string>>;
   /** Extra members for the response body. */
   readonly members: Readonly<Record<string, unknown>>;
+  /** Who was refused, for the log. It's never sent. */
+  caller: string | undefined;
 
   constructor(
     status: number,
@@ -52,10 +59,12 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
    */
   describe(cause: unknown): RejectedRequest<Code> {
     const { status, code: error, members } = this;
+    // The rest of a path can name members of `data`, which are content.
+    const attribute = /^\$\.([a-z\d]{1,20})(?!\w)/.exec(ownString(members, 'path') ?? '')?.[1];
     return {
       status,
       error,
-      ...(typeof members.code === 'string' ? { code: members.code } : {}),
+      ...defined({ code: ownString(members, 'code'), attribute, caller: this.caller }),
       ...(status >= 500 ? { cause } : {}),
     };
   }
