@@ -64,6 +64,16 @@ it.each([
   },
 );
 
+it('an unrelated Event whose subject is the request does not end ask', async () => {
+  const { session, answer } = await agent();
+  const decision = session.ask('May I?');
+  const [subject = ''] = session.openRequests;
+  session.emit('x.acme.attention.reminded', { subject, data: { answer: { option: 'allow' } } });
+  await answer('real', { option: 'deny' });
+
+  expect(await decision).toEqual({ outcome: 'answered', option: 'deny' });
+});
+
 it('ask returns the values of a form, also if the ceiling removes them from the Event', async () => {
   const { session, answer, events } = await agent({ ceiling: 'metadata' });
   const fields = [{ id: 'name', type: 'string', label: 'Name' }] as const;
