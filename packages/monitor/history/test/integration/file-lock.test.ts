@@ -1,9 +1,9 @@
-import { statSync, symlinkSync } from 'node:fs';
+import { readFileSync, statSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 
 import { backupHistory, openHistory, readHistory } from '../../src/index.js';
 import { lockFile } from '../../src/prepare-file.js';
@@ -71,4 +71,17 @@ it('commits reach the file after the writing process has read, copied and opened
   expect(await count()).toBe(1);
   await store.history.append([at(1)]);
   expect(await count()).toBe(2);
+});
+
+it('a reader keeps its lock when a history that has deleted a session is closed', async ({
+  skip,
+}) => {
+  skip(process.platform !== 'linux', 'needs /proc/locks');
+  await using store = await testStore();
+  await store.history.append([at(0)]);
+  const reader = readHistory(store.path);
+  onTestFinished(() => reader.close());
+  await store.history.delete([1]);
+  await store.history.close();
+  expect(readFileSync('/proc/locks', 'utf8')).toContain(`:${statSync(store.path).ino} `);
 });
