@@ -2,11 +2,8 @@
 // two bytes per character for source and session names, which is the worst case.
 
 export const EVENT_OVERHEAD_BYTES = 260;
-/**
- * Per anchor. An anchor places an Event without a position, such as a command, after an Event of
- * its session.
- */
-export const ANCHOR_OVERHEAD_BYTES = 150;
+/** Extra for an Event without a position, such as a command. */
+export const FOREIGN_OVERHEAD_BYTES = 150;
 /** Per stored `(source, session)`. */
 export const SESSION_OVERHEAD_BYTES = 1100;
 /** Per source with a stored Event. */

@@ -6,7 +6,7 @@ import { type Replayed, ReplayEvictedError, type ReplayHint } from './contracts.
 import type { EvictedSessions } from './evicted-sessions.js';
 import type { SessionGroup } from './session-buffer.js';
 import type { SortedList } from './sorted-list.js';
-import type { Anchor, StoredEvent } from './stored-event.js';
+import type { StoredEvent } from './stored-event.js';
 
 /** A chunk ends after this much text, in UTF-16 units. */
 const CHUNK_TEXT_LENGTH = 256 * 1024;
@@ -24,9 +24,9 @@ interface Contents {
 
 /** One sorted list that a replay merges with others. */
 interface SortedRun {
-  readonly list: Pick<SortedList<StoredEvent | Anchor>, 'from'>;
-  items: Iterator<StoredEvent | Anchor, undefined>;
-  next: StoredEvent | Anchor | undefined;
+  readonly list: Pick<SortedList<StoredEvent>, 'from'>;
+  items: Iterator<StoredEvent, undefined>;
+  next: StoredEvent | undefined;
 }
 
 /**
@@ -109,12 +109,12 @@ export class Replay {
       this.#steps.push({ type: 'exhausted', session, epoch: first.epoch, seq: first.seq });
     }
 
-    // Skip Events up to and including `after`, but anchors only below it: an anchored Event comes
-    // after the Event at its position.
-    const anchors = buffers.map((buffer) =>
-      startRun(buffer.anchors, (anchor) => compareToStart(anchor) < 0, this.#upTo),
-    );
-    yield* this.#merge([...eventRuns(this.#upTo), ...anchors]);
+    // Skip Events up to and including `after`, but foreign ones only below it, since they come
+    // after their anchor.
+    const foreignRuns = buffers
+      .flatMap(({ foreign }) => [...(foreign?.values() ?? [])])
+      .map((list) => startRun(list, (event) => compareToStart(event) < 0, this.#upTo));
+    yield* this.#merge([...eventRuns(this.#upTo), ...foreignRuns]);
 
     const isGapUnreported = hasGap && first === undefined;
     this.#steps.push(this.#sessionEnd(session, after, isGapUnreported));
@@ -132,10 +132,10 @@ export class Replay {
     return { ...end, gap: true, after: { epoch: after.epoch, seq: after.seq } };
   }
 
-  /** Merges the Events and anchors from each source's buffer by position (AEP-0003 §5). */
+  /** Merges the Events from each source's buffer by position (AEP-0003 §5). */
   *#merge(runs: SortedRun[]): Generator<readonly Replayed[], void, void> {
     for (let run = lowestRun(runs); run?.next !== undefined; run = lowestRun(runs)) {
-      this.#pushEvent('event' in run.next ? run.next.event : run.next);
+      this.#pushEvent(run.next);
       run.next = nextReplayable(run.items, this.#upTo);
       if (!this.#isChunkFull()) continue;
       yield this.#takeChunk();
@@ -155,7 +155,7 @@ export class Replay {
   #mayHaveLost(after: number): boolean {
     const { groups, evicted } = this.#contents;
     const hasLost = (session: string): boolean =>
-      Math.max(groups.get(session)?.evictedOffset ?? 0, evicted.offset(session)) > after;
+      (groups.get(session)?.evictedOffset ?? evicted.offset(session)) > after;
     return this.#sessions === undefined || [...this.#sessions].some(hasLost);
   }
 
@@ -186,15 +186,9 @@ function startRun(
   return { list, items, next: nextReplayable(items, upTo) };
 }
 
-/** An Event with several anchors is returned at the highest one. */
 function nextReplayable(items: SortedRun['items'], upTo: number): SortedRun['next'] {
   let item = items.next().value;
-  while (
-    item !== undefined &&
-    (item.offset > upTo || ('event' in item && item.event.last !== item))
-  ) {
-    item = items.next().value;
-  }
+  while (item !== undefined && item.offset > upTo) item = items.next().value;
   return item;
 }
 

@@ -8,8 +8,9 @@ import {
 import { compareStored, isNextPosition } from '@aepkit/envelope/helpers';
 
 import { SESSION_OVERHEAD_BYTES } from './memory.js';
+import type { Share } from './senders.js';
 import { SortedList } from './sorted-list.js';
-import type { Anchor, Owner, StoredEvent } from './stored-event.js';
+import type { ForeignEvent, Owner, StoredEvent } from './stored-event.js';
 
 /**
  * All buffers of one session name. Sources that use the same name own different sessions (AEP-0001
@@ -37,18 +38,44 @@ export class SessionBuffer {
   readonly key: string;
   readonly owner: Owner;
   readonly events: SortedList<StoredEvent> = new SortedList<StoredEvent>(compareStored);
-  /** Where to replay the Events that have no position, such as commands. */
-  readonly anchors: SortedList<Anchor> = new SortedList<Anchor>(compareStored);
+  /** The share of the sender that started it. */
+  readonly share: Share;
+  /**
+   * The Events without a position that are anchored here. Each author has a list, so that none can
+   * push out another's. Most sessions never need the map.
+   */
+  foreign: Map<Share, SortedList<ForeignEvent>> | undefined;
   /** The highest evicted position. */
   evictedTo: SeqPosition | undefined;
   readonly #isStartKnown: boolean;
 
-  constructor(group: SessionGroup, owner: Owner, { evictedTo, isStartKnown }: History) {
+  constructor(
+    group: SessionGroup,
+    owner: Owner,
+    share: Share,
+    { evictedTo, isStartKnown }: History,
+  ) {
     this.group = group;
     this.key = sessionKey(owner);
     this.owner = owner;
+    this.share = share;
     this.evictedTo = evictedTo;
     this.#isStartKnown = isStartKnown;
+  }
+
+  /** Stores an Event without a position, and returns its author's list. */
+  addForeign(event: ForeignEvent): SortedList<ForeignEvent> {
+    this.foreign ??= new Map();
+    const list = this.foreign.get(event.share) ?? new SortedList<ForeignEvent>(compareStored);
+    this.foreign.set(event.share, list);
+    list.add(event);
+    return list;
+  }
+
+  removeForeign(event: ForeignEvent): void {
+    const list = this.foreign?.get(event.share);
+    list?.remove(event);
+    if (list?.size === 0) this.foreign?.delete(event.share);
   }
 
   /** Marks everything up to a position as evicted. The mark never moves backwards. */

@@ -1,5 +1,5 @@
 import type { AepEvent, EventHead, SeqPosition, StoredPosition, WireEvent } from '@aepkit/envelope';
-import { compareStored, parseStored } from '@aepkit/envelope/helpers';
+import { parseStored } from '@aepkit/envelope/helpers';
 
 import {
   detachString,
@@ -8,6 +8,8 @@ import {
   type StoredText,
   storeText,
 } from './memory.js';
+import type { Share } from './senders.js';
+import type { SessionBuffer } from './session-buffer.js';
 
 /** Longer ids are copied, because searching the text for them takes too long. */
 const MAX_SLICED_ID_CHARS = 64;
@@ -102,42 +104,19 @@ class ReplayedEvent implements WireEvent {
 }
 
 /**
- * Places a {@link ForeignEvent} in one owner's session, after the highest position that was stored
- * when it arrived (AEP-0003 §5).
- */
-export interface Anchor extends StoredPosition {
-  isStored: boolean;
-  readonly event: ForeignEvent;
-}
-
-/**
- * A command or `attention.routed`. It refers to a session but has its author's source and no
- * position, so `epoch` and `seq` are placeholders. It's anchored in every source's session with
- * that name, and stays stored as long as any anchor does.
+ * A command or `attention.routed`. It refers to a session, but has its author's source and no
+ * position. So it takes the position of its anchor: the session's highest Event when it arrived
+ * (AEP-0003 §5).
  */
 export class ForeignEvent extends StoredEvent {
-  /** In ascending order. */
-  #anchors: Anchor[] = [];
+  /** Where its anchor is. */
+  readonly buffer: SessionBuffer;
+  /** Its author's share, which it counts against. */
+  readonly share: Share;
 
-  /** Creates one anchor per position, and returns them in the same order. */
-  anchorAt(positions: readonly SeqPosition[]): readonly Anchor[] {
-    const anchors = positions.map(({ epoch, seq }) => ({
-      epoch,
-      seq,
-      offset: this.offset,
-      isStored: true,
-      event: this,
-    }));
-    this.#anchors = anchors.toSorted(compareStored);
-    return anchors;
-  }
-
-  /**
-   * The highest remaining anchor. A replay merges the sessions of one name, and returns the Event
-   * once, at this anchor.
-   */
-  get last(): Anchor | undefined {
-    while (this.#anchors.at(-1)?.isStored === false) this.#anchors.pop();
-    return this.#anchors.at(-1);
+  constructor(wire: WireEvent, options: StoreOptions, buffer: SessionBuffer, share: Share) {
+    super(wire, options);
+    this.buffer = buffer;
+    this.share = share;
   }
 }

@@ -2,9 +2,9 @@ import type { Position, WireEvent } from '@aepkit/envelope';
 
 import type { Admission, ReplayBufferOptions } from '../src/index.js';
 import {
-  ANCHOR_OVERHEAD_BYTES,
   EVENT_OVERHEAD_BYTES,
   EVICTED_OVERHEAD_BYTES,
+  FOREIGN_OVERHEAD_BYTES,
   SESSION_OVERHEAD_BYTES,
   SOURCE_OVERHEAD_BYTES,
 } from '../src/memory.js';
@@ -15,11 +15,8 @@ interface Held {
   readonly epoch: number;
   readonly seq: number;
   readonly order: number;
-  /**
-   * Buffers that contain it, with its position there. A command is in each buffer where it is
-   * anchored.
-   */
-  readonly places: Map<Buffer, { readonly epoch: number; readonly seq: number }>;
+  /** A command is in its anchor's buffer, and has its anchor's position. */
+  readonly buffer: Buffer;
 }
 
 interface Buffer {
@@ -67,11 +64,11 @@ export class Model {
   get bytes(): number {
     const names = (session: string, source: string) => 2 * (session.length + source.length);
     let sum = 0;
-    for (const { wire, places } of this.held) {
+    for (const { wire } of this.held) {
       sum +=
         wire.json.length +
         EVENT_OVERHEAD_BYTES +
-        (wire.event.seq === undefined ? places.size * ANCHOR_OVERHEAD_BYTES : 0);
+        (wire.event.seq === undefined ? FOREIGN_OVERHEAD_BYTES : 0);
     }
     for (const { session, source } of this.buffers) {
       sum += SESSION_OVERHEAD_BYTES + names(session, source);
@@ -98,24 +95,17 @@ export class Model {
   #admitForeign(wire: WireEvent, session: string): Admission {
     const order = this.order + 1;
     const owners = this.buffers.filter((buffer) => buffer.session === session);
-    if (owners.length === 0) return 'unbuffered';
-    const places = new Map(
-      owners.map((buffer) => [buffer, this.sequenced(buffer).at(-1)!] as const),
-    );
-    const one: Held = { wire, epoch: 0, seq: 0, order, places };
-    if (
-      wire.json.length + EVENT_OVERHEAD_BYTES + owners.length * ANCHOR_OVERHEAD_BYTES >
-      this.#options.bytes * 0.875
-    ) {
-      return 'unbuffered';
-    }
+    const [anchor] = owners
+      .flatMap((buffer) => this.sequenced(buffer))
+      .sort((a, b) => cmp(b, a) || a.buffer.born - b.buffer.born);
+    const cost = wire.json.length + EVENT_OVERHEAD_BYTES + FOREIGN_OVERHEAD_BYTES;
+    if (anchor === undefined || cost > this.#options.bytes * 0.875) return 'unbuffered';
+    const one: Held = { ...anchor, wire, order };
     this.held.push(one);
-    for (const buffer of owners) {
-      if (this.#foreign(buffer).length > this.#options.perSession) {
-        this.#lift(this.#foreign(buffer)[0]!, buffer);
-      }
+    if (this.#foreign(one.buffer).length > this.#options.perSession) {
+      this.#drop(this.#foreign(one.buffer)[0]!);
     }
-    while (this.bytes > this.#options.bytes) {
+    while (this.bytes > this.#options.bytes && this.held.includes(one)) {
       const other = this.buffers.find((buffer) => buffer.session !== session);
       if (other !== undefined) {
         this.#evictWhole(other);
@@ -124,8 +114,7 @@ export class Model {
       const first = owners
         .flatMap((buffer) => this.#foreign(buffer))
         .sort((a, b) => a.order - b.order)[0];
-      if (first === undefined) break;
-      for (const buffer of [...first.places.keys()]) this.#lift(first, buffer);
+      this.#drop(first!);
     }
     return this.#close(one, 'unbuffered');
   }
@@ -178,7 +167,7 @@ export class Model {
 
   #store(wire: WireEvent, own: Buffer, place: Pair): Admission {
     this.buffers = [...this.buffers.filter((each) => each !== own), own];
-    const one: Held = { wire, ...place, order: this.order + 1, places: new Map([[own, place]]) };
+    const one: Held = { wire, ...place, order: this.order + 1, buffer: own };
     this.held.push(one);
     if (this.sequenced(own).length > this.#options.perSession) this.#evictLowest(own);
     while (this.bytes > this.#options.bytes) {
@@ -228,32 +217,14 @@ export class Model {
     readonly events: Snapshot;
   } {
     const buffers = this.buffers.filter((buffer) => buffer.session === session);
-    const items = buffers.flatMap((buffer) =>
-      this.held
-        .filter(({ places }) => places.has(buffer))
-        .map((one) => {
-          const foreign = one.wire.event.seq === undefined;
-          const place = one.places.get(buffer)!;
-          const highest = [...one.places.values()].sort(cmp).at(-1)!;
-          return {
-            one,
-            foreign,
-            place,
-            twin:
-              foreign &&
-              (less(place, highest) ||
-                [...one.places].findLast(([, other]) => cmp(other, highest) === 0)![0] !== buffer),
-            buffer,
-          };
-        }),
-    );
-    items.sort((a, b) => cmp(a.place, b.place) || a.one.order - b.one.order);
-    const follows = items
+    const follows = this.held
+      .filter(({ buffer }) => buffer.session === session)
+      .sort((a, b) => cmp(a, b) || a.order - b.order)
+      .map((one) => ({ one, foreign: one.wire.event.seq === undefined }))
       .filter(
-        ({ foreign, place, twin }) =>
-          after === undefined || (foreign ? !less(place, after) && !twin : less(after, place)),
-      )
-      .filter(({ twin }) => !twin);
+        ({ one, foreign }) =>
+          after === undefined || (foreign ? !less(one, after) : less(after, one)),
+      );
     const events = follows.filter(({ one }) => one.order <= upTo);
     let marker: string | undefined;
     let gap: '' | '?' | '~' =
@@ -266,14 +237,14 @@ export class Model {
       const first =
         events.find(({ foreign }) => !foreign) ?? follows.find(({ foreign }) => !foreign);
       gap = first === undefined ? '?' : '';
-      if (first !== undefined) marker = `!${session} ${first.place.epoch}:${first.place.seq}`;
+      if (first !== undefined) marker = `!${session} ${first.one.epoch}:${first.one.seq}`;
     }
     return {
       marker,
       gap,
-      events: events.map(({ one, buffer }) => ({
+      events: events.map(({ one }) => ({
         word: word({ type: 'event', wire: one.wire }),
-        held: () => this.held.includes(one) && one.places.has(buffer),
+        held: () => this.held.includes(one),
       })),
     };
   }
@@ -284,7 +255,7 @@ export class Model {
 
   sequenced(buffer: Buffer): Held[] {
     return this.held
-      .filter(({ wire, places }) => wire.event.seq !== undefined && places.has(buffer))
+      .filter((one) => one.wire.event.seq !== undefined && one.buffer === buffer)
       .sort((a, b) => cmp(a, b) || a.order - b.order);
   }
 
@@ -306,7 +277,7 @@ export class Model {
 
   #foreign(buffer: Buffer): Held[] {
     return this.held
-      .filter(({ wire, places }) => wire.event.seq === undefined && places.has(buffer))
+      .filter((one) => one.wire.event.seq === undefined && one.buffer === buffer)
       .sort((a, b) => a.order - b.order);
   }
 
@@ -319,11 +290,6 @@ export class Model {
   #drop(one: Held): void {
     this.held = this.held.filter((each) => each !== one);
     if (one.order <= this.order) this.evicted += 1;
-  }
-
-  #lift(one: Held, buffer: Buffer): void {
-    one.places.delete(buffer);
-    if (one.places.size === 0) this.#drop(one);
   }
 
   #raise(buffer: Buffer, { epoch, seq }: Pair): void {
@@ -339,7 +305,7 @@ export class Model {
     const first = this.sequenced(buffer)[0];
     if (first === undefined) return;
     for (const one of this.#foreign(buffer)) {
-      if (less(one.places.get(buffer)!, first)) this.#lift(one, buffer);
+      if (less(one, first)) this.#drop(one);
     }
   }
 
@@ -348,7 +314,7 @@ export class Model {
       this.#raise(buffer, one);
       this.#drop(one);
     }
-    for (const one of this.#foreign(buffer)) this.#lift(one, buffer);
+    for (const one of this.#foreign(buffer)) this.#drop(one);
     this.buffers = this.buffers.filter((each) => each !== buffer);
     if (buffer.evictedTo !== undefined) {
       this.#remember(buffer.session, buffer.source, buffer.evictedTo);

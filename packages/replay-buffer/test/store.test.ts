@@ -291,7 +291,7 @@ describe('a command', () => {
     expect(buffer.admit(command({ id: 'c1' }))).toBe('admitted');
   });
 
-  it('buffer replays a command about several sessions of one name once', () => {
+  it('buffer replays a command about several sessions of one name once, at their highest position', () => {
     const buffer = new ReplayBuffer({ perSession: 2 });
     fill(buffer, [0, 1], { source: 'aep://h/1' });
     fill(buffer, [7], { source: 'aep://h/2' });
@@ -299,9 +299,7 @@ describe('a command', () => {
     expect(words(buffer, ALL)).toBe('0:0 0:1 0:7 c .s');
     expect(words(buffer, at(5))).toBe('!s 0:7 0:7 c .s');
     fill(buffer, [8, 9], { source: 'aep://h/2' });
-    expect(words(buffer, ALL)).toBe('0:0 0:1 c 0:8 0:9 .s');
-    fill(buffer, [2, 3], { source: 'aep://h/1' });
-    expect(words(buffer, ALL)).toBe('0:2 0:3 0:8 0:9 .s');
+    expect(words(buffer, ALL)).toBe('0:0 0:1 0:8 0:9 .s');
     expect(buffer.stats().events).toBe(4);
   });
 

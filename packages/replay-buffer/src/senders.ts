@@ -1,0 +1,38 @@
+import { BoundedMap, Tally } from '@aepkit/utils';
+
+import type { SessionBuffer } from './session-buffer.js';
+import { SortedList } from './sorted-list.js';
+import type { ForeignEvent } from './stored-event.js';
+
+/** What one sender has in the buffer. */
+export interface Share {
+  readonly sender: string;
+  /** The sessions that it started, least recently written first. */
+  readonly sessions: BoundedMap<SessionBuffer>;
+  /** Its Events without a position, in any session, oldest first. */
+  readonly foreign: SortedList<ForeignEvent>;
+}
+
+/** Tracks each sender's sessions and bytes, so that eviction can hit whoever has the most. */
+export class Senders {
+  readonly bytes: Tally<Share> = new Tally<Share>();
+  readonly sessions: Tally<Share> = new Tally<Share>();
+  readonly #shares = new Map<string, Share>();
+
+  /** Returns a sender's share. Call {@link release} after taking something out of it. */
+  open(sender: string): Share {
+    const share = this.#shares.get(sender) ?? {
+      sender,
+      sessions: new BoundedMap<SessionBuffer>(Infinity),
+      foreign: new SortedList<ForeignEvent>((a, b) => a.offset - b.offset),
+    };
+    this.#shares.set(sender, share);
+    return share;
+  }
+
+  /** Gives back bytes, and forgets the share once it's empty. */
+  release(share: Share, bytes: number): void {
+    this.bytes.add(share, -bytes);
+    if (share.sessions.size + share.foreign.size === 0) this.#shares.delete(share.sender);
+  }
+}
