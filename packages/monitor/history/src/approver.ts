@@ -14,7 +14,8 @@ export function reportsAnswer({ type }: AepEvent): boolean {
 
 /**
  * Returns the sender of the command that answered a request. Names inside an Event can be forged,
- * so if this history has no such command, it falls back to the sender of the report.
+ * so without exactly one such sender, the approver is unknown. An answer that names no command was
+ * given at the agent itself, and so is attributed to the sender of the report.
  *
  * @param report the Event that reports the answer
  * @param stored the session's Events whose id is the report's `id` or `cause`, oldest first
@@ -28,13 +29,16 @@ export function findApprover(
     event: JSON.parse(json) as AepEvent,
     sender,
   }));
-  const command = events.find(
+  const isCommanded = report.type === 'control.accepted' || request.answeredVia === 'control';
+  const commands = events.filter(
     ({ event }) => event.id === report.cause && carriesAnswer(event, request),
   );
-  const storedReport = events.find(
-    ({ event }) => event.id === report.id && event.type === report.type,
+  const reports = events.filter(
+    ({ event }) => event.id === report.id && event.source === report.source,
   );
-  return (command ?? storedReport)?.sender ?? null;
+  const proofs = isCommanded || commands.length > 0 ? commands : reports;
+  const [sender = null, ...others] = new Set(proofs.map((proof) => proof.sender));
+  return others.length === 0 ? sender : null;
 }
 
 /** Returns whether an Event is a command that carries the request's recorded answer. */

@@ -1,4 +1,4 @@
-import type { WireEvent } from '@aepkit/envelope';
+import { type WireEvent, wireEvent } from '@aepkit/envelope';
 import { expect, it, vi } from 'vitest';
 
 import type { History } from '../../src/index.js';
@@ -143,14 +143,20 @@ const respond = (subject: string, option: string): WireEvent =>
     data: { answer: { option } },
   });
 
-async function findApprover(history: History, click: WireEvent | undefined): Promise<unknown> {
+async function findApprover(
+  history: History,
+  clicks: Record<string, WireEvent>,
+  via: string,
+): Promise<unknown> {
   const laptop = sender('laptop');
   await history.append(
     [at(0, { id: 'q', type: 'attention.requested', data: { kind: 'permission' } })],
     laptop,
   );
-  if (click !== undefined) await history.append([click], BOB);
-  const data = { answer: { option: 'allow' }, by: 'alice', via: 'control' };
+  for (const [name, { event }] of Object.entries(clicks)) {
+    await history.append([wireEvent({ ...event, source: `aep://${name}` })], { ...BOB, name });
+  }
+  const data = { answer: { option: 'allow' }, by: 'alice', via };
   await history.append(
     [at(1, { type: 'attention.answered', subject: 'q', cause: 'click', data })],
     laptop,
@@ -160,20 +166,21 @@ async function findApprover(history: History, click: WireEvent | undefined): Pro
   return request?.approver;
 }
 
+const ALLOW = respond('q', 'allow');
+
 it.each([
-  ['the sender of the command, whatever name the Event gives', respond('q', 'allow'), 'bob'],
-  ['the sender that reports it, if there was no command', undefined, 'laptop'],
+  ['the sender of the command, whatever name the Event gives', { bob: ALLOW }, 'control', 'bob'],
+  ['the sender that reports it, if it was given at the agent', {}, 'oob', 'laptop'],
+  ['unknown if the command is missing', {}, 'control', null],
+  ['unknown if the command gave another answer', { bob: respond('q', 'deny') }, 'control', null],
   [
-    'the sender that reports it, if the command gave another answer',
-    respond('q', 'deny'),
-    'laptop',
+    'unknown if the command was for another request',
+    { bob: respond('x', 'allow') },
+    'control',
+    null,
   ],
-  [
-    'the sender that reports it, if the command was for another request',
-    respond('x', 'allow'),
-    'laptop',
-  ],
-])('the approver of an answer is %s', async (_name, click, approver) => {
+  ["unknown if two senders' commands have its id", { bob: ALLOW, eve: ALLOW }, 'control', null],
+])('the approver of an answer is %s', async (_name, clicks, via, approver) => {
   await using store = await testStore();
-  expect(await findApprover(store.history, click)).toBe(approver);
+  expect(await findApprover(store.history, clicks, via)).toBe(approver);
 });
