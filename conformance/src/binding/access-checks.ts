@@ -1,4 +1,6 @@
 // Checks that a binding passes the real caller to the backend, which enforces permissions.
+import { MAX_SOURCES } from '@aepkit/hub';
+
 import { expectEqual, expectMembers } from '../endpoint/expect.js';
 import type { BindingCheck } from './trial.js';
 
@@ -75,6 +77,21 @@ export const ACCESS_CHECKS: readonly BindingCheck[] = [
       // The session belongs to the token, not to a connection.
       await trial.connect().send(second);
       await trial.expectStored([first, second]);
+    },
+  },
+  {
+    name: 'sources',
+    rule: 'An Event that gives a session too many sources is rejected, and the rest are kept',
+    section: 'aepkit',
+    async run(trial) {
+      const client = trial.connect();
+      const from = (number: number) => trial.event({ source: `aep://conformance/${number}` });
+      const kept = Array.from({ length: MAX_SOURCES }, (_, number) => from(number));
+      await client.send(kept);
+      await trial.expectRejected('an Event from one more source', client.send(from(MAX_SOURCES)));
+      const next = from(0);
+      await client.send(next);
+      await trial.expectStored([...kept, next]);
     },
   },
   {

@@ -131,9 +131,9 @@ export class Testbed {
     const log = memoryLog(new ReplayBuffer({ perSession: REPLAY_BUFFER }));
     return {
       ...log,
-      append: async (events) => {
+      append: async (events, sender) => {
         this.#injectFault('append');
-        return await log.append(events);
+        return await log.append(events, sender);
       },
       sync: async () => {
         await setImmediate();

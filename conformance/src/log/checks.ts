@@ -11,15 +11,7 @@ import {
   type ResolvedCursor,
 } from '@aepkit/hub';
 
-import type { LogTrial } from './trial.js';
-
-export interface LogCheck {
-  readonly name: string;
-  readonly rule: string;
-  /** Optional log members without which the check is skipped. */
-  readonly needs?: readonly (keyof EventLog)[];
-  readonly run: (log: EventLog, trial: LogTrial) => Promise<void>;
-}
+import type { LogCheck, LogTrial } from './trial.js';
 
 const ALL = { type: 'all' } as const;
 const SESSION_TAKEN = { code: 'session-taken' };

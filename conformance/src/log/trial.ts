@@ -21,6 +21,14 @@ export interface LogTarget {
   readonly timeoutMs?: number;
 }
 
+export interface LogCheck {
+  readonly name: string;
+  readonly rule: string;
+  /** Optional log members without which the check is skipped. */
+  readonly needs?: readonly (keyof EventLog)[];
+  readonly run: (log: EventLog, trial: LogTrial) => Promise<void>;
+}
+
 /** One check's logs and session. */
 export class LogTrial {
   readonly session: string = createId();

@@ -105,6 +105,7 @@ const MISTAKES: Record<string, Mistake> = {
   commands: hidesErrors,
   restrictions: asMember,
   senders: asMember,
+  sources: hidesErrors,
   withheld: asMember,
   'rate-limit': asMember,
   revocation: asMember,

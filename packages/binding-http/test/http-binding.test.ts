@@ -337,7 +337,7 @@ describe('POST /events', () => {
       closed: () => undefined,
       route: (event) => {
         routed.push(event);
-        return { type: 'handed', connection: 'c' };
+        return { type: 'target', connection: 'c', deliver: () => undefined };
       },
       roster: () => [],
     };

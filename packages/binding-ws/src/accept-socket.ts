@@ -91,7 +91,12 @@ export function acceptSocket(
     const { role, agent, instance, card, capabilities } = hello;
     return {
       ...defined({ role, agent, instance, card, capabilities }),
-      send: (command) => hello.send(toWireEvent(command)),
+      send(command) {
+        const wire = toWireEvent(command);
+        if (hello.canSend?.() === false) return false;
+        hello.send(wire);
+        return true;
+      },
       close() {
         server.end('shutdown');
         return closed.promise;

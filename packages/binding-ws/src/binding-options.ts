@@ -46,13 +46,13 @@ const FIXED_LIMITS = {
    */
   maxBufferedBytes: 1_048_576,
   /**
-   * Combined size of all partially received messages. Beyond it, the connections with the largest
-   * ones are closed, regardless of `maxMessageBytes`.
+   * Combined size of all partially received messages. Beyond it, the sender with the most loses
+   * the connection with its largest one, regardless of `maxMessageBytes`.
    */
   maxUnfinishedBytes: 67_108_864,
-  /** A request for a larger roster fails with `limit-exceeded`. */
+  /** A larger roster is cut short, and marked as `truncated`. */
   maxRosterBytes: 4_194_304,
-  /** Connections that haven't sent `hello` yet. */
+  /** Connections that haven't sent `hello` yet. Each sender gets a share: see `FairBudget`. */
   maxOpening: 1_000,
   /** Unparseable messages tolerated per connection. */
   maxInvalidMessages: 16,

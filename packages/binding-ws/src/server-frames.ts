@@ -75,21 +75,18 @@ export function closingText(reason: string, delivered: readonly DeliveredPositio
 }
 
 /**
- * Encodes a roster frame (AEP-0003 §4.1). Returns `undefined` if it exceeds `maxBytes`, because a
- * truncated roster would be misleading.
+ * Encodes a roster frame (AEP-0003 §4.1) with as many entries as fit into `maxBytes`. Failing
+ * instead would let one sender deny everyone the roster.
  */
-export function rosterText(
-  id: string,
-  entries: readonly RosterEntry[],
-  maxBytes: number,
-): string | undefined {
+export function rosterText(id: string, entries: readonly RosterEntry[], maxBytes: number): string {
   const head = `{"type":"roster","id":${JSON.stringify(id)},"entries":[`;
+  const cutTail = '],"truncated":true}';
   const parts: string[] = [];
-  let bytes = utf8Length(`${head}]}`);
+  let bytes = utf8Length(head + cutTail);
   for (const { session, agent, instance, control, emits } of entries) {
     const part = exactJson({ session, agent, instance, control, emits });
     bytes += utf8Length(part) + (parts.length === 0 ? 0 : 1);
-    if (bytes > maxBytes) return undefined;
+    if (bytes > maxBytes) return head + parts.join(',') + cutTail;
     parts.push(part);
   }
   return `${head}${parts.join(',')}]}`;

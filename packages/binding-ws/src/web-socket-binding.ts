@@ -2,8 +2,15 @@ import type { EventEmitter } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-import { type Backend, type Caller, requestInfo, RouteError, toStreamError } from '@aepkit/binding';
-import { Wakeup } from '@aepkit/utils';
+import {
+  type Backend,
+  type Caller,
+  FairBudget,
+  requestInfo,
+  RouteError,
+  toStreamError,
+} from '@aepkit/binding';
+import { Tally, Wakeup } from '@aepkit/utils';
 import { queryParameters } from '@aepkit/utils/http';
 import { rejectUpgrade } from '@aepkit/utils/upgrade';
 import type { ServerOptions, WebSocket, WebSocketServer } from 'ws';
@@ -51,6 +58,7 @@ export function webSocketBinding(
 interface Peer {
   readonly connection: ServerConnection;
   readonly wire: Wire;
+  readonly sender: string;
 }
 
 /** Accepts upgrades and owns the resulting connections. Created by {@link webSocketBinding}. */
@@ -60,15 +68,16 @@ export class WebSocketBinding {
   #server: Promise<WebSocketServer> | undefined;
   readonly #peers = new Set<Peer>();
   readonly #allClosed = new Wakeup();
-  /** Number of connections that have not sent `hello` yet. */
-  #openingCount = 0;
-  /** Partially received messages, summed over all connections. */
-  #unfinishedBytes = 0;
+  /** Connections that have not sent `hello` yet. */
+  readonly #opening: FairBudget;
+  /** Partially received messages, by sender. */
+  readonly #unfinishedBytes = new Tally<string>();
   #isClosed = false;
 
   constructor(backend: Backend, options: ResolvedBindingOptions) {
     this.#backend = backend;
     this.#options = options;
+    this.#opening = new FairBudget(options.maxOpening);
   }
 
   /**
@@ -98,10 +107,8 @@ export class WebSocketBinding {
   async #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     try {
       const server = await this.#loadServer();
-      this.#checkRoom();
       const caller = await this.#admit(request);
-      // Others may have been accepted in the meantime.
-      this.#checkRoom();
+      this.#checkRoom(caller);
       server.handleUpgrade(request, socket, head, (ws) => this.#accept(ws, socket, caller));
     } catch (error) {
       rejectUpgrade(socket, this.#backend.reject('websocket', toStreamError(error)));
@@ -127,11 +134,11 @@ export class WebSocketBinding {
     if (this.#peers.size > 0) await this.#allClosed.wait();
   }
 
-  #checkRoom(): void {
+  #checkRoom({ sender }: Caller): void {
     if (this.#isClosed) {
       throw new RouteError(503, 'unavailable', 'The endpoint is shutting down.', RETRY_AFTER);
     }
-    if (this.#openingCount >= this.#options.maxOpening) {
+    if (!this.#opening.hasRoom(sender)) {
       const message = 'too many connections are being opened. Try again later';
       throw new RouteError(503, 'unavailable', message, RETRY_AFTER);
     }
@@ -151,6 +158,7 @@ export class WebSocketBinding {
   }
 
   #accept(ws: WebSocket, socket: Duplex, caller: Caller): void {
+    const { sender } = caller;
     const closed = (): void => {
       this.#peers.delete(peer);
       if (this.#peers.size === 0) this.#allClosed.wake();
@@ -158,7 +166,7 @@ export class WebSocketBinding {
     const wire: Wire = nodeWire(ws, socket, {
       listener: () => connection,
       onViolation: (code) => connection.reportRejection(code),
-      onUnfinished: (change) => this.#countUnfinished(change),
+      onUnfinished: (change) => this.#countUnfinished(sender, change),
     });
     const connection = new ServerConnection({
       wire,
@@ -166,26 +174,27 @@ export class WebSocketBinding {
       describe: () => this.#backend.describe(),
       connect: (hello, sink) => caller.connect(hello, sink),
       report: (error) => void this.#backend.reject('websocket', error, caller),
-      opened: () => {
-        this.#openingCount -= 1;
-      },
+      opened: () => this.#opening.release(sender),
       closed,
     });
-    const peer = { connection, wire };
-    this.#openingCount += 1;
+    const peer = { connection, wire, sender };
+    this.#opening.take(sender);
     this.#peers.add(peer);
   }
 
   /**
-   * Enforces `maxUnfinishedBytes` by destroying the connection with the largest partial message.
-   * Its wire calls back here to subtract those bytes, so this repeats until the total fits.
+   * Enforces `maxUnfinishedBytes` by destroying the largest partial message of the sender that has
+   * the most. Its wire calls back here to subtract those bytes, so this repeats until the total
+   * fits.
    */
-  #countUnfinished(change: number): void {
-    this.#unfinishedBytes += change;
-    if (this.#unfinishedBytes <= this.#options.maxUnfinishedBytes) return;
+  #countUnfinished(sender: string, change: number): void {
+    this.#unfinishedBytes.add(sender, change);
+    if (this.#unfinishedBytes.total <= this.#options.maxUnfinishedBytes) return;
 
     const sizeOf = ({ wire }: Peer): number => wire.unfinished?.bytes ?? 0;
-    const largest = [...this.#peers].reduce((a, b) => (sizeOf(b) > sizeOf(a) ? b : a));
+    const largest = [...this.#peers]
+      .filter((peer) => peer.sender === this.#unfinishedBytes.largest)
+      .reduce((a, b) => (sizeOf(b) > sizeOf(a) ? b : a));
     largest.connection.end('limit-exceeded');
     largest.wire.destroy();
   }

@@ -287,6 +287,29 @@ describe('a message in parts', () => {
     again.say({ type: 'ping' });
     await again.until(({ type }) => type === 'pong');
   });
+
+  it("one token's many incomplete messages don't cost another its larger one", async () => {
+    const tokenOf = (name: string) => name.repeat(12);
+    const tokens = ['ada', 'kim'].map((name) => ({
+      name,
+      token: tokenOf(name),
+      scopes: ['observe'] as const,
+    }));
+    const server = await endpoint({ ws: { maxUnfinishedBytes: 300_000 }, access: { tokens } });
+    const frame = clientFrame('x'.repeat(150_000));
+    const begin = async (name: string, bytes: number) => {
+      const raw = await server.raw(`/socket?access_token=${tokenOf(name)}`);
+      raw.write(hello);
+      await raw.until(/"hello"/);
+      raw.write(frame.subarray(0, bytes));
+      return raw;
+    };
+    const ada = await begin('ada', 100_000);
+    const flood = await Promise.all([1, 2, 3].map(() => begin('kim', 70_000)));
+    await Promise.race([ada, ...flood].map((raw) => raw.closed()));
+    ada.write(frame.subarray(100_000));
+    await ada.until(/invalid-message/);
+  });
 });
 
 describe('a flood', () => {

@@ -160,7 +160,7 @@ describe('the roster', () => {
     );
   });
 
-  it('roster above maxRosterBytes is rejected completely', async () => {
+  it('roster above maxRosterBytes is cut short, and says so', async () => {
     const commands: Commands = Object.assign(createRouter(), {
       roster: () =>
         Array.from({ length: 50 }, (_, i) => ({ session: `s${String(i)}`, agent: 'x'.repeat(40) })),
@@ -168,9 +168,26 @@ describe('the roster', () => {
     const hub = newHub({ hubOptions: { commands } });
     const peer = await opened({ hub, hello: CONSUMER, binding: { maxRosterBytes: 2_000 } });
     await peer.say({ type: 'roster', id: 'r' });
-    expect(peer.heard()).toEqual([
-      { type: 'error', id: 'r', code: 'limit-exceeded', detail: expect.stringContaining('2000') },
-    ]);
+    const [roster] = peer.heard();
+    expect(roster).toMatchObject({ type: 'roster', id: 'r', truncated: true });
+    expect(JSON.stringify(roster).length).toBeLessThanOrEqual(2_000);
+  });
+
+  it("a sender with large declarations can't push another out of the roster", async () => {
+    const hub = routed();
+    const emits = Array.from({ length: 200 }, (_, i) => `x.acme.thing.n${i}`);
+    for (const [name, sessions, hello] of [
+      ['kim', 20, { ...EMITTER, capabilities: { emits } }],
+      ['ada', 2, EMITTER],
+    ] as const) {
+      const agent = await opened({ hub, hello, principal: { ...principal('emit'), name } });
+      for (let i = 0; i < sessions; i++)
+        await agent.say(buildWire({ session: `${name}${i}` }).event);
+    }
+    const peer = await opened({ hub, hello: CONSUMER, binding: { maxRosterBytes: 10_000 } });
+    expect(await entries(peer)).toMatchObject(
+      ['ada0', 'ada1', 'kim0', 'kim1'].map((session) => ({ session })),
+    );
   });
 
   it('client reads a roster that is longer than the frames which an endpoint accepts', async () => {
@@ -189,10 +206,11 @@ describe('the roster', () => {
   });
 
   it('rosterText counts bytes', () => {
-    const text = rosterText('é', [{ session: 'é' }, { session: 'b' }], 1_000) ?? '';
+    const sessions = [{ session: 'é' }, { session: 'b' }, { session: 'c'.repeat(99) }];
+    const text = rosterText('é', sessions, 150);
     const bytes = Buffer.byteLength(text);
-    expect(rosterText('é', [{ session: 'é' }, { session: 'b' }], bytes)).toBe(text);
-    expect(rosterText('é', [{ session: 'é' }, { session: 'b' }], bytes - 1)).toBeUndefined();
+    expect(rosterText('é', sessions, bytes)).toBe(text);
+    expect(rosterText('é', sessions, bytes - 1)).not.toContain('"b"');
   });
 });
 

@@ -288,7 +288,7 @@ export interface Endpoint {
     options?: ClientOptions & { readonly query?: string; readonly hello?: object },
   ): Promise<Client>;
   /** A TCP client after a complete upgrade. */
-  raw(): Promise<RawClient>;
+  raw(path?: string): Promise<RawClient>;
   close(): Promise<void>;
 }
 
@@ -341,10 +341,10 @@ export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint>
       }
       return client;
     },
-    raw: async () => {
+    raw: async (path) => {
       const raw = await rawClient(port);
       raws.push(raw);
-      raw.write(upgradeRequest());
+      raw.write(upgradeRequest(path));
       await raw.until(/\r\n\r\n/);
       return raw;
     },

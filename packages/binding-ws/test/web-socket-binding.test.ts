@@ -201,6 +201,21 @@ describe('the upgrade', () => {
     await client({ hello: CONSUMER });
   });
 
+  it("one token's connections without a hello leave room for another's", async () => {
+    const tokens = [...TOKENS, { name: 'kim', token: `k${TOKEN}`, scopes: ['metrics'] as const }];
+    const { client } = await endpoint({ ws: { maxOpening: 4 }, access: { tokens } });
+    const query = `?access_token=k${TOKEN}`;
+    for (let count = 0; count < 3; count++) await client({ query });
+    await expect(client({ query })).rejects.toThrow('503');
+    await client({ query: `?access_token=${TOKEN}`, hello: CONSUMER });
+  });
+
+  it('a hello that declares too much is refused for good', async () => {
+    const peer = await (await endpoint()).client();
+    peer.say({ ...CONSUMER, capabilities: { emits: ['x'.repeat(16_384)] } });
+    await peer.until(({ code }) => code === 'invalid-hello');
+  });
+
   it('server survives a socket that is reset during its rejection', async () => {
     const { binding, server } = await endpoint({ access: { tokens: TOKENS } });
     for (const take of [

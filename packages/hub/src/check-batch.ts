@@ -7,6 +7,12 @@ import type { Ingress, Refused } from './contracts.js';
 import { HubError } from './errors.js';
 import { checkNotClosing, checkNotRevoked, type HubState } from './hub-state.js';
 
+export const NO_ROUTER: Refused = {
+  type: 'refused',
+  code: 'no-route',
+  detail: 'this endpoint does not route commands. Send them to one that does',
+};
+
 /**
  * Validates a batch, and returns its estimated memory use in bytes.
  *
@@ -57,10 +63,7 @@ function checkCommand(
     const detail = 'commands need a duplex connection. Use the WebSocket';
     throw new HubError('command-refused', detail, { index });
   }
-  if (options.commands === undefined) {
-    const detail = 'this endpoint does not route commands. Send them to one that does';
-    throw rejectedCommand('no-route', detail, index);
-  }
+  if (options.commands === undefined) throw rejectedCommand('no-route', NO_ROUTER.detail, index);
   if (!principal.authenticated || !principal.scopes.has('control')) {
     const remedy =
       principal.needsProof === true

@@ -1,3 +1,4 @@
+import { OWNER } from '@aepkit/binding';
 import { createId, type WireEvent } from '@aepkit/envelope';
 import { type Admission, ReplayBuffer } from '@aepkit/replay-buffer';
 import { addListener } from '@aepkit/utils';
@@ -6,6 +7,7 @@ import { type CommittedBatch, type EventLog, splitCursor } from './event-log.js'
 
 interface PendingAppend {
   readonly events: readonly WireEvent[];
+  readonly sender: string;
   readonly resolve: (admissions: readonly Admission[]) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -29,7 +31,7 @@ export function memoryLog(buffer: ReplayBuffer = new ReplayBuffer()): EventLog {
     for (const batch of pendingAppends.splice(0)) {
       try {
         // `admit` only throws for non-Events, which the hub has already rejected.
-        const batchAdmissions = batch.events.map((wire) => buffer.admit(wire));
+        const batchAdmissions = batch.events.map((wire) => buffer.admit(wire, batch.sender));
         for (const wire of batch.events) events.push(wire);
         for (const admission of batchAdmissions) admissions.push(admission);
         batch.resolve(batchAdmissions);
@@ -47,12 +49,14 @@ export function memoryLog(buffer: ReplayBuffer = new ReplayBuffer()): EventLog {
 
   return {
     buffer: buffer.perSession,
-    append(events) {
+    append(events, sender) {
       return new Promise((resolve, reject) => {
         if (pendingAppends.length === 0) setImmediate(commit);
-        pendingAppends.push({ events, resolve, reject });
+        pendingAppends.push({ events, sender: sender?.name ?? OWNER, resolve, reject });
       });
     },
+    findOriginal: (command) =>
+      Promise.resolve(buffer.has(command) ? (buffer.findForeign(command) ?? {}) : undefined),
     onCommit: (listener) => addListener(listeners, listener),
     offset: () => buffer.offset,
     cursor() {

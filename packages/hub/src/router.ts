@@ -1,5 +1,11 @@
-import { emitsAs, mayAccess, mayAccessSender, type Principal } from '@aepkit/access/principal';
-import { parseAccepts, type RosterEntry } from '@aepkit/binding';
+import {
+  emitsAs,
+  mayAccess,
+  mayAccessSender,
+  type Principal,
+  senderOf,
+} from '@aepkit/access/principal';
+import { FairBudget, parseAccepts, type RosterEntry } from '@aepkit/binding';
 import {
   type AepEvent,
   comparePositions,
@@ -11,7 +17,8 @@ import {
 import { epochOf } from '@aepkit/envelope/helpers';
 import { BoundedMap, defined, ignoreErrors, own } from '@aepkit/utils';
 
-import type { Commands, Handed, PeerConnection, Refused } from './contracts.js';
+import type { Commands, PeerConnection, Refused, Target } from './contracts.js';
+import { declarationBytes } from './declaration.js';
 
 /** Maximum claims per connection. The same limit applies to its ended sessions. */
 export const MAX_CLAIMS = 10_000;
@@ -19,6 +26,9 @@ export const MAX_CLAIMS = 10_000;
 export const MAX_HANDED = 10_000;
 /** Maximum combined key length in each of a connection's maps, in UTF-16 code units. */
 export const MAX_LENGTH: number = 1024 * 1024;
+/** Maximum memory for the maps of all connections, of which each sender gets a share. */
+export const MAX_BYTES: number = 64 * 1024 * 1024;
+const ENTRY_BYTES = 200;
 
 /** What the `allow` policy decides on (AEP-0004 §4.3). */
 export interface PolicyRequest {
@@ -46,11 +56,6 @@ export interface RouterOptions {
    */
   readonly allow?: (request: PolicyRequest) => 'allow' | 'deny';
   /**
-   * Looks up a session's sender, like a log's `findSender`. If set, only that sender's claims
-   * receive the session's commands.
-   */
-  readonly findSender?: (session: string) => string | undefined;
-  /**
    * Called when another connection claims the same session, possibly while an earlier probe is
    * still running. Close `connection` if it's dead (AEP-0004 §4.5). Without this option, a dead
    * connection keeps its claims until it times out.
@@ -75,12 +80,15 @@ export interface Claims {
 interface Peer {
   readonly connection: PeerConnection;
   readonly accepts: ReadonlySet<string> | undefined;
+  readonly declaredBytes: number;
   /** Sessions it claims, each with the sender of its Events. */
   readonly claims: BoundedMap<string>;
   /** Where each ended session stopped, so that late Events can't reclaim it. */
   readonly ended: BoundedMap<SeqPosition>;
   /** The delivery order of the commands it received, keyed by session, source and id. */
   readonly handed: BoundedMap<number>;
+  /** The memory that these maps have taken from their sender's share. */
+  bytes: number;
 }
 
 /**
@@ -109,6 +117,7 @@ export class Router implements Commands {
   readonly #peers = new Map<string, Peer>();
   /** The reverse index of `Peer.claims`. */
   readonly #claimants = new Map<string, Set<Peer>>();
+  readonly #memory = new FairBudget(MAX_BYTES);
   #deliveryCount = 0;
 
   constructor(options: RouterOptions) {
@@ -134,18 +143,21 @@ export class Router implements Commands {
     // Rank remote deliveries last, so that a local connection with the same command wins the retry.
     // Otherwise, two processes could bounce it back and forth.
     for (const key of handed) peer.handed.set(key, Number.MAX_SAFE_INTEGER, key.length);
+    this.#charge(peer);
   }
 
   #addPeer(connection: PeerConnection): Peer {
     const peer: Peer = {
       connection,
       accepts: parseAccepts(connection.capabilities),
+      declaredBytes: declarationBytes(connection),
       claims: new BoundedMap(MAX_CLAIMS, {
         maxSize: MAX_LENGTH,
         onEvict: (_, session) => this.#release(peer, session),
       }),
       ended: new BoundedMap(MAX_CLAIMS, { maxSize: MAX_LENGTH }),
       handed: new BoundedMap(MAX_HANDED, { maxSize: MAX_LENGTH }),
+      bytes: 0,
     };
     this.#peers.set(connection.id, peer);
     return peer;
@@ -181,7 +193,7 @@ export class Router implements Commands {
     const peer = this.#peers.get(connection.id);
     if (peer?.claims.delete(session) !== true) return;
     this.#release(peer, session);
-    this.#options.onChange?.(peer.connection);
+    this.#onChange(peer);
   }
 
   /** Removes a connection, and releases its claims. */
@@ -189,24 +201,24 @@ export class Router implements Commands {
     const peer = this.#peers.get(connection.id);
     if (peer === undefined) return;
     this.#peers.delete(connection.id);
+    this.#memory.release(senderOf(peer.connection.principal), peer.bytes);
     for (const session of peer.claims.keys()) this.#release(peer, session);
   }
 
   /**
-   * Sends a command to the connection that claims its session. Returns `handed` with that
-   * connection's id, or `refused` with the reason.
+   * Finds the connection that claims a command's session. Returns it as a `target`, or `refused`
+   * with the reason.
    *
-   * @param sender the session's sender, if already known. Otherwise, `findSender` is called
+   * @param owner the sender that owns the session. If set, other senders' claims are ignored
    */
-  route(
-    command: WireEvent,
-    from: PeerConnection,
-    sender: string | undefined = this.#options.findSender?.(command.event.session ?? ''),
-  ): Handed | Refused {
-    const target = this.#findTarget(command, from, sender);
-    const result = 'type' in target ? target : this.#send(command, target, from);
-    if (result.type === 'refused') this.#options.onRejection?.({ ...result, command, from });
-    return result;
+  route(command: WireEvent, from: PeerConnection, owner?: string): Target | Refused {
+    const found = this.#findTarget(command, from, owner);
+    if ('type' in found) {
+      this.#options.onRejection?.({ ...found, command, from });
+      return found;
+    }
+    const deliver = (): void => this.#deliver(command, found, from);
+    return { type: 'target', connection: found.connection.id, deliver };
   }
 
   /** Returns the sender of the oldest claim on a session, if there is one. */
@@ -215,9 +227,13 @@ export class Router implements Commands {
     return peer?.claims.get(session);
   }
 
-  /** Lists claimed sessions with their agents' capabilities, optionally only for some senders. */
+  /**
+   * Lists claimed sessions with their agents' capabilities, optionally only for some senders. The
+   * senders take turns by size, so that cutting the list short only affects those with the most.
+   */
   roster(senders?: readonly string[]): readonly RosterEntry[] {
-    return [...this.#peers.values()].flatMap(({ connection, claims }) => {
+    const listedBytes = new Map<string, number>();
+    const ranked = [...this.#peers.values()].flatMap(({ connection, claims, declaredBytes }) => {
       const { agent, instance, capabilities } = connection;
       const declaration = defined({
         agent,
@@ -225,10 +241,15 @@ export class Router implements Commands {
         control: own(capabilities, 'control'),
         emits: own(capabilities, 'emits'),
       });
-      return [...claims.keys()]
-        .filter((session) => senders?.includes(claims.get(session) ?? '') ?? true)
-        .map((session) => ({ session, ...declaration }));
+      return [...claims.keys()].flatMap((session) => {
+        const sender = claims.get(session) ?? '';
+        if (senders?.includes(sender) === false) return [];
+        const rank = (listedBytes.get(sender) ?? 0) + declaredBytes + session.length;
+        listedBytes.set(sender, rank);
+        return { rank, entry: { session, ...declaration } };
+      });
     });
+    return ranked.sort((a, b) => a.rank - b.rank).map(({ entry }) => entry);
   }
 
   #startClaim(peer: Peer, session: string, sender: string): void {
@@ -236,7 +257,7 @@ export class Router implements Commands {
     const rivals = [...(this.#claimants.get(session) ?? [])].filter((other) => other !== peer);
     if (!this.#claim(peer, session, sender)) return;
 
-    this.#options.onChange?.(peer.connection);
+    this.#onChange(peer);
     // The older connections may be half-open leftovers from the same emitter, but the router isn't
     // allowed to merge claims or pick one (AEP-0004 §4.5).
     this.#probe(rivals);
@@ -245,7 +266,30 @@ export class Router implements Commands {
   #endClaim(peer: Peer, session: string, position: SeqPosition): void {
     if (peer.claims.delete(session)) this.#release(peer, session);
     peer.ended.set(session, position, session.length);
+    this.#onChange(peer);
+  }
+
+  #onChange(peer: Peer): void {
+    this.#charge(peer);
     this.#options.onChange?.(peer.connection);
+  }
+
+  /** A connection that outgrows its sender's share forgets its oldest entries, claims last. */
+  #charge(peer: Peer): void {
+    const sender = senderOf(peer.connection.principal);
+    const maps = [peer.ended, peer.handed, peer.claims];
+    const measure = (): number =>
+      maps.reduce((sum, map) => sum + map.size * ENTRY_BYTES + 2 * map.totalSize, 0);
+    while (measure() > peer.bytes && !this.#memory.hasRoom(sender, measure() - peer.bytes)) {
+      const map = maps.find(({ size }) => size > 0) ?? peer.claims;
+      const [oldest = ''] = map.keys();
+      map.delete(oldest);
+      if (map === peer.claims) this.#release(peer, oldest);
+    }
+    const growth = measure() - peer.bytes;
+    if (growth > 0) this.#memory.take(sender, growth);
+    else this.#memory.release(sender, -growth);
+    peer.bytes += growth;
   }
 
   #release(peer: Peer, session: string): void {
@@ -344,22 +388,18 @@ export class Router implements Commands {
     return checkTarget(target, type) ?? target;
   }
 
-  #send(command: WireEvent, { connection, handed }: Peer, from: PeerConnection): Handed | Refused {
+  #deliver(command: WireEvent, peer: Peer, from: PeerConnection): void {
+    // A stored command can't be refused any more (AEP-0004 §4.5). If the target has left, the
+    // sender gets no ack.
+    if (this.#peers.get(peer.connection.id) !== peer) return;
     // Remember the command first, because a peer may answer within the call.
     const key = handedKey(command.event);
-    const isRetry = handed.has(key);
-    if (!isRetry) {
-      handed.set(key, this.#deliveryCount, key.length);
+    if (!peer.handed.has(key)) {
+      peer.handed.set(key, this.#deliveryCount, key.length);
       this.#deliveryCount += 1;
-      this.#options.onChange?.(connection);
+      this.#onChange(peer);
     }
-    // Only `false` guarantees that nothing was written. An exception counts as sent, or the target
-    // could execute a command that the hub never stored.
-    if (ignoreErrors(() => connection.send(command, from)) !== false) {
-      return { type: 'handed', connection: connection.id };
-    }
-    if (!isRetry) handed.delete(key);
-    return rejection('no-route', 'the target connection no longer accepts commands');
+    ignoreErrors(() => peer.connection.send(command, from));
   }
 }
 
@@ -376,6 +416,9 @@ function checkTarget({ connection, accepts }: Peer, type: string): Refused | und
   }
   if (!accepts.has(type)) {
     return rejection('unsupported', 'the target does not accept this type');
+  }
+  if (connection.canSend?.() === false) {
+    return rejection('no-route', 'the target connection no longer accepts commands');
   }
   return undefined;
 }

@@ -232,7 +232,34 @@ async function* readLog(
     type === 'replay' && from.type === 'offset' && from.skipEvicted !== true
       ? replayRemaining(log, from.offset, upTo, hint)
       : log.replay(from, upTo, hint);
-  for await (const chunk of chunks) yield chunk === 'gap' ? [{ type: 'gap' }] : chunk;
+  const agents = subscriptions[0]?.consumer.principal.only?.agent;
+  const hideMarkers = agents && markerFilter(agents);
+  for await (const chunk of chunks) {
+    if (chunk === 'gap') yield [{ type: 'gap' }];
+    else yield hideMarkers === undefined ? chunk : chunk.flatMap(hideMarkers);
+  }
+}
+
+/**
+ * A gap marker reveals a session and its length. So for a token that's limited to some agents, it
+ * waits for an Event that proves the session is theirs, in the replay or else live.
+ */
+function markerFilter(agents: readonly string[]): (step: Replayed) => Replayed[] {
+  let waiting: Replayed[] = [];
+  return (step) => {
+    if (step.type === 'exhausted') {
+      waiting = [step];
+      return [];
+    }
+    if (waiting.length === 0) return [step];
+    if (step.type === 'session-end') {
+      waiting = [];
+      return [{ ...step, gap: true }];
+    }
+    // Anyone can add an Event without a position to a session, so those prove nothing.
+    const { agent, seq } = step.wire.event;
+    return seq !== undefined && agents.includes(agent) ? [...waiting.splice(0), step] : [step];
+  };
 }
 
 function toDelivery(stored: WireEvent, rank: number, redacts: boolean): SharedDelivery {

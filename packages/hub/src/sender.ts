@@ -1,20 +1,13 @@
 // A session belongs to its first sender. The hub identifies the sender, and a durable log enforces
 // the rule inside its commit, where there's no race. Other logs rely on `SessionOwners`.
-import { emitsAs, isTrusted, LOCAL_PROGRAMS, senderOf } from '@aepkit/access/principal';
+import { emitsAs, isTrusted, LOCAL_PROGRAMS, type Principal } from '@aepkit/access/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 
-import type { Ingress } from './contracts.js';
 import { HubError } from './errors.js';
 import type { Sender } from './event-log.js';
 
-export function toSender(events: readonly WireEvent[], { principal, via }: Ingress): Sender {
-  // Only commands on a connection are authorized by the router. Others are merely recorded, and
-  // could be used to forge who answered.
-  const isRouted =
-    via === 'connection' &&
-    events.every(({ event }) => isCommand(event.type) && event.seq === undefined);
-  if (isRouted) return { name: senderOf(principal), mayAdopt: false, isExempt: () => true };
-
+/** Commands that pass through here are merely recorded, and could be used to forge who answered. */
+export function toSender(principal: Principal): Sender {
   const name = emitsAs(principal);
   // Any agent can read the keys of local programs, so those get no rights over other sessions.
   const isPrivileged =

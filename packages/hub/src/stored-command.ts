@@ -1,6 +1,55 @@
 import { isCommand, type WireEvent, wireEvent } from '@aepkit/envelope';
+import { canonicalJson } from '@aepkit/envelope/helpers';
 import { lowerData } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
+
+import type { Refused, Routed } from './contracts.js';
+import type { EventLog } from './event-log.js';
+
+const ID_TAKEN: Refused = {
+  type: 'refused',
+  code: 'unauthorized',
+  detail:
+    'another Event already has this source and id. Give the command a new id, or retry it unchanged with the same token',
+};
+
+/**
+ * Stores a command, which may only be delivered afterwards. A log drops an Event whose source and
+ * id it already has, so a command that borrowed them would run without a record, or under someone
+ * else's name. It's refused, unless it's its sender's retry of the stored command.
+ *
+ * @param command the command in the form in which it's stored
+ * @throws the log's error if it fails
+ */
+export async function storeCommand(
+  log: Pick<EventLog, 'append' | 'findOriginal'>,
+  command: WireEvent,
+  sender: string,
+): Promise<Routed | Refused> {
+  const compare = async (): Promise<'new' | 'retry' | 'other'> => {
+    const original = await log.findOriginal?.(command);
+    if (original === undefined) return 'new';
+    if (original.wire === undefined || original.sender !== sender) return 'other';
+    return contentOf(original.wire) === contentOf(command) ? 'retry' : 'other';
+  };
+
+  // Check first, since live consumers also receive duplicates.
+  const verdict = await compare();
+  if (verdict === 'other') return ID_TAKEN;
+  const admissions = await log.append([command], {
+    name: sender,
+    mayAdopt: false,
+    isExempt: () => true,
+  });
+  // Another Event may have taken the id in the meantime.
+  const hasLostRace = verdict === 'new' && admissions[0] === 'duplicate';
+  return hasLostRace && (await compare()) !== 'retry' ? ID_TAKEN : { type: 'routed', admissions };
+}
+
+/** A retry may be built anew, so its `time` can differ. */
+function contentOf({ event: { type, session, run, subject, data } }: WireEvent): string {
+  return canonicalJson(defined({ type, session, run, subject, data }));
+}
 
 /**
  * Strips typed text from a command, since it could be a password, but keeps the chosen option.

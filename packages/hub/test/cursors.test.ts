@@ -71,7 +71,7 @@ it("an upstream's loss is reported, and costs a cursor nothing else", async () =
   await emit(hub, 'before');
   const cursor = await takeCursor(hub);
   await emit(hub, 'a');
-  await hub.missed();
+  await hub.missed(EVERYTHING);
   await emit(hub, 'b');
   const { sessions, cursors } = await subscribe(hub, { from: 'all', cursor });
   expect([sessions(), cursors.slice(0, -1)]).toEqual([
@@ -86,7 +86,7 @@ it('a slow consumer gets a marker for each gap in a session', async () => {
   sink.room = 0;
   await emit(hub, 's', { seq: 0 });
   for (const seq of [5, 9]) {
-    await hub.missed({ session: 's', epoch: 0, seq });
+    await hub.missed(EVERYTHING, { session: 's', epoch: 0, seq });
     await emit(hub, 's', { id: `s${seq}`, seq });
   }
   sink.drain(Infinity);
@@ -164,7 +164,7 @@ it('a closed hub leaves no timer for cursors behind', async () => {
 it('a loss without a position is reported to a live consumer', async () => {
   const hub = createHub();
   const { cursors } = await subscribe(hub, { cursor: '' });
-  await hub.missed();
+  await hub.missed(EVERYTHING);
   expect(cursors[1]).toBe('');
 });
 

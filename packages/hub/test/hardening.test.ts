@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import { SLICE_LENGTH } from '../src/fanout.js';
 import { MAX_GAP_LENGTH, MAX_GAP_SESSIONS } from '../src/pending-gap-markers.js';
+import { MAX_SOURCES } from '../src/session-sources.js';
 import { EVERYTHING, POST, settle, testEndpoint, TestSink } from './support.js';
 
 describe('hostile names', () => {
@@ -62,7 +63,8 @@ describe('depth and size', () => {
   });
 
   it('hub asks a consumer to read if its ended replays fill the queue', () => {
-    const connection = testEndpoint().hub.connect({ sink: new TestSink(), principal: EVERYTHING });
+    const { hub } = testEndpoint({ maxSubscriptions: 100 });
+    const connection = hub.connect({ sink: new TestSink(), principal: EVERYTHING });
     expect(() => {
       for (let count = 0; count < 1000; count++) {
         connection.unsubscribe(connection.subscribe({ id: 's', from: 'all' }).id);
@@ -88,21 +90,22 @@ describe('many', () => {
       const idle = new TestSink();
       endpoint.hub.connect({ sink: idle, principal: EVERYTHING });
       for (let i = 0; i < most; i++) {
-        for (const seq of [1, 2]) await endpoint.hub.missed({ session: name(i), epoch: 0, seq });
+        for (const seq of [1, 2])
+          await endpoint.hub.missed(EVERYTHING, { session: name(i), epoch: 0, seq });
       }
       expect(sink.closing).toBeUndefined();
-      await endpoint.hub.missed({ session: name(most), epoch: 0, seq: 1 });
+      await endpoint.hub.missed(EVERYTHING, { session: name(most), epoch: 0, seq: 1 });
       expect([sink.closing?.reason, idle.closing]).toEqual(['replay-evicted', undefined]);
       await endpoint.hub.close();
     },
   );
 
-  it('hub needs bounded memory for many sources under one session name', async () => {
+  it('hub reports one position for all sources of a session name', async () => {
     const endpoint = testEndpoint();
     const sink = new TestSink();
     endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
     await endpoint.publish(
-      ...Array.from({ length: 2_000 }, (_, i) =>
+      ...Array.from({ length: MAX_SOURCES }, (_, i) =>
         buildWire({ source: `urn:${i}`, session: 'x', seq: 2_000 - i }),
       ),
     );

@@ -2,7 +2,13 @@ import type { WireEvent } from '@aepkit/envelope';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { type Commands, HubError, type Ingress, type PeerConnection } from '../src/index.js';
+import {
+  type Commands,
+  HubError,
+  type Ingress,
+  type PeerConnection,
+  type Refused,
+} from '../src/index.js';
 import { EVERYTHING, POST, principal, settle, testEndpoint, TestSink } from './support.js';
 
 const COMMAND = { type: 'control.cancel', seq: undefined, data: { scope: 'run' } };
@@ -15,9 +21,7 @@ function overConnection(role?: PeerConnection['role'], by = EVERYTHING): Ingress
   return { principal: by, via: 'connection', connection: peer(role) };
 }
 
-function commandsOf(
-  answer: ReturnType<Commands['route']>,
-): Commands & { readonly calls: string[] } {
+function commandsOf(refusal?: Refused): Commands & { readonly calls: string[] } {
   const calls: string[] = [];
   return {
     calls,
@@ -26,7 +30,7 @@ function commandsOf(
     closed: ({ id }) => void calls.push(`closed ${id}`),
     route: ({ event }) => {
       calls.push(`route ${event.id}`);
-      return answer;
+      return refusal ?? { type: 'target', connection: 'x', deliver: () => calls.push('deliver') };
     },
     roster: () => [],
   };
@@ -231,7 +235,7 @@ describe('commands', () => {
   });
 
   it('hub stores and sends commands from a link, but never routes them [B-221]', async () => {
-    const commands = commandsOf({ type: 'handed', connection: 'x' });
+    const commands = commandsOf();
     const { hub, log } = testEndpoint({ commands });
     const sink = new TestSink();
     hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
@@ -261,7 +265,7 @@ describe('commands', () => {
     ['not authenticated', { ...EVERYTHING, authenticated: false }],
     ['without the scope control', principal('emit', 'observe')],
   ])('hub does not route commands of a peer %s [B-212, C-026, C-036]', async (_, by) => {
-    const commands = commandsOf({ type: 'handed', connection: 'x' });
+    const commands = commandsOf();
     const { hub, log } = testEndpoint({ commands });
     const error = await rejectionOf(hub.ingest([buildWire(COMMAND)], overConnection('both', by)));
     expect(error).toMatchObject({ code: 'command-refused', refusal: { code: 'unauthorized' } });
@@ -270,27 +274,38 @@ describe('commands', () => {
   });
 
   it('hub does not require the scope emit for commands', async () => {
-    const commands = commandsOf({ type: 'handed', connection: 'x' });
+    const commands = commandsOf();
     const { hub, log } = testEndpoint({ commands });
     const receipt = hub.ingest(
       [buildWire(COMMAND)],
       overConnection('consumer', principal('control')),
     );
+    await settle();
     log.commit();
     expect((await receipt).admissions).toHaveLength(1);
   });
 
-  it('hub decides on a command, passes it on and appends it, in this order and in one tick [C-044]', () => {
-    const commands = commandsOf({ type: 'handed', connection: 'x' });
+  it('hub decides on a command, stores it, and only then passes it on [C-044]', async () => {
+    const commands = commandsOf();
     const { hub, log } = testEndpoint({ commands });
     const command = buildWire(COMMAND);
-    const append = log.append.bind(log);
-    log.append = (events) => {
-      commands.calls.push('append');
-      return append(events);
-    };
-    void hub.ingest([command], overConnection());
-    expect(commands.calls).toEqual([`route ${command.event.id}`, 'append']);
+    const receipt = hub.ingest([command], overConnection());
+    await settle();
+    expect([commands.calls, log.waiting]).toEqual([[`route ${command.event.id}`], 1]);
+    log.commit();
+    await receipt;
+    expect(commands.calls.at(-1)).toBe('deliver');
+  });
+
+  it('hub does not pass on a command that the log could not store', async () => {
+    const commands = commandsOf();
+    const { hub, log } = testEndpoint({ commands });
+    const rejection = rejectionOf(hub.ingest([buildWire(COMMAND)], overConnection()));
+    await settle();
+    log.failing = new Error('the disk is full');
+    log.commit();
+    expect(await rejection).toMatchObject({ code: 'unavailable' });
+    expect(commands.calls).not.toContain('deliver');
   });
 
   it('hub does not store a rejected command [C-035]', async () => {
@@ -306,7 +321,7 @@ describe('commands', () => {
   });
 
   it('hub rejects a batch with a command and other Events before it passes anything on', async () => {
-    const commands = commandsOf({ type: 'handed', connection: 'x' });
+    const commands = commandsOf();
     const { hub } = testEndpoint({ commands });
     const error = await rejectionOf(
       hub.ingest([buildWire(), buildWire(COMMAND)], overConnection()),
@@ -318,7 +333,7 @@ describe('commands', () => {
 
 describe('claims', () => {
   it('hub reports claims only for numbered Events of an emitter connection [B-084, B-221]', () => {
-    const commands = commandsOf({ type: 'handed', connection: 'x' });
+    const commands = commandsOf();
     const { hub } = testEndpoint({ commands });
     const events = [
       buildWire({ session: 'mine' }),
@@ -337,7 +352,7 @@ describe('claims', () => {
   it('hub stores an Event although its claim fails', async () => {
     const incidents: string[] = [];
     const commands = {
-      ...commandsOf({ type: 'handed', connection: 'x' }),
+      ...commandsOf(),
       seen: () => {
         throw new Error('boom');
       },

@@ -259,6 +259,29 @@ describe('a hub on a log in memory', () => {
     });
   });
 
+  it.each([
+    ['another agent', 'bob', []],
+    ['its own agent', 'zed', [{ session: 's1', epoch: 0, seq: 7 }]],
+  ])(
+    'a token that resumes the session of %s gets only markers it may read',
+    async (_, agent, markers) => {
+      const hub = createHub({ log: memoryLog(new ReplayBuffer({ perSession: 2 })) });
+      await hub.ingest(
+        [6, 7, 8].map((seq) => buildWire({ agent: 'zed', seq })),
+        POST,
+      );
+      const routed = { type: 'attention.routed', agent: 'bob', seq: undefined, data: undefined };
+      await hub.ingest([buildWire(routed)], POST);
+      const sink = new TestSink();
+      const principal = { ...EVERYTHING, only: { agent: [agent] } };
+      const from = { value: [{ session: 's1', epoch: 0, seq: 0 }] };
+      hub.connect({ sink, principal }).subscribe({ id: 's', from });
+      await settle();
+      await hub.ingest([buildWire({ agent: 'zed', seq: 9 })], POST);
+      expect(sink.markers).toMatchObject(markers);
+    },
+  );
+
   describe('a hub whose source lost Events', () => {
     it('hub sends current and reconnecting subscribers a gap marker before the next Event [B-100]', async () => {
       const hub = createHub({ log: memoryLog(new ReplayBuffer()), id: 'relay' });
@@ -269,7 +292,7 @@ describe('a hub on a log in memory', () => {
         .connect({ sink: other, principal: EVERYTHING })
         .subscribe({ id: 'other', filter: { text: '{"session":"s2"}' } });
       await hub.ingest(buildSession(3), POST);
-      await hub.missed({ session: 's1', epoch: 0, seq: 9 });
+      await hub.missed(EVERYTHING, { session: 's1', epoch: 0, seq: 9 });
       await hub.ingest(buildSession(1, { first: 1 }), POST);
       expect(all.markers).toEqual([]);
       await hub.ingest(buildSession(2, { first: 9 }), POST);
@@ -292,8 +315,8 @@ describe('a hub on a log in memory', () => {
       const hub = createHub({ log: memoryLog(new ReplayBuffer()), id: 'relay' });
       const sink = new TestSink();
       hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
-      await hub.missed({ session: 's1', epoch: 0, seq: 5 });
-      await hub.missed({ session: 's1', epoch: 0, seq: 9 });
+      await hub.missed(EVERYTHING, { session: 's1', epoch: 0, seq: 5 });
+      await hub.missed(EVERYTHING, { session: 's1', epoch: 0, seq: 9 });
       await hub.ingest(buildSession(1, { first: 9 }), POST);
       expect(sink.markers).toEqual([{ session: 's1', epoch: 0, seq: 9 }]);
     });

@@ -11,7 +11,7 @@ import { migrate } from './migrations.js';
 import { replay } from './replay.js';
 import { expire, tidy } from './retention.js';
 import { LOG_SCHEMA } from './schema.js';
-import { findSessions } from './senders.js';
+import { findSender, findSessions } from './senders.js';
 import { SharedLog } from './shared-log.js';
 import { SharedRouter } from './shared-router.js';
 import { sqlInteger } from './sql.js';
@@ -54,7 +54,7 @@ export interface PostgresLogOptions {
 }
 
 /** A log that several processes share. Its functions are bound, so you can pass them around. */
-export interface PostgresLog extends Required<Omit<EventLog, 'findSender'>> {
+export interface PostgresLog extends Required<EventLog> {
   /** Identity of the log, the same in all processes. */
   readonly id: string;
   /**
@@ -63,7 +63,7 @@ export interface PostgresLog extends Required<Omit<EventLog, 'findSender'>> {
    *
    * @throws TypeError if it's called twice.
    */
-  readonly createRouter: (options?: Omit<RouterOptions, 'onChange' | 'findSender'>) => Commands;
+  readonly createRouter: (options?: Omit<RouterOptions, 'onChange'>) => Commands;
   /** Finishes pending appends, hands over its followers, and disconnects. */
   readonly close: () => Promise<void>;
 }
@@ -158,6 +158,8 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
     resolveCursor: (cursor) => shared.resolveCursor(cursor),
     missed: () => shared.markLoss(),
     append: (batch, sender) => shared.append(batch, sender),
+    findOwner: (session) => findSender(db.log, session),
+    findOriginal: (command) => shared.findOriginal(command),
     findSessions: (senders) => findSessions(db.read, senders),
     sync: shared.sync,
     onCommit: (listener) => listen('commit', listener),

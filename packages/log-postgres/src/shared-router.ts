@@ -13,8 +13,9 @@ import {
   type Routed,
   type Router,
   type RouterOptions,
+  storeCommand,
 } from '@aepkit/hub';
-import { coalesced, ignoreErrors, serial, systemTimers, within } from '@aepkit/utils';
+import { coalesced, serial, systemTimers, within } from '@aepkit/utils';
 
 import { decodePeer, encodePeer, EXPIRY_CUTOFF, replicaOf, SharedClaims } from './claims.js';
 import type { Query } from './database.js';
@@ -61,7 +62,7 @@ export class SharedRouter implements Commands {
   readonly #query: Query;
   readonly #log: SharedLog;
   readonly #options: RouterOptions;
-  /** Picks the target from all replicas' claims. Its `send` is a stub; `#decide` delivers. */
+  /** Picks the target from all replicas' claims. */
   readonly #router: Router;
   readonly #claims: SharedClaims;
   readonly #pendingResponses = new Map<string, (result: RouteResult) => void>();
@@ -101,7 +102,7 @@ export class SharedRouter implements Commands {
 
   hello(connection: PeerConnection): void {
     this.#claims.local.set(this.#claims.idOf(connection), connection);
-    this.#router.hello({ ...connection, send: () => connection.canSend?.() ?? true });
+    this.#router.hello({ ...connection, send: (command) => connection.send(command) });
   }
 
   seen(connection: PeerConnection, event: WireEvent, sender?: string): void {
@@ -150,14 +151,11 @@ export class SharedRouter implements Commands {
     const sessionSender = await findSender(this.#query, command.event.session ?? '');
     const decision = this.#router.route(command, from, sessionSender);
     if (decision.type === 'refused') return decision;
-    const target = this.#claims.local.get(this.#claims.idOf({ id: decision.connection }));
-    if (target === undefined) return await onRemoteTarget(replicaOf(decision.connection));
-    const sender = { name: senderOf(from.principal), mayAdopt: false, isExempt: () => true };
-    const admissions = await this.#log.append([this.#gate(command)], sender);
-    // A stored command cannot be rejected any more (AEP-0004 §4.5). If the target has left, the
-    // sender gets no ack.
-    ignoreErrors(() => target.send(command));
-    return { type: 'routed', admissions };
+    const isLocal = this.#claims.local.has(this.#claims.idOf({ id: decision.connection }));
+    if (!isLocal) return await onRemoteTarget(replicaOf(decision.connection));
+    const result = await storeCommand(this.#log, this.#gate(command), senderOf(from.principal));
+    if (result.type === 'routed') decision.deliver();
+    return result;
   }
 
   /**

@@ -3,8 +3,8 @@ import { buildWire, withoutHanging } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { createRouter } from '../../src/index.js';
-import { MAX_CLAIMS, MAX_HANDED, MAX_LENGTH } from '../../src/router.js';
-import { commandOf, peer } from './support.js';
+import { MAX_BYTES, MAX_CLAIMS, MAX_HANDED, MAX_LENGTH } from '../../src/router.js';
+import { commandOf, hand, peer, principal } from './support.js';
 
 const desk = () => peer({ role: 'consumer' });
 
@@ -26,20 +26,20 @@ describe('hostile names', () => {
     const router = createRouter();
     const target = peer();
     router.hello(target);
-    expect(router.route(commandOf({ session }), desk())).toMatchObject({ code: 'no-route' });
+    expect(hand(router, commandOf({ session }), desk())).toMatchObject({ code: 'no-route' });
     router.seen(target, buildWire({ session }));
     const command = commandOf({ session });
-    expect(router.route(command, desk())).toMatchObject({ type: 'handed' });
+    expect(hand(router, command, desk())).toMatchObject({ type: 'handed' });
     for (const other of names) {
       if (other !== session) {
-        expect(router.route(commandOf({ session: other }), desk())).toMatchObject({
+        expect(hand(router, commandOf({ session: other }), desk())).toMatchObject({
           code: 'no-route',
         });
       }
     }
     router.seen(target, buildWire({ type: 'session.ended', session, data: undefined }));
     expect(router.roster()).toEqual([]);
-    expect(router.route(command, desk())).toMatchObject({ type: 'handed' });
+    expect(hand(router, command, desk())).toMatchObject({ type: 'handed' });
   });
 });
 
@@ -61,14 +61,14 @@ describe('memory', () => {
       router.roster()[0]?.session,
       router.roster().at(-1)?.session,
     ]).toEqual([MAX_CLAIMS, 's3', last]);
-    expect(router.route(commandOf({ session: 's0' }), desk())).toMatchObject({ code: 'no-route' });
+    expect(hand(router, commandOf({ session: 's0' }), desk())).toMatchObject({ code: 'no-route' });
     const commands = Array.from({ length: MAX_HANDED + 1 }, () => commandOf({ session: last }));
     const sender = desk();
-    for (const each of commands) router.route(each, sender);
+    for (const each of commands) hand(router, each, sender);
     router.seen(target, buildWire({ type: 'session.ended', session: last, data: undefined }));
     expect(
       [commands[0], commands[1], commands.at(-1)].map(
-        (each) => each && router.route(each, sender).type,
+        (each) => each && hand(router, each, sender).type,
       ),
     ).toEqual(['refused', 'handed', 'handed']);
   });
@@ -102,7 +102,7 @@ describe('large inputs', () => {
         router.seen(target, within(event, session));
       }
       return sessions.filter(
-        (session) => router.route(within(command, session), from).type === 'handed',
+        (session) => hand(router, within(command, session), from).type === 'handed',
       );
     });
     expect(handed.length).toBe(sessions.length);
@@ -122,6 +122,30 @@ describe('text for people', () => {
       data: { scope: 'session', reason: 'hunter2' },
       capture: 'full',
     });
-    expect(JSON.stringify(router.route(command, desk()))).not.toContain('hunter2');
+    expect(JSON.stringify(hand(router, command, desk()))).not.toContain('hunter2');
   });
+});
+
+it("one sender's connections can't take all of the router's memory, and give it back", () => {
+  const router = createRouter();
+  const name = 'x'.repeat(MAX_LENGTH / 2);
+  const claim = (sender: string, number: number) => {
+    const agent = peer({ principal: principal(sender) });
+    const session = `${number}${name}`;
+    router.hello(agent);
+    router.seen(agent, { event: { ...buildWire().event, session }, json: '' });
+    return agent;
+  };
+  const claimsOf = (sender: string) => router.roster([sender]).length;
+
+  const fitting = Math.floor(MAX_BYTES / (2 * name.length));
+  const flood = Array.from({ length: fitting + 1 }, (_, number) => claim('kim', number));
+  const kept = claimsOf('kim');
+  expect(kept).toBeGreaterThan(fitting / 2);
+  expect(kept).toBeLessThanOrEqual(0.75 * fitting);
+  claim('ada', -1);
+  expect(claimsOf('ada')).toBe(1);
+  for (const agent of flood) router.closed(agent);
+  claim('kim', 0);
+  expect(claimsOf('kim')).toBe(1);
 });

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { createRouter } from '../../src/index.js';
-import { commandOf, EVERYBODY, NOBODY, peer, type TestPeer } from './support.js';
+import { commandOf, EVERYBODY, NOBODY, hand, peer, type TestPeer } from './support.js';
 
 type Step =
   | { readonly type: 'join'; readonly who: number; readonly kind: number }
@@ -123,7 +123,8 @@ describe('the router', () => {
               session: step.session,
               type: step.vendor ? 'x.acme.control.go' : 'control.pause',
             });
-            const answer = router.route(
+            const answer = hand(
+              router,
               command,
               peer({ role: 'consumer', principal: step.known ? EVERYBODY : NOBODY }),
             );

@@ -2,7 +2,7 @@ import type { Principal, Scope } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
 
-import type { PeerConnection } from '../../src/index.js';
+import type { PeerConnection, Router } from '../../src/index.js';
 
 export function principal(
   name = 'tester',
@@ -25,7 +25,7 @@ export const CORE = [
 /** A peer that remembers the commands it gets. */
 export interface TestPeer extends PeerConnection {
   readonly got: WireEvent[];
-  /** Result of `send`: true, false, or an error. */
+  /** Whether it takes commands, refuses them, or throws in `send`. */
   behave: 'take' | 'full' | 'throw';
 }
 
@@ -44,12 +44,18 @@ export function peer(overrides: Partial<PeerConnection> = {}): TestPeer {
     canSend: () => self.behave !== 'full',
     send(command) {
       if (self.behave === 'throw') throw new Error('reset');
-      if (self.behave === 'full') return false;
       self.got.push(command);
-      return true;
     },
   };
   return self;
+}
+
+/** Routes a command, and delivers it as if it had been stored. */
+export function hand(router: Router, command: WireEvent, from: PeerConnection, owner?: string) {
+  const result = router.route(command, from, owner);
+  if (result.type === 'refused') return result;
+  result.deliver();
+  return { type: 'handed', connection: result.connection };
 }
 
 export function commandOf(overrides: EventOverrides = {}): WireEvent {

@@ -55,9 +55,9 @@ export async function startRouter(options: RouterOptions) {
   return {
     settle,
     hello(connection: PeerConnection): void {
-      const send = (command: WireEvent): boolean => {
+      const send = (command: WireEvent): void => {
         receivers.push(connection.id);
-        return connection.send(command);
+        connection.send(command);
       };
       const home = place(connection.role !== 'consumer');
       homes.set(connection.id, home);
@@ -70,9 +70,10 @@ export async function startRouter(options: RouterOptions) {
     async route(command: WireEvent, from: PeerConnection) {
       await settle();
       const result = await place(false).route(command, from);
+      if (result.type === 'target') result.deliver();
       await settle();
       const connection = receivers.splice(0).join();
-      return result.type === 'routed' ? { type: 'handed', connection } : result;
+      return result.type === 'refused' ? result : { type: 'handed', connection };
     },
   };
 }

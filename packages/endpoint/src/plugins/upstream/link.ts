@@ -260,7 +260,7 @@ export class Link {
   async #recordLoss(earliest: Exhausted | undefined): Promise<void> {
     for (;;) {
       try {
-        await this.#options.hub.missed(earliest);
+        await this.#options.hub.missed(LINK_PRINCIPAL, earliest);
         return;
       } catch (error) {
         if (!(await delay(systemTimers, BACKOFF.minMs, this.#stop.signal))) throw error;

@@ -102,7 +102,7 @@ it('redact-at fan-out removes a secret that was found in an Event which the read
 
 it("at ingest, the token in the owner's file can't blank out the words of hooks", async () => {
   // A log that tracks senders checks them only after redaction. This one lets everybody in.
-  const events = { ...memoryLog(), findSender: () => undefined };
+  const events = { ...memoryLog(), findOwner: async () => undefined };
   const store = {
     settings: { data: string({ help: 'Unused.' }) },
     open: () => ({ id: 'test', events }),

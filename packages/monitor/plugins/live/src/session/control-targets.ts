@@ -74,10 +74,7 @@ export class ControlTargets {
       instance,
       capabilities: { control },
       send: (command, from) => {
-        if (this.#isClosed || from === undefined) return false;
-        // The hub logs the command right after `send` returns, and the ack must come after it.
-        queueMicrotask(() => void this.#receive(agent, command.event, from.principal));
-        return true;
+        if (from !== undefined) void this.#receive(agent, command.event, from.principal);
       },
     };
     const sink = callbackSink(() => undefined);

@@ -1,0 +1,123 @@
+// Checks that one sender can't harm another, or act in its name.
+import { deepStrictEqual, rejects } from 'node:assert';
+
+import type { Principal } from '@aepkit/access';
+import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
+import { callbackSink, createHub, createRouter, type EventLog, MAX_SOURCES } from '@aepkit/hub';
+
+import type { LogCheck, LogTrial } from './trial.js';
+
+/** More than any of our logs keeps in memory by default. */
+const FLOOD_SESSIONS = 1100;
+const ALL = { type: 'all' } as const;
+const REFUSED = { code: 'command-refused' };
+
+/** A hub in front of the log, whose agent `ada` has claimed the trial's session. */
+async function openHub(log: EventLog, trial: LogTrial) {
+  const hub = createHub({ log, commands: createRouter() });
+  const delivered: WireEvent[] = [];
+  const peer = (name: string) => ({
+    id: name,
+    role: 'both' as const,
+    principal: principalOf(name),
+    capabilities: { control: { accepts: ['control.cancel'] } },
+    send: (command: WireEvent) => void delivered.push(command),
+  });
+  const send = (name: string, events: readonly WireEvent[]) =>
+    hub.ingest(events, { principal: principalOf(name), via: 'connection', connection: peer(name) });
+
+  hub.connect({ sink: callbackSink(() => 0), principal: principalOf('ada'), peer: peer('ada') });
+  await send('ada', trial.events(0, 1));
+  return { hub, send, delivered };
+}
+
+function principalOf(name: string): Principal {
+  return { name, scopes: new Set(['emit', 'control'] as const), authenticated: true };
+}
+
+/** Returns the trial's Event with this `seq`, with other attributes. */
+function vary(trial: LogTrial, seq: number, attributes: Record<string, unknown>): WireEvent[] {
+  return trial.events(seq).map(({ event }) => {
+    const json = JSON.stringify({ ...event, ...attributes });
+    return wireEvent(JSON.parse(json) as AepEvent);
+  });
+}
+
+async function expectKept(log: EventLog, trial: LogTrial): Promise<void> {
+  const positions = [{ session: trial.session, epoch: 0, seq: 0 }];
+  const events = await trial.replay(log, { type: 'positions', positions });
+  deepStrictEqual(
+    events.map(({ event }) => event.seq),
+    [1],
+    'an innocent sender lost its Events',
+  );
+}
+
+export const SENDER_CHECKS: readonly LogCheck[] = [
+  {
+    name: 'flood',
+    rule: "A flood of sessions doesn't evict a sender that has fewer",
+    async run(log, trial) {
+      const { send } = await openHub(log, trial);
+      const flood = Array.from({ length: FLOOD_SESSIONS }, (_, i) => `${trial.session}-flood-${i}`);
+      await send(
+        'kim',
+        flood.flatMap((session) => vary(trial, 0, { id: session, session })),
+      );
+      await expectKept(log, trial);
+      if (log.durable === true) await expectKept(await trial.restart(), trial);
+    },
+  },
+  {
+    name: 'sources',
+    rule: `Behind a hub, a session has at most ${MAX_SOURCES} sources`,
+    async run(log, trial) {
+      const { send } = await openHub(log, trial);
+      const from = (number: number) => vary(trial, number, { source: `aep://localhost/${number}` });
+      const others = Array.from({ length: MAX_SOURCES - 1 }, (_, i) => from(i + 2)).flat();
+      // Another sender's attempts must not use up the owner's sources.
+      await rejects(send('kim', from(99)), { code: 'session-taken' });
+      await rejects(send('ada', [...others, ...from(99)]), { code: 'limit-exceeded' });
+      await send('ada', others);
+      await rejects(send('ada', from(99)), { code: 'limit-exceeded' });
+      await send('ada', trial.events(100));
+      deepStrictEqual((await trial.replay(log, ALL)).length, MAX_SOURCES + 2);
+    },
+  },
+  {
+    name: 'command-ids',
+    rule: "A command is delivered only if it's stored, or is its sender's retry of the stored one",
+    async run(first, trial) {
+      const command = (id: number, scope = 'session') =>
+        vary(trial, id, { type: 'control.cancel', seq: undefined, data: { scope } });
+      const original = command(7);
+      await (await openHub(first, trial)).send('kim', original);
+
+      const log = first.durable === true ? await trial.restart() : first;
+      const { send, delivered } = await openHub(log, trial);
+      const batches = trial.watch(log);
+      await rejects(send('kim', command(1)), REFUSED, "it accepted another Event's id");
+      await rejects(send('kim', command(7, 'run')), REFUSED, 'it accepted a changed command');
+      await rejects(send('lee', original), REFUSED, "it accepted another sender's command");
+      deepStrictEqual([delivered, batches], [[], []], 'a refused command was passed on');
+
+      const retry = command(7);
+      await send('kim', retry);
+      deepStrictEqual(delivered.splice(0), retry);
+      await Promise.allSettled([send('kim', command(8)), send('lee', command(8))]);
+      deepStrictEqual(delivered.length, 1, 'two commands with one id were both delivered');
+    },
+  },
+  {
+    name: 'missed-owner',
+    rule: "Behind a hub, an upstream can't report a loss in another sender's session",
+    needs: ['missed', 'cursor'],
+    async run(log, trial) {
+      const { hub } = await openHub(log, trial);
+      const cursor = log.cursor?.() ?? '';
+      await hub.missed(principalOf('upstream'), { session: trial.session, epoch: 0, seq: 50 });
+      await expectKept(log, trial);
+      deepStrictEqual((await log.resolveCursor?.(cursor))?.hasGap, false);
+    },
+  },
+];

@@ -1,0 +1,56 @@
+import { hash } from 'node:crypto';
+
+import { BoundedMap, Tally } from '@aepkit/utils';
+
+const MAX_KEY_LENGTH = 63;
+
+/** Bounds a name's length. Digests are longer than any unhashed name, so the two can't collide. */
+export function toKey(name: string): string {
+  return name.length > MAX_KEY_LENGTH ? hash('sha256', name) : name;
+}
+
+interface Holder<V> {
+  readonly sender: string;
+  /** Least recently set first. */
+  readonly entries: BoundedMap<V>;
+}
+
+/** A map that, when full, evicts the least recently set entry of the sender that has the most. */
+export class FairMap<V> {
+  readonly #maxEntries: number;
+  readonly #byKey = new Map<string, Holder<V>>();
+  readonly #bySender = new Map<string, Holder<V>>();
+  readonly #counts = new Tally<Holder<V>>();
+
+  constructor(maxEntries: number) {
+    this.#maxEntries = maxEntries;
+  }
+
+  get(key: string): V | undefined {
+    return this.#byKey.get(key)?.entries.get(key);
+  }
+
+  set(key: string, value: V, sender: string): void {
+    const holder = this.#bySender.get(sender) ?? { sender, entries: new BoundedMap<V>(Infinity) };
+    const isNew = !holder.entries.has(key);
+    if (isNew) this.delete(key);
+    holder.entries.set(key, value);
+    this.#counts.add(holder, isNew ? 1 : 0);
+    if (!isNew) return;
+
+    this.#bySender.set(sender, holder);
+    this.#byKey.set(key, holder);
+    if (this.#byKey.size <= this.#maxEntries) return;
+    const [oldest = ''] = this.#counts.largest?.entries.keys() ?? [];
+    this.delete(oldest);
+  }
+
+  delete(key: string): void {
+    const holder = this.#byKey.get(key);
+    if (holder === undefined) return;
+    this.#byKey.delete(key);
+    holder.entries.delete(key);
+    this.#counts.add(holder, -1);
+    if (holder.entries.size === 0) this.#bySender.delete(holder.sender);
+  }
+}
