@@ -2,7 +2,9 @@ import {
   callbackFailure,
   type CallbackOptions,
   type Caller,
+  FairBudget,
   type Limits,
+  OWNER,
   type RouteError,
   toLimits,
   toRejection,
@@ -17,10 +19,13 @@ import { parseContentType, type RequestView, requestView } from './request.js';
 import { errorResponse, receipt } from './response.js';
 
 /** Set a limit to `Infinity` to disable it. */
-export type ReceiveOptions = Partial<Limits> & CallbackOptions;
+export interface ReceiveOptions extends Partial<Limits>, CallbackOptions {
+  /** Who is sending, such as a user's id. Each sender then gets a share of `maxPendingBytes`. */
+  readonly sender?: string | undefined;
+}
 
-/** The bodies that all calls of `receiveEvents` are reading or handling. */
-let pendingBytes = 0;
+/** The bodies that are being read or handled. Calls with the same limit share a budget. */
+const budgets = new Map<number, FairBudget>();
 
 /**
  * Answers one POST of Events (AEP-0003 §3.2), after your own login. It checks the version, the
@@ -53,17 +58,16 @@ export async function receiveEvents(
     }
   }
 
+  const { maxPendingBytes, maxBodyBytes } = limits;
+  const budget =
+    budgets.get(maxPendingBytes) ?? new FairBudget(maxPendingBytes, { minShare: 2 * maxBodyBytes });
+  budgets.set(maxPendingBytes, budget);
+  const sender = options.sender === undefined ? OWNER : `user:${options.sender}`;
   const caller: Sender = {
-    sender: '',
+    sender,
     ingest: (body, shape = 'batch') => readEvents(body, shape, limits, store),
-    reserve(bytes) {
-      const fits = pendingBytes + bytes <= limits.maxPendingBytes;
-      if (fits) pendingBytes += bytes;
-      return fits;
-    },
-    release(bytes) {
-      pendingBytes -= bytes;
-    },
+    reserve: (bytes) => budget.take(sender, bytes),
+    release: (bytes) => budget.release(sender, bytes),
   };
 
   try {

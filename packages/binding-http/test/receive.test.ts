@@ -100,6 +100,23 @@ it('all calls share maxPendingBytes, and a failed one frees its part', async () 
   expect(await post(vi.fn())).toMatchObject({ status: 202 });
 });
 
+it("a sender that's named can't take all of maxPendingBytes", async () => {
+  const size = one.json.length;
+  const stored = Promise.withResolvers<undefined>();
+  const handle = vi.fn(() => stored.promise);
+  const post = (sender: string, callback: () => unknown) => {
+    const options = { sender, maxBodyBytes: size, maxPendingBytes: 4 * size };
+    return outcomeOf(receiveEvents(request(one.json), callback, options));
+  };
+
+  const waiting = [1, 2, 3].map(() => post('owner', handle));
+  await expect.poll(() => handle).toHaveBeenCalledTimes(3);
+  expect(await post('owner', vi.fn())).toMatchObject({ status: 503 });
+  expect(await post('ada', vi.fn())).toMatchObject({ status: 202 });
+  stored.resolve(undefined);
+  await Promise.all(waiting);
+});
+
 it.each([
   ['too large', '1388\r\n' + 'x'.repeat(5000) + '\r\n', { maxBodyBytes: 4000 }, 413],
   ['too slow', '1\r\n{\r\n', { bodyTimeoutMs: 1 }, 408],
