@@ -2,6 +2,7 @@
 // is itself an Event, which keeps the files readable by any AEP tool. It can't be forged: it has no
 // session, and Events without a session are never stored for a sender.
 import { AEP_VERSION, createId, parseEvent, type WireEvent } from '@aepkit/envelope';
+import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/helpers';
 import type { Exhausted, LogOffset } from '@aepkit/hub';
 import { ignoreErrors, isCount, isObject } from '@aepkit/utils';
 
@@ -38,7 +39,8 @@ export interface Batch extends Notes {
 
 export interface ReadBatch extends Batch {
   /** The lines since the previous marker. */
-  readonly lines: readonly Buffer[];
+  readonly body: Buffer;
+  readonly lineCount: number;
 }
 
 export function toLines(
@@ -65,24 +67,22 @@ export function toLines(
 
 /** Yields the complete batches in part of a file. `offset` is where the previous batch ended. */
 export function* splitBatches(bytes: Buffer, offset: LogOffset): Generator<ReadBatch> {
-  const lines: Buffer[] = [];
   let end = offset;
-  let batchStart = 0;
-  let hint = bytes.indexOf(MARKER_HINT);
-  for (const line of splitLines(bytes)) {
-    const lineEnd = line.byteOffset - bytes.byteOffset + line.length + 1;
-    const isCandidate = hint >= 0 && hint < lineEnd;
-    if (isCandidate) hint = bytes.indexOf(MARKER_HINT, lineEnd);
-    const marker = isCandidate ? parseMarker(line) : undefined;
-    if (marker === undefined) {
-      lines.push(line);
-      continue;
-    }
+  let start = 0;
+  for (let hint = bytes.indexOf(MARKER_HINT); hint >= 0;) {
+    const markerStart = bytes.lastIndexOf(LF, hint) + 1;
+    const markerEnd = bytes.indexOf(LF, hint) + 1;
+    if (markerEnd === 0) return;
+    hint = bytes.indexOf(MARKER_HINT, markerEnd);
+    const marker = parseMarker(bytes.toString('utf8', markerStart, markerEnd));
+    if (marker === undefined) continue;
+    const body = bytes.subarray(start, markerStart);
+    const lineCount = countLines(body);
     // Markers of earlier versions have no count, and share their offset with the whole commit.
     const after = Math.max(end, marker.after);
-    end = after + (marker.count ?? lines.length);
-    yield { ...marker, after, end, size: lineEnd - batchStart, lines: lines.splice(0) };
-    batchStart = lineEnd;
+    end = after + (marker.count ?? lineCount);
+    yield { ...marker, after, end, size: markerEnd - start, body, lineCount };
+    start = markerEnd;
   }
 }
 
@@ -90,36 +90,44 @@ export function* splitBatches(bytes: Buffer, offset: LogOffset): Generator<ReadB
  * Returns the Events that certainly belong to a batch, which are its last ones. A damaged line may
  * have been a marker, so those before it may be another sender's.
  */
-export function readEvents({ lines, after, end }: ReadBatch): WireEvent[] {
-  const parsed = lines.map(parseLine);
+export function readEvents({ body, lineCount, after, end }: ReadBatch): WireEvent[] {
+  const parsed = parseLines(body);
   const events = parsed.slice(parsed.lastIndexOf(undefined) + 1) as WireEvent[];
   const count = end - after;
-  const isOwn = events.length === count || events.length < Math.min(count, lines.length);
+  const isOwn = events.length === count || events.length < Math.min(count, lineCount);
   return isOwn ? events : [];
 }
 
 /** Whether the bytes after a file's last marker are more than a torn batch. */
 export function isDamagedTail(bytes: Buffer): boolean {
-  return [...splitLines(bytes)].some((line) => parseLine(line) === undefined);
+  return parseLines(bytes).includes(undefined);
 }
 
-function* splitLines(bytes: Buffer): Generator<Buffer> {
+function countLines(bytes: Buffer): number {
+  let count = 0;
+  for (let end = bytes.indexOf(LF); end >= 0; end = bytes.indexOf(LF, end + 1)) count += 1;
+  return count;
+}
+
+/** Returns each complete line's Event, or undefined if it's damaged. */
+function parseLines(bytes: Buffer): (WireEvent | undefined)[] {
+  const events = [];
   let start = 0;
   for (let end = bytes.indexOf(LF); end >= 0; end = bytes.indexOf(LF, start)) {
-    yield bytes.subarray(start, end);
+    const line = bytes.subarray(start, end);
+    // `parseEvent` is faster without options.
+    const options = line.length > DEFAULT_MAX_BYTES ? { maxBytes: Infinity } : undefined;
+    const wire = ignoreErrors(() => parseEvent(line, options));
+    events.push(wire?.event.session === undefined ? undefined : wire);
     start = end + 1;
   }
-}
-
-function parseLine(line: Buffer): WireEvent | undefined {
-  const wire = ignoreErrors(() => parseEvent(line, { maxBytes: Infinity }));
-  return wire?.event.session === undefined ? undefined : wire;
+  return events;
 }
 
 function parseMarker(
-  line: Buffer,
+  line: string,
 ): (Notes & { after: LogOffset; count?: number | undefined }) | undefined {
-  const event = ignoreErrors((): unknown => JSON.parse(line.toString()));
+  const event = ignoreErrors((): unknown => JSON.parse(line));
   if (!isObject(event) || event.session !== undefined || !isObject(event.data)) return undefined;
   const { [SENDER]: sender, [AFTER]: after, [COUNT]: count } = event.data;
   if (typeof sender !== 'string' || !isCount(after)) return undefined;

@@ -29,7 +29,7 @@ const SEGMENT_COUNT = 8;
 const MIN_FILE_BYTES = 4096;
 /** A block ends with the batch that takes it to this size. */
 const BLOCK_BYTES = 131_072;
-const SCAN_BYTES = 1_048_576;
+const SCAN_BYTES = 4_194_304;
 
 /** One log file. Each run starts a new one, so nothing is ever appended after a torn line. */
 interface Segment {
@@ -158,10 +158,10 @@ export class Segments {
   /** Returns a block's batches, or none if its file is gone. */
   read({ segment, position, size, after }: Block): Promise<StoredBatch[]> {
     return this.#reads(async () => {
-      const bytes = await orMissing(readRange(segment.path, position, size));
+      const bytes = await orMissing(readInto(Buffer.allocUnsafe(size), segment.path, position));
       return Array.from(splitBatches(bytes ?? Buffer.alloc(0), after), (batch) => {
         const events = readEvents(batch);
-        if (events.length < batch.lines.length) this.#reportDamage(segment, batch.after);
+        if (events.length < batch.lineCount) this.#reportDamage(segment, batch.after);
         return { ...batch, events };
       });
     });
@@ -191,19 +191,19 @@ export class Segments {
 
   async #scan(segment: Segment): Promise<void> {
     const { size } = await stat(segment.path);
-    let length = SCAN_BYTES;
+    let space = Buffer.allocUnsafe(Math.min(size, SCAN_BYTES));
     for (let isDone = false; !isDone;) {
       const position = segment.bytes;
-      const bytes = await readRange(segment.path, position, Math.min(length, size - position));
+      const bytes = await readInto(space, segment.path, position);
       for (const batch of splitBatches(bytes, this.end)) {
         this.#index(segment, batch);
-        const isComplete = batch.lines.length === batch.end - batch.after;
+        const isComplete = batch.lineCount === batch.end - batch.after;
         if (!isComplete) this.#reportDamage(segment, batch.after);
       }
-      isDone = position + length >= size;
+      isDone = position + space.length >= size;
       const tail = bytes.subarray(segment.bytes - position);
       if (isDone && isDamagedTail(tail)) this.#reportDamage(segment, this.end);
-      if (segment.bytes === position) length *= 2;
+      if (!isDone && segment.bytes === position) space = Buffer.allocUnsafe(2 * space.length);
     }
     segment.bytes = size;
     this.#all.push(segment);
@@ -286,12 +286,10 @@ function sizeOf(lines: readonly WireEvent[]): number {
   return lines.reduce((sum, { json }) => sum + Buffer.byteLength(json) + 1, 0);
 }
 
-async function readRange(path: string, position: number, length: number): Promise<Buffer> {
+async function readInto(space: Buffer, path: string, position: number): Promise<Buffer> {
   const file = await open(path);
-  const { buffer, bytesRead } = await file
-    .read(Buffer.allocUnsafe(length), { position })
-    .finally(() => file.close());
-  return buffer.subarray(0, bytesRead);
+  const { bytesRead } = await file.read(space, { position }).finally(() => file.close());
+  return space.subarray(0, bytesRead);
 }
 
 async function flush(path: string): Promise<void> {

@@ -101,12 +101,12 @@ it('duplicates and owners are remembered for more than 1,000 sessions, across a 
   ]);
 });
 
-it("a start refills the buffer from the files' last quarter of its size", async () => {
+it("a start refills the buffer from the files' last eighth of its size", async () => {
   const { open } = await setup();
   const before = await open();
   for (const seq of range(0, 4)) await before.append([padded(seq, 200_000)]);
   await before.close();
-  const log = await open({ bytes: 4 * 400_000 });
+  const log = await open({ bytes: 8 * 400_000 });
   expect(await log.append([event(1), event(2)])).toEqual(['admitted', 'duplicate']);
 });
 
