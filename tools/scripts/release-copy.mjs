@@ -1,5 +1,5 @@
 // Published packages name the address of the repository, which is known only at a release. So
-// changesets publishes from a copy that has the address, and the working tree never changes.
+// changesets packs from a copy that has the address, and the working tree never changes.
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
 

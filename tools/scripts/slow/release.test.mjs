@@ -1,6 +1,6 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { basename, delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -11,7 +11,7 @@ import { getPackages } from '@manypkg/get-packages';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '../../..');
-const PUBLISH = join(ROOT, 'tools/scripts/publish.mjs');
+const PACK = join(ROOT, 'tools/scripts/pack-release.mjs');
 const PATH = [join(ROOT, 'node_modules/.bin'), process.env.PATH].join(delimiter);
 const REPOSITORY = 'https://github.com/example/aepkit';
 const SUMMARY = 'A change that only this test makes.';
@@ -92,9 +92,9 @@ describe('a release in a copy of the workspace (needs pnpm in PATH)', () => {
     expect(changelog).toContain('First release.');
   });
 
-  it('the release publishes nothing without the QUIC module', async () => {
+  it('the release packs nothing without the QUIC module', async () => {
     await using registry = await startEmptyRegistry();
-    const args = [PUBLISH, '--repository', REPOSITORY];
+    const args = [PACK, '--repository', REPOSITORY];
     await expect(
       run(process.execPath, args, workspace, { PNPM_CONFIG_REGISTRY: registry.url }),
     ).rejects.toMatchObject({ code: 1, stderr: expect.stringContaining('npm run build:quic') });
@@ -104,16 +104,20 @@ describe('a release in a copy of the workspace (needs pnpm in PATH)', () => {
   it('a dry run packs every package with its licence, its address and links that work', async () => {
     await using registry = await startEmptyRegistry();
     const before = await readPublicPackages(workspace);
+    const packed = folder.file('release');
     const remote = 'https://me:secret@github.com/example/aepkit.git';
-    await run(process.execPath, [PUBLISH, '--dry-run', '--repository', remote], workspace, {
-      PNPM_CONFIG_REGISTRY: registry.url,
-      TMPDIR: folder.path,
-    });
+    await run(
+      process.execPath,
+      [PACK, '--dry-run', '--repository', remote, '--out', packed],
+      workspace,
+      {
+        PNPM_CONFIG_REGISTRY: registry.url,
+      },
+    );
 
     expect([...registry.methods]).toEqual(['GET']);
     expect(await readPublicPackages(workspace)).toEqual(before);
 
-    const packed = readdirSync(folder.path).find((name) => name.startsWith('aepkit-packed-'));
     for (const { packageJson } of before) {
       const { name, version } = packageJson;
       const tarball = join(packed, 'packages', `aepkit-${basename(name)}-${version}.tgz`);

@@ -62,8 +62,36 @@ it('docs/README.md lists every page, so that each is in the sidebar of the site'
   expect(guides.filter((page) => !contents.includes(`](${page.replace(sep, '/')})`))).toEqual([]);
 });
 
-// Until the scope is registered, anyone could publish under it. See docs/contributing/releasing.md.
-it('no page installs one of our packages from the registry', () => {
-  const install = /\b(?:npx|npm i(?:nstall)?|pnpm add)(?: [\w-]+)*\s@aepkit\//;
-  expect(pages.filter((page) => install.test(readFileSync(join(ROOT, page), 'utf8')))).toEqual([]);
+/** Other people's packages that a page may tell its reader to install or run. */
+const THIRD_PARTY = new Set(
+  '@hono/node-server @types/ws ai express hono koffi node pnpm typebox vitest ws'.split(' '),
+);
+const INSTALL =
+  /\b(?:(?:npm|pnpm|yarn|bun)(?: -\S+(?: [^\s-]\S*)??)* (?:install|i|add)\b(?<all>[^`\n#&|;]*)|(?:npx|bunx|npm exec|(?:pnpm|yarn) dlx)(?: --yes| -y)? (?<one>[\w@/.-]+))/g;
+
+/** Returns the names that a text's commands would fetch from the registry. */
+function installedBy(text) {
+  const code = text.match(/```[^]*?```|`[^`]*`|^ {4}.*/gm) ?? [];
+  return [...code.join('\n').replaceAll('\\\n', '').matchAll(INSTALL)]
+    .flatMap(({ groups }) => (groups.all ?? groups.one).replace(/--prefix \S+/, '').split(' '))
+    .filter((word) => /^[a-z@]/.test(word))
+    .map((word) => word.replace(/(?<=.)@.*/, ''));
+}
+
+// Whoever registers a name runs code on our readers' machines. That includes our own names, until
+// the scope is registered: see docs/contributing/releasing.md.
+it('no page installs a name from the registry that anyone could take', () => {
+  const everyPage = globSync('**/*.md', { cwd: ROOT, exclude: ['**/node_modules', '**/dist'] });
+  expect(installedBy('`npm i --prefix ~/a -g b@1 ./c @d/e` `npx -y f g`')).toEqual([
+    'b',
+    '@d/e',
+    'f',
+  ]);
+  expect(
+    everyPage.flatMap((page) =>
+      installedBy(readFileSync(join(ROOT, page), 'utf8'))
+        .filter((name) => !THIRD_PARTY.has(name))
+        .map((name) => `${page}: ${name}`),
+    ),
+  ).toEqual([]);
 });

@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { launchNode } from '@aepkit/testkit';
@@ -7,7 +8,7 @@ import { chooseTag, withAbsoluteLinks, withRegistryInstalls } from '../release-c
 
 it('the release asks for the address of the repository if the remote has none', async () => {
   const args = ['--dry-run', '--repository', '../clone'];
-  const { exit } = launchNode(join(import.meta.dirname, '../publish.mjs'), { args });
+  const { exit } = launchNode(join(import.meta.dirname, '../pack-release.mjs'), { args });
   expect(await exit).toMatchObject({ code: 1, stderr: expect.stringContaining('--repository') });
 });
 
@@ -34,4 +35,29 @@ it.each([
 it('a published README installs from the registry', () => {
   const line = '`npm --prefix PATH/TO/aepkit run pack:kit binding-sse hub && npm install hono`';
   expect(withRegistryInstalls(line)).toBe('`npm install @aepkit/binding-sse @aepkit/hub hono`');
+});
+
+const WORKFLOWS = join(import.meta.dirname, '../../../.github/workflows');
+const PRIVILEGE = /\bsecrets\b|: write/;
+const workflows = readdirSync(WORKFLOWS).map((file) => {
+  const source = readFileSync(join(WORKFLOWS, file), 'utf8').replace(/(?:^| )#.*/gm, '');
+  const [header, jobs] = source.split(/^jobs:\n/m);
+  return { file, header, jobs: jobs.split(/^(?= {2}\S)/m) };
+});
+
+it('no workflow gives all of its jobs a secret or the right to write', () => {
+  for (const { file, header } of workflows) {
+    expect(header, file).toMatch(/^permissions:/m);
+    expect(header, file).not.toMatch(PRIVILEGE);
+  }
+});
+
+it('a job that can publish waits for an environment, and neither installs nor builds', () => {
+  const privileged = workflows.flatMap(({ jobs }) => jobs).filter((job) => PRIVILEGE.test(job));
+  expect(privileged).not.toEqual([]);
+  for (const job of privileged) {
+    expect(job).toMatch(/^ {4}environment:/m);
+    expect(job).not.toMatch(/uses: (?!actions\/(?:setup-node|download-artifact|deploy-pages)@)/);
+    expect(job).not.toMatch(/\bnpm (?!publish |view )|\b(?:npx|pnpm|install|container|git|curl)\b/);
+  }
 });

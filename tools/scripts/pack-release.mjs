@@ -1,9 +1,9 @@
-// `npm run release`: runs `changeset publish`, or `changeset pack` for a dry run.
-// docs/contributing/releasing.md has the steps of a release.
+// `npm run pack:release`: packs the versions that the registry doesn't have yet. Only the release
+// workflow publishes them. docs/contributing/releasing.md has the steps.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 
 import { getPackages } from '@manypkg/get-packages';
@@ -42,35 +42,23 @@ function checkQuic({ rootDir }, isDryRun) {
   console.error(`warning: ${problem}`);
 }
 
-function changeset(args, cwd, env = {}) {
-  const { status } = spawnSync('changeset', args, {
-    cwd,
-    env: { ...process.env, ...env },
+function pack(copy, folder) {
+  const { status } = spawnSync('changeset', ['pack', '--out-dir', folder], {
+    cwd: copy,
     stdio: 'inherit',
     shell: process.platform === 'win32',
   });
-  if (status !== 0) {
-    throw new Error(`changeset ${args[0]} has failed. Fix the cause, and try again`);
-  }
+  if (status !== 0) throw new Error('changeset pack has failed. Fix the cause, and try again');
+  console.log(`The tarballs are in ${join(folder, 'packages')}`);
 }
 
-function pack(copy) {
-  const folder = mkdtempSync(join(tmpdir(), 'aepkit-packed-'));
-  changeset(['pack', '--out-dir', folder], copy);
-  console.log(`Nothing was published. The tarballs are in ${join(folder, 'packages')}`);
-}
-
-function publish(copy) {
-  const canSign = process.env.GITHUB_ACTIONS === 'true';
-  if (!canSign) {
-    console.error('warning: the packages get no provenance. Only the workflow can sign them');
-  }
-  changeset(['publish', '--no-git-tag'], copy, { PNPM_CONFIG_PROVENANCE: String(canSign) });
-}
-
-async function release() {
+async function packRelease() {
   const { values } = parseArgs({
-    options: { 'dry-run': { type: 'boolean' }, repository: { type: 'string' } },
+    options: {
+      'dry-run': { type: 'boolean' },
+      out: { type: 'string' },
+      repository: { type: 'string' },
+    },
   });
   // Without `--` in the command, npm takes the flag for itself.
   const isDryRun = values['dry-run'] ?? process.env.npm_config_dry_run === 'true';
@@ -84,16 +72,15 @@ async function release() {
   const copy = mkdtempSync(join(tmpdir(), 'aepkit-release-'));
   try {
     copyForRelease(workspace, copy, { repository, tag });
-    if (isDryRun) pack(copy);
-    else publish(copy);
+    pack(copy, resolve(values.out ?? mkdtempSync(join(tmpdir(), 'aepkit-packed-'))));
   } finally {
     rmSync(copy, { recursive: true, force: true });
   }
 }
 
 try {
-  await release();
+  await packRelease();
 } catch (error) {
-  console.error(`cannot release: ${error.message}`);
+  console.error(`cannot pack the release: ${error.message}`);
   process.exitCode = 1;
 }
