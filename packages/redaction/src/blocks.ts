@@ -29,7 +29,7 @@ function trimSpan(text: string, { start, end }: Span): Span {
 }
 
 /** A YAML key with no value on its line. */
-const YAML_PARENT = /^(?<indent>[ \t-]*)["']?[\w.-]+["']?:[ \t]*$/;
+const YAML_PARENT = /^(?<indent>[ \t-]*)["']?[\w.-]{1,128}["']?:[ \t]*$/;
 /** The next non-empty YAML line, up to its value. */
 const YAML_LINE =
   /(?:\r?\n){1,8}(?<indent>[ \t]*)(?<dash>-[ \t]+)?(?:["']?(?<name>[\w.@/-]{1,128})["']?:(?:[ \t]+|(?=\r?\n|$))|(?<comment>#))?/y;
@@ -108,7 +108,8 @@ const CELLS: readonly (readonly [separator: RegExp, cell: RegExp])[] = [
   [/;(?=\S)/, /(?<=^|;)(?:"(?:[^"]|"")*"|[^;]*)/g],
   [/\S {2}/, /\S+(?: \S+)*/g],
 ];
-const HEADING = /^[\w "|│,;\t.-]{1,1000}$/;
+/** A row that starts with a number is data, or a line in a listing such as `cat -n` prints. */
+const HEADING = /^(?!\s*\d+\b)[\w "|│,;\t.-]{1,1000}$/;
 /** A line between rows. */
 const BORDER = /^[ |│+:=─┼├┤-]+$/;
 const NO_VALUE = /^(?:null|\\N|\*+|-+)$/i;

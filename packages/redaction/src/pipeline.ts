@@ -119,7 +119,7 @@ function isStringList(value: unknown): boolean {
   return Array.isArray(value) && value.every((item) => typeof item === 'string');
 }
 
-function groupByNeeds(rules: readonly Rule[], scanner: Scanner): Group[] {
+export function groupByNeeds(rules: readonly Rule[], scanner: Scanner): Group[] {
   const groups = new Map<RegExp | undefined, Group>();
   for (const rule of rules) {
     const { needs, command } = rule;

@@ -225,3 +225,8 @@ it("a stranger can't add to someone else's secrets, or crowd out the owner's", (
   for (let index = 0; index < 1100; index += 1) sessions.of(`${index}`, 'kim').add('maple-42');
   expect(sessions.entries()).toEqual([['one', ['tiger-42']]]);
 });
+
+it("doesn't remember the version of a dependency that is named like a credential", () => {
+  const text = '"@shop/api-key": "workspace:*",\n"@shop/cart": "workspace:*"';
+  expect(createRedactor().text(text)).toContain('"@shop/cart": "workspace:*"');
+});

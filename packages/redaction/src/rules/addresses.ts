@@ -13,8 +13,8 @@ export const ADDRESSES: readonly Rule[] = [
     // anything, up to the last `@` before the host. Digits or a variable followed by a path are a
     // port.
     before:
-      /:\/\/(?!git@)[^\s/:"'`<>[\\]{0,256}:(?!(?:\d{1,5}|\$?\{\w{1,64}\}|\$[A-Z_]{1,64})[/?#])/g,
-    value: /[^\s"'`<>]{1,400}(?<!\/)(?=@(?!sha256:)[\w[${%/])/y,
+      /:\/\/(?!git@)[^\s/:"'`<>[\\]{0,256}:(?!(?:\d{1,5}|\$?\{\w{1,64}\}|\$[A-Z_]{1,64})[/?#<>])/g,
+    value: /(?:[^\s"'`<]|<(?!\/)|\b["'`]\b){1,400}(?<!\/)(?=@(?!sha256:)[\w[${%/])/y,
     isCertain: true,
     accepts: (value) => !isUrlPlaceholder(value),
     // The second example matches because the rules also run on the decoded text (../find-edits.ts).
@@ -22,6 +22,7 @@ export const ADDRESSES: readonly Rule[] = [
       'https://me:⟦pw⟧@h/x',
       'https%3A%2F%2Fme%3A⟦pw⟧%40h',
       'postgres://app:⟦p@s/s?x⟧@db:5432/x',
+      "postgres://app:⟦made>Up<9'9⟧@db/app",
       'redis://:⟦pw⟧@h',
       'https://me:⟦a#b/c?d⟧@h/@scope/pkg',
       'amqp://me:⟦$ecret⟧@h',
@@ -35,6 +36,8 @@ export const ADDRESSES: readonly Rule[] = [
       'https://u:$DB_PASS@h',
       'postgres://{user}:{password}@h',
       'https://h/@scope/pkg',
+      '<a href=http://h:80>@kim</a>',
+      'postgres://app:<password>@db',
       'ssh://git@host:22/x',
       'git+ssh://git@host:org/x@main',
       'docker://node:alpine@sha256:1a',

@@ -7,11 +7,12 @@ import { looksSecret } from '../values.js';
 import { afterName, ARGUMENT, ASSIGNS, isArgument, MARKS, NAMED } from './syntax.js';
 
 const { raw } = String;
+const REQUIRED = '(?:passw(?:or)?d|secret|api[_-]?key|token)';
 /**
  * The names whose values must always be redacted (AEP-0003 §9.4a), including quoted names followed
  * by a string. This doesn't cover the operand in `token === x` or `token := x`.
  */
-const REQUIRED_NAMES = raw`(?:passw(?:or)?d|secret|api[_-]?key|token)(?=\s*[=:](?![=>~]+\s)|["']\s*[=:] ?["'])`;
+const REQUIRED_NAMES = raw`${REQUIRED}(?=\s*[=:](?![=>~]+\s)|["']\s*[=:] ?["'])`;
 /** Programs that often follow a variable in a command: `TOKEN=x npm test`. */
 const PROGRAM =
   /^\S+ (?:npm|npx|pnpm|yarn|node|bun|deno|python3?|uv|pytest|go|cargo|make|docker|git|gh|gpg|ssh|curl|psql|mysql|aws|terraform|kubectl|bash|sh|sudo|aep)(?: |$)/;
@@ -45,7 +46,7 @@ function isTestResult(value: string, { lead }: Context): boolean {
  * other rules.
  */
 function readRequiredValue(text: string, offset: number): Block {
-  const secrets = readValue(text, offset).filter(
+  const secrets = readValue(text, offset, true).filter(
     ({ start }, index) => index === 0 || !/\s/.test(text.slice(offset, start)),
   );
   // After `if password:`, the value can be the name of the next assignment.
@@ -87,6 +88,15 @@ export const ASSIGNMENTS: readonly Rule[] = [
     ],
   },
   {
+    finds: 'the same values with all of their punctuation, if the line is one assignment',
+    isRequired: true,
+    needs: NAMED,
+    before: new RegExp(raw`${REQUIRED}=(?<=^(?:export )?[\w.-]{1,128}=)`, 'yim'),
+    value: /(?!(["'`]).*\1$)[^\s\0]+$/my,
+    secret: ['DB_PASSWORD=⟦*a"b)?⟧', 'A=1\nexport TOKEN=⟦"a"#b⟧\r\nB=2'],
+    harmless: ['TOKEN=""'],
+  },
+  {
     finds: 'values of other credential names, and after other operators, unless they are code',
     ...afterName('', `${MARKS}${ASSIGNS}`),
     accepts: (value, context) => !isCode(value, context) && !isExplanation(value, context),
@@ -100,11 +110,14 @@ export const ASSIGNMENTS: readonly Rule[] = [
       'const secretKey = ⟦Buffer.from("abc"⟧);',
       'const secretKey = process.env.KEY ?? "⟦abc⟧";',
       'if (password === "⟦a b⟧") return;',
+      'if (apiKey !== "⟦a b⟧") return;',
+      'docker run -e SECRET_KEY=⟦ab&made=Up99⟧ app',
       '[ $PASSWORD == ⟦swordfish⟧ ]',
       'SECRET_KEY=⟦${KEY:-abc⟧}',
     ],
     harmless: [
       'if (token === undefined) return;',
+      'if (token !== expected) return;',
       'data.password === data.confirm,',
       'typeof token === "string"',
       'const tokenText = await readFile(path);',

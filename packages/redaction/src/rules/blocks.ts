@@ -69,6 +69,7 @@ export const BLOCKS: readonly Rule[] = [
     harmless: [
       '| Token | Meaning |\n|---|---|\n| if | a condition |',
       '  user, password, host,\n  port, name, options,',
+      '    41\t    or not next_token\n    42\t    claim(job_id=job.id)',
       'NAME      SECRETS   AGE\ndefault   1         12d',
     ],
   },

@@ -7,7 +7,8 @@ import type { Rule } from '../rule.js';
 export const OWN_SECRETS: readonly Rule[] = [
   {
     finds: 'aepkit settings whose URL is a secret',
-    before: /notify[-_](?:ntfy|webhook|slack|discord)["']?[ \t]*[=: ][ \t]*["']?(?=https?:)/gi,
+    before:
+      /notify[-_](?:ntfy|webhook|slack|discord)["']?(?:[ \t]*[=:]|[ \t])[ \t]*["']?(?=https?:)/gi,
     value: /[^\s"'`]+/y,
     secret: ['notify-ntfy = "⟦https://push.example/a⟧"', 'AEP_NOTIFY_WEBHOOK=⟦http://h/x⟧ aep'],
     harmless: ['set notify-ntfy first'],

@@ -14,7 +14,7 @@ export const MARKS: string = raw`(?:${QUOTE}\]?|\*{1,2}|</\w{1,6}>){0,3}`;
  * An assignment or comparison in any language, optionally followed by markup, PHP's `string(2)` or
  * a line continuation.
  */
-export const ASSIGNS: string = raw`\s*(?:[?|+]{0,2}={1,3}[>~]?|:{1,3}=?|：)\s*(?:\*{1,2}\s*|</\w{1,6}>\s*|string\(\d+\) |\\\r?\n\s*)?`;
+export const ASSIGNS: string = raw`\s*(?:[?|+]{0,2}={1,3}[>~]?|!==?(?= ?["'])|:{1,3}=?|：)\s*(?:\*{1,2}\s*|</\w{1,6}>\s*|string\(\d+\) |\\\r?\n\s*)?`;
 
 /** The text between a flag and its argument, in shells and in lists of strings. */
 export const ARGUMENT: string = raw`(?:${QUOTE}?(?:,\s*|[ \t]+)(?:\\\r?\n\s*)?|=)`;
