@@ -59,6 +59,8 @@ async function stayAway(variables, events, perSession) {
   return { share: (100 * received) / events, ingestSeconds, startSeconds, readSeconds, bytes };
 }
 
+// Each relay and folder has an exit listener.
+process.setMaxListeners(20);
 const bench = openBench('catch-up');
 const newFolder = () => ({ AEP_STORE: join(createHome(), 'events') });
 const ALL = { unit: '%', atLeast: 100 };

@@ -19,7 +19,7 @@ async function check(open: LogTarget['open']) {
 }
 
 it.each([
-  ['memory', () => memoryLog(), ['restart', 'restart-cursor', ...SHARED]],
+  ['memory', () => memoryLog(), ['restart', 'restart-cursor', ...SHARED, 'close']],
   ['files', openFileLog, SHARED],
   ['SQLite', openHistory, SHARED],
 ])('the log in %s keeps the contract', async (_, open, skipped) => {
@@ -57,6 +57,18 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
   ['cursor', (log) => ({ resolveCursor: async () => ({ offset: log.offset(), hasGap: false }) })],
   ['forged-cursor', () => ({ resolveCursor: async () => ({ offset: 0, hasGap: true }) })],
   ['missed', () => ({ missed: () => undefined })],
+  [
+    'many-sessions',
+    (log) => ({
+      replay: (from, upTo) =>
+        log.replay(from.type === 'offset' ? { ...from, skipEvicted: true } : from, upTo),
+    }),
+  ],
+  [
+    'depth',
+    (log) => ({ append: (batch) => log.append(batch.filter(({ event }) => event.seq !== 2)) }),
+  ],
+  ['overlapping-replay', (log) => ({ replay: (from, upTo) => log.replay(from, upTo - 1) })],
   ['restart', () => ({ durable: true })],
   ['restart-cursor', () => ({ durable: true })],
 ])('the check %s catches a log that breaks its rule', async (name, mistake) => {

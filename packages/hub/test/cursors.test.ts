@@ -1,9 +1,11 @@
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { withResolvers } from '@aepkit/utils';
 import { expect, it } from 'vitest';
 
 import { createHub, type Hub, memoryLog, type SubscribeRequest } from '../src/index.js';
+import { MAX_SESSION_GAPS } from '../src/pending-gap-markers.js';
 import { EVERYTHING, POST, settle, TestSink } from './support.js';
 
 const emit = (hub: Hub, session: string, more = {}) =>
@@ -150,6 +152,46 @@ it('a catch-up that breaks off continues where it was', async () => {
   for (const session of 'abc') await emit(hub, session);
   const { cursors } = await subscribe(hub, { cursor });
   expect((await subscribe(hub, { cursor: cursors[1]! })).sessions()).toEqual(['b', 'c']);
+});
+
+it('a checkpoint still reports a later loss, and never leads past its cursor', async () => {
+  const hub = createHub();
+  await emit(hub, 'a');
+  const cursor = await takeCursor(hub);
+  await hub.missed(EVERYTHING);
+  await emit(hub, 'b');
+  const { sessions, cursors } = await subscribe(hub, { cursor: `${cursor}~2` });
+  expect([sessions(), cursors[1]]).toEqual([['b'], '']);
+});
+
+it('an Event that arrives while a cursor is being resolved comes once, after the replay', async () => {
+  const log = memoryLog();
+  const gate = withResolvers();
+  const hub = createHub({
+    log: { ...log, resolveCursor: (cursor) => gate.promise.then(() => log.resolveCursor!(cursor)) },
+  });
+  const cursor = await takeCursor(hub);
+  await emit(hub, 'a');
+  const end = await takeCursor(hub);
+  const { sessions, cursors } = await subscribe(hub, { cursor });
+  await emit(hub, 'b');
+  gate.resolve();
+  await settle();
+  expect([sessions(), cursors]).toEqual([
+    ['a', 'b'],
+    [cursor, end],
+  ]);
+});
+
+it('a consumer is disconnected once a session has too many gaps to remember', async () => {
+  const hub = createHub();
+  const { sink } = await subscribe(hub, {});
+  const miss = (seq: number) => hub.missed(EVERYTHING, { session: 's', epoch: 0, seq });
+  for (let seq = 1; seq <= MAX_SESSION_GAPS; seq += 1) await miss(seq);
+  await miss(1);
+  expect(sink.closing).toBeUndefined();
+  await miss(MAX_SESSION_GAPS + 1);
+  expect(sink.closing?.reason).toBe('replay-evicted');
 });
 
 it('a closed hub leaves no timer for cursors behind', async () => {

@@ -1,5 +1,6 @@
 // The same behavior on every log.
-import { cp, rm } from 'node:fs/promises';
+import { cp, readdir, rm, stat, truncate } from 'node:fs/promises';
+import { join } from 'node:path';
 
 import { parseEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
@@ -108,6 +109,16 @@ describe.each(Object.entries({ memory: inMemory, ...DURABLE }))('in %s', (_name,
     }
   });
 
+  it("after an upstream's loss, a cursor gets a gap and only what it has missed", async () => {
+    const { log, add, head, replay } = await start(await create());
+    await add(['before']);
+    const cursor = await head();
+    await add(['a']);
+    await log.missed?.();
+    await add(['b']);
+    expect(await replay(cursor)).toEqual(['gap', 'a', 'b']);
+  });
+
   it('numbers above 2^53 arrive unchanged', async () => {
     const { log, subscribe } = await start(await create());
     const data = '{"n":12345678901234567890}';
@@ -152,6 +163,23 @@ describe.each(['SQLite', 'PostgreSQL'] as const)('in %s', (name) => {
     expect(await replay(cursor, {}, headers)).toEqual(['of-ann']);
     expect(await replay('earliest', {}, headers)).toEqual(['of-ann']);
   });
+});
+
+it("a power failure that undoes a cursor's Event costs a gap, and repeats nothing", async () => {
+  await using dir = await tempDir();
+  const path = dir.file('log');
+  const storage = { open: () => openFileLog({ path }) };
+  const first = await start(storage);
+  await first.add(['kept']);
+  await first.add(['undone']);
+  const cursor = await first.head();
+  await first.close();
+  const file = join(path, ...(await readdir(path)));
+  await truncate(file, (await stat(file)).size - 1);
+
+  const second = await start(storage);
+  await second.add(['a', 'b']);
+  expect(await second.replay(cursor)).toEqual(['gap', 'a', 'b']);
 });
 
 it("a replica delivers another one's Events, and accepts its cursors", async () => {

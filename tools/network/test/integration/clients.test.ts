@@ -95,9 +95,18 @@ describe.each(Object.entries(CLIENTS))('the %s client', (_, connect) => {
   });
 
   it.each([
-    ['its cursor', '', ['missed']],
-    ['a stale cursor, with a gap', 'x', ['stale-cursor', 'before', 'missed']],
-  ])('resumes at %s', async (_, damage, expected) => {
+    ['its cursor', { damage: '', hasLoss: false }, ['missed']],
+    [
+      'its cursor after a loss, with a gap',
+      { damage: '', hasLoss: true },
+      ['stale-cursor', 'missed'],
+    ],
+    [
+      'the start if its cursor is unknown',
+      { damage: 'x', hasLoss: false },
+      ['stale-cursor', 'before', 'missed'],
+    ],
+  ])('resumes at %s', async (_, { damage, hasLoss }, expected) => {
     const agent = createId();
     const send = (subject: string) =>
       client.send(buildWire({ id: createId(), session: createId(), agent, subject }));
@@ -107,6 +116,7 @@ describe.each(Object.entries(CLIENTS))('the %s client', (_, connect) => {
     const positions = { load: () => [], save: vi.fn(), saveCursor: saved.resolve };
     const first = client.subscribe({ filter: { agent }, positions });
     await Promise.all([Array.fromAsync(first), saved.promise.then(() => first.close())]);
+    if (hasLoss) await endpoint.loseEvents();
     await send('missed');
 
     const loadCursor = async () => damage + (await saved.promise);

@@ -54,6 +54,8 @@ export async function startEndpoint() {
         client.subscribe({ filter: { session }, from: 'all', live: false }),
       );
     },
+    /** Reports that Events were lost on their way to the endpoint. */
+    loseEvents: () => hub.missed({ name: 'link', scopes: new Set(), authenticated: true }),
     /** Lets a test make the hub fail. */
     spyOnIngest() {
       const ingest = vi.spyOn(hub, 'ingest');

@@ -43,16 +43,6 @@ it.each([0, 3])(
   },
 );
 
-it("after an upstream's loss, a consumer gets a gap and only what it has missed", async () => {
-  const log = memoryLog();
-  const { head, replay } = await serve(log);
-  await log.append([buildWire({ id: 'before', session: 'before' })]);
-  const cursor = await head();
-  await log.missed?.();
-  await log.append([buildWire({ session: 'a' })]);
-  expect(await replay(cursor)).toEqual(['gap', 'a']);
-});
-
 it('with a log that has no cursors, only the same process accepts ours', async () => {
   const { cursor: _cursor, resolveCursor: _resolveCursor, ...log } = memoryLog();
   const [first, second] = [await serve(log), await serve(log)];

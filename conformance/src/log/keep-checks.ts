@@ -1,0 +1,157 @@
+// Checks of what a log must keep: at its limits, and when calls overlap.
+import { deepStrictEqual, ok } from 'node:assert';
+
+import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
+import { type EventLog, type LogOffset, type Replayed, replayRemaining } from '@aepkit/hub';
+
+import type { LogCheck, LogTrial } from './trial.js';
+
+/** One more than a log in memory keeps by default. */
+const MANY_SESSIONS = 1001;
+/** Deeper sessions aren't filled. */
+const MAX_DEPTH = 10_000;
+const BATCH_EVENTS = 500;
+
+const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
+const idsOf = (events: readonly WireEvent[]): string[] => events.map(({ event }) => event.id);
+const eventsOf = (steps: readonly Replayed[]) => steps.filter((step) => step.type === 'event');
+
+function variant(wire: WireEvent, changes: Partial<AepEvent>): WireEvent {
+  return wireEvent({ ...wire.event, ...changes });
+}
+
+async function appendAll(log: EventLog, events: readonly WireEvent[]): Promise<void> {
+  for (let from = 0; from < events.length; from += BATCH_EVENTS) {
+    await log.append(events.slice(from, from + BATCH_EVENTS));
+  }
+}
+
+/** Returns the id of each Event after an offset, and `gap` where the log reports one. */
+async function readAfter(log: EventLog, offset: LogOffset): Promise<string[]> {
+  const chunks = await Array.fromAsync(replayRemaining(log, offset, log.offset()));
+  return chunks.flatMap((chunk) =>
+    chunk === 'gap' ? chunk : eventsOf(chunk).map(({ wire }) => wire.event.id),
+  );
+}
+
+async function resumeAfter(log: EventLog, { session }: LogTrial, seq: number) {
+  const positions = [{ session, epoch: 0, seq }];
+  const replay = log.replay({ type: 'positions', positions }, log.offset());
+  const steps = (await Array.fromAsync(replay)).flat();
+  return {
+    events: eventsOf(steps).length,
+    gapsUntil: steps.flatMap((step) => (step.type === 'exhausted' ? step.seq : [])),
+  };
+}
+
+export const KEEP_CHECKS: readonly LogCheck[] = [
+  {
+    name: 'many-sessions',
+    rule: 'A consumer that misses 1,001 sessions gets all of them, or from memory a gap and the rest',
+    async run(first, trial) {
+      const offset = first.offset();
+      const events = trial
+        .events(...range(MANY_SESSIONS))
+        .map((wire) => variant(wire, { session: wire.event.id, seq: 0 }));
+      await appendAll(first, events);
+      const log = first.durable === true ? await trial.restart() : first;
+      const read = await readAfter(log, offset);
+      const hasEvicted = log.durable !== true && read[0] === 'gap' && read.length > 1;
+      deepStrictEqual(
+        read,
+        hasEvicted ? ['gap', ...idsOf(events).slice(1 - read.length)] : idsOf(events),
+      );
+      if (log.durable === true)
+        deepStrictEqual(await log.append(events.slice(0, 1)), ['duplicate']);
+    },
+  },
+  {
+    name: 'depth',
+    rule: "A session's last `buffer` Events can be replayed, and a marker reports what can't",
+    async run(log, trial) {
+      const depth = Math.min(log.buffer, MAX_DEPTH);
+      await appendAll(log, trial.events(...range(depth + 2)));
+      deepStrictEqual(await resumeAfter(log, trial, 1), { events: depth, gapsUntil: [] });
+      const beyond = await resumeAfter(log, trial, 0);
+      if (beyond.events === depth + 1) deepStrictEqual(beyond.gapsUntil, []);
+      else deepStrictEqual(beyond, { events: depth, gapsUntil: [2] });
+    },
+  },
+  {
+    name: 'overlapping-appends',
+    rule: 'Of overlapping appends with the same source and id, only the first is stored',
+    async run(log, trial) {
+      const offset = log.offset();
+      const events = trial.events(0);
+      const others = events.map((wire) => variant(wire, { source: `${wire.event.source}/other` }));
+      const admissions = await Promise.all(
+        [events, others, events].map((each) => log.append(each)),
+      );
+      deepStrictEqual(admissions, [['admitted'], ['admitted'], ['duplicate']]);
+      deepStrictEqual(await readAfter(log, offset), idsOf([...events, ...others]));
+    },
+  },
+  {
+    name: 'overlapping-replay',
+    rule: 'A replay gets each Event up to its end once, whatever is appended between its chunks',
+    async run(log, trial) {
+      const offset = log.offset();
+      const count = Math.min(log.buffer >> 1, 600);
+      const events = trial.events(...range(count));
+      await appendAll(log, events);
+      let seq = count;
+      for (const from of [{ type: 'offset', offset }, { type: 'all' }] as const) {
+        const expected = idsOf(trial.events(...range(seq)));
+        const read: WireEvent[] = [];
+        for await (const chunk of log.replay(from, log.offset(), {
+          sessions: new Set([trial.session]),
+        })) {
+          read.push(...eventsOf(chunk).map(({ wire }) => wire));
+          if (seq >= 2 * count) continue;
+          await log.append(trial.events(seq));
+          seq += 1;
+        }
+        deepStrictEqual(
+          idsOf(read.filter(({ event }) => event.session === trial.session)),
+          expected,
+        );
+      }
+    },
+  },
+  {
+    name: 'commit-cursor',
+    rule: 'A cursor taken during a commit continues after it, even if more appends are waiting',
+    needs: ['cursor'],
+    async run(log, trial) {
+      const taken: { cursor: string; offset: LogOffset }[] = [];
+      let next: Promise<unknown> | undefined;
+      log.onCommit(({ offset }) => {
+        next ??= log.append(trial.events(1));
+        taken.push({ cursor: log.cursor?.() ?? '', offset });
+      });
+      await log.append(trial.events(0, 0));
+      await next;
+      const [first] = taken;
+      ok(first !== undefined, 'the listener was not called');
+      for (const { cursor, offset } of taken) {
+        deepStrictEqual(await log.resolveCursor?.(cursor), { offset, hasGap: false });
+      }
+      deepStrictEqual(await readAfter(log, first.offset), idsOf(trial.events(1)));
+    },
+  },
+  {
+    name: 'close',
+    rule: 'An append that overlaps with closing the log is either stored or rejected',
+    needs: ['durable'],
+    async run(before, trial) {
+      const offset = before.offset();
+      const events = trial.events(0, 1);
+      const [[append], log] = await Promise.all([
+        Promise.allSettled([before.append(events)]),
+        trial.restart(),
+      ]);
+      if (append.status === 'fulfilled')
+        deepStrictEqual(await readAfter(log, offset), idsOf(events));
+    },
+  },
+];
