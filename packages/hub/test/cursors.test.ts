@@ -228,3 +228,13 @@ it('a resent Event reaches a consumer with a cursor only on request, unless it i
     'a,b,new',
   ]);
 });
+
+it("a session's loss is reported at once if a filter could hold back its marker", async () => {
+  const hub = createHub();
+  const filters = [{ type: 'attention.*' }, { session: 'other' }, {}];
+  const consumers = await Promise.all(
+    filters.map((value) => subscribe(hub, { cursor: '', filter: { value } })),
+  );
+  await hub.missed(EVERYTHING, { session: 's', epoch: 0, seq: 5 });
+  expect(consumers.map(({ cursors }) => cursors.includes(''))).toEqual([true, false, false]);
+});
