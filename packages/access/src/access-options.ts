@@ -1,12 +1,14 @@
-import type { Capture } from '@aepkit/envelope';
+import { type Capture, CAPTURES } from '@aepkit/envelope';
+import { isCapture } from '@aepkit/envelope/helpers';
 
 import { AccessConfigError } from './errors.js';
 import { isLoopback, originKey, parseAddress, type ParsedHost, parseHost } from './host.js';
 import type { Scope } from './principal.js';
-import { isScopeList, type TokenEntry } from './tokens.js';
+import { isScopeList, singleToken, type TokenEntry } from './tokens.js';
 
 const ANONYMOUS_SCOPES: readonly Scope[] = ['emit', 'observe'];
 
+/** An unknown option, or a value of the wrong type, is an error. */
 export interface AccessOptions {
   /**
    * Address the server binds to. Anything but loopback needs a token, and TLS or
@@ -16,10 +18,16 @@ export interface AccessOptions {
   /** Port the server binds to. Only used in error messages. */
   readonly port?: number;
   /**
-   * Tokens and their scopes. Without any, callers on this machine can emit and observe, and control
-   * is rejected.
+   * A token of at least 16 characters that may emit, observe and control. Once there is a token,
+   * every caller needs one. An explicit `undefined` throws, so that a missing environment variable
+   * can't leave the server open.
    */
-  readonly tokens?: TokenEntry | readonly TokenEntry[];
+  readonly token?: string | undefined;
+  /**
+   * Tokens, each with its own scopes. Without any, callers on this machine can emit and observe,
+   * but not control. An empty list throws, unless `token` or `anonymous` is set.
+   */
+  readonly tokens?: TokenEntry | readonly TokenEntry[] | undefined;
   /**
    * The token of whoever runs the endpoint. It grants every scope including `owner`, which only
    * works for requests from this machine to a loopback address. To listen on other addresses, you
@@ -75,6 +83,68 @@ export interface AccessOptions {
    * @defaultValue true
    */
   readonly publicDiscovery?: boolean;
+}
+
+/** Options with all their tokens in one list. */
+export interface CheckedOptions extends Omit<AccessOptions, 'token' | 'tokens'> {
+  readonly tokens: readonly TokenEntry[];
+}
+
+type Rule = readonly [isValid: (value: unknown) => boolean, expected: string];
+
+const SWITCH: Rule = [(value) => typeof value === 'boolean', 'true or false'];
+const TEXT: Rule = [(value) => typeof value === 'string', 'a string'];
+
+/** Options without a rule are validated where they're parsed. */
+const OPTIONS: Readonly<Record<keyof AccessOptions, Rule | undefined>> = {
+  host: undefined,
+  port: undefined,
+  token: undefined,
+  tokens: undefined,
+  ownerToken: TEXT,
+  limitedOwnerToken: TEXT,
+  anonymous: undefined,
+  anonymousCeiling: [isCapture, `one of ${CAPTURES.join(', ')}`],
+  tls: SWITCH,
+  tlsTerminatedByProxy: SWITCH,
+  publicUrls: undefined,
+  allowedOrigins: undefined,
+  queryTokens: SWITCH,
+  publicDiscovery: SWITCH,
+};
+
+/**
+ * Rejects whatever isn't understood, since ignoring it could leave the endpoint open.
+ *
+ * @throws {@link AccessConfigError} for an unknown option, a wrong type or a missing token
+ */
+export function checkOptions(options: AccessOptions): CheckedOptions {
+  for (const [name, value] of Object.entries(options)) {
+    if (!Object.hasOwn(OPTIONS, name)) {
+      const message = `unknown option ${name}. The options about access are ${Object.keys(OPTIONS).join(', ')}`;
+      throw new AccessConfigError('invalid-option', message);
+    }
+    const rule = OPTIONS[name as keyof AccessOptions];
+    if (value !== undefined && rule?.[0](value) === false) {
+      throw new AccessConfigError('invalid-option', `${name} must be ${rule[1]}`);
+    }
+  }
+  return { ...options, tokens: collectTokens(options) };
+}
+
+function collectTokens(options: AccessOptions): TokenEntry[] {
+  const { token, tokens = [], anonymous } = options;
+  const entries = [tokens, token === undefined ? [] : singleToken(token)].flat();
+  const missing = (problem: string): AccessConfigError =>
+    new AccessConfigError(
+      'invalid-token',
+      `${problem}. Is an environment variable missing? To serve only this machine without a token, leave the option out`,
+    );
+  if ('token' in options && token === undefined) throw missing('token is undefined');
+  if ('tokens' in options && entries.length === 0 && anonymous === undefined) {
+    throw missing('tokens is empty');
+  }
+  return entries;
 }
 
 export interface ResolvedAccess {
@@ -148,12 +218,8 @@ function parseAllowedOrigin(text: string, index: number): string {
   return key;
 }
 
-export function listTokens(tokens: AccessOptions['tokens'] = []): readonly TokenEntry[] {
-  return [tokens].flat();
-}
-
-function resolveAnonymousScopes({ anonymous, tokens }: AccessOptions): readonly Scope[] {
-  if (anonymous === undefined) return listTokens(tokens).length > 0 ? [] : ANONYMOUS_SCOPES;
+function resolveAnonymousScopes({ anonymous, tokens }: CheckedOptions): readonly Scope[] {
+  if (anonymous === undefined) return tokens.length > 0 ? [] : ANONYMOUS_SCOPES;
   if (!isScopeList(anonymous, ANONYMOUS_SCOPES)) {
     throw new AccessConfigError(
       'invalid-scope',
@@ -194,7 +260,7 @@ function formatAddress({ kind, name }: ParsedHost, port: number | undefined): st
  *
  * @throws {@link AccessConfigError} if they're invalid or unsafe
  */
-export function resolveAccess(options: AccessOptions): ResolvedAccess {
+export function resolveAccess(options: CheckedOptions): ResolvedAccess {
   const bound = typeof options.host === 'string' ? parseAddress(options.host) : undefined;
   if (bound === undefined) {
     throw new AccessConfigError(
@@ -205,7 +271,7 @@ export function resolveAccess(options: AccessOptions): ResolvedAccess {
 
   const anonymous = resolveAnonymousScopes(options);
   // Anonymous access is only safe if other machines can't reach the endpoint (AEP-0003 §8.1).
-  const allowsRemote = listTokens(options.tokens).length > 0 && anonymous.length === 0;
+  const allowsRemote = options.tokens.length > 0 && anonymous.length === 0;
   const hasTlsProxy = options.tlsTerminatedByProxy === true;
   if (!isLoopback(bound)) checkExposure(options, allowsRemote);
 

@@ -66,6 +66,7 @@ export function proofNeeded(): AccessError {
 /**
  * Reasons to reject a configuration. Adding a code is a breaking change.
  *
+ * - `invalid-option`: an option or a token's field is unknown, or an option has the wrong type.
  * - `invalid-host`: the bound address is not a host name or IP address.
  * - `token-required`: other machines can reach the address, but there is no token.
  * - `tls-required`: other machines can reach the address, but neither `tls` nor
@@ -74,7 +75,8 @@ export function proofNeeded(): AccessError {
  * - `invalid-origin`: an entry of `allowedOrigins` is not a single origin.
  * - `invalid-name`: the name or person of a token is reserved, or does not have 1 to 64 characters
  *   of `A-Z a-z 0-9 . _ -`.
- * - `invalid-token`: a token is too short, too long, or has characters that a header cannot carry.
+ * - `invalid-token`: a token is missing, too short, too long, or has characters that a header
+ * cannot carry.
  * - `invalid-scope`: there is no scope, or one that is not `emit`, `observe`, `control` or
  *   `metrics`.
  * - `invalid-limit`: the agents, sessions, expiry or rate of a token are invalid.
@@ -84,6 +86,7 @@ export function proofNeeded(): AccessError {
  * - `invalid-line`: a line of a token file is not `name scopes token`.
  */
 export type AccessConfigErrorCode =
+  | 'invalid-option'
   | 'invalid-host'
   | 'token-required'
   | 'tls-required'

@@ -7,8 +7,8 @@ import { type Scope, SCOPES } from './principal.js';
 import { checkUnique, normalizeEntry, type TokenEntry } from './tokens.js';
 
 /**
- * The line that marks a token file as empty on purpose. Without it, an endpoint that has had tokens
- * assumes they were lost, and stays closed.
+ * The line that marks a collector's default token file as empty on purpose. Without it, a collector
+ * that has had tokens assumes they were lost, and stays closed.
  */
 export const NO_TOKENS_LINE = '# no tokens';
 

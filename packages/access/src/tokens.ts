@@ -1,6 +1,7 @@
 import { hash, timingSafeEqual } from 'node:crypto';
 
 import type { ProvedPeer } from '@aepkit/binding';
+import { isObject } from '@aepkit/utils';
 
 import { AccessConfigError, type AccessConfigErrorCode, AccessError } from './errors.js';
 import { isPeerToken, toPeerToken } from './peer.js';
@@ -76,6 +77,7 @@ export function singleToken(token: string): TokenEntry {
 }
 
 const TOKEN_SCOPES: readonly Scope[] = [...SCOPES, 'metrics'];
+const ENTRY_FIELDS = 'name token scopes person ownSessions only expiresAt rate'.split(' ');
 const MAX_RESTRICTED_VALUES = 100;
 const HASHED = /^sha256:([0-9a-f]{64})$/;
 const NAME_RULE = `1 to 64 characters of A-Z a-z 0-9 . _ - and not one of: ${OWNER}, ${ANONYMOUS}, ${UNKNOWN}`;
@@ -95,32 +97,55 @@ function hashToken(token: string, location: string, line?: number): string {
  * in a token file could put the token in any field.
  */
 export function normalizeEntry(entry: TokenEntry, location: string, line?: number): TokenEntry {
-  const { name, person = name, token, scopes, only, expiresAt, rate } = entry;
   const invalid = (code: AccessConfigErrorCode, rule: string): AccessConfigError =>
     new AccessConfigError(code, `${location}: ${rule}`, line);
+  // Ignoring a misspelled restriction would grant more rights than intended.
+  if (!hasOnlyKeys(entry, ENTRY_FIELDS)) {
+    throw invalid('invalid-option', `expected only the fields ${ENTRY_FIELDS.join(', ')}`);
+  }
+  const { name, person = name, token, scopes } = entry;
   if (!isTokenName(name)) throw invalid('invalid-name', `name must be ${NAME_RULE}`);
   if (!isTokenName(person)) throw invalid('invalid-name', `person must be ${NAME_RULE}`);
   if (!isScopeList(scopes, TOKEN_SCOPES) || scopes.length === 0) {
     throw invalid('invalid-scope', `scopes must be one or more of ${TOKEN_SCOPES.join(', ')}`);
   }
   if (typeof token !== 'string') throw invalid('invalid-token', 'a token must be a string');
-  if (!Object.values(only ?? {}).every(isValueList)) {
-    throw invalid(
-      'invalid-limit',
-      `agent and session must each list 1 to ${MAX_RESTRICTED_VALUES} exact names, without "*"`,
-    );
-  }
-  if (expiresAt !== undefined && Number.isNaN(new Date(expiresAt).getTime())) {
-    throw invalid('invalid-limit', 'expires must be a time such as 2030-01-31T08:00:00Z');
-  }
-  if (rate !== undefined && !(Number.isSafeInteger(rate) && rate > 0)) {
-    throw invalid('invalid-limit', 'rate must be an integer of at least 1');
-  }
+  const brokenRule = findInvalidLimit(entry);
+  if (brokenRule !== undefined) throw invalid('invalid-limit', brokenRule);
   return {
     ...entry,
     token: isPeerToken(token) ? token : hashToken(token, location, line),
     scopes: TOKEN_SCOPES.filter((scope) => scopes.includes(scope)),
   };
+}
+
+function findInvalidLimit({ only, ownSessions, expiresAt, rate }: TokenEntry): string | undefined {
+  if (only !== undefined && !isRestriction(only)) {
+    return `a restriction needs agent, session or both, each with 1 to ${MAX_RESTRICTED_VALUES} exact names without "*"`;
+  }
+  if (ownSessions !== undefined && typeof ownSessions !== 'boolean') {
+    return 'ownSessions must be true or false';
+  }
+  if (expiresAt !== undefined && !isTime(expiresAt)) {
+    return 'expires must be a time such as 2030-01-31T08:00:00Z, and expiresAt epoch milliseconds';
+  }
+  if (rate !== undefined && !(Number.isSafeInteger(rate) && rate > 0)) {
+    return 'rate must be an integer of at least 1';
+  }
+  return undefined;
+}
+
+const hasOnlyKeys = (value: unknown, keys: readonly string[]): boolean =>
+  isObject(value) && Object.keys(value).every((key) => keys.includes(key));
+
+const isTime = (value: unknown): boolean =>
+  typeof value === 'number' && !Number.isNaN(new Date(value).getTime());
+
+/** An empty restriction would allow everything. */
+function isRestriction(only: Restriction): boolean {
+  if (!hasOnlyKeys(only, ['agent', 'session'])) return false;
+  const lists = Object.values(only);
+  return lists.length > 0 && lists.every(isValueList);
 }
 
 export const isScopeList = (value: unknown, allowed: readonly Scope[]): boolean =>

@@ -42,7 +42,7 @@ describe('an address that other machines can reach', () => {
     expect(configured({ host })).toBe('token-required');
     expect(configured({ host, tls: true })).toBe('token-required');
     expect(configured({ host, tlsTerminatedByProxy: true })).toBe('token-required');
-    expect(configured({ host, tls: true, tokens: [] })).toBe('token-required');
+    expect(configured({ host, tls: true, tokens: [], anonymous: [] })).toBe('token-required');
   });
 
   it.each(UNSAFE_HOSTS)('Access rejects the host %s without TLS [B-172, E-118]', (host) => {
@@ -174,5 +174,50 @@ describe('options', () => {
         tokens: [{ name: 'a', token: 'x'.repeat(1024), scopes: ['emit'] }],
       }),
     ).toBe('fine');
+  });
+});
+
+describe('a setting that is not understood', () => {
+  const entry = { name: 'ann', token: 'a-token-0123456789', scopes: ['observe'] };
+
+  it.for<[object, string]>([
+    [{ token: undefined }, 'invalid-token'],
+    [{ token: undefined, tokens: TOKENS }, 'invalid-token'],
+    [{ token: '' }, 'invalid-token'],
+    [{ token: null }, 'invalid-token'],
+    [{ tokens: undefined }, 'invalid-token'],
+    [{ tokens: [] }, 'invalid-token'],
+    [{ tokens: null }, 'invalid-option'],
+    [{ tokens: [entry.token] }, 'invalid-option'],
+    [{ tokenFile: 'tokens' }, 'invalid-option'],
+    [{ constructor: true }, 'invalid-option'],
+    [{ queryTokens: 'false' }, 'invalid-option'],
+    [{ publicDiscovery: null }, 'invalid-option'],
+    [{ anonymousCeiling: 'off' }, 'invalid-option'],
+    [{ ownerToken: 1 }, 'invalid-option'],
+  ])('is an error as the option %j', ([options, code]) => {
+    expect(configured({ host: '127.0.0.1', ...options })).toBe(code);
+  });
+
+  it.for<[object, string]>([
+    [{ agent: ['ann'] }, 'invalid-option'],
+    [{ expires: '2020-01-01T00:00:00Z' }, 'invalid-option'],
+    [{ expiresAt: '2020-01-01T00:00:00Z' }, 'invalid-limit'],
+    [{ ownSessions: 'true' }, 'invalid-limit'],
+    [{ only: { agents: ['ann'] } }, 'invalid-limit'],
+    [{ only: { agent: ['ann'], sessions: ['s'] } }, 'invalid-limit'],
+    [{ only: { agent: [] } }, 'invalid-limit'],
+    [{ only: [['ann']] }, 'invalid-limit'],
+    [{ only: {} }, 'invalid-limit'],
+    [{ only: true }, 'invalid-limit'],
+    [{ only: null }, 'invalid-limit'],
+  ])('is an error in a token with %j', ([fields, code]) => {
+    const options = { host: '127.0.0.1', tokens: [{ ...entry, ...fields }] };
+    expect(configured(options as AccessOptions)).toBe(code);
+  });
+
+  it("doesn't quote a token that was used as a key", () => {
+    const options = { host: '127.0.0.1', tokens: { [entry.token]: 'ann' } };
+    expect(() => new Access(options as never)).toThrow(/^(?!.*a-token).*only the fields/);
   });
 });

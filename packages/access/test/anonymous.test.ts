@@ -145,7 +145,7 @@ describe('the option anonymous with tokens', () => {
       'missing-token 401',
     );
     expect(verdict(() => access({ anonymous: [] }).admit(request(), 'observe'))).toBe(
-      'insufficient-scope 403',
+      'missing-token 401',
     );
   });
 

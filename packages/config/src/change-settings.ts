@@ -8,7 +8,7 @@ import { makeFolder, orMissing, replaceFile } from '@aepkit/utils/files';
 import { parse, stringify } from 'smol-toml';
 
 import { ConfigError } from './errors.js';
-import { resolveSettings, resolveSome } from './resolve.js';
+import { checkKeys, resolveSome } from './resolve.js';
 import type { Settings } from './setting.js';
 
 /** New values by key, typed as in the settings file. `null` removes a setting. */
@@ -36,7 +36,8 @@ export function changeSettings(
   const entries = Object.entries(changes);
   // Reject unknown keys, and a file that's already invalid.
   const options = Object.fromEntries(entries.map(([key, value]) => [key, value ?? undefined]));
-  resolveSettings(settings, { options });
+  checkKeys(settings, { options });
+  resolveSome(settings, { options });
   resolveSome(settings, { file });
 
   let { text } = file;

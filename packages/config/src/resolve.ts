@@ -1,4 +1,4 @@
-import { closestMatch } from 'leven';
+import leven, { closestMatch } from 'leven';
 import { parse, TomlError } from 'smol-toml';
 
 import { ConfigError, type ConfigOrigin } from './errors.js';
@@ -39,6 +39,8 @@ export interface Resolved<T extends Settings> {
 const PREFIX = 'AEP_';
 /** Only this many characters of a misspelled name are compared. */
 const MAX_NAME_CHARS = 64;
+/** Further from a setting's name than this, a variable may well belong to other software. */
+const MAX_GUARDED_DISTANCE = 2;
 
 /** In order of precedence. */
 const ORIGINS = ['flag', 'environment', 'file'] as const;
@@ -47,16 +49,42 @@ const ORIGINS = ['flag', 'environment', 'file'] as const;
  * Returns the value of every setting. Unknown variables are ignored, since other software uses the
  * prefix `AEP_` too.
  *
- * @throws {@link ConfigError} for an unknown option, flag or key in the file, an invalid value, or
- *   invalid TOML.
+ * @throws {@link ConfigError} for an unknown option, flag or key in the file, an invalid value,
+ *   invalid TOML, or a mistake in a setting with `guardsAccess`.
  */
 export function resolveSettings<const T extends Settings>(
   settings: T,
   sources: Sources = {},
 ): Resolved<T> {
   checkKeys(settings, sources);
-  const warnings = findTypos(sources.env ?? {}, { ...sources.foreign, ...settings });
-  return { ...resolveSome(settings, sources), warnings };
+  const resolved = resolveSome(settings, sources);
+  const typos = findTypos(sources.env ?? {}, { ...sources.foreign, ...settings });
+  for (const [key, setting] of Object.entries(settings)) {
+    if (setting.guardsAccess !== true || resolved.origins[key] !== 'default') continue;
+    checkUnsetOnPurpose(key, variableName(key, setting), sources, typos);
+  }
+  return { ...resolved, warnings: typos.map(describeTypo) };
+}
+
+/** A script that loses a secret, or misspells its variable, must not start an open server. */
+function checkUnsetOnPurpose(
+  key: string,
+  variable: string,
+  { options = {}, env = {} }: Sources,
+  typos: readonly Typo[],
+): void {
+  if (Object.hasOwn(options, key)) {
+    const message = `the option ${key} is undefined. Is an environment variable missing? To run without it, leave the option out`;
+    throw new ConfigError('invalid-value', key, 'flag', message);
+  }
+  if (env[variable] === '') {
+    const message = `${variable} is empty. Give it a value, or unset it to run without ${key}`;
+    throw new ConfigError('invalid-value', key, 'environment', message);
+  }
+  const typo = typos.find(({ name }) => leven(name, variable) <= MAX_GUARDED_DISTANCE);
+  if (typo !== undefined) {
+    throw new ConfigError('unknown-key', key, 'environment', describeTypo(typo), typo.suggestion);
+  }
 }
 
 /** Like {@link resolveSettings}, but ignores all other keys. */
@@ -82,7 +110,7 @@ export function resolveSome<const T extends Settings>(
   return { values: values as Values<T>, origins: origins as Resolved<T>['origins'] };
 }
 
-function checkKeys(
+export function checkKeys(
   settings: Settings,
   { options = {}, flags = {}, file, foreign = {} }: Sources,
 ): void {
@@ -115,7 +143,17 @@ function readVariables(
   return Object.fromEntries(entries);
 }
 
-function findTypos(env: NonNullable<Sources['env']>, settings: Settings): string[] {
+/** A variable, and the one that it resembles. */
+interface Typo {
+  readonly name: string;
+  readonly suggestion: string;
+}
+
+function describeTypo({ name, suggestion }: Typo): string {
+  return `${name} is not a setting; did you mean ${suggestion}?`;
+}
+
+function findTypos(env: NonNullable<Sources['env']>, settings: Settings): Typo[] {
   // `AEP_STATE` isn't a setting, but `stateFolder` reads it, so don't flag it as a typo of
   // `AEP_STORE`.
   const names = Object.entries(settings).map(([key, setting]) => variableName(key, setting));
@@ -124,9 +162,7 @@ function findTypos(env: NonNullable<Sources['env']>, settings: Settings): string
     const word = name.slice(PREFIX.length);
     if (!name.startsWith(PREFIX) || knownNames.includes(word)) return [];
     const suggestion = suggestName(word, knownNames);
-    return suggestion === undefined
-      ? []
-      : [`${name} is not a setting; did you mean ${PREFIX}${suggestion}?`];
+    return suggestion === undefined ? [] : { name, suggestion: PREFIX + suggestion };
   });
 }
 

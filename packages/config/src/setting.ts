@@ -36,6 +36,12 @@ export interface Row {
    * @defaultValue false
    */
   readonly editable?: true;
+  /**
+   * Marks a setting whose absence allows more. An empty or misspelled variable, or an `undefined`
+   * option, is then an error instead of counting as unset.
+   * @defaultValue false
+   */
+  readonly guardsAccess?: true;
   /** A description of the default, if it depends on the machine. */
   readonly defaultText?: string;
   /** Shown after numbers, such as `ms`. */

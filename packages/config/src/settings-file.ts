@@ -31,6 +31,11 @@ export function loadSettings<const T extends Settings>(
   settings: T,
   sources: SettingSources,
 ): Resolved<T> {
+  // The file that the variable was meant to name may hold the token.
+  if (sources.config === undefined && sources.env?.AEP_CONFIG === '') {
+    const message = 'AEP_CONFIG is empty. Set it to the path of a settings file, or unset it';
+    throw new ConfigError('unreadable-file', '', 'environment', message);
+  }
   return resolveSettings(settings, { ...sources, file: readFile(sources) });
 }
 

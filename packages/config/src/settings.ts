@@ -10,14 +10,17 @@ export const endpointSettings = {
   }),
   port: integer({ default: 8787, max: 65_535, help: 'Port to listen on. 0 picks a free port.' }),
   'token-file': string({
+    guardsAccess: true,
     help: 'Access token file, as written by `aep access`. A collector defaults to `tokens` in its data folder.',
   }),
   token: string({
+    guardsAccess: true,
     secret: true,
     flag: false,
     help: 'One access token that may emit, observe and control. It has no flag, because other users can see command lines. The settings file takes only its hash: `sha256:` and 64 hex digits.',
   }),
   'local-read': choice({
+    guardsAccess: true,
     values: ['off', 'metadata', 'full'],
     default: 'metadata',
     help: 'How much other programs on this machine can read without a token: nothing (`off`), names and numbers (`metadata`), or also content (`full`).',
@@ -26,6 +29,7 @@ export const endpointSettings = {
   'tls-key': string({ help: 'PEM file with the private key, for HTTPS.' }),
   'tls-proxy': boolean({ default: false, help: 'Set this if a reverse proxy terminates TLS.' }),
   'public-url': list({
+    guardsAccess: true,
     live: true,
     editable: true,
     help: "External URLs of this server, such as a tunnel's. Setting one makes a token or browser key mandatory. The proxy must strip any path prefix.",
@@ -34,10 +38,12 @@ export const endpointSettings = {
     help: 'Origins of web pages that may send requests, such as `https://dash.example`.',
   }),
   'query-tokens': boolean({
+    guardsAccess: true,
     default: true,
     help: 'Accepts `?access_token=` on `/stream` and `/socket`, for browsers that cannot send a header there.',
   }),
   'private-discovery': boolean({
+    guardsAccess: true,
     default: false,
     help: 'Requires a token for the discovery document too.',
   }),

@@ -75,3 +75,8 @@ it('loadSomeSettings checks the settings that it is given, and ignores all other
   expect(loadSomeSettings({ port }, { config }).values).toEqual({ port: 1 });
   expect(() => loadSomeSettings({ host }, { config })).toThrow(/host in .* must be/);
 });
+
+it('rejects an empty AEP_CONFIG, since the missing file may hold the token', () => {
+  const load = () => loadSettings(collectorSettings, { env: { AEP_CONFIG: '' } });
+  expect(load).toThrow('AEP_CONFIG is empty');
+});

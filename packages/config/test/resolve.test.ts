@@ -179,3 +179,25 @@ it('a file that is not TOML is rejected with its name, line, column and a remedy
     expect.stringMatching(/^aep\.toml:2:\d+ .* Correct or remove that line/),
   ]);
 });
+
+describe('a setting that guards access', () => {
+  it.for<[Sources, string]>([
+    [{ env: { AEP_TOKEN: '' } }, 'AEP_TOKEN is empty'],
+    [{ env: { AEP_TOKEN_FILE: '' } }, 'AEP_TOKEN_FILE is empty'],
+    [{ env: { AEP_LOCAL_READ: '' } }, 'AEP_LOCAL_READ is empty'],
+    [{ env: { AEP_TOKENS: 'a-secret' } }, 'did you mean AEP_TOKEN?'],
+    [{ env: { AEP_TOKENFILE: 'tokens' } }, 'did you mean AEP_TOKEN_FILE?'],
+    [{ options: { token: undefined } }, 'the option token is undefined'],
+  ])("isn't left unset by %j", ([sources, message]) => {
+    expect(rejection(sources).message).toContain(message);
+  });
+
+  it('may have an empty variable if another source sets it', () => {
+    const sources = { ...file('local-read = "off"'), env: { AEP_LOCAL_READ: '' } };
+    expect(resolveSettings(collectorSettings, sources).values['local-read']).toBe('off');
+  });
+
+  it("tolerates another program's variable with a similar name", () => {
+    expect(() => resolveSettings(collectorSettings, { env: { AEP_TOKEN_URL: 'x' } })).not.toThrow();
+  });
+});

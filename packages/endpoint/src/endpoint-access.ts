@@ -46,6 +46,7 @@ export class EndpointAccess extends Access {
     owner: Owner | undefined,
     watermarks: Watermarks,
   ) {
+    const localScopes: Scope[] = values['local-read'] === 'off' ? ['emit'] : ['emit', 'observe'];
     super({
       host: values.host,
       // Port 0 would be misleading in error messages.
@@ -53,9 +54,7 @@ export class EndpointAccess extends Access {
       tokens,
       ownerToken: owner?.token,
       limitedOwnerToken: owner?.limitedToken,
-      // With tokens, anonymous callers have no rights to begin with.
-      ...(values['local-read'] === 'off' && tokens.length === 0 ? { anonymous: ['emit'] } : {}),
-      ...(areLost ? { anonymous: [] } : {}),
+      anonymous: tokens.length > 0 || areLost ? [] : localScopes,
       anonymousCeiling: values['local-read'] === 'full' ? 'full' : 'metadata',
       tls: values['tls-cert'] !== undefined,
       tlsTerminatedByProxy: values['tls-proxy'],

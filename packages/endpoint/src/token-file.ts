@@ -27,6 +27,8 @@ export interface TokenFile {
   readonly hasTokens: boolean;
   /** Whether it should have tokens, but has none. */
   readonly isLost: boolean;
+  /** Whether it's the default file, rather than one that `token-file` names. */
+  readonly isDefault: boolean;
 }
 
 /**
@@ -41,22 +43,23 @@ export async function checkTokenFile(
   { data, 'token-file': customPath }: EndpointValues,
 ): Promise<TokenFile> {
   const hasTokens = countTokens(path, text) > 0;
-  if (data === undefined) return { path, text, hasTokens, isLost: false };
+  const isDefault = customPath === undefined;
+  const file = { path, text, hasTokens, isDefault };
+  // Whoever names a token file wants tokens to be required.
+  if (!isDefault || data === undefined) return { ...file, isLost: !isDefault && !hasTokens };
   const { value: length, damage } = await readState(data, TOKEN_FILE_LENGTH);
-  // Only `aep access` is known to terminate every line and never leave the file empty.
-  const isManagedFile = customPath === undefined;
 
-  // Restrictions come last on a line, so a truncated one would grant more rights.
-  if (hasTokens && isManagedFile && text.length < (length ?? 0) - 1 && !text.endsWith('\n')) {
+  // Restrictions come last on a line, so a truncated one would grant more rights. Only
+  // `aep access` writes the default file, and it terminates every line.
+  if (hasTokens && text.length < (length ?? 0) - 1 && !text.endsWith('\n')) {
     throw new EndpointError(
       'token-file-unusable',
       `${path} seems to be cut short. Delete its last line, or end it with a line break if it is complete`,
     );
   }
-  const hadTokens =
-    (length ?? damage) !== undefined || (isManagedFile && text === '' && existsSync(path));
+  const hadTokens = (length ?? damage) !== undefined || (text === '' && existsSync(path));
   const isEmptyOnPurpose = text.split('\n').some((line) => line.trim() === NO_TOKENS_LINE);
-  return { path, text, hasTokens, isLost: hadTokens && !hasTokens && !isEmptyOnPurpose };
+  return { ...file, isLost: hadTokens && !hasTokens && !isEmptyOnPurpose };
 }
 
 function countTokens(path: string, text: string): number {
@@ -75,14 +78,16 @@ export function createTokenRecorder(
   log: Log,
 ): (file: TokenFile) => Promise<void> {
   let opening: Promise<State<number>> | undefined;
-  return async ({ path, text, hasTokens, isLost }) => {
+  return async ({ path, text, hasTokens, isLost, isDefault }) => {
     opening ??= state.open(TOKEN_FILE_LENGTH);
     const lengthState = await opening;
     if (isLost) {
       await state.notices.add({
         id: NOTICE_ID,
-        text: `The tokens in ${path} are gone. Callers without a token stay locked out.`,
-        remedy: `Restore the file, or run: aep access create-token NAME. To run without tokens, put the line "${NO_TOKENS_LINE}" in the file and restart.`,
+        text: `There are no tokens in ${path}. Callers without a token stay locked out.`,
+        remedy: isDefault
+          ? `Restore the file, or run: aep access create-token NAME. To run without tokens, put the line "${NO_TOKENS_LINE}" in the file and restart.`
+          : `Restore the file, or run: aep access create-token NAME --token-file ${path}`,
       });
     } else {
       await state.notices.remove(NOTICE_ID);

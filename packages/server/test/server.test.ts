@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer as createHttpServer, request, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { Access, singleToken } from '@aepkit/access';
+import { Access, AccessConfigError, singleToken } from '@aepkit/access';
 import { attachWebSocket, webSocketBinding } from '@aepkit/binding-ws';
 import { connect } from '@aepkit/client';
 import { connect as connectHttp, discover } from '@aepkit/client/http';
@@ -335,4 +335,11 @@ it('a service name gets in only once it is a public URL, even with the token', a
   const send = async (options: ServerOptions) =>
     (await post(create({ token, ...options }), buildWire().json, headers)).status;
   expect([await send({}), await send({ publicUrls: ['https://aep:3000'] })]).toEqual([421, 202]);
+});
+
+it.for([
+  { toekn: token },
+  { tokens: { name: 'a', token, scopes: ['emit'], only: { agents: ['a'] } } },
+])('rejects a misspelled rule about access: %j', (options) => {
+  expect(() => createServer(options as never)).toThrow(AccessConfigError);
 });

@@ -11,13 +11,18 @@ export const identityPlugin = definePlugin({
   name: 'identity',
   settings: {
     'identity-keys': string({
+      guardsAccess: true,
       help: 'File of operator public keys, as printed by `aep identity keygen`. Used to verify agent identity documents.',
     }),
     'identity-required': list({
+      guardsAccess: true,
       help: 'Agents that must present a valid identity document before their Events are accepted.',
     }),
   },
   async check({ 'identity-keys': file, 'identity-required': required }) {
+    if (required.some((agent) => agent.includes('*'))) {
+      throw new Error('identity-required takes exact agent names, without "*"');
+    }
     if (file !== undefined) await loadVerifier(file);
     else if (required.length > 0) throw new Error('identity-required needs identity-keys');
   },

@@ -58,11 +58,12 @@ export class SubscriptionServer {
   }
 
   /** Responds to a rejected upgrade as `GET /stream` does. */
-  readonly handleUpgrade: UpgradeHandler = (request, socket, head) => {
+  readonly handleUpgrade: UpgradeHandler = async (request, socket, head) => {
     // Without a listener, a connection reset would crash the process.
     socket.on('error', () => socket.destroy());
     try {
-      const admission = this.#admit(request);
+      const admission = await this.#admit(request);
+      if (socket.destroyed) return;
       const shutdown = new AbortController();
       const connection = this.#register(admission.caller, shutdown);
       this.#sockets.add(socket);
@@ -83,13 +84,14 @@ export class SubscriptionServer {
     while (this.#sockets.size > 0) await this.#socketClosed.wait();
   }
 
-  #admit(request: IncomingMessage): Admission {
+  async #admit(request: IncomingMessage): Promise<Admission> {
     const query = queryParameters(
       request.url ?? '',
       ['access_token', 'capture'],
       'invalid-request',
     );
     const info = requestInfo(request, query.get('access_token'));
+    await this.#host.access.sync(info);
     const caller = this.#host.access.admit(info, 'observe', { queryToken: true });
     if (caller.only?.sender !== undefined && this.#host.store.events.findSessions === undefined) {
       throw new RouteError(

@@ -59,6 +59,8 @@ export async function loadUpstreams(
     if (second === undefined) assignToken(location, first);
     else assignToken(location, second, first);
   }
+  // Without a token, the link would fall back to the owner's.
+  if (file !== undefined && tokens.size === 0) throw upstreamError(`${file} contains no token`);
   if (values['upstream-token'] !== undefined) {
     assignToken('upstream-token', values['upstream-token']);
   }

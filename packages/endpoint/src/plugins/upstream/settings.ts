@@ -5,14 +5,17 @@ export const settings = {
     help: 'URLs of collectors and relays to read from, such as `http://127.0.0.1:8787`.',
   }),
   'upstream-token-file': string({
+    guardsAccess: true,
     help: 'File containing the upstream token. For several upstreams, use one `URL token` line each.',
   }),
   'upstream-as-owner': boolean({
+    guardsAccess: true,
     default: true,
     flag: false,
     help: 'Falls back to the owner token if an upstream is your own collector on this machine.',
   }),
   'upstream-token': string({
+    guardsAccess: true,
     secret: true,
     flag: false,
     help: 'Token to use with a single upstream. There is no flag for it, because other users can see command lines.',

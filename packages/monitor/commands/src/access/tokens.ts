@@ -137,7 +137,7 @@ async function issueToken(
 
   const peerToken = parsePeerToken(flags);
   const token = peerToken ?? createToken();
-  const only = defined({ agent, session });
+  const only = (agent ?? session) === undefined ? undefined : defined({ agent, session });
   const entry = { name, token, scopes: scope, person, ownSessions, only, expiresAt, rate };
   const { file, count } = await changeTokens(context, flags, (path) => addToken(path, entry)).catch(
     (error: unknown) => {
@@ -190,7 +190,7 @@ async function revokeToken(context: MonitorContext, name: string, flags: FileFla
   );
   if (count === 0) {
     context.say(
-      'That was the last token in the file. After a restart, a collector with no tokens accepts local programs again.',
+      'That was the last token in the file. After a restart, a collector accepts local programs again, unless token-file is set.',
     );
   }
 }
