@@ -7,8 +7,8 @@ import type { MonitorContext } from '../context.js';
 import { findSelection } from './agent-scope.js';
 import { HistoryClient } from './history-client.js';
 
-/** `unknown`: the session has no folder, or none yet. */
-type SessionScope = 'inside' | 'outside' | 'unknown';
+/** `unknown`: the session has no folder, or none yet. `failed`: it couldn't be looked up. */
+type SessionScope = 'inside' | 'outside' | 'unknown' | 'failed';
 
 const MAX_SESSIONS = 10_000;
 /** How long to cache `unknown` before looking the session up again. */
@@ -28,8 +28,9 @@ export async function createScopeFilter(context: MonitorContext, url: string) {
 
   async function loadScope(id: string): Promise<SessionScope> {
     const list = await listSessions(history, { prefix: id }).catch(() => undefined);
+    if (list === undefined) return 'failed';
     // Several sources can report one session.
-    const sessions = list?.sessions.filter(({ session }) => session === id) ?? [];
+    const sessions = list.sessions.filter(({ session }) => session === id);
     if (sessions.length > 0 && sessions.every(includes)) return 'inside';
     return sessions.some(({ folder }) => folder !== null) ? 'outside' : 'unknown';
   }
@@ -51,6 +52,10 @@ export async function createScopeFilter(context: MonitorContext, url: string) {
     let entry = cache.get(key);
     if (entry === undefined || performance.now() > entry.expiresAt) {
       const scope = await loadScope(session);
+      if (scope === 'failed') {
+        context.sayOnce("Some Events are hidden, because their project couldn't be looked up.");
+        return undefined;
+      }
       entry = { scope, expiresAt: scope === 'unknown' ? performance.now() + RECHECK_MS : Infinity };
       cache.set(key, entry);
     }
