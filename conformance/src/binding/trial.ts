@@ -3,7 +3,8 @@ import { createId, parseEvent, type WireEvent } from '@aepkit/envelope';
 import { ownString } from '@aepkit/utils';
 
 import { expectEqual, type Message } from '../endpoint/expect.js';
-import { AGENT, type Check } from '../endpoint/probe.js';
+import type { Check } from '../endpoint/probe.js';
+import { AGENT } from '../endpoint/target.js';
 import type { CallerOptions } from './binding.js';
 import type { CallerName, Testbed } from './testbed.js';
 

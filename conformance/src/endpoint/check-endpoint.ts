@@ -24,7 +24,7 @@ const DEFAULT_TIMEOUT_MS = 10_000;
 
 /**
  * Runs the checks in order and yields their results. They leave Events from the agent
- * `aep-conformance` at the endpoint.
+ * `aep-conformance` at the endpoint, in sessions that start with `conformance-`.
  *
  * @throws {@link ConformanceError} if the endpoint is unreachable or rejects the token, or `only`
  * names an unknown check

@@ -1,10 +1,11 @@
 import { createId } from '@aepkit/envelope';
 import { delay, elementsOf, own, systemTimers } from '@aepkit/utils';
 
-import { Warning } from './errors.js';
+import { skipIfRefused, Warning } from './errors.js';
 import { expectEqual, expectMembers, type Message } from './expect.js';
-import { AGENT, type Check, type Probe } from './probe.js';
+import type { Check, Probe } from './probe.js';
 import type { Socket } from './reader.js';
+import { AGENT } from './target.js';
 
 const CONTROL = { accepts: ['control.cancel'], ack_window_ms: 5000, aepkitextra: true };
 const POLL_INTERVAL_MS = 50;
@@ -64,6 +65,10 @@ function requireRouting(probe: Probe): void {
   probe.requireToken();
 }
 
+function requireControl(answer: Message | undefined): void {
+  skipIfRefused(answer?.code === 'unauthorized', 'send commands, which needs the scope control');
+}
+
 /** Sends a command, and waits for its refusal. Returns undefined if an emitter gets it first. */
 function sendCommand(
   command: Message,
@@ -96,6 +101,7 @@ async function checkRoster(probe: Probe): Promise<void> {
   const request = { type: 'roster', id: 'list' };
   const fetchEntries = async (): Promise<unknown[]> => {
     const roster = await consumer.ask(request);
+    skipIfRefused(roster?.code === 'unauthorized', 'read the roster');
     expectMembers('answer to roster', roster, request);
     return elementsOf(roster?.entries).filter((entry) => own(entry, 'session') === probe.session);
   };
@@ -149,12 +155,9 @@ async function checkRouting(probe: Probe): Promise<void> {
 
   await probe.drain([consumer]);
   const unroutable = createCommand(probe);
-  expectErrorFrame(
-    'a session without an emitter',
-    await sender.ask(unroutable),
-    unroutable,
-    'no-route',
-  );
+  const refusal = await sender.ask(unroutable);
+  requireControl(refusal);
+  expectErrorFrame('a session without an emitter', refusal, unroutable, 'no-route');
 
   const emitter = await claimSession(probe);
   const bystander = await claimSession(probe, probe.otherSession);
@@ -189,6 +192,7 @@ async function checkAccepts(probe: Probe): Promise<void> {
   await emitter.roundTrip();
 
   if (emitter.count(command) === 0) {
+    requireControl(answer);
     expectErrorFrame('an emitter that does not accept it', answer, command, 'unsupported');
     return;
   }

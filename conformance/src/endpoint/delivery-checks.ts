@@ -6,8 +6,9 @@ import { own } from '@aepkit/utils';
 
 import { Warning } from './errors.js';
 import { expectEqual, expectMembers, expectRefusal, type Message } from './expect.js';
-import { AGENT, type Check, type Probe } from './probe.js';
+import type { Check, Probe } from './probe.js';
 import type { Reader } from './reader.js';
+import { AGENT } from './target.js';
 
 /** Covers live delivery, on each of the endpoint's bindings. */
 export const DELIVERY_CHECKS: readonly Check[] = [
@@ -102,19 +103,23 @@ async function checkIdentity(probe: Probe): Promise<void> {
 
   const exactData = (json: string): unknown =>
     own(parseJson(json, { bigints: true, payload: 'data' }), 'data');
-  const rewriters: string[] = [];
+  const warnings: string[] = [];
   for (const reader of readers) {
     const { message, data: json } = await reader.receive(event);
     // A relay may add extension attributes, and lower the capture level (AEP-0001 §4.2, §8.2).
     expectMembers(`attributes of the Event (${reader.name})`, message, event);
-    if (message.capture !== 'none' && !isDeepStrictEqual(exactData(json), exactData(text))) {
+    const hasData = message.capture !== 'none';
+    if (hasData && !isDeepStrictEqual(message.data, JSON.parse(data))) {
       throw new Error(`data of the Event (${reader.name}): expected ${data}, got it in ${json}`);
     }
-    if (json !== text) rewriters.push(reader.name);
+    // Many JSON parsers hold numbers as doubles, which RFC 8259 §6 permits.
+    if (hasData && !isDeepStrictEqual(exactData(json), exactData(text))) {
+      warnings.push(`an integer above 2^53 in data is rounded (${reader.name})`);
+    } else if (json !== text) {
+      warnings.push(`Events keep their values, but not their bytes (${reader.name})`);
+    }
   }
-  if (rewriters.length > 0) {
-    throw new Warning(`Events keep their values, but not their bytes (${rewriters.join(', ')})`);
-  }
+  if (warnings.length > 0) throw new Warning(warnings.join('; '));
 }
 
 async function checkRedelivery(probe: Probe): Promise<void> {

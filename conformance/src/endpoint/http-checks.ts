@@ -153,15 +153,17 @@ async function probeReadAccess(probe: Probe, credentials: Credentials): Promise<
   return admitted;
 }
 
+/** An endpoint may reserve a session for its first sender, so each attempt has its own. */
 async function probeSendAccess(probe: Probe, credentials: Credentials): Promise<Admissions> {
-  const { status } = await probe.post([probe.event()], { credentials });
-  const POST = status < 400;
+  const posted = probe.event({ session: `${probe.session}-post` });
+  const POST = (await probe.post([posted], { credentials })).status < 400;
   if (!probe.has('socket')) return { POST };
 
   const emitter = await probe.hello('emitter', {}, credentials).catch(() => undefined);
   if (emitter === undefined) return { POST, WebSocket: false };
-  const consumer = await probe.socketSubscription();
-  const event = probe.event();
+  const event = probe.event({ session: `${probe.session}-socket` });
+  const filter = { session: [probe.session, event.session] };
+  const consumer = await probe.socketSubscription({ filter });
   emitter.send(event);
   await emitter.roundTrip();
   await probe.drain([consumer]);
@@ -209,5 +211,7 @@ async function checkAnonymous(probe: Probe): Promise<void> {
     allowed.push(verb);
   }
   if (allowed.length === 0) return;
-  throw new Warning(`anyone can ${allowed.join(' and ')} Events, which only localhost may allow`);
+  throw new Warning(
+    `no token is needed to ${allowed.join(' and ')} Events, which is allowed only on localhost`,
+  );
 }

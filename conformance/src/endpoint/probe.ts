@@ -2,12 +2,11 @@ import { createId } from '@aepkit/envelope';
 import { delay, own, systemTimers, within } from '@aepkit/utils';
 import { bearer, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 
-import { Skipped } from './errors.js';
+import { Skipped, skipIfRefused } from './errors.js';
 import { expectEqual, expectMembers, type Message } from './expect.js';
 import { type Reader, Socket, Stream, withTimeout } from './reader.js';
-import type { CheckResult, Target } from './target.js';
+import { AGENT, type CheckResult, SESSION_PREFIX, type Target } from './target.js';
 
-export const AGENT = 'aep-conformance';
 /** After this long, assume that the stream withholds its headers until its first message. */
 const HEADERS_TIMEOUT_MS = 500;
 /** How often to emit an Event to wake such a stream. */
@@ -69,7 +68,7 @@ export interface ProbeResponse {
 
 /** One check's connections. Each probe uses a fresh session to isolate it from other traffic. */
 export class Probe {
-  readonly session: string = `conformance-${createId()}`;
+  readonly session: string = SESSION_PREFIX + createId();
   /** A second session, for checks that need two. */
   readonly otherSession: string = `${this.session}-other`;
   readonly target: ResolvedTarget;
@@ -195,6 +194,7 @@ export class Probe {
       response = await this.post(events);
     }
     const { status } = response;
+    skipIfRefused(status === 403, 'send these Events');
     if (status === 413 && events.length > 1) {
       const middle = Math.ceil(events.length / 2);
       await this.emit(...events.slice(0, middle));
@@ -269,10 +269,12 @@ export class Probe {
     options: RequestOptions = {},
   ): Promise<Response> {
     const filter: Message = { session: this.session, ...request.filter };
-    const open = (session: unknown, signal?: AbortSignal): Promise<Response> => {
+    const open = async (session: unknown, signal?: AbortSignal): Promise<Response> => {
       const url = this.url('stream', { ...request, filter: { ...filter, session } });
       const headers = { accept: 'text/event-stream', ...options.headers };
-      return this.#fetch(url, { ...options, headers, signal });
+      const response = await this.#fetch(url, { ...options, headers, signal });
+      skipIfRefused(options.credentials === undefined && response.status === 403, 'read Events');
+      return response;
     };
     if (request.live === 0) return await open(filter.session);
 
@@ -313,7 +315,12 @@ export class Probe {
     const socket = await this.socket(credentials);
     const identity = { agent: AGENT, instance: createId() };
     const hello = { type: 'hello', versions: ['0.1'], role, identity, capabilities };
-    expectMembers('answer to hello', await socket.ask(hello), { type: 'hello' });
+    const reply = await socket.ask(hello);
+    skipIfRefused(
+      credentials === undefined && reply?.code === 'unauthorized',
+      `connect as ${role}`,
+    );
+    expectMembers('answer to hello', reply, { type: 'hello' });
     return socket;
   }
 
@@ -330,6 +337,7 @@ export class Probe {
       from,
       capture,
     });
+    skipIfRefused(credentials === undefined && reply?.code === 'unauthorized', 'read Events');
     expectMembers('answer to subscribe', reply, { type: 'subscribed', id: 'first' });
     return socket;
   }

@@ -1,10 +1,15 @@
 // These types import nothing, so that users don't need `@types/ws`.
 
+/** The `agent` of all Events that the checks send. */
+export const AGENT = 'aep-conformance';
+/** How the names of the checks' sessions start. */
+export const SESSION_PREFIX = 'conformance-';
+
 /** An endpoint, and how to check it. */
 export interface Target {
   /** Base URL of the endpoint, without `/events`. */
   readonly url: string;
-  /** Token with the scopes `emit`, `observe` and `control`. Without it, some checks are skipped. */
+  /** A check is skipped if it needs a token, or a scope that this one lacks. */
   readonly token?: string | undefined;
   /**
    * Timeout per response, in milliseconds.

@@ -1,8 +1,10 @@
 import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
 
 import { startRelay } from '@aepkit/relay';
+import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { checkEndpoint, type Target } from '../../src/endpoint.js';
@@ -30,6 +32,23 @@ it('our relay passes every check, and every check has a bug to catch', async () 
   expect(results.map(({ name, result, detail }) => [name, detail ?? result])).toEqual(
     Object.keys(BUGS).map((name) => [name, 'passed']),
   );
+});
+
+it.each([
+  ['emit,observe', 'control', 'no right to send commands'],
+  ['emit', 'fan-out', 'no right to read Events'],
+  ['all session=other', 'fan-out', 'no right to'],
+])('with the rights "%s", %s is skipped and nothing fails', async (rights, name, reason) => {
+  await using dir = await tempDir();
+  const [scopes, limit = ''] = rights.split(' ');
+  await writeFile(dir.file('tokens'), `kim ${scopes} ${TOKEN} ${limit}`, { mode: 0o600 });
+  const relay = await startRelay({ port: 0, 'token-file': dir.file('tokens'), 'shutdown-ms': 0 });
+  const results = await check(relay.url, { exhaust: false }).finally(() => relay.close());
+  expect(results.filter(({ result }) => result === 'failed')).toEqual([]);
+  expect(results.find((each) => each.name === name)).toMatchObject({
+    result: 'skipped',
+    detail: expect.stringContaining(reason),
+  });
 });
 
 it('the toy endpoint passes every check if it has no bug', async () => {
@@ -104,8 +123,11 @@ const ODD_SERVERS: readonly (readonly [readonly Quirk[], Record<string, string>]
     { 'byte-identity': 'warning', ...skipped(...SOCKET_CHECKS, 'accepts', 'survival') },
   ],
   [
-    ['has no buffer', 'has no SSE'],
-    skipped('sse-fields', ...REPLAY_CHECKS, 'replay-all', 'exhaustion'),
+    ['has no buffer', 'has no SSE', 'rounds large numbers'],
+    {
+      'byte-identity': 'warning',
+      ...skipped('sse-fields', ...REPLAY_CHECKS, 'replay-all', 'exhaustion'),
+    },
   ],
 ];
 

@@ -149,6 +149,7 @@ export class Relay {
     const has = this.#has;
     const { event, text } = item;
     if (has('rounds large numbers')) return toItem(event);
+    if (has('changes data')) return { event, text: text.replace('1.50', '2') };
     if (has('lowers every Event to none')) {
       // Filters still see the level that the Event came with.
       return { event, text: JSON.stringify({ ...event, capture: 'none', data: undefined }) };

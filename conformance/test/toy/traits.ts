@@ -28,7 +28,7 @@ export const BUGS = {
     'gives agent-scoped Events an id',
     'writes data on several lines',
   ],
-  'byte-identity': ['rounds large numbers', 'drops extension attributes', 'normalizes the time'],
+  'byte-identity': ['changes data', 'drops extension attributes', 'normalizes the time'],
   redelivery: ['removes duplicates live'],
   filters: [
     'matches absent attributes',
@@ -111,6 +111,7 @@ export const QUIRKS = [
   'sends unknown frames and pings',
   'answers pings late',
   'refuses tokens after the upgrade',
+  'rounds large numbers',
   'stays open after a binary message',
   'counts its buffer globally',
   'sits behind a path prefix',

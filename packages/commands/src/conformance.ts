@@ -1,7 +1,9 @@
 import {
+  AGENT,
   checkEndpoint,
   type CheckResult,
   ConformanceError,
+  SESSION_PREFIX,
   type Target,
 } from '@aepkit/conformance/endpoint';
 import { formatCount } from '@aepkit/utils';
@@ -22,8 +24,8 @@ const GAP = '  ';
 const DETAIL_INDENT = ' '.repeat(LABEL_COLUMNS + NAME_COLUMNS + 2 * GAP.length);
 
 const AFTER_HELP = `
-The checks store Events from the agent aep-conformance, so use a disposable endpoint if you can.
-The token needs the scopes emit, observe and control. Exit code 1 means that a check failed.
+The checks store Events from the agent ${AGENT}, so use a disposable endpoint if you can.
+Those that the caller has no right to run are skipped. Exit code 1 means that a check failed.
 A warning is about something that the specification allows, but doesn't recommend.
 
 Example: aep conformance http://127.0.0.1:8787`;
@@ -84,6 +86,22 @@ async function conformance(
       : `\n${counts.passed} passed, ${formatCount(counts.warning, 'warning')}, ${counts.failed} failed, ${counts.skipped} skipped`,
   );
   if (counts.failed > 0) context.exitCode = EXIT.failure;
+  await describeLeftovers(context, endpoint.url);
+}
+
+async function describeLeftovers(context: Context, url: string): Promise<void> {
+  context.say('\nThe checks sent bad requests on purpose, which the server may report.');
+  context.say(`They left sessions named ${SESSION_PREFIX}*, from the agent ${AGENT}.`);
+  const command = `aep history delete --agent ${AGENT}`;
+  const owner = await context.local?.findOwner(url);
+  if (owner === undefined) {
+    context.say('A relay drops them as it makes room, and at a restart unless it has a --store.');
+    context.say(`To remove them from a collector, its owner can run: ${command}`);
+    return;
+  }
+  // Without `--url`, the command would go to `AEP_URL`.
+  const flag = context.getEnv('AEP_URL') === undefined ? '' : ` --url ${owner.url}`;
+  context.say(`To remove them, run: ${command}${flag}`);
 }
 
 async function* runChecks(context: Context, target: Target): AsyncGenerator<CheckResult> {
