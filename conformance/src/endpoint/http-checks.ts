@@ -44,7 +44,7 @@ export const HTTP_CHECKS: readonly Check[] = [
   },
   {
     name: 'anonymous',
-    rule: 'no binding is a way around the token',
+    rule: 'all bindings require a token, or none does',
     section: 'AEP-0003 §8.1',
     run: checkAnonymous,
   },

@@ -90,7 +90,8 @@ async function conformance(
 }
 
 async function describeLeftovers(context: Context, url: string): Promise<void> {
-  context.say('\nThe checks sent bad requests on purpose, which the server may report.');
+  context.say('');
+  context.say('The checks sent bad requests on purpose, which the server may report.');
   context.say(`They left sessions named ${SESSION_PREFIX}*, from the agent ${AGENT}.`);
   const command = `aep history delete --agent ${AGENT}`;
   const owner = await context.local?.findOwner(url);

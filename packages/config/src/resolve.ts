@@ -78,7 +78,7 @@ function checkUnsetOnPurpose(
     throw new ConfigError('invalid-value', key, 'flag', message);
   }
   if (env[variable] === '') {
-    const message = `${variable} is empty. Give it a value, or unset it to run without ${key}`;
+    const message = `${variable} is empty. Give it a value, or unset it if you don't need it`;
     throw new ConfigError('invalid-value', key, 'environment', message);
   }
   const typo = typos.find(({ name }) => leven(name, variable) <= MAX_GUARDED_DISTANCE);
