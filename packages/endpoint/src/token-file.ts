@@ -86,8 +86,8 @@ export function createTokenRecorder(
         id: NOTICE_ID,
         text: `There are no tokens in ${path}. Callers without a token stay locked out.`,
         remedy: isDefault
-          ? `Restore the file, or run: aep access create-token NAME. To run without tokens, put the line "${NO_TOKENS_LINE}" in the file and restart.`
-          : `Restore the file, or run: aep access create-token NAME --token-file ${path}`,
+          ? `Restore the file, or run: aep access create-token NAME --scope emit. To run without tokens, put the line "${NO_TOKENS_LINE}" in the file and restart.`
+          : `Restore the file, or run: aep access create-token NAME --scope emit --token-file ${path}`,
       });
     } else {
       await state.notices.remove(NOTICE_ID);
