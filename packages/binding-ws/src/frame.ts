@@ -145,7 +145,7 @@ export function exactJson(value: unknown): string {
   // `parseJson` reads `1e300` as a bigint of 301 digits. Write many trailing zeros as an exponent,
   // so that the text stays short.
   if (typeof value === 'bigint') {
-    return String(value).replace(/0{24,}$/, (zeros) => `e${zeros.length}`);
+    return String(value).replace(/(?<!0)0{24,}$/, (zeros) => `e${zeros.length}`);
   }
   if (typeof value !== 'object' || value === null) {
     return Object.is(value, -0) ? '-0' : JSON.stringify(value ?? null);

@@ -10,12 +10,16 @@ it.each(PIECES)('redaction takes linear time for 1 MB of %j', (piece) => {
   expect(redacted.includes('[REDACTED:')).toBe(true);
 });
 
-it.each(ALL_RULES.flatMap((rule) => rule.secret.map((line) => [line, rule] as const)))(
-  'a long run anywhere in %j takes linear work',
-  (line, rule) => {
-    const { text } = example(line);
-    const starts = Array.from(text.matchAll(/[a-z\d]+|\s+|./gi), ({ index }) => index);
-    const cuts = starts.map((start): Cut => [text.slice(0, start), text.slice(start)]);
-    expect(findStalls(rule, cuts)).toEqual([]);
-  },
-);
+/** Its first example is interrupted at each word and mark, and the others before their secrets. */
+function cutsOf(line: string, index: number): Cut[] {
+  const { text, secrets } = example(line);
+  const starts =
+    index === 0
+      ? Array.from(text.matchAll(/[a-z\d]+|\s+|./gi), (match) => match.index)
+      : secrets.map((secret) => text.lastIndexOf(secret));
+  return starts.map((start) => [text.slice(0, start), text.slice(start)]);
+}
+
+it.each(ALL_RULES)('the rule for $finds takes linear work, wherever a run is', (rule) => {
+  expect(findStalls(rule, rule.secret.flatMap(cutsOf))).toEqual([]);
+});

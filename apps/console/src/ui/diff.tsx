@@ -15,7 +15,7 @@ import { Text } from './text.js';
 const SIGNS: Partial<Record<Line['type'], string>> = { added: '+', removed: '−' };
 /** Some grammars take quadratic time, so long hunks are highlighted in pieces. */
 const CHUNK_LINES = 100;
-const REDACTION = /\[REDACTED:[^\]]*\]/;
+const REDACTION = /\[REDACTED:[^[\]]*\]/;
 
 /** Shows a path with its file name in bold. Long paths wrap instead of being truncated. */
 export function FilePath({ path }: { path: string }) {

@@ -4,6 +4,8 @@ import { memberAt, type SessionActivity, type Step, stringAt } from './activity.
 
 const MAX_BRANCHES = 32;
 const MAX_FOLDERS = 20;
+/** A sender chooses its path, and all suffixes of a long one would take quadratic space. */
+const MAX_NAME_PARTS = 32;
 
 /**
  * Worktrees that show their repository in their path: `shop/.claude/worktrees/fix`,
@@ -119,6 +121,7 @@ function listSuffixes(project: string): string[] {
   const parts = project
     .replace(/(?<=[^\\/])\.git$/, '')
     .split(/[\\/]/)
-    .filter((part) => part !== '');
+    .filter((part) => part !== '')
+    .slice(-MAX_NAME_PARTS);
   return parts.map((_, index) => parts.slice(-index - 1).join('/'));
 }

@@ -86,7 +86,7 @@ export function readPermission(prompt: string): {
   readonly why: string | null;
 } {
   const [first = '', ...lines] = prompt.split('\n');
-  const heading = /^Permission requested: (?<tool>.*?)(?: — (?<details>.*))?$/.exec(first);
+  const heading = /^Permission requested: (?<tool>.*?)(?: — (?<details>.*))?$/s.exec(first);
   const { tool, details } = heading?.groups ?? {};
   if (tool === undefined) return { what: prompt, why: null };
   return lines.length === 0

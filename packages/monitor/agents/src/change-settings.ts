@@ -88,7 +88,7 @@ function recoverOriginal(
   if (text === undefined || !hasEntries(text)) return text;
   if (record?.after === text) return record.before ?? undefined;
   const remainingText = stripEntries(text, record?.before ?? '');
-  return record?.before === null && /^\s*(?:\{\s*\})?\s*$/.test(remainingText ?? '')
+  return record?.before === null && /^\s*(?:\{\s*\}\s*)?$/.test(remainingText ?? '')
     ? undefined
     : remainingText;
 }

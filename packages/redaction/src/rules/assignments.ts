@@ -16,7 +16,8 @@ const REQUIRED_NAMES = raw`${REQUIRED}(?=\s*[=:](?![=>~]+\s)|["']\s*[=:] ?["'])`
 /** Programs that often follow a variable in a command: `TOKEN=x npm test`. */
 const PROGRAM =
   /^\S+ (?:npm|npx|pnpm|yarn|node|bun|deno|python3?|uv|pytest|go|cargo|make|docker|git|gh|gpg|ssh|curl|psql|mysql|aws|terraform|kubectl|bash|sh|sudo|aep)(?: |$)/;
-const WORDS = /[^\s"'`$=;&|<>#][^\s"'`=;&|<>]*(?: [^\s"'`$=;&|<>#./~\\-][^\s"`=;&|<>]*){1,30}$/my;
+const WORDS =
+  /[^\s"'`$=;&|<>#][^\s"'`=;&|<>]{0,256}(?: [^\s"'`$=;&|<>#./~\\-][^\s"`=;&|<>]{0,256}){1,30}$/my;
 
 /** Returns the full name, since the match only covers its last word. */
 function fullName({ match, before }: Context): string {

@@ -1,15 +1,47 @@
-import { expect, it } from 'vitest';
+import { isLinear } from '@aepkit/testkit/steps';
+import { expect, it, vi } from 'vitest';
 
+import { applyEdits } from '../../src/edit.js';
+import { findEdits } from '../../src/find-edits.js';
+import { createPipeline } from '../../src/pipeline.js';
 import { example } from '../examples.js';
 import { ALL_RULES, type Cut, findStalls } from '../growth.js';
 
 /** A secret without any text before it starts with its own trigger. */
 const PREFIX_CHARS = 4;
 
-// slow/growth.test.ts interrupts every example, after each of its words and marks.
+// slow/growth.test.ts interrupts more examples, in more places.
 it.each(ALL_RULES)('the rule for $finds takes linear work after its trigger', (rule) => {
   const { text, secrets } = example(rule.secret[0]!);
   const start = text.lastIndexOf(secrets.at(-1)!) || PREFIX_CHARS;
   const cut: Cut = [text.slice(0, start), text.slice(start)];
   expect(findStalls(rule, [cut])).toEqual([]);
+});
+
+it.each([
+  ['notify-ntfy', ' ', ''],
+  ['', '-', '§secrets:\n'],
+  ['secret_key = ', 'aB', '.c'],
+  ['', 'passphrase:', '="'],
+  ['x token=', '\\"', ''],
+])('all rules together take linear work for %j and a run of %j', (head, piece, tail) => {
+  expect(isLinear(piece, (run) => findEdits(head + run + tail, createPipeline({})))).toBe(true);
+});
+
+// Unlike `\"`, these escapes don't double in length at each level.
+const quote = (text: string): string =>
+  `"${text.replaceAll('\\', '\\u005c').replaceAll('"', '\\u0022')}"`;
+
+it.each([
+  ['argument lists', (text: string) => `["-a",${quote(text)}]`],
+  ['unfinished lists', (text: string) => `[${quote(text)},`],
+])('nested %s are read a bounded number of times, and still hide their secret', (_, wrap) => {
+  const text = Array.from({ length: 12 }).reduce<string>(wrap, 'use token=hunter2 '.repeat(100));
+  const pipeline = createPipeline({});
+  const scan = vi.spyOn(pipeline.scanner, 'scan');
+  const edits = findEdits(text, pipeline);
+  // Each read scans once for each kind of replacement, at most.
+  const scanned = scan.mock.calls.reduce((sum, [{ length }]) => sum + length, 0);
+  expect(scanned).toBeLessThan(3 * 32 * text.length);
+  expect(applyEdits(text, edits)).not.toContain('hunter2');
 });

@@ -103,7 +103,7 @@ function parseCommand(text: string): string | undefined {
 
   const name = /<command-name>([^<]*)<\/command-name>/.exec(text)?.[1];
   if (name === undefined || !text.trimStart().startsWith('<command-')) return undefined;
-  const args = /<command-args>([^]*)<\/command-args>/.exec(text)?.[1] ?? '';
+  const args = /<command-args>(?:([^]*)<\/command-args>)?/.exec(text)?.[1] ?? '';
   return `${name} ${args}`.trim();
 }
 

@@ -24,7 +24,7 @@ export const permissions: PermissionSettings = {
   ],
   // The files are Starlark: `prefix_rule(pattern=["git", "status"], decision="allow")`.
   findAllowed(_settings, text) {
-    const rules = text.replace(/^\s*#.*$/gm, '').split('prefix_rule(');
+    const rules = text.replace(/^[ \t]*#.*$/gm, '').split('prefix_rule(');
     return rules.slice(1).flatMap((rule) => {
       // The decision defaults to "allow".
       if (/\bdecision\s*=\s*["'](?:prompt|forbidden)/.test(rule)) return [];

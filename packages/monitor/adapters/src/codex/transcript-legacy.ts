@@ -15,7 +15,7 @@ export interface Line {
 
 /** Context that Codex injects as user messages. */
 const CONTEXT = /^\s*<(?:environment_context|user_instructions)>/;
-const FOLDER = /<cwd>(.+)<\/cwd>|Current working directory: (.+)/;
+const FOLDER = /<cwd>([^<\n]+)<\/cwd>|Current working directory: (.+)/;
 
 /**
  * Creates a function that upgrades one file's lines, or returns undefined for any that aren't in

@@ -55,7 +55,7 @@ export function toToolUse(name: string, input: JsonValue): ToolUse {
  */
 function withServer(name: string, server = ''): string {
   if (!server.startsWith('mcp__') || name.startsWith('mcp__')) return name;
-  return `${server.replace(/_+$/, '')}__${name}`;
+  return `${server.replace(/(?<!_)_+$/, '')}__${name}`;
 }
 
 /** Returns an item's unencrypted reasoning, or an empty string. */

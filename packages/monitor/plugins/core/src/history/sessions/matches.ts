@@ -10,7 +10,8 @@ const PAGE_HITS = 500;
 const SHOWN_HITS = 3;
 
 /** Ignore agents' own history searches, which repeat both the query and its hits. */
-const OWN_TOOL = /aepkit.+(?:search_history|list_sessions|read_session|read_changes|get_insights)$/;
+const OWN_TOOL =
+  /aepkit.{1,100}(?:search_history|list_sessions|read_session|read_changes|get_insights)$/;
 const OWN_COMMAND = /(?:^|[\s;&|(])aep (?:search|sessions|show|insights)\b/;
 
 type Match = Omit<SearchResult['hits'][number], 'matches'>;
