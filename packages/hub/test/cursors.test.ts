@@ -4,7 +4,13 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { withResolvers } from '@aepkit/utils';
 import { expect, it } from 'vitest';
 
-import { createHub, type Hub, memoryLog, type SubscribeRequest } from '../src/index.js';
+import {
+  createHub,
+  type EventLog,
+  type Hub,
+  memoryLog,
+  type SubscribeRequest,
+} from '../src/index.js';
 import { MAX_SESSION_GAPS } from '../src/pending-gap-markers.js';
 import { EVERYTHING, POST, settle, TestSink } from './support.js';
 
@@ -237,4 +243,25 @@ it("a session's loss is reported at once if a filter could hold back its marker"
   );
   await hub.missed(EVERYTHING, { session: 's', epoch: 0, seq: 5 });
   expect(consumers.map(({ cursors }) => cursors.includes(''))).toEqual([true, false, false]);
+});
+
+it('a loss is reported once, also one that another process has recorded', async () => {
+  const clock = fakeClock();
+  const log = memoryLog();
+  const onCommit: EventLog['onCommit'] = (listener) =>
+    log.onCommit((batch) => listener({ ...batch, followsLoss: batch.offset === 1 }));
+  const hub = createHub({ log: { ...log, onCommit } });
+  const { cursors } = await subscribe(hub, { cursor: '' });
+  for (const session of 'ab') {
+    await emit(hub, session);
+    await clock.advance(1000);
+  }
+  expect(cursors.filter((cursor) => cursor === '')).toHaveLength(1);
+});
+
+it("no cursor is sent for Events that the log has, but the hub hasn't delivered yet", async () => {
+  const log = memoryLog();
+  const hub = createHub({ log: { ...log, onCommit: () => () => undefined } });
+  await emit(hub, 'undelivered');
+  expect((await subscribe(hub, { cursor: '' })).cursors).toEqual([]);
 });

@@ -31,10 +31,12 @@ it.each<[string, Parameters<typeof interceptWrite>[0]]>([
 ])('a write that %s leaves no trace, and its retry succeeds', async (_, write) => {
   const { open } = await setup();
   const log = await open();
-  await log.append([event(0)]);
-  interceptWrite(write);
-  await expect(log.append([event(1), event(2)])).rejects.toHaveProperty('advice');
-  expect(await log.append([event(2)])).toEqual(['admitted']);
+  // The first write creates the file, and the second adds to it.
+  for (const seq of [0, 2]) {
+    interceptWrite(write);
+    await expect(log.append([event(1), event(seq)])).rejects.toHaveProperty('advice');
+    expect(await log.append([event(seq)])).toEqual(['admitted']);
+  }
   await log.close();
   expect(await read(log)).toEqual([0, 2]);
   expect(await read(await open())).toEqual([0, 2]);

@@ -1,7 +1,8 @@
-import { cpSync, rmSync } from 'node:fs';
+import { appendFileSync, cpSync, rmSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
 
 import { buildWire } from '@aepkit/testkit';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
 import type { FileLog } from '../src/index.js';
 import { event, padded, range, read, readAll, sender, seqsOf, setup } from './support.js';
@@ -86,19 +87,6 @@ it('an answer is stored even if its session has left the buffer', async () => {
   const answer = buildWire({ type: 'control.attention.respond', seq: undefined, data: {} });
   expect(await log.append([answer])).toEqual(['admitted']);
   expect(await read(log, 2)).toEqual([undefined]);
-});
-
-it('duplicates and owners are remembered for more than 1,000 sessions, across a restart', async () => {
-  const { open } = await setup();
-  const before = await open();
-  const events = range(0, 1001).map((seq) => event(seq, { session: `s${seq}` }));
-  await before.append(events, sender('ada'));
-  await before.close();
-  const log = await open();
-  expect([await log.append(events.slice(0, 1)), log.owners.find('s0')]).toEqual([
-    ['duplicate'],
-    'ada',
-  ]);
 });
 
 it("a start refills the buffer from the files' last eighth of its size", async () => {
@@ -207,4 +195,89 @@ it('a lower limit makes room at the start, even in a single file, and offsets go
   expect(size()).toBeLessThan(1000);
   const log = await open();
   expect([log.offset(), await read(log), await log.bookmark('a')]).toEqual([3, ['gap'], 'kept']);
+});
+
+it('files stay in order when a run begins after the oldest were deleted', async () => {
+  const { open } = await setup();
+  for (const [from, to] of [
+    [0, 10],
+    [10, 11],
+  ] as const) {
+    const before = await open({ maxBytes: 80_000 });
+    await fillFiles(before, from, to);
+    await before.close();
+  }
+  expect(await read(await open())).toEqual(['gap', ...range(4, 11)]);
+});
+
+it('the newest file stays, even if its batch is larger than the limit', async () => {
+  const log = await (await setup()).open({ maxBytes: 5000, bytes: 1 });
+  await fillFiles(log, 0, 2);
+  expect(await read(log)).toEqual(['gap', 1]);
+});
+
+it('a tiny file counts as 4 KiB, and a torn one with its whole size', async () => {
+  const { open, files, size } = await setup();
+  const before = await open();
+  await before.append([event(0)]);
+  expect(before.bytes()).toBe(4096);
+  await before.close();
+  appendFileSync(files()[0]!, Buffer.alloc(5000));
+  expect((await open()).bytes()).toBe(size());
+});
+
+it('a start finds batches beyond its first read, and larger than a read', async () => {
+  const { open } = await setup();
+  const before = await open({ bytes: 1 });
+  await before.append([event(0)]);
+  await before.append(range(1, 6).map((seq) => padded(seq, 900_000)));
+  await before.append([event(6)]);
+  await before.close();
+  const onError = vi.fn();
+  expect([(await open({ bytes: 1, onError })).offset(), onError.mock.calls]).toEqual([7, []]);
+});
+
+it('neither the cursor nor a replay runs ahead of the commit while a file is deleted', async () => {
+  const log = await (await setup()).open({ maxBytes: 80_000, bytes: 1 });
+  await fillFiles(log, 0, 7);
+  const appended = fillFiles(log, 7, 8);
+  const replays = [];
+  for (; log.offset() === 7; await setImmediate()) {
+    expect(log.cursor!()).toMatch(/:7$/);
+    replays.push(log.replay({ type: 'offset', offset: 7 }, Infinity));
+  }
+  await appended;
+  expect(await Array.fromAsync(replays.at(-1)!)).toEqual([]);
+});
+
+it("an upstream's loss gives a cursor a gap and a position a marker, also after a restart", async () => {
+  const { open } = await setup();
+  const before = await open();
+  await before.append([event(0), event(1)]);
+  const cursor = before.cursor!();
+  await before.missed!({ session: 's1', epoch: 0, seq: 5 });
+  await before.append([event(5)]);
+  await before.close();
+  for (const log of [before, await open()]) {
+    expect(await log.resolveCursor!(cursor)).toEqual({ offset: 2, hasGap: true });
+    expect(await read(log)).toEqual([0, 1, 5]);
+    const positions = [{ session: 's1', epoch: 0, seq: 0 }];
+    const [steps] = await Array.fromAsync(log.replay({ type: 'positions', positions }, 3));
+    expect(steps?.[0]).toEqual({ type: 'exhausted', session: 's1', epoch: 0, seq: 5 });
+  }
+});
+
+it("one sender's flood doesn't make the buffer forget another's Event", async () => {
+  const { open } = await setup();
+  const before = await open({ sessions: 3 });
+  await before.append([event(0)], sender('ada'));
+  await before.append(
+    range(1, 6).map((seq) => event(seq, { session: `flood${seq}` })),
+    sender('kim'),
+  );
+  expect(await before.append([event(0)], sender('ada'))).toEqual(['duplicate']);
+  await before.close();
+  expect(await (await open({ sessions: 3 })).append([event(0)], sender('ada'))).toEqual([
+    'duplicate',
+  ]);
 });
