@@ -8,6 +8,8 @@ import { Scanner } from '../src/scanner/scanner.js';
 
 export const ALL_RULES = RULES.flatMap(({ rules }) => rules);
 
+const INNERMOST = { level: Infinity, depth: 0, budget: { chars: Infinity } };
+
 /** Runs one rule without the cache, and without the views, which would only repeat its work. */
 function scanWith(row: Rule): (text: string) => unknown {
   const rule = TOKENS.includes(row) ? tokenRule([row.match!.source]) : row;
@@ -16,7 +18,7 @@ function scanWith(row: Rule): (text: string) => unknown {
   const { needs, ...unfiltered } = rule;
   const counted = isFirst || needs === undefined || rule.before?.sticky ? rule : unfiltered;
   const steps = [{ replacement: '', groups: groupByNeeds([counted], new Scanner()) }];
-  return (text) => findEdits(text, { steps, scanner: new Scanner(), harmless: /^$/ }, Infinity);
+  return (text) => findEdits(text, { steps, scanner: new Scanner(), harmless: /^$/ }, INNERMOST);
 }
 
 /** Escapes, and the seams of identifiers, which no single character has. */
