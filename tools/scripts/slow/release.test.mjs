@@ -1,6 +1,6 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { basename, delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -118,9 +118,12 @@ describe('a release in a copy of the workspace (needs pnpm in PATH)', () => {
     expect([...registry.methods]).toEqual(['GET']);
     expect(await readPublicPackages(workspace)).toEqual(before);
 
+    const { plan } = JSON.parse(readFileSync(join(packed, 'publish-plan.json'), 'utf8'));
     for (const { packageJson } of before) {
       const { name, version } = packageJson;
-      const tarball = join(packed, 'packages', `aepkit-${basename(name)}-${version}.tgz`);
+      const release = plan.flat().find((each) => each.name === name);
+      expect(release).toMatchObject({ version, tag: 'latest' });
+      const tarball = join(packed, release.tarball.path);
       const read = (file) => run('tar', ['-xOzf', tarball, `package/${file}`], folder.path);
 
       const manifest = await read('package.json');
@@ -137,5 +140,47 @@ describe('a release in a copy of the workspace (needs pnpm in PATH)', () => {
       const paths = readme.match(/(?<=example\/aepkit\/(?:blob|raw)\/v[^/]+\/)[^)"#]+/g) ?? [];
       expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
     }
+  });
+});
+
+describe("the workflow's publishing step", () => {
+  skipUnless(spawnSync('jq', ['--version']).status === 0, 'needs jq');
+
+  it('publishes in the order of the plan, and skips what the registry has', async () => {
+    await using folder = await tempDir();
+    mkdirSync(folder.file('package'));
+    mkdirSync(folder.file('release'));
+    const plan = [];
+    for (const id of ['old', 'utils', 'hub']) {
+      const manifest = { name: `@aepkit/${id}`, version: '1.0.0' };
+      writeFileSync(folder.file('package/package.json'), JSON.stringify(manifest));
+      await run('tar', ['-czf', `release/${id}.tgz`, 'package'], folder.path);
+      plan.push([{ ...manifest, tag: 'latest', tarball: { path: `${id}.tgz` } }]);
+    }
+    // npm reads the .npmrc beside a package.json.
+    writeFileSync(folder.file('package.json'), '{}');
+    writeFileSync(folder.file('release/publish-plan.json'), JSON.stringify({ plan }));
+
+    const published = [];
+    const old = { name: '@aepkit/old', version: '1.0.0' };
+    await using registry = createServer((request, response) => {
+      const name = decodeURIComponent(request.url.slice(1));
+      if (request.method === 'PUT') published.push(name);
+      else if (name !== old.name) response.statusCode = 404;
+      const versions = { 'dist-tags': { latest: old.version }, versions: { [old.version]: old } };
+      response.end(JSON.stringify(name === old.name ? versions : {}));
+    });
+    await once(registry.listen(0, '127.0.0.1'), 'listening');
+    const address = `//127.0.0.1:${registry.address().port}/`;
+    // A scope's registry wins over any default registry that the environment names.
+    writeFileSync(
+      folder.file('.npmrc'),
+      `@aepkit:registry=http:${address}\n${address}:_authToken=test\n`,
+    );
+
+    const workflow = readFileSync(join(ROOT, '.github/workflows/release.yml'), 'utf8');
+    const [script] = /^ +jq [^]*? done$/m.exec(workflow);
+    await run('bash', ['-eo', 'pipefail', '-c', script], folder.path);
+    expect(published).toEqual(['@aepkit/utils', '@aepkit/hub']);
   });
 });
