@@ -65,12 +65,13 @@ export const relayStore = defineStore({
   settings,
   tokenFiles: (values) => ({ ownerToken: values['owner-token'] }),
   open(values, log) {
-    const { store, sessions } = values;
+    const { store } = values;
     if (store === undefined) {
       return {
         id: createId(),
-        events: memoryLog(new ReplayBuffer({ ...toBufferOptions(values), sessions })),
-        sessions,
+        events: memoryLog(
+          new ReplayBuffer({ ...toBufferOptions(values), sessions: values.sessions }),
+        ),
       };
     }
     // A mistyped URL, or `host=… password=…`, mustn't become the name of a folder.
@@ -95,20 +96,19 @@ async function openFolder(path: string, values: StoreValues, log: Log): Promise<
     onError: (err) => log.error({ err }, 'a file operation in the store failed'),
   });
   const bytes = () => Promise.resolve(events.bytes());
-  return { id: createId(), events, sessions: values.sessions, bytes, close: () => events.close() };
+  return { id: createId(), events, bytes, close: () => events.close() };
 }
 
 async function openDatabase(url: string, values: StoreValues, log: Log): Promise<OpenStore> {
   const { openPostgresLog } = await import('@aepkit/log-postgres');
-  const { buffer, sessions, 'store-password-file': file } = values;
+  const { buffer, 'store-password-file': file } = values;
   const events = await openPostgresLog({
     url,
     password: file === undefined ? undefined : (await readPrivateFile(file)).replace(/\r?\n$/, ''),
     buffer,
-    sessions,
     retentionMs: values['store-days'] * DAY_MS,
     onError: (err) => log.error({ err }, 'a database operation failed; retrying'),
     onWarning: (message) => log.warn({}, message),
   });
-  return { id: events.id, events, sessions, checkHealth: events.sync, close: events.close };
+  return { id: events.id, events, checkHealth: events.sync, close: events.close };
 }

@@ -1,6 +1,7 @@
 import { systemTimers, within } from '@aepkit/utils';
 
 import type { CheckResult } from '../endpoint/target.js';
+import { CATCH_UP_CHECKS } from './catch-up-checks.js';
 import { CHECKS } from './checks.js';
 import { KEEP_CHECKS } from './keep-checks.js';
 import { SENDER_CHECKS } from './sender-checks.js';
@@ -24,7 +25,7 @@ type Outcome = Pick<CheckResult, 'result' | 'detail'>;
 export async function* checkLog(target: LogTarget): AsyncGenerator<CheckResult> {
   const { timeoutMs = DEFAULT_TIMEOUT_MS } = target;
   const timedOut: Outcome = { result: 'failed', detail: `it didn't finish in ${timeoutMs} ms` };
-  for (const check of [...CHECKS, ...KEEP_CHECKS, ...SENDER_CHECKS]) {
+  for (const check of [...CHECKS, ...KEEP_CHECKS, ...SENDER_CHECKS, ...CATCH_UP_CHECKS]) {
     const trial = new LogTrial(target);
     const outcome = (await within(systemTimers, timeoutMs, runCheck(check, trial))) ?? timedOut;
     await within(systemTimers, timeoutMs, trial.close());

@@ -2,7 +2,14 @@
 import { deepStrictEqual, ok } from 'node:assert';
 
 import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { type EventLog, type LogOffset, type Replayed, replayRemaining } from '@aepkit/hub';
+import {
+  type EventLog,
+  type LogOffset,
+  type Replayed,
+  type ReplayFrom,
+  type ReplayHint,
+  replayRemaining,
+} from '@aepkit/hub';
 
 import type { LogCheck, LogTrial } from './trial.js';
 
@@ -34,6 +41,19 @@ async function readAfter(log: EventLog, offset: LogOffset): Promise<string[]> {
   );
 }
 
+/** Returns the ids of the trial's Events, in any session. */
+async function readOwn(
+  log: EventLog,
+  trial: LogTrial,
+  from: ReplayFrom,
+  hint?: ReplayHint,
+): Promise<string[]> {
+  const steps = (await Array.fromAsync(log.replay(from, log.offset(), hint))).flat();
+  return eventsOf(steps)
+    .map(({ wire }) => wire.event.id)
+    .filter((id) => id.startsWith(trial.session));
+}
+
 async function resumeAfter(log: EventLog, { session }: LogTrial, seq: number) {
   const positions = [{ session, epoch: 0, seq }];
   const replay = log.replay({ type: 'positions', positions }, log.offset());
@@ -61,8 +81,13 @@ export const KEEP_CHECKS: readonly LogCheck[] = [
         read,
         hasEvicted ? ['gap', ...idsOf(events).slice(1 - read.length)] : idsOf(events),
       );
-      if (log.durable === true)
-        deepStrictEqual(await log.append(events.slice(0, 1)), ['duplicate']);
+      if (log.durable !== true) return;
+      const ids = idsOf(events);
+      const start = { type: 'offset', offset } as const;
+      deepStrictEqual(new Set(await readOwn(log, trial, { type: 'all' })), new Set(ids));
+      deepStrictEqual(await readOwn(log, trial, start, { sessions: new Set(ids) }), ids);
+      deepStrictEqual(await readOwn(log, trial, start, { typePrefixes: ['progress.'] }), ids);
+      deepStrictEqual(await log.append(events.slice(0, 1)), ['duplicate']);
     },
   },
   {
@@ -75,6 +100,9 @@ export const KEEP_CHECKS: readonly LogCheck[] = [
       const beyond = await resumeAfter(log, trial, 0);
       if (beyond.events === depth + 1) deepStrictEqual(beyond.gapsUntil, []);
       else deepStrictEqual(beyond, { events: depth, gapsUntil: [2] });
+      if (log.durable !== true) return;
+      const all = await trial.replay(log, { type: 'all' });
+      deepStrictEqual(all.length, depth + 2, 'a replay of all leaves out stored Events');
     },
   },
   {

@@ -19,7 +19,7 @@ async function check(open: LogTarget['open']) {
 }
 
 it.each([
-  ['memory', () => memoryLog(), ['restart', 'restart-cursor', ...SHARED, 'close']],
+  ['memory', () => memoryLog(), ['restart', 'restart-cursor', ...SHARED, 'close', 'bookmarks']],
   ['files', openFileLog, SHARED],
   ['SQLite', openHistory, SHARED],
 ])('the log in %s keeps the contract', async (_, open, skipped) => {
@@ -69,12 +69,20 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
     (log) => ({ append: (batch) => log.append(batch.filter(({ event }) => event.seq !== 2)) }),
   ],
   ['overlapping-replay', (log) => ({ replay: (from, upTo) => log.replay(from, upTo - 1) })],
+  [
+    'first-cursor',
+    (log) => ({ resolveCursor: async () => ({ offset: log.offset(), hasGap: true }) }),
+  ],
+  ['bookmarks', () => ({ setBookmark: async () => undefined })],
   ['restart', () => ({ durable: true })],
   ['restart-cursor', () => ({ durable: true })],
 ])('the check %s catches a log that breaks its rule', async (name, mistake) => {
-  const { failed } = await check(() => {
+  const open = () => {
     const log = memoryLog();
     return { ...log, ...mistake(log) };
-  });
-  expect(failed).toContainEqual(expect.objectContaining({ name }));
+  };
+  const results = checkLog({ open });
+  let result = await results.next();
+  while (result.done !== true && result.value.name !== name) result = await results.next();
+  expect(result.value).toMatchObject({ name, result: 'failed' });
 });

@@ -9,7 +9,6 @@ import type {
   Plugin,
   PluginValues,
   Service,
-  StoredSession,
 } from '@aepkit/plugin';
 
 /** A kind of endpoint, such as the collector. */
@@ -89,13 +88,6 @@ export interface OpenStore {
   readonly services?: Readonly<Record<string, unknown>>;
   /** Anything the owner should know about opening the store, such as a lost history. */
   readonly notices?: readonly Notice[];
-  /** Maximum number of sessions in a full replay, if known. */
-  readonly sessions?: number;
-  /**
-   * Returns each session's last position from earlier runs.
-   * @defaultValue derived from a full replay
-   */
-  readonly positions?: () => Promise<readonly StoredSession[]>;
   /** Rejects if Events cannot be read. The health checks call it. */
   readonly checkHealth?: () => Promise<unknown>;
   /** Returns the size of the store on disk, for `GET /metrics`. */

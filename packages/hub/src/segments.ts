@@ -23,6 +23,9 @@ import {
 import type { HubState } from './hub-state.js';
 import { needsPipeline } from './redaction.js';
 
+/** `from: 'all'` in log order, which unlike the order of sessions can be resumed at any point. */
+export const EVERYTHING: ReplayFrom = { type: 'offset', offset: 0, skipEvicted: true };
+
 /** Part of a `ConsumerQueue`: live Events held in memory, or a range to read from the log. */
 export type Segment = LiveSegment | ReplaySegment;
 
@@ -190,6 +193,8 @@ export async function* readReplay(
     matched: matched.splice(0),
   });
 
+  // An empty step gives the consumer a checkpoint before its first Event.
+  let needsStart = segment.from === EVERYTHING;
   let scannedChars = 0;
   for await (const chunk of readLog(options.log, segment)) {
     for (const step of chunk) {
@@ -198,6 +203,11 @@ export async function* readReplay(
         if (step.type !== 'session-end') yield takeStep();
         if (step.type !== 'session-end' || step.gap === true) yield step;
         continue;
+      }
+      if (needsStart && step.offset !== undefined) {
+        needsStart = false;
+        offset = step.offset - 1;
+        yield takeStep();
       }
       const matching = wantsAll
         ? subscriptions
@@ -229,8 +239,8 @@ async function* readLog(
     ? await limitToSenders(log, subscriptions)
     : toReplayHint(subscriptions);
   const chunks =
-    type === 'replay' && from.type === 'offset' && from.skipEvicted !== true
-      ? replayRemaining(log, from.offset, upTo, hint)
+    type === 'replay' && from.type === 'offset'
+      ? replayRemaining(log, from.offset, upTo, { ...hint, skipEvicted: from.skipEvicted })
       : log.replay(from, upTo, hint);
   const agents = subscriptions[0]?.consumer.principal.only?.agent;
   const hideMarkers = agents && markerFilter(agents);

@@ -9,6 +9,7 @@ import {
   type EventLog,
   type Hub,
   memoryLog,
+  replayRemaining,
   type SubscribeRequest,
 } from '../src/index.js';
 import { MAX_SESSION_GAPS } from '../src/pending-gap-markers.js';
@@ -264,4 +265,35 @@ it("no cursor is sent for Events that the log has, but the hub hasn't delivered 
   const hub = createHub({ log: { ...log, onCommit: () => () => undefined } });
   await emit(hub, 'undelivered');
   expect((await subscribe(hub, { cursor: '' })).cursors).toEqual([]);
+});
+
+it('all comes by arrival, after a cursor from which it can be resumed without a gap', async () => {
+  const hub = createHub({ log: memoryLog(new ReplayBuffer({ sessions: 2 })) });
+  await emit(hub, 'evicted');
+  for (const [seq, session] of ['a', 'b', 'a'].entries())
+    await emit(hub, session, { id: `e${seq}`, seq });
+  const first = await subscribe(hub, { from: 'all', cursor: '' });
+  const end = await takeCursor(hub);
+  expect([first.sessions(), first.cursors]).toEqual([
+    ['a', 'b', 'a'],
+    [`${end}~1`, end],
+  ]);
+  const resumed = await subscribe(hub, { cursor: first.cursors[0] });
+  expect([resumed.sessions(), resumed.cursors]).toEqual([first.sessions(), first.cursors]);
+});
+
+it.each([
+  ['has yet to send', 2, true],
+  ['has sent', 1, false],
+])('a replay of all has a gap only if eviction takes what it %s', async (_, evictions, hasGap) => {
+  const log = memoryLog(new ReplayBuffer({ sessions: 3, chunk: 1 }));
+  const append = (session: string) => log.append([buildWire({ id: session, session })]);
+  for (const session of ['old', 'a', 'b', 'c']) await append(session);
+  const chunks = replayRemaining(log, 0, log.offset(), { skipEvicted: true });
+  expect((await chunks.next()).value).toMatchObject([{ offset: 2 }]);
+  for (let count = 0; count < evictions; count++) await append(`new${count}`);
+  expect(await Array.fromAsync(chunks)).toMatchObject([
+    hasGap ? 'gap' : [{ offset: 3 }],
+    [{ offset: 4 }],
+  ]);
 });

@@ -28,10 +28,8 @@ export async function* replay(
     return;
   }
   if (from.type === 'all' && buffer.stats().evicted > 0) {
-    const isWanted = ({ wire }: Step): boolean => {
-      const { session = '' } = wire.event;
-      return hint?.sessions?.has(session) !== false && !buffer.has(wire) && !buffer.isFull(session);
-    };
+    const isWanted = ({ wire }: Step): boolean =>
+      hint?.sessions?.has(wire.event.session ?? '') !== false && !buffer.has(wire);
     for await (const page of readFiles(segments, { offset: 0, skipEvicted: true }, upTo)) {
       yield page.filter(isWanted);
     }

@@ -75,10 +75,10 @@ it('a question that has left the buffer is still in a replay of all, once', asyn
   expect(await readAll(await open({ bytes: 1 }))).toEqual([0, 1, 2, 3]);
 });
 
-it('a replay of all is sorted, and as deep as one by position', async () => {
+it('a replay of all is sorted, and goes deeper than one by position', async () => {
   const log = await (await setup()).open({ perSession: 2 });
   await log.append([0, 2, 1].map((seq) => event(seq)));
-  expect(await readAll(log)).toEqual([1, 2]);
+  expect(await readAll(log)).toEqual([0, 1, 2]);
 });
 
 it('an answer is stored even if its session has left the buffer', async () => {

@@ -32,12 +32,6 @@ export interface PostgresLogOptions {
    */
   readonly buffer?: number | undefined;
   /**
-   * Number of recent sessions in a full replay.
-   *
-   * @defaultValue 1000
-   */
-  readonly sessions?: number | undefined;
-  /**
    * How long to keep Events after they're committed, in milliseconds, or `Infinity`. If processes
    * disagree, the shortest time wins.
    *
@@ -105,13 +99,12 @@ export async function openPostgresLog(options: PostgresLogOptions): Promise<Post
 
 /** Opens the log in an already migrated database. Closing the log closes the database. */
 export async function logOn(db: Database, options: PostgresLogOptions): Promise<LogParts> {
-  const { buffer, sessions } = resolveLimits(options, REPLAY_LIMITS);
-  const limits = { buffer: sqlInteger(buffer), sessions: sqlInteger(sessions) };
+  const { buffer } = resolveLimits(options, REPLAY_LIMITS);
   const retentionMs = checkLimit('retentionMs', options.retentionMs ?? RETENTION_MS);
   const { onError, onWarning } = options;
 
   const [head] = await db.log<{ id: string }>('SELECT id FROM aepkit.head');
-  const shared = new SharedLog(db.log, limits.buffer);
+  const shared = new SharedLog(db.log, sqlInteger(buffer));
   db.listen((payload) => shared.receive(payload));
   await shared.sync();
   await checkDurability(db.log, onWarning);
@@ -157,6 +150,8 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
     cursor: () => shared.cursor(),
     resolveCursor: (cursor) => shared.resolveCursor(cursor),
     missed: () => shared.markLoss(),
+    bookmark: (name) => shared.bookmark(name),
+    setBookmark: (name, text) => shared.setBookmark(name, text),
     append: (batch, sender) => shared.append(batch, sender),
     findOwner: (session) => findSender(db.log, session),
     findOriginal: (command) => shared.findOriginal(command),
@@ -167,7 +162,7 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
     follow: (name, handler) => followers.follow(name, handler),
     replay: (from, upTo, hint) =>
       replay(db.read, from, {
-        ...limits,
+        buffer: sqlInteger(from.type === 'all' ? Infinity : buffer),
         upTo: Math.min(upTo, shared.offset),
         wanted: hint?.sessions,
         typePrefixes: hint?.typePrefixes,

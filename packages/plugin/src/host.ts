@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 
 import type { Access, Principal, Scope } from '@aepkit/access';
 import type { Backend } from '@aepkit/binding';
-import type { JsonValue, Position } from '@aepkit/envelope';
+import type { JsonValue } from '@aepkit/envelope';
 import type { EventLog, Hub } from '@aepkit/hub';
 import type { RouteError } from '@aepkit/utils/http';
 import type { Context, Hono } from 'hono';
@@ -114,27 +114,18 @@ export type UpgradeHandler = (
   head: Buffer,
 ) => void | Promise<void>;
 
-/** A log without the methods that write. To add Events, go through the hub. */
+/** A log without the methods that add Events or gaps, which go through the hub. */
 export type ReadableLog = Omit<EventLog, 'append' | 'missed'>;
 
 /** A plugin's read-only view of the store. */
 export interface HostStore {
   /** The log itself. Unlike the hub, it applies neither a token's restrictions nor its ceiling. */
   readonly events: ReadableLog;
-  /** Maximum number of sessions in a full replay. */
-  readonly sessions: number;
-  /** Returns each session's last position from earlier runs. */
-  positions(): Promise<readonly StoredSession[]>;
   /**
    * Present if several processes share the store. Resolves once this one has caught up with every
    * Event that the others have acknowledged.
    */
   readonly sync?: (() => Promise<void>) | undefined;
-}
-
-/** The position of a session's last stored Event. */
-export interface StoredSession extends Position {
-  readonly source: string;
 }
 
 /** A metric for Prometheus. If its name ends in `_total`, it is a counter, otherwise a gauge. */

@@ -6,7 +6,6 @@ export type {
   ReadableLog,
   RouteHandler,
   RouteOptions,
-  StoredSession,
   UpgradeHandler,
 } from './host.js';
 export type { DoctorContext, Finding } from './doctor.js';

@@ -4,6 +4,8 @@ const CHUNK_SIZE = 64;
 /** Stored Events indexed by offset. Offsets are consecutive, so lookups don't need a search. */
 export class AdmissionLog<T extends { readonly offset: number }> {
   readonly #chunks = new Map<number, { readonly items: (T | undefined)[]; count: number }>();
+  /** Called for each item that's removed. */
+  readonly listeners: Set<(item: T) => void> = new Set();
   size = 0;
 
   add(item: T): void {
@@ -18,7 +20,9 @@ export class AdmissionLog<T extends { readonly offset: number }> {
     this.size += 1;
   }
 
-  remove({ offset }: T): void {
+  remove(item: T): void {
+    for (const listener of this.listeners) listener(item);
+    const { offset } = item;
     const chunkIndex = Math.floor(offset / CHUNK_SIZE);
     const chunk = this.#chunks.get(chunkIndex);
     if (chunk === undefined) return;

@@ -74,8 +74,8 @@ export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
 
 /**
  * Where a replay starts: after the named positions, at the start of every stored session, or after
- * an offset in the order of arrival. With `skipEvicted`, it returns whatever is left after that
- * offset instead of throwing `replay-evicted`.
+ * an offset in the order of arrival. With `skipEvicted`, it skips the Events that are already
+ * gone, and throws `replay-evicted` only if eviction overtakes it.
  */
 export type ReplayFrom =
   | { readonly type: 'positions'; readonly positions: readonly Position[] }

@@ -50,15 +50,26 @@ export class Replay {
    * Yields Events in arrival order. Offsets are consecutive, so a missing one means an eviction.
    */
   *byArrival(after: number, skipEvicted = false): Generator<readonly Replayed[], void, void> {
+    const { log } = this.#contents;
     let last = after;
-    while (last < this.#upTo) {
-      const event = this.#contents.log.after(last, this.#upTo);
-      if (event?.offset !== last + 1 && !skipEvicted && this.#mayHaveLost(last)) break;
-      last = event?.offset ?? this.#upTo;
-      if (event !== undefined && this.#sessions?.has(event.owner.session) !== false) {
-        this.#pushEvent(event, event.offset);
+    let maySkip = skipEvicted;
+    const onEvict = ({ offset, owner }: StoredEvent): void => {
+      const isAhead = offset > last && offset <= this.#upTo;
+      if (isAhead && this.#sessions?.has(owner.session) !== false) maySkip = false;
+    };
+    if (maySkip) log.listeners.add(onEvict);
+    try {
+      while (last < this.#upTo) {
+        const event = log.after(last, this.#upTo);
+        if (event?.offset !== last + 1 && !maySkip && this.#mayHaveLost(last)) break;
+        last = event?.offset ?? this.#upTo;
+        if (event !== undefined && this.#sessions?.has(event.owner.session) !== false) {
+          this.#pushEvent(event, event.offset);
+        }
+        if (this.#isChunkFull()) yield this.#takeChunk();
       }
-      if (this.#isChunkFull()) yield this.#takeChunk();
+    } finally {
+      log.listeners.delete(onEvict);
     }
     if (this.#steps.length > 0) yield this.#takeChunk();
     if (last < this.#upTo) throw new ReplayEvictedError();

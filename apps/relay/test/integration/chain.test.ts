@@ -87,30 +87,30 @@ describe('collector with a chain of two relays', () => {
     await Promise.all([outer, middle, collector].map(({ process }) => process.stop()));
   });
 
-  it('relay reports exactly the Events that the collector dropped while it was down', async () => {
+  it('relay reports exactly the Events that its upstream dropped while it was down', async () => {
     await using dir = await tempDir();
-    const collector = await launchCollector({ data: dir.file('data'), buffer: '20' });
+    const top = await launchRelay({ buffer: '20' });
     const port = String(await reservePort());
-    let middle = await launchRelay({ port, upstream: collector.url });
+    let middle = await launchRelay({ port, upstream: top.url });
     const outer = await launchRelay({ upstream: middle.url });
     const consumer = launchConsumer(outer.url, dir.file('positions'));
-    await flood(collector.url, 0, 10);
+    await flood(top.url, 0, 10);
     for (const session of SESSIONS) await consumer.output(new RegExp(`^${session} 9$`, 'm'));
     await middle.process.stop('SIGKILL');
     for (const session of ['a', 'b']) {
       expect(
-        await post(collector.url, buildSession(50, { session, first: 10, severity: 'notice' })),
+        await post(top.url, buildSession(50, { session, first: 10, severity: 'notice' })),
       ).toBe(202);
     }
-    middle = await launchRelay({ port, upstream: collector.url });
-    await flood(collector.url, 60, 61);
+    middle = await launchRelay({ port, upstream: top.url });
+    await flood(top.url, 60, 61);
     for (const session of SESSIONS) await consumer.output(new RegExp(`^${session} 60$`, 'm'));
     await Promise.all(
-      [consumer, outer.process, middle.process, collector.process].map((process) => process.stop()),
+      [consumer, outer.process, middle.process, top.process].map((process) => process.stop()),
     );
 
     const lines = consumer.stdout().split('\n');
-    // The collector stored 40 to 59 when the relay reconnected, and 41 to 60 a moment later.
+    // The upstream had 40 to 59 when the relay reconnected, and 41 to 60 a moment later.
     const held = lines
       .filter((line) => line.startsWith('# gap'))
       .map((line) => /^# gap exhausted ([abc]) (\d+)$/.exec(line)?.slice(1));

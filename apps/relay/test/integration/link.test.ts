@@ -3,7 +3,9 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import { connect } from '@aepkit/client';
+import type { PositionStore, SavedPosition } from '@aepkit/client/http';
 import { UPSTREAMS } from '@aepkit/endpoint/plugins';
+import type { WireEvent } from '@aepkit/envelope';
 import { buildSession, buildWire, reservePort, tempDir, watchLog } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
@@ -412,6 +414,53 @@ it('a durable relay reports what its upstream dropped while it was down', async 
   const from = [{ session: 's1', epoch: 0, seq: 1 }];
   for await (const { seq } of client.subscribe({ from, onStatus })) if (seq === 8) break;
   expect(onStatus).toHaveBeenCalledWith(expect.objectContaining({ type: 'exhausted', seq: 7 }));
+});
+
+it('a restarted link gets exactly what it missed, including a late Event and 1,200 sessions', async () => {
+  await using dir = await tempDir();
+  const top = await startRelay({ port: 0, store: dir.file('top') });
+  onTestFinished(() => top.close());
+  const [first, late, third] = buildSession(3) as [WireEvent, WireEvent, WireEvent];
+  await post(top.url, [first, third]);
+  const store = dir.file('store');
+  const before = await reading([top.url], { store });
+  await expect.poll(() => before.relay.stats().admitted).toBe(2);
+  await before.relay.close();
+  const sessions = Array.from({ length: 1200 }, (_, n) => buildWire({ session: `new${n}` }));
+  await post(top.url, [late]);
+  while (sessions.length > 0) await post(top.url, sessions.splice(0, 400));
+
+  const { relay, messages } = await reading([top.url], { store });
+  onTestFinished(() => relay.close());
+  await expect.poll(() => relay.stats().admitted, { timeout: 30_000 }).toBe(1201);
+  expect(top.stats().delivered).toBe(1203);
+  expect(messages.filter(([text]) => text.includes('missing'))).toEqual([]);
+});
+
+it('a consumer that stops after each Event of its first replay gets each one once', async () => {
+  const relay = await startRelay({ port: 0 });
+  onTestFinished(() => relay.close());
+  const [first, late, third] = buildSession(3) as [WireEvent, WireEvent, WireEvent];
+  const events = [first, third, late];
+  await post(relay.url, events);
+  const saved: SavedPosition[] = [];
+  let cursor: string | undefined;
+  const positions: PositionStore = {
+    load: () => saved,
+    save: (changed) => void saved.push(...changed),
+    loadCursor: () => cursor,
+    saveCursor: (text) => void (cursor = text),
+  };
+  await using client = connect(relay.url);
+  const ids = [];
+  while (ids.length < events.length) {
+    const subscription = client.subscribe({ from: 'all', positions });
+    for await (const { id } of subscription) {
+      ids.push(id);
+      subscription.close();
+    }
+  }
+  expect(ids).toEqual(events.map(({ event }) => event.id));
 });
 
 it.each(['host=db password=secret', 'postgress://aepkit:secret@db'])(

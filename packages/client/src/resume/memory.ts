@@ -116,6 +116,8 @@ export class Memory {
   /** Incremented for each connection. */
   #connectionNumber = 0;
   #beganLive = false;
+  /** Whether this connection began with positions, or the subscription began live. */
+  #hasEarlierStart = false;
   /** Whether a session that skips positions on this connection has a gap. */
   #findsGaps = false;
   /** Whether the connection is replaying from a cursor, and so in arrival order. */
@@ -167,9 +169,18 @@ export class Memory {
     return this.#lastKey;
   }
 
+  /**
+   * Whether this connection replays Events that only their positions rule out. A replay from a
+   * cursor would deliver those, so this one can't be resumed partway.
+   */
+  get isSkipping(): boolean {
+    return this.#resume === 'all' && this.#hasEarlierStart;
+  }
+
   /** Call this for each new connection, with the `resume` and `positions` that it requests. */
   connected(resume: ResumeMode, positions: readonly Position[]): void {
     this.#resume = resume;
+    this.#hasEarlierStart = this.#beganLive || this.#sessions.size > 0;
     this.#findsGaps = resume === 'all';
     this.#isAtCursor = false;
     this.#repeatsUntil = undefined;

@@ -5,6 +5,7 @@ export { LogEvent } from './log-event.js';
 export {
   ANCHORED,
   isExhausted,
+  MAX_LOOKUPS,
   maxPosition,
   MIN_POSITION,
   planRuns,

@@ -5,8 +5,14 @@ import { compareStored } from '@aepkit/envelope/helpers';
 
 import type { Replayed } from '../event-log.js';
 
-/** Defaults for the `buffer` and `sessions` options. */
-export const REPLAY_LIMITS = { buffer: 10_000, sessions: 1000 };
+/** The default for the `buffer` option. */
+export const REPLAY_LIMITS = { buffer: 10_000 };
+
+/**
+ * A replay from an offset looks up its Events in an index if there are at most this many
+ * candidates. Otherwise it scans the log.
+ */
+export const MAX_LOOKUPS = 100_000;
 
 /** The `events.kind` of an Event with its own position. */
 export const SEQUENCED = 0;
@@ -25,10 +31,8 @@ export const UPPER_BOUND: number = Number.MAX_SAFE_INTEGER;
 export const MIN_POSITION: StoredPosition = { epoch: -1, seq: -1, offset: -1 };
 
 export interface ReplayBounds {
-  /** Replay depth: Events per session. */
+  /** Replay depth: Events per session. It only limits a replay from positions. */
   readonly buffer: number;
-  /** Maximum number of sessions in a `from: "all"` replay. */
-  readonly sessions: number;
   /**
    * Highest offset to replay. The replay depth is counted back from here, so later commits cannot
    * evict Events during the replay.

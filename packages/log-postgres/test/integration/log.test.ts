@@ -175,7 +175,7 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
     const query = vi.fn(db.read);
     const log = await openThrough(query as Query);
     expect(await replayed(log, ALL, { sessions: new Set(['s0-']) })).toEqual(['s0-0']);
-    expect(await replayed(log, ALL)).toEqual(events.slice(201).map(label));
+    expect(await replayed(log, ALL)).toEqual(events.map(label));
     expect(query.mock.calls.length).toBeLessThan(200);
   });
 

@@ -14,12 +14,6 @@ export interface HistoryOptions {
    */
   readonly buffer?: number;
   /**
-   * How many of the most recently active sessions a full replay includes, from 1 to `Infinity`.
-   *
-   * @defaultValue 1000
-   */
-  readonly sessions?: number;
-  /**
    * With `NORMAL`, acknowledged Events survive a process crash. With `FULL`, they also survive a
    * power failure, at the cost of an fsync per commit.
    *

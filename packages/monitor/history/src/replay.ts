@@ -9,6 +9,7 @@ import {
   evictedError,
   isExhausted,
   LogEvent,
+  MAX_LOOKUPS,
   MIN_POSITION,
   planRuns,
   type ReplayBounds,
@@ -31,6 +32,17 @@ interface SessionSource {
   readonly startKnown: 0 | 1;
 }
 
+/** A scan of this many offsets is too short to be worth an index. */
+const SHORT_SCAN = 1000;
+const PAGE_SESSIONS = 200;
+
+/** A deleted session's Events stay in the table until they're erased. */
+const IS_REPLAYED = `late = 0 AND kind IN (${SEQUENCED}, ${ANCHORED}) AND session NOT IN (SELECT session FROM deleted WHERE erased = 0)`;
+const BY_TYPE =
+  'json_each(?) CROSS JOIN events ON events.type >= value AND events.type < value || char(0x10ffff)';
+/** Lists each name under its first id. Names are read as JSON, as Node 22 truncates at U+0000. */
+const NEXT_SESSIONS = `SELECT session, json_quote(name) AS name FROM sessions AS s WHERE session > ? AND source <> ${NO_SOURCE} AND first_offset <= ?
+  AND session = (SELECT min(session) FROM sessions WHERE name = s.name AND source <> ${NO_SOURCE}) ORDER BY session LIMIT ${PAGE_SESSIONS}`;
 const SOURCES = `SELECT session, uri AS source, events, start_known AS startKnown FROM sessions JOIN sources USING (source)
   WHERE name = ? AND sessions.source <> ${NO_SOURCE} AND first_offset <= ? ORDER BY session`;
 const EARLIEST = `SELECT epoch, seq, offset FROM events WHERE session = ? AND kind = ${SEQUENCED} AND offset <= ? ORDER BY epoch, seq, offset LIMIT 1`;
@@ -51,31 +63,82 @@ function* replayLog(
 ): Read<Replayed> {
   const sessionIds =
     wanted === undefined ? undefined : [...wanted].flatMap((name) => findSessionIds(db, name));
-  const where = conditions({ [`session ${IN_LIST}`]: sessionIds });
-  // Unwanted Events are returned without `json`, so the caller can pause. Filtering in WHERE could
-  // make SQLite scan the whole log in one go.
-  const sql = `SELECT offset, iif(late = 0 AND kind IN (${SEQUENCED}, ${ANCHORED}) AND ${where.sql}, json, NULL), '', 0, 0, type FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
-  const rows = sortedRun({ ...MIN_POSITION, offset: after }, 1, ({ offset }) => {
-    // `deleted` has only hashes of names, so this also throws for a session that is not in
-    // `wanted`. The consumer then resumes by position.
-    if (
-      !skipEvicted &&
-      db.value('SELECT 1 FROM deleted WHERE last_offset > ?', offset) !== undefined
-    ) {
-      throw evictedError();
-    }
-    return db.arrays(sql, ...where.values, offset, upTo);
-  });
+  const lastDeleted = (): number => db.value('SELECT max(last_offset) FROM deleted') ?? 0;
+  const skipped = skipEvicted ? lastDeleted() : 0;
+  // `deleted` has only hashes of names, so this also throws for a session that isn't wanted.
+  const checkAfter = (offset: number): void => {
+    if (lastDeleted() > Math.max(offset, skipped)) throw evictedError();
+  };
+  const range = { after, upTo, checkAfter };
+  const candidates =
+    upTo - after > SHORT_SCAN ? findCandidates(db, sessionIds, typePrefixes) : undefined;
+  const rows = candidates ? lookUpRows(db, range, candidates) : scanRows(db, range, sessionIds);
   for (const { json, offset, type } of rows) {
     const isSkipped = json === null || !hasPrefix(type, typePrefixes);
     yield isSkipped ? undefined : { type: 'event', wire: new LogEvent(json, offset), offset };
   }
 }
 
+interface LogRange {
+  readonly after: LogOffset;
+  readonly upTo: LogOffset;
+  /** Throws if Events after an offset have been deleted. */
+  readonly checkAfter: (offset: LogOffset) => void;
+}
+
+type LogRow = Pick<SortedRow, 'offset' | 'json' | 'type'>;
+
+function scanRows(
+  db: Database,
+  { after, upTo, checkAfter }: LogRange,
+  sessionIds: readonly number[] | undefined,
+): Iterable<LogRow> {
+  const where = conditions({ [`session ${IN_LIST}`]: sessionIds });
+  // Unwanted Events are returned without `json`, so the caller can pause. Filtering in WHERE could
+  // make SQLite scan the whole log in one go.
+  const sql = `SELECT offset, iif(${IS_REPLAYED} AND ${where.sql}, json, NULL), '', 0, 0, type FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
+  return sortedRun({ ...MIN_POSITION, offset: after }, 1, ({ offset }) => {
+    checkAfter(offset);
+    return db.arrays(sql, ...where.values, offset, upTo);
+  });
+}
+
+function* lookUpRows(
+  db: Database,
+  { after, upTo, checkAfter }: LogRange,
+  offsets: readonly LogOffset[],
+): Generator<LogRow> {
+  const sql = `SELECT offset, iif(${IS_REPLAYED}, json, NULL) AS json, type FROM events WHERE offset = ?`;
+  checkAfter(after);
+  for (const offset of new Set(offsets.filter((each) => each > after && each <= upTo))) {
+    checkAfter(offset - 1);
+    yield* db.all<LogRow>(sql, offset);
+  }
+}
+
+/** Returns the offsets at which wanted Events can be, unless the log has to be scanned for them. */
+function findCandidates(
+  db: Database,
+  sessionIds: readonly number[] | undefined,
+  typePrefixes: ReplayBounds['typePrefixes'],
+): LogOffset[] | undefined {
+  const list = sessionIds ?? typePrefixes;
+  if (list === undefined) return undefined;
+  const source = sessionIds === undefined ? BY_TYPE : `events WHERE session ${IN_LIST}`;
+  const sql = `SELECT iif(count(*) <= ${MAX_LOOKUPS}, json_group_array(offset), NULL) FROM (SELECT offset FROM ${source} LIMIT ${MAX_LOOKUPS + 1})`;
+  const json = db.value<string>(sql, JSON.stringify(list));
+  return json === undefined ? undefined : (JSON.parse(json) as number[]).sort((a, b) => a - b);
+}
+
 /** Replays one session at a time, each in position order. */
 function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
   const positions = from.type === 'positions' ? lowestPositions(from.positions) : undefined;
-  for (const session of positions?.keys() ?? (yield* namesToReplay(db, bounds))) {
+  const names = positions === undefined ? yield* namesByType(db, bounds) : undefined;
+  for (const session of positions?.keys() ?? bounds.wanted ?? allNames(db, bounds)) {
+    if (names?.has(session) === false) {
+      yield;
+      continue;
+    }
     const after = positions?.get(session);
     const isSelected = bounds.wanted?.has(session) !== false;
     const sources = isSelected ? db.all<SessionSource>(SOURCES, session, bounds.upTo) : [];
@@ -185,10 +248,12 @@ function readRun(
   });
 }
 
-/** Lists the sessions for a full replay, skipping those without any of the wanted types. */
-function* namesToReplay(db: Database, bounds: ReplayBounds): Read<never, readonly string[]> {
-  const { typePrefixes, wanted } = bounds;
-  if (typePrefixes === undefined || wanted !== undefined) return recentNames(db, bounds);
+/** Returns the sessions with any of the wanted types, if that's all there is to select them by. */
+function* namesByType(
+  db: Database,
+  { typePrefixes, wanted }: ReplayBounds,
+): Read<never, ReadonlySet<string | null> | undefined> {
+  if (typePrefixes === undefined || wanted !== undefined) return undefined;
   // Skip-scans the index, visiting each type and session only once.
   const sql = `SELECT type, ifnull(session, 0) AS id, json_quote(name) AS name FROM events LEFT JOIN sessions USING (session)
     WHERE (type, session) >= (?, ?) ORDER BY type, session LIMIT 1`;
@@ -201,18 +266,15 @@ function* namesToReplay(db: Database, bounds: ReplayBounds): Read<never, readonl
       row = db.get(sql, row.type, row.id + 1);
     }
   }
-  return names.size === 0 ? [] : recentNames(db, bounds).filter((name) => names.has(name));
+  return names;
 }
 
-/** Returns the names of the most recently active sessions, oldest first. */
-function recentNames(db: Database, { sessions, upTo, wanted }: ReplayBounds): readonly string[] {
-  // Read names as JSON, because Node 22 truncates strings at U+0000.
-  const sql =
-    'SELECT json_quote(name) FROM sessions WHERE last_offset IS NOT NULL AND first_offset <= ? ORDER BY last_offset DESC';
-  const names = new Set<string>();
-  for (const [name] of db.arrays<[string]>(sql, upTo)) {
-    names.add(JSON.parse(name) as string);
-    if (names.size >= sessions) break;
+/** Yields every session's name, in the order in which they began. */
+function* allNames(db: Database, { upTo }: ReplayBounds): Generator<string> {
+  let after: number | undefined = 0;
+  while (after !== undefined) {
+    const rows: { session: number; name: string }[] = db.all(NEXT_SESSIONS, after, upTo);
+    for (const { name } of rows) yield JSON.parse(name) as string;
+    after = rows[PAGE_SESSIONS - 1]?.session;
   }
-  return [...names].filter((name) => wanted?.has(name) !== false).reverse();
 }

@@ -91,6 +91,7 @@ function copyReadable(
     readNumber(`SELECT max(rowid) FROM damaged.${table}`) ||
     readNumber(`SELECT max(+rowid) FROM damaged.${table}`);
 
+  // `bookmarks` stays behind, so that links start over and fetch the lost Events again.
   tryCopy(db, 'INSERT OR REPLACE INTO main.checkpoints SELECT * FROM damaged.checkpoints');
   const lastOffset = Math.max(lastRowId('events'), ...LAST_OFFSETS.map(readNumber));
   copyRows(db, 'events', lastOffset);

@@ -59,6 +59,7 @@ export interface WriterTasks {
   move(move: Move): number;
   mark(session: number, marks: Partial<SessionMarks>): void;
   setCheckpoint(name: string, value: number): void;
+  setBookmark(name: string, text: string): void;
   close(): void;
 }
 
@@ -224,6 +225,8 @@ function openTasks(): WriterTasks {
     mark: (session, marks) =>
       mutate(() => db.transaction('write', () => setMarks(db, session, marks))),
     setCheckpoint: (name, value) => setCheckpoint(db, name, value),
+    setBookmark: (name, text) =>
+      void db.run('INSERT OR REPLACE INTO bookmarks VALUES (?, ?)', name, text),
     close: () => db.close(),
   };
 }

@@ -13,7 +13,6 @@ describe('options', () => {
     { buffer: 0 },
     { buffer: 1.5 },
     { buffer: NaN },
-    { sessions: 0 },
     { maxBytes: 1024 ** 2 - 1 },
     { synchronous: 'OFF' },
   ])('openHistory rejects %o', async (bad) => {
@@ -22,7 +21,7 @@ describe('options', () => {
     ).rejects.toThrow(RangeError);
   });
 
-  it.each([{ buffer: 1 }, { buffer: Infinity }, { sessions: 1 }, { maxBytes: 1024 ** 2 }])(
+  it.each([{ buffer: 1 }, { buffer: Infinity }, { maxBytes: 1024 ** 2 }])(
     'openHistory accepts %o',
     (good) => {
       expect(resolveOptions({ path: 'history.db', ...good })).toMatchObject(good);

@@ -1,3 +1,4 @@
+import type { ReplayHint } from '@aepkit/hub';
 import { expect, it } from 'vitest';
 
 import {
@@ -63,25 +64,25 @@ if (tested.isFile) {
     ]);
     const read = (start: typeof ALL, ...typePrefixes: string[]) =>
       told(store.history, start, undefined, { typePrefixes });
-    expect(await read(ALL, 'run.')).toEqual(['s1 0:3', '/s1']);
+    expect(await read(ALL, 'run.')).toEqual(['s1 0:0', 's1 0:1', 's1 0:3', '/s1']);
     expect(await read(ALL, 'control.cancel', '%')).toEqual(['s2 control.cancel', '/s2']);
     expect(await read(ALL, 'attention.')).toEqual([]);
     expect(await read(from(position(0)), 'attention.')).toEqual(['!s1 0:2', '/s1']);
     expect(await read({ type: 'offset', offset: 1 }, 'run.')).toEqual(['s1 0:1', 's1 0:3']);
   });
 
-  it('replayLog skips many unwanted Events in steps', async () => {
+  it('replayLog looks up a few wanted Events, and skips many unwanted ones in steps', async () => {
     await using store = await testStore();
     for (let first = 0; first < 3000; first += 1000) {
       await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
     }
     await store.history.append([at(0, OTHER)]);
-    const hint = { sessions: new Set(['s2']) };
-    const [steps, turns] = await countTurns(() =>
-      told(store.history, { type: 'offset', offset: 0 }, undefined, hint),
-    );
-    expect(steps).toEqual(['s2 0:0']);
+    const read = (hint: ReplayHint) =>
+      countTurns(() => told(store.history, { type: 'offset', offset: 0 }, undefined, hint));
+    const [steps, turns] = await read({ sessions: new Set(['s1']), typePrefixes: ['run.'] });
+    expect(steps).toEqual([]);
     expect(turns).toBeGreaterThan(1);
+    expect((await read({ sessions: new Set(['s2']) }))[0]).toEqual(['s2 0:0']);
     expect(await replay(store.history, { type: 'offset', offset: 0 })).toHaveLength(3001);
   });
 }

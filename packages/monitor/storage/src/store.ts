@@ -11,15 +11,12 @@ import { errorCode, makeFolder, orMissing, readPrivateFile } from '@aepkit/utils
 import { historyFile, nearestExisting, ownerTokenFile, tokenFile } from './data-folder.js';
 import { checkStorage } from './doctor.js';
 import { loadIdentity } from './identity.js';
-import { readPositions } from './positions.js';
 import { balanceReserve, withReserve } from './reserve.js';
 
 export const HISTORY = defineService<History>('@aepkit/storage/history');
 /** The collector's data folder, which always exists. Use `host.state` rather than files in it. */
 export const DATA_FOLDER = defineService<string>('@aepkit/storage/data-folder');
 
-/** A full replay includes this many of the most recent sessions. */
-const REPLAYED_SESSIONS = 100_000;
 /** The sticky and world-writable bits, as on /tmp. */
 const STICKY_AND_OPEN = 0o1002;
 
@@ -69,8 +66,6 @@ export const historyStore = defineStore({
       states,
       events: history,
       services: { [HISTORY.name]: history, [DATA_FOLDER.name]: values.data },
-      sessions: REPLAYED_SESSIONS,
-      positions: () => readPositions(history),
       checkHealth: () => history.sync?.() ?? history.stats(),
       async bytes() {
         const { databaseBytes, walBytes } = await history.stats();
@@ -149,7 +144,6 @@ async function openStore(values: StoreValues, log: Log): Promise<OpenedStore> {
   const history = await openHistory({
     path: historyFile(data),
     buffer,
-    sessions: REPLAYED_SESSIONS,
     synchronous,
   });
   try {
@@ -167,7 +161,6 @@ async function openDatabase(url: string, values: StoreValues, log: Log) {
     url,
     password: await readPassword(values),
     buffer: values.buffer,
-    sessions: REPLAYED_SESSIONS,
     onError: (error) =>
       log.error({ err: error }, 'the database is unavailable; retrying every second'),
     onWarning: (message) => log.warn({}, message),

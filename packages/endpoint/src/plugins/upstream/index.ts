@@ -1,4 +1,4 @@
-import { definePlugin, defineService, type StoredSession } from '@aepkit/plugin';
+import { definePlugin, defineService } from '@aepkit/plugin';
 
 import { CHAIN_MEMBER, chainToJson, LocalChain } from './chain.js';
 import { Link, type LinkState } from './link.js';
@@ -6,9 +6,6 @@ import { loadUpstreams } from './load-upstreams.js';
 import { settings } from './settings.js';
 
 export type { LinkState } from './link.js';
-
-/** Minimum number of sessions whose position a link remembers. */
-const MIN_SESSIONS = 10_000;
 
 /** Returns the state of the link to each upstream, by URL. */
 export const UPSTREAMS = defineService<() => ReadonlyMap<string, LinkState>>(
@@ -27,8 +24,6 @@ export const upstreamPlugin = definePlugin({
     const { hub, log, ignored, store } = host;
     const upstreams = await loadUpstreams(values);
     const chain = new LocalChain(host.id);
-    const maxSessions = Math.max(MIN_SESSIONS, store.sessions);
-    let positions: readonly StoredSession[] = [];
     let links: readonly Link[] = [];
 
     host.announce(CHAIN_MEMBER, () => chainToJson(chain));
@@ -41,9 +36,6 @@ export const upstreamPlugin = definePlugin({
     });
 
     return {
-      async start() {
-        if (upstreams.length > 0) positions = await store.positions();
-      },
       ready() {
         links = upstreams.map(
           (upstream) =>
@@ -54,8 +46,7 @@ export const upstreamPlugin = definePlugin({
               hub,
               log,
               ignored,
-              positions,
-              maxSessions,
+              events: store.events,
             }),
         );
       },

@@ -1,23 +1,20 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { type Principal, senderOf } from '@aepkit/access';
-import type { Discovery, SavedPosition } from '@aepkit/client/http';
+import { CURSOR } from '@aepkit/binding';
+import type { Discovery } from '@aepkit/client/http';
 import type { ResumeItem } from '@aepkit/client/resume';
 import { type Exhausted, type Hub, IngestQueue } from '@aepkit/hub';
 import type { Ignored, Log } from '@aepkit/plugin';
-import { delay, errorMessage, systemTimers } from '@aepkit/utils';
+import { delay, errorMessage, own, systemTimers } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import { backoffMs } from '@aepkit/utils/http';
 
 import { EndpointError } from '../../errors.js';
 import type { LocalChain } from './chain.js';
 import { type Upstream, upstreamError, withOwnerToken } from './load-upstreams.js';
-import {
-  inspectUpstream,
-  openUpstream,
-  type OpenUpstreamOptions,
-  RETRY_MS,
-} from './open-upstream.js';
+import { inspectUpstream, openUpstream, RETRY_MS } from './open-upstream.js';
+import { Progress, type ProgressLog } from './progress.js';
 
 /** Per connection, since an upstream can report any number of gaps. */
 const MAX_LOGGED_GAPS = 20;
@@ -42,9 +39,9 @@ const LINK_PRINCIPAL: Principal = {
 /** `rejected` means that the upstream refuses this endpoint, or is misconfigured. */
 export type LinkState = 'connecting' | 'open' | 'rejected';
 
-export interface LinkOptions extends Pick<OpenUpstreamOptions, 'maxSessions'> {
-  /** Each session's last position from earlier runs. */
-  readonly positions: readonly SavedPosition[];
+export interface LinkOptions {
+  /** The hub's log. */
+  readonly events: ProgressLog;
   readonly upstream: Upstream;
   /**
    * Whether to use the owner token if the upstream is the user's own collector.
@@ -58,8 +55,9 @@ export interface LinkOptions extends Pick<OpenUpstreamOptions, 'maxSessions'> {
 }
 
 /**
- * Replays an upstream's stored Events and then follows it, resuming after each disconnect. If the
- * upstream evicted Events in the meantime, this endpoint's consumers get a gap marker.
+ * Replays an upstream's stored Events and then follows it, resuming after each disconnect or
+ * restart. If the upstream evicted Events in the meantime, this endpoint's consumers get a gap
+ * marker.
  */
 export class Link {
   readonly url: string;
@@ -68,8 +66,10 @@ export class Link {
   readonly #queue: IngestQueue;
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
-  #positions: readonly SavedPosition[];
-  #cursor: string | undefined;
+  /** Undefined until it has been read from the log. */
+  #progress: Progress | undefined;
+  /** Aborts if the log loses its latest commits, and with them Events that the link has read. */
+  #reset = new AbortController();
   /** The last problem logged, so that retries don't repeat it. */
   #lastProblem: string | undefined;
   /** Since the stream last opened. Each loop check also resets `redelivered`. */
@@ -78,7 +78,6 @@ export class Link {
   constructor(options: LinkOptions) {
     this.url = options.upstream.url;
     this.#options = options;
-    this.#positions = options.positions;
     this.#queue = new IngestQueue(options.hub, {
       from: { principal: LINK_PRINCIPAL, via: 'link' },
       onRejected: (error) => {
@@ -96,9 +95,11 @@ export class Link {
   }
 
   async #run(): Promise<void> {
+    const removeListener = this.#options.events.onReset?.(() => this.#reset.abort());
     do {
       await this.#connect().catch((error: unknown) => this.#reportFailure(error));
     } while (await this.#waitForNextAttempt());
+    removeListener?.();
     this.#options.chain.upstreams.delete(this.url);
     await this.#queue.flush();
   }
@@ -112,7 +113,7 @@ export class Link {
 
   /** Reads until the stream ends, or until a check rejects the upstream. */
   async #connect(): Promise<void> {
-    const { chain, maxSessions, upstream: configuredUpstream, asOwner = true } = this.#options;
+    const { chain, upstream: configuredUpstream, asOwner = true } = this.#options;
     const upstream = asOwner ? await withOwnerToken(configuredUpstream) : configuredUpstream;
     const inspect = (): Promise<Discovery> => inspectUpstream(upstream, chain, this.#stop.signal);
     const check = (): Promise<unknown> =>
@@ -121,26 +122,22 @@ export class Link {
         if (error instanceof EndpointError) throw error;
       });
 
-    const stream = openUpstream(await inspect(), {
+    const discovery = await inspect();
+    const progress = await this.#getProgress(discovery);
+    const stream = openUpstream(discovery, {
       token: upstream.token,
       id: chain.id,
-      positions: {
-        load: () => this.#positions,
-        // Positions are read once, when the stream ends.
-        save: () => undefined,
-        loadCursor: () => this.#cursor,
-        saveCursor: (cursor) => {
-          this.#cursor = cursor;
-        },
-      },
-      maxSessions,
+      positions: progress,
     });
     const ended = new AbortController();
     const reading = this.#read(stream.subscription.items(), upstream, check);
     try {
       await Promise.race([
         reading,
-        this.#watchForLoop(check, AbortSignal.any([this.#stop.signal, ended.signal])),
+        this.#watchForLoop(
+          check,
+          AbortSignal.any([this.#stop.signal, this.#reset.signal, ended.signal]),
+        ),
       ]);
     } finally {
       ended.abort();
@@ -148,8 +145,24 @@ export class Link {
       this.state = 'connecting';
       // A stream that did not open has no positions.
       const positions = stream.subscription.positions();
-      if (positions.length > 0) this.#positions = positions;
+      if (positions.length > 0) progress.positions = positions;
     }
+  }
+
+  async #getProgress({ capabilities }: Discovery): Promise<Progress> {
+    if (this.#reset.signal.aborted) {
+      this.#reset = new AbortController();
+      this.#progress = undefined;
+    }
+    const { signal } = this.#reset;
+    this.#progress ??= await Progress.restore({
+      log: this.#options.events,
+      url: this.url,
+      hasCursors: own(own(capabilities, 'experimental'), CURSOR) !== undefined,
+      flush: async () => (await this.#queue.flush()) && !signal.aborted,
+      onError: (err) => this.#log('warn', "cannot save the upstream's cursor", { err }),
+    });
+    return this.#progress;
   }
 
   /**
@@ -238,7 +251,7 @@ export class Link {
     if (count <= MAX_LOGGED_GAPS) {
       const message =
         session === undefined
-          ? 'Events may be missing, because the upstream cannot replay all its sessions'
+          ? 'Events may be missing, because the upstream cannot replay all of them'
           : 'Events are missing, because the upstream has dropped them';
       this.#log('warn', message, {
         reason,

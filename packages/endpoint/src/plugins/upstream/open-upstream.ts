@@ -84,14 +84,12 @@ export interface UpstreamStream {
   readonly close: () => Promise<void>;
 }
 
-export interface OpenUpstreamOptions {
+interface OpenUpstreamOptions {
   readonly token: string | undefined;
   /** This endpoint's id. */
   readonly id: string;
-  /** Where to resume each session. */
+  /** Where to resume. */
   readonly positions: PositionStore;
-  /** How many sessions to track. Any others are redelivered after a reconnect. */
-  readonly maxSessions: number;
 }
 
 /**
@@ -100,9 +98,9 @@ export interface OpenUpstreamOptions {
  */
 export function openUpstream(
   { url, endpoints }: Discovery,
-  { token, id, positions, maxSessions }: OpenUpstreamOptions,
+  { token, id, positions }: OpenUpstreamOptions,
 ): UpstreamStream {
-  const clientOptions = defined({ ...RETRY_MS, maxSessions, token, endpoints });
+  const clientOptions = defined({ ...RETRY_MS, token, endpoints });
   const subscribeOptions = { from: 'all', redeliveries: true, positions } as const;
   if (endpoints.socket !== undefined) {
     const client = connect(url, {

@@ -1,7 +1,9 @@
 import { PassThrough } from 'node:stream';
 
 import type { ResumeItem } from '@aepkit/client/resume';
-import { buildSession, tick, watchLog } from '@aepkit/testkit';
+import { type EventLog, HubError, memoryLog } from '@aepkit/hub';
+import { buildSession, buildWire, tick, watchLog } from '@aepkit/testkit';
+import { withResolvers } from '@aepkit/utils';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 
 import { CHAIN_MEMBER, chainToJson, LocalChain } from '../../../src/plugins/upstream/chain.js';
@@ -13,7 +15,7 @@ afterEach(() => void vi.restoreAllMocks());
 /** Lets the upstream state that it reads from this endpoint. */
 function upstreamReadsFrom(id: string): void {
   const capabilities = {
-    experimental: { [CHAIN_MEMBER]: chainToJson({ id: 'up', from: [id] }) },
+    experimental: { [CHAIN_MEMBER]: chainToJson({ id: 'up', from: [id] }), 'aepkit.cursor': {} },
   };
   vi.spyOn(globalThis, 'fetch').mockImplementation(() =>
     Promise.resolve(Response.json({ aep: ['0.1'], endpoints: {}, capabilities })),
@@ -21,14 +23,15 @@ function upstreamReadsFrom(id: string): void {
 }
 
 /** Opens a link of the endpoint `me`. The test gives it items, and moves its clock. */
-async function openLink() {
+async function openLink(events: EventLog = memoryLog()) {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
-  const items = new PassThrough({ objectMode: true });
-  const subscription = { items: () => items, positions: () => [] } as never;
-  vi.spyOn(upstreams, 'openUpstream').mockReturnValue({
-    subscription,
-    close: () => Promise.resolve(void items.end()),
+  let items = new PassThrough({ objectMode: true });
+  const open = vi.spyOn(upstreams, 'openUpstream').mockImplementation(() => {
+    if (items.writableEnded) items = new PassThrough({ objectMode: true });
+    const subscription = { items: () => items, positions: () => [] } as never;
+    return { subscription, close: () => Promise.resolve(void items.end()) };
   });
+  const progress = () => open.mock.lastCall![1].positions;
   upstreamReadsFrom('other');
   const watch = watchLog();
   const chain = new LocalChain('me');
@@ -38,8 +41,7 @@ async function openLink() {
     upstream: { url: 'http://127.0.0.1:1/', token: 'token' },
     hub,
     chain,
-    positions: [],
-    maxSessions: 10,
+    events,
     log: watch.log,
     ignored,
   });
@@ -47,7 +49,7 @@ async function openLink() {
   const give = (...more: ResumeItem[]): void => more.forEach((item) => items.write(item));
   give({ type: 'open', resume: 'all' });
   await watch.until(/^reading from upstream/);
-  return { link, hub, chain, give, ignored, ...watch };
+  return { link, hub, chain, give, ignored, progress, ...watch };
 }
 
 const redelivered = (count: number) =>
@@ -109,5 +111,96 @@ it('a link passes on a gap that names no session, until the store takes it', asy
   give({ type: 'gap', reason: 'stale-cursor' });
   await vi.waitUntil(() => hub.missed.mock.calls.length > 1, { timeout: 20_000 });
   await link.close();
-  expect(hub.missed.mock.calls).toEqual([[undefined], [undefined]]);
+  expect(hub.missed.mock.calls.map(([, earliest]: unknown[]) => earliest)).toEqual([
+    undefined,
+    undefined,
+  ]);
+});
+
+/** A log with bookmarks, which the test can make lose its latest commits. */
+function bookmarkedLog(saved?: string) {
+  const bookmarks = new Map(saved === undefined ? [] : [['upstream http://127.0.0.1:1/', saved]]);
+  const onReset = vi.fn((_: () => void) => () => undefined);
+  const log = {
+    ...memoryLog(),
+    onReset,
+    bookmark: async (name: string) => bookmarks.get(name),
+    setBookmark: vi.fn(async (name: string, text: string) => void bookmarks.set(name, text)),
+  };
+  return { log, saved: () => [...bookmarks.values()], reset: () => onReset.mock.lastCall![0]() };
+}
+
+/** Opens a link whose first Event is still on its way to the log when a cursor follows. */
+async function openGated(log: EventLog) {
+  const opened = await openLink(log);
+  const commit = withResolvers<undefined>();
+  opened.hub.ingest.mockReturnValueOnce(commit.promise);
+  opened.give(...redelivered(1));
+  await vi.waitUntil(() => opened.hub.ingest.mock.calls.length > 0, { interval: 1 });
+  const saving = opened.progress().saveCursor!('new last-event');
+  await tick();
+  return { ...opened, commit, saving };
+}
+
+it('a link saves a cursor only after the Events before it are stored, and only once', async () => {
+  const { log, saved } = bookmarkedLog('old');
+  const { commit, saving, progress } = await openGated(log);
+  expect(saved()).toEqual(['old']);
+  commit.resolve(undefined);
+  await saving;
+  await progress().saveCursor!('new next-event');
+  expect(saved()).toEqual(['new']);
+  expect(log.setBookmark).toHaveBeenCalledOnce();
+  expect(await progress().loadCursor!()).toBe('new next-event');
+});
+
+it('a link keeps its old cursor if the hub closes before the Events are stored', async () => {
+  const { log, saved } = bookmarkedLog('old');
+  const { commit, saving } = await openGated(log);
+  commit.reject(new HubError('closing', 'too late'));
+  await saving;
+  expect(saved()).toEqual(['old']);
+});
+
+it('after a failover, a link goes back to the cursor that the log still has', async () => {
+  const { log, saved, reset } = bookmarkedLog('old');
+  const { commit, saving, progress } = await openGated(log);
+  const before = progress();
+  reset();
+  commit.resolve(undefined);
+  await saving;
+  await vi.waitUntil(() => progress() !== before, { timeout: 20_000 });
+  expect([saved(), await progress().loadCursor!()]).toEqual([['old'], 'old']);
+});
+
+it('a link carries on if a cursor cannot be saved', async () => {
+  const { log, saved } = bookmarkedLog();
+  const { progress, until } = await openLink(log);
+  log.setBookmark.mockRejectedValueOnce(new Error('the disk is full'));
+  await progress().saveCursor!('first');
+  await until(/^cannot save/);
+  await progress().saveCursor!('second');
+  expect(saved()).toEqual(['second']);
+});
+
+it('a link reads nothing past a gap until the log has recorded it', async () => {
+  const { hub, give } = await openLink();
+  const recorded = withResolvers<undefined>();
+  hub.missed.mockReturnValueOnce(recorded.promise);
+  give({ type: 'gap', reason: 'stale-cursor' }, ...redelivered(1));
+  await vi.waitUntil(() => hub.missed.mock.calls.length > 0, { interval: 1 });
+  for (let turn = 0; turn < 5; turn++) await tick();
+  const early = hub.ingest.mock.calls.length;
+  recorded.resolve(undefined);
+  await vi.waitUntil(() => hub.ingest.mock.calls.length > 0, { interval: 1 });
+  expect(early).toBe(0);
+});
+
+it.each([
+  ['that has run before', 'old', [{ session: 's1', seq: 2 }]],
+  ['that is new', undefined, []],
+])('a link %s starts with the positions that it needs', async (_, cursor, positions) => {
+  const { log } = bookmarkedLog(cursor);
+  await log.append([0, 2, 1].map((seq) => buildWire({ seq })));
+  expect(await (await openLink(log)).progress().load()).toMatchObject(positions);
 });

@@ -275,7 +275,7 @@ it('the history serves a name that thousands of sources share, in small steps', 
   ]);
 });
 
-it('the history stores thousands of Events at one position in order of arrival, and replays as many as its buffer allows', async () => {
+it('the history stores thousands of Events at one position and replays them in order of arrival', async () => {
   await using store = await testStore({ buffer: 1000 });
   const events = Array.from(
     { length: 5000 },
@@ -287,7 +287,7 @@ it('the history stores thousands of Events at one position in order of arrival, 
   const served = (await replay(store.history, ALL)).flatMap((step) =>
     step.type === 'event' ? [step.wire.event.id] : [],
   );
-  expect(served).toEqual(events.slice(-1000).map(({ event }) => event.id));
+  expect(served).toEqual(events.map(({ event }) => event.id));
 });
 
 it('the history works with an Event of the largest size that a binding accepts', async () => {

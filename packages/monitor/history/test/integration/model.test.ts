@@ -86,6 +86,8 @@ it('the history replays the same Events as the log in memory, also after it was 
       async (buffer, shared, steps) => {
         await using store = await testStore({ buffer });
         const memory = memoryLog(new ReplayBuffer({ perSession: buffer }));
+        // The depth doesn't limit a replay of everything.
+        const unlimited = memoryLog();
         const used = new Set<string>();
         const looks: { start: ReplayFrom; upTo: number; expected: string[] }[] = [];
         let durable: EventLog = store.history;
@@ -93,7 +95,7 @@ it('the history replays the same Events as the log in memory, also after it was 
           if (each.type === 'resume') {
             const start = from(...each.positions);
             for (const look of [start, ALL]) {
-              const expected = await shown(memory, look);
+              const expected = await shown(look === ALL ? unlimited : memory, look);
               expect(await shown(durable, look)).toEqual(expected);
               looks.push({ start: look, upTo: durable.offset(), expected });
             }
@@ -113,6 +115,7 @@ it('the history replays the same Events as the log in memory, also after it was 
             }
           }
           expect(await durable.append(events)).toEqual(await memory.append(events));
+          await unlimited.append(events);
         }
         // A replay up to an offset always returns the same Events.
         for (const { start, upTo, expected } of looks) {

@@ -1,0 +1,91 @@
+import type { PositionStore, SavedPosition } from '@aepkit/client/http';
+import { comparePositions, positionOf, sessionKey } from '@aepkit/envelope';
+import { replayRemaining } from '@aepkit/hub';
+import type { ReadableLog } from '@aepkit/plugin';
+import { BoundedMap } from '@aepkit/utils';
+
+/** How far back in the log a restarted link looks for positions. */
+const RECENT_OFFSETS = 100_000;
+/** As many as a client keeps track of. */
+const MAX_SESSIONS = 10_000;
+
+export type ProgressLog = Pick<
+  ReadableLog,
+  'bookmark' | 'setBookmark' | 'offset' | 'replay' | 'onReset'
+>;
+
+export interface ProgressOptions {
+  readonly log: ProgressLog;
+  readonly url: string;
+  readonly hasCursors: boolean;
+  /** Resolves to whether the log has every Event that the link has read so far. */
+  readonly flush: () => Promise<boolean>;
+  readonly onError: (error: unknown) => void;
+}
+
+/** How far a link has read its upstream. The cursor is kept in the log, behind its Events. */
+export class Progress implements PositionStore {
+  positions: readonly SavedPosition[] = [];
+  readonly #options: ProgressOptions;
+  readonly #name: string;
+  #cursor: string | undefined;
+  #storedCursor: string | undefined;
+
+  private constructor(options: ProgressOptions) {
+    this.#options = options;
+    this.#name = `upstream ${options.url}`;
+  }
+
+  static async restore(options: ProgressOptions): Promise<Progress> {
+    const { log, hasCursors } = options;
+    const progress = new Progress(options);
+    progress.#storedCursor = await log.bookmark?.(progress.#name);
+    progress.#cursor = progress.#storedCursor;
+    // Positions stand in for a cursor, and show which sessions a gap has hit. A link that has never
+    // run needs neither.
+    const isNew = hasCursors && log.bookmark !== undefined && progress.#cursor === undefined;
+    if (!isNew) progress.positions = await readPositions(log);
+    return progress;
+  }
+
+  load(): readonly SavedPosition[] {
+    return this.positions;
+  }
+
+  save(): void {
+    // The link sets `positions` once, when its stream ends.
+  }
+
+  loadCursor(): string | undefined {
+    return this.#cursor;
+  }
+
+  async saveCursor(text: string): Promise<void> {
+    const { log, flush, onError } = this.#options;
+    this.#cursor = text;
+    // The rest of the text names the last Event. It isn't worth a write, as the log drops repeats.
+    const [cursor = ''] = text.split(' ');
+    if (cursor === this.#storedCursor || !(await flush())) return;
+    this.#storedCursor = cursor;
+    // After a failure, the log still has an earlier cursor, which is just as safe.
+    await log.setBookmark?.(this.#name, cursor).catch(onError);
+  }
+}
+
+/** Returns the highest position of each recently active session. */
+async function readPositions(log: ProgressLog): Promise<SavedPosition[]> {
+  const positions = new BoundedMap<SavedPosition>(MAX_SESSIONS);
+  const upTo = log.offset();
+  const offset = Math.max(0, upTo - RECENT_OFFSETS);
+  for await (const chunk of replayRemaining(log, offset, upTo)) {
+    if (chunk === 'gap') continue;
+    for (const { event } of chunk.flatMap((step) => (step.type === 'event' ? step.wire : []))) {
+      const position = positionOf(event);
+      if (position === undefined) continue;
+      const saved = { source: event.source, ...position };
+      const key = sessionKey(saved);
+      if (comparePositions(saved, positions.get(key) ?? saved) >= 0) positions.set(key, saved);
+    }
+  }
+  return [...positions.values()];
+}

@@ -1,0 +1,218 @@
+import type { CommittedBatch, EventLog, ReplayFrom, ReplayHint } from '@aepkit/hub';
+import { buildSession, buildWire } from '@aepkit/testkit';
+import { hasPostgres, type PostgresServer, startPostgres } from '@aepkit/testkit/postgres';
+import { skipUnless } from '@aepkit/testkit/system';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+
+import { connect, type Database, type Query } from '../../src/database.js';
+import { migrate } from '../../src/migrations.js';
+import { logOn } from '../../src/open-log.js';
+import { expire, tidy } from '../../src/retention.js';
+import { LOG_SCHEMA } from '../../src/schema.js';
+
+const EVICTED = { code: 'replay-evicted' };
+const START = { type: 'offset', offset: 0 } as const;
+
+let server: PostgresServer;
+let url: string;
+let db: Database;
+
+/**
+ * Opens a log that gets no notifications, and so knows only what it has read. `intercept` wraps the
+ * next statement with some text in it.
+ */
+async function open() {
+  let gate: { text: string; around: (run: () => Promise<unknown>) => Promise<unknown> } | undefined;
+  const query = ((sql, ...values) => {
+    const run = () => db.log(sql, ...values);
+    if (gate === undefined || !sql.includes(gate.text)) return run();
+    const { around } = gate;
+    gate = undefined;
+    return around(run);
+  }) as Query;
+  const { log } = await logOn(
+    { read: query, log: query, listen: () => undefined, close: () => Promise.resolve() },
+    { url },
+  );
+  onTestFinished(log.close);
+  const commits: CommittedBatch[] = [];
+  log.onCommit((batch) => commits.push(batch));
+  return {
+    ...log,
+    commits,
+    emitted: () =>
+      commits.flatMap(({ events, admissions }) =>
+        events.map(({ event }, index) => `${event.id} ${admissions[index]}`),
+      ),
+    intercept: (text: string, around: NonNullable<typeof gate>['around']) =>
+      void (gate = { text, around }),
+  };
+}
+
+const at = (session: string, seq = 0, more = {}) =>
+  buildWire({ id: `${session}${seq}`, session, seq, ...more });
+const sender = (name: string) => ({ name, mayAdopt: false, isExempt: () => false });
+
+async function replayed(log: EventLog, from: ReplayFrom, hint?: ReplayHint): Promise<string[]> {
+  const steps = (await Array.fromAsync(log.replay(from, log.offset(), hint))).flat();
+  return steps.flatMap((step) => (step.type === 'event' ? step.wire.event.id : []));
+}
+
+async function expireUpTo(offset: number): Promise<void> {
+  const sql =
+    "UPDATE aepkit.commits SET at = now() - CASE WHEN pos <= $1 THEN interval '25 hours' ELSE '23 hours' END";
+  await db.read(sql, offset);
+  await expire(db.read, 86_400_000);
+  await tidy(db.read);
+}
+
+/** Undoes the commits after an offset, as a failover to a lagging standby does. */
+async function failOver(offset: number): Promise<void> {
+  await db.read(`DELETE FROM aepkit.events WHERE pos > ${offset}; DELETE FROM aepkit.commits WHERE pos > ${offset};
+    UPDATE aepkit.head SET pos = ${offset}`);
+}
+
+describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120_000 }, () => {
+  skipUnless(
+    hasPostgres || process.env.CI !== undefined,
+    'needs PostgreSQL. On Debian: apt-get install postgresql',
+  );
+  beforeAll(async () => {
+    server = await startPostgres();
+  }, 120_000);
+  afterAll(() => server.remove(), 60_000);
+  beforeEach(async () => {
+    ({ url } = await server.createDatabase());
+    db = connect(url, server.password);
+    onTestFinished(() => db.close());
+    await migrate(db.log, LOG_SCHEMA);
+  }, 60_000);
+
+  it('retention keeps younger Events, their cursors, their duplicates and all bookmarks', async () => {
+    const log = await open();
+    await log.setBookmark('link', 'cursor');
+    await log.append([at('a')]);
+    const cursor = log.cursor();
+    await log.append([at('a', 1), at('b')]);
+    await expireUpTo(1);
+    expect(await log.resolveCursor(cursor)).toEqual({ offset: 1, hasGap: false });
+    expect(await replayed(log, { ...START, offset: 1 })).toEqual(['a1', 'b0']);
+    expect(await replayed(log, { type: 'all' })).toEqual(['a1', 'b0']);
+    await expect(replayed(log, START)).rejects.toMatchObject(EVICTED);
+    expect(await log.append([at('a', 1)])).toEqual(['duplicate']);
+    expect(await (await open()).bookmark('link')).toBe('cursor');
+  });
+
+  it.each<[string, ReplayFrom, string]>([
+    ['a cursor', { ...START, offset: 1 }, 'SELECT pos, json'],
+    ['everything that is left', { ...START, skipEvicted: true }, 'SELECT pos, json'],
+    ['all sessions', { type: 'all' }, 'SELECT plan'],
+  ])(
+    'a replay of %s notices Events that expire just before it reads them',
+    async (_, from, text) => {
+      const log = await open();
+      for (const seq of [0, 1, 2]) await log.append([at('a', seq)]);
+      await expireUpTo(1);
+      log.intercept(text, (run) => expireUpTo(2).then(run));
+      await expect(replayed(log, from)).rejects.toMatchObject(EVICTED);
+    },
+  );
+
+  it('a replay finds Events far apart, on pages that are full by count or by size', async () => {
+    const log = await open();
+    const large = { data: { text: 'x'.repeat(100_000) } };
+    const events = [
+      ...buildSession(1001, { session: 'a' }),
+      ...[0, 1, 2, 3].map((seq) => at('b', seq, large)),
+    ];
+    await log.append(events);
+    await db.read(
+      'UPDATE aepkit.head SET pos = 5000000; INSERT INTO aepkit.commits VALUES (5000000)',
+    );
+    await log.append([at('a', 1001)]);
+    const ids = [...events.map(({ event }) => event.id), 'a1001'];
+    for (const hint of [{}, { sessions: new Set(['a', 'b']) }, { typePrefixes: ['tool.'] }]) {
+      expect(await replayed(log, START, hint)).toEqual(ids);
+    }
+    const hint = { sessions: new Set(['b']) };
+    expect(await replayed(log, { ...START, offset: 1003 }, hint)).toEqual(['b2', 'b3']);
+  });
+
+  it("a process emits another's commit before its own, though it hadn't heard of it", async () => {
+    const [here, there] = [await open(), await open()];
+    here.intercept('aepkit.append', (run) => there.append([at('a')]).then(run));
+    await here.append([at('b')]);
+    expect(here.emitted()).toEqual(['a0 admitted', 'b0 admitted']);
+  });
+
+  it('a commit whose reply is lost reaches listeners as new, before its retry does', async () => {
+    const log = await open();
+    log.intercept('aepkit.append', (run) => run().then(() => Promise.reject(new Error('cut'))));
+    await expect(log.append([at('a')])).rejects.toThrow('cut');
+    await log.append([at('a')]);
+    expect(log.emitted()).toEqual(['a0 admitted', 'a0 duplicate']);
+  });
+
+  it("a commit isn't acknowledged if a failover undoes it before it's read back", async () => {
+    const [here, there] = [await open(), await open()];
+    here.intercept('aepkit.append', async (run) => {
+      await there.append([at('a')]);
+      const rows = await run();
+      await failOver(0);
+      return rows;
+    });
+    await expect(here.append([at('b')])).rejects.toMatchObject({ code: 'unavailable' });
+  });
+
+  it("a bookmark isn't saved if a failover has undone the Events before it", async () => {
+    const log = await open();
+    await log.setBookmark('link', 'old');
+    await log.append([at('a')]);
+    log.intercept('INTO aepkit.bookmarks', (run) => failOver(0).then(run));
+    await expect(log.setBookmark('link', 'new')).rejects.toMatchObject({ code: 'unavailable' });
+    expect(await log.bookmark('link')).toBe('old');
+  });
+
+  it('a process catches up before it accepts a cursor from one that is ahead', async () => {
+    const [here, there] = [await open(), await open()];
+    await there.append([at('a')]);
+    expect(await here.resolveCursor(there.cursor())).toEqual({ offset: 1, hasGap: false });
+    expect(here.offset()).toBe(1);
+  });
+
+  it('a loss is reported once, and only in the other processes', async () => {
+    const [here, there] = [await open(), await open()];
+    await here.missed();
+    for (const session of ['a', 'b']) {
+      await (await open()).append([at(session)]);
+      await Promise.all([here.sync(), there.sync()]);
+    }
+    const losses = [here, there].map(({ commits }) =>
+      commits.map((each) => each.followsLoss === true),
+    );
+    expect(losses).toEqual([
+      [false, false],
+      [true, false],
+    ]);
+  });
+
+  it('a loss is reported in a process whose own commit is the first to follow it', async () => {
+    const [here, there] = [await open(), await open()];
+    await there.missed();
+    await here.append([at('a')]);
+    await there.append([at('b')]);
+    await here.sync();
+    expect(here.commits.filter((each) => each.followsLoss === true)).toHaveLength(1);
+  });
+
+  it('of two senders that start a session in one commit, only the first is stored', async () => {
+    const log = await open();
+    const results = await Promise.allSettled([
+      log.append([at('a')], sender('ada')),
+      log.append([at('a', 1)], sender('kim')),
+      log.append([at('b')], sender('kim')),
+    ]);
+    expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
+    expect(await replayed(log, START)).toEqual(['a0', 'b0']);
+  });
+});
