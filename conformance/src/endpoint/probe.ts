@@ -2,7 +2,7 @@ import { createId } from '@aepkit/envelope';
 import { delay, own, systemTimers, within } from '@aepkit/utils';
 import { bearer, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 
-import { skipIfRefused,Skipped } from './errors.js';
+import { skipIfRefused, Skipped } from './errors.js';
 import { expectEqual, expectMembers, type Message } from './expect.js';
 import { type Reader, Socket, Stream, withTimeout } from './reader.js';
 import { AGENT, type CheckResult, SESSION_PREFIX, type Target } from './target.js';
