@@ -17,6 +17,13 @@ const PATIENT = { timeout: 90_000, interval: 20 };
 const HASTY = { minBackoffMs: 10, maxBackoffMs: 100 };
 const LEISURELY = { token, minBackoffMs: 500, maxBackoffMs: 1000 };
 
+/**
+ * Together, these pass the default limits of a client (10,000 sessions, 50,000 ids, 16 MiB) and of
+ * a server (10,000 Events in a session, 4 MiB queued for a consumer).
+ */
+const FLOOD = { sessions: 10_001, longSession: 40_000 };
+const FLOOD_BATCH = 500;
+
 /** What {@link runFaults} returns if every promise was kept. */
 export const FLAWLESS = { lost: 0, missed: 0, repeated: 0, misordered: 0, gaps: 0, ranTwice: 0 };
 
@@ -31,6 +38,19 @@ async function consume(subscription: Subscription) {
   })();
   await subscription.opened;
   return consumer;
+}
+
+/** Yields batches of sessions with one Event each, and then of one long session. */
+function* floodBatches(): Generator<WireEvent[]> {
+  const data = { tool: { name: 'x'.repeat(100) } };
+  const total = FLOOD.sessions + FLOOD.longSession;
+  for (let first = 0; first < total; first += FLOOD_BATCH) {
+    yield Array.from({ length: Math.min(FLOOD_BATCH, total - first) }, (_, index) => {
+      const seq = first + index - FLOOD.sessions;
+      const place = seq < 0 ? { session: `short${seq}`, seq: 0 } : { session: 'long', seq };
+      return buildWire({ id: `flood${seq}`, ...place, data });
+    });
+  }
 }
 
 function countMisordered(events: readonly AepEvent[]): number {
@@ -55,6 +75,7 @@ export async function runFaults(kind: Kind, seed: number): Promise<typeof FLAWLE
   );
 
   const acknowledged: string[] = [];
+  const flooded: string[] = [];
   const executed: string[] = [];
   const common = { agent: 'job', ...HASTY, onIssue: vi.fn() };
   const poster = createEmitter({ ...common, transport: httpTransport({ url, token }) });
@@ -123,6 +144,14 @@ export async function runFaults(kind: Kind, seed: number): Promise<typeof FLAWLE
     session.end();
   }
 
+  async function flood(): Promise<void> {
+    await using sender = connectHttp(url, { token, ...HASTY, maxAttempts: Infinity });
+    for (const batch of floodBatches()) {
+      await sender.send(batch);
+      flooded.push(...batch.map(({ event }) => event.id));
+    }
+  }
+
   let isOver = false;
   async function repeat(work: () => Promise<void>): Promise<void> {
     while (!isOver) await work();
@@ -139,17 +168,19 @@ export async function runFaults(kind: Kind, seed: number): Promise<typeof FLAWLE
   await askAndSteer();
   await Promise.all([
     causeFaults(),
+    flood(),
     repeat(askAndSteer),
     ...[poster, agent].map((each) => repeat(() => runShortSession(each))),
   ]);
 
   // A consumer that has a later Event has had its chance at all of these.
-  const expected = acknowledged.splice(0);
+  const expected = [...acknowledged.splice(0), ...flooded];
   await vi.waitUntil(async () => {
     await runShortSession(poster);
     return consumers.every(({ events }) => acknowledged.includes(events.at(-1)!.id));
   }, PATIENT);
 
+  // This consumer has been away for all of it.
   const positions = { load: () => [], save: vi.fn(), loadCursor: () => start };
   const stored = await Array.fromAsync(http.subscribe({ from: 'all', live: false, positions }));
   const toIds = (events: readonly AepEvent[]) => new Set(events.map(({ id }) => id));
