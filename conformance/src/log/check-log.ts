@@ -3,10 +3,12 @@ import { systemTimers, within } from '@aepkit/utils';
 import type { CheckResult } from '../endpoint/target.js';
 import { CATCH_UP_CHECKS } from './catch-up-checks.js';
 import { CHECKS } from './checks.js';
+import { FOLLOW_CHECKS } from './follow-checks.js';
 import { KEEP_CHECKS } from './keep-checks.js';
 import { SENDER_CHECKS } from './sender-checks.js';
 import { type LogCheck, type LogTarget, LogTrial } from './trial.js';
 
+const ALL_CHECKS = [CHECKS, KEEP_CHECKS, SENDER_CHECKS, CATCH_UP_CHECKS, FOLLOW_CHECKS].flat();
 const DEFAULT_TIMEOUT_MS = 60_000;
 
 type Outcome = Pick<CheckResult, 'result' | 'detail'>;
@@ -25,7 +27,7 @@ type Outcome = Pick<CheckResult, 'result' | 'detail'>;
 export async function* checkLog(target: LogTarget): AsyncGenerator<CheckResult> {
   const { timeoutMs = DEFAULT_TIMEOUT_MS } = target;
   const timedOut: Outcome = { result: 'failed', detail: `it didn't finish in ${timeoutMs} ms` };
-  for (const check of [...CHECKS, ...KEEP_CHECKS, ...SENDER_CHECKS, ...CATCH_UP_CHECKS]) {
+  for (const check of ALL_CHECKS) {
     const trial = new LogTrial(target);
     const outcome = (await within(systemTimers, timeoutMs, runCheck(check, trial))) ?? timedOut;
     await within(systemTimers, timeoutMs, trial.close());

@@ -6,7 +6,6 @@ import {
   type CommittedBatch,
   createHub,
   type EventLog,
-  followLog,
   type Hub,
   type ResolvedCursor,
 } from '@aepkit/hub';
@@ -214,27 +213,5 @@ export const CHECKS: readonly LogCheck[] = [
     rule: 'A cursor from one process works in another',
     needs: ['sync', 'cursor'],
     run: (log, trial) => checkResume(log, trial, () => trial.open()),
-  },
-  {
-    name: 'follow',
-    rule: 'One follower of a name gets each Event, and the next carries on where it stopped',
-    needs: ['sync'],
-    async run(log, trial) {
-      const handled: WireEvent[] = [];
-      const follow = (each: EventLog) =>
-        followLog(each, trial.session, ({ events }) => handled.push(...events));
-      const first = follow(log);
-      await log.append(trial.events(0));
-      await trial.until(() => handled.length >= 1);
-      const other = await trial.open();
-      const second = follow(other);
-      await other.append(trial.events(0, 1));
-      await trial.until(() => handled.length >= 2);
-      await first.close();
-      await log.append(trial.events(2));
-      await trial.until(() => handled.length >= 3);
-      await second.close();
-      deepStrictEqual(seqs(handled), [0, 1, 2]);
-    },
   },
 ];

@@ -8,7 +8,7 @@ import { expect, it, onTestFinished } from 'vitest';
 
 import { checkLog, type LogTarget } from '../../src/log.js';
 
-const SHARED = ['shared', 'shared-cursor', 'follow'];
+const SHARED = ['shared', 'shared-cursor'];
 
 async function check(open: LogTarget['open']) {
   const results = await Array.fromAsync(checkLog({ open }));
@@ -19,9 +19,13 @@ async function check(open: LogTarget['open']) {
 }
 
 it.each([
-  ['memory', () => memoryLog(), ['restart', 'restart-cursor', ...SHARED, 'close', 'bookmarks']],
-  ['files', openFileLog, SHARED],
-  ['SQLite', openHistory, SHARED],
+  [
+    'memory',
+    () => memoryLog(),
+    ['restart', 'restart-cursor', ...SHARED, 'close', 'restart-follow', 'shared-follow'],
+  ],
+  ['files', openFileLog, [...SHARED, 'shared-follow']],
+  ['SQLite', openHistory, [...SHARED, 'shared-follow']],
 ])('the log in %s keeps the contract', async (_, open, skipped) => {
   await using dir = await tempDir();
   expect(await check(() => open({ path: dir.file('log') }))).toEqual({ failed: [], skipped });

@@ -23,6 +23,7 @@ interface PendingAppend {
 export function memoryLog(buffer: ReplayBuffer = new ReplayBuffer()): EventLog {
   const listeners = new Set<(batch: CommittedBatch) => void>();
   const pendingAppends: PendingAppend[] = [];
+  const bookmarks = new Map<string, string>();
   let id: string | undefined;
 
   const commit = (): void => {
@@ -57,6 +58,8 @@ export function memoryLog(buffer: ReplayBuffer = new ReplayBuffer()): EventLog {
     },
     findOriginal: (command) =>
       Promise.resolve(buffer.has(command) ? (buffer.findForeign(command) ?? {}) : undefined),
+    bookmark: (name) => Promise.resolve(bookmarks.get(name)),
+    setBookmark: (name, text) => Promise.resolve(void bookmarks.set(name, text)),
     onCommit: (listener) => addListener(listeners, listener),
     offset: () => buffer.offset,
     cursor() {

@@ -6,7 +6,7 @@ import { checkLimit, delay, resolveLimits, systemTimers } from '@aepkit/utils';
 
 import { POLL_MS, repeat } from './background.js';
 import { checkDurability, connect, type Database } from './database.js';
-import { Followers } from './followers.js';
+import { Leases } from './leases.js';
 import { migrate } from './migrations.js';
 import { replay } from './replay.js';
 import { expire, tidy } from './retention.js';
@@ -66,7 +66,6 @@ export interface PostgresLog extends Required<EventLog> {
 export interface LogParts {
   readonly log: PostgresLog;
   readonly shared: SharedLog;
-  readonly followers: Followers;
   /** Runs a task at an interval until the log closes. */
   readonly every: (ms: number, task: () => Promise<void>) => void;
   /** Aborts when the log starts closing. */
@@ -126,7 +125,7 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
     await tidy(db.read);
   });
 
-  const followers = new Followers(db.log, shared, onError);
+  const leases = new Leases(db.log, shared, onError);
   let router: SharedRouter | undefined;
   let closed: Promise<void> | undefined;
 
@@ -137,7 +136,7 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
 
   async function close(): Promise<void> {
     closing.abort();
-    await Promise.all([...tasks, followers.close(), router?.close()]);
+    await Promise.all([...tasks, leases.close(), router?.close()]);
     await shared.drained();
     await db.close();
   }
@@ -159,7 +158,7 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
     sync: shared.sync,
     onCommit: (listener) => listen('commit', listener),
     onReset: (listener) => listen('reset', listener),
-    follow: (name, handler) => followers.follow(name, handler),
+    lead: (name, task) => leases.lead(name, task),
     replay: (from, upTo, hint) =>
       replay(db.read, from, {
         buffer: sqlInteger(from.type === 'all' ? Infinity : buffer),
@@ -179,5 +178,5 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
       return closed;
     },
   };
-  return { log, shared, followers, every, signal };
+  return { log, shared, every, signal };
 }

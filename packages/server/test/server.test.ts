@@ -215,16 +215,6 @@ it("leaves upgrades at other paths to the app's own listener", async () => {
   expect(await once(outgoing, 'response')).toMatchObject([{ statusCode: 418 }]);
 });
 
-it('onEvent gets each Event once, and its failure is only logged', async () => {
-  const { log, messages } = watchLog();
-  const onEvent = vi.fn(() => Promise.reject(new Error('own bug')));
-  const aep = create({ onEvent, log });
-  const { json, event } = buildWire();
-  expect([(await post(aep, json)).status, (await post(aep, json)).status]).toEqual([202, 202]);
-  expect(onEvent.mock.calls).toEqual([[event]]);
-  expect(JSON.stringify(messages)).toContain('onEvent failed');
-});
-
 it('a client that keeps sending a bad message causes one warning a minute', async () => {
   vi.useFakeTimers({ toFake: ['performance'] });
   onTestFinished(() => void vi.useRealTimers());

@@ -86,3 +86,9 @@ export function addListener<T>(listeners: Set<T>, listener: T): () => void {
     listeners.delete(listener);
   };
 }
+
+/** Whether this is the runtime of Cloudflare Workers, which ties all I/O to a request. */
+export function isWorkerd(): boolean {
+  const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?: string } };
+  return navigator?.userAgent === 'Cloudflare-Workers';
+}

@@ -3,6 +3,7 @@ import {
   createHub,
   type EventLog,
   type FollowHandler,
+  followLog,
   type PeerConnection,
   type ReplayFrom,
   type ReplayHint,
@@ -21,8 +22,10 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, 
 
 import { connect, type Database, type Query } from '../../src/database.js';
 import { openPostgresLog, type PostgresLogOptions } from '../../src/index.js';
+import { migrate } from '../../src/migrations.js';
 import { logOn } from '../../src/open-log.js';
 import { expire, tidy } from '../../src/retention.js';
+import { LOG_SCHEMA } from '../../src/schema.js';
 
 const PATIENT = { timeout: 60_000 };
 const TOKEN = 'a-token-for-this-test-only';
@@ -150,7 +153,7 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
   it('after a restore, lost cursors are refused, and followers get the Events at reused offsets', async () => {
     const log = await open();
     const seen: string[] = [];
-    log.follow('mail', collect(seen));
+    followLog(log, 'mail', collect(seen));
     await log.append([at('a', 0)]);
     const kept = log.cursor();
     await server.copy('backup');
@@ -249,11 +252,11 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
 
   it('retention runs by itself, and a follower that was away for too long is told', async () => {
     const onError = vi.fn();
-    const log = await open({ retentionMs: 1000, onError });
-    await log.follow('mail', () => undefined).close();
+    const log = await open({ retentionMs: 1000 });
+    await log.setBookmark('follow:mail', '0');
     await log.append([at('a', 0)]);
     await expect.poll(() => db.read('SELECT FROM aepkit.sessions'), PATIENT).toEqual([]);
-    log.follow('mail', () => undefined);
+    followLog(log, 'mail', () => undefined, { onError });
     await expect
       .poll(() => onError.mock.calls, PATIENT)
       .toMatchObject([[{ code: 'replay-evicted' }]]);
@@ -263,17 +266,25 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
     const [first, second] = [await open(), await open()];
     const [early, late] = [[], []];
     await first.append([at('a', 0)]);
-    first.follow('mail', vi.fn(collect(early)).mockRejectedValueOnce(new Error('down')));
+    followLog(first, 'mail', vi.fn(collect(early)).mockRejectedValueOnce(new Error('down')), {
+      onError: vi.fn(),
+    });
     const twice = at('a', 1);
     await second.append([twice, twice]);
     await expect.poll(() => early, PATIENT).toEqual(['a1']);
     await first.close();
-    expect(await db.read('SELECT FROM aepkit.followers WHERE lease > now()')).toEqual([]);
+    expect(await db.read('SELECT FROM aepkit.leases WHERE lease > now()')).toEqual([]);
 
     await second.append([at('a', 2)]);
-    second.follow('mail', collect(late));
+    followLog(second, 'mail', collect(late));
     await expect.poll(() => late, PATIENT).toEqual(['a2']);
-    expect(() => first.follow('mail', collect(early))).toThrow('closed');
+    expect(() => followLog(first, 'mail', collect(early))).toThrow('closed');
+  });
+
+  it('an upgrade keeps the offset of a follower', async () => {
+    await migrate(db.log, { ...LOG_SCHEMA, migrations: LOG_SCHEMA.migrations.slice(0, 2) });
+    await db.log("INSERT INTO aepkit.followers VALUES ('café', 7, gen_random_uuid(), now())");
+    expect(await (await open()).bookmark('follow:café')).toBe('7');
   });
 
   it('a slow follower keeps its lease, and another process repeats its batch once it dies', async () => {
@@ -282,20 +293,20 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
     const first = await openThrough(query as Query);
     const stuck = withResolvers<undefined>();
     onTestFinished(() => stuck.resolve(undefined));
-    const slow = vi.fn(() => stuck.promise);
-    first.follow('mail', slow);
+    const slow = vi.fn<FollowHandler>(() => stuck.promise);
+    followLog(first, 'mail', slow, { onError: vi.fn() });
     await first.append([at('a', 0)]);
     await vi.waitUntil(() => slow.mock.calls.length, PATIENT);
 
     const seen: string[] = [];
-    second.follow('mail', collect(seen));
-    const [held] = await db.read<{ lease: Date; holder: string }>('TABLE aepkit.followers');
-    const renewed =
-      'SELECT FROM aepkit.followers WHERE holder = $1 AND $2 < now() AND now() < lease';
+    followLog(second, 'mail', collect(seen));
+    const [held] = await db.read<{ lease: Date; holder: string }>('TABLE aepkit.leases');
+    const renewed = 'SELECT FROM aepkit.leases WHERE holder = $1 AND $2 < now() AND now() < lease';
     await expect.poll(() => db.read(renewed, held?.holder, held?.lease), PATIENT).toHaveLength(1);
     expect(seen).toEqual([]);
     query.mockRejectedValue(new Error('killed'));
     await expect.poll(() => seen, PATIENT).toEqual(['a0']);
+    expect(slow.mock.calls[0]?.[0].signal.aborted).toBe(true);
   });
 
   it("a command's secret reaches its target in another process, but never the database", async () => {

@@ -46,7 +46,7 @@ export class Deriver extends EventEmitter<{ change: [] }> {
 
   /** Starts background work that runs until the log closes. */
   async start(): Promise<void> {
-    const { shared, followers, every } = this.#parts;
+    const { log, shared, every } = this.#parts;
     // The next poll reports the error.
     const refresh = (): Promise<void> => this.#refresh().catch(() => undefined);
     shared.on('notice', (topic) => {
@@ -55,10 +55,10 @@ export class Deriver extends EventEmitter<{ change: [] }> {
     await refresh();
     every(POLL_MS, this.#refresh);
     every(ERASE_MS, () => eraseDeleted(this.#db.read));
-    // Unlike `follow`, a step saves its offset together with its rows, so no Event is counted
+    // Unlike `followLog`, a step saves its offset together with its rows, so no Event is counted
     // twice. The name includes `RULES`, since an older collector can't save and mustn't hold the
     // lease.
-    followers.lead(`aepkit.derive.${RULES}`, (signal) => this.#step(signal));
+    log.lead(`aepkit.derive.${RULES}`, (signal) => this.#step(signal));
   }
 
   /** Resolves when this process knows all commits and the latest revision. */

@@ -1,0 +1,138 @@
+import type { WireEvent } from '@aepkit/envelope';
+import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { buildWire } from '@aepkit/testkit';
+import { withResolvers } from '@aepkit/utils';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+
+import { type EventLog, type FollowHandler, followLog, memoryLog } from '../src/index.js';
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+  vi.unstubAllGlobals();
+});
+
+const at = (seq: number, text = ''): WireEvent => buildWire({ seq, data: { text } });
+
+/** Appends, and lets the followers do all that they can. */
+async function append(log: EventLog, ...events: WireEvent[]): Promise<void> {
+  await log.append(events);
+  await vi.advanceTimersByTimeAsync(0);
+}
+
+function follow(log: EventLog, before?: FollowHandler) {
+  const seqs: (number | undefined)[] = [];
+  const onError = vi.fn();
+  const handler: FollowHandler = async (batch) => {
+    await before?.(batch);
+    seqs.push(...batch.events.map(({ event }) => event.seq));
+  };
+  return { seqs, onError, ...followLog(log, 'test', handler, { onError }) };
+}
+
+it('a follower backs off to 30 seconds, and never gives up', async () => {
+  const log = memoryLog();
+  const broker = vi.fn().mockRejectedValue(new Error('down'));
+  const { seqs, onError } = follow(log, broker);
+  await append(log, at(0));
+  await vi.advanceTimersByTimeAsync(3_600_000);
+  expect(onError.mock.calls.length).toBeLessThan(250);
+  await append(log, at(1));
+  broker.mockReset();
+  await vi.advanceTimersByTimeAsync(30_000);
+  expect(seqs).toEqual([0, 1]);
+});
+
+it('without onError, a failure goes to the console', async () => {
+  const print = vi.spyOn(console, 'error').mockReturnValue();
+  const log = memoryLog();
+  followLog(log, 'test', () => Promise.reject(new Error('down')));
+  await append(log, at(0));
+  expect(print.mock.calls).toMatchObject([[{ message: 'down' }]]);
+});
+
+it.each([
+  [10, [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10], []],
+  [9, [0, 2, 3, 4, 5, 6, 7, 8, 9, 10], [[{ code: 'replay-evicted' }]]],
+])(
+  'a follower that is 10 MB behind a buffer of %d Events gets what is left',
+  async (perSession, left, errors) => {
+    const log = memoryLog(new ReplayBuffer({ perSession }));
+    const gate = withResolvers();
+    const { seqs, onError } = follow(log, () => gate.promise);
+    await append(log, at(0));
+    for (let seq = 1; seq <= 10; seq += 1) await append(log, at(seq, 'x'.repeat(1_000_000)));
+    gate.resolve();
+    await vi.advanceTimersByTimeAsync(0);
+    expect(seqs).toEqual(left);
+    expect(onError.mock.calls).toMatchObject(errors);
+  },
+);
+
+it('a follower that keeps up gets even what the log cannot replay, 500 Events at a time', async () => {
+  const log = memoryLog(new ReplayBuffer({ perSession: 1 }));
+  const sizes: number[] = [];
+  const { seqs } = follow(log, ({ events }) => sizes.push(events.length));
+  const heartbeat = buildWire({ type: 'agent.heartbeat', session: undefined, seq: undefined });
+  await append(log, heartbeat, ...Array.from({ length: 500 }, (_, seq) => at(seq)));
+  expect([sizes, seqs[0], seqs[500]]).toEqual([[500, 1], undefined, 499]);
+});
+
+it('a follower saves its start at once, then once a second, and when it closes', async () => {
+  const log = memoryLog();
+  const save = vi.spyOn(log, 'setBookmark');
+  const saved = () => save.mock.calls.map(([, offset]) => offset);
+  const { close } = follow(log);
+  for (const seq of [0, 1]) await append(log, at(seq));
+  expect(saved()).toEqual(['0']);
+  await vi.advanceTimersByTimeAsync(1000);
+  await append(log, at(2));
+  await close();
+  expect(saved()).toEqual(['0', '2', '3']);
+});
+
+it('close finishes what was committed, and only then does the next follower start', async () => {
+  const log = memoryLog();
+  const gate = withResolvers();
+  const [first, second] = [follow(log, () => gate.promise), follow(log)];
+  for (const seq of [0, 1]) await append(log, at(seq));
+  const closed = first.close();
+  await append(log, at(2));
+  gate.resolve();
+  await closed;
+  await vi.advanceTimersByTimeAsync(0);
+  expect([first.seqs, second.seqs]).toEqual([[0, 1], [2]]);
+});
+
+it('close gives up on a handler after five seconds, and says so if the log is not durable', async () => {
+  const log = memoryLog();
+  const { close, onError } = follow(log, () => withResolvers().promise);
+  await append(log, at(0));
+  await Promise.all([close(), vi.advanceTimersByTimeAsync(5000)]);
+  expect(onError.mock.calls).toMatchObject([[{ code: 'closed' }]]);
+});
+
+it('after the log has lost its last commits, a follower does not save their offset', async () => {
+  let reset = (): void => undefined;
+  const log: EventLog = {
+    ...memoryLog(),
+    onReset(listener) {
+      reset = listener;
+      return () => undefined;
+    },
+  };
+  const { seqs } = follow(log);
+  await append(log, at(0));
+  reset();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(seqs).toEqual([0, 0]);
+});
+
+it('on Cloudflare Workers, a call that was cancelled with its request holds up no other', async () => {
+  vi.stubGlobal('navigator', { userAgent: 'Cloudflare-Workers' });
+  const log = memoryLog();
+  const { seqs } = follow(log, vi.fn().mockReturnValueOnce(withResolvers().promise));
+  for (const seq of [0, 1]) await append(log, at(seq));
+  expect(seqs).toEqual([1]);
+});
