@@ -92,6 +92,7 @@ bench.row('full files: Events received after missing all', full.share, ALL);
 bench.row('full files: CPU time to catch up, per Event', perEvent(full.readSeconds), {
   unit: 'µs',
 });
-if (process.platform === 'linux')
+if (process.platform === 'linux') {
   bench.row('full files: memory afterward', full.bytes / 1e6, { unit: 'MB' });
+}
 bench.done();

@@ -178,8 +178,9 @@ export const KEEP_CHECKS: readonly LogCheck[] = [
         Promise.allSettled([before.append(events)]),
         trial.restart(),
       ]);
-      if (append.status === 'fulfilled')
+      if (append.status === 'fulfilled') {
         deepStrictEqual(await readAfter(log, offset), idsOf(events));
+      }
     },
   },
 ];

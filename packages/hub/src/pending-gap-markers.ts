@@ -88,8 +88,9 @@ export class PendingGapMarkers {
   }
 
   remove(subscription: LiveSubscription): void {
-    for (const session of [...this.#bySession.keys()])
+    for (const session of [...this.#bySession.keys()]) {
       this.#take(session, subscription, () => true);
+    }
   }
 
   #take(

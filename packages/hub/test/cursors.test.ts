@@ -270,8 +270,9 @@ it("no cursor is sent for Events that the log has, but the hub hasn't delivered 
 it('all comes by arrival, after a cursor from which it can be resumed without a gap', async () => {
   const hub = createHub({ log: memoryLog(new ReplayBuffer({ sessions: 2 })) });
   await emit(hub, 'evicted');
-  for (const [seq, session] of ['a', 'b', 'a'].entries())
+  for (const [seq, session] of ['a', 'b', 'a'].entries()) {
     await emit(hub, session, { id: `e${seq}`, seq });
+  }
   const first = await subscribe(hub, { from: 'all', cursor: '' });
   const end = await takeCursor(hub);
   expect([first.sessions(), first.cursors]).toEqual([
