@@ -9,6 +9,7 @@ import type { LogCheck, LogTrial } from './trial.js';
 
 /** More than any of our logs keeps in memory by default. */
 const FLOOD_SESSIONS = 1100;
+const MAX_DEPTH = 10_000;
 const ALL = { type: 'all' } as const;
 const REFUSED = { code: 'command-refused' };
 
@@ -43,6 +44,11 @@ function vary(trial: LogTrial, seq: number, attributes: Record<string, unknown>)
   });
 }
 
+function flood(trial: LogTrial): WireEvent[] {
+  const sessions = Array.from({ length: FLOOD_SESSIONS }, (_, i) => `${trial.session}-flood-${i}`);
+  return sessions.flatMap((session) => vary(trial, 0, { id: session, session }));
+}
+
 async function expectKept(log: EventLog, trial: LogTrial): Promise<void> {
   const positions = [{ session: trial.session, epoch: 0, seq: 0 }];
   const events = await trial.replay(log, { type: 'positions', positions });
@@ -59,11 +65,7 @@ export const SENDER_CHECKS: readonly LogCheck[] = [
     rule: "A flood of sessions doesn't evict a sender that has fewer",
     async run(log, trial) {
       const { send } = await openHub(log, trial);
-      const flood = Array.from({ length: FLOOD_SESSIONS }, (_, i) => `${trial.session}-flood-${i}`);
-      await send(
-        'kim',
-        flood.flatMap((session) => vary(trial, 0, { id: session, session })),
-      );
+      await send('kim', flood(trial));
       await expectKept(log, trial);
       if (log.durable === true) await expectKept(await trial.restart(), trial);
     },
@@ -106,6 +108,31 @@ export const SENDER_CHECKS: readonly LogCheck[] = [
       deepStrictEqual(delivered.splice(0), retry);
       await Promise.allSettled([send('kim', command(8)), send('lee', command(8))]);
       deepStrictEqual(delivered.length, 1, 'two commands with one id were both delivered');
+    },
+  },
+  {
+    name: 'command-after-flood',
+    rule: "A command is stored even if its session's Events have been evicted",
+    async run(log, trial) {
+      const { send, delivered } = await openHub(log, trial);
+      await send('ada', flood(trial));
+      const offset = log.offset();
+      const command = vary(trial, 7, { type: 'control.cancel', seq: undefined, data: {} });
+      await send('kim', command);
+      const stored = await trial.replay(log, { type: 'offset', offset });
+      deepStrictEqual([delivered.length, stored.length], [1, 1]);
+    },
+  },
+  {
+    name: 'backfill',
+    rule: 'In a durable log, a cursor gets an Event however far back in its session it belongs',
+    needs: ['durable'],
+    async run(log, trial) {
+      const depth = Math.min(log.buffer, MAX_DEPTH);
+      await log.append(trial.events(...Array.from({ length: depth }, (_, i) => i + 1)));
+      const offset = log.offset();
+      await log.append(trial.events(0));
+      deepStrictEqual((await trial.replay(log, { type: 'offset', offset })).length, 1);
     },
   },
   {

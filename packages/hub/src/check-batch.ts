@@ -7,6 +7,14 @@ import type { Ingress, Refused } from './contracts.js';
 import { HubError } from './errors.js';
 import { checkNotClosing, checkNotRevoked, type HubState } from './hub-state.js';
 
+/**
+ * Limits the attributes that logs and routers use as keys. V8 hashes strings beyond 16,383
+ * characters by their length alone, so a map of those takes quadratic time, and a key can join
+ * three names.
+ */
+export const MAX_NAME_LENGTH = 2048;
+const NAMES = ['id', 'source', 'session', 'agent', 'type'] as const;
+
 export const NO_ROUTER: Refused = {
   type: 'refused',
   code: 'no-route',
@@ -31,6 +39,7 @@ export function checkBatch(hub: HubState, events: readonly WireEvent[], from: In
         'the batch contains something that is not an Event. Pass results of parseEvent';
       throw new HubError('invalid-event', detail, { index });
     }
+    checkNames(wire, index);
     // Commands from an upstream are stored like any other Event, and never routed.
     if (isCommand(wire.event.type) && from.via !== 'link') {
       checkNotClosing(hub);
@@ -77,6 +86,14 @@ function checkCommand(
     const detail = 'a batch must not contain a command. Send the command alone';
     throw new HubError('command-refused', detail, { index });
   }
+}
+
+function checkNames({ event, json }: WireEvent, index: number): void {
+  if (json.length <= MAX_NAME_LENGTH) return;
+  const name = NAMES.find((attribute) => (event[attribute]?.length ?? 0) > MAX_NAME_LENGTH);
+  if (name === undefined) return;
+  const detail = `${name} is longer than ${MAX_NAME_LENGTH} characters. Use a shorter one`;
+  throw new HubError('limit-exceeded', detail, { index });
 }
 
 function checkMayEmit(principal: Principal, { event }: WireEvent, index: number): void {

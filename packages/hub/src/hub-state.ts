@@ -1,6 +1,6 @@
 // Options, counters and state that the hub shares with its connections.
 import type { Principal } from '@aepkit/access';
-import { MAX_POSITIONS } from '@aepkit/binding';
+import { type FairBudget, MAX_POSITIONS } from '@aepkit/binding';
 import type { JsonObject } from '@aepkit/envelope';
 import { checkDuration, isNonEmptyString, resolveLimits } from '@aepkit/utils';
 
@@ -10,6 +10,7 @@ import { HubError } from './errors.js';
 import type { EventLog, LogOffset } from './event-log.js';
 import type { Fanout } from './fanout.js';
 import type { Redaction } from './redaction.js';
+import type { ReplayTurns } from './replay-turns.js';
 import type { SessionOwners } from './session-owners.js';
 import type { UncommittedBytes } from './uncommitted-bytes.js';
 
@@ -23,7 +24,8 @@ const DEFAULT_LIMITS = {
    */
   maxConnections: 10_000,
   /**
-   * Maximum subscriptions per connection.
+   * Maximum subscriptions per connection. Across its connections, a single caller can have about
+   * three quarters of `maxConnections`, or fewer if their filters are large.
    * @defaultValue 1_000
    */
   maxSubscriptions: 1000,
@@ -164,6 +166,8 @@ export interface HubState {
   readonly options: ResolvedOptions;
   readonly counters: Counters;
   readonly uncommitted: UncommittedBytes;
+  readonly subscriptionBudget: FairBudget;
+  readonly replayTurns: ReplayTurns;
   readonly fanout: Fanout;
   readonly cursors: Cursors;
   readonly policies: Policy[];

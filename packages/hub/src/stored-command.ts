@@ -12,6 +12,12 @@ const ID_TAKEN: Refused = {
   detail:
     'another Event already has this source and id. Give the command a new id, or retry it unchanged with the same token',
 };
+const NO_ROOM: Refused = {
+  type: 'refused',
+  code: 'no-route',
+  detail:
+    "the command doesn't fit into the log. Send a smaller one, or have the operator raise buffer-bytes",
+};
 
 /**
  * Stores a command, which may only be delivered afterwards. A log drops an Event whose source and
@@ -22,7 +28,7 @@ const ID_TAKEN: Refused = {
  * @throws the log's error if it fails
  */
 export async function storeCommand(
-  log: Pick<EventLog, 'append' | 'findOriginal'>,
+  log: Pick<EventLog, 'append' | 'findOriginal' | 'durable'>,
   command: WireEvent,
   sender: string,
 ): Promise<Routed | Refused> {
@@ -41,14 +47,16 @@ export async function storeCommand(
     mayAdopt: false,
     isExempt: () => true,
   });
+  // A durable log keeps even what it can't replay.
+  if (admissions[0] === 'unbuffered' && log.durable !== true) return NO_ROOM;
   // Another Event may have taken the id in the meantime.
   const hasLostRace = verdict === 'new' && admissions[0] === 'duplicate';
   return hasLostRace && (await compare()) !== 'retry' ? ID_TAKEN : { type: 'routed', admissions };
 }
 
 /** A retry may be built anew, so its `time` can differ. */
-function contentOf({ event: { type, session, run, subject, data } }: WireEvent): string {
-  return canonicalJson(defined({ type, session, run, subject, data }));
+function contentOf({ event: { type, agent, session, run, subject, data } }: WireEvent): string {
+  return canonicalJson(defined({ type, agent, session, run, subject, data }));
 }
 
 /**

@@ -17,7 +17,7 @@ describe('hostile names', () => {
     '../../etc',
     ' ',
     'é\u0301',
-    'x'.repeat(5_000),
+    'x'.repeat(2048),
   ];
 
   it.each(sessions)(

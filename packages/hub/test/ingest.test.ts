@@ -276,6 +276,7 @@ describe('commands', () => {
   it('hub does not require the scope emit for commands', async () => {
     const commands = commandsOf();
     const { hub, log } = testEndpoint({ commands });
+    Object.assign(log, { durable: true });
     const receipt = hub.ingest(
       [buildWire(COMMAND)],
       overConnection('consumer', principal('control')),
@@ -288,6 +289,7 @@ describe('commands', () => {
   it('hub decides on a command, stores it, and only then passes it on [C-044]', async () => {
     const commands = commandsOf();
     const { hub, log } = testEndpoint({ commands });
+    Object.assign(log, { durable: true });
     const command = buildWire(COMMAND);
     const receipt = hub.ingest([command], overConnection());
     await settle();

@@ -103,7 +103,7 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
   const { onError, onWarning } = options;
 
   const [head] = await db.log<{ id: string }>('SELECT id FROM aepkit.head');
-  const shared = new SharedLog(db.log, sqlInteger(buffer));
+  const shared = new SharedLog(db.log);
   db.listen((payload) => shared.receive(payload));
   await shared.sync();
   await checkDurability(db.log, onWarning);

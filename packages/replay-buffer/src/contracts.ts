@@ -67,7 +67,7 @@ export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
  * - `admitted`: it's stored, and will be included in replays.
  * - `duplicate`: an Event with the same `(source, id)` is already stored.
  * - `late`: it's at or below its session's highest evicted position, or was evicted immediately.
- * - `unbuffered`: it has no session, is a command for a session with no stored Events, or is larger
+ * - `unbuffered`: it has no session, is a command for an unknown session, or is larger
  *   than the buffer.
  */
 export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';

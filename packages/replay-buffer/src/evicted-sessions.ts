@@ -26,6 +26,7 @@ export class EvictedSessions {
   bytes = 0;
   /** Highest offset among the sessions that were dropped from this list. */
   #forgottenOffset = 0;
+  #hasForgotten = false;
 
   constructor(maxSessions: number, maxBytes: number) {
     this.#maxSessions = maxSessions;
@@ -48,6 +49,11 @@ export class EvictedSessions {
    */
   offset(session: string): number {
     return Math.max(this.#sessions.get(session)?.offset ?? 0, this.#forgottenOffset);
+  }
+
+  /** Whether a session has been evicted, or could be one of those that were forgotten. */
+  mayInclude(session: string): boolean {
+    return this.#sessions.has(session) || this.#hasForgotten;
   }
 
   /** Remembers a position, unless a higher one is known. */
@@ -90,6 +96,7 @@ export class EvictedSessions {
     const [session = ''] = this.#sessions.keys();
     const [source = ''] = this.#sessions.get(session)?.bySource.keys() ?? [];
     this.#forgottenOffset = this.offset(session);
+    this.#hasForgotten = true;
     this.take(session, source);
   }
 }

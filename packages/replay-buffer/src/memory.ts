@@ -1,15 +1,19 @@
 // Memory overheads on top of the JSON text, rounded up from `bench/memory.bench.mjs`. Callers add
 // two bytes per character for source and session names, which is the worst case.
+import type { AepEvent } from '@aepkit/envelope';
 
 export const EVENT_OVERHEAD_BYTES = 260;
-/** Extra for an Event without a position, such as a command. */
-export const FOREIGN_OVERHEAD_BYTES = 150;
 /** Per stored `(source, session)`. */
 export const SESSION_OVERHEAD_BYTES = 1100;
 /** Per source with a stored Event. */
 export const SOURCE_OVERHEAD_BYTES = 300;
 /** Per `(source, session)` that is remembered as evicted. */
 export const EVICTED_OVERHEAD_BYTES = 400;
+
+/** The extra for an Event without a position, such as a command, which keeps its own names. */
+export function foreignBytes({ id, source, session = '' }: AepEvent): number {
+  return 250 + 2 * (id.length + source.length + session.length);
+}
 
 /** JSON in its most compact form: UTF-8 bytes if a string would take two bytes per character. */
 export type StoredText = string | Uint8Array;

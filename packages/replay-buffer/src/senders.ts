@@ -11,7 +11,11 @@ export interface Share {
   readonly sessions: BoundedMap<SessionBuffer>;
   /** Its Events without a position, in any session, oldest first. */
   readonly foreign: SortedList<ForeignEvent>;
+  /** Those of them whose session has been evicted. */
+  readonly unanchored: SortedList<ForeignEvent>;
 }
+
+const byOffset = (a: ForeignEvent, b: ForeignEvent): number => a.offset - b.offset;
 
 /** Tracks each sender's sessions and bytes, so that eviction can hit whoever has the most. */
 export class Senders {
@@ -24,10 +28,24 @@ export class Senders {
     const share = this.#shares.get(sender) ?? {
       sender,
       sessions: new BoundedMap<SessionBuffer>(Infinity),
-      foreign: new SortedList<ForeignEvent>((a, b) => a.offset - b.offset),
+      foreign: new SortedList(byOffset),
+      unanchored: new SortedList(byOffset),
     };
     this.#shares.set(sender, share);
     return share;
+  }
+
+  /**
+   * Returns what the sender with the most bytes should lose: its idlest session, or else its oldest
+   * Event without a position.
+   */
+  findVictim(
+    isSpared: (item: SessionBuffer | ForeignEvent) => boolean,
+  ): SessionBuffer | ForeignEvent | undefined {
+    const share = this.bytes.largest;
+    for (const buffer of share?.sessions.values() ?? []) if (!isSpared(buffer)) return buffer;
+    const oldest = share?.foreign.first;
+    return oldest === undefined || isSpared(oldest) ? undefined : oldest;
   }
 
   /** Gives back bytes, and forgets the share once it's empty. */

@@ -63,12 +63,11 @@ export class SessionBuffer {
     this.#isStartKnown = isStartKnown;
   }
 
-  /** Stores an Event without a position, and returns its author's list. */
-  addForeign(event: ForeignEvent): SortedList<ForeignEvent> {
+  /** Returns an author's list in {@link foreign}. */
+  foreignOf(share: Share): SortedList<ForeignEvent> {
     this.foreign ??= new Map();
-    const list = this.foreign.get(event.share) ?? new SortedList<ForeignEvent>(compareStored);
-    this.foreign.set(event.share, list);
-    list.add(event);
+    const list = this.foreign.get(share) ?? new SortedList<ForeignEvent>(compareStored);
+    this.foreign.set(share, list);
     return list;
   }
 
@@ -120,4 +119,26 @@ export function hasGapBefore(event: AepEvent, after: SeqPosition): boolean {
 /** The memory overhead of one `(source, session)`. */
 export function sessionBytes({ session, source }: Owner): number {
   return SESSION_OVERHEAD_BYTES + 2 * (session.length + source.length);
+}
+
+/** Returns the highest position before another one, or `undefined` if there is none. */
+export function previousPosition({ epoch, seq }: SeqPosition): SeqPosition | undefined {
+  if (seq > 0) return { epoch, seq: seq - 1 };
+  return epoch > 0 ? { epoch: epoch - 1, seq: Number.MAX_SAFE_INTEGER } : undefined;
+}
+
+/** Returns the buffer with a session's highest position. Among equals, it's the oldest. */
+export function findHighest(group: SessionGroup | undefined): SessionBuffer | undefined {
+  let highest: SessionBuffer | undefined;
+  for (const buffer of group?.buffers.values() ?? []) {
+    if (highest === undefined || isBelow(highest.events.last, buffer.events.last)) highest = buffer;
+  }
+  return highest;
+}
+
+export function isBelow(
+  position: SeqPosition | undefined,
+  other: SeqPosition | undefined,
+): boolean {
+  return position !== undefined && other !== undefined && comparePositions(position, other) < 0;
 }

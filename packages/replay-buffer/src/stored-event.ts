@@ -1,9 +1,17 @@
-import type { AepEvent, EventHead, SeqPosition, StoredPosition, WireEvent } from '@aepkit/envelope';
+import {
+  type AepEvent,
+  dedupeKey,
+  type EventHead,
+  type SeqPosition,
+  type StoredPosition,
+  type WireEvent,
+} from '@aepkit/envelope';
 import { parseStored } from '@aepkit/envelope/helpers';
 
 import {
   detachString,
   EVENT_OVERHEAD_BYTES,
+  foreignBytes,
   restoreText,
   type StoredText,
   storeText,
@@ -41,7 +49,7 @@ export class StoredEvent implements StoredPosition {
   readonly seq: number;
   readonly offset: number;
   /** Estimated memory use. */
-  readonly bytes: number;
+  bytes: number;
   /** Becomes `false` on eviction. */
   isStored = true;
   #text: StoredText;
@@ -109,14 +117,28 @@ class ReplayedEvent implements WireEvent {
  * (AEP-0003 §5).
  */
 export class ForeignEvent extends StoredEvent {
-  /** Where its anchor is. */
-  readonly buffer: SessionBuffer;
+  /** Its source and id. */
+  readonly key: string;
+  /** Where its anchor is, if it has one. */
+  readonly buffer: SessionBuffer | undefined;
   /** Its author's share, which it counts against. */
   readonly share: Share;
 
-  constructor(wire: WireEvent, options: StoreOptions, buffer: SessionBuffer, share: Share) {
-    super(wire, options);
+  constructor(wire: WireEvent, { buffer, share, ...options }: ForeignOptions) {
+    const { session = '', source } = wire.event;
+    const owner = {
+      session: buffer?.group.name ?? detachString(session),
+      source: detachString(source),
+    };
+    super(wire, { ...options, owner, position: buffer?.events.last ?? { epoch: 0, seq: 0 } });
+    this.key = dedupeKey({ source: owner.source, id: this.id });
     this.buffer = buffer;
     this.share = share;
+    this.bytes += foreignBytes(wire.event);
   }
+}
+
+interface ForeignOptions extends Pick<StoreOptions, 'offset' | 'copy'> {
+  readonly buffer: SessionBuffer | undefined;
+  readonly share: Share;
 }

@@ -4,7 +4,7 @@ import type { Admission, ReplayBufferOptions } from '../src/index.js';
 import {
   EVENT_OVERHEAD_BYTES,
   EVICTED_OVERHEAD_BYTES,
-  FOREIGN_OVERHEAD_BYTES,
+  foreignBytes,
   SESSION_OVERHEAD_BYTES,
   SOURCE_OVERHEAD_BYTES,
 } from '../src/memory.js';
@@ -16,7 +16,7 @@ interface Held {
   readonly seq: number;
   readonly order: number;
   /** A command is in its anchor's buffer, and has its anchor's position. */
-  readonly buffer: Buffer;
+  readonly buffer: Buffer | undefined;
 }
 
 interface Buffer {
@@ -50,6 +50,7 @@ export class Model {
   buffers: Buffer[] = [];
   /** The first evicted session comes first. A session that is evicted again moves to the end. */
   gone: { readonly session: string; readonly source: string; readonly place: Pair }[] = [];
+  hasForgotten = false;
   order = 0;
   evicted = 0;
 
@@ -68,7 +69,7 @@ export class Model {
       sum +=
         wire.json.length +
         EVENT_OVERHEAD_BYTES +
-        (wire.event.seq === undefined ? FOREIGN_OVERHEAD_BYTES : 0);
+        (wire.event.seq === undefined ? foreignBytes(wire.event) : 0);
     }
     for (const { session, source } of this.buffers) {
       sum += SESSION_OVERHEAD_BYTES + names(session, source);
@@ -97,10 +98,12 @@ export class Model {
     const owners = this.buffers.filter((buffer) => buffer.session === session);
     const [anchor] = owners
       .flatMap((buffer) => this.sequenced(buffer))
-      .sort((a, b) => cmp(b, a) || a.buffer.born - b.buffer.born);
-    const cost = wire.json.length + EVENT_OVERHEAD_BYTES + FOREIGN_OVERHEAD_BYTES;
-    if (anchor === undefined || cost > this.#options.bytes * 0.875) return 'unbuffered';
-    const one: Held = { ...anchor, wire, order };
+      .sort((a, b) => cmp(b, a) || a.buffer!.born - b.buffer!.born);
+    const cost = wire.json.length + EVENT_OVERHEAD_BYTES + foreignBytes(wire.event);
+    const mayBeEvicted = this.hasForgotten || this.gone.some((each) => each.session === session);
+    if (anchor === undefined && !mayBeEvicted) return 'unbuffered';
+    if (cost > this.#options.bytes * 0.875) return 'unbuffered';
+    const one: Held = { epoch: 0, seq: 0, buffer: undefined, ...anchor, wire, order };
     this.held.push(one);
     if (this.#foreign(one.buffer).length > this.#options.perSession) {
       this.#drop(this.#foreign(one.buffer)[0]!);
@@ -111,10 +114,10 @@ export class Model {
         this.#evictWhole(other);
         continue;
       }
-      const first = owners
-        .flatMap((buffer) => this.#foreign(buffer))
-        .sort((a, b) => a.order - b.order)[0];
-      this.#drop(first!);
+      const first = this.held.find((each) => each.wire.event.seq === undefined)!;
+      const canGiveWay = one.buffer !== undefined && this.sequenced(one.buffer).length > 1;
+      if (first === one && canGiveWay) this.#evictLowest(one.buffer!);
+      else this.#drop(first);
     }
     return this.#close(one, 'unbuffered');
   }
@@ -171,8 +174,10 @@ export class Model {
     this.held.push(one);
     if (this.sequenced(own).length > this.#options.perSession) this.#evictLowest(own);
     while (this.bytes > this.#options.bytes) {
-      if (this.buffers[0] === own) this.#evictLowest(own);
-      else this.#evictWhole(this.buffers[0]!);
+      const first = this.held.find((each) => each.wire.event.seq === undefined);
+      if (this.buffers[0] !== own) this.#evictWhole(this.buffers[0]!);
+      else if (first !== undefined && first.buffer !== own) this.#drop(first);
+      else this.#evictLowest(own);
       if (this.sequenced(own).length === 0) {
         this.#evictWhole(own);
         break;
@@ -218,7 +223,7 @@ export class Model {
   } {
     const buffers = this.buffers.filter((buffer) => buffer.session === session);
     const follows = this.held
-      .filter(({ buffer }) => buffer.session === session)
+      .filter(({ buffer }) => buffer?.session === session)
       .sort((a, b) => cmp(a, b) || a.order - b.order)
       .map((one) => ({ one, foreign: one.wire.event.seq === undefined }))
       .filter(
@@ -275,7 +280,7 @@ export class Model {
     );
   }
 
-  #foreign(buffer: Buffer): Held[] {
+  #foreign(buffer: Buffer | undefined): Held[] {
     return this.held
       .filter((one) => one.wire.event.seq === undefined && one.buffer === buffer)
       .sort((a, b) => a.order - b.order);
@@ -339,6 +344,7 @@ export class Model {
       (cost() > this.#options.bytes / 8 && this.gone.length > 1)
     ) {
       this.gone.shift();
+      this.hasForgotten = true;
     }
   }
 }

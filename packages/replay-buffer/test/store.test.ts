@@ -318,12 +318,23 @@ describe('a command', () => {
     expect(words(buffer, ALL)).toBe(held);
   });
 
-  it('buffer rejects a command that would only fit without the Events of its session', () => {
+  it("buffer evicts a session's earliest Events as a last resort, and only for a command", () => {
     const buffer = new ReplayBuffer({ bytes: 10_000 });
     fill(buffer, range(0, 20), { data: { pad: 'x'.repeat(400) } });
     const held = ids(buffer, ALL);
-    expect(buffer.admit(command({ id: 'c', data: { pad: 'x'.repeat(6000) } }))).toBe('unbuffered');
+    const data = { pad: 'x'.repeat(6000) };
+    expect(buffer.admit(command({ id: 'r', type: 'attention.routed', data }))).toBe('unbuffered');
     expect(ids(buffer, ALL)).toEqual(held);
-    expect(buffer.admit(command({ id: 'c', data: { pad: 'x'.repeat(6000) } }))).toBe('unbuffered');
+    expect(buffer.admit(command({ id: 'c', data }))).toBe('admitted');
+    expect(ids(buffer, ALL).slice(-2)).toEqual([held.at(-1), 'c']);
+  });
+
+  it('buffer stores a command for a session that it has evicted, up to the usual limit', () => {
+    const buffer = new ReplayBuffer({ sessions: 1, perSession: 2 });
+    fill(buffer, [0]);
+    fill(buffer, [0], { session: 'other', id: 'other' });
+    for (const id of 'abc') expect(buffer.admit(command({ id }))).toBe('admitted');
+    const from = { type: 'offset', offset: 0, skipEvicted: true } as const;
+    expect(ids(buffer, from)).toEqual(['other', 'b', 'c']);
   });
 });

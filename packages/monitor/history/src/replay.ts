@@ -1,6 +1,5 @@
 // A sequenced Event has its own position. A foreign-emitter Event, such as a command, is anchored
-// at the session's highest position when it arrives. An Event is late if its session already had
-// `buffer` higher ones.
+// at the session's highest position when it arrives.
 import type { SeqPosition } from '@aepkit/envelope';
 import { lowestPositions } from '@aepkit/envelope/helpers';
 import type { LogOffset, Replayed, ReplayFrom } from '@aepkit/hub';
@@ -37,7 +36,7 @@ const SHORT_SCAN = 1000;
 const PAGE_SESSIONS = 200;
 
 /** A deleted session's Events stay in the table until they're erased. */
-const IS_REPLAYED = `late = 0 AND kind IN (${SEQUENCED}, ${ANCHORED}) AND session NOT IN (SELECT session FROM deleted WHERE erased = 0)`;
+const IS_REPLAYED = `kind IN (${SEQUENCED}, ${ANCHORED}) AND session NOT IN (SELECT session FROM deleted WHERE erased = 0)`;
 const BY_TYPE =
   'json_each(?) CROSS JOIN events ON events.type >= value AND events.type < value || char(0x10ffff)';
 /** Lists each name under its first id. Names are read as JSON, as Node 22 truncates at U+0000. */
@@ -53,8 +52,8 @@ export function replay(db: Database, from: ReplayFrom, bounds: ReplayBounds): Re
 }
 
 /**
- * Replays everything after an offset, regardless of `buffer`. Skips Events that are late, have no
- * session or have no anchor.
+ * Replays everything after an offset, regardless of `buffer`. Skips Events that have no session or
+ * no anchor.
  */
 function* replayLog(
   db: Database,

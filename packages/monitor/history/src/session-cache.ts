@@ -18,8 +18,6 @@ export interface Session {
   /** Number of its sequenced Events, and their highest position. */
   events: number;
   maxPosition: SeqPosition | undefined;
-  /** Positions below this are known to be outside the replay window, which saves a query. */
-  lateBelow: SeqPosition | undefined;
 }
 
 /** The sessions that share a name (their Events' `session` attribute). */
@@ -85,7 +83,7 @@ export class SessionCache {
     const bySource = new Map<number, Session>();
     for (const { source, id, events } of rows) {
       const maxPosition = nthHighest(this.#db, 1, { sessionId: id, kind: SEQUENCED });
-      bySource.set(source, { id, events, maxPosition, lateBelow: undefined });
+      bySource.set(source, { id, events, maxPosition });
     }
 
     const deletedAt = this.#db.value(
@@ -114,7 +112,7 @@ export class SessionCache {
     const isStartKnown = isStart && deletedAt === undefined;
     const id = this.#db.value(INSERT, name, source, agent, offset, Number(isStartKnown), sender);
     if (source !== NO_SOURCE) group.sender = sender;
-    const session = { id: Number(id), events: 0, maxPosition: undefined, lateBelow: undefined };
+    const session = { id: Number(id), events: 0, maxPosition: undefined };
     bySource.set(source, session);
     this.#chars += ENTRY_CHARS;
     return session;

@@ -1,6 +1,5 @@
 // Each Event gets an `Admission`. `admitted` Events are stored and replayed, and a `duplicate`
-// isn't stored. `late` Events (too far back in their session) and `unbuffered` ones (with no place
-// in a session) are stored, but never replayed.
+// isn't stored. `unbuffered` Events (with no place in a session) are stored, but never replayed.
 import { UNKNOWN } from '@aepkit/access/principal';
 import { MAX_CLOCK_SKEW_MS, vendorName } from '@aepkit/activity';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
@@ -11,7 +10,6 @@ import type { Database } from './database.js';
 import { deriveCommit, type SessionEvent } from './derive.js';
 import { type Failure, toFailure } from './errors.js';
 import type { ResolvedOptions } from './options.js';
-import { nthHighest } from './positions.js';
 import { NO_SOURCE, readState } from './schema.js';
 import { type Session, SessionCache } from './session-cache.js';
 
@@ -73,11 +71,10 @@ interface Placement {
   /** Value of `events.kind`. */
   readonly kind: number;
   readonly position: SeqPosition | undefined;
-  readonly isLate: boolean;
 }
 
 const INSERT = `INSERT INTO events (offset, source, id, session, kind, late, epoch, seq, type, time, json, sender, arrived_at)
-  VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id, source) DO NOTHING`;
+  VALUES (?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id, source) DO NOTHING`;
 /**
  * 9e99 stands in for infinity while a new session has no times. `last_time` is capped, since a
  * future timestamp would keep the session at the top of every list. The `ended` column is unused.
@@ -209,8 +206,7 @@ export class Writer {
     const [id, type, _time, json, [_uri, _name, agent]] = row;
     const isHighest = comparePositions(position, existing?.maxPosition ?? MIN_POSITION) > 0;
     // On the fast path (a known session and a new highest position), the insert detects duplicates.
-    // Otherwise check first, since a duplicate must not open a session (AEP-0003 §5), and `#isLate`
-    // is slow.
+    // Otherwise check first, since a duplicate must not open a session (AEP-0003 §5).
     const isFastPath = existing !== undefined && isHighest;
     if (!isFastPath && this.#isStored(id, source)) return 'duplicate';
 
@@ -219,14 +215,13 @@ export class Writer {
     const session =
       existing ??
       this.#sessions.open(name, source, { agent, sender, offset: this.offset + 1, isStart });
-    const isLate = !isHighest && this.#isLate(session, position);
-    const isNew = this.#insert(row, source, { session, kind: SEQUENCED, position, isLate });
+    const isNew = this.#insert(row, source, { session, kind: SEQUENCED, position });
     if (!isNew) return 'duplicate';
 
     if (isHighest) session.maxPosition = position;
     this.#updateDelta(session, row);
     this.#sequenced.push([session.id, json, this.#batch.arrivedAt]);
-    return isLate ? 'late' : 'admitted';
+    return 'admitted';
   }
 
   /**
@@ -243,7 +238,6 @@ export class Writer {
         session: anchor,
         kind: ANCHORED,
         position: anchor.maxPosition,
-        isLate: false,
       });
       return 'admitted';
     }
@@ -257,7 +251,7 @@ export class Writer {
         isStart: false,
       });
     const position = { epoch: 0, seq: 0 };
-    this.#insert(row, source, { session, kind: UNANCHORED, position, isLate: false });
+    this.#insert(row, source, { session, kind: UNANCHORED, position });
     return 'unbuffered';
   }
 
@@ -286,21 +280,6 @@ export class Writer {
     );
   }
 
-  /**
-   * Returns whether the session has at least `buffer` Events above this position. A replay has only
-   * the highest `buffer` Events, so replaying an Event below them could leave a gap (AEP-0003 §5).
-   */
-  #isLate(session: Session, { epoch, seq }: SeqPosition): boolean {
-    const { buffer } = this.#options;
-    if (session.events < buffer) return false;
-    if (comparePositions({ epoch, seq }, session.lateBelow ?? MIN_POSITION) < 0) return true;
-
-    const above = { sessionId: session.id, kind: SEQUENCED, floor: { epoch, seq: seq + 1 } };
-    const lowestServed = nthHighest(this.#db, buffer, above);
-    session.lateBelow = lowestServed ?? session.lateBelow;
-    return lowestServed !== undefined;
-  }
-
   /** Returns false for a duplicate. An Event without a session has no placement. */
   #insert([id, type, time, json]: EventRow, source: number, placement?: Placement): boolean {
     const { epoch = null, seq = null } = placement?.position ?? {};
@@ -311,7 +290,6 @@ export class Writer {
       id,
       placement?.session.id ?? null,
       placement?.kind ?? null,
-      placement?.isLate === true ? 1 : 0,
       epoch,
       seq,
       type,

@@ -72,31 +72,11 @@ describe('a group', () => {
       store.commit([at(5, other), at(6, other), at(7, other), large(8, TOO_LARGE_CHARS)]).failed,
     ).toEqual([0]);
     expect(store.commit([command('s9')]).admissions).toEqual(['unbuffered']);
-    // Were 6 and 7 remembered, this would be late.
     expect(store.commit([at(0, other)]).admissions).toEqual(['admitted']);
   });
 });
 
-describe('late', () => {
-  it('an Event that is older than the buffer counts as late', async () => {
-    await using store = await fixture({ buffer: 3 });
-    store.commit([0, 10, 20].map((seq) => at(seq)));
-    expect(store.commit([at(5)]).admissions).toEqual(['admitted']);
-    expect(store.commit([at(6)], [at(30)], [at(7)], [at(9), at(15), at(12)]).admissions).toEqual([
-      'admitted',
-      'admitted',
-      'late',
-      'late',
-      'admitted',
-      'late',
-    ]);
-    expect(store.commit([at(14), at(15), at(16)]).admissions).toEqual([
-      'late',
-      'admitted',
-      'admitted',
-    ]);
-  });
-
+describe('backfill', () => {
   it('a duplicate that is older than the buffer still counts as a duplicate', async () => {
     await using store = await fixture({ buffer: 1 });
     const first = at(0);
@@ -134,6 +114,6 @@ it('the writer empties its cache when it is full of long names, and still knows 
       event: { ...known.event, session: `${index}${'n'.repeat(1024 ** 2)}` },
     })),
   );
-  expect(store.commit([at(2), at(5)]).admissions).toEqual(['late', 'admitted']);
+  expect(store.commit([at(2), at(5)]).admissions).toEqual(['admitted', 'admitted']);
   expect(forget).toHaveBeenCalledOnce();
 });

@@ -17,7 +17,7 @@ export const subscriptionsPlugin = definePlugin({
   async setup(host, values) {
     if (!values.subscriptions) return undefined;
     const { SubscriptionServer } = await import('./server.js');
-    const server = new SubscriptionServer(host, values['queue-bytes']);
+    const server = new SubscriptionServer(host, values);
     host.upgrade(PATH, 'websocket', server.handleUpgrade);
     host.route(PATH, ['GET'], 'open', () => {
       throw new RouteError(426, 'upgrade-required', 'a WebSocket is served here');

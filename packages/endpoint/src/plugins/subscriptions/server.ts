@@ -2,11 +2,19 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-import type { Principal } from '@aepkit/access';
-import { requestInfo, toStreamError } from '@aepkit/binding';
+import { type Principal, senderOf } from '@aepkit/access';
+import { type FairBudget, requestInfo, toStreamError } from '@aepkit/binding';
+import type { EndpointValues } from '@aepkit/config';
 import { type Capture, CAPTURES } from '@aepkit/envelope';
 import { isCapture } from '@aepkit/envelope/helpers';
-import { callbackSink, type Connection, HubError, toRouteError } from '@aepkit/hub';
+import {
+  callbackSink,
+  type Connection,
+  HubError,
+  subscriptionBudget,
+  subscriptionBytes,
+  toRouteError,
+} from '@aepkit/hub';
 import { type Host, RouteError, type UpgradeHandler } from '@aepkit/plugin';
 import {
   type EventStream,
@@ -27,6 +35,8 @@ const MAX_MESSAGE_BYTES = 131_072;
 /** Their product matches the hub's limit on subscriptions per connection. */
 const MAX_SESSIONS = 4;
 const MAX_SUBSCRIPTIONS_PER_SESSION = 25;
+/** The producer's limit on a socket's filters is 1 MiB of text. */
+const MAX_SOCKET_BYTES = subscriptionBytes(1_048_576);
 
 /** Both of the stronger modes promise durability (§4 of the model). */
 const IN_MEMORY = {
@@ -44,17 +54,19 @@ interface Admission {
 /** Serves the log to consumers of the subscription model. */
 export class SubscriptionServer {
   readonly #host: Host;
+  readonly #budget: FairBudget;
   readonly #streams: Streams;
+  /** The limit on unacknowledged Events per connection. */
   readonly #queueBytes: number;
   readonly #accept = webSocketAcceptor({ maxMessageBytes: MAX_MESSAGE_BYTES });
   readonly #sockets = new Set<Duplex>();
   readonly #socketClosed = new Wakeup();
 
-  /** @param queueBytes limit on unacknowledged Events per connection */
-  constructor(host: Host, queueBytes: number) {
+  constructor(host: Host, values: Pick<EndpointValues, 'max-connections' | 'queue-bytes'>) {
     this.#host = host;
+    this.#budget = subscriptionBudget(values['max-connections']);
     this.#streams = new Streams(host);
-    this.#queueBytes = queueBytes;
+    this.#queueBytes = values['queue-bytes'];
   }
 
   /** Responds to a rejected upgrade as `GET /stream` does. */
@@ -138,12 +150,31 @@ export class SubscriptionServer {
       .finally(() => shutdown.abort('disconnected'));
   }
 
+  /**
+   * Returns a function that charges a socket's subscriptions to its sender. We aren't told when one
+   * ends, so the charge only grows, up to what a socket can hold, until the socket is closed.
+   */
+  #openAccount(sender: string, closed: AbortSignal): (filter: Filter) => true | string {
+    let charged = 0;
+    closed.addEventListener('abort', () => this.#budget.release(sender, charged));
+    return ({ source }) => {
+      const bytes = subscriptionBytes(JSON.stringify(source).length);
+      const growth = Math.min(bytes, MAX_SOCKET_BYTES - charged);
+      if (closed.aborted || (growth > 0 && !this.#budget.take(sender, growth))) {
+        return "this caller's subscriptions are too many or too large. Close one of its sockets";
+      }
+      charged += growth;
+      return true;
+    };
+  }
+
   #createProducer(
     stream: EventStream,
     caller: Principal,
     shutdown: AbortController,
   ): SubscriptionProducer {
     const { id, log, store } = this.#host;
+    const charge = this.#openAccount(senderOf(caller), shutdown.signal);
     return new SubscriptionProducer({
       source: `harness:${id}`,
       stream,
@@ -151,7 +182,10 @@ export class SubscriptionServer {
       maxSessions: MAX_SESSIONS,
       maxSubscriptionsPerSession: MAX_SUBSCRIPTIONS_PER_SESSION,
       maxUnacknowledgedBytes: Math.floor(this.#queueBytes / MAX_SESSIONS),
-      authorize: (filter) => authorize(filter, caller),
+      authorize(filter) {
+        const verdict = authorize(filter, caller);
+        return verdict === true ? charge(filter) : verdict;
+      },
       onIncident(incident) {
         // Dead-lettering would lose the Event, so end the session and let the consumer resume from
         // its cursor.

@@ -191,15 +191,10 @@ describe('the marker', () => {
     expect(await told(again, from(position(2)))).toEqual(['s1 0:5', '/s1']);
   });
 
-  it('an Event that is older than the buffer is stored as late, and only replayed with everything', async () => {
+  it('an Event that is older than the buffer is stored, but not replayed by position', async () => {
     await using store = await testStore({ buffer: 2 });
     await store.history.append([at(1), at(4), at(6), at(8)]);
-    expect(await store.history.append([at(0), at(3), at(5), at(7)])).toEqual([
-      'late',
-      'late',
-      'late',
-      'admitted',
-    ]);
+    await store.history.append([at(0), at(3), at(5), at(7)]);
     expect(await told(store.history, ALL)).toHaveLength(9);
     expect(await told(store.history, from(position(5)))).toEqual([
       '!s1 0:7',
