@@ -1,4 +1,4 @@
-import { CodedError, isStatusError } from '@aepkit/utils';
+import { CodedError, isStatusError, ownString } from '@aepkit/utils';
 
 import type { Refused } from './contracts.js';
 
@@ -75,6 +75,15 @@ export class HubError extends CodedError<HubErrorCode> {
   static override [Symbol.hasInstance](value: unknown): value is HubError {
     return isStatusError(value, 'HubError');
   }
+}
+
+/** A log's message can name files and hosts, so clients get only its advice. */
+export function fromLogError(error: unknown): HubError {
+  if (error instanceof HubError && error.code === 'session-taken') return error;
+  const advice = ownString(error, 'advice');
+  const reason = advice === undefined ? '' : `: ${advice}`;
+  const detail = `the log could not store the batch${reason}. Send it again`;
+  return new HubError('unavailable', detail, { cause: error });
 }
 
 /**

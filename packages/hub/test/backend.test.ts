@@ -188,3 +188,11 @@ describe('a login of your own', () => {
     await expect(backend.admit({ uid: 0 })).rejects.toMatchObject({ status: 401 });
   });
 });
+
+it.each([{ agents: ['ann'] }, { session: 's1' }])(
+  'a login that returns the restriction %j admits nobody',
+  async (only) => {
+    const { backend } = setUp({ access: () => ({ ...EVERYTHING, only: only as never }) });
+    await expect(backend.admit(LOCAL, 'observe')).rejects.toThrow('Expected a list');
+  },
+);
