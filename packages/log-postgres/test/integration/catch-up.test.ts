@@ -138,6 +138,15 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     expect(await replayed(log, { ...START, offset: 1003 }, hint)).toEqual(['b2', 'b3']);
   });
 
+  it("a replay leaves out a deleted session's Events before they're erased", async () => {
+    const log = await open();
+    await log.append([at('a'), at('b')]);
+    await db.read(
+      "INSERT INTO aepkit.deleted SELECT session, name_key, 0, 0, 0, last_pos FROM aepkit.sessions WHERE name = 'a'",
+    );
+    expect(await replayed(log, { ...START, skipEvicted: true })).toEqual(['b0']);
+  });
+
   it("a process emits another's commit before its own, though it hadn't heard of it", async () => {
     const [here, there] = [await open(), await open()];
     here.intercept('aepkit.append', (run) => there.append([at('a')]).then(run));

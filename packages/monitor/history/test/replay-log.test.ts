@@ -1,6 +1,8 @@
 import type { ReplayHint } from '@aepkit/hub';
 import { expect, it } from 'vitest';
 
+import { withDatabase } from '../src/database.js';
+import { startDeletion } from '../src/deletion.js';
 import {
   ALL,
   at,
@@ -102,3 +104,42 @@ it('replayLog cuts chunks by size, so that large Events do not pile up', async (
     expect(events).toBe(20);
   }
 });
+
+it.each<[string, ReplayHint]>([
+  ['scans the log', {}],
+  ['looks up its Events', { typePrefixes: ['tool.'] }],
+])(
+  'a replay that %s skips earlier deletions, and notices one that overtakes it',
+  async (_, hint) => {
+    await using store = await testStore();
+    const { history } = store;
+    const sessions = ['before', 'kept', 'during'];
+    await history.append(
+      [1, 1100, 1].flatMap((length, index) =>
+        Array.from({ length }, (_, seq) => at(seq, { session: sessions[index] })),
+      ),
+    );
+    await history.delete([1]);
+    const start = { type: 'offset', offset: 0, skipEvicted: true } as const;
+    expect(await replay(history, start, undefined, hint)).toHaveLength(1101);
+
+    const chunks = history.replay(start, history.offset(), hint)[Symbol.asyncIterator]();
+    await chunks.next();
+    await history.delete([3]);
+    await expect(Array.fromAsync({ [Symbol.asyncIterator]: () => chunks })).rejects.toMatchObject({
+      code: 'replay-evicted',
+    });
+  },
+);
+
+if (tested.isFile) {
+  it("a replay leaves out a deleted session's Events before they're erased", async () => {
+    await using store = await testStore();
+    await store.history.append([at(0), at(0, OTHER)]);
+    withDatabase(store.path, (db) =>
+      db.transaction('write', () => startDeletion(db, [1], 'retention')),
+    );
+    const start = { type: 'offset', offset: 0, skipEvicted: true } as const;
+    expect(await told(store.history, start)).toEqual(['s2 0:0']);
+  });
+}
