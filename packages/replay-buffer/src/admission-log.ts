@@ -5,7 +5,7 @@ const CHUNK_SIZE = 64;
 export class AdmissionLog<T extends { readonly offset: number }> {
   readonly #chunks = new Map<number, { readonly items: (T | undefined)[]; count: number }>();
   /** Called for each item that's removed. */
-  readonly listeners: Set<(item: T) => void> = new Set();
+  readonly listeners: Set<(item: T) => void> = new Set<(item: T) => void>();
   size = 0;
 
   add(item: T): void {

@@ -55,7 +55,7 @@ export class Replay {
     let maySkip = skipEvicted;
     const onEvict = ({ offset, owner }: StoredEvent): void => {
       const isAhead = offset > last && offset <= this.#upTo;
-      if (isAhead && this.#sessions?.has(owner.session) !== false) maySkip = false;
+      if (isAhead && this.#isWanted(owner.session)) maySkip = false;
     };
     if (maySkip) log.listeners.add(onEvict);
     try {
@@ -63,7 +63,7 @@ export class Replay {
         const event = log.after(last, this.#upTo);
         if (event?.offset !== last + 1 && !maySkip && this.#mayHaveLost(last)) break;
         last = event?.offset ?? this.#upTo;
-        if (event !== undefined && this.#sessions?.has(event.owner.session) !== false) {
+        if (event !== undefined && this.#isWanted(event.owner.session)) {
           this.#pushEvent(event, event.offset);
         }
         if (this.#isChunkFull()) yield this.#takeChunk();
@@ -85,11 +85,8 @@ export class Replay {
     starts: ReadonlyMap<string, SeqPosition | undefined>,
   ): Generator<readonly Replayed[], void, void> {
     for (const [session, after] of starts) {
-      if (this.#sessions?.has(session) === false) {
-        this.#steps.push({ type: 'session-end', session });
-      } else {
-        yield* this.#replaySession(session, after);
-      }
+      if (this.#isWanted(session)) yield* this.#replaySession(session, after);
+      else this.#steps.push({ type: 'session-end', session });
       if (this.#isChunkFull()) yield this.#takeChunk();
     }
     if (this.#steps.length > 0) yield this.#takeChunk();
@@ -168,6 +165,10 @@ export class Replay {
     const hasLost = (session: string): boolean =>
       (groups.get(session)?.evictedOffset ?? evicted.offset(session)) > after;
     return this.#sessions === undefined || [...this.#sessions].some(hasLost);
+  }
+
+  #isWanted(session: string): boolean {
+    return this.#sessions?.has(session) !== false;
   }
 
   #pushEvent(stored: StoredEvent, offset?: number): void {

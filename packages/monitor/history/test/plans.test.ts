@@ -48,8 +48,8 @@ it('no query scans all Events or sessions to find a few', async () => {
     Array.from(
       replay(db, start, {
         buffer: 1,
-        sessions: 1,
-        upTo: writer.offset,
+        // Far enough for a replay from an offset to look up its Events.
+        upTo: 10_000,
         wanted: undefined,
         typePrefixes: ['run.'],
       }),

@@ -134,6 +134,7 @@ function bookmarkedLog(saved?: string) {
 async function openGated(log: EventLog) {
   const opened = await openLink(log);
   const commit = withResolvers<undefined>();
+  onTestFinished(() => commit.resolve(undefined));
   opened.hub.ingest.mockReturnValueOnce(commit.promise);
   opened.give(...redelivered(1));
   await vi.waitUntil(() => opened.hub.ingest.mock.calls.length > 0, { interval: 1 });
