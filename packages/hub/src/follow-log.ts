@@ -85,7 +85,7 @@ function followCommits(
       .then(handler)
       .catch(report);
   });
-  return { close: () => Promise.resolve(removeListener()) };
+  return { close: () => Promise.resolve().then(removeListener) };
 }
 
 /** For each log and name, resolves once all of its followers so far have closed. */

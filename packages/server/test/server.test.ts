@@ -8,7 +8,7 @@ import { connect } from '@aepkit/client';
 import { connect as connectHttp, discover } from '@aepkit/client/http';
 import { type AepEvent, wireEvent } from '@aepkit/envelope';
 import { createBackend, createHub } from '@aepkit/hub';
-import { buildEvent, buildWire, FROM_LOOPBACK, watchLog } from '@aepkit/testkit';
+import { buildEvent, buildWire, FROM_LOOPBACK } from '@aepkit/testkit';
 import { serve, type ServerType } from '@hono/node-server';
 import express from 'express';
 import { Hono } from 'hono';
