@@ -45,6 +45,8 @@ export const COLLECTOR = {
   role: 'collector',
   store: historyStore,
   plugins: [
+    // Plugins close in reverse order, and a socket's last Events still have to be redacted.
+    redactPlugin,
     httpPlugin,
     weidaPlugin,
     subscriptionsPlugin,
@@ -59,7 +61,6 @@ export const COLLECTOR = {
     // Plugins stop in reverse order, so these two can still forward the final Events of later ones.
     uplinkPlugin,
     otlpExportPlugin,
-    redactPlugin,
     identityPlugin,
     notifyPlugin,
     webPushPlugin,

@@ -15,8 +15,9 @@ export const RELAY = {
   role: 'relay',
   store: relayStore,
   plugins: [
-    httpPlugin,
+    // Plugins close in reverse order, and a socket's last Events still have to be redacted.
     redactPlugin,
+    httpPlugin,
     identityPlugin,
     weidaPlugin,
     subscriptionsPlugin,
