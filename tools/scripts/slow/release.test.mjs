@@ -23,6 +23,13 @@ async function run(program, args, cwd, env = {}) {
   return stdout;
 }
 
+/** Runs the workflow's check of the tarballs in `folder/release`. */
+function checkTarballs(folder) {
+  const workflow = readFileSync(join(ROOT, '.github/workflows/release.yml'), 'utf8');
+  const [script, indent] = /^( +)node - [^]*? END$/m.exec(workflow);
+  return run('bash', ['-ec', script.replaceAll(`\n${indent}`, '\n')], folder);
+}
+
 async function readPublicPackages(root) {
   const { packages } = await getPackages(root);
   return packages.filter(({ packageJson }) => !packageJson.private);
@@ -118,6 +125,8 @@ describe('a release in a copy of the workspace (needs pnpm in PATH)', () => {
     expect([...registry.methods]).toEqual(['GET']);
     expect(await readPublicPackages(workspace)).toEqual(before);
 
+    await checkTarballs(folder.path);
+
     const { plan } = JSON.parse(readFileSync(join(packed, 'publish-plan.json'), 'utf8'));
     for (const { packageJson } of before) {
       const { name, version } = packageJson;
@@ -140,6 +149,42 @@ describe('a release in a copy of the workspace (needs pnpm in PATH)', () => {
       const paths = readme.match(/(?<=example\/aepkit\/(?:blob|raw)\/v[^/]+\/)[^)"#]+/g) ?? [];
       expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
     }
+  });
+});
+
+describe("the workflow's check of the tarballs", () => {
+  const manifest = { name: '@aepkit/hub', version: '1.0.0' };
+  const publishConfig = { proxy: 'http://127.0.0.1:9' };
+
+  /** Packs a manifest with each of the changes, in folders of their own. */
+  async function check(changes, planned = {}) {
+    await using folder = await tempDir();
+    const folders = ['package', 'other'].slice(0, changes.length);
+    for (const [index, name] of folders.entries()) {
+      mkdirSync(folder.file(name));
+      const text = JSON.stringify({ ...manifest, ...changes[index] });
+      writeFileSync(folder.file(`${name}/package.json`), text);
+    }
+    mkdirSync(folder.file('release'));
+    await run('tar', ['-czf', 'release/hub.tgz', ...folders], folder.path);
+    const plan = [[{ ...manifest, tag: 'latest', tarball: { path: 'hub.tgz' }, ...planned }]];
+    writeFileSync(folder.file('release/publish-plan.json'), JSON.stringify({ plan }));
+    return await checkTarballs(folder.path);
+  }
+
+  it('accepts what the plan says', async () => {
+    await expect(check([{}])).resolves.toBe('');
+  });
+
+  it.for([
+    ['a publishConfig', [{ publishConfig }]],
+    ['a publishConfig in a second manifest', [{}, { publishConfig }]],
+    ['another name', [{ name: 'other' }]],
+    ['another version', [{ version: '2.0.0' }]],
+    ['a tag of its own', [{ tag: 'next' }]],
+    ['a plan that smuggles in a line', [{}], { tag: 'latest hub.tgz\nother@1.0.0 latest' }],
+  ])('refuses %s', async ([, changes, planned]) => {
+    await expect(check(changes, planned)).rejects.toThrow('AssertionError');
   });
 });
 
