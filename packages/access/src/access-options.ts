@@ -1,5 +1,6 @@
 import { type Capture, CAPTURES } from '@aepkit/envelope';
 import { isCapture } from '@aepkit/envelope/helpers';
+import { isCopyable } from '@aepkit/utils';
 
 import { AccessConfigError } from './errors.js';
 import { isLoopback, originKey, parseAddress, type ParsedHost, parseHost } from './host.js';
@@ -119,6 +120,10 @@ const OPTIONS: Readonly<Record<keyof AccessOptions, Rule | undefined>> = {
  * @throws {@link AccessConfigError} for an unknown option, a wrong type or a missing token
  */
 export function checkOptions(options: AccessOptions): CheckedOptions {
+  if (!isCopyable(options)) {
+    const message = 'the options must be a plain object, without inherited or hidden properties';
+    throw new AccessConfigError('invalid-option', message);
+  }
   for (const [name, value] of Object.entries(options)) {
     if (!Object.hasOwn(OPTIONS, name)) {
       const message = `unknown option ${name}. The options about access are ${Object.keys(OPTIONS).join(', ')}`;

@@ -1,7 +1,7 @@
 import { hash, timingSafeEqual } from 'node:crypto';
 
 import type { ProvedPeer } from '@aepkit/binding';
-import { isObject } from '@aepkit/utils';
+import { isCopyable } from '@aepkit/utils';
 
 import { AccessConfigError, type AccessConfigErrorCode, AccessError } from './errors.js';
 import { isPeerToken, toPeerToken } from './peer.js';
@@ -101,7 +101,10 @@ export function normalizeEntry(entry: TokenEntry, location: string, line?: numbe
     new AccessConfigError(code, `${location}: ${rule}`, line);
   // Ignoring a misspelled restriction would grant more rights than intended.
   if (!hasOnlyKeys(entry, ENTRY_FIELDS)) {
-    throw invalid('invalid-option', `expected only the fields ${ENTRY_FIELDS.join(', ')}`);
+    throw invalid(
+      'invalid-option',
+      `expected a plain object with only the fields ${ENTRY_FIELDS.join(', ')}`,
+    );
   }
   const { name, person = name, token, scopes } = entry;
   if (!isTokenName(name)) throw invalid('invalid-name', `name must be ${NAME_RULE}`);
@@ -135,8 +138,8 @@ function findInvalidLimit({ only, ownSessions, expiresAt, rate }: TokenEntry): s
   return undefined;
 }
 
-const hasOnlyKeys = (value: unknown, keys: readonly string[]): boolean =>
-  isObject(value) && Object.keys(value).every((key) => keys.includes(key));
+const hasOnlyKeys = (value: object, keys: readonly string[]): boolean =>
+  isCopyable(value) && Object.keys(value).every((key) => keys.includes(key));
 
 const isTime = (value: unknown): boolean =>
   typeof value === 'number' && !Number.isNaN(new Date(value).getTime());

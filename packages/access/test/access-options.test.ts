@@ -216,6 +216,26 @@ describe('a setting that is not understood', () => {
     expect(configured(options as AccessOptions)).toBe(code);
   });
 
+  it.for<[string, (own: object, extra: object) => object]>([
+    ['inherited', (own, extra) => Object.assign(Object.create(extra) as object, own)],
+    [
+      'not enumerable',
+      (own, extra) => {
+        const [[name, value]] = Object.entries(extra) as [[string, unknown]];
+        return Object.defineProperty({ ...own }, name, { value });
+      },
+    ],
+  ])('is an error if it is %s', ([, hide]) => {
+    const host = '127.0.0.1';
+    const only = { agent: ['ann'] };
+    const codes = [
+      hide({ host }, { queryTokens: false }),
+      { host, tokens: hide(entry, { only }) },
+      { host, tokens: { ...entry, only: hide(only, { session: ['s'] }) } },
+    ].map((options) => configured(options as AccessOptions));
+    expect(codes).toEqual(['invalid-option', 'invalid-option', 'invalid-limit']);
+  });
+
   it("doesn't quote a token that was used as a key", () => {
     const options = { host: '127.0.0.1', tokens: { [entry.token]: 'ann' } };
     expect(() => new Access(options as never)).toThrow(/^(?!.*a-token).*only the fields/);

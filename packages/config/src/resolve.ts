@@ -1,3 +1,4 @@
+import { isCopyable } from '@aepkit/utils';
 import leven, { closestMatch } from 'leven';
 import { parse, TomlError } from 'smol-toml';
 
@@ -92,6 +93,7 @@ export function resolveSome<const T extends Settings>(
   settings: T,
   { options, flags, env = {}, file }: Sources,
 ): Omit<Resolved<T>, 'warnings'> {
+  checkCopyable({ options, flags });
   const valuesByOrigin = {
     flag: { ...flags, ...options },
     environment: readVariables(settings, env),
@@ -108,6 +110,15 @@ export function resolveSome<const T extends Settings>(
         : readValue(valuesByOrigin[origin][key], { key, setting, origin, file });
   }
   return { values: values as Values<T>, origins: origins as Resolved<T>['origins'] };
+}
+
+/** Sources are merged by copying, which would silently lose an inherited token. */
+export function checkCopyable(objects: Readonly<Record<string, object | undefined>>): void {
+  for (const [name, object] of Object.entries(objects)) {
+    if (object === undefined || isCopyable(object)) continue;
+    const message = `the ${name} must be a plain object, without inherited or hidden properties`;
+    throw new ConfigError('invalid-value', '', 'flag', message);
+  }
 }
 
 export function checkKeys(

@@ -3,7 +3,13 @@ import { readFileSync } from 'node:fs';
 import { errorMessage } from '@aepkit/utils';
 
 import { ConfigError } from './errors.js';
-import { type Resolved, resolveSettings, resolveSome, type Sources } from './resolve.js';
+import {
+  checkCopyable,
+  type Resolved,
+  resolveSettings,
+  resolveSome,
+  type Sources,
+} from './resolve.js';
 import type { Settings } from './setting.js';
 
 /** Where a program's settings come from. */
@@ -36,7 +42,7 @@ export function loadSettings<const T extends Settings>(
     const message = 'AEP_CONFIG is empty. Set it to the path of a settings file, or unset it';
     throw new ConfigError('unreadable-file', '', 'environment', message);
   }
-  return resolveSettings(settings, { ...sources, file: readFile(sources) });
+  return resolveSettings(settings, withFile(sources));
 }
 
 /**
@@ -48,12 +54,14 @@ export function loadSomeSettings<const T extends Settings>(
   settings: T,
   sources: SettingSources,
 ): Omit<Resolved<T>, 'warnings'> {
-  return resolveSome(settings, { ...sources, file: readFile(sources) });
+  return resolveSome(settings, withFile(sources));
 }
 
-function readFile(sources: SettingSources): Sources['file'] {
+function withFile(sources: SettingSources): Sources {
+  checkCopyable({ sources });
   const name = configPath(sources);
-  return name === undefined ? undefined : { name, text: readText(name, sources) };
+  const file = name === undefined ? undefined : { name, text: readText(name, sources) };
+  return { ...sources, file };
 }
 
 /** Only the `userConfig` file may be missing, in which case it counts as empty. */

@@ -188,6 +188,8 @@ describe('a setting that guards access', () => {
     [{ env: { AEP_TOKENS: 'a-secret' } }, 'did you mean AEP_TOKEN?'],
     [{ env: { AEP_TOKENFILE: 'tokens' } }, 'did you mean AEP_TOKEN_FILE?'],
     [{ options: { token: undefined } }, 'the option token is undefined'],
+    [{ options: Object.create({ token: 'a-secret' }) as never }, 'options must be a plain object'],
+    [{ flags: Object.create({ token: 'a-secret' }) as never }, 'flags must be a plain object'],
   ])("isn't left unset by %j", ([sources, message]) => {
     expect(rejection(sources).message).toContain(message);
   });

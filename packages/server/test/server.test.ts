@@ -333,3 +333,7 @@ it.for([
 ])('rejects a misspelled rule about access: %j', (options) => {
   expect(() => createServer(options as never)).toThrow(AccessConfigError);
 });
+
+it('rejects options that it would have to inherit', () => {
+  expect(() => createServer(Object.create({ token }) as never)).toThrow(/plain object/);
+});

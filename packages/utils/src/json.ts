@@ -35,6 +35,14 @@ export function isPlainObject(value: unknown): value is Readonly<Record<string, 
   return prototype === null || Object.hasOwn(prototype, 'isPrototypeOf');
 }
 
+/**
+ * Whether a value is an object that a spread copies whole: nothing in it is inherited or hidden.
+ */
+export function isCopyable(value: unknown): boolean {
+  if (!isPlainObject(value)) return false;
+  return Object.keys(value).length === Object.getOwnPropertyNames(value).length;
+}
+
 /** Whether a value is an integer from 0 to 2^53−1. */
 export function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
