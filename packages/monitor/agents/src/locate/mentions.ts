@@ -16,8 +16,11 @@ export interface Mention {
 const WORKING_FOLDER = /^(?:workdir|cwd|directory|dir_path)$/;
 /** Words that are followed by a new working folder. */
 const CHANGES_FOLDER = /^(?:cd|pushd|-C|--cwd|--prefix|--directory)$/;
-/** A shell word, including its quotes, or an operator. */
-const TOKEN = /(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\|&;<>()`]){1,4096}|>[|&]|[\n|&;(`<>]/g;
+/**
+ * A shell word, including its quotes, or an operator. Only spaces may be skipped, or the last word
+ * of `cp a $() b` would follow the `(` and pass for a program.
+ */
+const TOKEN = /(?:'[^']*'|"[^"]*"|\\.|[^\s'"\\|&;<>()`]){1,4096}|>[|&]|[\n\S]/g;
 /** Programs are exempt, since they normally live or link outside, like `.venv/bin/python`. */
 const PROGRAM = /^(?:[\w./~-]*\/\.?s?bin\/)?[\w.-]+$/;
 const STREAM = /^\/dev\/(?:null|zero|u?random|tty|std(?:in|out|err)|fd\/\d)$/;
