@@ -15,8 +15,12 @@ const PAIR = String.raw`\s?["']?[\w.$-]{1,40}["']?\s?[=:]`;
  * line, and `stop` is what then ends the value. O-85 in spec/aep-0003-bindings.md lists them.
  */
 const ENCLOSURES: readonly { readonly opens: RegExp; readonly stop: RegExp }[] = [
-  // A URL or a form, a connection string, and a list of pairs.
-  { opens: /[?&#][\w.%[\]-]{1,64}=$/, stop: new RegExp(`(?:&amp;|&)${PAIR}`, 'y') },
+  // A URL or a form. A `#` starts a fragment only after a path, and a comment anywhere else.
+  {
+    opens: /(?:[?&]|\/[^\s:/\\]*(?<!-)#)[\w.%[\]-]{1,64}=$/,
+    stop: new RegExp(`(?:&amp;|&)${PAIR}`, 'y'),
+  },
+  // A connection string, and a list of pairs.
   { opens: /=[^;=]*;[\w .-]{1,64}=$/, stop: new RegExp(`;${PAIR}`, 'y') },
   { opens: /[=:][^,=:]*,[\w.-]{1,64}[=:]$/, stop: new RegExp(`,${PAIR}`, 'y') },
   // Markup.
