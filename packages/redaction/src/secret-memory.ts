@@ -6,6 +6,7 @@ import { detach } from './cache.js';
 import { isDistinctive, isOrdinary } from './confidence.js';
 import { decode } from './decode.js';
 import { type Edit, SECRET } from './edit.js';
+import { MATCH_WORK, type Spend } from './work.js';
 
 /** Each remembered secret costs a search of every text, so this limit keeps the work linear. */
 const MAX_SECRETS = 200;
@@ -67,10 +68,10 @@ export class SecretMemory {
   }
 
   /** Returns where the remembered secrets occur in a text, or in the source of a JSON value. */
-  find(text: string, kind: 'text' | 'json'): Edit[] {
+  find(text: string, kind: 'text' | 'json', spend?: Spend): Edit[] {
     const edits: Edit[] = [];
     for (const secret of this.#secrets.values()) {
-      for (const spelling of secret[kind]) addOccurrences(edits, text, spelling, secret);
+      for (const spelling of secret[kind]) addOccurrences(edits, text, spelling, secret, spend);
     }
     return edits;
   }
@@ -147,6 +148,7 @@ function addOccurrences(
   text: string,
   secret: string,
   { isWordLike }: SecretEntry,
+  spend: Spend | undefined,
 ): void {
   const mustStandAlone = isWordLike || secret.length < MIN_CHARS_INSIDE_WORD;
   for (
@@ -154,6 +156,7 @@ function addOccurrences(
     offset >= 0;
     offset = text.indexOf(secret, offset + secret.length)
   ) {
+    spend?.(MATCH_WORK);
     const end = offset + secret.length;
     if (mustStandAlone && isInsideWord(text, offset, end)) continue;
     if (isWordLike && isJsonKey(text, offset, end)) continue;

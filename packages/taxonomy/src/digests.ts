@@ -27,5 +27,6 @@ export function mayHaveSecret(
   if (!redactedJson.includes(ELLIPSIS)) return false;
 
   if (JSON.stringify(content).length > MAX_CHARS) return true;
-  return ignoreErrors(() => JSON.stringify(redactor.value(content)))?.includes(SECRET) ?? true;
+  const limited = redactor.limitedTo?.(MAX_CHARS) ?? redactor;
+  return ignoreErrors(() => JSON.stringify(limited.value(content)))?.includes(SECRET) ?? true;
 }

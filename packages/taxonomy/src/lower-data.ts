@@ -6,6 +6,9 @@ import { type GateContext, gateData } from './gate-data.js';
 import { buildPrompt } from './gate-tree.js';
 import { fitContent, redactContent, type Redactor } from './redactor.js';
 
+/** Content is read before it's truncated, so a small `maxBytes` needs this much room too. */
+const MIN_WORK_LIMIT_CHARS = 1024 ** 2;
+
 export interface LowerContext extends GateContext {
   /**
    * Redaction pipeline. Without one, `redacted` becomes `metadata`, because removing members does
@@ -13,7 +16,9 @@ export interface LowerContext extends GateContext {
    */
   readonly redactor?: Redactor | undefined;
   /**
-   * Maximum size of the payload's JSON in bytes. Long content strings are truncated to fit.
+   * Maximum size of the payload's JSON in bytes. Long content strings are truncated to fit. It also
+   * limits the work of redaction: a payload that is far costlier than real text falls back to
+   * `metadata`.
    *
    * @defaultValue Infinity
    */
@@ -52,7 +57,9 @@ export function lowerData(
 ): LoweredData {
   if (level === 'none') return { capture: 'none', data: undefined };
 
-  const baseRedactor = context.redactor;
+  // One limit covers all passes over the payload, so that no Event can hold up the others for long.
+  const limit = Math.max(context.maxBytes ?? Infinity, MIN_WORK_LIMIT_CHARS);
+  const baseRedactor = context.redactor?.limitedTo?.(limit) ?? context.redactor;
   const redactor =
     baseRedactor?.memory === undefined
       ? (baseRedactor?.remembering?.() ?? baseRedactor)

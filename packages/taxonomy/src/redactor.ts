@@ -18,6 +18,11 @@ export interface Redactor {
    * secret in one member of a payload doesn't survive in another.
    */
   remembering?(): Redactor;
+  /**
+   * Optional. Returns the same pipeline, which throws once it has done more work than this many
+   * characters of real text could need.
+   */
+  limitedTo?(chars: number): Redactor;
   /** Present on a remembering pipeline. `added` counts the secrets that it has seen. */
   readonly memory?: { readonly added: number };
 }

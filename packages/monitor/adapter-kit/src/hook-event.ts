@@ -18,7 +18,7 @@ import {
   type SessionType,
   type VendorType,
 } from '@aepkit/taxonomy/producer';
-import { defined, own, ownString } from '@aepkit/utils';
+import { defined, ignoreErrors, own, ownString } from '@aepkit/utils';
 
 import { withoutFiles, writesSecretFile } from './file-contents.js';
 import { answerMarks } from './forms.js';
@@ -365,14 +365,19 @@ export function lowerPayload(
   return defined({ capture: lowered.capture, data: lowered.data });
 }
 
+/** Limits the work of redacting a payload that isn't truncated first. */
+const MAX_VENDOR_CHARS = 1024 ** 2;
+
 /** Like {@link lowerPayload}, but treats the entire payload as content. */
 export function lowerContent(
   data: JsonObject,
   capture: Capture,
   { redactor }: LowerOptions,
 ): Payload {
-  if (capture === 'redacted') return { capture, data: redactor.value(data) as JsonObject };
-  return capture === 'full' ? { capture, data } : { capture };
+  if (capture !== 'redacted') return capture === 'full' ? { capture, data } : { capture };
+  const limited = redactor.limitedTo?.(MAX_VENDOR_CHARS) ?? redactor;
+  const redacted = ignoreErrors(() => limited.value(data) as JsonObject);
+  return redacted === undefined ? { capture: 'metadata' } : { capture, data: redacted };
 }
 
 /**

@@ -2,7 +2,7 @@ import { isCode } from '../code.js';
 import { isVagueSecret, VAGUE } from '../names.js';
 import { PROSE } from '../placeholders.js';
 import { readValue } from '../read-value.js';
-import { type Block, type Context, type Rule } from '../rule.js';
+import { type Block, type Context, matchAt, type Rule } from '../rule.js';
 import { looksSecret } from '../values.js';
 import { afterName, ARGUMENT, ASSIGNS, isArgument, MARKS, NAMED } from './syntax.js';
 
@@ -18,10 +18,12 @@ const PROGRAM =
   /^\S+ (?:npm|npx|pnpm|yarn|node|bun|deno|python3?|uv|pytest|go|cargo|make|docker|git|gh|gpg|ssh|curl|psql|mysql|aws|terraform|kubectl|bash|sh|sudo|aep)(?: |$)/;
 const WORDS =
   /[^\s"'`$=;&|<>#][^\s"'`=;&|<>]{0,256}(?: [^\s"'`$=;&|<>#./~\\-][^\s"`=;&|<>]{0,256}){1,30}$/my;
+/** Reads backwards, because a pattern that ends in `$` is tried at every offset. */
+const NAME_START = /(?<=([\w.-]{0,64}))/y;
 
 /** Returns the full name, since the match only covers its last word. */
 function fullName({ match, before }: Context): string {
-  const start = /[\w.-]{0,64}$/.exec(before.slice(-64))?.[0] ?? '';
+  const start = matchAt(NAME_START, before, before.length)?.[1] ?? '';
   return start + (/^\w+/.exec(match)?.[0] ?? '');
 }
 

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+
+import { createRedactor } from '../src/index.js';
+
+const CHARS = 2000;
+const fill = (piece: string): string => ''.padEnd(CHARS, piece);
+const redactor = createRedactor();
+
+it('a limited redactor handles real text of its length', () => {
+  const text = `${fill('Nothing much happens in this sentence. ')} password=hunter2`;
+  expect(redactor.limitedTo(CHARS).text(text)).toBe(text.replace('hunter2', '[REDACTED:secret]'));
+});
+
+it('gives up on text that is dense with names, and caches nothing of it', () => {
+  const text = fill('secret_key = `');
+  expect(() => redactor.limitedTo(CHARS).text(text)).toThrow('too much work');
+  expect(redactor.text(text)).toBe(createRedactor().text(text));
+});
+
+it('counts the repeats of remembered secrets', () => {
+  const session = redactor.remembering();
+  for (let count = 3; count < 50; count += 1) session.memory.add('a1!'.repeat(count));
+  expect(() => session.limitedTo(CHARS).text(fill('a1!'))).toThrow('too much work');
+});
+
+it('shares its limit with the redactors made from it', () => {
+  const limited = redactor.limitedTo(CHARS);
+  expect(() => {
+    for (let call = 0; call < 100; call += 1) {
+      limited.remembering().keepingPii().limitedTo(Infinity).text(fill('Hello, world. '));
+    }
+  }).toThrow('too much work');
+});
