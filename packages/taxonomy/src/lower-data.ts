@@ -57,13 +57,7 @@ export function lowerData(
 ): LoweredData {
   if (level === 'none') return { capture: 'none', data: undefined };
 
-  // One limit covers all passes over the payload, so that no Event can hold up the others for long.
-  const limit = Math.max(context.maxBytes ?? Infinity, MIN_WORK_LIMIT_CHARS);
-  const baseRedactor = context.redactor?.limitedTo?.(limit) ?? context.redactor;
-  const redactor =
-    baseRedactor?.memory === undefined
-      ? (baseRedactor?.remembering?.() ?? baseRedactor)
-      : baseRedactor;
+  const redactor = forOnePayload(context);
   const lower = (): LoweredData => lowerWithDigest(type, original, level, { ...context, redactor });
   const secretsBefore = redactor?.memory?.added;
   const lowered = lower();
@@ -71,6 +65,13 @@ export function lowerData(
   return lowered.capture === 'redacted' && redactor?.memory?.added !== secretsBefore
     ? lower()
     : lowered;
+}
+
+/** All passes over a payload share one memory of secrets, and one limit on their work. */
+function forOnePayload({ redactor, maxBytes = Infinity }: LowerContext): Redactor | undefined {
+  if (redactor === undefined) return undefined;
+  const limited = redactor.limitedTo?.(Math.max(maxBytes, MIN_WORK_LIMIT_CHARS)) ?? redactor;
+  return limited.memory === undefined ? (limited.remembering?.() ?? limited) : limited;
 }
 
 function lowerWithDigest(
