@@ -52,27 +52,45 @@ it('positions count against their sender only until they have been replayed', as
 });
 
 it("a sender's replays beyond the limit wait for its earlier ones, but nobody else's do", async () => {
+  const log = memoryLog();
+  let reads = 0;
+  const endless = { next: () => new Promise<never>(() => (reads += 1)) };
+  const hub = createHub({
+    log: { ...log, replay: () => ({ [Symbol.asyncIterator]: () => endless }) },
+  });
+  const cursor = log.cursor!();
+  await hub.ingest([buildWire()], POST);
+  const replay = async (name: string, request = {}) => {
+    const connection = connect(hub, name);
+    const before = reads;
+    connection.subscribe({ id: 's', from: 'all', ...request });
+    await settle();
+    return { connection, hasStarted: reads > before };
+  };
+
+  const first = await replay('kim');
+  for (let count = 1; count < MAX_REPLAYS; count++) await replay('kim');
+  const waiting = [await replay('kim'), await replay('kim'), await replay('kim')];
+  expect(reads).toBe(MAX_REPLAYS);
+  expect(await replay('ada')).toMatchObject({ hasStarted: true });
+  expect(await replay('kim', { cursor })).toMatchObject({ hasStarted: true });
+  reads = 0;
+  waiting[0]!.connection.close();
+  first.connection.close();
+  await settle();
+  expect(reads).toBe(1);
+});
+
+it("consumers that don't read hold up no other replay of their sender", async () => {
   const hub = createHub();
   await hub.ingest([buildWire()], POST);
-  const replay = (name: string) => {
-    const sink = new TestSink();
-    // It never drains, so its replay never ends.
-    Object.assign(sink, { drained: () => new Promise(() => undefined) });
-    const write = sink.write.bind(sink);
-    sink.write = (batch) => write(batch) && false;
-    const connection = connect(hub, name, sink);
-    connection.subscribe({ id: 's', from: 'all' });
-    return { sink, connection };
-  };
-  const running = Array.from({ length: MAX_REPLAYS }, () => replay('kim'));
-  const [gone, waiting, last, other] = [replay('kim'), replay('kim'), replay('kim'), replay('ada')];
-  const received = () => [running.at(-1)!, waiting, last, other].map(({ sink }) => sink.ids.length);
+  const stalled = { write: () => false, drained: () => new Promise(() => undefined) };
+  const sinks = Array.from({ length: MAX_REPLAYS }, () => Object.assign(new TestSink(), stalled));
+  const reader = new TestSink();
+  for (const sink of [...sinks, reader])
+    connect(hub, 'kim', sink).subscribe({ id: 's', from: 'all' });
   await settle();
-  expect(received()).toEqual([1, 0, 0, 1]);
-  gone.connection.close();
-  running[0]!.connection.close();
-  await settle();
-  expect(received()).toEqual([1, 1, 0, 1]);
+  expect(reader.ids).toHaveLength(1);
 });
 
 it('a command that is too large for a log in memory is not delivered', async () => {
