@@ -41,6 +41,7 @@ export default {
     'apt-get',
     'bwrap',
     'clang',
+    'jq',
     'mount',
     'nats-server',
     'nsenter',

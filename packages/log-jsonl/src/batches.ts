@@ -23,7 +23,7 @@ export interface Notes {
   readonly bookmarks?: readonly Bookmark[] | undefined;
 }
 
-export type Bookmark = readonly [name: string, text: string];
+type Bookmark = readonly [name: string, text: string];
 
 export interface NewBatch extends Notes {
   readonly events: readonly WireEvent[];

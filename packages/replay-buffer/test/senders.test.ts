@@ -1,11 +1,11 @@
-import { buildWire } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { ReplayBuffer } from '../src/index.js';
+import { wire } from './events.js';
 
-const event = (session: string, seq = 0) => buildWire({ id: `${session}-${seq}`, session, seq });
+const event = (session: string, seq = 0) => wire({ id: `${session}-${seq}`, session, seq });
 const routed = (session: string, id: string) =>
-  buildWire({ type: 'attention.routed', id, session, seq: undefined, data: undefined });
+  wire({ type: 'attention.routed', id, session, seq: undefined, data: undefined });
 
 function storedIds(buffer: ReplayBuffer): string[] {
   const steps = [...buffer.replay({ type: 'offset', offset: 0, skipEvicted: true }, Infinity)];
@@ -58,8 +58,7 @@ it("one author's commands can't push another's out of a session", () => {
 it('an Event without a position costs the same however many sources its session has', () => {
   const costs = [1, 50].map((sources) => {
     const buffer = new ReplayBuffer();
-    for (let i = 0; i < sources; i++)
-      buffer.admit(buildWire({ session: 's', source: `aep://${i}` }));
+    for (let i = 0; i < sources; i++) buffer.admit(wire({ session: 's', source: `aep://${i}` }));
     const before = buffer.stats().bytes;
     buffer.admit(routed('s', 'r'));
     return buffer.stats().bytes - before;
