@@ -180,6 +180,13 @@ describe.each([
     },
   );
 
+  it("that a replay comes across doesn't hide a later loss", async () => {
+    const { log, cursors } = await damage((lines) => lines.with(1, '?'));
+    await log.missed!();
+    expect(await read(log)).toEqual(['gap', ...range(2, 9)]);
+    expect(await log.resolveCursor!(cursors[2]!)).toEqual({ offset: 9, hasGap: true });
+  });
+
   it("to the marker of an upstream's loss doesn't hide the loss", async () => {
     const { log, cursors } = await damage((lines) => lines.toSpliced(4, 0, '?'));
     expect(await log.resolveCursor!(cursors[0]!)).toEqual({ offset: 3, hasGap: true });

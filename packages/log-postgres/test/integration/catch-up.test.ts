@@ -147,6 +147,15 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     expect(await replayed(log, { ...START, skipEvicted: true })).toEqual(['b0']);
   });
 
+  it('a replay continues after a page that is full in bytes, but not in characters', async () => {
+    const log = await open();
+    const large = { data: { text: '語'.repeat(50_000) } };
+    await log.append([0, 1, 2].map((seq) => at('a', seq, large)));
+    for (const from of [START, { type: 'all' } as const]) {
+      expect(await replayed(log, from)).toEqual(['a0', 'a1', 'a2']);
+    }
+  });
+
   it("a process emits another's commit before its own, though it hadn't heard of it", async () => {
     const [here, there] = [await open(), await open()];
     here.intercept('aepkit.append', (run) => there.append([at('a')]).then(run));

@@ -6,6 +6,7 @@ import { expect, it, vi } from 'vitest';
 import { openReader, withDatabase } from '../../src/database.js';
 import { finishDeletion, startDeletion } from '../../src/deletion.js';
 import type { History } from '../../src/index.js';
+import { STEP_CHARS } from '../../src/reader.js';
 import { arrive, at, command, from, position, replay, tested, testStore } from '../support.js';
 
 const SECRET = 'plainly-visible-text';
@@ -154,6 +155,21 @@ it('a replay ends with an error if its Events are deleted meanwhile', async () =
       })(),
     ).rejects.toMatchObject({ code: 'replay-evicted' });
   }
+});
+
+it('a replay of one session notices if its last Event is deleted just before it is read', async () => {
+  await using store = await testStore();
+  const { history } = store;
+  // Enough other Events that the wanted ones are looked up. The first of those fills a chunk.
+  await history.append(Array.from({ length: 1000 }, (_, seq) => at(seq)));
+  const data = { large: 'x'.repeat(STEP_CHARS) };
+  await history.append([at(0, { session: 'b', data }), at(1, { session: 'b' })]);
+  const hint = { sessions: new Set(['b']) };
+  const steps = history.replay({ type: 'offset', offset: 0 }, history.offset(), hint);
+  const chunks = steps[Symbol.asyncIterator]();
+  expect((await chunks.next()).value).toHaveLength(1);
+  await history.delete([2]);
+  await expect(chunks.next()).rejects.toMatchObject({ code: 'replay-evicted' });
 });
 
 it('a cursor outlives the deletion of its last Event, with a gap', async () => {
