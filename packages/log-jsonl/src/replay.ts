@@ -18,23 +18,35 @@ export interface Contents {
 
 /** Implements `EventLog.replay`. */
 export async function* replay(
-  { segments, buffer }: Contents,
+  contents: Contents,
   from: ReplayFrom,
   upTo: LogOffset,
   hint: ReplayHint | undefined,
 ): AsyncGenerator<readonly Replayed[]> {
-  if (from.type === 'offset') {
-    yield* replayLog({ segments, buffer }, from, upTo);
+  if (from.type === 'offset') yield* replayLog(contents, from, upTo);
+  else if (from.type === 'all') yield* replayAll(contents, upTo, hint);
+  else yield* contents.buffer.replay(from, upTo, hint);
+}
+
+/** Reads from the buffer if it has everything, and otherwise from the files. */
+async function* replayAll(
+  { segments, buffer }: Contents,
+  upTo: LogOffset,
+  hint: ReplayHint | undefined,
+): AsyncGenerator<readonly Replayed[]> {
+  if (buffer.stats().evicted === 0) {
+    yield* buffer.replay({ type: 'all' }, upTo, hint);
+    // The buffer passes over what a session has lost before its turn.
+    if (buffer.stats().evicted > 0) throw new ReplayEvictedError();
     return;
   }
-  if (from.type === 'all' && buffer.stats().evicted > 0) {
-    const isWanted = ({ wire }: Step): boolean =>
-      hint?.sessions?.has(wire.event.session ?? '') !== false && !buffer.has(wire);
-    for await (const page of readFiles(segments, { offset: 0, skipEvicted: true }, upTo)) {
-      yield page.filter(isWanted);
-    }
+  // A quiet session can stay in the buffer after its file has been deleted.
+  const { start } = segments;
+  if (start > 0) yield* buffer.replay({ type: 'all' }, Math.min(start, upTo), hint);
+  if (start < Math.min(segments.start, upTo)) throw new ReplayEvictedError();
+  for await (const page of readFiles(segments, { offset: start, skipEvicted: true }, upTo)) {
+    yield page.filter(({ wire }) => hint?.sessions?.has(wire.event.session ?? '') !== false);
   }
-  yield* buffer.replay(from, upTo, hint);
 }
 
 /** Reads from the buffer until it lacks an Event, and from the files from there on. */

@@ -75,10 +75,42 @@ it('a question that has left the buffer is still in a replay of all, once', asyn
   expect(await readAll(await open({ bytes: 1 }))).toEqual([0, 1, 2, 3]);
 });
 
-it('a replay of all is sorted, and goes deeper than one by position', async () => {
-  const log = await (await setup()).open({ perSession: 2 });
+it('a replay of all is sorted while the buffer has everything, and complete after that', async () => {
+  const log = await (await setup()).open({ perSession: 3 });
   await log.append([0, 2, 1].map((seq) => event(seq)));
   expect(await readAll(log)).toEqual([0, 1, 2]);
+  await log.append([event(3)]);
+  expect(await readAll(log)).toEqual([0, 2, 1, 3]);
+});
+
+/** Reads everything, while another session pushes the newest one out of the buffer. */
+async function readAllDuringEviction(log: FileLog) {
+  const seqs = [];
+  for await (const chunk of log.replay({ type: 'all' }, log.offset())) {
+    seqs.push(...seqsOf(chunk));
+    await log.append([8, 9].map((seq) => event(seq, { session: `s${seq}` })));
+  }
+  return seqs;
+}
+
+it('a replay of all keeps the Events that leave the buffer while it runs', async () => {
+  const log = await (await setup()).open({ sessions: 2 });
+  await log.append(range(0, 3).map((seq) => event(seq, { session: `s${seq}` })));
+  expect(await readAllDuringEviction(log)).toEqual([0, 1, 2]);
+});
+
+it('a replay of all fails if the first eviction overtakes it, and the next one is complete', async () => {
+  const log = await (await setup()).open({ sessions: 2, chunk: 2 });
+  await log.append(range(0, 2).map((seq) => event(seq, { session: `s${seq}` })));
+  await expect(readAllDuringEviction(log)).rejects.toMatchObject({ code: 'replay-evicted' });
+  expect(await readAll(log)).toEqual([0, 1, 8, 9]);
+});
+
+it('a replay of all includes a quiet session that only the buffer still has', async () => {
+  const log = await (await setup()).open({ maxBytes: 80_000, perSession: 1 });
+  await log.append([event(0, { session: 'quiet' })]);
+  await fillFiles(log, 1, 10);
+  expect(await readAll(log)).toEqual([0, ...range(3, 10)]);
 });
 
 it('an answer is stored even if its session has left the buffer', async () => {
