@@ -15,8 +15,11 @@ const RETRY_DELAY_MS = 50;
 export interface IngestQueueOptions {
   /** Who the Events are attributed to. */
   readonly from: Ingress;
-  /** Called for each Event that the hub rejects permanently. Must not throw. */
-  readonly onRejected: (error: unknown, event: WireEvent) => void;
+  /**
+   * Called for each Event that the hub rejects permanently. Later Events wait for its result. Must
+   * not throw or reject.
+   */
+  readonly onRejected: (error: unknown, event: WireEvent) => unknown;
   /** Stops retrying when the hub is overloaded or unavailable. */
   readonly signal?: AbortSignal;
 }
@@ -79,7 +82,7 @@ export class IngestQueue {
   /** Retries a rejected batch one Event at a time, so a bad one doesn't fail the rest. */
   async #retryIndividually(events: readonly WireEvent[], error: unknown): Promise<void> {
     for (const event of events) {
-      if (events.length === 1) this.#options.onRejected(error, event);
+      if (events.length === 1) await this.#options.onRejected(error, event);
       else await this.#ingest([event]);
     }
   }

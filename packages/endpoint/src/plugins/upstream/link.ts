@@ -4,6 +4,7 @@ import { type Principal, senderOf } from '@aepkit/access';
 import { CURSOR } from '@aepkit/binding';
 import type { Discovery } from '@aepkit/client/http';
 import type { ResumeItem } from '@aepkit/client/resume';
+import type { WireEvent } from '@aepkit/envelope';
 import { type Exhausted, type Hub, IngestQueue } from '@aepkit/hub';
 import type { Ignored, Log } from '@aepkit/plugin';
 import { delay, errorMessage, own, systemTimers } from '@aepkit/utils';
@@ -15,9 +16,11 @@ import type { LocalChain } from './chain.js';
 import { type Upstream, upstreamError, withOwnerToken } from './load-upstreams.js';
 import { inspectUpstream, openUpstream, RETRY_MS } from './open-upstream.js';
 import { Progress, type ProgressLog } from './progress.js';
+import { Rejections } from './rejections.js';
 
 /** Per connection, since an upstream can report any number of gaps. */
 const MAX_LOGGED_GAPS = 20;
+const MAX_LOGGED_REJECTIONS = 20;
 /** Upstream-controlled strings are truncated in the log. */
 const MAX_LOGGED_CHARS = 300;
 /** Minimum and maximum interval between loop checks. */
@@ -56,8 +59,8 @@ export interface LinkOptions {
 
 /**
  * Replays an upstream's stored Events and then follows it, resuming after each disconnect or
- * restart. If the upstream evicted Events in the meantime, this endpoint's consumers get a gap
- * marker.
+ * restart. If the upstream evicted Events in the meantime, or the hub rejects some, this endpoint's
+ * consumers get a gap.
  */
 export class Link {
   readonly url: string;
@@ -65,6 +68,8 @@ export class Link {
   readonly #options: LinkOptions;
   readonly #queue: IngestQueue;
   readonly #stop = new AbortController();
+  /** Its losses name no position, as that would evict the Events of the session it names. */
+  readonly #rejections = new Rejections(() => this.#recordLoss(undefined), this.#stop.signal);
   readonly #running: Promise<void>;
   /** Undefined until it has been read from the log. */
   #progress: Progress | undefined;
@@ -73,17 +78,14 @@ export class Link {
   /** The last problem logged, so that retries don't repeat it. */
   #lastProblem: string | undefined;
   /** Since the stream last opened. Each loop check also resets `redelivered`. */
-  #counts = { attempts: 0, gaps: 0, invalid: 0, redelivered: 0 };
+  #counts = { attempts: 0, gaps: 0, invalid: 0, rejected: 0, redelivered: 0 };
 
   constructor(options: LinkOptions) {
     this.url = options.upstream.url;
     this.#options = options;
     this.#queue = new IngestQueue(options.hub, {
       from: { principal: LINK_PRINCIPAL, via: 'link' },
-      onRejected: (error) => {
-        this.#countLoss('Event', `rejected: ${errorCode(error) ?? 'internal-error'}`);
-        this.#log('error', 'cannot store an Event from the upstream', { err: error });
-      },
+      onRejected: (error, event) => this.#reportRejection(error, event),
       signal: this.#stop.signal,
     });
     this.#running = this.#run();
@@ -101,7 +103,13 @@ export class Link {
     } while (await this.#waitForNextAttempt());
     removeListener?.();
     this.#options.chain.upstreams.delete(this.url);
-    await this.#queue.flush();
+    await this.#flush();
+  }
+
+  /** Resolves to whether the log has each Event that was read so far, or else its loss. */
+  async #flush(): Promise<boolean> {
+    const isStored = await this.#queue.flush();
+    return (await this.#rejections.recorded()) && isStored;
   }
 
   /** Returns false if the link was closed meanwhile. */
@@ -153,13 +161,14 @@ export class Link {
     if (this.#reset.signal.aborted) {
       this.#reset = new AbortController();
       this.#progress = undefined;
+      this.#rejections.forget();
     }
     const { signal } = this.#reset;
     this.#progress ??= await Progress.restore({
       log: this.#options.events,
       url: this.url,
       hasCursors: own(own(capabilities, 'experimental'), CURSOR) !== undefined,
-      flush: async () => (await this.#queue.flush()) && !signal.aborted,
+      flush: async () => (await this.#flush()) && !signal.aborted,
       onError: (err) => this.#log('warn', "cannot save the upstream's cursor", { err }),
     });
     return this.#progress;
@@ -224,7 +233,7 @@ export class Link {
   #handleOpen({ token }: Upstream): void {
     this.state = 'open';
     this.#lastProblem = undefined;
-    this.#counts = { attempts: 0, gaps: 0, invalid: 0, redelivered: 0 };
+    this.#counts = { attempts: 0, gaps: 0, invalid: 0, rejected: 0, redelivered: 0 };
     this.#log('info', 'reading from upstream');
     if (token !== undefined) return;
     this.#log(
@@ -238,6 +247,15 @@ export class Link {
     this.#counts.invalid += 1;
     if (this.#counts.invalid > 1) return;
     this.#log('warn', 'the upstream sent something that is not an Event', { code });
+  }
+
+  #reportRejection(error: unknown, event: WireEvent): Promise<void> {
+    this.#countLoss('Event', `rejected: ${errorCode(error) ?? 'internal-error'}`);
+    this.#counts.rejected += 1;
+    if (this.#counts.rejected <= MAX_LOGGED_REJECTIONS) {
+      this.#log('error', 'cannot store an Event from the upstream', { err: error });
+    }
+    return this.#rejections.add(event);
   }
 
   async #reportGap({

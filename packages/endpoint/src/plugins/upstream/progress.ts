@@ -11,7 +11,7 @@ const MAX_SESSIONS = 10_000;
 
 export type ProgressLog = Pick<
   ReadableLog,
-  'bookmark' | 'setBookmark' | 'offset' | 'replay' | 'onReset'
+  'bookmark' | 'setBookmark' | 'offset' | 'replay' | 'onReset' | 'findOwner'
 >;
 
 export interface ProgressOptions {
@@ -41,10 +41,12 @@ export class Progress implements PositionStore {
     const progress = new Progress(options);
     progress.#storedCursor = await log.bookmark?.(progress.#name);
     progress.#cursor = progress.#storedCursor;
-    // Positions stand in for a cursor, and show which sessions a gap has hit. A link that has never
-    // run needs neither.
-    const isNew = hasCursors && log.bookmark !== undefined && progress.#cursor === undefined;
-    if (!isNew) progress.positions = await readPositions(log);
+    // Positions stand in for a cursor, and show which sessions a gap has hit. A link without a
+    // cursor may still have run before. Only a database, which is a log with `findOwner`,
+    // recognizes all of its Events, so only there can the link start over and fill any holes.
+    const isDatabase = log.findOwner !== undefined && log.bookmark !== undefined;
+    const startsOver = hasCursors && isDatabase && progress.#cursor === undefined;
+    if (!startsOver) progress.positions = await readPositions(log);
     return progress;
   }
 

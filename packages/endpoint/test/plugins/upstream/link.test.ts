@@ -1,6 +1,7 @@
 import { PassThrough } from 'node:stream';
 
 import type { ResumeItem } from '@aepkit/client/resume';
+import type { WireEvent } from '@aepkit/envelope';
 import { type EventLog, HubError, memoryLog } from '@aepkit/hub';
 import { buildSession, buildWire, tick, watchLog } from '@aepkit/testkit';
 import { withResolvers } from '@aepkit/utils';
@@ -198,10 +199,72 @@ it('a link reads nothing past a gap until the log has recorded it', async () => 
 });
 
 it.each([
-  ['that has run before', 'old', [{ session: 's1', seq: 2 }]],
-  ['that is new', undefined, []],
-])('a link %s starts with the positions that it needs', async (_, cursor, positions) => {
-  const { log } = bookmarkedLog(cursor);
+  ['with a cursor', 'old', { findOwner: vi.fn() }, [{ session: 's1', seq: 2 }]],
+  ['without a cursor', undefined, {}, [{ session: 's1', seq: 2 }]],
+  ['without a cursor, on a database,', undefined, { findOwner: vi.fn() }, []],
+])('a link %s starts with the positions that it needs', async (_, cursor, more, positions) => {
+  const log = { ...bookmarkedLog(cursor).log, ...more };
   await log.append([0, 2, 1].map((seq) => buildWire({ seq })));
   expect(await (await openLink(log)).progress().load()).toMatchObject(positions);
+});
+
+/** Opens a link whose hub rejects the session `taken`. `history` lists what it has done. */
+async function openRejecting(log?: EventLog) {
+  const opened = await openLink(log);
+  const history: unknown[] = [];
+  opened.hub.ingest.mockImplementation((events: WireEvent[]) => {
+    if (events.some(({ event }) => event.session === 'taken')) throw new Error('it is taken');
+    history.push(...events.map(({ event }) => event.session));
+  });
+  opened.hub.missed.mockImplementation(async (_, earliest: unknown) => {
+    await tick();
+    history.push(earliest ?? 'loss');
+  });
+  let marks = 0;
+  /** Sends Events of that session, and waits for one that follows them. */
+  async function send(...seqs: number[]): Promise<void> {
+    const mark = `after${++marks}`;
+    const events = seqs.map((seq) => buildWire({ session: 'taken', id: `e${seq}`, seq }));
+    for (const wire of [...events, buildWire({ session: mark })]) {
+      opened.give({ type: 'event', ...wire, replaces: false });
+    }
+    while (!history.includes(mark)) await tick();
+  }
+  return { ...opened, history, send };
+}
+
+it('a link records one loss for many rejected Events, before it stores later ones', async () => {
+  const { send, history, messages } = await openRejecting();
+  await send(...Array.from({ length: 30 }, (_, seq) => seq));
+  expect(history).toEqual(['loss', 'after1']);
+  expect(messages.filter(([text]) => text.startsWith('cannot store'))).toHaveLength(20);
+});
+
+it('a link holds its cursor back until further rejected Events have their loss', async () => {
+  const { log, saved } = bookmarkedLog('old');
+  const { send, history, progress } = await openRejecting(log);
+  await send(0);
+  await send(1, 2);
+  const saving = progress().saveCursor!('new');
+  await vi.advanceTimersByTimeAsync(29_000);
+  expect([history, saved()]).toEqual([['loss', 'after1', 'after2'], ['old']]);
+  await vi.advanceTimersByTimeAsync(1000);
+  await saving;
+  expect([history.slice(3), saved()]).toEqual([['loss'], ['new']]);
+});
+
+it('a link records a pending loss when it closes', async () => {
+  const { link, send, history } = await openRejecting();
+  await send(0, 1);
+  await link.close();
+  expect(history).toEqual(['loss', 'after1', 'loss']);
+});
+
+it('a rejected Event that arrives again is no further loss', async () => {
+  const { link, send, history } = await openRejecting();
+  await send(0);
+  await vi.advanceTimersByTimeAsync(30_000);
+  await send(0);
+  await link.close();
+  expect(history).toEqual(['loss', 'after1', 'after2']);
 });
