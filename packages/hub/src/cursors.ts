@@ -1,7 +1,7 @@
 import { isCursor } from '@aepkit/binding';
-import { after, backgroundTimers, ignoreErrors } from '@aepkit/utils';
+import { addListener, after, backgroundTimers, ignoreErrors } from '@aepkit/utils';
 
-import type { EventLog, LogOffset, ResolvedCursor } from './event-log.js';
+import type { EventLog, Exhausted, LogOffset, ResolvedCursor } from './event-log.js';
 
 /** How often an active consumer gets a cursor. */
 const TICK_MS = 1000;
@@ -19,6 +19,7 @@ export class Cursors {
   readonly isOffered: boolean;
   readonly consumers: Set<CursorConsumer> = new Set<CursorConsumer>();
   readonly #log: EventLog;
+  readonly #lossListeners = new Set<() => void>();
   #ticks = 0;
   /** The timer stops at this tick, unless there's another commit. */
   #stopAtTick = 0;
@@ -57,9 +58,21 @@ export class Cursors {
     this.#stopAtTick = this.#ticks + QUIET_TICKS;
   }
 
+  onLoss(listener: () => void): () => void {
+    return addListener(this.#lossListeners, listener);
+  }
+
+  /** Listeners are also called beforehand, since a commit in between can have a later cursor. */
+  async recordLoss(earliest: Exhausted | undefined): Promise<void> {
+    this.#callLossListeners();
+    await this.#log.missed?.(earliest);
+    this.#callLossListeners();
+  }
+
   /** Tells every consumer that Events were lost from unknown sessions. */
   reportLoss(): void {
     for (const consumer of this.consumers) consumer.reportLoss();
+    this.#callLossListeners();
   }
 
   remove(consumer: CursorConsumer): void {
@@ -71,6 +84,10 @@ export class Cursors {
 
   offer({ evenIfQuiet }: { readonly evenIfQuiet: boolean }): void {
     for (const consumer of this.consumers) consumer.offerCursor({ evenIfQuiet });
+  }
+
+  #callLossListeners(): void {
+    for (const listener of [...this.#lossListeners]) listener();
   }
 
   readonly #tick = (): void => {

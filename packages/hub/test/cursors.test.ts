@@ -260,6 +260,21 @@ it('a loss is reported once, also one that another process has recorded', async 
   expect(cursors.filter((cursor) => cursor === '')).toHaveLength(1);
 });
 
+it('onLoss reports a loss before and after it is recorded, and one of another process', async () => {
+  const log = memoryLog();
+  const calls: string[] = [];
+  const onCommit: EventLog['onCommit'] = (listener) =>
+    log.onCommit((batch) => listener({ ...batch, followsLoss: true }));
+  const hub = createHub({ log: { ...log, onCommit, missed: () => void calls.push('record') } });
+  const remove = hub.onLoss(() => calls.push('loss'));
+  await hub.missed(EVERYTHING, { session: 's', epoch: 0, seq: 5 });
+  expect(calls.splice(0)).toEqual(['loss', 'record', 'loss']);
+  await emit(hub, 'a');
+  remove();
+  await emit(hub, 'b');
+  expect(calls).toEqual(['loss']);
+});
+
 it("no cursor is sent for Events that the log has, but the hub hasn't delivered yet", async () => {
   const log = memoryLog();
   const hub = createHub({ log: { ...log, onCommit: () => () => undefined } });

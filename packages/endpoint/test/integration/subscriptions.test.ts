@@ -119,6 +119,21 @@ describe.each(Object.entries({ memory: inMemory, ...DURABLE }))('in %s', (_name,
     expect(await replay(cursor)).toEqual(['gap', 'a', 'b']);
   });
 
+  it("a live consumer hears of an upstream's loss, and misses nothing else", async () => {
+    const { host, add, subscribe } = await start(await create());
+    const seen: unknown[] = [];
+    for await (const item of subscribe().items()) {
+      if (item.type === 'gap') seen.push('gap');
+      if (item.type === 'message') seen.push(item.message.session_id);
+      if (item.type === 'open' && seen.length === 0) await add(['before']);
+      if (item.type !== 'message') continue;
+      if (seen.length > 1) break;
+      await host.hub.missed({ name: 'link', scopes: new Set(), authenticated: true });
+      await add(['after']);
+    }
+    expect(seen).toEqual(['before', 'gap', 'after']);
+  });
+
   it('numbers above 2^53 arrive unchanged', async () => {
     const { log, subscribe } = await start(await create());
     const data = '{"n":12345678901234567890}';
