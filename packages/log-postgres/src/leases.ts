@@ -1,5 +1,5 @@
-// Each row of `aepkit.leases` names the process that currently runs a task. Leases rely only on the
-// database's clock.
+// Each row of `aepkit.followers` names the process that currently runs a task. Leases rely only on
+// the database's clock.
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 
@@ -16,11 +16,14 @@ const LEASE_MS = 6000;
 /** How long `close` waits for a running step. */
 const CLOSE_TIMEOUT_MS = 5000;
 
-/** Takes or renews a lease. Returns no row if another process has it. */
+/**
+ * Takes or renews a lease. Returns no row if another process has it. Only older versions read the
+ * offset in `$3`.
+ */
 const ACQUIRE_LEASE = `
-  INSERT INTO aepkit.leases VALUES ($1, $2, now() + interval '${LEASE_MS} ms')
-  ON CONFLICT (name) DO UPDATE SET holder = $2, lease = excluded.lease WHERE leases.holder = $2 OR leases.lease < now() RETURNING name`;
-const RELEASE_LEASE = "UPDATE aepkit.leases SET lease = '-infinity' WHERE holder = $1";
+  INSERT INTO aepkit.followers (name, holder, pos, lease) VALUES ($1, $2, $3, now() + interval '${LEASE_MS} ms')
+  ON CONFLICT (name) DO UPDATE SET holder = $2, lease = excluded.lease WHERE followers.holder = $2 OR followers.lease < now() RETURNING name`;
+const RELEASE_LEASE = "UPDATE aepkit.followers SET lease = '-infinity' WHERE holder = $1";
 
 /** Runs named tasks on one process at a time. */
 export class Leases {
@@ -47,6 +50,7 @@ export class Leases {
   lead(name: string, step: (signal: AbortSignal) => Promise<void>): Follower {
     if (this.#isClosed) throw new LogError('closed', 'the log is closed. Open it again');
     const holder = randomUUID();
+    const start = this.#log.offset;
     const work = new AbortController();
     const lease = new AbortController();
     /** Set while we hold the lease. */
@@ -59,7 +63,7 @@ export class Leases {
     };
     const renewLease = async (): Promise<void> => {
       const askedAt = performance.now();
-      const rows = await this.#query(ACQUIRE_LEASE, escaped(name), holder);
+      const rows = await this.#query(ACQUIRE_LEASE, escaped(name), holder, start);
       const leftMs = rows.length > 0 ? askedAt + LEASE_MS - performance.now() : 0;
       cancelExpiry?.();
       if (leftMs > 0) {
