@@ -295,6 +295,21 @@ it('the history adds tokens that are reported late to the turn that used them, h
   ]);
 });
 
+it('rows with the same time are sorted by session, and then by number', async () => {
+  await using store = await testStore();
+  const { history } = store;
+  const start = (session: string, seq: number) =>
+    at(seq, { type: 'run.started', session, run: session + seq, time: '2026-01-01T00:00:00Z' });
+  for (const wire of [start('a', 0), start('b', 0), start('a', 1), start('b', 1)]) {
+    await history.append([wire]);
+    await history.caughtUp();
+  }
+  const list = async (order: 'ascending' | 'descending') =>
+    (await history.rows('turns', { order })).map(({ run }) => run);
+  expect(await list('ascending')).toEqual(['a0', 'a1', 'b0', 'b1']);
+  expect(await list('descending')).toEqual(['b1', 'b0', 'a1', 'a0']);
+});
+
 it('a reader gets each session that changed once, with its latest state, also after a restart', async () => {
   await using store = await testStore();
   const { history } = store;
