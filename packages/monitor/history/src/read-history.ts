@@ -34,6 +34,8 @@ export interface ReadOnlyHistory extends HistoryReader {
  * process that was killed are visible too. SQLite may create `-wal` and `-shm` files next to the
  * history.
  *
+ * In the writing process, close it before the history, or it can lose its SQLite locks.
+ *
  * @throws {@link HistoryError} if the file can't be read: `not-a-history`, `newer-schema`,
  * `older-schema`, `corrupt`, or `unavailable` (which includes a missing file). An upgrade can also
  * fail with `migration-failed`, or `locked` if the older version still has the file open.

@@ -40,7 +40,7 @@ const ZEROS = Buffer.alloc(PAGE_BYTES);
 export type Scrub = () => Iterable<void>;
 
 export function createScrub(db: Database, path: string): Scrub {
-  // Never closed, because that would release SQLite's locks in the whole process.
+  // Stays open until the thread exits, because closing it would release SQLite's locks.
   let descriptor: number | undefined;
   const countPages = (): number => db.value('PRAGMA page_count') ?? 0;
 

@@ -25,9 +25,6 @@ export class WriterClient {
       workerData: options,
       name: 'aepkit history',
       resourceLimits: THREAD_MEMORY,
-      // The scrub's descriptor has to outlive the thread: on POSIX, closing it would release the
-      // locks of every other connection in this process.
-      trackUnmanagedFds: process.platform === 'win32',
       onNotice: (notice) => this.#receive(notice),
     });
   }

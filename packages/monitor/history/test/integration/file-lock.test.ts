@@ -1,9 +1,10 @@
-import { readFileSync, statSync, symlinkSync } from 'node:fs';
+import { readdirSync, readlinkSync, statSync, symlinkSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
-import { expect, it, onTestFinished } from 'vitest';
+import { ignoreErrors } from '@aepkit/utils';
+import { expect, it } from 'vitest';
 
 import { backupHistory, openHistory, readHistory } from '../../src/index.js';
 import { lockFile } from '../../src/prepare-file.js';
@@ -73,15 +74,16 @@ it('commits reach the file after the writing process has read, copied and opened
   expect(await count()).toBe(2);
 });
 
-it('a reader keeps its lock when a history that has deleted a session is closed', async ({
-  skip,
-}) => {
-  skip(process.platform !== 'linux', 'needs /proc/locks');
+it('a closed history keeps none of its files open, even after a deletion', async ({ skip }) => {
+  skip(process.platform !== 'linux', 'needs /proc');
   await using store = await testStore();
+  const listOpen = (): unknown[] =>
+    readdirSync('/proc/self/fd')
+      .map((name) => ignoreErrors(() => readlinkSync(`/proc/self/fd/${name}`)))
+      .filter((target) => target?.startsWith(store.history.path));
   await store.history.append([at(0)]);
-  const reader = readHistory(store.path);
-  onTestFinished(() => reader.close());
   await store.history.delete([1]);
+  expect(listOpen()).toContain(store.history.path);
   await store.history.close();
-  expect(readFileSync('/proc/locks', 'utf8')).toContain(`:${statSync(store.path).ino} `);
+  expect(listOpen()).toEqual([]);
 });
