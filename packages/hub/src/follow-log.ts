@@ -1,11 +1,22 @@
 import { reportFailure } from '@aepkit/binding';
-import { delay, isWorkerd, systemTimers, within, withResolvers } from '@aepkit/utils';
+import {
+  backgroundTimers,
+  checkDuration,
+  delay,
+  isWorkerd,
+  systemTimers,
+  within,
+  withResolvers,
+} from '@aepkit/utils';
 
 import { LogError } from './errors.js';
 import type { EventLog, Follower } from './event-log.js';
 import { type FollowHandler, type Following, newEvents, Turn } from './follower-turn.js';
 
 const CLOSE_TIMEOUT_MS = 5000;
+const DEFAULT_GRACE_MS = 30_000;
+/** The process may exit after `close`, and the others then wait for all of the grace period. */
+const MAX_GRACE_MS = 300_000;
 
 export interface FollowOptions {
   /**
@@ -14,6 +25,12 @@ export interface FollowOptions {
    * @defaultValue `console.error`
    */
   readonly onError?: ((error: unknown) => void) | undefined;
+  /**
+   * If the handler is still running when `close` returns, the next follower waits up to this long
+   * for it, in milliseconds. More than five minutes count as five.
+   * @defaultValue 30_000
+   */
+  readonly graceMs?: number | undefined;
 }
 
 type Task = (signal: AbortSignal) => Promise<void>;
@@ -30,6 +47,7 @@ type Task = (signal: AbortSignal) => Promise<void>;
  * On Cloudflare Workers, which cancel whatever outlives a request, `handler` is simply called once
  * for each commit.
  *
+ * @throws RangeError if `graceMs` is invalid
  * @example
  * ```ts
  * const follower = followLog(log, 'export', ({ events }) => broker.send(events.map(({ json }) =>
@@ -43,6 +61,10 @@ export function followLog(
   options: FollowOptions = {},
 ): Follower {
   const report = (error: unknown): void => reportFailure(error, options);
+  const graceMs = Math.min(
+    checkDuration('graceMs', options.graceMs ?? DEFAULT_GRACE_MS),
+    MAX_GRACE_MS,
+  );
   if (isWorkerd()) return followCommits(log, handler, report);
 
   const closing = new AbortController();
@@ -54,7 +76,7 @@ export function followLog(
     // Otherwise, the task would start again before `close` has got to end it.
     if (closing.signal.aborted) await delay(systemTimers, Infinity, signal);
   };
-  const leader = log.lead?.(name, task) ?? leadLocally(log, name, task);
+  const leader = log.lead?.(name, task, graceMs) ?? leadLocally(log, name, task, graceMs);
 
   let closed: Promise<void> | undefined;
   async function close(): Promise<void> {
@@ -88,11 +110,11 @@ function followCommits(
   return { close: () => Promise.resolve().then(removeListener) };
 }
 
-/** For each log and name, resolves once all of its followers so far have closed. */
+/** For each log and name, resolves once all of its followers so far have stopped. */
 const localLeaders = new WeakMap<EventLog, Map<string, Promise<unknown>>>();
 
 /** Stands in for `EventLog.lead` if a log belongs to one process. */
-function leadLocally(log: EventLog, name: string, task: Task): Follower {
+function leadLocally(log: EventLog, name: string, task: Task, graceMs: number): Follower {
   const leaders = localLeaders.get(log) ?? new Map<string, Promise<unknown>>();
   const previous = leaders.get(name);
   const stop = new AbortController();
@@ -108,11 +130,11 @@ function leadLocally(log: EventLog, name: string, task: Task): Follower {
     if (previous !== undefined) await previous;
     while (!stop.signal.aborted) await task(stop.signal);
   }
-  void run();
+  const running = run();
   return {
     close() {
       stop.abort();
-      closed.resolve();
+      void within(backgroundTimers, graceMs, running).then(() => closed.resolve());
       return Promise.resolve();
     },
   };

@@ -113,6 +113,23 @@ it('close gives up on a handler after five seconds, and says so if the log is no
   expect(onError.mock.calls).toMatchObject([[{ code: 'closed' }]]);
 });
 
+it.each([
+  [undefined, 30_000],
+  [Infinity, 300_000],
+])('with graceMs %s, the next follower waits %d ms for a hung handler', async (graceMs, ms) => {
+  const log = memoryLog();
+  const first = followLog(log, 'test', () => withResolvers().promise, {
+    graceMs,
+    onError: vi.fn(),
+  });
+  const second = follow(log);
+  await append(log, at(0));
+  await Promise.all([first.close(), vi.advanceTimersByTimeAsync(5000 + ms - 1)]);
+  expect(second.seqs).toEqual([]);
+  await vi.advanceTimersByTimeAsync(1);
+  expect(second.seqs).toEqual([0]);
+});
+
 it('after the log has lost its last commits, a follower does not save their offset', async () => {
   let reset = (): void => undefined;
   const log: EventLog = {

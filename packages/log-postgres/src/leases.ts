@@ -23,6 +23,7 @@ const CLOSE_TIMEOUT_MS = 5000;
 const ACQUIRE_LEASE = `
   INSERT INTO aepkit.followers (name, holder, pos, lease) VALUES ($1, $2, $3, now() + interval '${LEASE_MS} ms')
   ON CONFLICT (name) DO UPDATE SET holder = $2, lease = excluded.lease WHERE followers.holder = $2 OR followers.lease < now() RETURNING name`;
+const EXTEND_LEASE = `UPDATE aepkit.followers SET lease = greatest(lease, now() + $2 * interval '1 ms') WHERE holder = $1`;
 const RELEASE_LEASE = "UPDATE aepkit.followers SET lease = '-infinity' WHERE holder = $1";
 
 /** Runs named tasks on one process at a time. */
@@ -45,9 +46,10 @@ export class Leases {
 
   /**
    * Repeats `step` while this process holds the named lease, and aborts its signal when that ends.
-   * A frozen process can still be mid-step by then, so each step must guard its own writes.
+   * A frozen process can still be mid-step by then, so each step must guard its own writes. A step
+   * that outlasts `close` keeps the lease until it ends, for up to `graceMs`.
    */
-  lead(name: string, step: (signal: AbortSignal) => Promise<void>): Follower {
+  lead(name: string, step: (signal: AbortSignal) => Promise<void>, graceMs = 0): Follower {
     if (this.#isClosed) throw new LogError('closed', 'the log is closed. Open it again');
     const holder = randomUUID();
     const start = this.#log.offset;
@@ -80,17 +82,31 @@ export class Leases {
     const leaseLoop = repeat(renewLease, lease.signal, this.#onError);
     const workLoop = repeat(stepOrWait, work.signal, this.#onError);
 
+    const release = async (): Promise<void> => {
+      // If this fails, the lease expires instead.
+      await this.#query(RELEASE_LEASE, holder).catch(() => undefined);
+      this.#log.notify('released');
+    };
+
     const follower = {
       close: async (): Promise<void> => {
         work.abort();
         held?.abort();
-        await within(systemTimers, CLOSE_TIMEOUT_MS, workLoop);
+        const hasEnded = await within(
+          systemTimers,
+          CLOSE_TIMEOUT_MS,
+          workLoop.then(() => true),
+        );
         lease.abort();
         await leaseLoop;
         cancelExpiry?.();
-        // If this fails, the lease expires instead.
-        await this.#query(RELEASE_LEASE, holder).catch(() => undefined);
-        this.#log.notify('released');
+        if (hasEnded === true) {
+          await release();
+        } else {
+          // Extended all at once, since the connections may be about to close.
+          await this.#query(EXTEND_LEASE, holder, graceMs).catch(() => undefined);
+          void workLoop.then(release);
+        }
         this.#running.delete(follower);
       },
     };

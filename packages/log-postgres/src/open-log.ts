@@ -158,7 +158,7 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
     sync: shared.sync,
     onCommit: (listener) => listen('commit', listener),
     onReset: (listener) => listen('reset', listener),
-    lead: (name, task) => leases.lead(name, task),
+    lead: (name, task, graceMs) => leases.lead(name, task, graceMs),
     replay: (from, upTo, hint) =>
       replay(db.read, from, {
         buffer: sqlInteger(from.type === 'all' ? Infinity : buffer),

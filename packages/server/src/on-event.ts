@@ -23,7 +23,8 @@ export interface OnEventOptions {
   readonly onEvent?: ((event: AepEvent) => unknown) | undefined;
   /**
    * How long to wait for a call of `onEvent`, in milliseconds. The Event is then skipped rather
-   * than retried, since that call may still be running.
+   * than retried, since that call may still be running. After `close`, other servers also wait this
+   * long for a call in progress, but at most five minutes.
    * @defaultValue 30_000
    */
   readonly onEventTimeoutMs?: number | undefined;
@@ -74,6 +75,6 @@ export function watchEvents(
         }),
       );
     },
-    { onError: (err) => log.error({ err }, 'onEvent cannot follow the log') },
+    { graceMs: timeoutMs, onError: (err) => log.error({ err }, 'onEvent cannot follow the log') },
   );
 }

@@ -88,3 +88,13 @@ it('the next server on a log repeats the calls that a stop has cut short', async
     ['a1', 'a2', 'a3'],
   ]);
 });
+
+it('the next server waits for a call that outlasts a stop, until its deadline', async () => {
+  const first = start(() => withResolvers().promise, { onEventTimeoutMs: 60_000 });
+  const second = start(() => undefined, { events: first.events });
+  await first.send('a0');
+  await Promise.all([first.close(), vi.advanceTimersByTimeAsync(59_999)]);
+  expect(second.calls).toEqual([]);
+  await vi.advanceTimersByTimeAsync(1);
+  expect(second.calls).toEqual(['a0']);
+});

@@ -300,6 +300,22 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
     await expect.poll(() => seen, PATIENT).toEqual(['a1']);
   });
 
+  it('a task that outlasts close keeps its lease until it ends, even if its log is closed', async () => {
+    const [running, closing] = [await open(), await open()];
+    const gate = withResolvers();
+    onTestFinished(() => gate.resolve());
+    const task = vi.fn(() => gate.promise);
+    const leader = running.lead('a', task, 300_000);
+    closing.lead('b', task, 300_000);
+    await vi.waitUntil(() => task.mock.calls.length === 2, PATIENT);
+    await Promise.all([leader.close(), closing.close()]);
+
+    const held = "SELECT name FROM aepkit.followers WHERE lease > now() + '1 minute' ORDER BY name";
+    expect(await db.read(held)).toEqual([{ name: 'a' }, { name: 'b' }]);
+    gate.resolve();
+    await expect.poll(() => db.read(held), PATIENT).toEqual([{ name: 'b' }]);
+  });
+
   it('a slow follower keeps its lease, and another process repeats its batch once it dies', async () => {
     const second = await open();
     const query = vi.fn(db.log);
