@@ -23,8 +23,9 @@ it('a file can be locked again only after its lock was released', async () => {
   expect(statSync(`${path}.lock`).mode & 0o777).toBe(0o600);
 });
 
-it('a lock reports an error if its file cannot be created', () => {
-  expect(() => lockFile('/nonexistent/x.db')).toThrow(
+it('a lock reports an error if its file cannot be created', async () => {
+  await using folder = await tempDir();
+  expect(() => lockFile(folder.file('missing', 'x.db'))).toThrow(
     expect.objectContaining({ code: 'unavailable' }) as Error,
   );
 });
