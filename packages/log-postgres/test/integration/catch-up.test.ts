@@ -218,9 +218,8 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     const [here, there] = [await open(), await open()];
     await there.missed();
     await here.append([at('a')]);
-    await there.append([at('b')]);
-    await here.sync();
-    expect(here.commits.filter((each) => each.followsLoss === true)).toHaveLength(1);
+    await here.append([at('b')]);
+    expect(here.commits.map((each) => each.followsLoss === true)).toEqual([true, false]);
   });
 
   it('of two senders that start a session in one commit, only the first is stored', async () => {
