@@ -114,8 +114,8 @@ it('the history replays the same Events as the log in memory, also after it was 
               events.push(at(seq, { session, source: `aep://test/${session}/${owner}`, epoch }));
             }
           }
-          expect(await durable.append(events)).toEqual(await memory.append(events));
-          await unlimited.append(events);
+          expect(await durable.append(events)).toEqual(await unlimited.append(events));
+          await memory.append(events);
         }
         // A replay up to an offset always returns the same Events.
         for (const { start, upTo, expected } of looks) {
