@@ -1,6 +1,7 @@
 import { appendFileSync, cpSync, rmSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 
+import type { Replayed } from '@aepkit/hub';
 import { buildWire } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
 
@@ -111,6 +112,16 @@ it('a replay of all includes a quiet session that only the buffer still has', as
   await log.append([event(0, { session: 'quiet' })]);
   await fillFiles(log, 1, 10);
   expect(await readAll(log)).toEqual([0, ...range(3, 10)]);
+});
+
+it('a replay of all fails if a file is deleted while it reads a quiet session', async () => {
+  const log = await (await setup()).open({ maxBytes: 80_000, perSession: 1 });
+  await log.append([event(0, { session: 'quiet' })]);
+  await fillFiles(log, 1, 10);
+  const replay = log.replay({ type: 'all' }, log.offset());
+  expect(seqsOf((await replay[Symbol.asyncIterator]().next()).value as Replayed[])).toEqual([0]);
+  await fillFiles(log, 10, 11);
+  await expect(Array.fromAsync(replay)).rejects.toMatchObject({ code: 'replay-evicted' });
 });
 
 it('an answer is stored even if its session has left the buffer', async () => {

@@ -163,6 +163,20 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     expect(here.emitted()).toEqual(['a0 admitted', 'b0 admitted']);
   });
 
+  it("a process emits the rest of another's commit before its own, after a read broke off", async () => {
+    const [here, there] = [await open(), await open()];
+    const large = { data: { text: 'x'.repeat(150_000) } };
+    await there.append([0, 1, 2].map((seq) => at('a', seq, large)));
+    here.intercept('AS feed', (run) => {
+      here.intercept('AS feed', () => Promise.reject(new Error('cut')));
+      return run();
+    });
+    await expect(here.sync()).rejects.toThrow('cut');
+    expect(here.offset()).toBe(2);
+    await here.append([at('b')]);
+    expect(here.emitted()).toEqual(['a0 admitted', 'a1 admitted', 'a2 admitted', 'b0 admitted']);
+  });
+
   it('a commit whose reply is lost reaches listeners as new, before its retry does', async () => {
     const log = await open();
     log.intercept('aepkit.append', (run) => run().then(() => Promise.reject(new Error('cut'))));

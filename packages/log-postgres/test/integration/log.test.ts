@@ -235,6 +235,14 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
     expect(await db.read('SELECT FROM aepkit.commits')).toHaveLength(2);
   });
 
+  it("a late Event that expires doesn't hide the gap of those that expired before it", async () => {
+    const log = await open();
+    for (const seq of [0, 2, 1, 3]) await log.append([at('a', seq)]);
+    for (const offset of [2, 3]) await expireUpTo(offset);
+    expect(await replayed(log, after('a', 1))).toEqual(['gap until 3', 'a3']);
+    expect(await replayed(log, after('a', 2))).toEqual(['a3']);
+  });
+
   it('retention frees a session only if it has no Events left and no connected emitter', async () => {
     const log = await open();
     const router = log.createRouter();

@@ -268,3 +268,16 @@ it('a rejected Event that arrives again is no further loss', async () => {
   await link.close();
   expect(history).toEqual(['loss', 'after1', 'after2']);
 });
+
+it('after a failover, which may have undone its loss, a rejected Event is a loss again', async () => {
+  const { log, reset } = bookmarkedLog('old');
+  const { link, send, history, progress } = await openRejecting(log);
+  await send(0);
+  const before = progress();
+  reset();
+  await vi.waitUntil(() => progress() !== before, { timeout: 20_000 });
+  await vi.advanceTimersByTimeAsync(30_000);
+  await send(0);
+  await link.close();
+  expect(history).toEqual(['loss', 'after1', 'loss', 'after2']);
+});
