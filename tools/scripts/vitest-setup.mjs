@@ -7,14 +7,10 @@ aroundEach((run) => trackTest(run));
 
 // Property tests use the same cases in every run, so only a change of the code can make them fail.
 // For other cases, set AEPKIT_SEED to a number or to `random`. fast-check prints the seed of a
-// failure.
+// failure. A file that imports another's property tests has to mention fast-check too.
 const named = process.env.AEPKIT_SEED ?? '20261130';
 const file = expect.getState().testPath;
-if (
-  named !== 'random' &&
-  file !== undefined &&
-  readFileSync(file, 'utf8').includes("from 'fast-check'")
-) {
+if (named !== 'random' && file !== undefined && readFileSync(file, 'utf8').includes('fast-check')) {
   const seed = Number(named);
   if (!Number.isSafeInteger(seed)) {
     throw new TypeError(`AEPKIT_SEED is neither an integer nor 'random': ${named}`);

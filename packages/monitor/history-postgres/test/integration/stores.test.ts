@@ -62,7 +62,7 @@ tested.open = async ({ path, ...options }) => {
   );
 };
 
-// The cases of SQLite. `model` compares both with the log in memory.
+// The cases of SQLite. `model` uses fast-check to compare both with the log in memory.
 describe.each([
   ['model', () => import('../../../history/test/integration/model.test.js')],
   ['replay-sessions', () => import('../../../history/test/integration/replay-sessions.test.js')],
