@@ -22,7 +22,15 @@ it.each([
   [
     'memory',
     () => memoryLog(),
-    ['restart', 'restart-cursor', ...SHARED, 'close', 'backfill', 'restart-follow', 'shared-follow'],
+    [
+      'restart',
+      'restart-cursor',
+      ...SHARED,
+      'close',
+      'backfill',
+      'restart-follow',
+      'shared-follow',
+    ],
   ],
   ['files', openFileLog, [...SHARED, 'shared-follow']],
   ['SQLite', openHistory, [...SHARED, 'shared-follow']],

@@ -181,8 +181,9 @@ describe('the roster', () => {
       ['ada', 2, EMITTER],
     ] as const) {
       const agent = await opened({ hub, hello, principal: { ...principal('emit'), name } });
-      for (let i = 0; i < sessions; i++)
+      for (let i = 0; i < sessions; i++) {
         await agent.say(buildWire({ session: `${name}${i}` }).event);
+      }
     }
     const peer = await opened({ hub, hello: CONSUMER, binding: { maxRosterBytes: 10_000 } });
     expect(await entries(peer)).toMatchObject(

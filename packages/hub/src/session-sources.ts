@@ -1,4 +1,4 @@
-import type { WireEvent } from '@aepkit/envelope';
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
 
 import { HubError } from './errors.js';
 import { FairMap, toKey } from './fair-map.js';
@@ -25,12 +25,12 @@ export class SessionSources {
    */
   admit(events: readonly WireEvent[], sender: string): void {
     const changed = new Map<string, readonly string[]>();
+    let previous: AepEvent | undefined;
     for (const [index, { event }] of events.entries()) {
       const { session, source, seq } = event;
       if (session === undefined || seq === undefined) continue;
-      const previous = events[index - 1]?.event;
-      const isSame = previous?.session === session && previous.source === source;
-      if (isSame && previous.seq !== undefined) continue;
+      if (previous?.session === session && previous.source === source) continue;
+      previous = event;
 
       const key = `${toKey(session)}\n${sender}`;
       const sources = changed.get(key) ?? this.#sources.get(key) ?? [];

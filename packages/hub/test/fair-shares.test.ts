@@ -87,8 +87,9 @@ it("consumers that don't read hold up no other replay of their sender", async ()
   const stalled = { write: () => false, drained: () => new Promise(() => undefined) };
   const sinks = Array.from({ length: MAX_REPLAYS }, () => Object.assign(new TestSink(), stalled));
   const reader = new TestSink();
-  for (const sink of [...sinks, reader])
+  for (const sink of [...sinks, reader]) {
     connect(hub, 'kim', sink).subscribe({ id: 's', from: 'all' });
+  }
   await settle();
   expect(reader.ids).toHaveLength(1);
 });

@@ -90,8 +90,9 @@ describe('many', () => {
       const idle = new TestSink();
       endpoint.hub.connect({ sink: idle, principal: EVERYTHING });
       for (let i = 0; i < most; i++) {
-        for (const seq of [1, 2])
+        for (const seq of [1, 2]) {
           await endpoint.hub.missed(EVERYTHING, { session: name(i), epoch: 0, seq });
+        }
       }
       expect(sink.closing).toBeUndefined();
       await endpoint.hub.missed(EVERYTHING, { session: name(most), epoch: 0, seq: 1 });

@@ -1,19 +1,7 @@
 import { BoundedMap, Tally } from '@aepkit/utils';
 
-import type { SessionBuffer } from './session-buffer.js';
+import type { ForeignEvent, SessionBuffer, Share } from './session-buffer.js';
 import { SortedList } from './sorted-list.js';
-import type { ForeignEvent } from './stored-event.js';
-
-/** What one sender has in the buffer. */
-export interface Share {
-  readonly sender: string;
-  /** The sessions that it started, least recently written first. */
-  readonly sessions: BoundedMap<SessionBuffer>;
-  /** Its Events without a position, in any session, oldest first. */
-  readonly foreign: SortedList<ForeignEvent>;
-  /** Those of them whose session has been evicted. */
-  readonly unanchored: SortedList<ForeignEvent>;
-}
 
 const byOffset = (a: ForeignEvent, b: ForeignEvent): number => a.offset - b.offset;
 

@@ -1,16 +1,18 @@
 import {
   type AepEvent,
   comparePositions,
+  dedupeKey,
   positionOf,
   type SeqPosition,
   sessionKey,
+  type WireEvent,
 } from '@aepkit/envelope';
 import { compareStored, isNextPosition } from '@aepkit/envelope/helpers';
+import type { BoundedMap } from '@aepkit/utils';
 
-import { SESSION_OVERHEAD_BYTES } from './memory.js';
-import type { Share } from './senders.js';
+import { detachString, foreignBytes, SESSION_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';
-import type { ForeignEvent, Owner, StoredEvent } from './stored-event.js';
+import { type Owner, StoredEvent, type StoreOptions } from './stored-event.js';
 
 /**
  * All buffers of one session name. Sources that use the same name own different sessions (AEP-0001
@@ -21,6 +23,17 @@ export interface SessionGroup {
   readonly buffers: Map<string, SessionBuffer>;
   /** Highest offset of an evicted Event with this session name, or 0. */
   evictedOffset: number;
+}
+
+/** What one sender has in the buffer. */
+export interface Share {
+  readonly sender: string;
+  /** The sessions that it started, least recently written first. */
+  readonly sessions: BoundedMap<SessionBuffer>;
+  /** Its Events without a position, in any session, oldest first. */
+  readonly foreign: SortedList<ForeignEvent>;
+  /** Those of them whose session has been evicted. */
+  readonly unanchored: SortedList<ForeignEvent>;
 }
 
 /** What's known about a session's earlier Events when its buffer is created. */
@@ -98,6 +111,38 @@ export class SessionBuffer {
       !isNextPosition(first, position)
     );
   }
+}
+
+/**
+ * A command or `attention.routed`. It refers to a session, but has its author's source and no
+ * position. So it takes the position of its anchor: the session's highest Event when it arrived
+ * (AEP-0003 §5).
+ */
+export class ForeignEvent extends StoredEvent {
+  /** Its source and id. */
+  readonly key: string;
+  /** Where its anchor is, if it has one. */
+  readonly buffer: SessionBuffer | undefined;
+  /** Its author's share, which it counts against. */
+  readonly share: Share;
+
+  constructor(wire: WireEvent, { buffer, share, ...options }: ForeignOptions) {
+    const { session = '', source } = wire.event;
+    const owner = {
+      session: buffer?.group.name ?? detachString(session),
+      source: detachString(source),
+    };
+    super(wire, { ...options, owner, position: buffer?.events.last ?? { epoch: 0, seq: 0 } });
+    this.key = dedupeKey({ source: owner.source, id: this.id });
+    this.buffer = buffer;
+    this.share = share;
+    this.bytes += foreignBytes(wire.event);
+  }
+}
+
+interface ForeignOptions extends Pick<StoreOptions, 'offset' | 'copy'> {
+  readonly buffer: SessionBuffer | undefined;
+  readonly share: Share;
 }
 
 /** Whether no Event can precede this one: `session.started`, or position (0, 0) (AEP-0003 §5). */

@@ -1,6 +1,5 @@
 import {
   type AepEvent,
-  dedupeKey,
   type EventHead,
   type SeqPosition,
   type StoredPosition,
@@ -11,13 +10,10 @@ import { parseStored } from '@aepkit/envelope/helpers';
 import {
   detachString,
   EVENT_OVERHEAD_BYTES,
-  foreignBytes,
   restoreText,
   type StoredText,
   storeText,
 } from './memory.js';
-import type { Share } from './senders.js';
-import type { SessionBuffer } from './session-buffer.js';
 
 /** Longer ids are copied, because searching the text for them takes too long. */
 const MAX_SLICED_ID_CHARS = 64;
@@ -29,7 +25,7 @@ export interface Owner {
 }
 
 /** Where and how to store an Event. */
-interface StoreOptions {
+export interface StoreOptions {
   readonly owner: Owner;
   readonly position: SeqPosition;
   readonly offset: number;
@@ -109,36 +105,4 @@ class ReplayedEvent implements WireEvent {
     this.#event ??= parseStored(this.json);
     return this.#event;
   }
-}
-
-/**
- * A command or `attention.routed`. It refers to a session, but has its author's source and no
- * position. So it takes the position of its anchor: the session's highest Event when it arrived
- * (AEP-0003 §5).
- */
-export class ForeignEvent extends StoredEvent {
-  /** Its source and id. */
-  readonly key: string;
-  /** Where its anchor is, if it has one. */
-  readonly buffer: SessionBuffer | undefined;
-  /** Its author's share, which it counts against. */
-  readonly share: Share;
-
-  constructor(wire: WireEvent, { buffer, share, ...options }: ForeignOptions) {
-    const { session = '', source } = wire.event;
-    const owner = {
-      session: buffer?.group.name ?? detachString(session),
-      source: detachString(source),
-    };
-    super(wire, { ...options, owner, position: buffer?.events.last ?? { epoch: 0, seq: 0 } });
-    this.key = dedupeKey({ source: owner.source, id: this.id });
-    this.buffer = buffer;
-    this.share = share;
-    this.bytes += foreignBytes(wire.event);
-  }
-}
-
-interface ForeignOptions extends Pick<StoreOptions, 'offset' | 'copy'> {
-  readonly buffer: SessionBuffer | undefined;
-  readonly share: Share;
 }

@@ -62,7 +62,8 @@ export class Tally<K> {
   #settle(entry: Entry<K>): void {
     for (;;) {
       const parent = entry.index === 0 ? undefined : this.#heap[(entry.index - 1) >> 1];
-      const [left, right] = [this.#heap[2 * entry.index + 1], this.#heap[2 * entry.index + 2]];
+      const left = this.#heap[2 * entry.index + 1];
+      const right = this.#heap[2 * entry.index + 2];
       const child = outranks(right, left) ? right : left;
       if (parent !== undefined && outranks(entry, parent)) this.#swap(entry, parent);
       else if (child !== undefined && outranks(child, entry)) this.#swap(entry, child);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { createRouter } from '../../src/index.js';
-import { commandOf, EVERYBODY, NOBODY, hand, peer, type TestPeer } from './support.js';
+import { commandOf, EVERYBODY, hand, NOBODY, peer, type TestPeer } from './support.js';
 
 type Step =
   | { readonly type: 'join'; readonly who: number; readonly kind: number }
