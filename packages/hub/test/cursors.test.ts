@@ -313,3 +313,11 @@ it.each([
     [{ offset: 4 }],
   ]);
 });
+
+it("a cursor isn't reused once its offset stands for other Events, as after a failover", async () => {
+  let tag = 'before';
+  const hub = createHub({ log: { ...memoryLog(), cursor: () => `${tag}:0` } });
+  expect(await takeCursor(hub)).toBe('before:0');
+  tag = 'after';
+  expect(await takeCursor(hub)).toBe('after:0');
+});

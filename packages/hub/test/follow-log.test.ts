@@ -146,6 +146,71 @@ it('after the log has lost its last commits, a follower does not save their offs
   expect(seqs).toEqual([0, 0]);
 });
 
+it('a follower that falls behind again while it catches up misses nothing', async () => {
+  const log = memoryLog();
+  await log.append([at(0)]);
+  await log.setBookmark?.('follow:test', '0');
+  const gate = withResolvers();
+  const { seqs } = follow(log, () => gate.promise);
+  await vi.advanceTimersByTimeAsync(0);
+  for (let seq = 1; seq <= 10; seq += 1) await append(log, at(seq, 'x'.repeat(1_000_000)));
+  gate.resolve();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(seqs).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+});
+
+it('a follower that keeps up never depends on a replay, however much it has handled', async () => {
+  const log = memoryLog();
+  const replay = vi.spyOn(log, 'replay');
+  const { seqs } = follow(log);
+  await vi.advanceTimersByTimeAsync(0);
+  for (let seq = 0; seq < 10; seq += 1) await append(log, at(seq, 'x'.repeat(1_000_000)));
+  expect([seqs.length, replay.mock.calls.length]).toEqual([10, 0]);
+});
+
+it('a catch-up that breaks off continues after the last Event that was handled', async () => {
+  const log = memoryLog(new ReplayBuffer({ chunk: 1 }));
+  await log.append([at(0), at(1), at(2)]);
+  await log.setBookmark?.('follow:test', '0');
+  vi.spyOn(log, 'replay').mockImplementationOnce(async function* (from) {
+    yield* log.replay(from, 1);
+    throw new Error('cut');
+  });
+  const { seqs } = follow(log);
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(seqs).toEqual([0, 1, 2]);
+});
+
+it("a follower doesn't repeat what another process has handled, but its own hadn't read", async () => {
+  const log: EventLog = { ...memoryLog(), sync: async () => void (await log.append([handled])) };
+  const handled = at(0);
+  await log.setBookmark?.('follow:test', '1');
+  const { seqs } = follow(log);
+  await vi.advanceTimersByTimeAsync(0);
+  await append(log, handled, at(1));
+  expect(seqs).toEqual([1]);
+});
+
+it("a bookmark beyond the end of the log doesn't make the next follower skip Events", async () => {
+  const log = memoryLog();
+  await log.setBookmark?.('follow:test', '5');
+  await follow(log).close();
+  await append(log, at(0));
+  const { seqs } = follow(log);
+  await vi.advanceTimersByTimeAsync(0);
+  expect(seqs).toEqual([0]);
+});
+
+it('a follower that could not save its offset tries again when it closes', async () => {
+  const log = memoryLog();
+  const { close } = follow(log);
+  await append(log, at(0));
+  vi.spyOn(log, 'setBookmark').mockRejectedValueOnce(new Error('the disk is full'));
+  await vi.advanceTimersByTimeAsync(5000);
+  await close();
+  expect(await log.bookmark?.('follow:test')).toBe('1');
+});
+
 it('on Cloudflare Workers, a call that was cancelled with its request holds up no other', async () => {
   vi.stubGlobal('navigator', { userAgent: 'Cloudflare-Workers' });
   const log = memoryLog();

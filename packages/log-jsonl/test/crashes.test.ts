@@ -12,7 +12,7 @@ import { basename, join } from 'node:path';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { event, fileMethods, padded, range, read, sender, setup } from './support.js';
+import { event, fileMethods, padded, range, read, readAll, sender, setup } from './support.js';
 
 /** A store that knows how much of each file has been flushed. */
 async function setupDisk() {
@@ -115,6 +115,21 @@ describe('a power failure', () => {
     },
   );
 
+  it('that empties a new file sends no cursor back before that file', async () => {
+    const { open, files } = await setup();
+    let lost = '';
+    for (const seq of [0, 1]) {
+      const before = await open();
+      await before.append([event(seq)]);
+      lost = before.cursor!();
+      await before.close();
+    }
+    truncateSync(files()[1]!, 0);
+    const log = await open();
+    expect(await log.resolveCursor!(lost)).toEqual({ offset: 1, hasGap: true });
+    expect(await log.resolveCursor!(log.cursor!())).toEqual({ offset: 1, hasGap: false });
+  });
+
   it('that undoes a batch also undoes the bookmark after it', async () => {
     const { open, files, size } = await setup();
     const before = await open();
@@ -149,6 +164,8 @@ describe.each([
 
   it.each<[string, (lines: string[]) => string[], unknown[]]>([
     ['an Event', (lines) => lines.with(5, '?'), [0, 1, 2, 'gap', 5, 6, 7, 8]],
+    ['two Events', (lines) => lines.toSpliced(4, 2, '?', '?'), [0, 1, 2, 'gap', 5, 6, 7, 8]],
+    ['an Event that leaves no trace', (lines) => lines.toSpliced(5, 1), [0, 1, 2, 'gap', 6, 7, 8]],
     ['a marker', (lines) => lines.with(3, '?'), ['gap', 3, 4, 5, 6, 7, 8]],
     [
       "a marker's sender",
@@ -185,6 +202,17 @@ describe.each([
     await log.missed!();
     expect(await read(log)).toEqual(['gap', ...range(2, 9)]);
     expect(await log.resolveCursor!(cursors[2]!)).toEqual({ offset: 9, hasGap: true });
+  });
+
+  it('in two places of a file is logged once, but each gives cursors a gap', async () => {
+    const { log, cursors, onError } = await damage((lines) => lines.with(11, '?').toSpliced(1, 1));
+    expect(await log.resolveCursor!(cursors[1]!)).toEqual({ offset: 6, hasGap: true });
+    expect(onError).toHaveBeenCalledOnce();
+  });
+
+  it('costs a replay of all only the Events up to it in their batch', async () => {
+    const { log } = await damage((lines) => lines.with(5, '?'));
+    expect(await readAll(log)).toEqual([0, 1, 2, 5, 6, 7, 8]);
   });
 
   it("to the marker of an upstream's loss doesn't hide the loss", async () => {

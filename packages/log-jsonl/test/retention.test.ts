@@ -1,6 +1,8 @@
 import { appendFileSync, cpSync, rmSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 
+import { wireEvent } from '@aepkit/envelope';
+import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/helpers';
 import type { Replayed } from '@aepkit/hub';
 import { buildWire } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
@@ -124,6 +126,25 @@ it('a replay of all fails if a file is deleted while it reads a quiet session', 
   await expect(Array.fromAsync(replay)).rejects.toMatchObject({ code: 'replay-evicted' });
 });
 
+it('a replay of all that ends before the oldest file stops there, whatever is deleted', async () => {
+  const log = await (await setup()).open({ maxBytes: 80_000, perSession: 1 });
+  await log.append([event(0, { session: 'quiet' }), event(1, { session: 'later' })]);
+  await fillFiles(log, 2, 11);
+  const seqs = [];
+  for await (const chunk of log.replay({ type: 'all' }, 1)) {
+    seqs.push(...seqsOf(chunk));
+    await fillFiles(log, 11, 12);
+  }
+  expect(seqs).toEqual([0]);
+});
+
+it('an Event above the default size limit is not mistaken for damage', async () => {
+  const log = await (await setup()).open({ bytes: 1 });
+  const data = { text: 'x'.repeat(DEFAULT_MAX_BYTES) };
+  await log.append([wireEvent({ ...event(0).event, data }, { maxBytes: Infinity }), event(1)]);
+  expect(await read(log)).toEqual([0, 1]);
+});
+
 it('an answer is stored even if its session has left the buffer', async () => {
   const log = await (await setup()).open({ sessions: 1 });
   await log.append([event(0), event(1, { session: 'other' })]);
@@ -226,6 +247,26 @@ it('bookmarks outlive the file that they were saved in', async () => {
   await before.close();
   const log = await open();
   expect([await log.bookmark('a'), await log.bookmark('b')]).toEqual(['new', 'kept']);
+});
+
+it("a new file's first commit doesn't put an old bookmark after the new one", async () => {
+  const { open } = await setup();
+  for (const [seq, text] of ['old', 'new'].entries()) {
+    const before = await open();
+    await Promise.all([before.setBookmark('a', text), before.append([event(seq)])]);
+    await before.close();
+  }
+  expect(await (await open()).bookmark('a')).toBe('new');
+});
+
+it('a cursor into the last block of a deleted file gets a gap', async () => {
+  const { open } = await setup();
+  const before = await open();
+  for (const seq of [0, 1]) await before.append([padded(seq, 140_000)]);
+  const cursor = before.cursor!();
+  await before.close();
+  const log = await open({ maxBytes: 80_000 });
+  expect(await log.resolveCursor!(cursor)).toEqual({ offset: 2, hasGap: true });
 });
 
 it('a lower limit makes room at the start, even in a single file, and offsets go on', async () => {

@@ -1,8 +1,11 @@
+import { once } from 'node:events';
+
 import type { CommittedBatch, EventLog, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { hasPostgres, type PostgresServer, startPostgres } from '@aepkit/testkit/postgres';
 import { skipUnless } from '@aepkit/testkit/system';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { withResolvers } from '@aepkit/utils';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { connect, type Database, type Query } from '../../src/database.js';
 import { migrate } from '../../src/migrations.js';
@@ -51,6 +54,8 @@ async function open() {
 
 const at = (session: string, seq = 0, more = {}) =>
   buildWire({ id: `${session}${seq}`, session, seq, ...more });
+const command = (session: string) =>
+  at(session, 0, { id: 'command', type: 'control.cancel', seq: undefined });
 const sender = (name: string) => ({ name, mayAdopt: false, isExempt: () => false });
 
 async function replayed(log: EventLog, from: ReplayFrom, hint?: ReplayHint): Promise<string[]> {
@@ -234,6 +239,155 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     await here.append([at('a')]);
     await here.append([at('b')]);
     expect(here.commits.map((each) => each.followsLoss === true)).toEqual([true, false]);
+  });
+
+  it('each loss is reported, though a poll finds it before any commit follows', async () => {
+    const [here, there] = [await open(), await open()];
+    for (const session of ['a', 'b']) {
+      await there.missed();
+      await here.sync();
+      await there.append([at(session)]);
+      await here.sync();
+    }
+    expect(here.commits.map((each) => each.followsLoss)).toEqual([true, true]);
+  });
+
+  it('a loss is reported after a failover has undone one at a higher offset', async () => {
+    const here = await open();
+    await here.append([at('a'), at('b')]);
+    await here.missed();
+    await db.read('UPDATE aepkit.retention SET missed = -1');
+    await failOver(0);
+    await here.sync();
+    await (await open()).missed();
+    await here.append([at('c')]);
+    expect(here.commits.at(-1)?.followsLoss).toBe(true);
+  });
+
+  it('a cursor that a failover has undone is refused, though no commit ends at its offset', async () => {
+    const log = await open();
+    await log.append([at('a')]);
+    const lost = log.cursor();
+    await failOver(0);
+    expect(await log.resolveCursor(lost)).toBeUndefined();
+    await log.append([at('b'), at('c')]);
+    expect(await log.resolveCursor(lost)).toBeUndefined();
+  });
+
+  it('a process resets only if Events expire before it has read them', async () => {
+    const [here, there] = [await open(), await open()];
+    const onReset = vi.fn();
+    here.onReset(onReset);
+    await here.append([at('a')]);
+    await there.append([at('b')]);
+    await expireUpTo(1);
+    await here.sync();
+    expect(onReset).not.toHaveBeenCalled();
+    // Without `tidy`, the process still finds its last commit.
+    here.intercept('AS feed', async (run) => {
+      await there.append([at('c')]);
+      await db.read('SELECT aepkit.expire(-60000)');
+      return await run();
+    });
+    await here.sync();
+    expect(onReset).toHaveBeenCalledOnce();
+  });
+
+  it('a process reads a full page of small Events before the duplicate that follows them', async () => {
+    const [here, there] = [await open(), await open()];
+    const small = { source: 'aep://t/agent/a', data: undefined };
+    const events = Array.from({ length: 1001 }, (_, seq) => at('a', seq, small));
+    await there.append([...events, events[0]!]);
+    await here.sync();
+    expect(here.emitted().slice(999)).toEqual(['a999 admitted', 'a1000 admitted', 'a0 duplicate']);
+  });
+
+  it('tidying keeps recent commits and duplicates for a process that is behind', async () => {
+    const [here, there] = [await open(), await open()];
+    here.intercept('AS feed', async (run) => {
+      await there.append([at('a'), at('a'), at('b')]);
+      await db.read(
+        "INSERT INTO aepkit.deleted SELECT session, name_key, 0, 0, 0, last_pos FROM aepkit.sessions WHERE name = 'b'",
+      );
+      await tidy(db.read);
+      return await run();
+    });
+    await here.sync();
+    expect(here.emitted().slice(0, 2)).toEqual(['a0 admitted', 'a0 duplicate']);
+  });
+
+  it('tidying keeps a partition with an Event at either end, or with room left', async () => {
+    const log = await open();
+    await db.read('UPDATE aepkit.head SET partition_size = 2');
+    await log.append([at('a')]);
+    await log.append([at('b'), at('c'), at('c'), at('c')]);
+    await expireUpTo(1);
+    await log.append([at('d')]);
+    expect(await replayed(log, { ...START, offset: 1 })).toEqual(['b0', 'c0', 'd0']);
+  });
+
+  it('nothing expires if an extension has turned retention off', async () => {
+    const log = await open();
+    await log.append([at('a')]);
+    await db.read('UPDATE aepkit.retention SET is_enabled = false');
+    await expireUpTo(1);
+    expect(await replayed(log, START)).toEqual(['a0']);
+  });
+
+  it('retention keeps a session that has got an Event since it was found empty', async () => {
+    const log = await open();
+    await log.append([at('a')]);
+    await db.read('SELECT aepkit.forget(array_agg(session)) FROM aepkit.sessions');
+    expect(await replayed(log, { type: 'all' })).toEqual(['a0']);
+  });
+
+  it("a command that expires doesn't count as one of its session's Events", async () => {
+    const log = await open();
+    await log.append([at('a'), command('a')]);
+    await log.append([at('a', 1)]);
+    await expireUpTo(2);
+    expect(await replayed(log, { type: 'all' })).toEqual(['a1']);
+  });
+
+  it('a replay that looks up its Events finds the first one after a page without any', async () => {
+    const log = await open();
+    await log.append([...buildSession(500, { session: 'a' }), command('a')]);
+    await db.read('UPDATE aepkit.head SET pos = 50000; INSERT INTO aepkit.commits VALUES (50000)');
+    await log.sync();
+    expect(await replayed(log, START, { typePrefixes: ['control.'] })).toEqual(['command']);
+  });
+
+  it('a task is stopped when another process has its lease, and restarts when it is free', async () => {
+    const log = await open();
+    let started = withResolvers<AbortSignal>();
+    log.lead('task', async (signal) => {
+      started.resolve(signal);
+      if (!signal.aborted) await once(signal, 'abort');
+    });
+    const first = await started.promise;
+    started = withResolvers();
+    await db.read("UPDATE aepkit.followers SET holder = gen_random_uuid(), lease = 'infinity'");
+    await vi.waitUntil(() => first.aborted, { timeout: 30_000 });
+    await db.read("UPDATE aepkit.followers SET lease = '-infinity'");
+    expect((await started.promise).aborted).toBe(false);
+  });
+
+  it("a task doesn't start on a lease that has run out before the reply arrives", async () => {
+    const log = await open();
+    const task = vi.fn((signal: AbortSignal) => once(signal, 'abort').then(() => undefined));
+    const callsBeforeRenewal = withResolvers<number>();
+    const now = performance.now.bind(performance);
+    using clock = vi.spyOn(performance, 'now');
+    log.intercept('INTO aepkit.followers', (run) => {
+      clock.mockImplementation(() => now() + 6000);
+      log.intercept('INTO aepkit.followers', (renew) => {
+        callsBeforeRenewal.resolve(task.mock.calls.length);
+        return renew();
+      });
+      return run();
+    });
+    log.lead('task', task);
+    expect(await callsBeforeRenewal.promise).toBe(0);
   });
 
   it('of two senders that start a session in one commit, only the first is stored', async () => {

@@ -243,6 +243,55 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
     expect(await replayed(log, after('a', 2))).toEqual(['a3']);
   });
 
+  it("an earlier epoch that expires late doesn't hide the gap in a later one", async () => {
+    const log = await open();
+    for (const [epoch, seq] of [
+      [1, 1],
+      [0, 0],
+      [1, 2],
+    ] as const) {
+      await log.append([at('a', seq, { epoch })]);
+    }
+    for (const offset of [1, 2]) await expireUpTo(offset);
+    expect(await replayed(log, after('a', 5))).toEqual(['gap until 2', 'a2']);
+  });
+
+  it('a consumer that has all expired Events gets no gap, even if the start is unknown', async () => {
+    const log = await open();
+    for (const seq of [5, 9]) await log.append([at('a', seq)]);
+    await expireUpTo(1);
+    expect(await replayed(log, after('a', 5))).toEqual(['a9']);
+  });
+
+  it("a gap marker doesn't name the expired Event that a command follows", async () => {
+    const log = await open();
+    await log.append([at('a', 0), at('a', 1)]);
+    await log.append([at('a', 0, { type: 'control.cancel', seq: undefined }), at('a', 2)]);
+    await expireUpTo(2);
+    expect((await replayed(log, after('a', 0)))[0]).toBe('gap until 2');
+  });
+
+  it('a session that fills several pages has one gap marker, and keeps its neighbors in order', async () => {
+    const log = await open();
+    const large = { data: { text: 'x'.repeat(300_000) } };
+    await log.append([
+      at('a', 0),
+      at('a', 1),
+      at('b', 5, large),
+      at('b', 5),
+      at('c', 0),
+      at('c', 1),
+    ]);
+    const positions = ['a', 'b', 'c'].map((session) => ({ session, epoch: 0, seq: 0 }));
+    expect(await replayed(log, { type: 'positions', positions })).toEqual([
+      'a1',
+      'gap until 5',
+      'b5',
+      'b5',
+      'c1',
+    ]);
+  });
+
   it('retention frees a session only if it has no Events left and no connected emitter', async () => {
     const log = await open();
     const router = log.createRouter();

@@ -143,3 +143,15 @@ if (tested.isFile) {
     expect(await told(store.history, start)).toEqual(['s2 0:0']);
   });
 }
+
+it('a replay of some types includes each session that has them', async () => {
+  await using store = await testStore();
+  await store.history.append([at(0), at(0, OTHER)]);
+  const hint = { typePrefixes: ['tool.'] };
+  expect(await told(store.history, ALL, undefined, hint)).toEqual([
+    's1 0:0',
+    '/s1',
+    's2 0:0',
+    '/s2',
+  ]);
+});

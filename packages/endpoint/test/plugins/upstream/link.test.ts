@@ -3,6 +3,7 @@ import { PassThrough } from 'node:stream';
 import type { ResumeItem } from '@aepkit/client/resume';
 import type { WireEvent } from '@aepkit/envelope';
 import { type EventLog, HubError, memoryLog } from '@aepkit/hub';
+import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildSession, buildWire, tick, watchLog } from '@aepkit/testkit';
 import { withResolvers } from '@aepkit/utils';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
@@ -10,6 +11,7 @@ import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { CHAIN_MEMBER, chainToJson, LocalChain } from '../../../src/plugins/upstream/chain.js';
 import { Link } from '../../../src/plugins/upstream/link.js';
 import * as upstreams from '../../../src/plugins/upstream/open-upstream.js';
+import { Progress } from '../../../src/plugins/upstream/progress.js';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -175,6 +177,31 @@ it('after a failover, a link goes back to the cursor that the log still has', as
   expect([saved(), await progress().loadCursor!()]).toEqual([['old'], 'old']);
 });
 
+it('a link saves cursors again after a failover, and goes back after the next one too', async () => {
+  const { log, reset } = bookmarkedLog('old');
+  const { progress } = await openLink(log);
+  for (const cursor of ['first', 'second']) {
+    const before = progress();
+    await before.saveCursor!(`${cursor} last-event`);
+    reset();
+    while (progress() === before) await vi.advanceTimersByTimeAsync(100);
+    expect(await progress().loadCursor!()).toBe(cursor);
+  }
+});
+
+it('a link keeps its positions through a stream that has none', async () => {
+  const { progress } = await openLink();
+  const { mock } = vi.mocked(upstreams.openUpstream);
+  const reached = [{ source: 'aep://test/agent/a1', session: 's1', epoch: 0, seq: 7 }];
+  for (const [index, positions] of [reached, []].entries()) {
+    const stream = mock.results[index]!.value as ReturnType<typeof upstreams.openUpstream>;
+    vi.spyOn(stream.subscription, 'positions').mockReturnValue(positions);
+    await stream.close();
+    while (mock.calls.length === index + 1) await vi.advanceTimersByTimeAsync(100);
+    expect(await progress().load()).toEqual(reached);
+  }
+});
+
 it('a link carries on if a cursor cannot be saved', async () => {
   const { log, saved } = bookmarkedLog();
   const { progress, until } = await openLink(log);
@@ -206,6 +233,17 @@ it.each([
   const log = { ...bookmarkedLog(cursor).log, ...more };
   await log.append([0, 2, 1].map((seq) => buildWire({ seq })));
   expect(await (await openLink(log)).progress().load()).toMatchObject(positions);
+});
+
+it("a link to an upstream without cursors resumes each source from what's left in a database", async () => {
+  const log = { ...memoryLog(new ReplayBuffer({ perSession: 1 })), findOwner: vi.fn() };
+  const other = buildWire({ seq: 0, source: 'aep://test/agent/a2' });
+  await log.append([buildWire({ seq: 0 }), buildWire({ seq: 1 }), other]);
+  const options = { url: '', hasCursors: false, flush: vi.fn(), onError: vi.fn() };
+  expect((await Progress.restore({ log, ...options })).load()).toMatchObject([
+    { seq: 1 },
+    { seq: 0 },
+  ]);
 });
 
 /** Opens a link whose hub rejects the session `taken`. `history` lists what it has done. */
@@ -258,6 +296,27 @@ it('a link records a pending loss when it closes', async () => {
   await send(0, 1);
   await link.close();
   expect(history).toEqual(['loss', 'after1', 'loss']);
+});
+
+it("a link keeps its old cursor if it closes before a rejected Event's loss is stored", async () => {
+  const { log, saved } = bookmarkedLog('old');
+  const { link, hub, send, progress } = await openRejecting(log);
+  await send(0, 1);
+  hub.missed.mockRejectedValue(new Error('the disk is full'));
+  await Promise.all([progress().saveCursor!('new'), link.close()]);
+  expect(saved()).toEqual(['old']);
+});
+
+it('an Event that is rejected while a loss is being written gets a later one', async () => {
+  const { link, hub, send } = await openRejecting();
+  await send(0, 1);
+  const written = withResolvers<undefined>();
+  hub.missed.mockReturnValueOnce(written.promise);
+  await vi.advanceTimersByTimeAsync(30_000);
+  await send(2);
+  written.resolve(undefined);
+  await link.close();
+  expect(hub.missed).toHaveBeenCalledTimes(3);
 });
 
 it('a rejected Event that arrives again is no further loss', async () => {

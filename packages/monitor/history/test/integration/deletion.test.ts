@@ -7,7 +7,17 @@ import { openReader, withDatabase } from '../../src/database.js';
 import { finishDeletion, startDeletion } from '../../src/deletion.js';
 import type { History } from '../../src/index.js';
 import { STEP_CHARS } from '../../src/reader.js';
-import { arrive, at, command, from, position, replay, tested, testStore } from '../support.js';
+import {
+  arrive,
+  at,
+  command,
+  from,
+  position,
+  replay,
+  tested,
+  testStore,
+  told,
+} from '../support.js';
 
 const SECRET = 'plainly-visible-text';
 
@@ -172,6 +182,19 @@ it('a replay of one session notices if its last Event is deleted just before it 
   await expect(chunks.next()).rejects.toMatchObject({ code: 'replay-evicted' });
 });
 
+it('a replay of one session reports a deletion after its offset, but not one at it', async () => {
+  await using store = await testStore();
+  const { history } = store;
+  await history.append([at(0, { session: 'b' })]);
+  await history.append(Array.from({ length: 1001 }, (_, seq) => at(seq)));
+  await history.delete([1]);
+  const read = (offset: number) =>
+    told(history, { type: 'offset', offset }, undefined, { sessions: new Set(['b']) });
+  await expect(read(0)).rejects.toMatchObject({ code: 'replay-evicted' });
+  await history.append([at(1, { session: 'b', time: '2100-01-01T00:00:00Z' })]);
+  expect(await read(1)).toEqual(['b 0:1']);
+});
+
 it('a cursor outlives the deletion of its last Event, with a gap', async () => {
   await using store = await testStore();
   const { history } = store;
@@ -182,6 +205,19 @@ it('a cursor outlives the deletion of its last Event, with a gap', async () => {
   // PostgreSQL can still tell that nothing after the cursor is gone.
   expect(await history.resolveCursor!(cursor)).toEqual({ offset: 1, hasGap: tested.isFile });
   expect(await history.resolveCursor!(`${'0'.repeat(16)}:2`)).toBeUndefined();
+});
+
+it('a cursor is refused by a log that is shorter, or has another Event at its offset', async () => {
+  let cursor;
+  {
+    await using original = await testStore();
+    await original.history.append([at(0)]);
+    cursor = original.history.cursor!();
+  }
+  await using store = await testStore();
+  expect(await store.history.resolveCursor!(cursor)).toBeUndefined();
+  await store.history.append([at(0)]);
+  expect(await store.history.resolveCursor!(cursor)).toBeUndefined();
 });
 
 it('prune keeps sessions with an Event or a command after keepAfter', async () => {

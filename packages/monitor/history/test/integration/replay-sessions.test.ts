@@ -255,6 +255,12 @@ describe('replay of everything', () => {
     expect(ends).toEqual(names.map((name) => `/${name}`));
   });
 
+  it('a replay of everything has both Events of a position at the end of a page', async () => {
+    await using store = await testStore();
+    await store.history.append([at(0, { data: { large: 'x'.repeat(300_000) } }), at(0), at(1)]);
+    expect(await told(store.history, ALL)).toEqual(['s1 0:0', 's1 0:0', 's1 0:1', '/s1']);
+  });
+
   it('a replay of everything leaves Events of agents out, which belong to no session', async () => {
     await using store = await testStore();
     const agent = at(0, { type: 'agent.started', session: undefined, seq: undefined });
@@ -397,6 +403,23 @@ describe('Events without a position', () => {
 });
 
 describe('a replay up to an offset', () => {
+  it.each([{ sessions: new Set(['s2']) }, { typePrefixes: ['run.', 'run.started'] }])(
+    'a replay that looks up its Events returns those in its range once, in log order (%#)',
+    async (hint) => {
+      await using store = await testStore();
+      const run = (seq: number) =>
+        at(seq, { session: 's2', type: 'run.started', run: 'r', data: {} });
+      const others = Array.from({ length: 1000 }, (_, seq) => at(seq));
+      await store.history.append([run(0), run(2), ...others, run(1)]);
+      const upTo = store.history.offset();
+      await store.history.append([run(3)]);
+      expect(await told(store.history, { type: 'offset', offset: 1 }, upTo, hint)).toEqual([
+        's2 0:2',
+        's2 0:1',
+      ]);
+    },
+  );
+
   it('a replay up to an offset ignores later commits', async () => {
     await using store = await testStore({ buffer: 3 });
     await store.history.append([0, 1, 2, 4].map((seq) => at(seq)));
