@@ -390,6 +390,14 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     expect(await callsBeforeRenewal.promise).toBe(0);
   });
 
+  it("a process's own loss doesn't hide another's", async () => {
+    const [here, there] = [await open(), await open()];
+    await there.missed();
+    await here.missed();
+    await here.append([at('a')]);
+    expect(here.commits).toMatchObject([{ followsLoss: true }]);
+  });
+
   it('of two senders that start a session in one commit, only the first is stored', async () => {
     const log = await open();
     const results = await Promise.allSettled([
