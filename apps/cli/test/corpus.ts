@@ -97,7 +97,7 @@ export function mixedCorpus(): string[] {
   texts.push(texts[0] ?? '');
   for (const name of NAMES) {
     texts.push(
-      placed(name, 'named', 1),
+      placed(name, `named-${String(texts.length % 2)}`, 1),
       placed('namer', name, 1),
       placed(name, name, 1),
       heartbeat(name),
