@@ -11,7 +11,7 @@ import {
 } from '@aepkit/client/control';
 import { type AepEvent, createId, type JsonObject, sourceUri } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
-import { callbackSink, type Hub, HubError, type PeerConnection } from '@aepkit/hub';
+import { callbackSink, type Hub, HubError, MAX_SOURCES, type PeerConnection } from '@aepkit/hub';
 import { findAllowProblem } from '@aepkit/preview';
 import { needsWholeText, shownIn } from '@aepkit/taxonomy';
 import { RouteError } from '@aepkit/utils/http';
@@ -20,12 +20,6 @@ import { findEvent, findSummary } from './views.js';
 
 /** Maximum number of requests to read that share a timestamp. */
 export const MAX_PER_MILLISECOND = 200;
-/**
- * How many sources `hasLookalike` checks. Real sessions have only a few, so it fails closed at this
- * limit.
- */
-const MAX_SOURCES = 20;
-
 /**
  * Matches the identity that `aep` uses over a WebSocket, so the agent recognizes an `--id` retry.
  */
@@ -150,6 +144,7 @@ async function hasLookalike(
   { id, source, session = '' }: AepEvent,
 ): Promise<boolean> {
   const sessions = await history.sessions({ session, limit: MAX_SOURCES });
+  // Real sessions have only a few sources, so fail closed.
   if (sessions.length === MAX_SOURCES) return true;
 
   const others = sessions.filter((other) => other.source !== source);

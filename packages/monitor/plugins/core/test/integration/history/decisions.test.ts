@@ -200,10 +200,10 @@ describe('a decision', () => {
   it('is refused if the session has too many sources to look for a copy', async () => {
     const { ask, tell, decide } = await start();
     const [first, second] = [await ask(), await ask()];
-    for (let count = 2; count < 20; count++) await tell({ source: `aep://test/other-${count}` });
+    for (let count = 2; count < 16; count++) await tell({ source: `aep://test/other-${count}` });
     expect(await decide(first)).toBe('accepted');
 
-    await tell({ source: 'aep://test/other-20' });
+    await tell({ source: 'aep://test/other-16' });
     expect(await decide(second)).toMatchObject(refusal(409, 'ambiguous'));
   });
 });

@@ -96,14 +96,15 @@ async function bench(
   const { ceiling, ...more } = deps;
   const clock = fakeClock();
   const log: EventLog = {
-    append: async (batch) => {
+    append: async (batch, sender) => {
       await fixture.latch;
       if (fixture.failing) throw new Error('disk full');
-      const committed = history.append(batch);
+      const committed = history.append(batch, sender);
       lastCommit = committed;
       if (fixture.afterCommit !== undefined) await committed.then(fixture.afterCommit);
       return await committed;
     },
+    findOriginal: (command) => history.findOriginal!(command),
     onCommit: (listener) => history.onCommit(listener),
     replay: (...all) => history.replay(...all),
     offset: () => history.offset(),
@@ -622,12 +623,14 @@ describe('the wait of a permission prompt', () => {
     await bench(async (fixture) => {
       const { request, answer } = await fixture.hold();
       const latch = Promise.withResolvers<undefined>();
-      const sent = fixture.send(fixture.dispatcher.respond(request!, { option: 'allow' }).wire);
-      fixture.latch = latch.promise;
+      // The command gets through, but its acknowledgment has to wait.
+      fixture.onEvent = () => (fixture.latch = latch.promise);
+      const { wire, outcome } = fixture.dispatcher.respond(request!, { option: 'allow' });
+      await fixture.send(wire);
       await fixture.clock.advance(60_000);
       expect(await answer()).toBeUndefined();
       latch.resolve(undefined);
-      await sent;
+      await outcome;
       expect(await answer()).toMatchObject({ outcome: 'answered' });
       expect(types(fixture.events)).not.toContain('attention.timeout');
     });
