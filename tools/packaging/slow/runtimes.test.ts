@@ -46,14 +46,19 @@ const token = 'a-token-for-the-runtimes';
 /** The agent and the name of each session that has ended at one of the two servers below. */
 const ended = new Set<unknown>();
 const dispatcher = createDispatcher({ source: 'aep://host/agent/kim', agent: 'kim' });
-const onEvent: ServerOptions['onEvent'] = async (event) => {
+const recordEnd: ServerOptions['onEvent'] = (event) => {
   if (event.type === 'session.ended') ended.add(event.agent).add(event.session);
+};
+const onEvent: ServerOptions['onEvent'] = async (event) => {
+  recordEnd(event);
   if (event.type !== 'attention.requested') return;
   await using client = connect(withSocket, { token });
   const answer = dispatcher.respond(event, { option: 'allow' }).wire;
   await vi.waitUntil(async () => (await client.command(answer)).type === 'sent', 10_000);
 };
-const [full, plain] = [createServer({ token, onEvent }), createServer({ token, onEvent })];
+const full = createServer({ token, onEvent });
+// Nobody can answer there, and trying would hold up the session's later Events.
+const plain = createServer({ token, onEvent: recordEnd });
 const withSocket = await full.listen(0);
 const plainPort = await reservePort();
 const plainServer = createHttpServer(plain.handle).listen(plainPort, '127.0.0.1');
