@@ -50,8 +50,9 @@ type Task = (signal: AbortSignal) => Promise<void>;
  * @throws RangeError if `graceMs` is invalid
  * @example
  * ```ts
- * const follower = followLog(log, 'export', ({ events }) => broker.send(events.map(({ json }) =>
- * json)));
+ * const follower = followLog(log, 'export', async ({ events }) => {
+ *   await broker.send(events.map(({ json }) => json));
+ * });
  * ```
  */
 export function followLog(
