@@ -27,13 +27,18 @@ export interface Sources {
    * Settings of other programs that share the file and environment, so aren't reported as unknown.
    */
   readonly foreign?: Settings;
+  /**
+   * Keys of settings that an earlier version had, each with what to do instead. In a flag, a
+   * variable or the file, they cause a warning instead of an error.
+   */
+  readonly removed?: Readonly<Record<string, string>> | undefined;
 }
 
 /** The effective values, and where each came from. */
 export interface Resolved<T extends Settings> {
   readonly values: Values<T>;
   readonly origins: { readonly [K in keyof T]: ConfigOrigin };
-  /** Human-readable warnings about variables that look like typos. */
+  /** Human-readable warnings about removed settings, and variables that look like typos. */
   readonly warnings: readonly string[];
 }
 
@@ -59,12 +64,35 @@ export function resolveSettings<const T extends Settings>(
 ): Resolved<T> {
   checkKeys(settings, sources);
   const resolved = resolveSome(settings, sources);
-  const typos = findTypos(sources.env ?? {}, { ...sources.foreign, ...settings });
+  const typos = findTypos(settings, sources);
   for (const [key, setting] of Object.entries(settings)) {
     if (setting.guardsAccess !== true || resolved.origins[key] !== 'default') continue;
     checkUnsetOnPurpose(key, variableName(key, setting), sources, typos);
   }
-  return { ...resolved, warnings: typos.map(describeTypo) };
+  return {
+    ...resolved,
+    warnings: [...warnOfRemoved(settings, sources), ...typos.map(describeTypo)],
+  };
+}
+
+function warnOfRemoved(
+  settings: Settings,
+  { removed = {}, flags = {}, env = {}, file }: Sources,
+): string[] {
+  const inFile = parseFile(file);
+  return Object.entries(removed).flatMap(([key, advice]) => {
+    // A plugin may have taken the name.
+    if (Object.hasOwn(settings, key)) return [];
+    const variable = variableName(key);
+    const places = [
+      Object.hasOwn(flags, key) && `--${key}`,
+      Boolean(env[variable]) && variable,
+      Object.hasOwn(inFile, key) && `${key}${formatLocation(key, file)}`,
+    ];
+    return places
+      .filter((place) => place !== false)
+      .map((place) => `${place} is ignored, because this setting has been removed. ${advice}`);
+  });
 }
 
 /** A script that loses a secret, or misspells its variable, must not start an open server. */
@@ -123,7 +151,7 @@ export function checkCopyable(objects: Readonly<Record<string, object | undefine
 
 export function checkKeys(
   settings: Settings,
-  { options = {}, flags = {}, file, foreign = {} }: Sources,
+  { options = {}, flags = {}, file, foreign = {}, removed = {} }: Sources,
 ): void {
   for (const key of Object.keys(options)) {
     if (!Object.hasOwn(settings, key)) {
@@ -132,10 +160,12 @@ export function checkKeys(
   }
   for (const key of Object.keys(flags)) {
     const hasFlag = Object.hasOwn(settings, key) && settings[key]?.flag !== false;
-    if (!hasFlag) throw unknownKeyError(settings, key, 'flag', `flag --${key}`);
+    if (!hasFlag && !Object.hasOwn(removed, key)) {
+      throw unknownKeyError(settings, key, 'flag', `flag --${key}`);
+    }
   }
   for (const key of Object.keys(parseFile(file))) {
-    const isKnown = Object.hasOwn(settings, key) || Object.hasOwn(foreign, key);
+    const isKnown = [settings, foreign, removed].some((keys) => Object.hasOwn(keys, key));
     if (!isKnown) {
       throw unknownKeyError(settings, key, 'file', `setting ${key}${formatLocation(key, file)}`);
     }
@@ -164,10 +194,13 @@ function describeTypo({ name, suggestion }: Typo): string {
   return `${name} is not a setting; did you mean ${suggestion}?`;
 }
 
-function findTypos(env: NonNullable<Sources['env']>, settings: Settings): Typo[] {
+function findTypos(settings: Settings, { env = {}, foreign, removed = {} }: Sources): Typo[] {
   // `AEP_STATE` isn't a setting, but `stateFolder` reads it, so don't flag it as a typo of
   // `AEP_STORE`.
-  const names = Object.entries(settings).map(([key, setting]) => variableName(key, setting));
+  const names = [
+    ...Object.entries({ ...foreign, ...settings }).map(([key, row]) => variableName(key, row)),
+    ...Object.keys(removed).map((key) => variableName(key)),
+  ];
   const knownNames = ['STATE', ...names.map((name) => name.slice(PREFIX.length))];
   return Object.keys(env).flatMap((name) => {
     const word = name.slice(PREFIX.length);
