@@ -19,6 +19,9 @@ const NO_ROOM: Refused = {
     "the command doesn't fit into the log. Send a smaller one, or have the operator raise buffer-bytes",
 };
 
+/** The part of a log that storing a command needs. */
+export type CommandLog = Pick<EventLog, 'append' | 'findOriginal' | 'durable'>;
+
 /**
  * Stores a command, which may only be delivered afterwards. A log drops an Event whose source and
  * id it already has, so a command that borrowed them would run without a record, or under someone
@@ -28,7 +31,7 @@ const NO_ROOM: Refused = {
  * @throws the log's error if it fails
  */
 export async function storeCommand(
-  log: Pick<EventLog, 'append' | 'findOriginal' | 'durable'>,
+  log: CommandLog,
   command: WireEvent,
   sender: string,
 ): Promise<Routed | Refused> {

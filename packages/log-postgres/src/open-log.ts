@@ -10,10 +10,10 @@ import { Leases } from './leases.js';
 import { migrate } from './migrations.js';
 import { replay } from './replay.js';
 import { expire, tidy } from './retention.js';
+import { PostgresTransport } from './router-transport.js';
 import { LOG_SCHEMA } from './schema.js';
 import { findSender, findSessions } from './senders.js';
 import { SharedLog } from './shared-log.js';
-import { SharedRouter } from './shared-router.js';
 import { sqlInteger } from './sql.js';
 
 const RETENTION_MS = 7 * 86_400_000;
@@ -126,7 +126,7 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
   });
 
   const leases = new Leases(db.log, shared, onError);
-  let router: SharedRouter | undefined;
+  let transport: PostgresTransport | undefined;
   let closed: Promise<void> | undefined;
 
   function listen(name: 'commit' | 'reset', listener: (...values: never) => void): () => void {
@@ -136,7 +136,7 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
 
   async function close(): Promise<void> {
     closing.abort();
-    await Promise.all([...tasks, leases.close(), router?.close()]);
+    await Promise.all([...tasks, leases.close(), transport?.close()]);
     await shared.drained();
     await db.close();
   }
@@ -167,11 +167,11 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
         typePrefixes: hint?.typePrefixes,
       }),
     createRouter(routing = {}) {
-      if (router !== undefined) {
+      if (transport !== undefined) {
         throw new TypeError('this log already has a router. Open one log for each server');
       }
-      router = new SharedRouter(db.log, shared, routing);
-      return router;
+      transport = new PostgresTransport(db.log, shared, routing);
+      return transport.router;
     },
     close() {
       closed ??= close();

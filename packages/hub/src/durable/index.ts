@@ -18,3 +18,5 @@ export {
   unknownSessionEnd,
   UPPER_BOUND,
 } from './replay-rules.js';
+export { type RouterTransport, SharedRouter } from './shared-router.js';
+export type { CommandLog } from '../stored-command.js';
