@@ -8,9 +8,10 @@ import {
 } from '@aepkit/endpoint/plugins';
 import type { Log } from '@aepkit/plugin';
 
+import { postgresPlugin } from './provided-log.js';
 import { relayStore } from './store.js';
 
-/** The relay: an endpoint that stores Events in memory, in files or in PostgreSQL. */
+/** The relay: an endpoint that stores Events in memory, in files, in PostgreSQL or in a plugin's log. */
 export const RELAY = {
   role: 'relay',
   store: relayStore,
@@ -22,6 +23,7 @@ export const RELAY = {
     weidaPlugin,
     subscriptionsPlugin,
     upstreamPlugin,
+    postgresPlugin,
   ],
   optional: ['identity', 'redact', 'subscriptions', 'upstream', 'weida'],
 } as const;

@@ -1,26 +1,25 @@
 import { choice, integer, string, type Values } from '@aepkit/config';
-import { defineStore, type OpenStore, wrapErrors } from '@aepkit/endpoint';
+import { defineStore, type OpenStore, SILENT_LOG, wrapErrors } from '@aepkit/endpoint';
 import { createId } from '@aepkit/envelope';
 import { memoryLog } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { readPrivateFile } from '@aepkit/utils/files';
 
-const DAY_MS = 86_400_000;
+import { isUrl, prepareLog } from './provided-log.js';
 
 const settings = {
   store: string({
-    help: 'Keeps Events across restarts: in a folder, or in a PostgreSQL database that several relays can share, such as `postgres://aepkit@db.example/aepkit`. Without it, they stay in memory.',
+    help: 'Keeps Events across restarts: in a folder, or at a URL that several relays can share, such as `postgres://aepkit@db.example/aepkit`. Plugins add schemes, such as `nats://`. Without it, they stay in memory.',
   }),
   'store-password-file': string({
-    help: 'File containing the database password. Falls back to `PGPASSWORD`.',
+    help: 'File containing the password for a `store` URL. PostgreSQL falls back to `PGPASSWORD`.',
   }),
   'store-days': integer({
     default: 7,
     min: 1,
     max: 36_500,
     unit: 'days',
-    help: 'How long a database keeps Events.',
+    help: 'How long a `store` with a URL keeps Events.',
   }),
   'store-mb': integer({
     default: 512,
@@ -60,11 +59,18 @@ const settings = {
 
 type StoreValues = Values<typeof settings>;
 
-/** Chooses one of the kit's three logs. */
+/** Keeps Events in memory, in a folder, or in the log of a plugin. */
 export const relayStore = defineStore({
   settings,
   tokenFiles: (values) => ({ ownerToken: values['owner-token'] }),
-  open(values, log) {
+  async check(values, plugins) {
+    const { store } = values;
+    if (store === undefined || !isUrl(store)) return;
+    await withStoreErrors(async () =>
+      (await prepareLog(store, values, plugins, SILENT_LOG)).check(),
+    );
+  },
+  open(values, log, plugins) {
     const { store } = values;
     if (store === undefined) {
       return {
@@ -74,11 +80,14 @@ export const relayStore = defineStore({
         ),
       };
     }
-    // A mistyped URL, or `host=… password=…`, mustn't become the name of a folder.
-    const open = /^[\w+]{2,}[:=]/.test(store) ? openDatabase : openFolder;
-    return wrapErrors('data-unusable', 'cannot use the store', () => open(store, values, log));
+    if (!isUrl(store)) return withStoreErrors(() => openFolder(store, values, log));
+    return withStoreErrors(async () => (await prepareLog(store, values, plugins, log)).open());
   },
 });
+
+function withStoreErrors<T>(step: () => T): T {
+  return wrapErrors('data-unusable', 'cannot use the store', step);
+}
 
 function toBufferOptions({ buffer, 'buffer-bytes': bytes }: StoreValues) {
   // By default the buffer copies each text, because a slice of a batch would keep the whole batch
@@ -97,18 +106,4 @@ async function openFolder(path: string, values: StoreValues, log: Log): Promise<
   });
   const bytes = () => Promise.resolve(events.bytes());
   return { id: createId(), events, bytes, close: () => events.close() };
-}
-
-async function openDatabase(url: string, values: StoreValues, log: Log): Promise<OpenStore> {
-  const { openPostgresLog } = await import('@aepkit/log-postgres');
-  const { buffer, 'store-password-file': file } = values;
-  const events = await openPostgresLog({
-    url,
-    password: file === undefined ? undefined : (await readPrivateFile(file)).replace(/\r?\n$/, ''),
-    buffer,
-    retentionMs: values['store-days'] * DAY_MS,
-    onError: (err) => log.error({ err }, 'a database operation failed; retrying'),
-    onWarning: (message) => log.warn({}, message),
-  });
-  return { id: events.id, events, checkHealth: events.sync, close: events.close };
 }

@@ -59,10 +59,15 @@ export function describeSettings<T extends Settings>(
 }
 
 /**
- * Patterns for URLs that embed a secret. Such URLs are rejected, but only after the settings have
- * been logged. `URL` would miss some, since it can't parse a password containing `/` or `#`.
+ * Patterns for URLs that embed a secret. Except in PostgreSQL, a lone user name can be a token.
+ * `URL` would miss some, since it can't parse several hosts, or a password containing `/` or `#`.
  */
-const CREDENTIALS = [/:\/\/.*:.*@/, /^https?:\/\/[^/]*@/i, /\b(?:password|access_token)=/];
+const CREDENTIALS = [
+  /:\/\/.*:.*@/,
+  /^https?:\/\/[^/]*@/i,
+  /^(?!http|postgres)[^/]*:\/\/.*@/i,
+  /(?:pass|password|secret|token)=/i,
+];
 
 const hasCredentials = (value: unknown): boolean =>
   CREDENTIALS.some((pattern) => pattern.test(String(value)));

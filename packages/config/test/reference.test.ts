@@ -54,6 +54,8 @@ it.each([
   'host=db password=hunter2',
   'https://hunter2@aep.example',
   'https://aep.example/?access_token=hunter2',
+  'nats://hunter2@a:4222,b:4222',
+  'nats://a:4222?token=hunter2',
 ])('describeSettings hides the secret in %s', (store) => {
   expect(
     describeSettings(collectorSettings, resolveSettings(collectorSettings, { flags: { store } })),

@@ -7,6 +7,7 @@ import { EndpointError } from './errors.js';
 
 /** Applies to both plugin names and setting keys. */
 const NAME = /^[a-z][a-z\d]*(?:-[a-z\d]+)*$/;
+const SCHEME = /^[a-z][a-z\d+.-]+$/;
 
 type Properties = Readonly<Record<string, unknown>>;
 
@@ -18,6 +19,7 @@ export function checkShape(value: unknown): Plugin {
   const {
     name,
     setup,
+    store,
     check,
     doctor,
     settings = {},
@@ -28,7 +30,14 @@ export function checkShape(value: unknown): Plugin {
     typeof name === 'string' && NAME.test(name),
     'name must be lower-case letters, digits and dashes',
   );
-  assertShape(typeof setup === 'function', 'setup must be a function');
+  assertShape(
+    typeof setup === 'function' || (setup === undefined && store !== undefined),
+    'setup must be a function',
+  );
+  assertShape(
+    store === undefined || isLogProvider(store),
+    "store must have an open function, and lower-case schemes such as ['nats']",
+  );
   assertShape(isOptionalFunction(check), 'check must be a function');
   assertShape(isOptionalFunction(doctor), 'doctor must be a function');
   assertShape(isRecordOf(settings, isSetting), 'settings must be made with @aepkit/config');
@@ -55,8 +64,9 @@ export function checkLifecycle(value: unknown): void {
   );
 }
 
-/** Checks that names are unique, and that each required service has one earlier provider. */
+/** Checks that names and schemes are unique, and that each required service has one earlier provider. */
 export function checkComposition({ role, store, plugins }: EndpointDefinition): void {
+  checkSchemes(plugins);
   const names = new Set<string>();
   const builtInServices = [SETTINGS, SERVICE_WORKERS, ROUTE_REJECTIONS, ...(store.provides ?? [])];
   const services = new Set(builtInServices.map(({ name }) => name));
@@ -87,6 +97,21 @@ export function checkComposition({ role, store, plugins }: EndpointDefinition): 
   }
 }
 
+function checkSchemes(plugins: readonly Plugin[]): void {
+  const owners = new Map<string, string>();
+  for (const { name, store } of plugins) {
+    for (const scheme of store?.schemes ?? []) {
+      const owner = owners.get(scheme) ?? name;
+      if (owner !== name) {
+        throw unusablePluginError(
+          `the plugins ${owner} and ${name} both have a log for ${scheme}:// URLs. Remove ${name} from plugins`,
+        );
+      }
+      owners.set(scheme, name);
+    }
+  }
+}
+
 function unusablePluginError(message: string): EndpointError {
   return new EndpointError('plugin-unusable', message);
 }
@@ -109,6 +134,14 @@ function isSetting(value: unknown): boolean {
   return (
     typeof help === 'string' && typeof parseText === 'function' && typeof isValid === 'function'
   );
+}
+
+function isLogProvider(value: unknown): boolean {
+  if (!isObject(value)) return false;
+  const { schemes, check, open } = value as Properties;
+  const isScheme = (scheme: unknown): boolean => typeof scheme === 'string' && SCHEME.test(scheme);
+  const hasSchemes = Array.isArray(schemes) && schemes.every(isScheme);
+  return hasSchemes && typeof open === 'function' && isOptionalFunction(check);
 }
 
 function isService(value: unknown): boolean {

@@ -145,7 +145,7 @@ export async function prepareEndpoint(
   );
 
   for (const plugin of plugins) await checkValues(plugin, configuration.values);
-  await store.check?.(values);
+  await store.check?.(values, plugins);
   return { values, tls, tokenFile, owner, watermarks, access };
 }
 

@@ -1,5 +1,5 @@
 import type { EndpointValues, Settings, SettingSources, Values } from '@aepkit/config';
-import type { Commands, EventLog, RouterOptions } from '@aepkit/hub';
+import type { EventLog } from '@aepkit/hub';
 import type {
   DoctorContext,
   Empty,
@@ -40,14 +40,18 @@ export interface Store<S extends Settings = Settings> {
   /** Returns where the endpoint keeps its tokens. */
   tokenFiles?(values: PluginValues<S>): TokenFiles;
   /** Throws if the store cannot open with these values. It must have no side effects. */
-  check?(values: PluginValues<S>): void | Promise<void>;
+  check?(values: PluginValues<S>, plugins: readonly Plugin[]): void | Promise<void>;
   /** Yields its part of `aep doctor`, as a plugin does. */
   doctor?(
     values: PluginValues<S>,
     context: DoctorContext,
   ): AsyncIterable<Finding> | Iterable<Finding>;
   /** Called after all checks, so that an invalid setting leaves no trace on disk. */
-  open(values: PluginValues<S>, log: Log): OpenStore | Promise<OpenStore>;
+  open(
+    values: PluginValues<S>,
+    log: Log,
+    plugins: readonly Plugin[],
+  ): OpenStore | Promise<OpenStore>;
 }
 
 interface TokenFiles {
@@ -58,11 +62,6 @@ interface TokenFiles {
    * also write next to this file gets full rights: see `proveOwner`.
    */
   readonly ownerToken?: string | undefined;
-}
-
-/** An endpoint's log. One that several processes share must bring its own command router. */
-export interface EndpointEvents extends EventLog {
-  readonly createRouter?: (options: RouterOptions) => Commands;
 }
 
 /** Holds the plugin state that replicas share, as JSON text. Each write gets a unique version. */
@@ -78,7 +77,7 @@ export interface StateTable {
 export interface OpenStore {
   /** Identifies the endpoint to consumers and downstream endpoints. */
   readonly id: string;
-  readonly events: EndpointEvents;
+  readonly events: EventLog;
   /**
    * Where `shared` plugin state goes.
    * @defaultValue the data folder, like all other state

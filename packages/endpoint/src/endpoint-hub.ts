@@ -1,11 +1,10 @@
 import type { Principal } from '@aepkit/access';
 import type { EndpointValues } from '@aepkit/config';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
-import { Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
+import { type EventLog, Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
 import { hubOptions } from '@aepkit/server/wiring';
 
-import type { EndpointEvents } from './definition.js';
 import type { EndpointAccess } from './endpoint-access.js';
 import { describeStoreError } from './errors.js';
 import type { Watermarks } from './limits.js';
@@ -29,7 +28,7 @@ export interface EndpointHubOptions extends EndpointDeps {
   /** Returns `capabilities.experimental`. */
   readonly experimental: () => JsonObject;
   readonly role: 'collector' | 'relay';
-  readonly events: EndpointEvents;
+  readonly events: EventLog;
   /** Whether the endpoint supports tokens, which commands require (AEP-0004 §4.1). */
   readonly authenticates: boolean;
 }

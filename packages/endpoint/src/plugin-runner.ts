@@ -48,7 +48,7 @@ export class PluginRunner {
     const services = Object.fromEntries(needs.map(([name, service]) => [name, this.find(service)]));
 
     await runStep(plugin, 'be set up', async () => {
-      const lifecycle = await plugin.setup({ ...host, provide }, values, services);
+      const lifecycle = await plugin.setup?.({ ...host, provide }, values, services);
       checkLifecycle(lifecycle);
       this.#plugins.push({ plugin, lifecycle: lifecycle ?? {} });
       if (pendingServices.size > 0) {

@@ -144,8 +144,8 @@ export async function startPlugins(
 
   const events: AepEvent[] = [];
   const commits = new Wakeup();
-  const open: Store['open'] = async (values, storeLog) => {
-    const opened = await store.open(values, storeLog);
+  const open: Store['open'] = async (values, storeLog, allPlugins) => {
+    const opened = await store.open(values, storeLog, allPlugins);
     opened.events.onCommit((batch) => {
       for (const { event } of batch.events) events.push(event);
       commits.wake();

@@ -115,7 +115,7 @@ export type UpgradeHandler = (
 ) => void | Promise<void>;
 
 /** A log without the methods that add Events or gaps, which go through the hub. */
-export type ReadableLog = Omit<EventLog, 'append' | 'missed'>;
+export type ReadableLog = Omit<EventLog, 'append' | 'missed' | 'createRouter'>;
 
 /** A plugin's read-only view of the store. */
 export interface HostStore {

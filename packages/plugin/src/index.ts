@@ -20,6 +20,7 @@ export {
 } from './endpoint-services.js';
 export type { Ignored, IgnoredInput, IgnoredTotal } from './ignored.js';
 export { json } from './json.js';
+export type { LogOptions, LogProvider, ProvidedLog } from './log-provider.js';
 export {
   definePlugin,
   type Empty,

@@ -2,6 +2,7 @@ import type { EndpointValues, Settings, Values } from '@aepkit/config';
 
 import type { DoctorContext, Finding } from './doctor.js';
 import type { Host } from './host.js';
+import type { LogProvider } from './log-provider.js';
 import type { Needs, Service, Services } from './service.js';
 
 /** The settings or needs of a plugin that has none. */
@@ -12,7 +13,7 @@ export type Empty = Record<never, never>;
 export type PluginValues<S extends Settings> = Values<S> & EndpointValues;
 
 /**
- * A binding or a feature of an endpoint. It's a package's default export.
+ * A binding, a log or a feature of an endpoint. It's a package's default export.
  *
  * An endpoint calls every plugin's `check` and then every plugin's `setup`, in list order. It then
  * starts listening and runs each {@link Lifecycle}.
@@ -32,13 +33,15 @@ export interface Plugin<S extends Settings = Settings, N extends Needs = Needs> 
   readonly needs?: N;
   /** Services that `setup` passes to {@link Host.provide}. */
   readonly provides?: readonly Service[];
+  /** Adds a log that the relay's `store` setting can name. Such a plugin needs no `setup`. */
+  readonly store?: LogProvider<PluginValues<S>>;
   /**
    * Throws if the plugin cannot start with these values. It must have no side effects, because
    * `aep config check` calls it too.
    */
   check?(values: PluginValues<S>): void | Promise<void>;
   /** Adds routes and services. It must not start servers or timers, or change any data. */
-  setup(
+  setup?(
     host: Host,
     values: PluginValues<S>,
     services: Services<N>,

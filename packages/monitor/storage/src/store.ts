@@ -2,7 +2,7 @@ import { access, constants, lstat, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import { choice, dataSettings, integer, string, type Values } from '@aepkit/config';
-import { defineStore, type StateTable, wrapErrors } from '@aepkit/endpoint';
+import { defineStore, EndpointError, type StateTable, wrapErrors } from '@aepkit/endpoint';
 import { type History, openHistory } from '@aepkit/history';
 import { LogError } from '@aepkit/hub/durable';
 import { defineService, type Log, type Notice } from '@aepkit/plugin';
@@ -118,6 +118,12 @@ async function rejectSquatted(folder: string): Promise<void> {
 
 /** Validates the settings without connecting. */
 async function checkDatabase(values: StoreValues): Promise<void> {
+  if (/^(?!postgres(?:ql)?:)[\w+.-]+:\/\//i.test(values.store ?? '')) {
+    throw new EndpointError(
+      'data-unusable',
+      'a collector keeps its history in its data folder or in PostgreSQL, so store must be a postgres:// URL. Other logs are for: aep relay',
+    );
+  }
   const { checkUrl } = await import('@aepkit/log-postgres');
   checkUrl(values.store ?? '');
   await readPassword(values);

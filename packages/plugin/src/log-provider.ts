@@ -1,0 +1,49 @@
+import type { EventLog } from '@aepkit/hub';
+
+/** The relay's settings that apply to any log. */
+export interface LogOptions {
+  /**
+   * The `store` setting as written. It may list several hosts, which `new URL` rejects, and may
+   * contain credentials, so keep it out of messages.
+   */
+  readonly url: string;
+  /** The content of `store-password-file`. */
+  readonly password: string | undefined;
+  /** How many Events per session a replay by position reaches back: `buffer`. */
+  readonly buffer: number;
+  /** Maximum memory for buffered Events: `buffer-bytes`. */
+  readonly bufferBytes: number;
+  /** How long to keep Events: `store-days`. */
+  readonly retentionMs: number;
+  /** Logs a failure in the background, which the log is going to retry. */
+  readonly onError: (error: unknown) => void;
+  /** Logs advice for the operator. */
+  readonly onWarning: (message: string) => void;
+}
+
+/** An open log. If it has `sync`, the relay's health checks call that. */
+export interface ProvidedLog extends EventLog {
+  /**
+   * Identifies the relay to its peers. All processes that share a log must have the same id.
+   * @defaultValue a random id
+   */
+  readonly id?: string;
+  /** Called after the last commit. */
+  close(): Promise<void>;
+}
+
+/**
+ * Opens the relay's log if `--store` is a URL with one of these schemes. The hub needs the log
+ * first, so this happens before any plugin is set up. The collector doesn't use it.
+ */
+export interface LogProvider<Values> {
+  /** In lowercase and without the colon, such as `nats`. No two plugins can have the same one. */
+  readonly schemes: readonly string[];
+  /**
+   * Throws if the log cannot open with these options. It must not connect, because
+   * `aep config check` calls it too.
+   */
+  check?(options: LogOptions, values: Values): void | Promise<void>;
+  /** If it rejects, the relay prints the error's message and doesn't start. */
+  open(options: LogOptions, values: Values): ProvidedLog | Promise<ProvidedLog>;
+}
