@@ -7,20 +7,15 @@ import {
 } from '@aepkit/activity';
 import { formatCount } from '@aepkit/utils';
 
-import { agentName, type SessionRequest, sessions } from '../data/live.js';
+import type { SessionRequest } from '../data/live.js';
 import { isPaired } from '../data/source.js';
 import { formatCost, visible } from '../lib/format.js';
-import { sessionHref } from '../lib/route.js';
 import { useRecentWork } from './context.js';
 import { readItems } from './fields.js';
 import { Options } from './options.js';
-import { toParts } from './parts.js';
-import { PreviewView } from './preview-view.js';
-import { usePreview } from './use-preview.js';
 
 export function describeGuardrail(reason: GuardrailReason): string {
   if (reason.rule === 'failures') return `Paused after ${reason.times} identical failures`;
-  if (reason.rule === 'shared-folder') return 'Paused to protect another session’s work';
   const period = reason.rule === 'turn-cost' ? 'in this turn' : 'today';
   return `Paused after spending ${formatCost(reason)} ${period}`;
 }
@@ -42,7 +37,6 @@ export function Guardrail({ request, reason, hasTitle }: GuardrailProps) {
       <div class="request-input stack">
         {!hasTitle && <b>{describeGuardrail(reason)}</b>}
         {reason.rule === 'failures' && <RepeatedFailure request={request} reason={reason} />}
-        {reason.rule === 'shared-folder' && <SharedFolder request={request} reason={reason} />}
         {'usd' in reason && (
           <p class="dim">Estimated at API prices.{'guessedUsd' in reason && ` ${GUESS_NOTE}`}</p>
         )}
@@ -52,12 +46,12 @@ export function Guardrail({ request, reason, hasTitle }: GuardrailProps) {
   );
 }
 
-interface RuleProps<Rule extends GuardrailReason['rule']> {
+interface FailureProps {
   readonly request: SessionRequest;
-  readonly reason: GuardrailReason & { rule: Rule };
+  readonly reason: GuardrailReason & { rule: 'failures' };
 }
 
-function RepeatedFailure({ request, reason }: RuleProps<'failures'>) {
+function RepeatedFailure({ request, reason }: FailureProps) {
   const { failure } = useRecentWork(request);
   const { failedBefore } = request;
   const text = failedBefore?.times === reason.times ? failedBefore.text : null;
@@ -69,31 +63,6 @@ function RepeatedFailure({ request, reason }: RuleProps<'failures'>) {
         If you continue, aepkit asks again after{' '}
         {formatCount(reason.next - reason.times, 'more failure')}.
       </p>
-    </>
-  );
-}
-
-function SharedFolder({ request, reason }: RuleProps<'shared-folder'>) {
-  const { effect, files, sessionId } = reason;
-  const [command, ...fileLists] = usePreview(request, isPaired())?.blocks ?? [];
-  const otherSession = sessions.value.get(sessionId);
-  const title = otherSession ? `“${visible(otherSession.name)}”` : 'another session';
-  return (
-    <>
-      {command && <PreviewView parts={toParts([command])} />}
-      <p>
-        {command ? 'This' : 'A Git command'} could {effect} {formatCount(files, 'file')} that{' '}
-        {otherSession ? agentName(otherSession.agent) : 'another agent'} changed in{' '}
-        <a class="address" href={sessionHref(sessionId, { tab: 'changes' })}>
-          {title}
-        </a>
-        .
-      </p>
-      {fileLists.map(({ name, text }) => (
-        <pre key={name} class="bad">
-          {visible(fileLists.length > 1 ? `${name}:\n${text}` : text)}
-        </pre>
-      ))}
     </>
   );
 }

@@ -462,10 +462,6 @@ describe('a pause by aepkit', () => {
 
   it.for([
     ['Paused after 3 identical failures', { rule: 'failures', times: 3, next: 6 }],
-    [
-      'Paused to protect another session’s work',
-      { rule: 'shared-folder', effect: 'discard', files: 2, sessionId: 1 },
-    ],
     ['Paused after spending $5.00 in this turn', COST],
   ] as const)('a card is titled "%s" for %j', async ([title, reason]) => {
     await ask(pausedBy(reason, 'go-on', 'stop'));

@@ -168,23 +168,3 @@ it('on a phone, taps choose a range, and a review that is not sent stays a draft
   await button(page, 'All changes').last().tap();
   await page.getByText('Comments can be copied, but not sent. The session has ended.').waitFor();
 });
-
-it('Now marks the session that wrote last in a conflict, until the other one ends', async ({
-  collector,
-  open,
-  page,
-}) => {
-  const first = await startSession(collector, 'shop');
-  const second = await startSession(collector, 'cart');
-  await second.hook('Stop');
-  await open('/');
-  const row = page.getByRole('listitem').filter({ has: link(page, /^Build the cart/) });
-  const conflict = row.getByText('“Build the shop” also changed src/cart.ts');
-  await conflict.waitFor();
-  expect(await accessibilityIssues(page, '[role=note]', [1440])).toEqual([]);
-  await first.hook('SessionEnd');
-  await conflict.waitFor({ state: 'detached' });
-  await row.hover();
-  await link(row, /^View changes/).click();
-  await line(page, 'const net').waitFor();
-});

@@ -245,7 +245,6 @@ export function emptyActivity(source: string, session: string): SessionActivity 
       files: [],
       testRuns: [],
       committingCalls: [],
-      committedAt: 0,
       uncountedFrom: null,
     },
   };

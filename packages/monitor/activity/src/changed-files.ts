@@ -1,8 +1,6 @@
-// Which edits another session could still undo. This is the evidence for "Possible conflict" and
-// the shared-folder guardrail. It's never shown as a fact, since we don't see what people commit.
-import type { GitAction, GitChange } from './git-commands.js';
+// When a session changed each file, and which files a command covers.
+import type { GitAction } from './git-commands.js';
 import { isWithin } from './paths.js';
-import type { Edit } from './rows.js';
 
 /**
  * When a call ended. Some transcripts give many calls the same time, so call numbers break ties.
@@ -14,33 +12,16 @@ export interface Moment {
   readonly turn: number | null;
 }
 
-/** `settled` means that a command has committed or discarded the file's changes. */
-export type FileState = GitChange | 'settled';
-
 /** A file that a turn has changed, as of its last edit in that turn. */
 export interface ChangedFile extends Moment {
   readonly path: string;
-  state: FileState;
 }
 
 export function compareMoments(a: Omit<Moment, 'turn'>, b: Omit<Moment, 'turn'>): number {
   return a.time - b.time || a.call - b.call;
 }
 
-export function stateAfterEdit(change: Edit['change'], before: FileState = 'settled'): FileState {
-  if (before === 'untracked') return change === 'deleted' ? 'settled' : before;
-  return before === 'settled' && change === 'added' ? 'untracked' : 'unstaged';
-}
-
-/** Returns a file's state after an action that covers it. Stashed changes can still come back. */
-export function stateAfterGit({ effect, takes, isVague }: GitAction, before: FileState): FileState {
-  if (before === 'settled' || !takes.includes(before) || effect === 'stash') return before;
-  if (effect === 'stage') return 'staged';
-  if (isVague) return before;
-  return effect === 'unstage' ? 'unstaged' : 'settled';
-}
-
-/** Returns whether an action applies to a file in its worktree. */
+/** Returns whether an action applies to a file. */
 export function coversFile(
   { effect, paths }: Pick<GitAction, 'effect' | 'paths'>,
   file: string,
@@ -53,5 +34,5 @@ export function coversFile(
     // Unlike Git's `*`, the shell's stays within one name, and skips hidden files.
     return effect !== 'remove' || !/^\.|[\\/]/.test(rest.slice(0, -end.length || 1));
   };
-  return paths.length === 0 || paths.some(matches);
+  return paths.some(matches);
 }

@@ -14,7 +14,7 @@ import {
   stringAt,
 } from './activity.js';
 import { nameCommand } from './command-name.js';
-import { isDetached, readOutput } from './command-output.js';
+import { isDetached } from './command-output.js';
 import type { CommandReport } from './command-reports.js';
 import { addCommitRows } from './commits.js';
 import { type GitAction, planGit } from './git-commands.js';
@@ -43,7 +43,7 @@ const MAX_OPEN_COMMANDS = 10;
 const INCONCLUSIVE_EXIT_CODES = new Set([-1, 124, 126, 127, 129, 130, 137, 141, 143, 144]);
 
 /** Returns the command line in a shell call's input. */
-export function findCommandLine(input: JsonValue | undefined): string | undefined {
+function findCommandLine(input: JsonValue | undefined): string | undefined {
   const line = typeof input === 'string' ? input : findString(input, 'command', 'cmd');
   if (line !== undefined) return line;
   const strings = (name: string): string[] =>
@@ -61,26 +61,6 @@ function readCommandCall(
   const folder = stringAt(findString(input, 'workdir', 'cwd', 'dir_path', 'directory'));
   const start = folder === null ? currentFolder : resolvePath(folder, currentFolder);
   return { commands: parseShell(findCommandLine(input) ?? ''), start };
-}
-
-/**
- * Returns what a shell call's Git commands would do, in order.
- *
- * @param folder where the call starts, unless its input names a folder
- * @param end the data of its `tool.completed`. If given, only actions that took effect are returned
- */
-export function findGitActions(input: JsonValue, folder: string, end?: JsonValue): GitAction[] {
-  const { commands, start } = readCommandCall(input, folder);
-  const actions = planGit(commands, start);
-  if (end === undefined) return actions;
-  const output = readOutput(end);
-  const isStillRunning = isDetached(input) || isDetached(findResult(end), output);
-  const isSuccess = !isStillRunning && (stringAt(end, 'status') ?? 'success') === 'success';
-  return confirmGitActions(
-    actions,
-    readGitOutput(actions, output),
-    isSuccess ? 'success' : 'unknown',
-  );
 }
 
 export function startCommand({ activity }: Step, call: Call, input: JsonValue | undefined): void {
@@ -199,7 +179,7 @@ export function applyExit(step: Step, call: number, exit: Exit): Partial<Call> |
 /** An `rm *` that seems to empty the session's folder likely follows a `cd` in another call. */
 function listRemovedPaths(actions: readonly GitAction[], folder: string | null): string[] {
   return actions
-    .flatMap(({ effect, isVague, paths }) => (effect === 'remove' && !isVague ? paths : []))
+    .flatMap(({ effect, paths }) => (effect === 'remove' ? paths : []))
     .filter((path) => path !== resolvePath('*', folder));
 }
 

@@ -1,32 +1,24 @@
-// Parses Git commands to predict what a command line would do to changed files. It can't see into
-// scripts, aliases or `$(…)`.
+// Finds the commits, removals and reverts in a command line. It can't see into scripts, aliases or
+// `$(…)`.
 import { cutText } from '@aepkit/utils';
 
 import { isAbsolute, resolvePath } from './paths.js';
 import { isIncidental, type ShellCommand } from './shell.js';
 import { skipFlags } from './shell-wrappers.js';
 
-/** How a file differs from the last commit. */
-export type GitChange = 'staged' | 'unstaged' | 'untracked';
-
-/** What one Git command, or `rm`, does to changed files. */
+/** What one Git command, or `rm`, does. */
 export interface GitAction extends Pick<ShellCommand, 'setsStatus'> {
-  /** `remove` deletes files. `status` only matters if it finds nothing to commit. */
-  readonly effect: 'discard' | 'stash' | 'stage' | 'unstage' | 'commit' | 'remove' | 'status';
-  readonly takes: readonly GitChange[];
-  /** Where it runs. It may begin with `~`. Null if the session's folder is unknown. */
-  readonly folder: string | null;
-  /** Files and folders, each with at most one `*`. Without any, it covers the whole worktree. */
+  /** `discard` reverts files, and `remove` deletes them. */
+  readonly effect: 'commit' | 'stash' | 'discard' | 'remove';
+  /** The files and folders that it's known to revert or delete, each with at most one `*`. */
   readonly paths: readonly string[];
-  /** Whether it may affect fewer files, as with a variable or a name that could be a branch. */
-  readonly isVague: boolean;
   /** Whether it runs regardless of how earlier commands exit. */
   readonly alwaysRuns: boolean;
   /** The subject of a commit, if the command spells it out. */
   readonly title?: string | null;
 }
 
-type Effect = Pick<GitAction, 'effect' | 'takes' | 'paths'> & Partial<Pick<GitAction, 'isVague'>>;
+type Effect = Pick<GitAction, 'effect' | 'paths' | 'title'>;
 
 /** A working folder. After `cd "$DIR"`, the one before is our best guess. */
 interface Cwd {
@@ -39,9 +31,7 @@ interface Arguments {
   readonly has: (...flags: string[]) => boolean;
   /** The first value of one of these flags. */
   readonly get: (...flags: string[]) => string | undefined;
-  /** The words that aren't flags, before and after `--`. */
-  readonly before: readonly string[];
-  readonly after: readonly string[];
+  /** The words that aren't flags. */
   readonly paths: readonly string[];
 }
 
@@ -50,130 +40,18 @@ const MAX_TEXT_CHARS = 1000;
 const MAX_PATHS = 100;
 const MAX_PATH_CHARS = 500;
 
-const TRACKED = ['staged', 'unstaged'] as const;
-const ANY_CHANGE = [...TRACKED, 'untracked'] as const;
 const GIT_FLAGS = /^(?:-[Cc]|--git-dir|--work-tree)$/;
 /** The short flags that take a value, by subcommand. */
 const VALUE_LETTERS = new Map([
   ['commit', 'mFCct'],
   ['stash', 'm'],
-  ['clean', 'e'],
   ['checkout', 'bB'],
-  ['switch', 'cC'],
   ['restore', 's'],
 ]);
 const VALUE_FLAG =
-  /^--(?:(?:re(?:use|edit)-)?message|file|author|date|fixup|squash|trailer|cleanup|source|template|exclude|orphan|pathspec-from-file)$/;
-const XARGS_VALUE_FLAG = /^-[adEILnPs]$/;
-/** Stands for paths that only the shell knows. They may be any file. */
-const ANY_PATH = ':/';
+  /^--(?:(?:re(?:use|edit)-)?message|file|author|date|fixup|squash|trailer|cleanup|source|template|orphan|pathspec-from-file)$/;
 /** Only the shell or Git could say which files such a path stands for. */
 const UNRESOLVED = /[$`?[{\n]|^:|\*.*\*/;
-
-const SUBCOMMANDS = new Map<string, (parsedArgs: Arguments) => Effect[]>([
-  ['add', planAdd],
-  ['stage', planAdd],
-  ['commit', planCommit],
-  ['reset', planReset],
-  ['restore', planRestore],
-  ['checkout', planCheckout],
-  ['switch', ({ has }) => when(has('-f', '--force', '--discard-changes'), discard(TRACKED, []))],
-  ['stash', planStash],
-  ['clean', planClean],
-  ['rm', planGitRemove],
-  ['status', ({ paths }) => [{ effect: 'status', takes: ANY_CHANGE, paths }]],
-]);
-
-function when<T>(condition: boolean, value: T): T[] {
-  return condition ? [value] : [];
-}
-
-function discard(takes: readonly GitChange[], paths: readonly string[]): Effect {
-  return { effect: 'discard', takes, paths };
-}
-
-function planAdd({ has, paths }: Arguments): Effect[] {
-  if (has('-n', '-N', '--intent-to-add')) return [];
-  const isTrackedOnly = has('-u', '--update', '-p', '--patch');
-  const takes: GitChange[] = isTrackedOnly ? ['unstaged'] : ['unstaged', 'untracked'];
-  const takesAny = paths.length > 0 || isTrackedOnly || has('-A', '--all');
-  return when(takesAny, { effect: 'stage', takes, paths });
-}
-
-function planCommit({ has, paths }: Arguments): Effect[] {
-  const takes = paths.length > 0 || has('-a', '--all') ? TRACKED : (['staged'] as const);
-  if (has('-i', '--include')) {
-    return [
-      { effect: 'stage', takes: ['unstaged'], paths },
-      { effect: 'commit', takes: ['staged'], paths: [] },
-    ];
-  }
-  return [
-    { effect: 'commit', takes: paths.length === 0 && has('-o', '--only') ? [] : takes, paths },
-  ];
-}
-
-function planReset({ has, paths }: Arguments): Effect[] {
-  if (has('--hard')) return [discard(TRACKED, [])];
-  if (has('--merge')) return [discard(['staged'], [])];
-  const files = paths.filter((path) => path !== 'HEAD');
-  return when(!has('--soft', '--keep'), { effect: 'unstage', takes: ['staged'], paths: files });
-}
-
-function planRestore({ has, paths }: Arguments): Effect[] {
-  if (paths.length === 0) return [];
-  const isStaged = has('-S', '--staged');
-  if (isStaged && !has('-W', '--worktree')) {
-    return [{ effect: 'unstage', takes: ['staged'], paths }];
-  }
-  return [discard(isStaged || has('-s', '--source') ? TRACKED : ['unstaged'], paths)];
-}
-
-/** Without `--`, the first word is either a revision or a path. */
-function planCheckout({ has, before, after }: Arguments): Effect[] {
-  if (after.length > 0) return [discard(before.length > 0 ? TRACKED : ['unstaged'], after)];
-  if (before.length > 1) return [discard(TRACKED, before)];
-  if (has('-f', '--force')) return [discard(TRACKED, [])];
-  if (before.length === 0 || has('-b', '-B', '--orphan', '--detach')) return [];
-  // No branch begins with a dot.
-  return [{ ...discard(['unstaged'], before), isVague: !before[0]?.startsWith('.') }];
-}
-
-function planStash({ has, before: [action = 'push', ...rest], after }: Arguments): Effect[] {
-  if (action !== 'push' && action !== 'save') return [];
-  const takes: GitChange[] = [
-    ...when(!has('-k', '--keep-index'), 'staged' as const),
-    ...when(!has('-S', '--staged'), 'unstaged' as const),
-    ...when(has('-u', '--include-untracked', '-a', '--all'), 'untracked' as const),
-  ];
-  // The words after `save` are its message.
-  return [{ effect: 'stash', takes, paths: action === 'save' ? [] : [...rest, ...after] }];
-}
-
-/** With `-X` it takes only ignored files, and we can't tell which those are. */
-function planClean({ has, paths }: Arguments): Effect[] {
-  const effect = discard(['untracked'], paths.length === 0 ? ['.'] : paths);
-  return when(!has('-n'), { ...effect, isVague: has('-X', '-e', '--exclude') });
-}
-
-function planRemove({ has, paths }: Arguments): Effect[] {
-  // Skip paths that can't be resolved. The others are still removed.
-  const resolvedPaths = paths
-    .flatMap(expandBraces)
-    .filter((path) => path !== '' && isResolved(path));
-  return when(resolvedPaths.length > 0 && !has('-i'), {
-    effect: 'remove',
-    takes: ['untracked'],
-    paths: resolvedPaths,
-  });
-}
-
-/** Without `--force`, Git refuses to remove a file that has changes. */
-function planGitRemove(parsedArgs: Arguments): Effect[] {
-  const { has, paths } = parsedArgs;
-  if (has('-n', '--cached') || paths.length === 0) return [];
-  return [...when(has('-f', '--force'), discard(TRACKED, paths)), ...planRemove(parsedArgs)];
-}
 
 /** Returns what a command line would do, in order, when run in the folder `start`. */
 export function planGit(commands: readonly ShellCommand[], start: string | null): GitAction[] {
@@ -188,33 +66,52 @@ export function planGit(commands: readonly ShellCommand[], start: string | null)
   return actions.slice(0, MAX_ACTIONS);
 }
 
-function readCommand({ words, document }: ShellCommand, current: Cwd) {
-  const [program, ...rest] =
-    words[0] === 'xargs' ? [...skipFlags(words.slice(1), XARGS_VALUE_FLAG), ANY_PATH] : words;
+function readCommand({ words: [program, ...rest], document }: ShellCommand, cwd: Cwd): Effect[] {
   if (program === 'rm') {
-    return planRemove(readArguments(rest)).map((each) => resolveEffectPaths(each, current));
+    const { has, paths } = readArguments(rest);
+    return has('-i') ? [] : onFiles('remove', paths, cwd);
   }
   if (program !== 'git') return [];
 
   const [name = '', ...args] = skipFlags(rest, GIT_FLAGS);
-  const cwd = followGitFlags(rest.slice(0, -args.length - 1), current);
   const parsedArgs = readArguments(args, VALUE_LETTERS.get(name));
   if (parsedArgs.has('--dry-run', '--help', '-h')) return [];
-  return (SUBCOMMANDS.get(name)?.(parsedArgs) ?? []).map((each) => ({
-    ...resolveEffectPaths(each, cwd),
-    ...(parsedArgs.has('-p', '--patch', '--interactive') && { isVague: true }),
-    ...(each.effect === 'commit' && { title: findSubject(parsedArgs, document?.firstLine) }),
-  }));
+  if (name === 'commit') {
+    return [{ effect: 'commit', paths: [], title: findSubject(parsedArgs, document?.firstLine) }];
+  }
+  const gitCwd = followGitFlags(rest.slice(0, -args.length - 1), cwd);
+  return readSubcommand(name, parsedArgs, gitCwd);
 }
 
-function resolveEffectPaths(effect: Effect, { folder, isGuessed }: Cwd) {
-  const paths = effect.paths.slice(0, MAX_PATHS + 1).flatMap(expandBraces);
-  if (paths.length > MAX_PATHS || !paths.every(isResolved)) {
-    return { ...effect, folder, paths: [], isVague: true };
+function readSubcommand(name: string, { has, paths }: Arguments, cwd: Cwd): Effect[] {
+  switch (name) {
+    case 'stash':
+      return ['push', 'save'].includes(paths[0] ?? 'push') ? [{ effect: 'stash', paths: [] }] : [];
+    case 'rm':
+      return has('-n', '--cached') ? [] : onFiles('remove', paths, cwd);
+    case 'reset':
+      return has('--hard') ? onFiles('discard', ['.'], cwd) : [];
+    case 'restore':
+      return has('-S', '--staged') && !has('-W', '--worktree')
+        ? []
+        : onFiles('discard', paths, cwd);
+    case 'checkout':
+      // Taken for a path, the name of a branch matches no file.
+      return onFiles('discard', has('-f', '--force') ? ['.'] : paths, cwd);
+    default:
+      return [];
   }
-  const needsFolder = paths.length === 0 || !paths.every(isAbsolute);
-  const isVague = effect.isVague === true || (isGuessed && needsFolder);
-  return { ...effect, folder, paths: paths.map((path) => resolvePath(path, folder)), isVague };
+}
+
+/** Skips the paths that can't be resolved. */
+function onFiles(effect: Effect['effect'], words: readonly string[], cwd: Cwd): Effect[] {
+  const paths = words
+    .slice(0, MAX_PATHS)
+    .flatMap(expandBraces)
+    .filter((path) => path !== '' && isResolved(path) && (!cwd.isGuessed || isAbsolute(path)))
+    .slice(0, MAX_PATHS)
+    .map((path) => resolvePath(path, cwd.folder));
+  return paths.length === 0 ? [] : [{ effect, paths }];
 }
 
 export function toSubject(line = ''): string | null {
@@ -282,13 +179,10 @@ function readArguments(words: readonly string[], valueLetters = ''): Arguments {
       for (const [name, value] of wordFlags) flags.set(name, flags.get(name) ?? value);
     }
   }
-  const after = [...words.slice(end + 1), ...when(flags.has('--pathspec-from-file'), ANY_PATH)];
   return {
     has: (...names) => names.some((name) => flags.has(name)),
     get: (...names) => names.map((name) => flags.get(name)).find(Boolean),
-    before,
-    after,
-    paths: [...before, ...after],
+    paths: [...before, ...words.slice(end + 1)],
   };
 }
 

@@ -12,7 +12,6 @@ export interface GitOutput {
   /** The commits that this command line made, as `git log --oneline` shows them. */
   readonly logged: readonly ParsedCommit[];
   readonly hasError: boolean;
-  readonly isClean: boolean;
 }
 
 const MAX_COMMITS = 100;
@@ -47,7 +46,6 @@ export function readGitOutput(actions: readonly GitAction[], output: readonly st
     announced: parseCommits(output).map(({ title }) => title),
     logged: commits.flatMap(({ title }) => log.find((commit) => commit.title === title) ?? []),
     hasError: output.some((line) => ERROR.test(line)),
-    isClean: output.includes('nothing to commit, working tree clean'),
   };
 }
 
@@ -57,7 +55,6 @@ export function mergeGitOutputs(a: GitOutput, b: GitOutput): GitOutput {
     announced: [...a.announced, ...b.announced].slice(0, MAX_COMMITS),
     logged: b.logged.length > 0 ? b.logged : a.logged,
     hasError: a.hasError || b.hasError,
-    isClean: a.isClean || b.isClean,
   };
 }
 
@@ -67,14 +64,12 @@ export function confirmGitActions(
   output: GitOutput,
   exit: Exit,
 ): GitAction[] {
-  const { announced, logged, hasError, isClean } = output;
+  const { announced, logged, hasError } = output;
   const commits = actions.filter(({ effect }) => effect === 'commit');
   const hasCommittedAll = commits.length > 0 && announced.length >= commits.length;
 
   return actions.filter(({ effect, title, setsStatus, alwaysRuns }) => {
-    if (effect === 'status') return isClean;
     if (exit === 'success' && setsStatus) return true;
-    if (effect === 'stage') return hasCommittedAll || !hasError;
     if (effect !== 'commit') return alwaysRuns && !hasError && exit !== 'unknown';
     // A Git hook can reject a commit with any message, so the lack of an error proves nothing.
     return hasCommittedAll || (!hasError && logged.some((commit) => commit.title === title));

@@ -1,7 +1,6 @@
 // The request that a guardrail raises. Its payload only has names and numbers, so it needs no
 // redaction, and the page and notifications build their text from it.
 import type { JsonValue } from '@aepkit/envelope';
-import { formatCount } from '@aepkit/utils';
 
 import { numberAt, stringAt } from './activity.js';
 import { formatCost } from './format.js';
@@ -15,25 +14,17 @@ export const GUARDRAIL_SUBJECT = 'brake';
 /** The ids of a guardrail's options. A request only offers those that its agent supports. */
 export const GUARDRAIL_OPTIONS: readonly string[] = ['go-on', 'deny', 'stop'];
 
-/** Returns the label of one of {@link GUARDRAIL_OPTIONS}, such as `Run anyway`. */
+/** Returns the label of one of {@link GUARDRAIL_OPTIONS}, such as `Continue`. */
 export function nameGuardrailOption(id: string, reason: GuardrailReason | undefined): string {
   if (id !== 'go-on') return id === 'stop' ? 'Stop' : 'Deny';
-  if (reason?.rule === 'shared-folder') return 'Run anyway';
   return reason && 'usd' in reason ? `Continue, up to $${reason.next}` : 'Continue';
 }
 
-/**
- * Why a guardrail paused an agent. After "Continue", it asks again at `next`. For `shared-folder`,
- * a Git command could affect `files` files that session `sessionId` changed.
- */
+/** Why a guardrail paused an agent. After "Continue", it asks again at `next`. */
 export type GuardrailReason = Readonly<
   | { rule: 'failures'; tool: string; times: number; next: number }
   | { rule: 'turn-cost' | 'day-cost'; usd: number; guessedUsd?: number; next: number }
-  | { rule: 'shared-folder'; effect: SharedFolderEffect; files: number; sessionId: number }
 >;
-
-const EFFECTS = ['discard', 'stash', 'stage', 'commit'] as const;
-type SharedFolderEffect = (typeof EFFECTS)[number];
 
 /** Returns the reason in a request's payload, or undefined if it isn't from a guardrail. */
 export function readGuardrailReason(payload: unknown): GuardrailReason | undefined {
@@ -44,10 +35,6 @@ export function readGuardrailReason(payload: unknown): GuardrailReason | undefin
   if (rule === 'turn-cost' || rule === 'day-cost') {
     const guessedUsd = count('guessedUsd');
     return { rule, usd: count('usd'), ...(guessedUsd > 0 && { guessedUsd }), next };
-  }
-  if (rule === 'shared-folder') {
-    const effect = EFFECTS.find((each) => each === stringAt(data, GUARDRAIL_SUBJECT, 'effect'));
-    return effect && { rule, effect, files: count('files'), sessionId: count('sessionId') };
   }
   if (rule !== 'failures') return undefined;
   // Any program can send such a request, and a notification shows this name.
@@ -60,10 +47,6 @@ export function readGuardrailReason(payload: unknown): GuardrailReason | undefin
 export function describeGuardrailReason(reason: GuardrailReason): string {
   if (reason.rule === 'failures') {
     return `The same ${reason.tool} call failed ${reason.times} times.`;
-  }
-  if (reason.rule === 'shared-folder') {
-    const { effect, files } = reason;
-    return `A Git command could ${effect} ${formatCount(files, 'file')} that another session changed.`;
   }
   const subject = reason.rule === 'turn-cost' ? 'This turn has' : 'Today, your agents have';
   return `${subject} cost ${formatCost(reason)}.`;

@@ -60,14 +60,10 @@ export {
   readGuardrailReason,
 } from './guardrails.js';
 export { endedInError, isTrouble, OUTCOME_NAMES, toOutcome } from './outcome.js';
-export { listOpenFiles } from './work.js';
 export { findTitle } from './title.js';
 export { findForgottenRun, recallTurn } from './turns.js';
 export { findSearchText } from './texts.js';
 export { findFileDiffs } from './file-diffs.js';
-export { findCommandLine, findGitActions } from './commands.js';
-export type { GitAction } from './git-commands.js';
-export { coversFile, type FileState, stateAfterEdit, stateAfterGit } from './changed-files.js';
 export {
   DiffReader,
   type DoneEdit,

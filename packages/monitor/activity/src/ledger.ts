@@ -32,8 +32,6 @@ export interface Ledger {
   testRuns: (TestResult & CommandMoment)[];
   /** The numbers of the latest calls that have `Commit` rows. */
   committingCalls: number[];
-  /** The time of the latest commit, which settles earlier edits that arrive late. */
-  committedAt: number;
   /** The first turn whose changes need a recount. Null if all counts are up to date. */
   uncountedFrom: number | null;
 }

@@ -2,7 +2,6 @@
 import { type Phase, PHASE_NAMES, type SessionActivity, type Step, stringAt } from './activity.js';
 import { skipPause } from './call-time.js';
 import type { Call } from './rows.js';
-import { findToolAction } from './tools.js';
 import { findTurn } from './turns.js';
 
 /** Handles `progress.status`, ignoring phases other than `working` and {@link PHASE_NAMES}. */
@@ -34,14 +33,6 @@ export function holdCalls(step: Step): void {
       setOutcome(step, call, 'held');
     }
   }
-}
-
-/** Holds the command that triggered a pause, which therefore started just before it. */
-export function holdLastCommand(step: Step): void {
-  const call = step.activity.openCalls.findLast(
-    ({ tool, outcome }) => outcome === 'running' && findToolAction(tool) === 'command',
-  );
-  if (call !== undefined) setOutcome(step, call, 'held');
 }
 
 /** Releases all held calls. `note` is the user's explanation for a denial. */

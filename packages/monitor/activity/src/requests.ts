@@ -5,8 +5,8 @@ import { elementsOf } from '@aepkit/utils';
 import { type Step, stringAt } from './activity.js';
 import { skipWait } from './call-time.js';
 import { denyCall } from './calls.js';
-import { GUARDRAIL_SUBJECT, readGuardrailReason } from './guardrails.js';
-import { holdLastCommand, releaseCalls } from './phase.js';
+import { GUARDRAIL_SUBJECT } from './guardrails.js';
+import { releaseCalls } from './phase.js';
 import type { Request } from './rows.js';
 import { addToTotal, findTurn } from './turns.js';
 
@@ -43,7 +43,6 @@ export function startRequest(step: Step): void {
   };
   activity.openRequests.push(request);
   step.changed({ kind: 'request', row: request });
-  if (readGuardrailReason(data)?.rule === 'shared-folder') holdLastCommand(step);
   const [oldest] = activity.openRequests;
   if (activity.openRequests.length > MAX_OPEN_REQUESTS && oldest !== undefined) {
     settleRequest(step, oldest, 'dismissed');

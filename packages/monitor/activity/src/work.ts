@@ -1,17 +1,9 @@
-// Tracks the results of a turn and its session: test runs, and files that may be uncommitted.
+// Tracks the results of a turn and its session: test runs, and the changes that make them stale.
 import type { SessionActivity, Step } from './activity.js';
-import {
-  type ChangedFile,
-  compareMoments,
-  coversFile,
-  type Moment,
-  stateAfterEdit,
-  stateAfterGit,
-} from './changed-files.js';
+import { type ChangedFile, compareMoments, coversFile, type Moment } from './changed-files.js';
 import type { GitAction } from './git-commands.js';
 import type { CommandMoment } from './ledger.js';
 import { isScratch } from './net-changes.js';
-import { isWithin } from './paths.js';
 import type { Call, Edit, TestResult, Turn, Work } from './rows.js';
 
 const MAX_FILES = 200;
@@ -28,18 +20,12 @@ export function addChanges(step: Step, call: Call, edits: readonly Edit[]): void
   const turn = findRecentTurn(activity, call.turn);
   const moment = { time, call: call.number, turn: call.turn };
 
-  for (const edit of edits) {
-    const { path } = edit;
+  for (const { path } of edits) {
     if (isScratch(activity, path)) continue;
-    const records = ledger.files.filter((file) => file.path === path);
-    const turnRecord = records.find((file) => file.turn === call.turn);
+    const turnRecord = ledger.files.find((file) => file.path === path && file.turn === call.turn);
     if (turnRecord !== undefined && compareMoments(turnRecord, moment) > 0) continue;
 
-    const previousState = records.toSorted(compareMoments).at(-1)?.state;
-    const state =
-      time < ledger.committedAt ? 'settled' : stateAfterEdit(edit.change, previousState);
-    const file = { path, ...moment, state };
-    ledger.files = [...ledger.files.filter((each) => each !== turnRecord), file];
+    ledger.files = [...ledger.files.filter((each) => each !== turnRecord), { path, ...moment }];
     if (ledger.files.length > MAX_FILES) evictFile(ledger.files);
   }
   refreshTestResults(step, turn);
@@ -68,30 +54,14 @@ export function recordCommandEffects(
       .slice(-MAX_TEST_RUNS);
   }
 
-  for (const action of git) applyGit(activity, action, moment);
-  refreshTestResults(step, findRecentTurn(activity, moment.turn));
-}
-
-function applyGit(activity: SessionActivity, action: GitAction, moment: Moment): void {
-  const { ledger } = activity;
-  const { effect, folder, paths } = action;
-  const root = activity.worktree ?? activity.folder;
-  const repoRoot = root !== null && folder !== null && isWithin(folder, root) ? root : folder;
-  const scope = paths.length === 0 && repoRoot !== null ? { effect, paths: [repoRoot] } : action;
+  // Discarding an edit changes the file again, which makes a test result stale.
+  const discards = git.filter(({ effect }) => effect === 'discard');
   for (const file of ledger.files) {
-    if (compareMoments(file, moment) > 0 || !coversFile(scope, file.path)) continue;
-    const state = stateAfterGit(action, file.state);
-    // Discarding an edit changes the file again, which makes a test result stale.
-    const isReverted = effect === 'discard' && state !== file.state;
-    Object.assign(file, { state }, isReverted && { time: moment.time, call: moment.call });
+    const isReverted =
+      compareMoments(file, moment) < 0 && discards.some((action) => coversFile(action, file.path));
+    if (isReverted) Object.assign(file, { time: moment.time, call: moment.call });
   }
-  if (effect === 'commit') ledger.committedAt = Math.max(ledger.committedAt, moment.time);
-}
-
-/** Returns the files that a session changed and, as far as we know, didn't commit or discard. */
-export function listOpenFiles({ ledger }: SessionActivity): ChangedFile[] {
-  const latest = new Map(ledger.files.toSorted(compareMoments).map((file) => [file.path, file]));
-  return [...latest.values()].filter(({ state }) => state !== 'settled');
+  refreshTestResults(step, findRecentTurn(activity, moment.turn));
 }
 
 function refreshTestResults({ activity, changed }: Step, turn: Turn | undefined): void {

@@ -99,7 +99,6 @@ it('a time that is close to now gets a shorter form', () => {
 it.each([
   [{ rule: 'failures' }, 'Continue'],
   [{ rule: 'day-cost', next: 20 }, 'Continue, up to $20'],
-  [{ rule: 'shared-folder', effect: 'stash' }, 'Run anyway'],
 ])('the guardrail %j offers %s', (brake, label) => {
   const reason = readGuardrailReason({ brake });
   expect(GUARDRAIL_OPTIONS.map((id) => nameGuardrailOption(id, reason))).toEqual([

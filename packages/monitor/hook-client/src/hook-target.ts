@@ -18,7 +18,6 @@ import {
 } from './environment.js';
 import type { CaptureSettings } from './protocol/capture-options.js';
 import { type CommandSettings, readCommandSettings } from './protocol/command-settings.js';
-import { GUARDED_FILE } from './protocol/pause-point.js';
 import { folderHookKeyFile, hookKeyFile } from './protocol/proof.js';
 
 /** Over a socket, this only supplies the path and Host header, so the port doesn't matter. */
@@ -26,8 +25,6 @@ const DEFAULT_URL = 'http://127.0.0.1:8787';
 /** The default `AEP_HOOK_TIMEOUT_MS` for a local collector. */
 const DEFAULT_HOOK_TIMEOUT_MS = 250;
 const DEFAULT_REMOTE_HOOK_TIMEOUT_MS = 2000;
-/** Applies while a guardrail has to see every call. Agents kill most hooks after 5 seconds. */
-const GUARDED_HOOK_TIMEOUT_MS = 3000;
 const MAX_HOOK_TIMEOUT_MS = 60_000;
 /** The default `AEP_SPOOL_BYTES`: 256 MiB. */
 const DEFAULT_HOOK_SPOOL_BYTES = 268_435_456;
@@ -65,8 +62,6 @@ export interface HookTarget {
   readonly collectorCapture: CaptureSettings | undefined;
   /** Whether the hook command has to apply `capture` itself, even for this user's collector. */
   readonly mustReduce: boolean;
-  /** Whether {@link GUARDED_FILE} exists. */
-  readonly isGuarded?: boolean;
 }
 
 export interface HookCall {
@@ -115,13 +110,11 @@ export async function findHookTarget(agent: string, variables: Environment): Pro
   const savedSettings: CommandSettings =
     isLocal && !needsToken ? readCommandSettings(ownFolder) : { env: {} };
   const spool = resolveSpoolPath(base, folder, env);
-  const isGuarded = hasGuard(folder);
 
   return {
     url: new URL(`hooks/${encodeURIComponent(agent)}`, base),
     token,
-    timeoutMs: resolveTimeoutMs(env, { isLocal, isGuarded }),
-    isGuarded,
+    timeoutMs: resolveTimeoutMs(env, isLocal),
     isOwn: ownCollector !== undefined,
     collector: ownCollector ?? (token === undefined ? undefined : { url: base.href, token }),
     folder,
@@ -143,16 +136,8 @@ function hasBacklog(folder: string | undefined, spool: string | undefined): bool
   return folder === undefined && spool !== undefined && hasLines(spool);
 }
 
-function hasGuard(folder: string | undefined): boolean {
-  return folder !== undefined && existsSync(join(folder, GUARDED_FILE));
-}
-
-function resolveTimeoutMs(
-  env: Environment,
-  { isLocal, isGuarded }: { readonly isLocal: boolean; readonly isGuarded: boolean },
-): number {
-  const localMs = isGuarded ? GUARDED_HOOK_TIMEOUT_MS : DEFAULT_HOOK_TIMEOUT_MS;
-  const defaultMs = isLocal ? localMs : DEFAULT_REMOTE_HOOK_TIMEOUT_MS;
+function resolveTimeoutMs(env: Environment, isLocal: boolean): number {
+  const defaultMs = isLocal ? DEFAULT_HOOK_TIMEOUT_MS : DEFAULT_REMOTE_HOOK_TIMEOUT_MS;
   return parseInteger(env.AEP_HOOK_TIMEOUT_MS, 1, MAX_HOOK_TIMEOUT_MS) ?? defaultMs;
 }
 

@@ -6,7 +6,7 @@ import { createListener } from './hook-listen.js';
 import { waitForNote } from './hook-note.js';
 import { waitAtPausePoint } from './hook-pause.js';
 import { APPROVAL_SLACK_MS, describeNotRunning } from './hook-post.js';
-import { findHookTarget, type HookCall, type HookTarget } from './hook-target.js';
+import { findHookTarget, type HookCall } from './hook-target.js';
 import { createIdempotencyKey, readSentIdempotencyKey } from './idempotency-key.js';
 import { readInput } from './read-input.js';
 import { report } from './report.js';
@@ -23,10 +23,6 @@ const PLUGIN_OPTIONS = ['--hold', '3600'];
  * prompts after the hook, because the user is kept waiting too.
  */
 const RETRY_WINDOW_MS = { meanwhile: 300_000, afterwards: 15_000, either: 15_000 };
-/** How long a Git command waits for a guardrail's check on a busy machine. */
-const GIT_CHECK_MS = 20_000;
-/** Agents only allow that much time for the hook that runs before a call. */
-const BEFORE_CALL = /"(?:PreToolUse|BeforeTool)"/;
 
 type ApprovalWait = Pick<HookCall, 'approvalWaitMs' | 'retryWindowMs'>;
 const NO_WAIT: ApprovalWait = { approvalWaitMs: 0, retryWindowMs: 0 };
@@ -118,7 +114,7 @@ async function handleCall(
     const body = pluginCall?.line ?? (await readInput(process.stdin));
     const payload = parseOnDemand(body);
     const wait = options.length === 0 ? NO_WAIT : await findApprovalWait(agent, payload, options);
-    const target = withGuardTimeout(await findHookTarget(agent, process.env), body);
+    const target = await findHookTarget(agent, process.env);
     const sentIdempotencyKey = readSentIdempotencyKey(process.env);
 
     const call: HookCall = {
@@ -137,22 +133,13 @@ async function handleCall(
       printOutput: async (response) => (await loadSlowPath()).printOutput(call, response),
     };
     watchdog = startWatchdog(call);
-    // The launcher gives up after a second, which may be too soon for a guardrail's verdict.
-    await forwardCall(call, body, {
-      wasSent: sentIdempotencyKey !== undefined && target.isGuarded !== true,
-    });
+    await forwardCall(call, body, { wasSent: sentIdempotencyKey !== undefined });
   } catch (error) {
     report(error);
   } finally {
     clearTimeout(watchdog);
   }
   return result;
-}
-
-function withGuardTimeout(target: HookTarget, body: Buffer): HookTarget {
-  const mayBeChecked =
-    target.isGuarded === true && body.includes('git') && BEFORE_CALL.test(body.toString());
-  return mayBeChecked ? { ...target, timeoutMs: GIT_CHECK_MS } : target;
 }
 
 function parseOnDemand(body: Buffer): HookCall['payload'] {

@@ -9,7 +9,6 @@ export {
 } from './protocol/command-settings.js';
 export {
   ARMED_FILE,
-  GUARDED_FILE,
   TICKET_HEADER,
   TICKET_TYPE,
   type PauseResponse,

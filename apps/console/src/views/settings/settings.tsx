@@ -14,7 +14,7 @@ import { Devices } from './devices.js';
 import { Appearance, General } from './general.js';
 import { BrowserNotifications, Notifications } from './notifications.js';
 import { Privacy } from './privacy.js';
-import { Card, SettingField, SettingSwitch } from './rows.js';
+import { Card, SettingField } from './rows.js';
 import { loadSettings } from './values.js';
 
 /** Each tab has a part for the collector's owner, and some have one for any browser. */
@@ -91,9 +91,6 @@ function Guardrails() {
       <SettingField setting="guardrail-day-usd" label="Spending per day" placeholder="Off">
         When all agents together cost this much in one day.
       </SettingField>
-      <SettingSwitch setting="guardrail-shared-folder" label="Shared folders">
-        When a Git command could discard or commit another session’s work.
-      </SettingSwitch>
     </Card>
   );
 }

@@ -355,7 +355,11 @@ it('throwing away a tested edit makes the result stale', () => {
   const after = (command: string) => testsOf(edit('a.ts'), run('npm test'), run(command));
   expect(after('git restore a.ts')).toBe('not retested');
   expect(after('git restore b.ts')).toBe('passed');
-  expect(after('git commit -qam Fix && git reset --hard')).toBe('passed');
+  expect(after('git restore --staged a.ts')).toBe('passed');
+  expect(after('git checkout main')).toBe('passed');
+  expect(after('git checkout main -- a.ts')).toBe('not retested');
+  expect(after('git reset --hard')).toBe('not retested');
+  expect(after('git -C ../lib reset --hard')).toBe('passed');
 });
 
 it('an edit of a document keeps the result, and any other makes it stale', () => {

@@ -1,7 +1,6 @@
 // Renders a call's complete input for a terminal, without ever truncating it.
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { readGuardrailReason } from '@aepkit/activity';
 import { type Endpoint, escapeText, paint } from '@aepkit/commands';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import {
@@ -29,8 +28,7 @@ export async function loadPreview(
   endpoint: Endpoint,
   { id, session = '', time, data }: AepEvent,
 ): Promise<Preview | undefined> {
-  const mayHavePreview = data?.kind === 'form' || readGuardrailReason(data) !== undefined;
-  if (shownIn(data) === undefined && !mayHavePreview) return undefined;
+  if (shownIn(data) === undefined && data?.kind !== 'form') return undefined;
   try {
     const client = connect(context, endpoint);
     const deadline = Math.min(timeMs(time), Date.now()) + PREVIEW_TIMEOUT_MS;

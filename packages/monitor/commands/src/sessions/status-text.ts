@@ -107,21 +107,10 @@ export function groupLines(
   return [...groups].flatMap(([group, members]) => {
     const rows = members
       .filter((session) => !hiddenSessions.has(session))
-      .flatMap((session) => [
-        lines[visibleSessions.indexOf(session)] ?? '',
-        ...conflictLines(session),
-      ]);
+      .map((session) => lines[visibleSessions.indexOf(session)] ?? '');
     if (group === 'your-turn' && hiddenSessions.size > 0) rows.push(paint.dim(overflowNote));
     return [paint.bold(HEADINGS[group]), ...rows.map((row) => INDENT + row)];
   });
-}
-
-function conflictLines({ conflict, folder }: Session): string[] {
-  if (conflict === undefined) return [];
-  const path = oneLine(shortenPaths(conflict.path ?? 'one of its files', folder));
-  return [
-    `${INDENT}${paint.red('Possible conflict')} · ${conflict.sessionId} also changed ${path}`,
-  ];
 }
 
 /** Returns when a session entered the status that is shown, such as "Paused". */

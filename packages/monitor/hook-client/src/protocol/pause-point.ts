@@ -14,12 +14,6 @@ export const TICKET_HEADER = 'aep-gate';
  */
 export const ARMED_FILE = 'closed-gates';
 
-/**
- * Exists in the hook folder while a guardrail inspects the content of calls. Spooled calls would
- * lack that content, so the hook gives a busy collector more time.
- */
-export const GUARDED_FILE = 'guarded';
-
 /** The media type of a request whose body is a ticket. */
 export const TICKET_TYPE = 'application/vnd.aepkit.gate';
 

@@ -4,7 +4,6 @@ export { readBranch } from './branch.js';
 export {
   findProject,
   findWorktreeSync,
-  followExisting,
   type FoundProject,
   listWorktrees,
   readRemotes,

@@ -68,7 +68,7 @@ export async function readRemotes(project: string): Promise<string[]> {
 }
 
 /** Follows the links in the part of a path that exists. */
-export async function followExisting(path: string): Promise<string> {
+async function followExisting(path: string): Promise<string> {
   const resolvedPath = await followLinks(path);
   if (resolvedPath !== undefined || path === dirname(path)) return resolvedPath ?? path;
   return join(await followExisting(dirname(path)), basename(path));

@@ -45,7 +45,7 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
 
   host.hub.storeCommandsAs((command) => lowerCommand(command, ingest.adapters.config.options));
   const programPreviews = serveProgramPreviews(host, history);
-  previewRoute(api, [approvals, sessions, programPreviews]);
+  previewRoute(api, [approvals, programPreviews]);
   agentsRoute(api, { data, ingest, reconciler });
   server.addRoutes();
 

@@ -68,7 +68,6 @@ export function fakeLiveSessions(deps?: Partial<SessionsDeps>) {
       const tracker = {
         process: undefined,
         allowsNumbers: true,
-        allowsPreviews: true,
         findCommandDigest: () => undefined,
         observe: () => ({ state: 'unknown', since: 0 }),
         lowerPrompt: (text) => text,

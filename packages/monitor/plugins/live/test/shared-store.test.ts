@@ -22,7 +22,6 @@ const TURNED_ON = {
   'guardrail-failures': 3,
   'guardrail-turn-usd': 5,
   'guardrail-day-usd': 50,
-  'guardrail-shared-folder': true,
 };
 
 async function start(settings: object) {

@@ -8,8 +8,7 @@ import { RouteError } from '@aepkit/utils/http';
 
 import { limitHistory, type People, selectSenders } from './limited-history.js';
 import type { CatalogReader } from './sessions/catalog.js';
-import { findWriters } from './sessions/conflicts.js';
-import { findInConflict, viewSessions } from './sessions/rows.js';
+import { viewSessions } from './sessions/rows.js';
 
 /** Minimum interval between updates to one client. */
 const UPDATE_MS = 250;
@@ -84,9 +83,6 @@ async function* streamUpdates(
   signal: AbortSignal,
 ): AsyncGenerator<StreamMessage<Changes>> {
   let revision = subscription.after;
-  // The client may be showing a stale conflict for any session with uncommitted changes.
-  const writers = findWriters(await history.catalog.entries(), Date.now());
-  const conflicts = new Set(writers.map(({ sessionId }) => sessionId));
   yield { comment: 'open' };
 
   while (!signal.aborted) {
@@ -96,7 +92,7 @@ async function* streamUpdates(
       continue;
     }
 
-    const changes = await readChanges(history, { ...subscription, after: revision }, conflicts);
+    const changes = await readChanges(history, { ...subscription, after: revision });
     revision = changes.revision;
     yield { id: revision, data: changes };
     await delay(systemTimers, UPDATE_MS, signal);
@@ -114,24 +110,12 @@ async function waitForChange(history: History, signal: AbortSignal): Promise<boo
   }
 }
 
-/** Updates `reported`, the sessions that the client may be showing as in conflict. */
 async function readChanges(
   history: CatalogReader,
   { after, caller }: Subscription,
-  reported: Set<number>,
 ): Promise<Changes> {
   const now = Date.now();
   const changes = await history.changes(after, MAX_SESSIONS);
-
-  // A change to one session can also start or end another session's conflict.
-  const conflictIds = await findInConflict(history);
-  const resendIds = new Set([...reported, ...conflictIds]);
-  for (const summary of changes.sessions) resendIds.delete(summary.sessionId);
-  reported.clear();
-  for (const id of conflictIds) reported.add(id);
-  const sessionIds = [...resendIds];
-  const affected = sessionIds.length === 0 ? [] : await history.sessions({ sessionIds });
-
-  const sessions = await viewSessions(history, [...changes.sessions, ...affected], caller);
+  const sessions = await viewSessions(history, changes.sessions, caller);
   return { now, revision: changes.revision, sessions, deleted: changes.deleted };
 }

@@ -399,6 +399,21 @@ it('the answer to a guardrail is a word, not the id of its option', async () => 
   expect(items.at(-1)).toMatchObject({ kind: 'question', questions: [{ answer: 'Continued' }] });
 });
 
+it('the request of a guardrail that has since been removed keeps its question and answer', async () => {
+  const { sessionId, add } = await startSession('removed-guardrail');
+  const prompt = 'A Git command could discard 2 files that another session changed.';
+  const brake = { rule: 'shared-folder', effect: 'discard', files: 2, sessionId: 1 };
+  const request = { id: '01ARZ3NDEKTSV4RRFFQ69G5FAX', subject: 'brake' };
+  const link = { subject: request.id, cause: request.id };
+  await add(
+    ['attention.requested', { kind: 'other', prompt, brake }, request],
+    ['attention.answered', { answer: { option: 'deny' }, via: 'control' }, link],
+    ['attention.resolved', { resolution: 'answered' }, link],
+  );
+  const { items } = await api.call(CONVERSATION, { sessionId });
+  expect(items.at(-1)).toMatchObject({ questions: [{ question: prompt, answer: 'Denied' }] });
+});
+
 it("a turn's duration leaves out the time that it waited for a person", async () => {
   const { sessionId, add } = await startSession('waited');
   const id = '01ARZ3NDEKTSV4RRFFQ69G5FAW';

@@ -106,9 +106,8 @@ export class Guardrails implements SessionPart {
     const findCommandDigest = (id: string) => running.findCommandDigest(id);
     const openTurn = { sessionId: summary.sessionId, turn, findCommandDigest };
     const violation = await this.#findViolation(openTurn, turn.run);
-    // Another pause may have begun in the meantime. The rules are rechecked when it ends.
-    if (violation === undefined || !pauses.canAsk(name)) return;
-    pauses.ask(name, turn.run, toPauseRequest(violation.reason, violation.onContinue));
+    // If another pause has begun in the meantime, the rules are rechecked when it ends.
+    if (violation !== undefined) pauses.ask(name, turn.run, toPauseRequest(violation));
   }
 
   async #findViolation(openTurn: OpenTurn, run: string): Promise<Violation | undefined> {
@@ -180,7 +179,7 @@ export class Guardrails implements SessionPart {
   }
 }
 
-export function toPauseRequest(reason: GuardrailReason, onContinue: () => void): PauseRequest {
+function toPauseRequest({ reason, onContinue }: Violation): PauseRequest {
   return {
     subject: GUARDRAIL_SUBJECT,
     prompt: describeGuardrailReason(reason),

@@ -1,4 +1,4 @@
-import { boolean, integer } from '@aepkit/config';
+import { integer } from '@aepkit/config';
 import type { PluginValues } from '@aepkit/plugin';
 
 const RULE = { default: 0, max: 1_000_000, live: true, editable: true } as const;
@@ -18,12 +18,6 @@ export const guardrailSettings = {
     ...RULE,
     unit: 'US dollars',
     help: 'Pauses every working agent for your decision when all your agents together have cost this much since midnight, at API prices. 0 turns this off.',
-  }),
-  'guardrail-shared-folder': boolean({
-    default: false,
-    live: true,
-    editable: true,
-    help: "Pauses an agent and asks you before a Git command that could discard or commit another live session's work.",
   }),
 };
 

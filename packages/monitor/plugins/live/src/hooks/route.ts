@@ -21,23 +21,15 @@ import {
   TICKET_TYPE,
 } from '@aepkit/hook-client/protocol';
 import { json, RouteError } from '@aepkit/plugin';
-import {
-  BoundedMap,
-  countJsonValues,
-  defined,
-  ignoreErrors,
-  MAX_JSON_VALUES,
-  ownString,
-} from '@aepkit/utils';
+import { countJsonValues, defined, ignoreErrors, MAX_JSON_VALUES, ownString } from '@aepkit/utils';
 import type { Context } from 'hono';
 
 import type { Approvals, StoredCall } from '../approvals/approvals.js';
 import type { ApprovalResult, PendingApproval } from '../approvals/holds.js';
 import { type Hint, type ServerPrompts, withoutRequest } from '../approvals/server-prompts.js';
-import { findFileWork } from '../ingest/file-work.js';
 import type { Ingest } from '../ingest/index.js';
 import { LARGE_CALL_BYTES, strangerOf } from '../ingest/large-calls.js';
-import { type ReadCall, readPayload } from '../ingest/read-payload.js';
+import { readPayload } from '../ingest/read-payload.js';
 import { parseLine } from '../ingest/spools.js';
 import type { PartDefinition } from '../session/live-session.js';
 import type { PausePointId } from '../session/pause-points.js';
@@ -51,7 +43,6 @@ const RECORDS_TYPE = 'application/x-ndjson';
 const IDEMPOTENCY_KEY_HEADER = 'idempotency-key';
 /** The hook's parent process, if it runs on this machine. */
 const PARENT_HEADER = 'aep-parent';
-const MAX_REPORTS = 256;
 
 interface HookRouteDeps extends Ingest {
   readonly limits: Limits;
@@ -76,8 +67,6 @@ export class HookRoute {
   readonly #agents: ReadonlyMap<string, Agent>;
   readonly #bodies: ReturnType<typeof bodyReader>;
   readonly #queue = new FairQueue();
-  /** By idempotency key, so that a retried call waits for the original check. */
-  readonly #reports = new BoundedMap<Promise<void>>(MAX_REPORTS);
 
   constructor(deps: HookRouteDeps) {
     this.#deps = deps;
@@ -147,19 +136,6 @@ export class HookRoute {
     return (await prompts?.takeOver(hint)) === true;
   }
 
-  /** Runs before we respond, so that a guardrail can still hold this call. */
-  async #reportWork(record: HookRecord, read: ReadCall, payload: unknown) {
-    const definition = payload === undefined ? undefined : this.#agents.get(record.agent)?.adapter;
-    const work = definition ? findFileWork(definition.describe(payload).events) : read.work;
-    if (work === undefined) return;
-    const { key } = record;
-    const report =
-      this.#reports.get(key ?? '') ??
-      this.#deps.sessions.get(record)?.onFileWork(work, read.folder);
-    if (key !== undefined && report !== undefined) this.#reports.set(key, report);
-    await report;
-  }
-
   async #ingestPayload(request: HookRequest, bytes: Uint8Array): Promise<BodyResult> {
     const { c, principal } = request;
     const hooksOf = request.adapter.agent;
@@ -199,10 +175,7 @@ export class HookRoute {
         ? { events: await this.#deps.hookIngest.take(record, { principal, via: 'adapter' }) }
         : await this.#deps.approvals.take(record, deadline, principal);
     // These paths are read with the owner's permissions, so no other sender may choose them.
-    if (principal.isHook === true) {
-      this.#deps.reconciler.setPaths(record, read);
-      await this.#reportWork(record, read, payload);
-    }
+    if (principal.isHook === true) this.#deps.reconciler.setPaths(record, read);
     if (result.pending !== undefined) return result;
     return this.#accept({ accepted: result.events.length }, record, principal);
   }

@@ -7,7 +7,6 @@ import { SessionSecrets } from '@aepkit/redaction';
 import { serial } from '@aepkit/utils';
 import { serveTasks } from '@aepkit/utils/threads';
 
-import { findFileWork } from './file-work.js';
 import type { CallTasks, LargeCall, LargeRecord, Secrets } from './large-calls.js';
 import { type ReadCall, readPayload } from './read-payload.js';
 
@@ -47,6 +46,5 @@ async function readLargeCall(
   const caller = await findCaller(call.agent, payload);
   if (caller === undefined) return undefined;
   const { adapter } = await loadAgent(caller);
-  const read = readPayload(adapter.create(options), payload, call.options);
-  return { ...read, work: findFileWork(adapter.describe(payload).events) };
+  return readPayload(adapter.create(options), payload, call.options);
 }

@@ -1,7 +1,5 @@
 import { type HookAdapter, type HookRecord, own, type ReadOptions } from '@aepkit/adapter-kit';
 
-import type { FileWork } from './file-work.js';
-
 /** A hook call at its capture level, along with the unvalidated paths that it names. */
 export interface ReadCall {
   readonly record: HookRecord;
@@ -9,8 +7,6 @@ export interface ReadCall {
   readonly transcript?: unknown;
   /** The working folder. */
   readonly folder?: string | undefined;
-  /** Only set by the worker thread, since a large payload never leaves it. */
-  readonly work?: FileWork | undefined;
 }
 
 /** @throws {@link AdapterError} `invalid-payload` or `invalid-key` if the call is malformed. */

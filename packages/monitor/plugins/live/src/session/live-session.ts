@@ -3,7 +3,6 @@ import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
 
-import type { FileWork } from '../ingest/file-work.js';
 import type { CreateEvents, HookIngest } from '../ingest/ingest.js';
 import type { SessionName } from '../shared/session-name.js';
 import { AgentPlugin } from './agent-plugin.js';
@@ -112,12 +111,6 @@ export class LiveSession {
   onEvents(events: readonly WireEvent[]): void {
     for (const definition of this.#context.parts) {
       for (const { event } of events) this.part(definition).onEvent?.(event);
-    }
-  }
-
-  async onFileWork(work: FileWork, folder = this.tracker?.saved.folder): Promise<void> {
-    for (const definition of this.#context.parts) {
-      await this.part(definition).onFileWork?.(work, folder);
     }
   }
 

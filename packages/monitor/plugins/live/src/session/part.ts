@@ -4,8 +4,6 @@ import type { HookAdapter } from '@aepkit/adapter-kit';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
-import type { FileWork } from '../ingest/file-work.js';
-
 /** `stopping`: the next collector takes over. `dropped`: the session was evicted or deleted. */
 export type CloseReason = 'stopping' | 'dropped';
 
@@ -17,12 +15,6 @@ export interface SessionPart {
   recover?(): Promise<void> | void;
   /** Called for each stored Event, before the session's next hook call or command. Never throws. */
   onEvent?(event: AepEvent): void;
-  /**
-   * Called for the owner's hook calls, at any capture level. The hook is waiting for its response,
-   * so be quick. Never rejects.
-   * @param folder the working folder, if the call names one
-   */
-  onFileWork?(work: FileWork, folder: string | undefined): Promise<void>;
   /** Ends all waits and timers. Never rejects. */
   close?(reason: CloseReason): Promise<void> | void;
 }

@@ -1,6 +1,5 @@
 // The collector's side of `protocol/pause-point.ts` in `@aepkit/hook-client`.
 import type { PauseResponse } from '@aepkit/hook-client/protocol';
-import type { Preview } from '@aepkit/preview';
 import { ignoreErrors } from '@aepkit/utils';
 
 import type { SessionName } from '../shared/session-name.js';
@@ -24,8 +23,6 @@ export interface PausePoints {
   isArmed(hook: string): boolean;
   /** Returns the verdict, within `waitMs`. Never rejects. */
   arrive(arrival: PausePointArrival): Promise<PauseResponse>;
-  /** Returns the preview of an open pause request. */
-  findPreview(request: string): Preview | undefined;
 }
 
 /** Returns the pause point that a ticket names, or undefined if the ticket is invalid. */

@@ -12,8 +12,6 @@ export interface LiveSessionInfo {
   readonly isReopened?: boolean;
   /** Whether its capture level allows numbers. */
   readonly allowsNumbers: boolean;
-  /** Whether its capture level allows the text of a request. */
-  readonly allowsPreviews: boolean;
   /** Returns the `command` digest of a recently finished call: see `RecordedEvent.tool`. */
   readonly findCommandDigest: (callId: string) => string | undefined;
   /** Reads the agent's current state. Never throws. */

@@ -1,9 +1,7 @@
-import { OWNER } from '@aepkit/access';
 import type { Gauges } from '@aepkit/adapter-kit';
 import type { History } from '@aepkit/history';
 import type { Hub } from '@aepkit/hub';
 import { defineService, type Log } from '@aepkit/plugin';
-import type { Preview } from '@aepkit/preview';
 
 import type { HookIngest } from '../ingest/ingest.js';
 import { type SessionName, toSessionKey } from '../shared/session-name.js';
@@ -129,14 +127,6 @@ export class Sessions implements LiveSessions {
 
   list(): readonly SessionName[] {
     return this.all().flatMap(({ name, running }) => (running === undefined ? [] : [name]));
-  }
-
-  /** Returns the preview of a pause request. Only the owner's agents can be paused. */
-  findPreview(session: string, request: string): { preview: Preview; sender: string } | undefined {
-    const [preview] = this.all().flatMap(({ name, pausePoints }) =>
-      name.session === session ? (pausePoints?.findPreview(request) ?? []) : [],
-    );
-    return preview && { preview, sender: OWNER };
   }
 
   onGauges(listener: GaugeListener): void {

@@ -9,7 +9,6 @@ import {
 } from '@aepkit/adapter-kit';
 import type { Observer } from '@aepkit/agents/observe';
 import { isFromEarlierBoot, isRunning, parseProcess, processScope } from '@aepkit/agents/process';
-import { ceilingOf, resolveCeilings } from '@aepkit/taxonomy/producer';
 import { BoundedMap, ownString } from '@aepkit/utils';
 
 import { LiveCheckout } from './live-checkout.js';
@@ -93,11 +92,6 @@ export class Tracker implements LiveSessionInfo {
 
   get allowsNumbers(): boolean {
     return this.saved.levels.ceiling !== 'none';
-  }
-
-  get allowsPreviews(): boolean {
-    const level = ceilingOf(resolveCeilings(this.saved.levels), 'attention.requested');
-    return level === 'redacted' || level === 'full';
   }
 
   /** An ended session is tracked a little longer, to pick up its last lines. */

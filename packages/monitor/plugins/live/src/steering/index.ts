@@ -20,9 +20,8 @@ export interface Pauses {
   /** Returns whether a session can be paused, and isn't already stopping or pausing. */
   canAsk(name: SessionName): boolean;
   /**
-   * Pauses the agent before its next call in this run, and asks whether to continue. If the agent
-   * is already paused, the request is queued. Nothing is asked if the session can't be paused, or
-   * if the run ends first.
+   * Pauses the agent before its next call in this run, and asks whether to continue. Nothing is
+   * asked unless {@link canAsk} holds, or if the run ends first.
    */
   ask(name: SessionName, run: string, request: PauseRequest): void;
   /** Returns why a session is paused, for display in its terminal, or undefined if it isn't. */
@@ -67,8 +66,7 @@ export const steeringPlugin = definePlugin({
         return turn?.phase === 'paused' ? describePause(turn) : undefined;
       },
       ask(name, run, request) {
-        const steerer = findSteerer(name);
-        if (steerer?.channels.canPause() === true) steerer.ask(run, request);
+        if (canAsk(name)) findSteerer(name)?.pause(run, undefined, request);
       },
     });
   },

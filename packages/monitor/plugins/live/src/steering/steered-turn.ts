@@ -2,7 +2,6 @@
 import { nameGuardrailOption, type PhaseName, readGuardrailReason } from '@aepkit/activity';
 import { type HookAdapter, STEERING } from '@aepkit/adapter-kit';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
-import type { Preview } from '@aepkit/preview';
 import { defined } from '@aepkit/utils';
 
 import type { SessionName } from '../shared/session-name.js';
@@ -15,8 +14,6 @@ export interface PauseRequest {
   readonly prompt: string;
   /** Extra payload fields, which must not include content either. */
   readonly data: JsonObject;
-  /** Content that explains the request. It stays in memory, for those who may decide. */
-  readonly preview?: Preview | undefined;
   /** How long to wait for a decision before stopping the turn, in milliseconds. */
   readonly waitMs: number;
   readonly onContinue: () => void;
@@ -57,8 +54,6 @@ export interface SteeredTurn {
   /** When the agent was last interrupted, in milliseconds since 1970. */
   interruptedAt: number;
   readonly request: PauseRequest | undefined;
-  /** Requests that arrived during this pause, and are asked next. */
-  readonly queued: PauseRequest[];
   /** Event id of `request`, once it has been emitted. */
   requestId: string | undefined;
   /** The chosen option or `timeout`. Undefined if the request simply went away. */
@@ -79,7 +74,6 @@ export function createTurn(name: SessionName, run: string, request?: PauseReques
     cancelTimer: () => undefined,
     interruptedAt: 0,
     request,
-    queued: [],
     requestId: undefined,
     answer: undefined,
   };

@@ -12,7 +12,6 @@ import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader } from '@aepkit/history';
 import type { PauseResponse } from '@aepkit/hook-client/protocol';
 import type { Log } from '@aepkit/plugin';
-import type { Preview } from '@aepkit/preview';
 import { after, backgroundTimers, delay } from '@aepkit/utils';
 
 import type { CreateEvents } from '../ingest/ingest.js';
@@ -88,12 +87,6 @@ export class Steerer implements SessionPart, PausePoints {
     void this.#report(turn);
   }
 
-  /** Pauses with a request, or queues the request if the turn is already being steered. */
-  ask(run: string, request: PauseRequest): void {
-    if (this.#turn?.run !== run) this.pause(run, undefined, request);
-    else if (this.#turn.queued.length < MAX_WAITERS) this.#turn.queued.push(request);
-  }
-
   /** Ends a pause. This can't override a stop. */
   resume(run: string, cause: Cause): void {
     const turn = this.#steer(run);
@@ -102,7 +95,6 @@ export class Steerer implements SessionPart, PausePoints {
     turn.answer = 'go-on';
     turn.request?.onContinue();
     void this.#finish(turn, 'go');
-    for (const request of turn.queued) this.ask(run, request);
   }
 
   /** Ends a pause by denying the held calls. The agent reads the note and continues. */
@@ -152,22 +144,14 @@ export class Steerer implements SessionPart, PausePoints {
     return this.#turn?.phase === 'cancelling' || pausePoint.pauses === true;
   }
 
-  findPreview(requestId: string): Preview | undefined {
-    return this.#turn?.requestId === requestId ? this.#turn.request?.preview : undefined;
-  }
-
   async arrive(arrival: PausePointArrival): Promise<PauseResponse> {
     const turn = this.#turn;
     const pausePoint = this.channels.findPausePoint(arrival.hook);
     if (turn === undefined || pausePoint === undefined || !this.isArmed(arrival.hook)) {
       return { verdict: 'go' };
     }
-    const endsAt = Date.now() + arrival.waitMs;
     const verdict =
       turn.phase === 'cancelling' ? 'stop' : await this.#hold(turn, pausePoint, arrival);
-    if (verdict === 'go' && turn.queued.length > 0 && !arrival.signal.aborted) {
-      return this.arrive({ ...arrival, waitMs: endsAt - Date.now() });
-    }
     return verdict === 'go' ? { verdict } : this.#refuse(turn, pausePoint, verdict);
   }
 

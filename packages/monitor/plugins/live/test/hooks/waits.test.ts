@@ -18,7 +18,7 @@ it.each([
   const arrive = vi.fn(() => Promise.resolve({ verdict: 'go' } as const));
   const sessions = createSessions();
   const session = sessions.open({ agent: 'claude-code', session: 's1' });
-  session.pausePoints = { isArmed: () => true, findPreview: () => undefined, arrive };
+  session.pausePoints = { isArmed: () => true, arrive };
   const app = new Hono().post('/', (c) =>
     respondAfterWait({ c, principal: HOOKS, agent: 'claude-code', type: TICKET_TYPE }, sessions),
   );

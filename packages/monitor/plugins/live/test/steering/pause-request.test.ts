@@ -117,8 +117,8 @@ it.for([
         session.events(),
       ).openCalls.map((call) => call.outcome);
     start('make');
+    await session.ask();
     start('git');
-    await session.ask({ data: { brake: { rule: 'shared-folder', effect: 'discard' } } });
     await session.arrive();
     start('ls');
     expect(outcomes()).toEqual(['running', 'held', 'held']);

@@ -4,11 +4,10 @@ import type { SessionSummary } from '@aepkit/history';
 
 import { viewSession } from '../views.js';
 import { buildProjectNames, type CatalogReader, type Entry } from './catalog.js';
-import { findConflict, findWriters } from './conflicts.js';
 import { linkHandoffs } from './handoffs.js';
 
 /**
- * Converts summaries to API sessions, adding cost, project name, handoffs and conflicts. Skips
+ * Converts summaries to API sessions, adding cost, project name and handoffs. Skips
  * sessions that are still being rebuilt after an upgrade.
  */
 export async function viewSessions(
@@ -27,25 +26,17 @@ export async function viewSessions(
   const handoffs = linkHandoffs(allEntries);
 
   const now = Date.now();
-  const writers = findWriters(allEntries, now);
   return summaries.flatMap((summary) => {
     const session = viewSession(summary, now, caller);
     if (session === undefined) return [];
     const projectName = names.get(projects.get(session.sessionId) ?? '') ?? null;
-    const conflict = findConflict(session.sessionId, writers);
     return {
       ...session,
       ...handoffs.get(session.sessionId),
       projectName,
       cost: costs.get(session.sessionId),
-      conflict,
     };
   });
-}
-
-export async function findInConflict({ catalog }: CatalogReader): Promise<number[]> {
-  const writers = findWriters(await catalog.entries(), Date.now());
-  return writers.map(({ sessionId }) => sessionId).filter((id) => findConflict(id, writers));
 }
 
 /** Loads the full API session for each catalog entry, preserving their order. */

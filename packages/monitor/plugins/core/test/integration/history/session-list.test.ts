@@ -275,37 +275,6 @@ it('a result stays current until it is seen, also after its session has ended', 
   expect(await history.list({ current: true })).toEqual([]);
 });
 
-it('the live session that wrote a file last has a conflict, until the other one ends', async () => {
-  const tool = { name: 'Write', call_id: 'c' };
-  const write = (path: string): Step[] => [
-    prompt(`Write ${path}`),
-    ['tool.requested', { tool, args_redacted: { file_path: path, content: 'a' } }],
-    ['tool.completed', { tool }],
-  ];
-  const now = Date.now();
-  const first = session('first', now - 30_000, [...write('/shop/a.ts'), ['session.ended']]);
-  await using history = await start(
-    first.slice(0, -1),
-    session('last', now - 20_000, write('/shop/a.ts')),
-    session('worktree', now - 10_000, write('/shop-fix/a.ts')),
-    session('elsewhere', now - 10_000, write('/shop/a.ts'), { source: 'aep://server/a' }),
-  );
-  const { sessions, revision } = await history.api.call('GET /api/sessions');
-  expect(sessions.filter(({ conflict }) => conflict)).toMatchObject([
-    { session: 'last', conflict: { sessionId: 1, name: 'Write /shop/a.ts', path: '/shop/a.ts' } },
-  ]);
-
-  const { body } = await fetch(`${history.collector.url}/api/changes?after=${revision}`);
-  let text = '';
-  for await (const chunk of body!.pipeThrough(new TextDecoderStream())) {
-    if (text === '') await history.add(first.slice(-1));
-    text += chunk;
-    if (text.includes('"deleted"')) break;
-  }
-  expect(text).toContain('"session":"last"');
-  expect(text).not.toContain('conflict');
-});
-
 it('a search for a common word reaches every session once, and an old title first', async () => {
   const noisy = (index: number) => {
     const calls = Array.from({ length: 60 }, (_, call) => run(`lint ${call}`, `lint ok ${call}`));
