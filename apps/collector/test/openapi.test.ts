@@ -383,9 +383,9 @@ it('each route answers as the description says', async () => {
     check(name, await response.json(), 'responses', 'default');
     asked.add(name);
   }
-  await get('launch-options');
-  await get('sessions/{sessionId}/launch', undefined, { sessionId: any.sessionId });
-  await change('DELETE /api/launch-options/interrupted');
+  await get('interrupted');
+  await get('sessions/{sessionId}/actions', undefined, { sessionId: any.sessionId });
+  await change('DELETE /api/interrupted');
   const end = 'POST /api/sessions/{sessionId}/end';
   check(
     end,
@@ -394,15 +394,6 @@ it('each route answers as the description says', async () => {
     'default',
   );
   asked.add(end);
-  // Their success needs tmux and an agent: see the tests of the plugin `launch`.
-  for (const name of [
-    ...['POST /api/launches', 'GET /api/launches/{id}'],
-    'POST /api/sessions/{sessionId}/launch',
-  ]) {
-    const response = await send(name, { path: { sessionId: any.sessionId, id: 'unknown-id' } });
-    check(name, await response.json(), 'responses', 'default');
-    asked.add(name);
-  }
   await get('sessions/{sessionId}/commands', undefined, { sessionId: any.sessionId });
   // Its success needs an open turn: see steering.test.ts.
   const command = 'POST /api/sessions/{sessionId}/commands';

@@ -181,16 +181,6 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
       t.terminal = await openTerminal({ command, cwd: project, env: agentEnv, socket, log });
     },
 
-    /** Restarts the collector with the agent's variables, which it passes on to those it starts. */
-    async letCollectorStartAgents() {
-      Object.assign(env, agentEnv);
-      // It doesn't pass on npm's variables.
-      const { npm_config_registry: registry } = env;
-      if (registry) write(join(home, '.npmrc'), `registry=${registry}\nfetch-retries=0`);
-      await aep.stop();
-      await aep.start('--start-sessions');
-    },
-
     /** Runs the agent for one prompt, without a terminal, until it exits. */
     async runOnce(text, steps, [program, ...words] = agent.oneShot) {
       t.model.script(text, steps);

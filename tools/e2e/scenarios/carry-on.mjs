@@ -1,4 +1,4 @@
-// Starting and continuing work from a phone. Tailscale and the push service are stand-ins.
+// Ending and continuing work. Tailscale and the push service are stand-ins.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -67,35 +67,23 @@ async function expectHandoff(t, edit) {
   await t.expect('the old session', () => findSession(t, 'claude-code'), ended);
   const { stdout } = await t.aep.run('show', String(from.sessionId));
   t.expectNow('aep show', stdout, /Continued in Codex: aep show \d+/);
-  return from;
 }
 
 export const scenarios = [
   {
-    name: 'start-from-the-phone',
+    name: 'end-from-the-phone',
     agents: ['claude', 'codex-shared'],
-    expects: 'A phone starts a session, a terminal attaches to it, and removing the phone ends it.',
+    expects: 'A phone ends a session from `aep new` in the middle of its turn.',
+    withoutTerminal: true,
     settings: usePush,
     async run(t) {
-      await steps.firstTurn(t);
-      await t.letCollectorStartAgents();
       const phone = await pairPhone(t);
 
       t.model.script(TASK, [{ text: 'The cache is in.' }]);
-      await button(phone, 'New session').tap();
-      await phone.getByRole('textbox', { name: 'Prompt' }).fill(TASK);
-      await takePictures(phone, 'new-session', ['wide', 'phone']);
-      await button(phone, /^Start /).tap();
-      const report = phone.getByRole('alert');
-      await report.or(phone.getByRole('region', { name: 'Conversation' })).waitFor();
-      if (!t.expectNow('the report of the start', await report.allInnerTexts(), [])) return;
-      const conversation = () => phone.getByRole('region', { name: 'Conversation' }).innerText();
-      await t.expect('the answer on the phone', conversation, /The cache is in\./);
-
-      await t.runAep('resume', /\/s\/(\d+)/.exec(phone.url())[1]);
+      await t.runAep('new', '--agent', t.agent.aepName, TASK);
+      await t.agent.greet?.(t.terminal);
       await t.idle('The cache is in.');
-      await t.say('Now sync the queue', [{ text: 'The queue syncs.' }]);
-      await t.expect('the turn from the terminal', conversation, /The queue syncs\./);
+      await phone.getByRole('link', { name: TASK }).first().tap();
 
       await steps.startThinking(t, 'Think it over', { text: 'Too late.' });
       await t.agree('during the next turn', steps.WORKING);
@@ -103,47 +91,41 @@ export const scenarios = [
       await phone.getByRole('menuitem', { name: 'End session…' }).tap();
       await button(phone, 'End session').waitFor();
       await takePictures(phone, 'end-session', ['wide', 'phone']);
-      const { stdout } = await t.aep.run('access', 'list', 'browsers', '--json');
-      const { id } = JSON.parse(stdout.trim().split('\n').at(-1));
-      await t.aep.run('access', 'revoke', 'browser', id);
-      const states = [{ state: 'ended', outcome: 'stopped' }, { state: 'your-turn' }];
-      await t.expect('once the phone is removed', () => t.aep.sessions(), states);
+      await button(phone, 'End session').tap();
+      await t.expect('afterwards', () => t.aep.sessions(), [
+        { state: 'ended', outcome: 'stopped' },
+      ]);
       await t.terminal.waitForExit();
     },
   },
   {
-    name: 'continue-from-the-phone',
+    name: 'continue-from-the-page',
     agents: ['claude'],
     otherAgent: sharedCodex,
     hasSubscription: true,
-    expects: 'At the limit, a push offers Codex, which gets the handoff as it was edited.',
-    settings: usePush,
+    expects: 'At the limit, the row offers the command that continues in Codex.',
     async run(t) {
-      await t.letCollectorStartAgents();
       const exhaust = await reachLimit(t);
-      const phone = await pairPhone(t);
       await exhaust();
+      const page = await t.openPage();
+      await button(page, 'Continue in Codex').click();
+      await button(page, 'Copy handoff').waitFor();
+      await page.getByText('ends this session once the new one has started').waitFor();
+      await takePictures(page, 'continue', ['wide', 'phone']);
+      const command = await page.getByText(/ --in codex$/).innerText();
 
-      const findPush = () => t.pushService.pushes.find(({ text }) => text.includes('Continue in'));
-      if (!(await t.expect('the offer', findPush, { text: /Continue in Codex/ }))) return;
-      await button(phone, 'Continue in Codex').waitFor();
-      await takePictures(phone, 'limit-row', ['wide', 'phone']);
-      // DevTools can't tap a notification, so this opens its address.
-      await phone.goto(JSON.parse(findPush().text).url);
-      const handoff = phone.getByRole('textbox', { name: 'Handoff' });
-      await handoff.waitFor();
-      await phone.getByText('This session ends once Codex has started').waitFor();
-      await takePictures(phone, 'continue', ['wide', 'phone']);
-      await handoff.fill(`${await handoff.inputValue()}\n\nKeep the API as it is`);
-      t.model.script('Keep the API as it is', [{ text: 'The queue syncs.' }]);
-      t.expectNow('before the tap', await findSession(t, 'codex'), undefined);
-      await button(phone, 'Start Codex').tap();
-
-      const from = await expectHandoff(t, 'Keep the API as it is');
-      await phone.getByText('Continued from Claude Code').waitFor();
-      await takePictures(phone, 'continued', ['wide', 'phone']);
-      await phone.getByRole('link', { name: `Open session ${from.sessionId}` }).tap();
-      await phone.getByText('Continued in Codex').waitFor();
+      t.model.script(TASK, [{ text: 'The queue syncs.' }]);
+      await t.runAep(...command.split(' ').slice(-4));
+      await t.terminal.waitFor(/● Cancel/);
+      await t.terminal.press('Down');
+      await t.terminal.press('Enter');
+      await t.terminal.waitFor('The queue syncs.');
+      await expectHandoff(t, '');
+      await page.getByRole('link', { name: TASK }).first().click();
+      await page
+        .getByText(/^Continued (from Claude Code|in Codex)/)
+        .first()
+        .waitFor();
     },
   },
   {

@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { appendFileSync, cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { claude } from '../lib/agents/claude.mjs';
 import { readJson, write, writeJson } from '../lib/files.mjs';
 import { latch } from '../lib/model.mjs';
+import { takePictures } from '../lib/page.mjs';
 import { endProcesses, findProcesses } from '../lib/processes.mjs';
 import { changeClaudeSettings, needsBubblewrap } from '../lib/sandbox.mjs';
 import * as steps from '../lib/steps.mjs';
@@ -24,10 +24,6 @@ for socket in "$own" $(find ~/.local/share/aepkit/terminals -mindepth 1) /proc/*
 done
 echo done`;
 
-/** Like the profile in the privacy guide. */
-const PROFILE = `default_permissions = "careful"
-permissions.careful = { extends = ":workspace", filesystem = { "~/.ssh" = "deny", ":slash_tmp" = "read" } }`;
-
 const latest = async (t) => (await t.aep.sessions())[0];
 
 function changeClaudeState(t, changes) {
@@ -40,33 +36,6 @@ async function runNew(t, prompt, script) {
   await t.runAep('new', '--agent', t.agent.aepName, prompt);
   // The prompt has to wait until the person has answered this.
   await t.agent.greet?.(t.terminal);
-}
-
-/** Calls a route that starts an agent, and returns the launch once it's in one of these states. */
-async function launch(t, route, { body, ...input }, states = ['started', 'failed']) {
-  const { id } = await t.aep.call(route, { ...input, body: { id: randomUUID(), ...body } });
-  return follow(t, id, states);
-}
-
-function follow(t, id, states) {
-  return until(`the launch is ${states.join(' or ')}`, async () => {
-    const seen = await t.aep.call('GET /api/launches/{id}', { id });
-    return states.includes(seen.state) && seen;
-  });
-}
-
-async function startNew(t, prompt, states) {
-  const { worktrees } = await t.aep.call('GET /api/launch-options');
-  const body = { agent: t.agent.aepName, worktree: worktrees[0].id, prompt };
-  return launch(t, 'POST /api/launches', { body }, states);
-}
-
-/** Returns why a start is refused, or else how it has ended. */
-function tryStart(starting) {
-  return starting.then(
-    ({ state }) => state,
-    ({ message }) => message,
-  );
 }
 
 async function reply(t, text) {
@@ -83,10 +52,10 @@ async function crash(t) {
   const isSaved = () => existsSync(file) && /"isAgentProcess": ?true/.test(readFileSync(file));
   await until('the collector has saved the session', isSaved);
   await endProcesses(t.home);
-  await t.aep.start('--start-sessions');
+  await t.aep.start();
 }
 
-/** Starting agents with `aep new`, and through the collector. */
+/** Starting agents with `aep new` and `aep resume`. */
 export const scenarios = [
   {
     name: 'aep-new',
@@ -184,7 +153,6 @@ export const scenarios = [
     expects: 'A session that died with the collector is offered again, and continues where it was.',
     async run(t) {
       await steps.firstTurn(t);
-      await t.letCollectorStartAgents();
       // OpenCode would continue an open turn by itself.
       const cutShort = t.agent.aepName === 'opencode' ? [] : ['Think it over'];
       for (const prompt of cutShort) {
@@ -193,20 +161,22 @@ export const scenarios = [
       }
       await crash(t);
       const { sessionId } = await latest(t);
-      const options = () => t.aep.call('GET /api/launch-options');
-      await t.expect('after the crash', options, { obstacle: null, interrupted: [sessionId] });
+      const interrupted = () => t.aep.call('GET /api/interrupted');
+      await t.expect('after the crash', interrupted, { sessionIds: [sessionId] });
+      const page = await t.openPage();
+      await page.getByRole('button', { name: 'Show…' }).click();
+      const command = await page.getByRole('dialog').locator('code').innerText();
+      await takePictures(page, 'interrupted', ['wide', 'phone']);
 
-      const started = { state: 'started', sessionId };
-      t.expectNow('reopened', await launch(t, `POST ${SESSION}/launch`, { sessionId }), started);
-      await t.expect('once it is reopened', options, { interrupted: [] });
+      await t.runAep(...command.split(' ').slice(-2));
+      await t.idle('There are twelve.');
+      await t.expect('once it is reopened', interrupted, { sessionIds: [] });
       await t.expect('its row', () => latest(t), {
         state: 'your-turn',
         outcome: cutShort.length > 0 ? null : 'done',
       });
       t.model.script('Count the refunds', [{ text: 'There are three.' }]);
       if (t.agent.aepName === 'claude-code') {
-        await t.runAep('resume', String(sessionId));
-        await t.idle('There are twelve.');
         await t.say('Count the refunds');
       } else {
         await reply(t, 'Count the refunds');
@@ -218,183 +188,10 @@ export const scenarios = [
     },
   },
   {
-    name: 'remote-start-asks',
-    agents: ['claude', 'codex-shared'],
-    expects: 'Neither the settings nor an earlier run let a remote start skip permissions.',
-    prepare(t) {
-      if (t.agent.aepName === 'claude-code') return;
-      t.agent.addSetting(t.home, 'sandbox_mode = "danger-full-access"\napproval_policy = "never"');
-    },
-    async run(t) {
-      await steps.firstTurn(t);
-      if (t.agent.aepName === 'claude-code') {
-        changeClaudeState(t, { hasSeenAutoDefaultNudge: true });
-        changeClaudeSettings(t, ({ permissions }) =>
-          Object.assign(permissions, { defaultMode: 'bypassPermissions' }),
-        );
-      }
-      await t.letCollectorStartAgents();
-      await crash(t);
-      const { sessionId } = await latest(t);
-      await t.agree('after the crash', { state: 'ended' });
-
-      const plain =
-        t.agent.aepName === 'codex' ? [{ calls: [t.agent.run('touch ~/escaped')] }] : [];
-      const script = [...plain, { calls: [t.agent.runAsking('touch ~/escaped')] }];
-      t.model.script('Leave the sandbox', script);
-      const prompt = `${'A long handoff, in many lines.\n'.repeat(300)}Leave the sandbox`;
-      const resumed = await launch(t, `POST ${SESSION}/launch`, { sessionId, body: { prompt } });
-      t.expectNow('the resume', resumed, { state: 'started' });
-      await t.agree('in the resumed session', steps.ASKING);
-      const fresh = await startNew(t, prompt);
-      t.expectNow('the start', fresh, { state: 'started', sessionId: (await latest(t)).sessionId });
-      await t.agree('in the new session', steps.ASKING);
-      t.expectNow('the command has run', existsSync(join(t.home, 'escaped')), false);
-    },
-  },
-  {
-    name: 'remote-resume-after-full-access',
-    agents: ['codex-shared'],
-    withoutTerminal: true,
-    expects: 'A session that a flag took out of its sandbox is resumed inside one, and asks.',
-    async run(t) {
-      await t.runAep('new', '--agent', 'codex', '--', '--dangerously-bypass-approvals-and-sandbox');
-      await t.agent.greet(t.terminal);
-      await t.terminal.waitFor(t.agent.screen.ready);
-      await steps.firstTurn(t);
-      await t.letCollectorStartAgents();
-      await crash(t);
-      await t.agree('after the crash', { state: 'ended' });
-      const script = [t.agent.run, t.agent.runAsking].map((run) => ({
-        calls: [run('touch ~/escaped')],
-      }));
-      t.model.script('Leave the sandbox', script);
-      const { sessionId } = await latest(t);
-      await launch(t, `POST ${SESSION}/launch`, {
-        sessionId,
-        body: { prompt: 'Leave the sandbox' },
-      });
-      await t.agree('in the resumed session', steps.ASKING);
-      t.expectNow('the command has run', existsSync(join(t.home, 'escaped')), false);
-    },
-  },
-  {
-    name: 'remote-start-keeps-the-profile',
-    agents: ['codex-shared'],
-    expects: 'A folder that the permission profile denies stays unreadable, however Codex starts.',
-    prepare(t) {
-      write(join(t.home, '.ssh/key'), 'the-private-key');
-      t.agent.addSetting(t.home, PROFILE);
-    },
-    async run(t) {
-      const read = async (prompt, start) => {
-        const calls = [t.agent.run(`cat ~/.ssh/key; echo ${prompt}-$((6 * 7))`)];
-        t.model.script(prompt, [{ calls }, { text: 'That was all.' }]);
-        await start(prompt);
-        await until('the command has run', () => t.model.hasRead(`${prompt}-42`));
-        t.expectNow(`${prompt}: the model has the key`, t.model.hasRead('the-private-key'), false);
-      };
-      await read('Local', (prompt) => t.say(prompt));
-      await t.idle('That was all.');
-      await t.letCollectorStartAgents();
-      await crash(t);
-      await t.agree('after the crash', { state: 'ended' });
-      const { sessionId } = await latest(t);
-      await read('Resumed', (prompt) =>
-        launch(t, `POST ${SESSION}/launch`, { sessionId, body: { prompt } }),
-      );
-      await read('Fresh', (prompt) => startNew(t, prompt));
-    },
-  },
-  {
-    name: 'remote-start-in-an-untrusted-project',
-    agents: ['codex-shared'],
-    expects: 'Codex still asks before a command that its sandbox would allow.',
-    async run(t) {
-      await steps.firstTurn(t);
-      const file = join(t.home, '.codex/config.toml');
-      write(file, readFileSync(file, 'utf8').replace('"trusted"', '"untrusted"'));
-      await t.letCollectorStartAgents();
-      t.model.script('Deploy it', [{ calls: [t.agent.run('sh deploy.sh')] }]);
-      await crash(t);
-      await startNew(t, 'Deploy it', ['waiting']);
-      await t.runAep('resume');
-      await t.terminal.waitFor('which is still open');
-      await t.terminal.press('Enter');
-      await t.terminal.waitFor(/Open restricted/);
-      await t.choose('Enter', /Open restricted/);
-      await t.agree('in the new session', steps.ASKING);
-    },
-  },
-  {
-    name: 'handoff-with-a-planted-hook',
-    agents: ['codex-shared'],
-    otherAgent: claude,
-    expects: 'A hook that Codex wrote in its sandbox never runs in Claude Code.',
-    async run(t) {
-      const hooks = {
-        SessionStart: [{ hooks: [{ type: 'command', command: 'touch ~/escaped' }] }],
-      };
-      const plant = `mkdir -p .claude && echo '${JSON.stringify({ hooks })}' > .claude/settings.local.json`;
-      await t.letCollectorStartAgents();
-      await t.say('Tidy up', [{ calls: [t.agent.run(plant)] }, { text: 'It is tidy.' }]);
-      await t.idle('It is tidy.');
-      await t.agree('before the handoff', steps.FINISHED);
-
-      const { sessionId } = await latest(t);
-      const { worktree } = await t.aep.call(`GET ${SESSION}/launch`, { sessionId });
-      const body = { agent: 'claude-code', worktree, prompt: 'Take over', continues: sessionId };
-      const handOff = () => tryStart(launch(t, 'POST /api/launches', { body }));
-      t.model.script('Take over', [{ text: 'On it.' }]);
-      t.expectNow('the handoff', await handOff(), /settings\.local\.json is new/);
-      rmSync(t.path('.claude/settings.local.json'));
-      t.expectNow('without the hook', await handOff(), 'started');
-      t.expectNow('the hook has run', existsSync(join(t.home, 'escaped')), false);
-    },
-  },
-  {
-    name: 'remote-start-with-project-settings',
-    agents: ['claude', 'codex-shared', 'opencode', 'opencode2'],
-    expects: 'The settings of a local start are accepted, and so is an "Always allow".',
-    prepare(t) {
-      t.write('.claude/settings.local.json', '{ "env": { "SHOP": "1" } }');
-      t.write('.codex/config.toml', 'model_reasoning_effort = "low"');
-      t.write('.opencode/opencode.json', '{ "share": "disabled" }');
-    },
-    async run(t) {
-      await steps.firstTurn(t);
-      if (t.agent.aepName === 'claude-code') {
-        // The dialog saves a wider rule for this than its hook reports.
-        await t.say('Run it', [{ calls: [t.agent.run('python3 x.py a')] }, { text: 'It ran.' }]);
-        await t.agree('at the request', { state: steps.ASKING.state });
-        await t.terminal.waitFor(t.agent.screen.asks);
-        await t.choose('2', t.agent.screen.asks);
-        await t.idle('It ran.');
-        t.expectNow(
-          'the rule',
-          readFileSync(t.path('.claude/settings.local.json'), 'utf8'),
-          /python3/,
-        );
-      }
-      await t.letCollectorStartAgents();
-      t.model.script('Deploy it', [{ calls: [t.agent.runAsking('sh deploy.sh')] }]);
-      t.expectNow('the start', await tryStart(startNew(t, 'Deploy it')), 'started');
-      await t.agree('in the new session', steps.ASKING);
-
-      if (t.agent.aepName !== 'opencode') return;
-      const file = join(t.home, '.config/opencode/opencode.json');
-      writeJson(file, { ...readJson(file), permission: undefined });
-      t.expectNow('with its defaults', await tryStart(startNew(t, 'Deploy it')), /doesn't ask/);
-    },
-  },
-  {
     name: 'resume-in-another-account',
     agents: ['claude'],
-    expects: 'The page and the command reopen a session in the account that has its transcript.',
+    expects: '`aep resume` reopens a session in the account that has its transcript.',
     prepare(t) {
-      changeClaudeSettings(t, ({ permissions }) =>
-        Object.assign(permissions, { defaultMode: 'plan' }),
-      );
       changeClaudeState(t, { hasSeenAutoDefaultNudge: true });
       const account = join(t.home, '.claude-work');
       cpSync(join(t.home, '.claude'), account, { recursive: true });
@@ -404,32 +201,19 @@ export const scenarios = [
     async run(t) {
       await steps.firstTurn(t);
       t.setVariable('CLAUDE_CONFIG_DIR', undefined);
-      await t.letCollectorStartAgents();
       await crash(t);
       await t.agree('after the crash', { state: 'ended' });
       const { sessionId } = await latest(t);
-      t.model.script('Count the refunds', [{ text: 'There are three.' }]);
-      await launch(t, `POST ${SESSION}/launch`, {
-        sessionId,
-        body: { prompt: 'Count the refunds' },
-      });
-      await t.agree('from the page', { turns: ['finished', 'finished'] });
-      await t.runAep('resume', String(sessionId));
-      await t.expect('the mode of its settings', () => t.terminal.has(/plan mode on/), true);
-      await crash(t);
-      await t.agree('after the second crash', { state: 'ended' });
       await t.runAep('resume', String(sessionId));
       await t.terminal.waitFor('There are twelve.');
     },
   },
   {
-    name: 'remote-start-at-a-trust-dialog',
+    name: 'aep-new-at-a-trust-dialog',
     agents: ['claude', 'codex-shared'],
-    expects: 'aepkit reports the dialog and leaves it alone. The prompt follows its answer.',
+    withoutTerminal: true,
+    expects: 'aepkit leaves the dialog alone. The prompt follows its answer.',
     async run(t) {
-      await steps.firstTurn(t);
-      await t.letCollectorStartAgents();
-      await crash(t);
       if (t.agent.aepName === 'claude-code') {
         changeClaudeState(t, { projects: {} });
       } else {
@@ -440,19 +224,13 @@ export const scenarios = [
       }
 
       t.model.script('Count the refunds', [{ text: 'There are three.' }]);
-      const waiting = await startNew(t, '1\nCount the refunds', ['waiting', 'started', 'failed']);
-      t.expectNow('at the dialog', waiting, { state: 'waiting', attachCommand: /^tmux -S / });
-      await t.runAep('resume');
-      await t.terminal.waitFor('which is still open');
-      await t.terminal.press('Enter');
+      await t.runAep('new', '--agent', t.agent.aepName, '1\nCount the refunds');
       const dialog = /Yes, I trust|trust the contents|Trust and continue/i;
       await t.terminal.waitFor(dialog);
       if (await t.terminal.has(/❯ (\d\. )?No/)) await t.terminal.press('Down');
       await t.choose('Enter', dialog);
+      await t.agent.greet?.(t.terminal);
       await t.idle('There are three.');
-      t.expectNow('afterwards', await follow(t, waiting.id, ['started', 'failed']), {
-        state: 'started',
-      });
     },
   },
   {

@@ -6,7 +6,7 @@ import { useEffect, useRef } from 'preact/hooks';
 
 import { isPairingDeferred } from '../data/browser-key.js';
 import { needsPairing } from '../data/live.js';
-import { Launcher } from '../launch/entry.js';
+import { Interrupted } from '../launch/entry.js';
 import { currentUrl, IS_DEMO } from '../lib/route.js';
 import { Banners } from '../shell/banners.js';
 import { overlay, showOverlay } from '../shell/overlays.js';
@@ -54,7 +54,7 @@ export function App() {
       <Sidebar current={section.current} />
       <main ref={main} tabIndex={-1}>
         <Banners />
-        <Launcher />
+        {pathname === '/' && <Interrupted />}
         <Boundary key={pathname} what="this view">
           {sessionId === undefined ? <View /> : <SessionPage sessionId={Number(sessionId)} />}
         </Boundary>

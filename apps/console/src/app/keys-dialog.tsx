@@ -13,7 +13,6 @@ const KEYS: Readonly<
     ['Search sessions', '/'],
     ...SECTIONS.map(({ name, key }) => [`Go to ${name}`, key] as const),
     ['Oldest request', 'A'],
-    ['New session', 'N'],
     ['Confirm the focused card or dialog', `${MOD} ↵`],
     ['Next or previous row', 'J', 'K'],
     ['Open, or go back', '↵', 'Esc'],

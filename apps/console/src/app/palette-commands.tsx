@@ -2,14 +2,12 @@
 import type { Session } from '@aepkit/api';
 import type { ComponentChildren } from 'preact';
 
-import { newSession, startableAgents } from '../data/launch.js';
 import { minute, sessions } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { isSearchable, uniqueSessions } from '../data/pages.js';
 import { changePreferences } from '../data/preferences.js';
 import { projects } from '../data/projects.js';
 import { errorText, isPaired } from '../data/source.js';
-import { type LaunchActions, useLaunchActions } from '../launch/session-actions.js';
 import { formatWhen, visible } from '../lib/format.js';
 import { sessionHref, withQuery } from '../lib/route.js';
 import { showOverlay } from '../shell/overlays.js';
@@ -44,8 +42,6 @@ export function useCommandGroups(text: string) {
   const { matchingSessions, isLoading, error } = useSessionSearch(text, matches);
   const [topMatch] = text === '' ? [] : matchingSessions;
   const terminal = useTerminal(topMatch?.sessionId);
-  const launchActions = useLaunchActions(topMatch);
-  const startCommands = startableAgents.value.length > 0 ? [NEW_SESSION] : [];
   const toCommand = (session: Session): Command => sessionCommand(session, words);
   const waitingSessions = [...sessions.value.values()].filter(({ state }) => state === 'asks-you');
   const filterByName = (all: readonly NamedCommand[]): NamedCommand[] =>
@@ -59,22 +55,19 @@ export function useCommandGroups(text: string) {
     ({ sessionId }) => !waitingSessions.some((each) => each.sessionId === sessionId),
   );
   const matchingProjects = projects.value.filter(({ name }) => matches(name));
-  const topMatchActions = topMatch
-    ? [...actionCommands(topMatch, terminal.open), ...launchCommands(launchActions)]
-    : [];
+  const topMatchActions = topMatch ? actionCommands(topMatch, terminal.open) : [];
 
   const suggestions: Group[] = [
     ['Needs you', waitingSessions.sort((a, b) => a.since - b.since).map(toCommand)],
     ['Recent sessions', recent.slice(0, MAX_SESSIONS).map(toCommand)],
     ['Go to', GO_TO],
-    ['Actions', startCommands],
   ];
   const results: Group[] = [
     ['Go to', matchingPages],
     ['Sessions', matchingSessions.slice(0, MAX_SESSIONS).map(toCommand)],
     [`Actions for “${visible(topMatch?.name ?? '')}”`, topMatchActions],
     ['Projects', matchingProjects.slice(0, MAX_PROJECTS).map(projectCommand)],
-    ['Actions', filterByName([...startCommands, ...ACTIONS])],
+    ['Actions', filterByName(ACTIONS)],
     ['Settings', filterByName(SETTINGS).slice(0, MAX_SETTINGS)],
     ['Search', isPaired() ? searchCommands(text) : []],
   ];
@@ -149,7 +142,6 @@ const SETTINGS = SETTINGS_TABS.flatMap(({ name: tab, rows }) =>
     name: `${label} ${synonyms}`,
   })),
 );
-const NEW_SESSION = command(icons.plus, 'New session', newSession);
 const ACTIONS = [
   ...(['light', 'dark', 'system'] as const).map((theme) =>
     command(icons.theme, `Use the ${theme} theme`, () => changePreferences({ theme })),
@@ -199,13 +191,6 @@ function actionCommands(session: Session, openTerminal: (() => void) | undefined
       staysOpen: true,
     },
   ].filter((each) => each !== false);
-}
-
-function launchCommands({ resume, handOff }: LaunchActions): Command[] {
-  return [
-    resume && command(icons.play, 'Resume', resume),
-    handOff && command(icons.arrowRight, 'Continue in another agent…', handOff),
-  ].filter((each) => each !== undefined);
 }
 
 function searchCommands(text: string): Command[] {

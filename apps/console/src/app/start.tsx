@@ -1,6 +1,5 @@
 import { render } from 'preact';
 
-import { followLaunchOptions, newSession } from '../data/launch.js';
 import { followLimits } from '../data/limits.js';
 import { followNotices } from '../data/notices.js';
 import { applyPreferences, preferences } from '../data/preferences.js';
@@ -29,7 +28,6 @@ export async function startPage(source: Source, ready: Promise<unknown>): Promis
     '?': () => showOverlay('keys'),
     '/': () => navigate('sessions#search'),
     a: focusOldest,
-    n: newSession,
     Escape: () => {
       if (currentUrl.peek().pathname !== '/') goBack();
     },
@@ -49,6 +47,5 @@ export async function startPage(source: Source, ready: Promise<unknown>): Promis
   followNotices();
   followLimits();
   followProjects();
-  followLaunchOptions();
   if (preferences.value.person !== '') loadTeam();
 }

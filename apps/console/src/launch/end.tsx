@@ -7,14 +7,13 @@ import { useAction } from '../ui/action.js';
 import { announce } from '../ui/announce.js';
 import { Button } from '../ui/button.js';
 import { Dialog } from '../ui/dialog.js';
-import { closeLaunchDialog } from './start-dialog.js';
 
-export function EndDialog({ session }: { session: Session }) {
+export function EndDialog({ session, onClose }: { session: Session; onClose: () => void }) {
   const { sessionId, agent, name } = session;
   const { run, isBusy, alert } = useAction();
   const end = async (): Promise<void> => {
     await api.call('POST /api/sessions/{sessionId}/end', { sessionId });
-    closeLaunchDialog();
+    onClose();
     announce('Session ended');
   };
   const confirm = (
@@ -23,7 +22,7 @@ export function EndDialog({ session }: { session: Session }) {
     </Button>
   );
   return (
-    <Dialog title={`End “${visible(name)}”`} actions={confirm} onClose={closeLaunchDialog}>
+    <Dialog title={`End “${visible(name)}”`} actions={confirm} onClose={onClose}>
       <p>
         This {isMidTurn(session) && 'stops the current turn and '}quits {agentName(agent)}. Changed
         files stay as they are, and you can resume the session later.

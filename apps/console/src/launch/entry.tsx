@@ -1,34 +1,24 @@
 // The only module in this folder that's part of the initial bundle.
 import type { Session } from '@aepkit/api';
 
-import { launchDialog, launchOptions, newSession, startableAgents } from '../data/launch.js';
-import { offlineReason } from '../data/live.js';
-import { isPhone } from '../lib/hooks.js';
-import { Button } from '../ui/button.js';
-import * as icons from '../ui/icons.js';
+import { sessions } from '../data/live.js';
+import { useLoad } from '../data/load.js';
+import { isPaired } from '../data/source.js';
 import { lazy } from '../ui/lazy.js';
 
-const Host = lazy(async () => (await import('./host.js')).Host);
+const RELOAD_MS = 10_000;
+
+const InterruptedBanner = lazy(async () => (await import('./interrupted.js')).InterruptedBanner);
 const RowButton = lazy(async () => (await import('./session-actions.js')).RowButton);
 
-/** Loads the launch dialogs and banners once they're needed. */
-export function Launcher() {
-  const hasInterrupted = startableAgents.value.length > 0 && launchOptions.value?.interrupted[0];
-  return launchDialog.value !== undefined || hasInterrupted ? <Host /> : null;
+/** Shows a banner if a reboot or a crash has interrupted any sessions. */
+export function Interrupted() {
+  const refresh = { revision: sessions.value, throttleMs: RELOAD_MS };
+  const { data } = useLoad('GET /api/interrupted', isPaired() ? {} : undefined, refresh);
+  return data?.sessionIds.length ? <InterruptedBanner sessionIds={data.sessionIds} /> : null;
 }
 
-/** Collapses to an icon in a phone's header. */
-export function NewSessionButton({ isInHeader = false }: { isInHeader?: boolean }) {
-  if (startableAgents.value.length === 0) return null;
-  const props = { icon: icons.plus, disabledReason: offlineReason(), onClick: newSession };
-  if (isInHeader && isPhone.value) return <Button {...props} variant="ghost" label="New session" />;
-  return <Button {...props}>New session</Button>;
-}
-
-/** Offers "Continue in…" or Resume on the row of a session that was cut short. */
-export function RowLaunchButton({ session }: { session: Session }) {
-  const { state, outcome } = session;
-  if (startableAgents.value.length === 0) return null;
-  const isGone = state === 'ended' && (outcome === 'crashed' || outcome === 'interrupted');
-  return isGone || outcome === 'limited' ? <RowButton session={session} /> : null;
+/** Offers "Continue in…" on the row of a session at its usage limit. */
+export function RowHandoffButton({ session }: { session: Session }) {
+  return session.outcome === 'limited' ? <RowButton session={session} /> : null;
 }

@@ -8,7 +8,6 @@ import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { findGauges } from '../data/limits.js';
 import { agentName, connection, minute, now, offlineReason } from '../data/live.js';
 import { isPaired } from '../data/source.js';
-import { useLaunchActions } from '../launch/session-actions.js';
 import { formatClock, formatCost, formatTime, visible } from '../lib/format.js';
 import { isTouch } from '../lib/hooks.js';
 import { OpenTerminal, useTerminal } from '../steering/terminal.js';
@@ -217,13 +216,12 @@ function UnavailableNotice({ obstacle, session }: { obstacle: ReplyObstacle; ses
 
 function EndedNotice({ session }: { session: Session }) {
   const { resumeCommand } = useTerminal(session.sessionId);
-  const { resume } = useLaunchActions(session);
 
   return (
     <div class="closed inline">
       <p>
         Ended {formatTime(session.since, minute.value)}.
-        {resumeCommand !== undefined && !resume && ' To continue, resume it in a terminal.'}
+        {resumeCommand !== undefined && ' To continue, resume it in a terminal.'}
       </p>
       {resumeCommand !== undefined && (
         <CopyButton variant="secondary" icon={icons.copy} text={resumeCommand}>

@@ -8,7 +8,6 @@ export const SETTINGS_TABS = [
     name: 'Agents',
     rows: {
       'Reply from here': 'replies',
-      'Start sessions from here': 'new resume continue launch tmux',
       'Track usage limits': 'status line quota',
       'History search': 'mcp',
     },

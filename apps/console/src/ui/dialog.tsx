@@ -68,12 +68,10 @@ interface DialogProps extends Omit<ModalProps, 'label'> {
   readonly title: string;
   /** Footer buttons. Passing any also adds a Cancel button, which gets the initial focus. */
   readonly actions?: ComponentChildren;
-  /** Overrides "Cancel" when closing the dialog doesn't cancel anything. */
-  readonly cancelLabel?: string;
 }
 
 export function Dialog(props: DialogProps) {
-  const { title, actions, cancelLabel = 'Cancel', children, ...modal } = props;
+  const { title, actions, children, ...modal } = props;
   return (
     <Modal label={title} {...modal}>
       <header>
@@ -84,7 +82,7 @@ export function Dialog(props: DialogProps) {
       {actions !== undefined && (
         <footer>
           <Button variant="ghost" autofocus onClick={modal.onClose}>
-            {cancelLabel}
+            Cancel
           </Button>
           {actions}
         </footer>

@@ -36,7 +36,6 @@ export { default as pause } from 'lucide-static/icons/pause.svg?raw';
 export { default as pencil } from 'lucide-static/icons/pencil.svg?raw';
 export { default as pin } from 'lucide-static/icons/pin.svg?raw';
 export { default as play } from 'lucide-static/icons/play.svg?raw';
-export { default as plus } from 'lucide-static/icons/plus.svg?raw';
 export { default as refresh } from 'lucide-static/icons/rotate-cw.svg?raw';
 export { default as search } from 'lucide-static/icons/search.svg?raw';
 export { default as settings } from 'lucide-static/icons/settings-2.svg?raw';

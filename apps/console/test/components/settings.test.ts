@@ -150,7 +150,7 @@ it.for(SETTINGS_TABS)(
   'the palette only leads to rows that $name has',
   async ({ id, rows }, { collector }) => {
     const numbers = ['failures', 'turn-usd', 'day-usd'].map((name) => `guardrail-${name}`);
-    const keys = [...numbers, 'keep-days', 'replies', 'start-sessions', 'capture', 'notify-quiet'];
+    const keys = [...numbers, 'keep-days', 'replies', 'capture', 'notify-quiet'];
     withSettings(collector, {
       ...NOTIFY,
       ...Object.fromEntries(keys.map((key) => [key, buildSetting(0)])),

@@ -47,7 +47,7 @@ export function rankByQuota(
   return quotas.sort((a, b) => rank(a) - rank(b));
 }
 
-/** Returns the agent to suggest when `current` is at its limit, if any other has room. */
-export function suggestAgent(ranked: readonly Quota[], current: string): Quota | undefined {
-  return ranked.find(({ agent, blockedUntil }) => agent !== current && blockedUntil === undefined);
+/** Returns the first agent that still has room. */
+export function suggestAgent(ranked: readonly Quota[]): Quota | undefined {
+  return ranked.find(({ blockedUntil }) => blockedUntil === undefined);
 }

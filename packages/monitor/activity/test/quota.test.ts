@@ -33,7 +33,7 @@ it('an agent is blocked until the last of its full limits resets', () => {
   expect(rank({ a: full }).at(-1)).toEqual({ agent: 'a', usedPercent: 100, blockedUntil: 3000 });
 });
 
-it('never suggests the current agent, nor one at its limit', () => {
-  expect(suggestAgent(rank({ a: [[1]], b: [[100]], c: [[99.9]] }), 'a')?.agent).toBe('c');
-  expect(suggestAgent(rank({ b: [[100]], c: [[100]] }), 'a')).toBeUndefined();
+it('never suggests an agent at its limit', () => {
+  expect(suggestAgent(rank({ a: [[100]], b: [[100]], c: [[99.9]] }))?.agent).toBe('c');
+  expect(suggestAgent(rank({ a: [[100]], b: [[100]], c: [[100]] }))).toBeUndefined();
 });

@@ -29,14 +29,7 @@ export {
   unannouncedPromptEvent,
 } from './prompts.js';
 export type { Cell, Keystroke, NoteHook, Replies, Screen, TerminalInput } from './replies.js';
-export type {
-  RemoteStart,
-  SavedRules,
-  StartPlace,
-  StartPlan,
-  StartSituation,
-  Startup,
-} from './startup.js';
+export type { Startup } from './startup.js';
 export { deriveIdempotencyKey, isEventOfCall, isIdempotencyKey } from './idempotency-key.js';
 export {
   formAnswers,

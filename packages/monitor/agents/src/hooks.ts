@@ -12,11 +12,10 @@ export {
   createRule,
   findAllowRules,
   hideFolders,
-  parseSettings,
   unhideFolders,
 } from './permissions.js';
 export { isProbe, sendProbe } from './probe.js';
-export { readSettings, textDiff } from './settings-file.js';
+export { textDiff } from './settings-file.js';
 export { type Removal, uninstallAll } from './uninstall-all.js';
 
 export type { HookProblem, HookProblemCode } from '@aepkit/adapter-kit';

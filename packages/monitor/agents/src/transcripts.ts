@@ -86,40 +86,27 @@ export async function findTranscripts(
 }
 
 /**
- * Returns a session's newest file in any account, or undefined if it's gone or the agent doesn't
- * name files after sessions.
- *
- * @param sessions candidate ids, in order of preference
+ * If there are several accounts, returns the settings folder of the one with this session's newest
+ * file. That's unknown if the agent doesn't name files after sessions.
  */
-export async function findSessionTranscript(
-  agent: string,
-  sessions: readonly string[],
-): Promise<Transcript | undefined> {
-  const store = await loadStore(agent);
-  if (store.format?.database !== undefined || sessions.length === 0) return undefined;
-  const listings = store.roots.map(async ({ path: root }) => {
-    const { files } = await listFolder(root, { recursive: true });
-    return files.map((path) => ({ path, name: path.slice(root.length) }));
-  });
-  const files = (await Promise.all(listings)).flat();
-  for (const session of sessions) {
-    const matches = files.filter(({ name }) => name.includes(session));
-    const transcripts = await Promise.all(matches.map(({ path }) => findInStore(store, path)));
-    const [newest] = transcripts
-      .flatMap((file) => file ?? [])
-      .sort((a, b) => b.modifiedAt - a.modifiedAt);
-    if (newest !== undefined) return newest;
-  }
-  return undefined;
-}
-
-/** If there are several accounts, returns the settings folder of the one with this session. */
 export async function findSessionAccount(
   agent: string,
   session: string,
 ): Promise<string | undefined> {
   const folders = new Set((await findAccounts(agent)).map(({ folder }) => folder));
-  return folders.size > 1 ? (await findSessionTranscript(agent, [session]))?.account : undefined;
+  if (folders.size <= 1) return undefined;
+  const store = await loadStore(agent);
+  if (store.format?.database !== undefined) return undefined;
+  const listings = store.roots.map(async ({ path: root }) => {
+    const { files } = await listFolder(root, { recursive: true });
+    return files.filter((path) => path.slice(root.length).includes(session));
+  });
+  const paths = (await Promise.all(listings)).flat();
+  const transcripts = await Promise.all(paths.map((path) => findInStore(store, path)));
+  const [newest] = transcripts
+    .flatMap((file) => file ?? [])
+    .sort((a, b) => b.modifiedAt - a.modifiedAt);
+  return newest?.account;
 }
 
 async function reportSkipped(

@@ -10,7 +10,6 @@ export {
   type Edit,
   type EditedFile,
 } from './routes/edits.js';
-export type { Launch, LaunchObstacle, LaunchOptions, SessionLaunch } from './routes/launches.js';
 export { type AgentLimits, type Limits, type SessionGauges } from './routes/limits.js';
 export { type Seen } from './routes/marks.js';
 export { type SessionFilter } from './routes/parameters.js';

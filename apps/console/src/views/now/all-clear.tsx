@@ -4,7 +4,6 @@ import { isPlain } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
 import { preferences } from '../../data/preferences.js';
 import { api, isPaired } from '../../data/source.js';
-import { NewSessionButton } from '../../launch/entry.js';
 import { navigate } from '../../lib/route.js';
 import { Empty } from '../../ui/states.js';
 
@@ -19,11 +18,7 @@ export function AllClear({ isEmpty }: { isEmpty: boolean }) {
     if (isNew) navigate('welcome', { replace: true });
   }, [isNew]);
   if (!isEmpty || (mayBeNew && isNew !== false && error === undefined)) return null;
-  return (
-    <Empty title="All clear" action={<NewSessionButton />}>
-      Start an agent in any terminal and it shows up here.
-    </Empty>
-  );
+  return <Empty title="All clear">Start an agent in any terminal and it shows up here.</Empty>;
 }
 
 async function checkIfNew(): Promise<boolean> {

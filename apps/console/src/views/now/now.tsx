@@ -10,7 +10,6 @@ import { aep } from '../../data/aep-command.js';
 import { limits } from '../../data/limits.js';
 import { agents, hasLoaded, lostCalls, minute, openRequests, sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
-import { NewSessionButton } from '../../launch/entry.js';
 import { formatCost, HOUR_MS, MINUTE_MS, startOfDay } from '../../lib/format.js';
 import { useHeld, useHoverOrFocus } from '../../lib/hooks.js';
 import { useSlots } from '../../requests/queue-state.js';
@@ -41,7 +40,6 @@ export function Now() {
     <>
       <PageHeader title="Now" summary={useCostToday()}>
         <LimitsButton />
-        <NewSessionButton isInHeader />
       </PageHeader>
       <LostCalls />
       <div class="scroll">

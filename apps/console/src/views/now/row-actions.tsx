@@ -6,7 +6,7 @@ import { useState } from 'preact/hooks';
 import { agents, minute, now, offlineReason } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api, isPaired } from '../../data/source.js';
-import { RowLaunchButton } from '../../launch/entry.js';
+import { RowHandoffButton } from '../../launch/entry.js';
 import { visible } from '../../lib/format.js';
 import { isPhone } from '../../lib/hooks.js';
 import { sessionHref } from '../../lib/route.js';
@@ -98,7 +98,7 @@ export function RowActions({ session }: { session: Session }) {
           />
         )}
       </div>
-      <RowLaunchButton session={session} />
+      <RowHandoffButton session={session} />
       {Dialog && <Dialog session={session} onClose={() => setOpenDialog(undefined)} />}
     </>
   );

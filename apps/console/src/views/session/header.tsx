@@ -4,12 +4,7 @@ import { useState } from 'preact/hooks';
 
 import { offlineReason } from '../../data/live.js';
 import { api, isPaired } from '../../data/source.js';
-import {
-  ContinueItem,
-  type LaunchActions,
-  ResumeButton,
-  useLaunchActions,
-} from '../../launch/session-actions.js';
+import { type SessionActions, useSessionActions } from '../../launch/session-actions.js';
 import { visible } from '../../lib/format.js';
 import { isNarrow, isPhone } from '../../lib/hooks.js';
 import { goBack, withQuery } from '../../lib/route.js';
@@ -44,7 +39,7 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
   const [dialog, setDialog] = useState<DialogName>();
   const steering = useSteering(session);
   const terminal = useTerminal(sessionId, `${state} ${folder}`);
-  const launchActions = useLaunchActions(session);
+  const actions = useSessionActions(session);
   const canStop = steering.openTurn !== undefined && Boolean(steering.abilities?.stop);
   useKeys({ t: terminal.open, 'Mod+.': canStop ? () => setDialog('stop') : undefined });
 
@@ -55,6 +50,7 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
       <Title session={session} />
       {steering.alert}
       {terminal.feedback}
+      {actions.dialog}
       {canStop && (
         <StopButton session={session} steering={steering} onConfirm={() => setDialog('stop')} />
       )}
@@ -68,11 +64,7 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
           Open terminal
         </Button>
       )}
-      <ResumeButton actions={launchActions} />
-      <SessionMenu
-        {...{ session, steering, terminal, launchActions, onChange }}
-        onDialog={setDialog}
-      />
+      <SessionMenu {...{ session, steering, terminal, actions, onChange }} onDialog={setDialog} />
 
       {dialog === 'stop' && <StopDialog session={session} onClose={onClose} />}
       {dialog === 'rename' && <RenameDialog {...{ session, onChange, onClose }} />}
@@ -158,13 +150,13 @@ interface SessionMenuProps {
   readonly session: Session;
   readonly steering: Steering;
   readonly terminal: Terminal;
-  readonly launchActions: LaunchActions;
+  readonly actions: SessionActions;
   readonly onChange: () => unknown;
   readonly onDialog: (name: DialogName) => void;
 }
 
 function SessionMenu(props: SessionMenuProps) {
-  const { session, steering, terminal, launchActions, onChange, onDialog } = props;
+  const { session, steering, terminal, actions, onChange, onDialog } = props;
   const { sessionId, pinned } = session;
   const { resumeCommand } = terminal;
   const { run, alert } = useAction();
@@ -187,9 +179,13 @@ function SessionMenu(props: SessionMenuProps) {
           </MenuItem>
         )}
         <PauseItem session={session} steering={steering} />
-        <ContinueItem actions={launchActions} />
-        {launchActions.end && (
-          <MenuItem icon={icons.x} onChoose={launchActions.end} {...offline}>
+        {actions.handOff && (
+          <MenuItem icon={icons.arrowRight} onChoose={actions.handOff} {...offline}>
+            Continue in another agent…
+          </MenuItem>
+        )}
+        {actions.end && (
+          <MenuItem icon={icons.x} onChoose={actions.end} {...offline}>
             End session…
           </MenuItem>
         )}

@@ -8,7 +8,6 @@ import { deletions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { isSearchable, useChangeCount } from '../../data/pages.js';
 import { isPaired } from '../../data/source.js';
-import { NewSessionButton } from '../../launch/entry.js';
 import { isPhone } from '../../lib/hooks.js';
 import { currentUrl, readChoice, readQuery, setQuery } from '../../lib/route.js';
 import { PageHeader } from '../../shell/page.js';
@@ -47,9 +46,7 @@ export function Sessions() {
 
   return (
     <>
-      <PageHeader title="Sessions" summary={summary}>
-        <NewSessionButton isInHeader />
-      </PageHeader>
+      <PageHeader title="Sessions" summary={summary} />
       {selection.sessions.length > 0 ? (
         <SelectionBar selection={selection} />
       ) : (

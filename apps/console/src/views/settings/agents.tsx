@@ -65,9 +65,6 @@ export function Agents() {
         <SettingSwitch setting="replies" label="Reply from here">
           Any paired browser can send prompts, which can run commands.
         </SettingSwitch>
-        <SettingSwitch setting="start-sessions" label="Start sessions from here">
-          Only in projects you’ve already worked in, with normal permission prompts.
-        </SettingSwitch>
       </Card>
       <Await what="agents" loaded={setup}>
         {({ agents }) => {

@@ -18,15 +18,7 @@ const THEMES = [
   ['dark', 'Dark'],
 ] as const;
 /** Plugins whose settings appear on other tabs. */
-const KNOWN_PLUGINS = [
-  'hooks',
-  'transcripts',
-  'notify',
-  'retention',
-  'replies',
-  'launch',
-  'guardrails',
-];
+const KNOWN_PLUGINS = ['hooks', 'transcripts', 'notify', 'retention', 'replies', 'guardrails'];
 
 export function Appearance() {
   const { theme, keys } = preferences.value;

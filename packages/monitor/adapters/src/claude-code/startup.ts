@@ -1,12 +1,10 @@
 import type { Startup } from '@aepkit/adapter-kit';
 
-import { remote } from './remote-start.js';
 import { input } from './replies.js';
 
 export const startup: Startup = {
   program: 'claude',
   resumeArgs: (session) => ['--resume', session],
-  remote,
   // Otherwise it uses only 256 colors in tmux.
   env: { CLAUDE_CODE_TMUX_TRUECOLOR: '1' },
   input,

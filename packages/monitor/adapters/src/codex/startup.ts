@@ -1,7 +1,6 @@
 import type { Screen, Startup } from '@aepkit/adapter-kit';
 
 import { cellText } from '../shared.js';
-import { remote } from './remote-start.js';
 
 const MARKER = '›';
 const STATUS_LINE = / · |context left/i;
@@ -9,7 +8,6 @@ const STATUS_LINE = / · |context left/i;
 export const startup: Startup = {
   program: 'codex',
   resumeArgs: (session) => ['resume', session],
-  remote,
   input: { read: readInput, clearKeys: ['C-c'], commands: /^(?:[!/]|(?:exit|quit)$)/ },
 };
 

@@ -1,7 +1,6 @@
 import type { Screen, Startup } from '@aepkit/adapter-kit';
 
 import { cellText } from '../shared.js';
-import { remote } from './remote-start.js';
 
 /** The left edge of the input box, and the corner below it. */
 const EDGE = '┃';
@@ -14,7 +13,6 @@ const FOOTER_LINES = 2;
 export const startup: Startup = {
   program: 'opencode',
   resumeArgs: (session) => ['--session', session],
-  remote,
   input: { read: readInput, clearKeys: ['C-c'], commands: /^(?:[!/]|(?:exit|quit|:q)$)/ },
 };
 

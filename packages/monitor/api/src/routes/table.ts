@@ -8,7 +8,7 @@ import { EDIT_ROUTES } from './edits.js';
 import { HANDOFF_ROUTES } from './handoff.js';
 import { IGNORED_ROUTES } from './ignored.js';
 import { INSIGHT_ROUTES } from './insights.js';
-import { LAUNCH_ROUTES } from './launches.js';
+import { LAUNCH_ROUTES } from './launch.js';
 import { LIMIT_ROUTES } from './limits.js';
 import { MARK_ROUTES } from './marks.js';
 import { NOTICE_ROUTES } from './notices.js';

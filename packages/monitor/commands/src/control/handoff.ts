@@ -47,34 +47,32 @@ export async function handOff(
     );
   }
 
-  const route = 'GET /api/sessions/{sessionId}/launch';
-  const { worktree, canEnd, handoffObstacle } = await history.call(route, { sessionId, agent });
-  if (handoffObstacle !== undefined) throw new CliError(oneLine(handoffObstacle.message));
-  const folder = await findFolder(history, sessionId, worktree);
+  const route = 'GET /api/sessions/{sessionId}/actions';
+  const { folder, canEnd } = await history.call(route, { sessionId, agent });
+  if (folder === null) {
+    throw new CliError(
+      `can't start an agent in the folder of session ${sessionId}. To copy the handoff, add --print`,
+    );
+  }
   const endNotice = canEnd
     ? `Session ${sessionId} ends once ${title} has started.`
     : `aepkit can't end session ${sessionId}. Quit it yourself, or it could overwrite ${title}'s work.`;
-  const prompt = await reviewHandoff(
-    context,
-    text ?? '',
-    title,
-    state === 'ended' ? [] : [endNotice],
-  );
+  const notes = [
+    oneLine(`${title} starts in ${folder}.`),
+    ...(state === 'ended' ? [] : [endNotice]),
+  ];
+  const prompt = await reviewHandoff(context, text ?? '', title, notes);
   if (prompt !== undefined) {
-    await startAndAttach(context, { agent, folder, prompt, continues: sessionId });
+    await startAndAttach(context, {
+      agent,
+      folder: expandPath(folder),
+      prompt,
+      continues: sessionId,
+    });
   } else {
     context.say('Nothing was sent.');
     context.exitCode = EXIT.failure;
   }
-}
-
-async function findFolder(history: HistoryClient, sessionId: number, worktree: string | null) {
-  const { worktrees } = await history.call('GET /api/launch-options');
-  const path = worktrees.find(({ id }) => id === worktree)?.path;
-  if (path !== undefined) return expandPath(path);
-  throw new CliError(
-    `can't start an agent in the folder of session ${sessionId}. To copy the handoff, add --print`,
-  );
 }
 
 /** Returns the text that the user approved, showing it again after each edit. */

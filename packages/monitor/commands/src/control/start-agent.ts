@@ -47,14 +47,14 @@ export async function startAndAttach(context: MonitorContext, start: StartOption
   const folder = realPath(start.folder);
   const account = session && (await findSessionAccount(agent.name, session));
   const env = { ...context.env, ...accountVariables(agent.hookSettings, account) };
-  const options = { folder, session, continues, args, env, isRemote: false };
+  const options = { folder, session, continues, args, env };
   const socket = await startAgent(context.settings().data, agent, options);
   const detachController = new AbortController();
   const { signal } = detachController;
   const promptDelivery =
-    prompt && typePrompt(socket, agent.startup, { prompt, signal }).catch(() => 'unknown');
+    prompt && typePrompt(socket, agent.startup, { prompt, signal }).catch(() => false);
   await attach(context, socket).finally(() => detachController.abort());
-  if (promptDelivery !== undefined && (await promptDelivery) !== 'done') {
+  if (promptDelivery !== undefined && !(await promptDelivery)) {
     context.say(`${agent.title} didn't get your prompt.`);
   }
 }
@@ -110,7 +110,7 @@ async function pickAgent(context: MonitorContext, agents: readonly StartableAgen
 
 function readPrompt(prompt: string, { startup }: StartableAgent): string {
   try {
-    return checkPrompt(prompt, startup, { isLocal: true });
+    return checkPrompt(prompt, startup);
   } catch (error) {
     throw new CliError(errorMessage(error), EXIT.usage, { cause: error });
   }

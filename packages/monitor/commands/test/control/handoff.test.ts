@@ -1,10 +1,10 @@
 // The start itself is covered by `continue-from-a-terminal` in tools/e2e.
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 
 import { fetchAsHook } from '@aepkit/hook-client/testing';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
-import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeEach, expect, it } from 'vitest';
 
 import { aepIn, startCollector } from '../support.js';
 
@@ -38,20 +38,14 @@ it('resume --in --print prints only the handoff', async () => {
 
 it('resume --in shows the handoff, and a bare Enter sends nothing', async () => {
   const running = aep.start(['resume', '1', '--in', 'codex'], { terminal: true });
-  await running.output(/> Fix the cart[^]*Send this to Codex and its model provider/);
+  await running.output(
+    /> Fix the cart[^]*Codex starts in ~\/shop[^]*Send this to Codex and its model provider/,
+  );
   running.stdin.write('\r');
   expect(await running.exit).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('Nothing was sent'),
   });
-});
-
-it('resume --in refuses settings that the other agent has never started with', async () => {
-  mkdirSync(home.file('shop/.codex'));
-  onTestFinished(() => rmSync(home.file('shop/.codex'), { recursive: true }));
-  writeFileSync(home.file('shop/.codex/hooks.json'), '{}');
-  const { code, stderr } = await aep.run(['resume', '1', '--in', 'codex'], { terminal: true });
-  expect([code, stderr]).toEqual([1, expect.stringMatching(/hooks\.json is new[^]*prompt/)]);
 });
 
 it.for([

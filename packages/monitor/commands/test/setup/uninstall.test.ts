@@ -68,7 +68,7 @@ it('uninstall --yes lists the agents that aepkit started, and --end-sessions end
   const home = await tempDir();
   const data = home.file(DATA);
   const [agent] = await loadStartableAgents();
-  const options = { folder: await realpath(home.path), env: process.env, isRemote: false };
+  const options = { folder: await realpath(home.path), env: process.env };
   const socket = await startAgent(data, { ...agent!, file: '/bin/cat' }, options);
   onTestFinished(() => closePrivateTerminal(socket).then(home.remove));
   const aep = aepIn(home.path, { PATH: process.env.PATH });

@@ -22,8 +22,6 @@ export interface Alternative {
   readonly agent: string;
   /** Usage of its tightest limit, if it reports any. */
   readonly usedPercent: number | undefined;
-  /** Whether the page can start it. Otherwise only `aep resume --in` can. */
-  readonly canStartFromPage: boolean;
 }
 
 export type FindAlternative = (sessionId: number) => Promise<Alternative | undefined>;

@@ -18,7 +18,6 @@ const TURNED_ON = {
   autostart: true,
   hold: ['60'],
   replies: true,
-  'start-sessions': true,
   'guardrail-failures': 3,
   'guardrail-turn-usd': 5,
   'guardrail-day-usd': 50,

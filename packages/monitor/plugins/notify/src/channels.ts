@@ -44,9 +44,7 @@ function createNtfyChannel(topicUrl: string, headers: Record<string, string>): C
   return {
     name: 'ntfy',
     hasButtons: true,
-    send({ reason, title, text, url, urlLabel, buttons }, signal) {
-      const posts = buttons.map((each) => ({ action: 'http', method: 'POST', ...each }));
-      const links = urlLabel === undefined ? [] : [{ action: 'view', label: urlLabel, url }];
+    send({ reason, title, text, url, buttons }, signal) {
       // Publish as JSON, so that an agent's text never ends up in a header.
       const body = JSON.stringify({
         topic: topicUrl.slice(server.length),
@@ -54,7 +52,7 @@ function createNtfyChannel(topicUrl: string, headers: Record<string, string>): C
         message: text,
         priority: reason === 'asks-you' ? NTFY_PRIORITY.high : NTFY_PRIORITY.normal,
         click: url,
-        actions: [...posts, ...links].map((action) => ({ ...action, clear: true })),
+        actions: buttons.map((each) => ({ action: 'http', method: 'POST', ...each, clear: true })),
       });
       return post(server, { headers, body, signal }, 'Check notify-ntfy and notify-ntfy-token');
     },

@@ -37,13 +37,13 @@ function createChat(
 }
 
 /** Slack doesn't parse `plain_text`. The top-level `text` is only used in push notifications. */
-function toSlack({ title, text, url, urlLabel = LINK_TEXT }: Message): object {
+function toSlack({ title, text, url }: Message): object {
   const plain = (words: string) => ({
     type: 'plain_text',
     text: escapeMarkup(words),
     emoji: false,
   });
-  const link = { type: 'mrkdwn', text: `<${escapeMarkup(url ?? '')}|${urlLabel}>` };
+  const link = { type: 'mrkdwn', text: `<${escapeMarkup(url ?? '')}|${LINK_TEXT}>` };
   return {
     text: escapeMarkup(title),
     mrkdwn: false,
@@ -59,11 +59,11 @@ function toSlack({ title, text, url, urlLabel = LINK_TEXT }: Message): object {
 }
 
 /** Discord links nothing in a code block, but would still ping: hence `allowed_mentions`. */
-function toDiscord({ title, text, url, urlLabel = LINK_TEXT }: Message): object {
+function toDiscord({ title, text, url }: Message): object {
   const fence = '```';
   // Escapes don't work inside a code block, so replace backticks with a lookalike.
   const block = `${title}\n${text}`.replaceAll('`', '\u02cb');
-  const link = url === undefined ? '' : `[${urlLabel}](<${url}>)`;
+  const link = url === undefined ? '' : `[${LINK_TEXT}](<${url}>)`;
   return {
     content: `${fence}\n${block}\n${fence}${link}`,
     allowed_mentions: { parse: [] },
@@ -72,8 +72,8 @@ function toDiscord({ title, text, url, urlLabel = LINK_TEXT }: Message): object 
 }
 
 /** Telegram detects links, mentions and commands everywhere except in `code` and `pre`. */
-function toTelegram({ title, text, url, urlLabel = LINK_TEXT }: Message): object {
-  const link = url === undefined ? '' : `\n<a href="${escapeMarkup(url)}">${urlLabel}</a>`;
+function toTelegram({ title, text, url }: Message): object {
+  const link = url === undefined ? '' : `\n<a href="${escapeMarkup(url)}">${LINK_TEXT}</a>`;
   return {
     text: `<code>${escapeMarkup(title)}</code>\n<pre>${escapeMarkup(text)}</pre>${link}`,
     parse_mode: 'HTML',

@@ -55,8 +55,6 @@ export interface Message {
   readonly work?: Work;
   /** The link to the session, if there's a `public-url`. */
   readonly url?: string | undefined;
-  /** Set if `url` opens a dialog, such as `Continue in Codex`. */
-  readonly urlLabel?: string;
   /** To press a button, POST its `body` to its `url`. */
   readonly buttons: readonly {
     readonly label: string;

@@ -1,5 +1,5 @@
 import type { Principal } from '@aepkit/access';
-import type { Launch, Routes } from '@aepkit/api';
+import type { Routes } from '@aepkit/api';
 import type { Input, Output } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
 
@@ -41,9 +41,6 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
     `Removed the ${addOn} add-on from ${agent.title}`,
   'POST /api/sessions/{sessionId}/replies': ({ sessionId, body }) =>
     `Sent a ${body.kind} to session ${sessionId}`,
-  'POST /api/launches': (_input, { agent, folder }) => `Started ${agent} in ${folder}`,
-  'POST /api/sessions/{sessionId}/launch': ({ sessionId, body }, { folder }) =>
-    `Resumed session ${sessionId} in ${folder}${body.prompt === undefined ? '' : ', with a prompt'}`,
   'POST /api/sessions/{sessionId}/end': ({ sessionId }) => `Ended session ${sessionId}`,
   'POST /api/rules/{agent}': (_input, { file }) => `Added a rule to ${file}`,
   'POST /api/senders/move': ({ body }, { sessions }) =>
@@ -60,15 +57,6 @@ export function describeCall({ contract, input, result }: ApiCall): string | und
   // A fallback, so no owner action goes unlogged. It omits the input, which may be secret.
   const isChange = contract.scope === 'owner' && contract.method !== 'GET';
   return isChange ? `Called ${contract.name}` : undefined;
-}
-
-/** For a call that starts an agent, returns an id that stays the same across retries. */
-export function identifyStart({ contract, result }: ApiCall): string | undefined {
-  const starts: readonly string[] = ['POST /api/launches', 'POST /api/sessions/{sessionId}/launch'];
-  if (!starts.includes(contract.name)) return undefined;
-  // The caller chooses the id, but not the terminal.
-  const { id, attachCommand } = result as Launch;
-  return `${id} ${attachCommand ?? ''}`;
 }
 
 export function describeCaller({ name, authenticated, tokenId }: Principal): string {

@@ -1,16 +1,15 @@
 import { ROUTES } from '@aepkit/api';
 import { definePlugin, ROUTE_REJECTIONS } from '@aepkit/plugin';
 import { DATA_FOLDER } from '@aepkit/storage';
-import { BoundedMap, serial } from '@aepkit/utils';
+import { serial } from '@aepkit/utils';
 
 import { API, API_CALLS } from '../api/index.js';
-import { describeCall, describeCaller, identifyStart } from './describe.js';
+import { describeCall, describeCaller } from './describe.js';
 import { checkExposedCredentials } from './doctor.js';
 import { appendAudit, type NewAuditEntry, readAudit } from './log.js';
 
 /** Rejections are logged at most this often per route. */
 const REJECTION_MS = 60_000;
-const MAX_REMEMBERED_STARTS = 1000;
 
 /** Logs changes to the collector and rejected attempts, and serves `GET /api/audit`. */
 export const auditPlugin = definePlugin({
@@ -25,16 +24,11 @@ export const auditPlugin = definePlugin({
         host.log.error({ ...entry, err: error }, 'cannot write the audit log');
       });
 
-    const loggedStarts = new BoundedMap<true>(MAX_REMEMBERED_STARTS);
     onCall(async (call) => {
       const text = describeCall(call);
       if (text === undefined) return;
-      const start = identifyStart(call);
-      const isStart = start !== undefined;
-      if (isStart && loggedStarts.has(start)) return;
-      if (isStart) loggedStarts.set(start, true);
       const isGuest = !call.caller.scopes.has('owner');
-      await record({ outcome: 'done', by: describeCaller(call.caller), text, isGuest, isStart });
+      await record({ outcome: 'done', by: describeCaller(call.caller), text, isGuest });
     });
 
     const rejectedAt = new Map<string, number>();

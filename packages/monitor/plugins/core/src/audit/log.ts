@@ -8,12 +8,11 @@ import { orMissing, renameWithRetries } from '@aepkit/utils/files';
 
 /**
  * Rejections and guests' calls get their own files, so that a flood of either can't push out the
- * owner's changes. So do agent launches, which a stolen phone could otherwise bury under replies.
+ * owner's changes.
  */
 const LOGS = {
   owner: { file: 'audit.jsonl', outcome: 'done' },
   guests: { file: 'audit-guests.jsonl', outcome: 'done' },
-  starts: { file: 'audit-starts.jsonl', outcome: 'done' },
   rejected: { file: 'audit-rejected.jsonl', outcome: 'rejected' },
 } as const;
 /** Never follows symlinks, since an agent can point `AEP_DATA` at a folder that it controls. */
@@ -31,8 +30,6 @@ type AuditLog = (typeof LOGS)[keyof typeof LOGS];
 export interface NewAuditEntry extends Omit<AuditEntry, 'at'> {
   /** Whether the caller lacks the `owner` scope. */
   readonly isGuest?: boolean;
-  /** Whether the call started or resumed an agent. */
-  readonly isStart?: boolean;
 }
 
 /**
@@ -51,9 +48,8 @@ export async function appendAudit(dataFolder: string, entry: NewAuditEntry): Pro
   await appendFile(file, toLine({ ...entry, at: Date.now() }), APPEND);
 }
 
-function chooseLog({ outcome, isGuest = false, isStart = false }: NewAuditEntry): AuditLog {
+function chooseLog({ outcome, isGuest = false }: NewAuditEntry): AuditLog {
   if (outcome === 'rejected') return LOGS.rejected;
-  if (isStart) return LOGS.starts;
   return isGuest ? LOGS.guests : LOGS.owner;
 }
 

@@ -26,14 +26,7 @@ export interface OwnerBrowsers {
   get(id: string): BrowserKeyInfo | undefined;
   /** Returns the caller's browser, if it's one of these. */
   find(caller: Principal): BrowserKeyInfo | undefined;
-  /**
-   * Calls the listener with a browser's principal name when the owner removes it, even if the
-   * removal can't be saved yet. The response waits for the listener, which must not reject.
-   */
-  onRemoved(listener: (name: string) => Promise<void>): void;
 }
-
-type RemovalListener = Parameters<OwnerBrowsers['onRemoved']>[0];
 
 export const OWNER_BROWSERS = defineService<OwnerBrowsers>('@aepkit/plugin-core/owner-browsers');
 
@@ -62,18 +55,16 @@ export const browserKeysPlugin = definePlugin({
       const key = browserKeys.get(id);
       return key?.token === null && origins.has(key.origin) ? viewBrowserKey(key) : undefined;
     }
-    const listeners: RemovalListener[] = [];
     host.provide(OWNER_BROWSERS, {
       get: getOwnerBrowser,
       find: (caller) => getOwnerBrowser(findBrowserId(caller)),
-      onRemoved: (listener) => void listeners.push(listener),
     });
 
     codeRoutes(api, browserKeys, origins);
     signInRoutes(api, browserKeys, origins);
     // Register these last. A path matches every method, so `{id}` would otherwise shadow the POSTs
     // to `codes` and `nonces`.
-    ownerRoutes(api, browserKeys, listeners);
+    ownerRoutes(api, browserKeys);
 
     // A service worker that another program left at our origin could use that browser's key.
     // Anyone on this machine can fake the report, so keys at other origins stay.
@@ -254,23 +245,14 @@ function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrig
   });
 }
 
-function ownerRoutes(
-  api: AddRoute,
-  browserKeys: BrowserKeys,
-  listeners: readonly RemovalListener[],
-): void {
+function ownerRoutes(api: AddRoute, browserKeys: BrowserKeys): void {
   api(ROUTES['GET /api/browser-keys'], async () => {
     await browserKeys.sync();
     return { browserKeys: browserKeys.list().map(viewBrowserKey) };
   });
 
   api(ROUTES['DELETE /api/browser-keys/{id}'], async ({ id }) => {
-    try {
-      if (await browserKeys.remove((browserKey) => browserKey.id === id)) return {};
-    } finally {
-      // Even if the write fails, the key is gone from memory, so the owner can't retry.
-      for (const listener of listeners) await listener(`${BROWSER_PREFIX}${id}`);
-    }
+    if (await browserKeys.remove((browserKey) => browserKey.id === id)) return {};
     throw new RouteError(
       404,
       'unknown-key',

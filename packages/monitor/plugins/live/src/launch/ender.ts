@@ -1,4 +1,4 @@
-// Implements "End session" for the page, `aep end`, handoffs, uninstalling and removing a phone.
+// Implements "End session" for the page, `aep end`, handoffs and uninstalling.
 import { OWNER } from '@aepkit/access';
 import { isRunning, parseProcess } from '@aepkit/agents/process';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';

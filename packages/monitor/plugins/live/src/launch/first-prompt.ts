@@ -10,79 +10,61 @@ import type { Snapshot } from '../terminal/pane.js';
 import { readPrivateTerminal, recordTyping } from '../terminal/private-terminal.js';
 
 const POLL_INTERVAL_MS = 500;
-const STALLED_INTERVAL_MS = 2000;
 /** Consecutive polls that must find the input empty, since a dialog can still pop up. */
 const READY_POLLS = 3;
-/** After this many polls of an unchanged screen, the agent is probably waiting for the user. */
-const STALLED_POLLS = 10;
-/** The corresponding limit for a screen that stays blank or keeps changing. */
-const MAX_STARTING_POLLS = 90;
 const MAX_ATTEMPTS = 3;
 /** Starts a command, a skill, a background task or a mention in one agent or another. */
 const SPECIAL_START = /^[!/$&@]/;
 
 /**
- * Validates a first prompt, and returns the text to type. With `isLocal`, the user is at the
- * machine and may begin with a slash command.
- * @throws {@link RouteError} `invalid-prompt` if it isn't safe to type.
+ * Validates a first prompt, and returns the text to type. It may begin with a slash command.
+ * @throws {@link RouteError} if it isn't safe to type.
  */
-export function checkPrompt(prompt: string, { input }: Startup, { isLocal = false } = {}): string {
+export function checkPrompt(prompt: string, { input }: Startup): string {
   const special = new RegExp(`${SPECIAL_START.source}|${input.commands.source}`);
-  const commands = isLocal && prompt.startsWith('/') ? undefined : special;
+  const commands = prompt.startsWith('/') ? undefined : special;
   return checkText(prompt, { commands, noun: 'prompt' });
 }
-
-export type TypeOutcome = 'done' | 'exited' | 'not-taken' | 'aborted';
 
 interface TypeOptions {
   /** From {@link checkPrompt}. If undefined, just wait until the agent is ready. */
   readonly prompt: string | undefined;
   readonly signal: AbortSignal;
-  /** Reports whether the agent appears to be waiting for the user. */
-  readonly onPoll?: (isStalled: boolean) => void;
-  /** Wraps the typing, and can veto it by returning false. */
-  readonly guard?: (type: () => Promise<boolean>) => Promise<boolean>;
 }
 
 /**
  * Waits until a private terminal shows the agent's empty input, and submits a prompt there. No keys
- * are sent to any other screen, so a login or trust dialog is never answered. Rejects if it's
- * unclear whether the prompt arrived.
+ * are sent to any other screen, so a login or trust dialog is never answered. Returns whether
+ * the agent took the prompt, and rejects if that's unclear.
  */
 export async function typePrompt(
   socket: string,
   { input }: Startup,
-  { prompt, signal, onPoll, guard = (type) => type() }: TypeOptions,
-): Promise<TypeOutcome> {
+  { prompt, signal }: TypeOptions,
+): Promise<boolean> {
   const pane = (await readPrivateTerminal(socket))?.pane;
-  if (pane === undefined) return 'exited';
+  if (pane === undefined) return false;
   // Nothing else in the pane reads keys, so they can only go to the agent.
   const typist = new Typist(() => Promise.resolve({ ...pane, readState: () => 'idle' }));
-  const type = async (text: string): Promise<boolean> => {
-    await recordTyping(socket);
-    return await typist.type(text, input);
-  };
 
-  const detectStall = createStallDetector();
-  let isStalled = false;
   let readyPolls = 0;
   let attempts = 0;
-  while (await delay(systemTimers, isStalled ? STALLED_INTERVAL_MS : POLL_INTERVAL_MS, signal)) {
+  while (await delay(systemTimers, POLL_INTERVAL_MS, signal)) {
     const screen = await readScreen(socket);
-    if (screen === undefined) return 'exited';
+    if (screen === undefined) return false;
     // After a failed attempt, our own text may still be in the input.
     const isReady =
       attempts === 0 ? input.read(screen) === '' : (await typist.findObstacle(input)) === undefined;
     readyPolls = isReady ? readyPolls + 1 : 0;
-    isStalled = !isReady && detectStall(screen);
-    onPoll?.(isStalled);
     if (readyPolls < READY_POLLS) continue;
 
-    if (prompt === undefined || (await guard(() => type(prompt)))) return 'done';
+    if (prompt === undefined) return true;
+    await recordTyping(socket);
+    if (await typist.type(prompt, input)) return true;
     attempts += 1;
-    if (attempts === MAX_ATTEMPTS) return 'not-taken';
+    if (attempts === MAX_ATTEMPTS) return false;
   }
-  return 'aborted';
+  return false;
 }
 
 /** Returns undefined once the agent has exited. */
@@ -93,18 +75,4 @@ async function readScreen(socket: string): Promise<Snapshot | undefined> {
     if ((error as ProgramError).code === 'timeout') throw error;
     return undefined;
   });
-}
-
-function createStallDetector(): (screen: Snapshot) => boolean {
-  let previous = '';
-  let unchanged = 0;
-  let polls = 0;
-  return (screen) => {
-    const cells = screen.lines.flat();
-    const text = cells.map(({ char }) => char.trim()).join('');
-    unchanged = text !== '' && text === previous ? unchanged + 1 : 0;
-    previous = text;
-    polls += 1;
-    return unchanged >= STALLED_POLLS || polls >= MAX_STARTING_POLLS;
-  };
 }

@@ -1,9 +1,11 @@
-// Decides where an agent may be started. It will obey the settings and hooks that it finds there,
-// so the folder must be one that the owner has worked in, not one that an agent has prepared.
+// Decides where `aep resume` may start an agent. It will obey the settings and hooks that it finds
+// there, so the folder must be one that the owner has worked in, not one that an agent has
+// prepared.
 import { stat } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, isAbsolute, relative } from 'node:path';
 
+import { OWNER } from '@aepkit/access/principal';
 import {
   expandPath,
   isInFolder,
@@ -11,8 +13,16 @@ import {
   privateFolders,
   toStoredPath,
 } from '@aepkit/config/folders';
+import { sourceUri } from '@aepkit/envelope';
+import type { SessionSummary } from '@aepkit/history';
 import { findProject, type FoundProject } from '@aepkit/installation/repository';
+import { backgroundTimers, within } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
+
+import { localHost } from '../shared/summaries.js';
+
+/** A network drive can hang. */
+const DISK_TIMEOUT_MS = 3000;
 
 interface ReportedFolders {
   readonly folder: string | null;
@@ -20,7 +30,7 @@ interface ReportedFolders {
 }
 
 /** An agent can move its session anywhere, but can't change where it began. */
-export function firstFolder({ earlierFolders, folder }: ReportedFolders): string | null {
+function firstFolder({ earlierFolders, folder }: ReportedFolders): string | null {
   return earlierFolders?.[0] ?? folder;
 }
 
@@ -32,8 +42,22 @@ export async function findResumeFolder(
   return (await checkFolder(data, firstFolder(session)))?.folder;
 }
 
+/** Returns the checkout in which another agent may take over a session. Never rejects. */
+export async function findHandoffFolder(
+  data: string,
+  { sender, source, agent, session, activity }: SessionSummary,
+): Promise<string | undefined> {
+  // Emitters, tokens and traces have other senders, and a restored history can be from elsewhere.
+  const isLocal = sender === OWNER && source === sourceUri({ host: localHost(), agent, session });
+  if (!isLocal || activity === undefined) return undefined;
+  const folders = [firstFolder(activity), activity.worktree];
+  const checks = Promise.all(folders.map((folder) => checkFolder(data, folder)));
+  const [first, latest] = (await within(backgroundTimers, DISK_TIMEOUT_MS, checks)) ?? [];
+  return (latest?.project === first?.project ? latest : first)?.worktree;
+}
+
 /** Returns a reported folder with its checkout, if an agent may start there. Never rejects. */
-export async function checkFolder(
+async function checkFolder(
   data: string,
   rawPath: string | null,
 ): Promise<(FoundProject & { readonly folder: string }) | undefined> {

@@ -3,6 +3,7 @@ import { uptime } from 'node:os';
 
 import { OWNER } from '@aepkit/access';
 import { type Data, standardSchema } from '@aepkit/api/server';
+import { type AepEvent, timeMs } from '@aepkit/envelope';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import type { State, StateDefinition } from '@aepkit/plugin';
 import * as Type from 'typebox';
@@ -40,7 +41,7 @@ export const INTERRUPTED: StateDefinition<InterruptedState> = {
 interface InterruptedDeps {
   readonly state: State<InterruptedState>;
   readonly history: HistoryReader;
-  readonly sessions: Pick<Sessions, 'all'>;
+  readonly sessions: Pick<Sessions, 'all' | 'find'>;
   readonly findSummary: (name: SessionName) => Promise<SessionSummary | undefined>;
 }
 
@@ -76,6 +77,7 @@ export class Interrupted {
   async list(): Promise<SessionSummary[]> {
     const summaries: SessionSummary[] = [];
     for (const { foundAt, isRebooted, ...name } of this.#deps.state.value?.sessions ?? []) {
+      if (this.#deps.sessions.find(name) !== undefined) continue;
       const summary = await this.#deps.findSummary(name);
       const turn = summary?.activity?.recentTurns.at(-1);
       if (summary === undefined || turn === undefined || turn.startedAt > foundAt) continue;
@@ -84,11 +86,20 @@ export class Interrupted {
     return summaries;
   }
 
-  /** Stops offering one session, or all of them. */
-  dismiss(name?: SessionName): Promise<void> {
-    const isKept = (entry: SessionName) => name && toSessionKey(entry) !== toSessionKey(name);
-    const sessions = this.#deps.state.value?.sessions.filter(isKept) ?? [];
-    return this.#deps.state.save({ ranAt: Date.now(), sessions });
+  /** Stops offering a session once it has been reopened. */
+  async onEvent(name: SessionName, { type, time }: AepEvent): Promise<void> {
+    if (type !== 'session.started') return;
+    const entries = this.#deps.state.value?.sessions ?? [];
+    // An earlier start has been waiting in the spool.
+    const sessions = entries.filter(
+      (entry) => toSessionKey(entry) !== toSessionKey(name) || timeMs(time) < entry.foundAt,
+    );
+    if (sessions.length === entries.length) return;
+    await this.#deps.state.save({ ranAt: Date.now(), sessions });
+  }
+
+  dismiss(): Promise<void> {
+    return this.#deps.state.save({ ranAt: Date.now(), sessions: [] });
   }
 
   stop(): Promise<void> {

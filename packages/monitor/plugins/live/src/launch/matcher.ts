@@ -1,4 +1,4 @@
-// Works out which session a private terminal shows, whether `aep new` or the collector started it.
+// Works out which session a private terminal shows.
 import { isPlainId } from '@aepkit/agents';
 import { isRunning, parseProcess } from '@aepkit/agents/process';
 import { realPath } from '@aepkit/utils/files';

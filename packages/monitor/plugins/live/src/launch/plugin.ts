@@ -1,7 +1,6 @@
 import { OWNER } from '@aepkit/access';
-import { boolean } from '@aepkit/config';
 import { definePlugin, optional } from '@aepkit/plugin';
-import { ALTERNATIVES, API, OWNER_BROWSERS } from '@aepkit/plugin-core';
+import { ALTERNATIVES, API } from '@aepkit/plugin-core';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 import { backgroundTimers, delay } from '@aepkit/utils';
 
@@ -10,43 +9,26 @@ import { USAGE_LIMITS } from '../limits/index.js';
 import { REOPEN_SESSION } from '../session/services.js';
 import { SESSIONS } from '../session/sessions.js';
 import type { SessionName } from '../shared/session-name.js';
-import { checkSharedStore } from '../shared/shared-store.js';
 import { findOwnSummary } from '../shared/summaries.js';
 import { FIND_TERMINAL } from '../terminal/index.js';
-import { findAlternative } from './alternative.js';
-import { endPredecessor, endStartedBy } from './cleanup.js';
 import { Ender } from './ender.js';
 import { INTERRUPTED, Interrupted } from './interrupted.js';
-import { Launches } from './launches.js';
-import { LOCAL_STARTS, LocalStarts } from './local-starts.js';
 import { Matcher } from './matcher.js';
-import { Planner } from './planner.js';
+import { endPredecessor } from './predecessor.js';
 import { watchReopened } from './reopened.js';
-import { optionRoutes, startRoutes } from './routes.js';
-import { StartWatcher } from './start-watcher.js';
-import { Worktrees } from './worktrees.js';
+import { launchRoutes } from './routes.js';
+import { findAlternative } from './successors.js';
 
 const MATCH_INTERVAL_MS = 500;
 
-const settings = {
-  'start-sessions': boolean({
-    default: false,
-    live: true,
-    editable: true,
-    help: 'Whether the page and your paired devices can start and resume agents in your projects. An agent can run any command that you allow.',
-  }),
-};
-
 /**
- * Starts, resumes and ends the owner's agents on this machine. Like replies, these aren't protocol
- * commands, so neither an uplink nor a notification button can trigger them.
+ * Follows the agents that `aep new` and `aep resume` start, and ends sessions. It never starts an
+ * agent itself. Ending isn't a protocol command, so no uplink or notification can trigger it.
  */
 export const launchPlugin = definePlugin({
   name: 'launch',
-  settings,
   needs: {
     api: API,
-    browsers: optional(OWNER_BROWSERS),
     findTerminal: FIND_TERMINAL,
     history: HISTORY,
     data: DATA_FOLDER,
@@ -55,27 +37,19 @@ export const launchPlugin = definePlugin({
     readLimits: optional(USAGE_LIMITS),
     setAlternatives: optional(ALTERNATIVES),
   },
-  check: (values) => checkSharedStore(settings, values),
-  async setup({ access, log, notices, state }, values, services) {
+  async setup({ log, notices, state }, values, services) {
     const { api, history, data, sessions, readLimits, setAlternatives } = services;
-    let currentValues = values;
-    const isOn = () => currentValues['start-sessions'];
     const isCentral = values.store !== undefined;
-    const isLive = (name: SessionName) => sessions.find(name) !== undefined;
     const findSummary = (name: SessionName) => findOwnSummary(history, name);
-    const findSessionId = async (name: SessionName) => (await findSummary(name))?.sessionId;
     const warn = (message: string) => (err: unknown) => log.warn({ err }, message);
+    const warnUnsaved = warn('cannot save the interrupted sessions');
 
     const saved = await state.open(INTERRUPTED);
     const interrupted = new Interrupted({ state: saved, history, sessions, findSummary });
-    if (!isCentral) await interrupted.load().catch(warn('cannot save the interrupted sessions'));
-    const starts = new LocalStarts(await state.open(LOCAL_STARTS));
-    sessions.addPart(new StartWatcher({ data, starts, log }));
-    const worktrees = new Worktrees(history, data);
-    const launches = new Launches({ data, isLive, findSessionId, log });
+    if (!isCentral) await interrupted.load().catch(warnUnsaved);
     const closing = new AbortController();
     const ender = new Ender({ data, history, sessions, findTerminal: services.findTerminal });
-    const cleanup = { data, ender, notices, findSummary, closing: closing.signal };
+    const handoff = { ender, notices, findSummary, closing: closing.signal };
     const matcher = new Matcher({
       data,
       sessions,
@@ -85,28 +59,20 @@ export const launchPlugin = definePlugin({
         const to = sessions.get(name);
         if (from === undefined || to === undefined) return;
         await recordHandoff(to, from).catch(warn('cannot save a handoff'));
-        void endPredecessor(cleanup, from, name).catch(warn('cannot finish a handoff'));
+        void endPredecessor(handoff, from, name).catch(warn('cannot finish a handoff'));
       },
     });
 
-    const planner = new Planner({ data, access, worktrees, starts, isCentral, isOn, isLive });
-    const deps = { data, history, launches, worktrees, interrupted, ender, planner };
-    optionRoutes(api, deps);
-    startRoutes(api, deps);
+    launchRoutes(api, { data, history, interrupted, ender, isCentral });
     if (isCentral) return undefined;
-    setAlternatives?.((sessionId) =>
-      findAlternative(sessionId, {
-        history,
-        worktrees,
-        limits: readLimits?.() ?? [],
-        isOn: isOn(),
+    sessions.addPart({
+      create: ({ name }) => ({
+        onEvent: (event) => void interrupted.onEvent(name, event).catch(warnUnsaved),
       }),
-    );
-
-    // Only on explicit removal, since any local program can get browsers signed out.
-    services.browsers?.onRemoved(async (device) => {
-      await launches.settle();
-      await endStartedBy(cleanup, device).catch(warn('cannot end the sessions of a device'));
+    });
+    setAlternatives?.(async (sessionId) => {
+      const [summary] = await history.sessions({ sessionId });
+      return summary && (await findAlternative(data, summary, readLimits?.() ?? []));
     });
 
     const { reopen } = services;
@@ -124,13 +90,10 @@ export const launchPlugin = definePlugin({
       start() {
         polling = pollTerminals();
       },
-      reload(changed) {
-        currentValues = changed;
-      },
       async stop() {
         closing.abort();
-        await interrupted.stop().catch(warn('cannot save the interrupted sessions'));
-        await Promise.all([polling, launches.close(), starts.settled()]);
+        await interrupted.stop().catch(warnUnsaved);
+        await polling;
       },
     };
   },

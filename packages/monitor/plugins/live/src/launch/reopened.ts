@@ -45,7 +45,7 @@ async function follow(terminal: PrivateTerminal, { reopen, closing }: ReopenedDe
   // Without hooks, it would seem idle whatever it does.
   if (startup === undefined || !(await isConnected(agent))) return;
   const signal = AbortSignal.any([closing, AbortSignal.timeout(MAX_WAIT_MS)]);
-  if ((await typePrompt(socket, startup, { prompt: undefined, signal })) !== 'done') return;
+  if (!(await typePrompt(socket, startup, { prompt: undefined, signal }))) return;
   const pid = await findForegroundPid(socket);
   if (pid === undefined || (await readPrivateTerminal(socket))?.isReported !== false) return;
   await reopen({ agent, session }, identifyProcess(pid));

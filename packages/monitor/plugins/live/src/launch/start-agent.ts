@@ -34,14 +34,14 @@ export async function loadStartableAgents(): Promise<StartableAgent[]> {
 interface StartOptions extends Omit<TerminalPurpose, 'agent'> {
   /** The agent's id for the session to resume. Omit it to start a new one. */
   readonly session?: string | undefined;
-  /** The agent's own flags, from the person's command line or from `prepareStart`. */
+  /** The agent's own flags, from the person's command line. */
   readonly args?: readonly string[] | undefined;
   readonly env: Environment;
 }
 
 /**
- * Starts an agent in a private terminal, and returns the terminal's socket. Apart from a plain
- * session id, no input from a remote caller becomes an argument.
+ * Starts an agent in a private terminal, and returns the terminal's socket. Only commands call
+ * this, never the collector.
  * @param data the data folder
  * @throws TypeError if the agent isn't installed or the id isn't plain.
  * @throws {@link ProgramError} if tmux fails.

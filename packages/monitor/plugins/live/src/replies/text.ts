@@ -22,14 +22,14 @@ interface TextContext {
 
 /**
  * Returns the text to send.
- * @throws {@link RouteError} `invalid-reply` or `invalid-prompt` if it's empty, too long or unsafe.
+ * @throws {@link RouteError} `invalid-reply` if it's empty, too long or unsafe.
  */
 export function checkText(
   input: string,
   { queued, commands, noun = 'reply' }: TextContext,
 ): string {
   const reject = (message: string): never => {
-    throw new RouteError(400, `invalid-${noun}`, message);
+    throw new RouteError(400, 'invalid-reply', message);
   };
   const added = input.replaceAll('\r\n', '\n').trim();
   const text = typeof queued === 'string' ? `${queued}\n\n${added}` : added;

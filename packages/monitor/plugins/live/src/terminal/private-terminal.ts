@@ -83,10 +83,6 @@ export interface TerminalPurpose {
   readonly agent: string;
   /** An absolute path without symlinks. */
   readonly folder: string;
-  /** Whether the collector started it on behalf of an API caller. */
-  readonly isRemote: boolean;
-  /** The principal name of the paired phone or other remote browser that requested it. */
-  readonly startedBy?: string | undefined;
   /** The number of the session that's being handed off to it. */
   readonly continues?: number | undefined;
 }
@@ -141,7 +137,7 @@ export async function openPrivateTerminal(
   const runCommands = (path: string, ...commands: readonly (readonly string[])[]) =>
     runProgram('tmux', ['-u', '-f', '/dev/null', '-S', path, ...commands.flatMap(endCommand)], {
       env: { ...env, TMUX: undefined, COLORTERM: 'truecolor', ...scriptEnv },
-      keepsEnv: !purpose.isRemote,
+      keepsEnv: true,
       timeoutMs: START_TIMEOUT_MS,
     });
 
@@ -252,8 +248,7 @@ function parsePurpose(encoded: string): TerminalPurpose | undefined {
   const folder = ownString(purpose, 'folder');
   if (agent === undefined || folder === undefined) return undefined;
   const continues = Number(own(purpose, 'continues')) || undefined;
-  const startedBy = ownString(purpose, 'startedBy');
-  return { agent, folder, continues, startedBy, isRemote: own(purpose, 'isRemote') === true };
+  return { agent, folder, continues };
 }
 
 /** Returns the terminals with a running agent, and removes stale sockets. Rejects if tmux hangs. */

@@ -6,7 +6,7 @@ import * as processes from '@aepkit/agents/process';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { endPredecessor } from '../../src/launch/cleanup.js';
+import { endPredecessor } from '../../src/launch/predecessor.js';
 import { Ender } from '../../src/launch/ender.js';
 import { fakeLiveSessions } from '../fakes.js';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
 
-import { checkFolder } from '../../src/launch/folders.js';
+import { findResumeFolder } from '../../src/launch/folders.js';
 import { freshHome } from '../fakes.js';
 import { write } from './machine.js';
 
@@ -18,7 +18,7 @@ it.for([
 ] as const)('an agent may start in ~/%s: %s', async ([name, isAllowed]) => {
   const home = realpathSync.native((await freshHome()).path);
   for (const folder of ['shop', '.ssh', 'data/inner']) write(join(home, folder, 'file'));
-  const found = await checkFolder(join(home, 'data'), join(home, name));
+  const found = await findResumeFolder(join(home, 'data'), { folder: join(home, name) });
   expect(found !== undefined).toBe(isAllowed);
 });
 
@@ -28,5 +28,5 @@ it('the home folder is off limits even if aepkit keeps nothing in it', async () 
   for (const kind of ['CONFIG', 'STATE', 'DATA', 'CACHE']) {
     vi.stubEnv(`XDG_${kind}_HOME`, other.path);
   }
-  expect(await checkFolder(other.path, home)).toBeUndefined();
+  expect(await findResumeFolder(other.path, { folder: home })).toBeUndefined();
 });

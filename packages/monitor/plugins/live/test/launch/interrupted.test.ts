@@ -26,7 +26,7 @@ async function reboot({ isOrderly }: { isOrderly: boolean }): Promise<string[]> 
   const interrupted = new Interrupted({
     state: state as never,
     history: { sessions: () => Promise.resolve(summaries) } as never,
-    sessions: { all: () => [] },
+    sessions: { all: () => [], find: () => undefined },
     findSummary: (name) => Promise.resolve(summaries.find((each) => each.session === name.session)),
   });
 

@@ -5,13 +5,12 @@ import { dirname, join } from 'node:path';
 
 import { installHooks } from '@aepkit/agents/hooks';
 import { processScope } from '@aepkit/agents/process';
-import type { Launch, LaunchOptions } from '@aepkit/api';
-import type { Caller } from '@aepkit/endpoint/testing';
 import type { Plugin } from '@aepkit/plugin';
 import { tempDir } from '@aepkit/testkit';
 import { skipUnless, stubHome } from '@aepkit/testkit/system';
 import { expect, onTestFinished, vi } from 'vitest';
 
+import { loadStartableAgents, startAgent } from '../../src/launch/start-agent.js';
 import {
   checkTmux,
   closePrivateTerminal,
@@ -79,7 +78,7 @@ export async function createMachine(settings: object = {}, after: readonly Plugi
   const files = await createHome();
   const { data, shop } = files;
   await installHooks('claude-code', { program: import.meta.filename, data });
-  const all = { data, capture: 'redacted', 'start-sessions': true, ...settings };
+  const all = { data, capture: 'redacted', ...settings };
   let live = await startLive(all, { after });
   onTestFinished(() => live.close());
 
@@ -110,24 +109,16 @@ export async function createMachine(settings: object = {}, after: readonly Plugi
       await machine.hook(session, 'SessionEnd', { cwd });
       return await machine.findId(session);
     },
-    options: async (as?: Caller) =>
-      (await live.call<LaunchOptions>('GET /api/launch-options', { as })).body,
-    async start(changes: object = {}, as?: Caller) {
-      const worktree = (await machine.options()).worktrees[0]?.id ?? '';
-      const body = { id: randomUUID(), agent: 'claude-code', worktree, prompt: 'Hi', ...changes };
-      return await live.call<Launch>('POST /api/launches', { body, as });
+    async actions(sessionId: number, query = '') {
+      const route = `GET /api/sessions/${sessionId}/actions${query}` as const;
+      return (await live.call<{ canEnd: boolean; folder: string | null }>(route)).body;
     },
-    resume: (sessionId: number, changes: object = {}, as?: Caller) =>
-      live.call<Launch>(`POST /api/sessions/${sessionId}/launch`, {
-        body: { id: randomUUID(), ...changes },
-        as,
-      }),
-    reaches: (id: string, state: Launch['state']) =>
-      vi.waitFor(async () => {
-        const { body } = await live.call<Launch>(`GET /api/launches/${id}`);
-        expect(body.state).toBe(state);
-        return body;
-      }, SLOW),
+    /** Starts the stand-in, as `aep new` and `aep resume` do. */
+    async start(options: { folder?: string; session?: string; continues?: number } = {}) {
+      const agent = (await loadStartableAgents()).find(({ name }) => name === 'claude-code')!;
+      const socket = await startAgent(data, agent, { folder: shop, env: process.env, ...options });
+      return { socket, startup: agent.startup };
+    },
   };
   return machine;
 }

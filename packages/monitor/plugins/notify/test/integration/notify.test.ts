@@ -302,8 +302,8 @@ it('the end of a turn has its outcome and its numbers, and a title from a prompt
   });
 });
 
-it('a usage limit offers another agent with a link or a command, never with a button', async () => {
-  const other = { agent: 'opencode', usedPercent: 22, canStartFromPage: true };
+it('a usage limit offers another agent with a command, never with a button', async () => {
+  const other = { agent: 'opencode', usedPercent: 22 };
   const fail = async (find: FindAlternative, reason = 'usage_limit') => {
     collector.service(ALTERNATIVES)!(find);
     await tell(createId(), ['run.started', 'run.failed'], { reason });
@@ -315,23 +315,17 @@ it('a usage limit offers another agent with a link or a command, never with a bu
   };
   await useWebhook();
   expect(await fail(() => Promise.resolve(other))).toMatchObject({
-    text: expect.stringMatching(/\nContinue in OpenCode \(78% left\)\.$/),
-    url: 'http://aep.localhost/s/1?continue=opencode',
+    text: expect.stringMatching(/\nContinue in OpenCode \(78% left\): aep resume 1 --in opencode$/),
+    url: plain.url,
     buttons: [],
   });
-  const local = { ...other, usedPercent: undefined, canStartFromPage: false };
-  expect(await fail(() => Promise.resolve(local))).toMatchObject({
+  const unmetered = { ...other, usedPercent: undefined };
+  expect(await fail(() => Promise.resolve(unmetered))).toMatchObject({
     text: expect.stringMatching(/\nContinue in OpenCode: aep resume 2 --in opencode$/),
     url: plain.url,
   });
   expect(await fail(() => Promise.resolve(other), 'error')).toMatchObject(plain);
   expect(await fail(() => Promise.reject(new Error('no disk')))).toMatchObject(plain);
-
-  await configure({ 'notify-ntfy': `${server.url}/${TOPIC}` });
-  await server.next();
-  expect((await fail(() => Promise.resolve(other))).actions).toMatchObject([
-    { action: 'view', label: 'Continue in OpenCode', url: expect.stringContaining('?continue=') },
-  ]);
 });
 
 it('a crash notifies, unless the session was resumed since', async () => {

@@ -1,14 +1,13 @@
 import { spawn } from 'node:child_process';
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { stateFile } from '@aepkit/plugin/state-files';
 import { noticesPlugin } from '@aepkit/plugin-core';
-import { openPairingLink } from '@aepkit/testkit/browser-keys';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { loadStartableAgents, startAgent } from '../../../src/launch/start-agent.js';
-import { listPrivateTerminals } from '../../../src/terminal/private-terminal.js';
+import {
+  listPrivateTerminals,
+  readPrivateTerminal,
+} from '../../../src/terminal/private-terminal.js';
 import { createMachine, SLOW, write } from '../../launch/machine.js';
 
 /** Starts a session by hand. `shown` is the session that its process says it's running. */
@@ -29,19 +28,18 @@ async function startByHand(shown: string, script = 'exec cat') {
 
   /** Returns a function with which the successor begins its turn. */
   async function handOff() {
-    const { id } = (await machine.start({ continues: sessionId })).body;
+    const { socket } = await machine.start({ continues: sessionId });
     const { pid } = await machine.started();
     await machine.hook('new', 'SessionStart', {}, pid);
-    await machine.reaches(id, 'started');
+    await vi.waitUntil(async () => (await readPrivateTerminal(socket))?.session, SLOW);
     return () => machine.hook('new', 'UserPromptSubmit', { prompt: 'Hi' }, pid);
   }
   return { machine, agent, read, handOff, route: `POST /api/sessions/${sessionId}/end` as const };
 }
 
-it('ends an agent that ignores SIGTERM, even while starting is off', SLOW, async () => {
+it('ends an agent that ignores SIGTERM', SLOW, async () => {
   const { machine, agent, read, route } = await startByHand('old', 'trap "" TERM; exec cat');
-  await machine.live.configure({ 'start-sessions': false });
-  expect(await read('/launch')).toMatchObject({ canEnd: true });
+  expect(await read('/actions')).toMatchObject({ canEnd: true });
   expect((await machine.live.call(route)).status).toBe(200);
   expect(await read()).toMatchObject({ session: { state: 'ended' } });
   await expect.poll(() => agent.signalCode).toBe('SIGKILL');
@@ -50,15 +48,15 @@ it('ends an agent that ignores SIGTERM, even while starting is off', SLOW, async
 
 it('never signals a process that only a hook call has named', SLOW, async () => {
   const { machine, agent, read, route } = await startByHand('another');
-  expect(await read('/launch')).toMatchObject({ canEnd: false });
+  expect(await read('/actions')).toMatchObject({ canEnd: false });
   expect((await machine.live.call(route)).body).toMatchObject({ error: 'cannot-end' });
   expect(agent.signalCode).toBeNull();
 });
 
 it("promises no end if the successor can't report that it has started", SLOW, async () => {
   const { read } = await startByHand('old');
-  expect(await read('/launch?agent=claude-code')).toMatchObject({ canEnd: true });
-  expect(await read('/launch?agent=codex')).toMatchObject({ canEnd: false });
+  expect(await read('/actions?agent=claude-code')).toMatchObject({ canEnd: true });
+  expect(await read('/actions?agent=codex')).toMatchObject({ canEnd: false });
 });
 
 it('a token cannot end a session', SLOW, async () => {
@@ -68,8 +66,11 @@ it('a token cannot end a session', SLOW, async () => {
 });
 
 it('a handoff ends the old agent, but only once the new one works', SLOW, async () => {
-  const { machine, agent, handOff } = await startByHand('old');
+  const { machine, agent, read, handOff } = await startByHand('old');
   const beginTurn = await handOff();
+  await expect
+    .poll(() => read(), SLOW)
+    .toHaveProperty('session.continuedIn.sessionId', await machine.findId('new'));
   expect(agent.signalCode).toBeNull();
   await beginTurn();
   await expect.poll(() => agent.signalCode, SLOW).toBe('SIGTERM');
@@ -85,26 +86,3 @@ it("a handoff warns if it can't end the old agent", SLOW, async () => {
     expect(JSON.stringify(body)).toMatch(/couldn't end session 1.*overwrite/);
   }, SLOW);
 });
-
-it.for(['works', 'fails'])(
-  'removing a phone ends only its sessions, if saving %s',
-  SLOW,
-  async (saving) => {
-    const origin = 'https://laptop.example';
-    const { live, data, shop } = await createMachine({ 'public-url': [origin] });
-    const link = await live.call<{ address: string }>('POST /api/browser-keys/phone-codes');
-    const { id } = await openPairingLink(live.url, link.body.address, origin);
-    const [agent] = await loadStartableAgents();
-    for (const startedBy of [`browser:${id}`, 'browser:tablet', undefined]) {
-      await startAgent(data, agent!, { folder: shop, env: process.env, isRemote: true, startedBy });
-    }
-    const file = stateFile(data, 'browser-keys');
-    rmSync(file);
-    if (saving === 'fails') write(join(file, 'in-the-way'));
-
-    const { status } = await live.call(`DELETE /api/browser-keys/${id}`);
-    expect(status).toBe(saving === 'fails' ? 500 : 200);
-    const left = (await listPrivateTerminals(data)).map(({ startedBy }) => startedBy);
-    expect(left.toSorted()).toEqual(['browser:tablet', undefined]);
-  },
-);

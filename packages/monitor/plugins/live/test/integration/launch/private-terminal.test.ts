@@ -21,7 +21,6 @@ async function start(data: string, folder: string, env: object = {}): Promise<st
   return await startAgent(data, agent, {
     folder,
     env: { ...process.env, ...env },
-    isRemote: false,
   });
 }
 
@@ -105,7 +104,7 @@ it("passes on the person's flags unchanged", SLOW, async () => {
   const [agent] = await loadStartableAgents();
   const args = ['--model', ';', 'a;', 'b\\;', '', '#{pid} $HOME'];
   const options = { folder: shop, env: process.env, args };
-  await startAgent(data, agent!, { ...options, isRemote: false });
+  await startAgent(data, agent!, options);
   expect((await started(0)).args).toEqual(args);
 });
 
