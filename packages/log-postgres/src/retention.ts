@@ -2,10 +2,14 @@ import { listClaimedSessions } from './claims.js';
 import type { Query } from './database.js';
 import { digestName, sqlInteger } from './sql.js';
 
-/** Removes a batch of empty sessions, except those in $1. Returns no row if there were none. */
-const DELETE_EMPTY_SESSIONS = `SELECT aepkit.forget(array_agg(session)) FROM (
-    SELECT session FROM aepkit.sessions AS s WHERE (SELECT is_enabled FROM aepkit.retention) AND events = 0 AND name_key <> ALL ($1)
-      AND (SELECT true FROM aepkit.events WHERE session = s.session LIMIT 1) IS NULL LIMIT 1000
+/**
+ * Removes the empty sessions among a batch after the id $2, except those in $1, and returns the
+ * last id. Ids follow the log, so the search ends at the first session that has lost nothing.
+ */
+const DELETE_EMPTY_SESSIONS = `SELECT aepkit.forget(array_agg(session)), max(session) AS last FROM (
+    SELECT session FROM aepkit.sessions WHERE (SELECT is_enabled FROM aepkit.retention) AND events = 0 AND name_key <> ALL ($1) AND session > $2
+      AND session < coalesce((SELECT min(session) FROM aepkit.sessions WHERE first_pos > (SELECT expired FROM aepkit.retention)), ${Number.MAX_SAFE_INTEGER})
+    ORDER BY session LIMIT 1000
   ) AS empty HAVING count(*) > 0`;
 
 /**
@@ -13,14 +17,17 @@ const DELETE_EMPTY_SESSIONS = `SELECT aepkit.forget(array_agg(session)) FROM (
  * emitter is still connected stays, or another sender could take its name and its commands.
  */
 export async function expire(query: Query, ageMs: number, signal?: AbortSignal): Promise<void> {
-  async function repeatUntilEmpty(sql: string, value: unknown): Promise<void> {
-    while (signal?.aborted !== true) {
-      const rows = await query(sql, value);
-      if (rows.length === 0) return;
-    }
+  while (signal?.aborted !== true) {
+    const rows = await query('SELECT WHERE aepkit.expire($1)', sqlInteger(ageMs));
+    if (rows.length === 0) break;
   }
-  await repeatUntilEmpty('SELECT WHERE aepkit.expire($1)', sqlInteger(ageMs));
-  await repeatUntilEmpty(DELETE_EMPTY_SESSIONS, (await listClaimedSessions(query)).map(digestName));
+
+  const claimed = (await listClaimedSessions(query)).map(digestName);
+  let after: number | undefined = 0;
+  while (after !== undefined && signal?.aborted !== true) {
+    const rows: { last: number }[] = await query(DELETE_EMPTY_SESSIONS, claimed, after);
+    after = rows[0]?.last;
+  }
 }
 
 /** Removes old commits, duplicates, claims and messages, and empty partitions. */

@@ -2,23 +2,17 @@ import { once } from 'node:events';
 
 import type { CommittedBatch, EventLog, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { buildSession, buildWire } from '@aepkit/testkit';
-import { hasPostgres, type PostgresServer, startPostgres } from '@aepkit/testkit/postgres';
-import { skipUnless } from '@aepkit/testkit/system';
 import { withResolvers } from '@aepkit/utils';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { connect, type Database, type Query } from '../../src/database.js';
+import type { Query } from '../../src/database.js';
 import { migrate } from '../../src/migrations.js';
-import { logOn } from '../../src/open-log.js';
-import { expire, tidy } from '../../src/retention.js';
+import { tidy } from '../../src/retention.js';
 import { LOG_SCHEMA } from '../../src/schema.js';
+import { db, expireUpTo, openThrough, sender, skipTo, useDatabase } from './support.js';
 
 const EVICTED = { code: 'replay-evicted' };
 const START = { type: 'offset', offset: 0 } as const;
-
-let server: PostgresServer;
-let url: string;
-let db: Database;
 
 /**
  * Opens a log that gets no notifications, and so knows only what it has read. `intercept` wraps the
@@ -33,11 +27,7 @@ async function open() {
     gate = undefined;
     return around(run);
   }) as Query;
-  const { log } = await logOn(
-    { read: query, log: query, listen: () => undefined, close: () => Promise.resolve() },
-    { url },
-  );
-  onTestFinished(log.close);
+  const log = await openThrough(query);
   const commits: CommittedBatch[] = [];
   log.onCommit((batch) => commits.push(batch));
   return {
@@ -56,19 +46,10 @@ const at = (session: string, seq = 0, more = {}) =>
   buildWire({ id: `${session}${seq}`, session, seq, ...more });
 const command = (session: string) =>
   at(session, 0, { id: 'command', type: 'control.cancel', seq: undefined });
-const sender = (name: string) => ({ name, mayAdopt: false, isExempt: () => false });
 
 async function replayed(log: EventLog, from: ReplayFrom, hint?: ReplayHint): Promise<string[]> {
   const steps = (await Array.fromAsync(log.replay(from, log.offset(), hint))).flat();
   return steps.flatMap((step) => (step.type === 'event' ? step.wire.event.id : []));
-}
-
-async function expireUpTo(offset: number): Promise<void> {
-  const sql =
-    "UPDATE aepkit.commits SET at = now() - CASE WHEN pos <= $1 THEN interval '25 hours' ELSE '23 hours' END";
-  await db.read(sql, offset);
-  await expire(db.read, 86_400_000);
-  await tidy(db.read);
 }
 
 /** Undoes the commits after an offset, as a failover to a lagging standby does. */
@@ -78,20 +59,8 @@ async function failOver(offset: number): Promise<void> {
 }
 
 describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120_000 }, () => {
-  skipUnless(
-    hasPostgres || process.env.CI !== undefined,
-    'needs PostgreSQL. On Debian: apt-get install postgresql',
-  );
-  beforeAll(async () => {
-    server = await startPostgres();
-  }, 120_000);
-  afterAll(() => server.remove(), 60_000);
-  beforeEach(async () => {
-    ({ url } = await server.createDatabase());
-    db = connect(url, server.password);
-    onTestFinished(() => db.close());
-    await migrate(db.log, LOG_SCHEMA);
-  }, 60_000);
+  useDatabase();
+  beforeEach(() => migrate(db.log, LOG_SCHEMA), 60_000);
 
   it('retention keeps younger Events, their cursors, their duplicates and all bookmarks', async () => {
     const log = await open();
@@ -131,9 +100,7 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
       ...[0, 1, 2, 3].map((seq) => at('b', seq, large)),
     ];
     await log.append(events);
-    await db.read(
-      'UPDATE aepkit.head SET pos = 5000000; INSERT INTO aepkit.commits VALUES (5000000)',
-    );
+    await skipTo(25_000_000);
     await log.append([at('a', 1001)]);
     const ids = [...events.map(({ event }) => event.id), 'a1001'];
     for (const hint of [{}, { sessions: new Set(['a', 'b']) }, { typePrefixes: ['tool.'] }]) {
@@ -352,7 +319,7 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
   it('a replay that looks up its Events finds the first one after a page without any', async () => {
     const log = await open();
     await log.append([...buildSession(500, { session: 'a' }), command('a')]);
-    await db.read('UPDATE aepkit.head SET pos = 50000; INSERT INTO aepkit.commits VALUES (50000)');
+    await skipTo(50_000);
     await log.sync();
     expect(await replayed(log, START, { typePrefixes: ['control.'] })).toEqual(['command']);
   });

@@ -10,50 +10,22 @@ import {
 } from '@aepkit/hub';
 import { createServer } from '@aepkit/server';
 import { buildSession, buildWire } from '@aepkit/testkit';
-import {
-  blackholeProxy,
-  hasPostgres,
-  type PostgresServer,
-  startPostgres,
-} from '@aepkit/testkit/postgres';
-import { skipUnless } from '@aepkit/testkit/system';
+import { blackholeProxy } from '@aepkit/testkit/postgres';
 import { withResolvers } from '@aepkit/utils';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { connect, type Database, type Query } from '../../src/database.js';
-import { openPostgresLog, type PostgresLogOptions } from '../../src/index.js';
+import { connect, type Query } from '../../src/database.js';
 import { migrate } from '../../src/migrations.js';
-import { logOn } from '../../src/open-log.js';
-import { expire, tidy } from '../../src/retention.js';
+import { tidy } from '../../src/retention.js';
 import { LOG_SCHEMA } from '../../src/schema.js';
+import { db, expireUpTo, open, openThrough, sender, server, url, useDatabase } from './support.js';
 
 const PATIENT = { timeout: 60_000 };
 const TOKEN = 'a-token-for-this-test-only';
 const ALL = { type: 'all' } as const;
 
-let server: PostgresServer;
-let url: string;
-let db: Database;
-
-async function open(options: Partial<PostgresLogOptions> = {}) {
-  const log = await openPostgresLog({ url, password: server.password, ...options });
-  onTestFinished(log.close);
-  return log;
-}
-
-/** Opens a further log, whose statements go through `query`. */
-async function openThrough(query: Query) {
-  const { log } = await logOn(
-    { read: query, log: query, listen: () => undefined, close: () => Promise.resolve() },
-    { url },
-  );
-  onTestFinished(log.close);
-  return log;
-}
-
 const at = (session: string, seq: number, more = {}) => buildWire({ session, seq, ...more });
 const label = ({ event }: WireEvent) => `${event.session}${event.seq}`;
-const sender = (name: string) => ({ name, mayAdopt: false, isExempt: () => false });
 const after = (session: string, seq: number): ReplayFrom => ({
   type: 'positions',
   positions: [{ session, epoch: 0, seq }],
@@ -82,26 +54,8 @@ async function replayed(log: EventLog, from: ReplayFrom, hint?: ReplayHint): Pro
   });
 }
 
-async function expireUpTo(offset: number): Promise<void> {
-  await db.read("UPDATE aepkit.commits SET at = now() - interval '2 days' WHERE pos <= $1", offset);
-  await expire(db.read, 86_400_000);
-  await tidy(db.read);
-}
-
 describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }, () => {
-  skipUnless(
-    hasPostgres || process.env.CI !== undefined,
-    'needs PostgreSQL. On Debian: apt-get install postgresql',
-  );
-  beforeAll(async () => {
-    server = await startPostgres();
-  }, 120_000);
-  afterAll(() => server.remove(), 60_000);
-  beforeEach(async () => {
-    ({ url } = await server.createDatabase());
-    db = connect(url, server.password);
-    onTestFinished(() => db.close());
-  }, 60_000);
+  useDatabase();
 
   it('processes that start at once share one log, beside tables of the same names', async () => {
     await db.read('CREATE TABLE events (); CREATE TABLE sessions ()');

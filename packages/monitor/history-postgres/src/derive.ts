@@ -31,6 +31,7 @@ import {
   type Head,
   limitBytes,
   type Query,
+  spanCondition,
   unescaped,
 } from '@aepkit/log-postgres/extend';
 
@@ -181,9 +182,10 @@ class Step {
     await this.#loadActivities(`behind ORDER BY last_time DESC LIMIT ${STEP_SESSIONS}`);
     for (const [session, stored] of this.#sessions) {
       const [epoch, seq] = stored.activity.last ?? [-1, -1];
+      const span = await spanCondition(this.#query, 'session', session);
       // WITH TIES keeps Events that share a position on one page. If the byte limit still splits
       // them, the activity misses the later ones.
-      const sql = `SELECT ${EVENT_COLUMNS} FROM aepkit.events WHERE session = $1 AND kind = ${SEQUENCED} AND (epoch, seq) > ($2, $3) AND pos <= $4
+      const sql = `SELECT ${EVENT_COLUMNS} FROM aepkit.events WHERE session = $1 AND kind = ${SEQUENCED} AND (epoch, seq) > ($2, $3) AND pos <= $4 AND ${span}
         ORDER BY epoch, seq FETCH FIRST ${STEP_EVENTS} ROWS WITH TIES`;
       const rows = await this.#query<EventRow>(limitBytes(sql), session, epoch, seq, upTo);
       const events = rows.map(({ json, ...position }) => ({

@@ -232,6 +232,24 @@ it('retention drops the partitions that it has emptied', async () => {
   ]);
 });
 
+it("reading a session leaves the other sessions' partitions alone", async () => {
+  await useOwnSchema();
+  await using store = await testStore();
+  await db.exec('UPDATE aepkit.head SET partition_size = 2');
+  for (const session of ['a', 'b', 'c']) {
+    await store.history.append([at(0, { session }), at(2, { session })]);
+  }
+  await store.history.caughtUp();
+  await db.exec('BEGIN');
+  const events = await Array.fromAsync(store.history.events({ session: 'b' }));
+  const gaps = await store.history.gaps(2);
+  const locked = await query(
+    "SELECT DISTINCT relname FROM pg_locks JOIN pg_class ON oid = relation WHERE relname ~ '^events_\\d+$'",
+  );
+  await db.exec('COMMIT');
+  expect([events.length, gaps.length, locked]).toEqual([2, 1, [{ relname: 'events_3' }]]);
+});
+
 it('a database that is too old for an upgrade is rejected', async () => {
   await useOwnSchema();
   await query('UPDATE aepkit.history_version SET version = -version');

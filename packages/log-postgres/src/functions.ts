@@ -1,0 +1,254 @@
+// The log's functions. To change one, add a migration that runs `FUNCTIONS` again. Older processes
+// keep calling them during a rolling upgrade, so their arguments must stay.
+import { UNKNOWN } from '@aepkit/access/principal';
+
+const INDEX_SCANS =
+  'LANGUAGE plpgsql SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off';
+/** Functions cache their plans, so force index scans in case the tables start out empty. */
+export const FUNCTION: string = `${INDEX_SCANS} SET plan_cache_mode = force_generic_plan`;
+/** For functions that read `events`, since a cached plan would lock every partition. */
+const REPLANNED = `${INDEX_SCANS} SET plan_cache_mode = force_custom_plan`;
+/** Without a sort, `ORDER BY kind` can only use the index of sessions, however few there are. */
+const BY_SESSION = `${REPLANNED} SET enable_sort = off`;
+
+/**
+ * - `are_stored` says which of some Events are stored between two offsets.
+ * - `highest` returns the highest position that a session still has, or NULL.
+ * - `find_offsets` returns the offsets in (`after`, `up_to`] of the sessions with one of the names
+ *   and a type in one of the categories, where NULL allows any. It stops after `max_count`.
+ */
+const LOOKUPS = `
+  CREATE OR REPLACE FUNCTION aepkit.are_stored(id_keys uuid[], source_keys uuid[], first bigint, last bigint) RETURNS boolean[] ${REPLANNED} AS $$
+  BEGIN
+    RETURN ARRAY(
+      SELECT (SELECT true FROM aepkit.events WHERE id_key = given.id_key AND source_key = given.source_key AND pos BETWEEN first AND last LIMIT 1) IS TRUE
+      FROM unnest(id_keys, source_keys) AS given (id_key, source_key)
+    );
+  END $$;
+  CREATE OR REPLACE FUNCTION aepkit.highest(s aepkit.sessions) RETURNS bigint[] ${BY_SESSION} AS $$
+  BEGIN
+    IF s.peak > ARRAY[s.expired_epoch, s.expired_seq] THEN RETURN s.peak; END IF;
+    RETURN (SELECT ARRAY[epoch, seq] FROM aepkit.events WHERE session = s.session AND kind = 0 AND pos BETWEEN s.first_pos AND s.max_pos ORDER BY epoch DESC, seq DESC LIMIT 1);
+  END $$;
+  CREATE OR REPLACE FUNCTION aepkit.find_offsets(name_keys uuid[], categories text[], after bigint, up_to bigint, max_count int) RETURNS bigint[] ${BY_SESSION} AS $$
+  BEGIN
+    IF name_keys IS NOT NULL THEN
+      SELECT greatest(after, min(first_pos) - 1), least(up_to, coalesce(max(max_pos), 0)) INTO after, up_to FROM aepkit.sessions WHERE name_key = ANY (name_keys);
+    END IF;
+    RETURN ARRAY(
+      SELECT pos FROM aepkit.sessions AS s, LATERAL (
+        SELECT pos FROM aepkit.events WHERE session = s.session AND pos > after AND pos <= up_to AND pos BETWEEN s.first_pos AND s.max_pos ORDER BY kind
+      ) AS e
+      WHERE max_pos > after AND (name_keys IS NULL OR name_key = ANY (name_keys)) AND (categories IS NULL OR prefixes && categories) LIMIT max_count
+    );
+  END $$;
+`;
+
+/**
+ * Says which Events are stored already. Each is looked for among the last `partition_size` offsets.
+ * One that isn't above its session's `peak` may have been resent, so the rest of that session's
+ * span is searched too.
+ */
+const FIND_DUPLICATES = `
+  CREATE OR REPLACE FUNCTION aepkit.find_duplicates(
+    h aepkit.head, id_keys uuid[], source_keys uuid[], name_keys uuid[], epochs bigint[], seqs bigint[], OUT is_stored boolean[]
+  ) ${FUNCTION} AS $$
+  DECLARE horizon bigint := h.pos - h.partition_size; resent record; was_stored boolean[];
+  BEGIN
+    is_stored := aepkit.are_stored(id_keys, source_keys, horizon + 1, h.capacity);
+    FOR resent IN
+      SELECT * FROM (
+        SELECT name_key, min(ARRAY[epoch, seq]) AS lowest, array_agg(n) AS numbers, array_agg(id_key) AS ids, array_agg(source_key) AS sources
+        FROM unnest(id_keys, source_keys, name_keys, epochs, seqs, is_stored) WITH ORDINALITY AS given (id_key, source_key, name_key, epoch, seq, is_recent, n)
+        WHERE horizon > 0 AND seq IS NOT NULL AND NOT is_recent GROUP BY name_key, source_key
+      ) AS run, LATERAL (
+        SELECT min(first_pos) AS first, least(max(max_pos), horizon) AS last FROM aepkit.sessions
+        WHERE name_key = run.name_key AND source IS NOT NULL AND (peak IS NULL OR peak >= lowest)
+      ) AS span WHERE first <= horizon
+    LOOP
+      was_stored := aepkit.are_stored(resent.ids, resent.sources, resent.first, resent.last);
+      FOR i IN 1 .. cardinality(was_stored) LOOP
+        is_stored[resent.numbers[i]] := was_stored[i];
+      END LOOP;
+    END LOOP;
+  END $$;
+`;
+
+/** Inserts Events, and adds those with a position to their sessions. */
+const STORE = `
+  CREATE OR REPLACE FUNCTION aepkit.store(h aepkit.head, pending aepkit.events[], arrival bigint) RETURNS void ${FUNCTION} AS $$
+  DECLARE sums record;
+  BEGIN
+    FOR sums IN
+      WITH added AS (INSERT INTO aepkit.events SELECT * FROM unnest(pending) RETURNING pos, session, kind, epoch, seq, time, type, octet_length(json) AS size)
+      SELECT session, count(*), sum(size) AS size, min(time), max(time), max(pos) AS pos, (array_agg(type ORDER BY pos DESC))[1] AS type,
+        bool_or(type = 'session.ended') AS ends, array_agg(DISTINCT split_part(type, '.', 1) || '.') AS prefixes, max(ARRAY[epoch, seq]) AS peak,
+        bool_or(type NOT LIKE h.passive_types) AS is_used FROM added WHERE kind = 0 GROUP BY session
+    LOOP
+      UPDATE aepkit.sessions AS s SET events = events + sums.count, bytes = bytes + sums.size, first_time = least(first_time, sums.min),
+        last_time = least(greatest(last_time, sums.max), arrival + h.max_skew_ms), last_pos = sums.pos, last_type = sums.type, ended = ended OR sums.ends,
+        prefixes = CASE WHEN prefixes @> sums.prefixes THEN prefixes ELSE ARRAY(SELECT DISTINCT unnest(prefixes || sums.prefixes)) END,
+        arrived_at = CASE WHEN sums.is_used THEN arrival ELSE arrived_at END,
+        peak = greatest(coalesce(peak, aepkit.highest(s)), sums.peak), max_pos = h.capacity
+      WHERE session = sums.session;
+    END LOOP;
+  END $$;
+`;
+
+/**
+ * Commits a group, and returns the tags of this commit and the previous one. A tag starts with an
+ * offset, so that its index grows at one end.
+ *
+ * The `written_…` arrays list the sessions that the group writes to. If any belongs to another
+ * sender, nothing is stored, and `taken` returns their 1-based indexes. The other arrays have one
+ * element per Event, and `buffer` is unused: older processes still pass it.
+ *
+ * A bulk INSERT is much faster than one per Event, so rows collect in `pending` until the end, or
+ * until a check needs to read them. `h` is the head, `e` the current Event, `s` its session, and
+ * `checked` the name that `deleted_at` was read for.
+ */
+const COMMIT = `
+  CREATE OR REPLACE FUNCTION aepkit.append(
+    buffer bigint, arrival bigint, written_keys uuid[], written_senders text[], written_adopts boolean[],
+    id_keys uuid[], source_keys uuid[], name_keys uuid[], sources text[], names text[], agents text[],
+    epochs bigint[], seqs bigint[], times bigint[], types text[], jsons text[], senders text[],
+    OUT taken bigint[], OUT admissions text[], OUT commit_tag uuid, OUT previous_tag uuid
+  ) ${FUNCTION} AS $$
+  DECLARE h aepkit.head; e record; s aepkit.sessions; anchor record; checked uuid; deleted_at bigint; part text;
+    is_known boolean[]; adopted bigint[]; number bigint; pending aepkit.events[]; stored int := 0; total int := cardinality(jsons);
+  BEGIN
+    SELECT * INTO h FROM aepkit.head FOR UPDATE;
+    SELECT array_agg(n) FILTER (WHERE first.sender <> '${UNKNOWN}' OR NOT adopts), array_agg(n) INTO taken, adopted
+    FROM unnest(written_keys, written_senders, written_adopts) WITH ORDINALITY AS written (name_key, sender, adopts, n),
+      LATERAL (SELECT sender FROM aepkit.sessions WHERE name_key = written.name_key AND source IS NOT NULL LIMIT 1) AS first
+    WHERE first.sender <> written.sender;
+    IF taken IS NOT NULL THEN RETURN; END IF;
+    FOREACH number IN ARRAY coalesce(adopted, '{}') LOOP
+      UPDATE aepkit.sessions SET sender = written_senders[number] WHERE name_key = written_keys[number];
+    END LOOP;
+    WHILE h.pos + total > h.capacity LOOP
+      part := 'events_' || h.capacity + 1;
+      -- Unlike PARTITION OF, this does not wait for readers, such as a backup.
+      EXECUTE format('CREATE TABLE aepkit.%I (LIKE aepkit.events)', part);
+      EXECUTE format('ALTER TABLE aepkit.events ATTACH PARTITION aepkit.%I FOR VALUES FROM (%s) TO (%s)', part, h.capacity + 1, h.capacity + h.partition_size + 1);
+      INSERT INTO aepkit.partitions VALUES (part, h.capacity + 1, h.capacity + h.partition_size);
+      h.capacity := h.capacity + h.partition_size;
+    END LOOP;
+    is_known := aepkit.find_duplicates(h, id_keys, source_keys, name_keys, epochs, seqs);
+    FOR e IN SELECT *, h.pos + n AS pos, NULL::bigint AS session, NULL::int AS kind, n > min(n) OVER (PARTITION BY id_key, source_key) OR is_stored AS is_duplicate
+      FROM unnest(id_keys, source_keys, name_keys, sources, names, epochs, seqs, times, types, is_known)
+      WITH ORDINALITY AS given (id_key, source_key, name_key, source, name, epoch, seq, time, type, is_stored, n) ORDER BY n
+    LOOP
+      admissions[e.n] := 'duplicate';
+      IF e.name_key IS DISTINCT FROM checked THEN
+        SELECT max(time), e.name_key INTO deleted_at, checked FROM aepkit.deleted WHERE name_key = e.name_key;
+      END IF;
+      -- Events of deleted sessions are neither stored nor forwarded.
+      CONTINUE WHEN e.time <= deleted_at;
+      IF e.is_duplicate THEN
+        INSERT INTO aepkit.repeats VALUES (e.pos, e.name_key, jsons[e.n], senders[e.n]);
+        CONTINUE;
+      END IF;
+      IF e.name IS NOT NULL AND e.seq IS NULL THEN
+        PERFORM aepkit.store(h, pending, arrival);
+        pending := NULL;
+        SELECT session, top INTO anchor FROM aepkit.sessions AS owner, aepkit.highest(owner) AS top
+        WHERE name_key = e.name_key AND source IS NOT NULL AND top IS NOT NULL ORDER BY top DESC, session LIMIT 1;
+        e.kind := CASE WHEN FOUND THEN 1 ELSE 2 END;
+        SELECT anchor.session, anchor.top[1], anchor.top[2], NULL INTO e.session, e.epoch, e.seq, e.source;
+      ELSIF e.name IS NOT NULL THEN
+        e.kind := 0;
+      END IF;
+      IF e.kind <> 1 THEN
+        IF (s.name_key, s.source) IS DISTINCT FROM (e.name_key, e.source) THEN
+          SELECT * INTO s FROM aepkit.sessions WHERE name_key = e.name_key AND source IS NOT DISTINCT FROM e.source;
+        END IF;
+        IF s.session IS NULL THEN
+          INSERT INTO aepkit.sessions (name_key, name, source, agent, first_pos, max_pos, start_known, sender)
+          VALUES (e.name_key, e.name, e.source, agents[e.n], e.pos, h.capacity, (deleted_at IS NULL AND (e.type = 'session.started' OR (e.epoch, e.seq) = (0, 0))) IS TRUE, senders[e.n])
+          RETURNING * INTO s;
+        END IF;
+        e.session := s.session;
+      END IF;
+      IF e.kind > 0 THEN
+        UPDATE aepkit.sessions SET max_pos = h.capacity, prefixes = CASE WHEN e.type ^@ ANY (prefixes) THEN prefixes ELSE prefixes || (split_part(e.type, '.', 1) || '.') END
+        WHERE session = e.session AND (max_pos < h.capacity OR NOT e.type ^@ ANY (prefixes));
+      END IF;
+      admissions[e.n] := CASE WHEN e.kind < 2 THEN 'admitted' ELSE 'unbuffered' END;
+      stored := stored + 1;
+      pending[stored] := ROW(e.pos, e.id_key, e.source_key, e.session, coalesce(e.epoch, 0), coalesce(e.seq, 0), e.time, e.kind, admissions[e.n], e.type, jsons[e.n], senders[e.n], arrival)::aepkit.events;
+    END LOOP;
+    PERFORM aepkit.store(h, pending, arrival);
+    UPDATE aepkit.head SET pos = pos + total, events = events + stored, capacity = h.capacity;
+    SELECT tag INTO previous_tag FROM aepkit.commits WHERE pos = h.pos;
+    commit_tag := overlay(replace(gen_random_uuid()::text, '-', '') PLACING lpad(to_hex(h.pos), 12, '0') FROM 1);
+    INSERT INTO aepkit.commits VALUES (h.pos + total, commit_tag);
+  END $$;
+`;
+
+/**
+ * `expire` removes some of the Events that are older than `age_ms`, and returns whether there were
+ * any. `forget` removes those of some sessions that have no Events left. Both lock `head` only for their last
+ * step, which would otherwise race with a commit.
+ *
+ * `tidy` keeps a commit's tag for as long as a cursor can resume from it, and at least an hour. It
+ * needs a lock on `events` to drop an empty partition, and blocks commits while it waits for a
+ * reader. So it gives up after 200 ms.
+ */
+const UPKEEP = `
+  CREATE OR REPLACE FUNCTION aepkit.expire(age_ms bigint) RETURNS boolean ${REPLANNED} AS $$
+  DECLARE start bigint; stop bigint; sums record;
+  BEGIN
+    SELECT expired INTO start FROM aepkit.retention WHERE is_enabled FOR UPDATE SKIP LOCKED;
+    SELECT max(pos) INTO stop FROM (SELECT pos, at FROM aepkit.commits WHERE pos > start ORDER BY pos LIMIT 1000) AS oldest
+    WHERE extract(epoch FROM now() - at) * 1000 > age_ms;
+    IF stop IS NULL THEN RETURN false; END IF;
+    stop := least(stop, start + 1000);
+    UPDATE aepkit.retention SET expired = stop;
+    DELETE FROM aepkit.repeats WHERE pos > start AND pos <= stop;
+    FOR sums IN
+      WITH gone AS (DELETE FROM aepkit.events WHERE pos > start AND pos <= stop RETURNING CASE WHEN kind = 0 THEN session END AS session, epoch, seq, octet_length(json) AS size)
+      SELECT session, count(*), sum(size) AS size, max(ARRAY[epoch, seq]) AS top, row_number() OVER () AS n, sum(count(*)) OVER () AS total FROM gone GROUP BY session
+    LOOP
+      IF sums.n = 1 THEN UPDATE aepkit.head SET events = events - sums.total; END IF;
+      UPDATE aepkit.sessions SET events = events - sums.count, bytes = bytes - sums.size, expired_epoch = greatest(expired_epoch, sums.top[1]),
+        expired_seq = (greatest(ARRAY[expired_epoch, expired_seq], sums.top))[2]
+      WHERE session = sums.session;
+    END LOOP;
+    RETURN true;
+  END $$;
+  CREATE OR REPLACE FUNCTION aepkit.forget(ids bigint[]) RETURNS void ${BY_SESSION} AS $$
+  DECLARE last bigint;
+  BEGIN
+    PERFORM FROM aepkit.head FOR UPDATE;
+    SELECT max(max_pos + 0) INTO last FROM aepkit.sessions WHERE session = ANY (ids);
+    DELETE FROM aepkit.sessions AS s WHERE session = ANY (ids)
+      AND (SELECT true FROM aepkit.events WHERE session = s.session AND pos <= last AND pos <= s.max_pos ORDER BY kind LIMIT 1) IS NULL;
+  END $$;
+  CREATE OR REPLACE FUNCTION aepkit.tidy() RETURNS void ${FUNCTION} SET lock_timeout = 200 AS $$
+  DECLARE part text; is_empty boolean; oldest bigint := (SELECT coalesce(max(pos), 0) FROM aepkit.commits WHERE at < now() - interval '1 hour');
+    evicted bigint := greatest((SELECT expired FROM aepkit.retention), (SELECT max(last_pos) FROM aepkit.deleted));
+  BEGIN
+    IF NOT pg_try_advisory_xact_lock(hashtext('aepkit.tidy')) THEN RETURN; END IF;
+    DELETE FROM aepkit.commits WHERE pos = ANY (ARRAY(SELECT pos FROM aepkit.commits WHERE pos < least(oldest, evicted) ORDER BY pos LIMIT 200000));
+    DELETE FROM aepkit.repeats WHERE pos = ANY (ARRAY(SELECT pos FROM aepkit.repeats WHERE pos <= oldest FOR UPDATE SKIP LOCKED));
+    BEGIN
+      DELETE FROM aepkit.replicas WHERE at < now() - interval '1 minute';
+      DELETE FROM aepkit.messages WHERE at < now() - interval '1 minute';
+      DELETE FROM aepkit.claims WHERE json IS NULL AND at < now() - interval '1 minute';
+    EXCEPTION WHEN lock_not_available THEN NULL;
+    END;
+    BEGIN
+      FOR part IN SELECT name FROM aepkit.partitions WHERE first <= evicted AND last <= (SELECT pos FROM aepkit.head) LOOP
+        EXECUTE format('SELECT min(pos) IS NULL FROM aepkit.%I', part) INTO is_empty;
+        CONTINUE WHEN NOT is_empty;
+        DELETE FROM aepkit.partitions WHERE name = part;
+        EXECUTE format('DROP TABLE aepkit.%I', part);
+      END LOOP;
+    -- Commits must not wait behind a reader. The next call tries again.
+    EXCEPTION WHEN lock_not_available THEN NULL;
+    END;
+  END $$;
+`;
+
+export const FUNCTIONS: string = LOOKUPS + FIND_DUPLICATES + STORE + COMMIT + UPKEEP;

@@ -1,0 +1,183 @@
+import { readFileSync } from 'node:fs';
+
+import { parseEvent } from '@aepkit/envelope';
+import type { EventLog, ReplayFrom, ReplayHint } from '@aepkit/hub';
+import { buildWire } from '@aepkit/testkit';
+import pg from 'pg';
+import { describe, expect, it, onTestFinished } from 'vitest';
+
+import type { Query } from '../../src/database.js';
+import { migrate } from '../../src/migrations.js';
+import { LOG_SCHEMA } from '../../src/schema.js';
+import { PARTITION_SIZE } from '../../src/spans.js';
+import { db, expireUpTo, open, openThrough, server, skipTo, url, useDatabase } from './support.js';
+
+const PARTITIONS = 300;
+/** In each partition. Together, they're more than one statement may scan. */
+const SESSIONS = 70;
+const ALL = { type: 'all' } as const;
+
+/** The partitions that this transaction has locked, and a count of the rows that it has read. */
+const COST = `SELECT
+  (SELECT count(DISTINCT relation) FROM pg_locks WHERE pid = pg_backend_pid() AND relation::regclass::text ~ 'events_\\d+$') AS partitions,
+  (SELECT sum(pg_stat_get_xact_tuples_returned(oid))::bigint FROM pg_class WHERE relnamespace = 'aepkit'::regnamespace AND relname ~ '^(sessions|events)') AS rows`;
+
+const at = (session: string, seq: number | undefined, more = {}) =>
+  buildWire({ id: `${session}:${seq}`, session, seq, ...more });
+const command = (session: string, id: string) =>
+  at(session, undefined, { id, type: 'control.cancel' });
+const after = (...sessions: string[]): ReplayFrom => ({
+  type: 'positions',
+  positions: sessions.map((session) => ({ session, epoch: 0, seq: 0 })),
+});
+
+async function replayed(log: EventLog, from: ReplayFrom, hint?: ReplayHint): Promise<string[]> {
+  const steps = (await Array.fromAsync(log.replay(from, log.offset(), hint))).flat();
+  return steps.flatMap((step) => (step.type === 'event' ? step.wire.event.id : []));
+}
+
+/** Returns a `query` that notes the most partitions and rows that one statement has touched. */
+function createMeter() {
+  const types = new pg.TypeOverrides();
+  types.setTypeParser(pg.types.builtins.INT8, Number);
+  const { port, password } = server;
+  const database = new URL(url).pathname.slice(1);
+  const address = { host: '127.0.0.1', port, user: 'aepkit', password, database };
+  const pool = new pg.Pool({ ...address, types, max: 1, options: '-c jit=off' });
+  onTestFinished(() => pool.end());
+
+  let most = { partitions: 0, rows: 0 };
+  const query: Query = async <Row>(sql: string, ...values: readonly unknown[]) => {
+    const client = await pool.connect();
+    const readCost = async () => (await client.query<typeof most>(COST)).rows[0]!;
+    try {
+      await client.query('BEGIN');
+      const before = await readCost();
+      const result = await client.query(sql, [...values]);
+      const { partitions, rows } = await readCost();
+      most.partitions = Math.max(most.partitions, partitions);
+      most.rows = Math.max(most.rows, rows - before.rows);
+      return result.rows as Row[];
+    } finally {
+      await client.query('COMMIT');
+      client.release();
+    }
+  };
+
+  async function cheaply<T>(name: string, work: () => Promise<T>): Promise<T> {
+    most = { partitions: 0, rows: 0 };
+    const result = await work();
+    expect.soft(most.partitions, `partitions for ${name}`).toBeLessThanOrEqual(3);
+    expect.soft(most.rows, `rows for ${name}`).toBeLessThan(2000);
+    return result;
+  }
+  return { query, cheaply };
+}
+
+/** Gives each partition sessions such as `7-0`, and the next Event of the session `long`. */
+async function fill(): Promise<void> {
+  const log = await open();
+  for (let part = 0; part < PARTITIONS; part += 1) {
+    if (part > 0) await skipTo(part * PARTITION_SIZE);
+    const short = Array.from({ length: SESSIONS }, (_, index) => at(`${part}-${index}`, 0));
+    await log.append([at('long', part), ...short, at(`${part}-0`, 1)]);
+  }
+  await log.close();
+}
+
+describe('a full log in PostgreSQL (needs an installed server)', { timeout: 240_000 }, () => {
+  useDatabase();
+
+  it('with 300 partitions and 21,000 sessions, a statement touches only a few', async () => {
+    await fill();
+    await db.read('ANALYZE');
+    const { query, cheaply } = createMeter();
+    const log = await cheaply('startup', () => openThrough(query));
+    const recent = { type: 'offset', offset: (PARTITIONS - 2) * PARTITION_SIZE } as const;
+    const start = { type: 'offset', offset: 0 } as const;
+
+    const batch = [at('new', 0), at('long', PARTITIONS), command('long', 'stop'), at('7-0', 1)];
+    expect(await cheaply('an append', () => log.append(batch))).toEqual([
+      'admitted',
+      'admitted',
+      'admitted',
+      'duplicate',
+    ]);
+    await cheaply('lookups', async () => {
+      expect(await log.findOriginal(command('long', 'other'))).toBeUndefined();
+      expect(await log.findOwner('7-0')).toBeDefined();
+      expect(await log.resolveCursor(log.cursor())).toBeDefined();
+      await log.missed();
+    });
+    await cheaply('replays by position', async () => {
+      const from = after('7-0', 'unknown', '299-0', '150-0');
+      expect(await replayed(log, from)).toEqual(['7-0:1', '299-0:1', '150-0:1']);
+    });
+    await cheaply('replays of a session', async () => {
+      for (const from of [ALL, start]) {
+        const sessions = new Set(['150-0']);
+        expect(await replayed(log, from, { sessions })).toEqual(['150-0:0', '150-0:1']);
+      }
+    });
+    await cheaply('replays from a cursor', async () => {
+      await log.replay(start, log.offset())[Symbol.asyncIterator]().next();
+      expect(await replayed(log, recent)).toHaveLength(2 * (SESSIONS + 2) + 3);
+      expect(await replayed(log, recent, { typePrefixes: ['control.'] })).toEqual(['stop']);
+    });
+
+    await log.append([at('rare', 0, { type: 'x.acme.tool.rare' })]);
+    const direct = await open();
+    expect(await replayed(direct, ALL, { typePrefixes: ['x.'] })).toEqual(['rare:0']);
+    expect(await replayed(direct, after('long'))).toHaveLength(PARTITIONS + 1);
+
+    // Each step of retention covers a thousand offsets, so skip the unused ones.
+    await cheaply('retention', async () => {
+      await expireUpTo(SESSIONS + 2, query);
+      await db.read('UPDATE aepkit.retention SET expired = $1', PARTITION_SIZE);
+      await expireUpTo(PARTITION_SIZE, query);
+    });
+    expect(await log.findOwner('0-0')).toBeUndefined();
+    expect(await db.read('SELECT FROM aepkit.partitions')).toHaveLength(PARTITIONS - 1);
+  });
+
+  it("an Event with a position is a duplicate while it's kept, and others for ten million offsets", async () => {
+    const log = await open();
+    const [first, second] = [command('a', 'first'), command('a', 'second')];
+    const kept = [at('a', 0), at('a', 1), at('b', 5, { epoch: 1 })];
+    await log.append([...kept, first, second]);
+    await skipTo(PARTITION_SIZE + 4);
+    await log.sync();
+    expect(await log.findOriginal(first)).toBeUndefined();
+    expect(await log.findOriginal(second)).toBeDefined();
+    expect(await log.append([first, second, at('a', 2), at('b', 4), ...kept])).toEqual([
+      'admitted',
+      'duplicate',
+      'admitted',
+      'admitted',
+      ...kept.map(() => 'duplicate'),
+    ]);
+  });
+
+  it("a command is replayed and keeps its session, though it's partitions after the last Event", async () => {
+    const log = await open();
+    await log.append([at('a', 0)]);
+    await skipTo(3 * PARTITION_SIZE);
+    await log.append([command('a', 'stop')]);
+    expect(await replayed(log, ALL)).toEqual(['a:0', 'stop']);
+    await expireUpTo(1);
+    expect(await log.findOwner('a')).toBeDefined();
+  });
+
+  it('an upgrade keeps the replays and duplicates of old sessions', async () => {
+    await migrate(db.log, { ...LOG_SCHEMA, migrations: LOG_SCHEMA.migrations.slice(0, 2) });
+    await db.read(readFileSync(new URL('../version-2.sql', import.meta.url), 'utf8'));
+    const rows = await db.read<{ json: string }>('SELECT json FROM aepkit.events ORDER BY pos');
+    const log = await open();
+    await skipTo(5 * PARTITION_SIZE);
+
+    const resent = rows.slice(0, 2).map(({ json }) => parseEvent(json));
+    await log.append([command('a', 'again'), at('a', 1)]);
+    expect(await log.append(resent)).toEqual(['duplicate', 'duplicate']);
+    expect(await replayed(log, ALL)).toEqual(['a:0', 'a:1', 'a:2', 'stop', 'again']);
+  });
+});
