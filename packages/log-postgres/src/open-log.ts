@@ -145,6 +145,7 @@ export async function logOn(db: Database, options: PostgresLogOptions): Promise<
     id: head?.id ?? '',
     buffer,
     durable: true,
+    deduplicatesAll: true,
     offset: () => shared.offset,
     cursor: () => shared.cursor(),
     resolveCursor: (cursor) => shared.resolveCursor(cursor),

@@ -11,7 +11,7 @@ const MAX_SESSIONS = 10_000;
 
 export type ProgressLog = Pick<
   ReadableLog,
-  'bookmark' | 'setBookmark' | 'offset' | 'replay' | 'onReset' | 'findOwner'
+  'bookmark' | 'setBookmark' | 'offset' | 'replay' | 'onReset' | 'deduplicatesAll'
 >;
 
 export interface ProgressOptions {
@@ -42,10 +42,9 @@ export class Progress implements PositionStore {
     progress.#storedCursor = await log.bookmark?.(progress.#name);
     progress.#cursor = progress.#storedCursor;
     // Positions stand in for a cursor, and show which sessions a gap has hit. A link without a
-    // cursor may still have run before. Only a database, which is a log with `findOwner`,
-    // recognizes all of its Events, so only there can the link start over and fill any holes.
-    const isDatabase = log.findOwner !== undefined && log.bookmark !== undefined;
-    const startsOver = hasCursors && isDatabase && progress.#cursor === undefined;
+    // cursor may still have run before, so it can only start over and fill any holes if the log
+    // recognizes all of its Events.
+    const startsOver = hasCursors && log.deduplicatesAll === true && progress.#cursor === undefined;
     if (!startsOver) progress.positions = await readPositions(log);
     return progress;
   }

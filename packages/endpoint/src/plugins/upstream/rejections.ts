@@ -1,6 +1,5 @@
-import { createHash } from 'node:crypto';
-
 import { dedupeKey, type WireEvent } from '@aepkit/envelope';
+import { toKey } from '@aepkit/hub';
 import { BoundedMap, delay, systemTimers } from '@aepkit/utils';
 
 /** The shortest time between two losses, each of which is a write and a gap for every consumer. */
@@ -28,8 +27,7 @@ export class Rejections {
 
   /** Resolves when later Events may be stored. Never rejects. */
   async add({ event }: WireEvent): Promise<void> {
-    // Hashed, since the upstream chooses its length.
-    const key = createHash('sha256').update(dedupeKey(event)).digest('base64');
+    const key = toKey(dedupeKey(event));
     if (this.#known.touch(key) !== undefined) return;
     this.#known.set(key, true);
     if (this.#isScheduled) return;

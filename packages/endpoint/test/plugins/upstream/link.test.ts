@@ -226,9 +226,9 @@ it('a link reads nothing past a gap until the log has recorded it', async () => 
 });
 
 it.each([
-  ['with a cursor', 'old', { findOwner: vi.fn() }, [{ session: 's1', seq: 2 }]],
-  ['without a cursor', undefined, {}, [{ session: 's1', seq: 2 }]],
-  ['without a cursor, on a database,', undefined, { findOwner: vi.fn() }, []],
+  ['with a cursor', 'old', { deduplicatesAll: true }, [{ session: 's1', seq: 2 }]],
+  ['without a cursor', undefined, { findOwner: vi.fn() }, [{ session: 's1', seq: 2 }]],
+  ['without a cursor, on a database,', undefined, { deduplicatesAll: true }, []],
 ])('a link %s starts with the positions that it needs', async (_, cursor, more, positions) => {
   const log = { ...bookmarkedLog(cursor).log, ...more };
   await log.append([0, 2, 1].map((seq) => buildWire({ seq })));
@@ -236,7 +236,7 @@ it.each([
 });
 
 it("a link to an upstream without cursors resumes each source from what's left in a database", async () => {
-  const log = { ...memoryLog(new ReplayBuffer({ perSession: 1 })), findOwner: vi.fn() };
+  const log = { ...memoryLog(new ReplayBuffer({ perSession: 1 })), deduplicatesAll: true };
   const other = buildWire({ seq: 0, source: 'aep://test/agent/a2' });
   await log.append([buildWire({ seq: 0 }), buildWire({ seq: 1 }), other]);
   const options = { url: '', hasCursors: false, flush: vi.fn(), onError: vi.fn() };
