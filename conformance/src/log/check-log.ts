@@ -6,9 +6,17 @@ import { CHECKS } from './checks.js';
 import { FOLLOW_CHECKS } from './follow-checks.js';
 import { KEEP_CHECKS } from './keep-checks.js';
 import { SENDER_CHECKS } from './sender-checks.js';
+import { SHARED_CHECKS } from './shared-checks.js';
 import { type LogCheck, type LogTarget, LogTrial } from './trial.js';
 
-const ALL_CHECKS = [CHECKS, KEEP_CHECKS, SENDER_CHECKS, CATCH_UP_CHECKS, FOLLOW_CHECKS].flat();
+const ALL_CHECKS = [
+  CHECKS,
+  SHARED_CHECKS,
+  KEEP_CHECKS,
+  SENDER_CHECKS,
+  CATCH_UP_CHECKS,
+  FOLLOW_CHECKS,
+].flat();
 const DEFAULT_TIMEOUT_MS = 60_000;
 
 type Outcome = Pick<CheckResult, 'result' | 'detail'>;

@@ -58,6 +58,7 @@ export const CHECKS: readonly LogCheck[] = [
       deepStrictEqual(committedSeqs(batches), [3, 1, 0, 2]);
       deepStrictEqual(batches.at(-1)?.offset, log.offset());
       ok(log.offset() > before, "the offset didn't grow");
+      ok(/^\d{1,15}$/.test(String(log.offset())), 'an offset must be 1 to 15 digits');
     },
   },
   {

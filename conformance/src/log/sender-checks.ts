@@ -1,11 +1,10 @@
 // Checks that one sender can't harm another, or act in its name.
 import { deepStrictEqual, rejects } from 'node:assert';
 
-import type { Principal } from '@aepkit/access';
 import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { callbackSink, createHub, createRouter, type EventLog, MAX_SOURCES } from '@aepkit/hub';
 
-import type { LogCheck, LogTrial } from './trial.js';
+import { type LogCheck, type LogTrial, principalOf } from './trial.js';
 
 /** More than any of our logs keeps in memory by default. */
 const FLOOD_SESSIONS = 1100;
@@ -30,10 +29,6 @@ async function openHub(log: EventLog, trial: LogTrial) {
   hub.connect({ sink: callbackSink(() => 0), principal: principalOf('ada'), peer: peer('ada') });
   await send('ada', trial.events(0, 1));
   return { hub, send, delivered };
-}
-
-function principalOf(name: string): Principal {
-  return { name, scopes: new Set(['emit', 'control'] as const), authenticated: true };
 }
 
 /** Returns the trial's Event with this `seq`, with other attributes. */
@@ -68,6 +63,17 @@ export const SENDER_CHECKS: readonly LogCheck[] = [
       await send('kim', flood(trial));
       await expectKept(log, trial);
       if (log.durable === true) await expectKept(await trial.restart(), trial);
+    },
+  },
+  {
+    name: 'old-duplicates',
+    rule: 'A log with deduplicatesAll recognizes an Event after a flood and a restart',
+    needs: ['deduplicatesAll'],
+    async run(first, trial) {
+      await first.append(trial.events(0));
+      await first.append(flood(trial));
+      const log = first.durable === true ? await trial.restart() : first;
+      deepStrictEqual(await log.append(trial.events(0)), ['duplicate']);
     },
   },
   {

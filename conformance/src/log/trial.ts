@@ -1,3 +1,4 @@
+import type { Principal } from '@aepkit/access';
 import { createId, type WireEvent, wireEvent } from '@aepkit/envelope';
 import type { CommittedBatch, EventLog, LogOffset, ReplayFrom } from '@aepkit/hub';
 import { delay, systemTimers } from '@aepkit/utils';
@@ -10,7 +11,7 @@ export type OpenLog = EventLog & { close?(): Promise<void> };
 export interface LogTarget {
   /**
    * Opens the log on the same storage each time. The checks write to it, reopen a `durable` log,
-   * and open one with `sync` twice concurrently.
+   * and open one with `sync` up to three times at once. Nothing else may write to it meanwhile.
    */
   readonly open: () => OpenLog | Promise<OpenLog>;
   /**
@@ -29,6 +30,10 @@ export interface LogCheck {
   readonly run: (log: EventLog, trial: LogTrial) => Promise<void>;
 }
 
+export function principalOf(name: string): Principal {
+  return { name, scopes: new Set(['emit', 'control'] as const), authenticated: true };
+}
+
 /** One check's logs and session. */
 export class LogTrial {
   readonly session: string = createId();
@@ -44,6 +49,12 @@ export class LogTrial {
     const log = await this.#target.open();
     this.#logs.push(log);
     return log;
+  }
+
+  /** Closes one of the open logs. */
+  async stop(log: OpenLog): Promise<void> {
+    this.#logs.splice(this.#logs.indexOf(log), 1);
+    await log.close?.();
   }
 
   async restart(): Promise<OpenLog> {

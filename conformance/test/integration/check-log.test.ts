@@ -1,5 +1,11 @@
 import { openHistory } from '@aepkit/history';
-import { type EventLog, memoryLog } from '@aepkit/hub';
+import {
+  type Commands,
+  createRouter,
+  type EventLog,
+  memoryLog,
+  type RouterOptions,
+} from '@aepkit/hub';
 import { openFileLog } from '@aepkit/log-jsonl';
 import { openPostgresLog } from '@aepkit/log-postgres';
 import { tempDir } from '@aepkit/testkit';
@@ -8,35 +14,58 @@ import { expect, it, onTestFinished } from 'vitest';
 
 import { checkLog, type LogTarget } from '../../src/log.js';
 
-const SHARED = ['shared', 'shared-cursor'];
+const SHARED = ['shared', 'shared-cursor', 'shared-offsets', 'shared-senders', 'shared-follow'];
+const ROUTER = ['router', 'router-claims', 'router-owner', 'router-leave'];
+const DURABLE = [
+  'restart',
+  'restart-cursor',
+  'restart-offsets',
+  'close',
+  'backfill',
+  'restart-follow',
+];
+
+const EXAMPLE = '../../../docs/examples/toy-log/index.js';
+const toy = (await import(/* @vite-ignore */ EXAMPLE)) as {
+  createEngine: () => object;
+  openToyLog: (engine: object) => EventLog & { close(): Promise<void> };
+};
 
 async function check(open: LogTarget['open']) {
   const results = await Array.fromAsync(checkLog({ open }));
   return {
     failed: results.filter(({ result }) => result === 'failed'),
-    skipped: results.filter(({ result }) => result === 'skipped').map(({ name }) => name),
+    skipped: results
+      .filter(({ result }) => result === 'skipped')
+      .map(({ name }) => name)
+      .sort(),
   };
 }
 
+/** Returns the first result with this name. */
+async function findResult(name: string, target: LogTarget) {
+  for await (const result of checkLog(target)) if (result.name === name) return result;
+  return undefined;
+}
+
 it.each([
-  [
-    'memory',
-    () => memoryLog(),
-    [
-      'restart',
-      'restart-cursor',
-      ...SHARED,
-      'close',
-      'backfill',
-      'restart-follow',
-      'shared-follow',
-    ],
-  ],
-  ['files', openFileLog, [...SHARED, 'shared-follow']],
-  ['SQLite', openHistory, [...SHARED, 'shared-follow']],
+  ['memory', () => memoryLog(), [...DURABLE, ...SHARED, ...ROUTER, 'old-duplicates']],
+  ['files', openFileLog, [...SHARED, ...ROUTER, 'old-duplicates']],
+  ['SQLite', openHistory, [...SHARED, ...ROUTER]],
 ])('the log in %s keeps the contract', async (_, open, skipped) => {
   await using dir = await tempDir();
-  expect(await check(() => open({ path: dir.file('log') }))).toEqual({ failed: [], skipped });
+  expect(await check(() => open({ path: dir.file('log') }))).toEqual({
+    failed: [],
+    skipped: skipped.toSorted(),
+  });
+});
+
+it('the example of a shared log keeps the contract', async () => {
+  const engine = toy.createEngine();
+  expect(await check(() => toy.openToyLog(engine))).toEqual({
+    failed: [],
+    skipped: [...DURABLE, 'old-duplicates'].sort(),
+  });
 });
 
 it('the log in PostgreSQL keeps all of the contract', async ({ skip }) => {
@@ -87,14 +116,88 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
   ],
   ['bookmarks', () => ({ setBookmark: async () => undefined })],
   ['restart', () => ({ durable: true })],
+  ['restart-offsets', () => ({ durable: true })],
+  ['old-duplicates', () => ({ deduplicatesAll: true })],
   ['restart-cursor', () => ({ durable: true })],
 ])('the check %s catches a log that breaks its rule', async (name, mistake) => {
   const open = () => {
     const log = memoryLog();
     return { ...log, ...mistake(log) };
   };
-  const results = checkLog({ open });
-  let result = await results.next();
-  while (result.done !== true && result.value.name !== name) result = await results.next();
-  expect(result.value).toMatchObject({ name, result: 'failed' });
+  expect(await findResult(name, { open })).toMatchObject({ result: 'failed' });
+});
+
+/** Adds `shift` to every offset, consistently within one process. */
+function shiftOffsets(log: EventLog, shift: number): Partial<EventLog> {
+  return {
+    offset: () => log.offset() + shift,
+    onCommit: (listener) =>
+      log.onCommit((batch) => listener({ ...batch, offset: batch.offset + shift })),
+    async *replay(from, upTo, hint) {
+      const start = from.type === 'offset' ? { ...from, offset: from.offset - shift } : from;
+      for await (const chunk of log.replay(start, upTo - shift, hint)) {
+        yield chunk.map((step) =>
+          step.type === 'event' && step.offset !== undefined
+            ? { ...step, offset: step.offset + shift }
+            : step,
+        );
+      }
+    },
+  };
+}
+
+/** Replaces methods of a log's router. */
+const withRouter = (mistake: (router: Commands) => Partial<Commands>) => (log: EventLog) => ({
+  createRouter(options?: RouterOptions): Commands {
+    const router = log.createRouter!(options);
+    const bound = (['hello', 'route', 'storeAs'] as const).map((key) => [
+      key,
+      router[key]?.bind(router),
+    ]);
+    return Object.assign(router, mistake(Object.fromEntries(bound) as Commands));
+  },
+});
+
+it.each<[string, string, (log: EventLog, number: number) => object]>([
+  ['commit-order', 'has offsets of 16 digits', (log) => shiftOffsets(log, 1e15)],
+  ['shared-offsets', 'has its own offsets', (log, number) => shiftOffsets(log, number * 1e6)],
+  ['shared-senders', 'leaves owners to the hub', () => ({ findOwner: undefined })],
+  ['router', 'has no router', () => ({ createRouter: undefined })],
+  ['router', 'only routes locally', () => ({ createRouter })],
+  ['router', 'stores typed text', withRouter(() => ({ storeAs: () => undefined }))],
+  [
+    'router',
+    'delivers twice',
+    withRouter((router) => ({
+      hello: (peer) =>
+        router.hello({ ...peer, send: (wire) => [wire, wire].forEach((each) => peer.send(each)) }),
+    })),
+  ],
+  [
+    'router',
+    'delivers before the commit',
+    (log) => ({
+      createRouter(options?: RouterOptions) {
+        const { append } = { ...log };
+        log.append = async (batch, sender) => (void append(batch, sender), ['admitted']);
+        return log.createRouter!(options);
+      },
+    }),
+  ],
+  ['router-claims', 'never probes', (log) => ({ createRouter: () => log.createRouter!() })],
+  [
+    'router-owner',
+    'ignores the owner',
+    withRouter((router) => ({ route: (command, from) => router.route(command, from) })),
+  ],
+  ['router-leave', 'keeps its claims', () => ({ close: undefined })],
+])('the check %s catches a shared log that %s', async (name, _, mistake) => {
+  const engine = toy.createEngine();
+  let opened = 0;
+  const open = () => {
+    const log = toy.openToyLog(engine);
+    opened += 1;
+    return { ...log, ...mistake(log, opened) };
+  };
+  expect(await findResult(name, { open, timeoutMs: 1000 })).toMatchObject({ result: 'failed' });
 });
