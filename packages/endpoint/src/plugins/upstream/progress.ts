@@ -1,10 +1,10 @@
 import type { PositionStore, SavedPosition } from '@aepkit/client/http';
 import { comparePositions, positionOf, sessionKey } from '@aepkit/envelope';
-import { replayRemaining } from '@aepkit/hub';
+import { type LogOffset, replayRemaining } from '@aepkit/hub';
 import type { ReadableLog } from '@aepkit/plugin';
 import { BoundedMap } from '@aepkit/utils';
 
-/** How far back in the log a restarted link looks for positions. */
+/** How far back in the log a restarted link looks for positions, at least. */
 const RECENT_OFFSETS = 100_000;
 /** As many as a client keeps track of. */
 const MAX_SESSIONS = 10_000;
@@ -75,12 +75,21 @@ export class Progress implements PositionStore {
 
 /** Returns the highest position of each recently active session. */
 async function readPositions(log: ProgressLog): Promise<SavedPosition[]> {
-  const positions = new BoundedMap<SavedPosition>(MAX_SESSIONS);
   const upTo = log.offset();
-  const offset = Math.max(0, upTo - RECENT_OFFSETS);
+  // Offsets can be far apart, so look further back until there are enough Events.
+  for (let span = RECENT_OFFSETS; ; span *= 2) {
+    const { positions, events } = await readRange(log, Math.max(0, upTo - span), upTo);
+    if (events >= MAX_SESSIONS || span >= upTo) return positions;
+  }
+}
+
+async function readRange(log: ProgressLog, offset: LogOffset, upTo: LogOffset) {
+  const positions = new BoundedMap<SavedPosition>(MAX_SESSIONS);
+  let events = 0;
   for await (const chunk of replayRemaining(log, offset, upTo)) {
     if (chunk === 'gap') continue;
     for (const { event } of chunk.flatMap((step) => (step.type === 'event' ? step.wire : []))) {
+      events += 1;
       const position = positionOf(event);
       if (position === undefined) continue;
       const saved = { source: event.source, ...position };
@@ -88,5 +97,5 @@ async function readPositions(log: ProgressLog): Promise<SavedPosition[]> {
       if (comparePositions(saved, positions.get(key) ?? saved) >= 0) positions.set(key, saved);
     }
   }
-  return [...positions.values()];
+  return { positions: [...positions.values()], events };
 }

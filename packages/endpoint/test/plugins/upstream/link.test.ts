@@ -246,6 +246,25 @@ it("a link to an upstream without cursors resumes each source from what's left i
   ]);
 });
 
+it('a link finds its positions in a log whose offsets are far apart', async () => {
+  const dense = memoryLog();
+  await dense.append([buildWire({ session: 'a', seq: 4 }), buildWire({ session: 'b', seq: 7 })]);
+  const log: EventLog = {
+    ...dense,
+    offset: () => dense.offset() * 1e6,
+    replay: (from, upTo) =>
+      dense.replay(
+        from.type === 'offset' ? { ...from, offset: Math.floor(from.offset / 1e6) } : from,
+        upTo / 1e6,
+      ),
+  };
+  const options = { url: '', hasCursors: false, flush: vi.fn(), onError: vi.fn() };
+  expect((await Progress.restore({ log, ...options })).load()).toMatchObject([
+    { seq: 4 },
+    { seq: 7 },
+  ]);
+});
+
 /** Opens a link whose hub rejects the session `taken`. `history` lists what it has done. */
 async function openRejecting(log?: EventLog) {
   const opened = await openLink(log);
