@@ -97,7 +97,7 @@ export default {
     'packages/binding': workspace({ ignoreDependencies: ['@aepkit/server'] }),
     // Optional peers, each for one entry.
     'packages/binding-{http,sse}': workspace({ ignoreDependencies: ['hono'] }),
-    'packages/binding-{mqtt,weida}': workspace({
+    'packages/{binding-mqtt,binding-weida,log-nats}': workspace({
       ignoreDependencies: ['@aepkit/config', '@aepkit/plugin'],
     }),
     'packages/emitter': workspace({

@@ -45,6 +45,13 @@ export class FairMap<V> {
     this.delete(oldest);
   }
 
+  /** Yields each sender's entries, least recently set first. */
+  *entries(): Generator<[key: string, value: V]> {
+    for (const { entries } of this.#bySender.values()) {
+      for (const key of entries.keys()) yield [key, entries.get(key) as V];
+    }
+  }
+
   delete(key: string): void {
     const holder = this.#byKey.get(key);
     if (holder === undefined) return;

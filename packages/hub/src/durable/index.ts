@@ -1,5 +1,6 @@
 // `@aepkit/hub/durable`: building blocks for database-backed logs.
 export { evictedError, LogError, type LogErrorCode } from '../errors.js';
+export { FairMap } from '../fair-map.js';
 export { BatchQueue, DEFAULT_SENDER, type PendingBatch } from './batch-queue.js';
 export { LogEvent } from './log-event.js';
 export {

@@ -1,0 +1,132 @@
+// Writers don't wait for each other, so a commit can land after messages that its writer hadn't
+// seen. If any of them might have changed a verdict, the commit is void, and its writer tries
+// again.
+//
+// Whether those messages are void themselves doesn't matter. So the rule needs nothing but a few
+// raw messages, and every reader gets the same result, wherever in the stream it starts.
+import { dedupeKey } from '@aepkit/envelope';
+import { LogError } from '@aepkit/hub/durable';
+import { BoundedMap } from '@aepkit/utils';
+
+import { type Commit, decodeCommit, readContent, readLabel } from './format.js';
+import type { Stream } from './stream.js';
+
+/** A commit is void if its writer had missed more than this. Part of the format. */
+const MAX_LAG_MESSAGES = 4096;
+const MAX_LAG_WEIGHT = 32 * 1024 ** 2;
+/** Added to each message's weight, so that a limit on weight also limits their number. */
+const MESSAGE_WEIGHT = 1024;
+
+/** What a message would change, if it weren't void. */
+export interface Footprint {
+  readonly tag: string;
+  /** Roughly the bytes of its commit. */
+  readonly weight: number;
+  /** The source and id of each Event that it stores. */
+  readonly keys: ReadonlySet<string>;
+  /** The sender that it claims each session for. */
+  readonly claims: ReadonlyMap<string, string>;
+}
+
+/** A message, and what it means. */
+export interface Entry extends Footprint {
+  readonly seq: number;
+  /** `lost` means that the message is gone, or another that's needed to understand it. */
+  readonly type: 'commit' | 'void' | 'lost' | 'snapshot' | 'other';
+  readonly commit?: Commit;
+}
+
+const BLANK: Footprint = { tag: '0', weight: MESSAGE_WEIGHT, keys: new Set(), claims: new Map() };
+
+/** Reads the stream, and tells valid commits from void ones. */
+export class Entries {
+  /** This process's commits in flight, by tag, which saves parsing them again. */
+  readonly own: Map<string, Commit> = new Map<string, Commit>();
+  readonly #stream: Stream;
+  readonly #footprints = new BoundedMap<Footprint>(2 * MAX_LAG_MESSAGES, {
+    maxSize: 2 * MAX_LAG_WEIGHT,
+  });
+
+  constructor(stream: Stream) {
+    this.#stream = stream;
+  }
+
+  async *read(first: number, last: number): AsyncGenerator<Entry> {
+    for await (const [seq, data] of this.#stream.range(first, last)) {
+      const entry = await this.#parse(seq, data);
+      if (entry.commit === undefined) yield entry;
+      else yield { ...entry, type: await this.#validate(entry, entry.commit.basis) };
+    }
+  }
+
+  /** Returns a message's commit, without checking whether it's void. */
+  async get(seq: number): Promise<Commit | undefined> {
+    return (await this.#parse(seq, await this.#stream.get(seq))).commit;
+  }
+
+  /** Call it when sequence numbers may have been reused. */
+  forget(): void {
+    this.#footprints.clear();
+  }
+
+  async #validate(entry: Entry, basis: number): Promise<Entry['type']> {
+    const lag = entry.seq - 1 - basis;
+    if (!(lag >= 0 && lag <= MAX_LAG_MESSAGES)) return 'void';
+    let weight = 0;
+    for (let seq = entry.seq - 1; seq > basis; seq -= 1) {
+      const other: Footprint & Partial<Entry> =
+        this.#footprints.get(String(seq)) ?? (await this.#parse(seq, await this.#stream.get(seq)));
+      if (other.type === 'lost') return 'lost';
+      weight += other.weight;
+      if (weight > MAX_LAG_WEIGHT || conflicts(entry, other)) return 'void';
+    }
+    return 'commit';
+  }
+
+  async #parse(seq: number, data: Buffer | undefined): Promise<Entry> {
+    if (data === undefined) return { ...BLANK, seq, type: 'lost' };
+    const label = readLabel(data);
+    if (label?.type !== 'commit') {
+      const type = label?.type === 'snapshot' ? 'snapshot' : 'other';
+      this.#footprints.set(String(seq), BLANK, BLANK.weight);
+      return { ...BLANK, seq, type, tag: label?.tag ?? BLANK.tag };
+    }
+
+    const { tag } = label;
+    try {
+      const content = await readContent(this.#stream, label, data);
+      if (content === undefined) return { ...BLANK, seq, tag, type: 'lost' };
+      const commit = this.own.get(tag) ?? decodeCommit(content, seq);
+      const footprint = { tag, weight: MESSAGE_WEIGHT + content.length, ...findChanges(commit) };
+      this.#footprints.set(String(seq), footprint, footprint.weight);
+      return { ...footprint, seq, type: 'commit', commit };
+    } catch (error) {
+      if (error instanceof LogError && error.code !== 'corrupt') throw error;
+      const message = `message ${seq} of the stream is damaged, and counts as a gap`;
+      this.#stream.connection.report(new LogError('corrupt', message));
+      return { ...BLANK, seq, tag, type: 'lost' };
+    }
+  }
+}
+
+function findChanges({ batches }: Commit): Pick<Footprint, 'keys' | 'claims'> {
+  const keys = new Set<string>();
+  const claims = new Map<string, string>();
+  for (const { sender, sessions, admissions, events } of batches) {
+    for (const session of sessions) claims.set(session, sender);
+    for (const [index, { event }] of events.entries()) {
+      if (admissions[index] === 'admitted') keys.add(dedupeKey(event));
+    }
+  }
+  return { keys, claims };
+}
+
+/** A publish that's retried can be stored twice, and then has the same tag. */
+function conflicts(own: Footprint, other: Footprint): boolean {
+  if (own.tag === other.tag) return true;
+  for (const key of other.keys) if (own.keys.has(key)) return true;
+  for (const [session, sender] of other.claims) {
+    if ((own.claims.get(session) ?? sender) !== sender) return true;
+  }
+  return false;
+}

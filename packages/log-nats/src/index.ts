@@ -1,0 +1,2 @@
+export { type NatsLog, openNatsLog } from './open-log.js';
+export type { NatsLogOptions } from './options.js';

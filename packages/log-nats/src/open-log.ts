@@ -1,0 +1,156 @@
+import { dedupeKey, type WireEvent } from '@aepkit/envelope';
+import type { CommittedBatch, EventLog, Follower, Original } from '@aepkit/hub';
+import { addListener } from '@aepkit/utils';
+
+import { Connection } from './connection.js';
+import type { Entry } from './entries.js';
+import { closedError } from './errors.js';
+import { SLOTS, toRows } from './format.js';
+import { lead } from './lead.js';
+import { type NatsLogOptions, resolveOptions, type Settings } from './options.js';
+import { Reader } from './reader.js';
+import { replay } from './replay.js';
+import { State } from './state.js';
+import { Stream } from './stream.js';
+import { Transport } from './transport.js';
+import { Writer } from './writer.js';
+
+/** A log that several processes share. Its functions are bound, so you can pass them around. */
+export interface NatsLog
+  extends Required<Omit<EventLog, 'findSessions' | 'deduplicatesAll'>>, AsyncDisposable {
+  /** Identity of the log, the same in all processes. */
+  readonly id: string;
+  /** Finishes pending appends, hands over its followers, and disconnects. */
+  readonly close: () => Promise<void>;
+}
+
+interface Bookmark {
+  readonly text: string;
+  /** The end of the Events that it vouches for. */
+  readonly cursor: string;
+}
+
+/**
+ * Opens a log on NATS 2.9 or later, creating its streams if they're missing. Any number of
+ * processes can share it.
+ *
+ * @throws `LogError` `unavailable` if NATS fails, or `newer-schema` if the stream belongs to
+ * another program or a newer version.
+ * @throws TypeError or RangeError if an option is invalid.
+ * @example
+ * ```ts
+ * const aep = createServer({ token, events: await openNatsLog({ url: 'nats://127.0.0.1' }) });
+ * ```
+ */
+export async function openNatsLog(options: NatsLogOptions): Promise<NatsLog> {
+  const settings = resolveOptions(options);
+  const connection = await Connection.open(settings, options.onError);
+  try {
+    const stream = await Stream.open(connection, settings);
+    const state = await State.open(connection, settings);
+    return createLog(await Reader.open(stream, settings), state, settings);
+  } catch (error) {
+    await connection.close();
+    throw error;
+  }
+}
+
+function createLog(reader: Reader, state: State, settings: Settings): NatsLog {
+  const { stream, entries } = reader;
+  const { connection } = stream;
+  const writer = new Writer(reader, settings.windowBytes);
+  const listeners = new Set<(batch: CommittedBatch) => void>();
+  const leaders = new Set<Follower>();
+  let transport: Transport | undefined;
+  let closed: Promise<void> | undefined;
+
+  // Every message moves the offset, so listeners get an empty batch for one without Events.
+  reader.entryListeners.add((entry) => {
+    const batch = toBatch(entry, entries.own.has(entry.tag));
+    for (const listener of [...listeners]) listener(batch);
+  });
+
+  async function findOriginal({ event }: WireEvent): Promise<Original | undefined> {
+    await reader.sync();
+    const key = dedupeKey(event);
+    const seq = reader.view.findStored(key, stream.first);
+    if (seq === undefined) return undefined;
+    const commit = await entries.get(seq);
+    const rows = commit === undefined ? [] : toRows(seq, commit);
+    const row = rows.find(
+      (each) => each.admission === 'admitted' && dedupeKey(each.wire.event) === key,
+    );
+    return row === undefined ? {} : { wire: row.wire, sender: row.sender };
+  }
+
+  /** The two streams can lose their last writes separately, so a bookmark has to be checked. */
+  async function bookmark(name: string): Promise<string | undefined> {
+    const { value } = await connection.retry(() => state.get(`bookmark ${name}`));
+    const saved = value as Bookmark | undefined;
+    return saved && (await reader.resolveCursor(saved.cursor)) && saved.text;
+  }
+
+  async function close(): Promise<void> {
+    await Promise.all(Array.from(leaders, (leader) => leader.close()));
+    transport?.close();
+    await writer.close();
+    await connection.close();
+  }
+
+  const log: NatsLog = {
+    id: reader.view.streamId,
+    buffer: settings.buffer,
+    durable: true,
+    offset: () => reader.view.seq * SLOTS,
+    cursor: () => reader.cursor(),
+    resolveCursor: (cursor) => reader.resolveCursor(cursor),
+    sync: reader.sync,
+    append: (events, sender) => writer.append(events, sender),
+    missed: (earliest) => writer.missed(earliest),
+    replay: (from, upTo, hint) => replay(reader, from, upTo, hint),
+    onCommit: (listener) => addListener(listeners, listener),
+    onReset: (listener) => addListener(reader.resetListeners, listener),
+    findOriginal,
+    async findOwner(session) {
+      await reader.sync();
+      return reader.view.findOwner(session, stream.first);
+    },
+    bookmark,
+    async setBookmark(name, text) {
+      const saved: Bookmark = { text, cursor: reader.cursor() };
+      await connection.retry(() => state.set(`bookmark ${name}`, saved));
+    },
+    lead(name, task, graceMs = 0) {
+      if (closed !== undefined) throw closedError();
+      const leader = lead(state, name, task, graceMs);
+      leaders.add(leader);
+      return { close: () => leader.close().finally(() => leaders.delete(leader)) };
+    },
+    createRouter(options) {
+      if (transport !== undefined) {
+        throw new TypeError('this log already has a router. Open one log for each server');
+      }
+      transport = new Transport(connection, settings.name, log, options);
+      return transport.router;
+    },
+    close() {
+      closed ??= close();
+      return closed;
+    },
+    [Symbol.asyncDispose]: () => log.close(),
+  };
+  return log;
+}
+
+function toBatch({ seq, type, commit }: Entry, isOwn: boolean): CommittedBatch {
+  const valid = type === 'commit' ? commit : undefined;
+  const rows = valid === undefined ? [] : toRows(seq, valid);
+  return {
+    events: rows.map(({ wire }) => wire),
+    admissions: rows.map(({ admission }) => admission),
+    senders: rows.map(({ sender }) => sender),
+    offsets: rows.map(({ offset }) => offset),
+    offset: seq * SLOTS,
+    followsLoss: valid?.missed !== undefined && !isOwn,
+  };
+}

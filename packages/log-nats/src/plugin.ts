@@ -1,0 +1,74 @@
+// `@aepkit/log-nats/plugin`: lets `aep relay --store` name NATS servers.
+import { readFile } from 'node:fs/promises';
+
+import { integer, string } from '@aepkit/config';
+import { definePlugin, type LogOptions, type PluginValues } from '@aepkit/plugin';
+import { readPrivateFile } from '@aepkit/utils/files';
+
+import { SLOTS } from './format.js';
+import { openNatsLog } from './open-log.js';
+import { type NatsLogOptions, resolveOptions } from './options.js';
+
+const MB = 1_000_000;
+
+const settings = {
+  'nats-creds-file': string({ help: 'A `.creds` file, with the JWT and seed of a NATS user.' }),
+  'nats-ca-file': string({ help: "The authority that signed the NATS servers' certificates." }),
+  'nats-cert-file': string({ help: 'A client certificate for NATS.' }),
+  'nats-key-file': string({ help: 'The key of `nats-cert-file`.' }),
+  'nats-replicas': integer({
+    default: 0,
+    min: 0,
+    max: 5,
+    help: 'How many servers keep a copy of a new stream. 0 means 3 in a cluster, and otherwise 1.',
+  }),
+  'nats-max-mb': integer({
+    default: 0,
+    min: 0,
+    unit: 'MB',
+    help: 'Size limit for the stream on each server, or 0 for none. The oldest Events are deleted first.',
+  }),
+  'nats-window-mb': integer({
+    default: 64,
+    min: 1,
+    max: 4000,
+    unit: 'MB',
+    help: 'How much of the end of the stream is searched for duplicates. Give all relays the same.',
+  }),
+};
+
+async function toOptions(
+  options: LogOptions,
+  values: PluginValues<typeof settings>,
+): Promise<NatsLogOptions> {
+  if (values['max-batch'] > SLOTS) {
+    throw new RangeError(`with NATS, max-batch can be at most ${SLOTS}`);
+  }
+  const readPublic = async (file?: string) => file && (await readFile(file, 'utf8'));
+  const readSecret = async (file?: string) => file && (await readPrivateFile(file));
+  return {
+    ...options,
+    credentials: await readSecret(values['nats-creds-file']),
+    tls: {
+      ca: await readPublic(values['nats-ca-file']),
+      cert: await readPublic(values['nats-cert-file']),
+      key: await readSecret(values['nats-key-file']),
+    },
+    replicas: values['nats-replicas'] || undefined,
+    maxBytes: (values['nats-max-mb'] || Infinity) * MB,
+    windowBytes: values['nats-window-mb'] * MB,
+  };
+}
+
+/** Keeps a relay's Events in NATS JetStream, if `store` starts with `nats://` or `tls://`. */
+const natsPlugin = definePlugin({
+  name: 'nats',
+  settings,
+  store: {
+    schemes: ['nats', 'tls'],
+    check: async (options, values) => void resolveOptions(await toOptions(options, values)),
+    open: async (options, values) => await openNatsLog(await toOptions(options, values)),
+  },
+});
+
+export default natsPlugin;

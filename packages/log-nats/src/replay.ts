@@ -1,0 +1,86 @@
+// The stream holds everything, in log order. The buffer has the latest Events, sorted by position.
+import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
+import { evictedError } from '@aepkit/hub/durable';
+
+import { SLOTS, toRows } from './format.js';
+import type { Reader } from './reader.js';
+
+/** A chunk ends after this much text, in UTF-16 units. */
+const CHUNK_LENGTH = 262_144;
+/** Or after this many messages, even if it's empty, so that the hub can end the replay. */
+const CHUNK_MESSAGES = 256;
+
+type OffsetFrom = Omit<Extract<ReplayFrom, { type: 'offset' }>, 'type'>;
+
+/** Implements `EventLog.replay`. */
+export async function* replay(
+  reader: Reader,
+  from: ReplayFrom,
+  upTo: LogOffset,
+  hint: ReplayHint | undefined,
+): AsyncGenerator<readonly Replayed[]> {
+  const { view, stream } = reader;
+  const end = Math.min(upTo, view.seq * SLOTS);
+  const bufferEnd = view.toBufferOffset(end);
+  if (from.type === 'offset') {
+    yield* readStream(reader, from, end, hint);
+  } else if (from.type === 'positions') {
+    if (bufferEnd === undefined) throw evictedError();
+    yield* view.buffer.replay(from, bufferEnd, hint);
+  } else if (bufferEnd !== undefined && view.isComplete && stream.first === 1) {
+    yield* view.buffer.replay(from, bufferEnd, hint);
+    // The buffer passes over what a session has lost before its turn.
+    if (view.buffer.stats().evicted > 0) throw evictedError();
+  } else {
+    yield* readStream(reader, { offset: 0, skipEvicted: true }, end, hint);
+  }
+}
+
+async function* readStream(
+  reader: Reader,
+  from: OffsetFrom,
+  upTo: LogOffset,
+  hint: ReplayHint | undefined,
+): AsyncGenerator<readonly Replayed[]> {
+  let chunk: Replayed[] = [];
+  let length = 0;
+  for await (const { seq, rows } of readRows(reader, from, upTo)) {
+    if (rows === undefined) {
+      yield chunk;
+      throw evictedError();
+    }
+    for (const { wire, offset, admission } of rows) {
+      if (admission !== 'admitted' || offset <= from.offset || offset > upTo) continue;
+      if (hint?.sessions?.has(wire.event.session ?? '') === false) continue;
+      chunk.push({ type: 'event', wire, offset });
+      length += wire.json.length;
+      if (length < CHUNK_LENGTH) continue;
+      yield chunk;
+      [chunk, length] = [[], 0];
+    }
+    if (seq % CHUNK_MESSAGES !== 0) continue;
+    yield chunk;
+    [chunk, length] = [[], 0];
+  }
+  if (chunk.length > 0) yield chunk;
+}
+
+/** Yields each message's Events, or no `rows` at all for a loss that mustn't be skipped. */
+async function* readRows(
+  { stream, entries }: Reader,
+  { offset, skipEvicted = false }: OffsetFrom,
+  upTo: LogOffset,
+): AsyncGenerator<{ seq: number; rows?: ReturnType<typeof toRows> }> {
+  const findFirst = async () => (await stream.connection.retry(() => stream.bounds())).first;
+  const first = Math.max(Math.floor(offset / SLOTS) + 1, skipEvicted ? await findFirst() : 0);
+  let hasStarted = false;
+  for await (const { seq, type, commit } of entries.read(first, Math.ceil(upTo / SLOTS))) {
+    if (type === 'lost') {
+      // Once it has started, retention can only have removed a message by overtaking the replay.
+      if (!skipEvicted || (hasStarted && seq < (await findFirst()))) yield { seq };
+    } else {
+      hasStarted = true;
+      yield { seq, rows: type === 'commit' && commit !== undefined ? toRows(seq, commit) : [] };
+    }
+  }
+}

@@ -1,0 +1,163 @@
+// What a process knows of the stream. The window is simply its last messages, and the rest is in
+// each snapshot, so a process that has just started knows the same as one that has always run.
+import { dedupeKey, type WireEvent } from '@aepkit/envelope';
+import { type Admission, findWrittenSessions, sessionTakenError, toKey } from '@aepkit/hub';
+import { FairMap, type PendingBatch } from '@aepkit/hub/durable';
+import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { BoundedMap, Fifo } from '@aepkit/utils';
+
+import type { Entry } from './entries.js';
+import { type Batch, type Commit, SLOTS } from './format.js';
+import type { Settings } from './options.js';
+
+const MAX_OWNERS = 100_000;
+/** A replay by position has to start within this many messages of its subscription. */
+const MAX_MARKS = 100_000;
+
+interface Owner {
+  readonly sender: string;
+  /** The last message that added to the session. */
+  readonly seq: number;
+}
+
+/** What can't be learned from the window, as of the message `seq`. */
+export interface Snapshot {
+  readonly seq: number;
+  readonly windowStart: number;
+  readonly lastLoss: number;
+  readonly owners: readonly (readonly [key: string, sender: string, seq: number])[];
+}
+
+export const NO_SNAPSHOT: Snapshot = { seq: 0, windowStart: 1, lastLoss: 0, owners: [] };
+
+export class View {
+  readonly streamId: string;
+  /** The last message that has been applied. */
+  seq: number;
+  tag = '0';
+  /** The last message that reported a loss. */
+  lastLoss: number;
+  /** The weight of the messages since the last snapshot. */
+  unsavedWeight = 0;
+  /** Serves replays by position. It has no say in verdicts. */
+  readonly buffer: ReplayBuffer;
+  readonly #windowBytes: number;
+  readonly #snapshotSeq: number;
+  readonly #owners = new FairMap<Owner>(MAX_OWNERS);
+  readonly #window = new Fifo<{ seq: number; weight: number; keys: readonly string[] }>();
+  #windowWeight = 0;
+  /** The message that stored each Event in the window. */
+  readonly #stored = new Map<string, number>();
+  /** The buffer's own offset after each recent message. */
+  readonly #marks = new BoundedMap<number>(MAX_MARKS);
+  #hasSkipped: boolean;
+
+  /** @param first the first message that the stream still has */
+  constructor(streamId: string, snapshot: Snapshot, first: number, settings: Settings) {
+    const { buffer: perSession, bufferBytes: bytes } = settings;
+    this.streamId = streamId;
+    this.seq = Math.max(snapshot.windowStart, first) - 1;
+    this.lastLoss = snapshot.lastLoss;
+    this.buffer = new ReplayBuffer({ perSession, bytes, sessions: Infinity });
+    this.#windowBytes = settings.windowBytes;
+    this.#snapshotSeq = snapshot.seq;
+    this.#hasSkipped = this.seq > 0;
+    this.#marks.set(String(this.seq), 0);
+    for (const [key, sender, seq] of snapshot.owners)
+      this.#owners.set(key, { sender, seq }, sender);
+  }
+
+  /** Whether the buffer has every Event that the stream has ever had. */
+  get isComplete(): boolean {
+    return !this.#hasSkipped && this.buffer.stats().evicted === 0;
+  }
+
+  toBufferOffset(offset: number): number | undefined {
+    return this.#marks.get(String(Math.floor(offset / SLOTS)));
+  }
+
+  /** @param first messages before this one have expired, and so don't count */
+  findOwner(session: string, first: number): string | undefined {
+    const owner = this.#owners.get(toKey(session));
+    return owner !== undefined && owner.seq >= first ? owner.sender : undefined;
+  }
+
+  /** Returns the message that has stored an Event, if that's in the window. */
+  findStored(key: string, first: number): number | undefined {
+    const seq = this.#stored.get(key);
+    return seq !== undefined && seq >= first ? seq : undefined;
+  }
+
+  /** Returns each batch with its admissions, or the error to reject it with. Changes nothing. */
+  judge(group: readonly PendingBatch[], first: number): (Batch | Error)[] {
+    const claims = new Map<string, string>();
+    const keys = new Set<string>();
+    const admit = ({ event }: WireEvent): Admission => {
+      if (event.session === undefined) return 'unbuffered';
+      const key = dedupeKey(event);
+      if (keys.has(key) || this.findStored(key, first) !== undefined) return 'duplicate';
+      keys.add(key);
+      return 'admitted';
+    };
+    return group.map(({ events, sender }) => {
+      const { name } = sender;
+      const sessions = findWrittenSessions(events, sender);
+      const taken = sessions.filter(
+        (session) => (claims.get(session) ?? this.findOwner(session, first) ?? name) !== name,
+      );
+      if (taken.length > 0) return sessionTakenError(taken, events);
+      for (const session of sessions) claims.set(session, name);
+      return { sender: name, sessions, admissions: events.map(admit), events };
+    });
+  }
+
+  apply({ seq, tag, type, weight, keys, claims, commit }: Entry): void {
+    this.seq = seq;
+    this.tag = tag;
+    this.unsavedWeight = type === 'snapshot' ? 0 : this.unsavedWeight + weight;
+    this.#slideWindow(seq, weight, type === 'commit' ? [...keys] : []);
+    this.#hasSkipped ||= type === 'lost';
+    if (type === 'commit' && commit !== undefined) {
+      this.#cache(commit);
+      if (commit.missed !== undefined) this.lastLoss = Math.max(this.lastLoss, seq);
+      for (const [session, sender] of seq > this.#snapshotSeq ? claims : []) {
+        this.#owners.set(toKey(session), { sender, seq }, sender);
+      }
+    }
+    this.#marks.set(String(seq), this.buffer.offset);
+  }
+
+  toSnapshot(first: number): Snapshot {
+    const owners = [...this.#owners.entries()].filter(([, { seq }]) => seq >= first);
+    return {
+      seq: this.seq,
+      windowStart: this.#window.first?.seq ?? this.seq + 1,
+      lastLoss: this.lastLoss,
+      owners: owners.map(([key, { sender, seq }]) => [key, sender, seq]),
+    };
+  }
+
+  #slideWindow(seq: number, weight: number, keys: readonly string[]): void {
+    for (const key of keys) this.#stored.set(key, seq);
+    this.#window.push({ seq, weight, keys });
+    this.#windowWeight += weight;
+    for (let oldest = this.#window.first; oldest !== undefined; oldest = this.#window.first) {
+      if (this.#windowWeight - oldest.weight < this.#windowBytes) return;
+      this.#window.shift();
+      this.#windowWeight -= oldest.weight;
+      for (const key of oldest.keys) {
+        if (this.#stored.get(key) === oldest.seq) this.#stored.delete(key);
+      }
+    }
+  }
+
+  #cache({ batches, missed }: Commit): void {
+    for (const { sender, admissions, events } of batches) {
+      for (const [index, wire] of events.entries()) {
+        if (admissions[index] !== 'admitted') continue;
+        if (this.buffer.admit(wire, sender) !== 'admitted') this.#hasSkipped = true;
+      }
+    }
+    if (typeof missed === 'object') this.buffer.missed(missed);
+  }
+}

@@ -1,0 +1,54 @@
+import { startNats } from '@aepkit/testkit/nats';
+import { nkeys } from '@nats-io/transport-node';
+import { expect, it } from 'vitest';
+
+import { openNatsLog } from '../../src/index.js';
+import { needsNats, wire } from './support.js';
+
+needsNats();
+
+it('sends a password without a user as a token', async () => {
+  await using nats = await startNats({ config: 'authorization { token: "secret" }' });
+  await expect(openNatsLog({ url: nats.url })).rejects.toThrow('Authorization Violation');
+  await using log = await openNatsLog({ url: nats.url, password: 'secret' });
+  expect(await log.append([wire('s', 0)])).toEqual(['admitted']);
+});
+
+it('refuses a server without TLS if the URL asks for it', async () => {
+  await using nats = await startNats();
+  await expect(openNatsLog({ url: nats.url.replace('nats:', 'tls:') })).rejects.toThrow(/tls/i);
+});
+
+it('signs in with a .creds file', async () => {
+  const [operator, system, account, user] = [
+    nkeys.createOperator(),
+    nkeys.createAccount(),
+    nkeys.createAccount(),
+    nkeys.createUser(),
+  ];
+  const encode = (value: unknown) => Buffer.from(JSON.stringify(value)).toString('base64url');
+  const issue = (issuer: typeof user, subject: typeof user, claims: object): string => {
+    const [iss, sub] = [issuer.getPublicKey(), subject.getPublicKey()];
+    const text = `${encode({ typ: 'JWT', alg: 'ed25519-nkey' })}.${encode({ iss, sub, nats: { version: 2, ...claims } })}`;
+    return `${text}.${Buffer.from(issuer.sign(Buffer.from(text))).toString('base64url')}`;
+  };
+  const unlimited = { subs: -1, data: -1, payload: -1 };
+  const limits = { ...unlimited, conn: -1, disk_storage: -1, streams: -1, consumer: -1 };
+  await using nats = await startNats({
+    config: `operator: ${issue(operator, operator, { type: 'operator' })}
+      system_account: ${system.getPublicKey()}
+      resolver: MEMORY
+      resolver_preload: {
+        ${system.getPublicKey()}: ${issue(operator, system, { type: 'account' })}
+        ${account.getPublicKey()}: ${issue(operator, account, { type: 'account', limits })}
+      }`,
+  });
+  const section = (name: string, text: string) =>
+    `-----BEGIN ${name}-----\n${text}\n------END ${name}------\n\n`;
+  const credentials =
+    section('NATS USER JWT', issue(account, user, { type: 'user', ...unlimited })) +
+    section('USER NKEY SEED', Buffer.from(user.getSeed()).toString());
+  await expect(openNatsLog({ url: nats.url })).rejects.toThrow('Authorization Violation');
+  await using log = await openNatsLog({ url: nats.url, credentials });
+  expect(await log.append([wire('s', 0)])).toEqual(['admitted']);
+});

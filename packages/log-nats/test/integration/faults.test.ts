@@ -1,0 +1,93 @@
+import { createServer } from '@aepkit/server';
+import { type NatsCluster, startNats } from '@aepkit/testkit/nats';
+import { describe, expect, it } from 'vitest';
+
+import type { NatsLog } from '../../src/index.js';
+import {
+  createStream,
+  needsNats,
+  PATIENT,
+  post,
+  readIds,
+  TOKEN,
+  watchIds,
+  wire,
+} from './support.js';
+
+/** Sends a session's Events one by one, as an emitter would, until it's stopped. */
+function keepSending(log: NatsLog, session: string) {
+  const acknowledged: string[] = [];
+  const stop = new AbortController();
+  const sending = (async () => {
+    while (!stop.signal.aborted) {
+      const event = wire(session, acknowledged.length);
+      await log.append([event]).then(
+        () => acknowledged.push(event.event.id),
+        () => undefined,
+      );
+    }
+  })();
+  return {
+    acknowledged,
+    async progress() {
+      const before = acknowledged.length;
+      await expect.poll(() => acknowledged.length, PATIENT).toBeGreaterThan(before + 10);
+    },
+    stop: () => (stop.abort(), sending),
+  };
+}
+
+async function restartAll(nats: NatsCluster): Promise<void> {
+  await Promise.all(nats.members.map((member) => member.kill()));
+  await Promise.all(nats.members.map((member) => member.start()));
+}
+
+describe('when servers fail', { timeout: 240_000 }, () => {
+  needsNats();
+
+  it.for<[string, (nats: NatsCluster, stream: string) => Promise<void>]>([
+    ['the leader is killed', async (nats, stream) => (await nats.leader(stream)).kill()],
+    ['the leader freezes', async (nats, stream) => (await nats.leader(stream)).freeze()],
+    ['all servers are killed', restartAll],
+  ])('nothing is lost or doubled if %s', async ([, fail]) => {
+    await using nats = await startNats({ servers: 3 });
+    const stream = createStream(nats);
+    await using a = await stream.open();
+    await using b = await stream.open();
+    const watched = [watchIds(a), watchIds(b)];
+    const senders = [keepSending(a, 'a'), keepSending(b, 'b')];
+    try {
+      await Promise.all(senders.map((each) => each.progress()));
+      await fail(nats, stream.name);
+      await Promise.all(senders.map((each) => each.progress()));
+    } finally {
+      await Promise.all(senders.map((each) => each.stop()));
+    }
+
+    await Promise.all([a.sync(), b.sync()]);
+    await using late = await stream.open();
+    const stored = await readIds(late);
+    expect(stored.toSorted()).toEqual(senders.flatMap((each) => each.acknowledged).sort());
+    expect(watched).toEqual([stored, stored]);
+  });
+
+  it('senders get 503 with the reason until there is a quorum again', async () => {
+    await using nats = await startNats({ servers: 3 });
+    await using events = await createStream(nats).open();
+    await using aep = createServer({ token: TOKEN, events });
+    const send = (seq: number) => aep.fetch(post('http://localhost', wire('s', seq)));
+    expect((await send(0)).ok).toBe(true);
+
+    await Promise.all(nats.members.slice(1).map((member) => member.kill()));
+    for (const refused of await Promise.all([send(1), send(2)])) {
+      expect([refused.status, await refused.text()]).toEqual([
+        503,
+        expect.stringContaining('no quorum'),
+      ]);
+    }
+    await nats.members[1]?.start();
+    for (const seq of [1, 2])
+      await expect.poll(async () => (await send(seq)).ok, PATIENT).toBe(true);
+    expect((await readIds(events)).sort()).toEqual(['s-0', 's-1', 's-2']);
+  });
+});

@@ -1,0 +1,283 @@
+// Each test goes past a limit, and compares a process that has always run with one that's new.
+import { type EventLog, followLog } from '@aepkit/hub';
+import { type NatsCluster, startNats } from '@aepkit/testkit/nats';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+
+import { Connection } from '../../src/connection.js';
+import { type Commit, encodeCommit, SLOTS } from '../../src/format.js';
+import {
+  administer,
+  createStream,
+  needsNats,
+  padded,
+  PATIENT,
+  readIds,
+  sender,
+  watchIds,
+  wire,
+} from './support.js';
+
+const TAKEN = { code: 'session-taken' };
+const [ADA, KIM] = [sender('ada'), sender('kim')];
+const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
+
+let nats: NatsCluster;
+needsNats();
+beforeAll(async () => {
+  nats = await startNats({ config: 'max_payload: 65536' });
+});
+afterAll(() => nats.remove());
+
+/** Appends about 10 kB at a time. */
+async function fill(log: EventLog, count: number, session = 'filler'): Promise<string[]> {
+  for (const seq of range(count)) await log.append([padded(session, seq, 10_000)], KIM);
+  return range(count).map((seq) => `${session}-${seq}`);
+}
+
+describe('the window', () => {
+  it('ends at the same Event in every process, and a start reads little more', async () => {
+    const stream = createStream(nats, { windowBytes: 100_000 });
+    const old = await stream.open();
+    const cursor = old.cursor();
+    const ids = await fill(old, 100);
+
+    const requests = vi.spyOn(Connection.prototype, 'getMessage');
+    onTestFinished(() => requests.mockRestore());
+    const late = await stream.open();
+    expect(requests.mock.calls.length).toBeLessThan(20);
+    const findKnown = async (log: EventLog) => {
+      const found = range(100).map(async (seq) => await log.findOriginal?.(wire('filler', seq)));
+      return (await Promise.all(found)).flatMap((original, seq) => (original ? seq : []));
+    };
+    expect(await findKnown(old)).toEqual([91, 92, 93, 94, 95, 96, 97, 98, 99]);
+    expect(await findKnown(late)).toEqual(await findKnown(old));
+
+    const watched = watchIds(old);
+    const again = [wire('filler', 90), wire('filler', 91)];
+    expect(await late.append(again, KIM)).toEqual(['admitted', 'duplicate']);
+    await old.sync();
+    expect(watched).toEqual(['filler-90']);
+    expect(await late.resolveCursor(cursor)).toEqual({ offset: 0, hasGap: false });
+    expect(await readIds(late)).toEqual([...ids, 'filler-90']);
+  });
+
+  it("doesn't limit how long owners and losses are remembered", async () => {
+    const stream = createStream(nats, { windowBytes: 50_000 });
+    const old = await stream.open();
+    await old.append([wire('quiet', 0), wire('quiet', 1)], ADA);
+    const cursor = old.cursor();
+    await old.missed();
+    await fill(old, 20);
+    await fill(await stream.open(), 20, 'more');
+
+    for (const log of [old, await stream.open()]) {
+      await expect(log.append([wire('quiet', 2)], KIM)).rejects.toMatchObject(TAKEN);
+      expect(await log.findOwner('quiet')).toBe('ada');
+      expect(await log.resolveCursor(cursor)).toMatchObject({ hasGap: true });
+    }
+  });
+
+  it('gives a new process a gap marker for positions that it has not read', async () => {
+    const stream = createStream(nats, { windowBytes: 50_000 });
+    await fill(await stream.open(), 30);
+    const late = await stream.open();
+    const positions = [{ session: 'filler', epoch: 0, seq: 0 }];
+    const steps = await Array.fromAsync(late.replay({ type: 'positions', positions }, Infinity));
+    expect(steps.flat()[0]).toMatchObject({ type: 'exhausted' });
+    const all = await Array.fromAsync(late.replay({ type: 'all' }, Infinity));
+    expect(all.flat()).toHaveLength(30);
+  });
+});
+
+it('takes sessions from the sender that has the most, beyond 100,000', async () => {
+  const stream = createStream(nats, { windowBytes: 16_000_000, bufferBytes: 1_000_000 });
+  const old = await stream.open();
+  await old.append([wire('quiet', 0)], ADA);
+  const { event } = wire('s', 0, { data: undefined });
+  for (const batch of range(10)) {
+    const events = range(10_000).map((index) => {
+      const id = String(batch * 10_000 + index);
+      const copy = { ...event, id, session: id };
+      return { event: copy, json: JSON.stringify(copy) };
+    });
+    await old.append(events, KIM);
+  }
+  for (const log of [old, await stream.open()]) {
+    const owners = await Promise.all(['quiet', '0', '1'].map((session) => log.findOwner(session)));
+    expect(owners).toEqual(['ada', undefined, 'kim']);
+  }
+});
+
+describe('a large batch', () => {
+  it('is stored whole beyond max_payload, while another process writes too', async () => {
+    const stream = createStream(nats);
+    const [a, b] = [await stream.open(), await stream.open()];
+    const watched = watchIds(b);
+    const batches = ['a', 'b'].map((name) => range(20).map((seq) => padded(name, seq, 30_000)));
+    await Promise.all([a.append(batches[0]!), b.append(batches[1]!)]);
+
+    const late = await stream.open();
+    const steps = await Array.fromAsync(late.replay({ type: 'offset', offset: 0 }, Infinity));
+    const texts = steps.flat().map((step) => 'wire' in step && step.wire.json);
+    expect(
+      [batches, batches.toReversed()].map((all) => all.flat().map(({ json }) => json)),
+    ).toContainEqual(texts);
+    await b.sync();
+    expect(watched).toEqual(await readIds(late));
+  });
+
+  it('is refused beyond 10,000 Events', async () => {
+    const log = await createStream(nats).open();
+    const events = Array.from({ length: SLOTS + 1 }, () => wire('s', 0));
+    await expect(log.append(events)).rejects.toThrow('Split the batch');
+    expect(log.offset()).toBe(0);
+  });
+});
+
+describe('a commit that lands late', () => {
+  async function prepare() {
+    const stream = createStream(nats);
+    const log = await stream.open();
+    const { client } = await administer(nats);
+    const publish = (text: string) => client.publish(`${stream.name}.log.commit`, text);
+    const land = (tag: string, basis: number, name: string, session: string, seq: number) => {
+      const events = [wire(session, seq)];
+      const batch = {
+        sender: name,
+        sessions: [session],
+        admissions: ['admitted'],
+        events,
+      } as const;
+      const commit: Commit = { basis, batches: [batch] };
+      return publish(
+        `${JSON.stringify({ type: 'commit', tag })}\n${encodeCommit(commit).toString()}`,
+      );
+    };
+    return { stream, log, watched: watchIds(log), publish, land };
+  }
+
+  it('is void if it conflicts with any message that its writer missed, for every reader', async () => {
+    const { stream, log, watched, land } = await prepare();
+    await land('01', 0, 'ada', 'a', 0);
+    await land('01', 0, 'ada', 'a', 0);
+    await land('03', 0, 'kim', 'a', 1);
+    // The message that it conflicts with is void itself.
+    await land('04', 2, 'ada', 'a', 2);
+    await land('05', 0, 'kim', 'k', 0);
+    await land('06', 4, 'kim', 'k', 0);
+    await land('07', 99, 'kim', 'future', 0);
+    await land('08', 3, 'ada', 'a', 3);
+    await log.sync();
+
+    const late = await stream.open();
+    expect([watched, await readIds(late)]).toEqual(Array(2).fill(['a-0', 'k-0', 'a-3']));
+    expect(await readIds(late, 3 * SLOTS)).toEqual(['k-0', 'a-3']);
+    expect(await late.findOwner('a')).toBe('ada');
+  });
+
+  it('is void after more than 4,096 messages', async () => {
+    const { stream, log, watched, publish, land } = await prepare();
+    await Promise.all(range(4096).map(() => publish('not ours')));
+    await land('01', 0, 'ada', 'in-time', 0);
+    await land('02', 0, 'ada', 'too-late', 0);
+    await log.sync();
+    expect([watched, await readIds(await stream.open())]).toEqual([['in-time-0'], ['in-time-0']]);
+  });
+
+  it('is a gap if it is damaged', async () => {
+    const { log, publish } = await prepare();
+    await log.append([wire('s', 0)]);
+    await publish('{"type":"commit","tag":"01"}\n{');
+    await log.append([wire('s', 1)]);
+    expect(await readIds(log)).toEqual(['s-0', 'gap', 's-1']);
+  });
+});
+
+describe('retention', () => {
+  it('by size gives old cursors a gap, and keeps bookmarks', async () => {
+    const stream = createStream(nats, { maxBytes: 100_000 });
+    const old = await stream.open();
+    await old.append([wire('quiet', 0)], ADA);
+    const [cursor, offset] = [old.cursor(), old.offset()];
+    await old.setBookmark('link', 'here');
+    const ids = await fill(old, 30);
+
+    for (const log of [old, await stream.open()]) {
+      expect(await log.resolveCursor(cursor)).toEqual({ offset, hasGap: true });
+      expect(await readIds(log, offset)).toEqual(['gap', ...ids.slice(-9)]);
+      expect(await log.bookmark('link')).toBe('here');
+      expect(await log.findOwner('quiet')).toBeUndefined();
+      expect(await log.findOriginal(wire('quiet', 0))).toBeUndefined();
+    }
+  });
+
+  it('by age can empty the stream, and the latest cursor still has no gap', async () => {
+    const stream = createStream(nats);
+    const old = await stream.open();
+    await old.append([wire('s', 0)], ADA);
+    const [cursor, offset] = [old.cursor(), old.offset()];
+    await stream.open({ retentionMs: 1000 });
+    await expect.poll(() => old.findOwner('s'), PATIENT).toBeUndefined();
+
+    const late = await stream.open();
+    expect(late.offset()).toBe(offset);
+    await late.append([wire('s', 1)], KIM);
+    expect(await late.resolveCursor(cursor)).toEqual({ offset, hasGap: false });
+    expect(await readIds(late, offset)).toEqual(['s-1']);
+  });
+});
+
+it('starts over if the stream is replaced, and refuses its cursors and bookmarks', async () => {
+  const stream = createStream(nats);
+  const old = await stream.open();
+  await old.append([wire('s', 0)], ADA);
+  await old.setBookmark('link', 'here');
+  const cursor = old.cursor();
+  const onReset = vi.fn();
+  old.onReset(onReset);
+
+  await (await administer(nats)).streams.delete(stream.name);
+  const late = await stream.open();
+  for (const seq of [5, 6]) await late.append([wire('s', seq)], KIM);
+  await old.sync();
+  expect(onReset).toHaveBeenCalled();
+  expect([await old.resolveCursor(cursor), await old.bookmark('link')]).toEqual([
+    undefined,
+    undefined,
+  ]);
+  expect([await old.findOwner('s'), await readIds(old)]).toEqual(['kim', ['s-5', 's-6']]);
+});
+
+it("leaves another program's stream alone", async () => {
+  const stream = createStream(nats);
+  const { streams } = await administer(nats);
+  await streams.add({ name: stream.name });
+  await expect(stream.open()).rejects.toThrow('belongs to another program');
+  expect((await streams.info(stream.name)).config.max_age).toBe(0);
+});
+
+it('lets a follower take over from a process that has lost its connection', async () => {
+  const stream = createStream(nats);
+  const opens = vi.spyOn(Connection, 'open');
+  onTestFinished(() => opens.mockRestore());
+  const [a, b] = [await stream.open(), await stream.open()];
+  const handled: string[] = [];
+  const signals: AbortSignal[] = [];
+  const follow = (log: EventLog, name: string) => {
+    const handler: Parameters<typeof followLog>[2] = ({ events, signal }) => {
+      expect(signals.filter((other) => other !== signal && !other.aborted)).toEqual([]);
+      signals.push(signal);
+      handled.push(...events.map(({ event }) => `${name} ${event.id}`));
+    };
+    const follower = followLog(log, 'export', handler, { onError: () => undefined });
+    onTestFinished(() => follower.close());
+  };
+  follow(a, 'a');
+  await b.append([wire('s', 0)]);
+  await expect.poll(() => b.bookmark('follow:export')).toBe(String(b.offset()));
+  follow(b, 'b');
+
+  await (opens.mock.settledResults[0]?.value as Connection).close();
+  await b.append([wire('s', 1)]);
+  await expect.poll(() => handled, PATIENT).toEqual(['a s-0', 'b s-1']);
+});
