@@ -12,16 +12,16 @@ const REPLANNED = `${INDEX_SCANS} SET plan_cache_mode = force_custom_plan`;
 const BY_SESSION = `${REPLANNED} SET enable_sort = off`;
 
 /**
- * - `are_stored` says which of some Events are stored between two offsets.
+ * - `locate` returns the offset of each of some Events within a range, or 0 if it isn't there.
  * - `highest` returns the highest position that a session still has, or NULL.
  * - `find_offsets` returns the offsets in (`after`, `up_to`] of the sessions with one of the names
  *   and a type in one of the categories, where NULL allows any. It stops after `max_count`.
  */
 const LOOKUPS = `
-  CREATE OR REPLACE FUNCTION aepkit.are_stored(id_keys uuid[], source_keys uuid[], first bigint, last bigint) RETURNS boolean[] ${REPLANNED} AS $$
+  CREATE OR REPLACE FUNCTION aepkit.locate(id_keys uuid[], source_keys uuid[], first bigint, last bigint) RETURNS bigint[] ${REPLANNED} AS $$
   BEGIN
     RETURN ARRAY(
-      SELECT (SELECT true FROM aepkit.events WHERE id_key = given.id_key AND source_key = given.source_key AND pos BETWEEN first AND last LIMIT 1) IS TRUE
+      SELECT coalesce((SELECT pos FROM aepkit.events WHERE id_key = given.id_key AND source_key = given.source_key AND pos BETWEEN first AND last LIMIT 1), 0)
       FROM unnest(id_keys, source_keys) AS given (id_key, source_key)
     );
   END $$;
@@ -45,30 +45,33 @@ const LOOKUPS = `
 `;
 
 /**
- * Says which Events are stored already. Each is looked for among the last `partition_size` offsets.
- * One that isn't above its session's `peak` may have been resent, so the rest of that session's
- * span is searched too.
+ * Returns the offset at which each Event is stored already, or 0. All are looked for among the last
+ * `partition_size` offsets. The rest of a session is only searched for Events that could be there:
+ * those that aren't above its `peak`, and those without a position whose `time` is old enough,
+ * allowing for a clock that's a minute fast.
  */
-const FIND_DUPLICATES = `
-  CREATE OR REPLACE FUNCTION aepkit.find_duplicates(
-    h aepkit.head, id_keys uuid[], source_keys uuid[], name_keys uuid[], epochs bigint[], seqs bigint[], OUT is_stored boolean[]
+const FIND_ORIGINALS = `
+  CREATE OR REPLACE FUNCTION aepkit.find_originals(
+    h aepkit.head, id_keys uuid[], source_keys uuid[], name_keys uuid[], epochs bigint[], seqs bigint[], times bigint[], OUT originals bigint[]
   ) ${FUNCTION} AS $$
-  DECLARE horizon bigint := h.pos - h.partition_size; resent record; was_stored boolean[];
+  DECLARE horizon bigint := h.pos - h.partition_size; resent record; older bigint[];
   BEGIN
-    is_stored := aepkit.are_stored(id_keys, source_keys, horizon + 1, h.capacity);
+    originals := aepkit.locate(id_keys, source_keys, horizon + 1, h.capacity);
     FOR resent IN
       SELECT * FROM (
-        SELECT name_key, min(ARRAY[epoch, seq]) AS lowest, array_agg(n) AS numbers, array_agg(id_key) AS ids, array_agg(source_key) AS sources
-        FROM unnest(id_keys, source_keys, name_keys, epochs, seqs, is_stored) WITH ORDINALITY AS given (id_key, source_key, name_key, epoch, seq, is_recent, n)
-        WHERE horizon > 0 AND seq IS NOT NULL AND NOT is_recent GROUP BY name_key, source_key
+        SELECT name_key, min(CASE WHEN seq IS NULL THEN '{-1,-1}' ELSE ARRAY[epoch, seq] END) AS lowest,
+          array_agg(n) AS numbers, array_agg(id_key) AS ids, array_agg(source_key) AS sources
+        FROM unnest(id_keys, source_keys, name_keys, epochs, seqs, times, originals) WITH ORDINALITY AS given (id_key, source_key, name_key, epoch, seq, time, original, n)
+        WHERE horizon > 0 AND original = 0
+          AND (seq IS NOT NULL OR time < (SELECT extract(epoch FROM at + '1 minute') * 1000 FROM aepkit.commits WHERE pos >= horizon ORDER BY pos LIMIT 1))
+        GROUP BY name_key, source_key
       ) AS run, LATERAL (
-        SELECT min(first_pos) AS first, least(max(max_pos), horizon) AS last FROM aepkit.sessions
-        WHERE name_key = run.name_key AND source IS NOT NULL AND (peak IS NULL OR peak >= lowest)
+        SELECT min(first_pos) AS first, least(max(max_pos), horizon) AS last FROM aepkit.sessions WHERE name_key = run.name_key AND (peak IS NULL OR peak >= lowest)
       ) AS span WHERE first <= horizon
     LOOP
-      was_stored := aepkit.are_stored(resent.ids, resent.sources, resent.first, resent.last);
-      FOR i IN 1 .. cardinality(was_stored) LOOP
-        is_stored[resent.numbers[i]] := was_stored[i];
+      older := aepkit.locate(resent.ids, resent.sources, resent.first, resent.last);
+      FOR i IN 1 .. cardinality(older) LOOP
+        originals[resent.numbers[i]] := older[i];
       END LOOP;
     END LOOP;
   END $$;
@@ -115,7 +118,7 @@ const COMMIT = `
     OUT taken bigint[], OUT admissions text[], OUT commit_tag uuid, OUT previous_tag uuid
   ) ${FUNCTION} AS $$
   DECLARE h aepkit.head; e record; s aepkit.sessions; anchor record; checked uuid; deleted_at bigint; part text;
-    is_known boolean[]; adopted bigint[]; number bigint; pending aepkit.events[]; stored int := 0; total int := cardinality(jsons);
+    originals bigint[]; adopted bigint[]; number bigint; pending aepkit.events[]; stored int := 0; total int := cardinality(jsons);
   BEGIN
     SELECT * INTO h FROM aepkit.head FOR UPDATE;
     SELECT array_agg(n) FILTER (WHERE first.sender <> '${UNKNOWN}' OR NOT adopts), array_agg(n) INTO taken, adopted
@@ -134,10 +137,10 @@ const COMMIT = `
       INSERT INTO aepkit.partitions VALUES (part, h.capacity + 1, h.capacity + h.partition_size);
       h.capacity := h.capacity + h.partition_size;
     END LOOP;
-    is_known := aepkit.find_duplicates(h, id_keys, source_keys, name_keys, epochs, seqs);
-    FOR e IN SELECT *, h.pos + n AS pos, NULL::bigint AS session, NULL::int AS kind, n > min(n) OVER (PARTITION BY id_key, source_key) OR is_stored AS is_duplicate
-      FROM unnest(id_keys, source_keys, name_keys, sources, names, epochs, seqs, times, types, is_known)
-      WITH ORDINALITY AS given (id_key, source_key, name_key, source, name, epoch, seq, time, type, is_stored, n) ORDER BY n
+    originals := aepkit.find_originals(h, id_keys, source_keys, name_keys, epochs, seqs, times);
+    FOR e IN SELECT *, h.pos + n AS pos, NULL::bigint AS session, NULL::int AS kind, n > min(n) OVER (PARTITION BY id_key, source_key) OR original > 0 AS is_duplicate
+      FROM unnest(id_keys, source_keys, name_keys, sources, names, epochs, seqs, times, types, originals)
+      WITH ORDINALITY AS given (id_key, source_key, name_key, source, name, epoch, seq, time, type, original, n) ORDER BY n
     LOOP
       admissions[e.n] := 'duplicate';
       IF e.name_key IS DISTINCT FROM checked THEN
@@ -251,4 +254,4 @@ const UPKEEP = `
   END $$;
 `;
 
-export const FUNCTIONS: string = LOOKUPS + FIND_DUPLICATES + STORE + COMMIT + UPKEEP;
+export const FUNCTIONS: string = LOOKUPS + FIND_ORIGINALS + STORE + COMMIT + UPKEEP;

@@ -25,7 +25,7 @@ const COST = `SELECT
 const at = (session: string, seq: number | undefined, more = {}) =>
   buildWire({ id: `${session}:${seq}`, session, seq, ...more });
 const command = (session: string, id: string) =>
-  at(session, undefined, { id, type: 'control.cancel' });
+  at(session, undefined, { id, type: 'control.cancel', time: new Date().toISOString() });
 const after = (...sessions: string[]): ReplayFrom => ({
   type: 'positions',
   positions: sessions.map((session) => ({ session, epoch: 0, seq: 0 })),
@@ -90,7 +90,7 @@ describe('a full log in PostgreSQL (needs an installed server)', { timeout: 240_
 
   it('with 300 partitions and 21,000 sessions, a statement touches only a few', async () => {
     await fill();
-    await db.read('ANALYZE');
+    await db.read("UPDATE aepkit.commits SET at = now() - interval '1 hour'; ANALYZE");
     const { query, cheaply } = createMeter();
     const log = await cheaply('startup', () => openThrough(query));
     const recent = { type: 'offset', offset: (PARTITIONS - 2) * PARTITION_SIZE } as const;
@@ -140,22 +140,32 @@ describe('a full log in PostgreSQL (needs an installed server)', { timeout: 240_
     expect(await db.read('SELECT FROM aepkit.partitions')).toHaveLength(PARTITIONS - 1);
   });
 
-  it("an Event with a position is a duplicate while it's kept, and others for ten million offsets", async () => {
+  it("a resent Event of a session is a duplicate while it's kept, and others for ten million offsets", async () => {
     const log = await open();
-    const [first, second] = [command('a', 'first'), command('a', 'second')];
-    const kept = [at('a', 0), at('a', 1), at('b', 5, { epoch: 1 })];
-    await log.append([...kept, first, second]);
-    await skipTo(PARTITION_SIZE + 4);
-    await log.sync();
-    expect(await log.findOriginal(first)).toBeUndefined();
-    expect(await log.findOriginal(second)).toBeDefined();
-    expect(await log.append([first, second, at('a', 2), at('b', 4), ...kept])).toEqual([
-      'admitted',
-      'duplicate',
-      'admitted',
-      'admitted',
-      ...kept.map(() => 'duplicate'),
+    const loose = (id: string) =>
+      buildWire({
+        id,
+        session: undefined,
+        seq: undefined,
+        run: undefined,
+        type: 'agent.heartbeat',
+      });
+    const commands = [command('a', 'stop'), command('unknown', 'halt')];
+    const kept = [at('a', 0), at('a', 1), at('b', 5, { epoch: 1 }), ...commands];
+    await log.append([...kept, loose('first'), loose('second')]);
+    await skipTo(PARTITION_SIZE + kept.length + 1);
+
+    const resent = [loose('first'), loose('second'), ...commands];
+    const originals = await Promise.all(resent.map(log.findOriginal));
+    expect(originals.map((each) => each?.wire?.event.id)).toEqual([
+      undefined,
+      'second',
+      'stop',
+      'halt',
     ]);
+    expect(
+      await log.append([loose('first'), loose('second'), at('a', 2), at('b', 4), ...kept]),
+    ).toEqual(['unbuffered', 'duplicate', 'admitted', 'admitted', ...kept.map(() => 'duplicate')]);
   });
 
   it("a command is replayed and keeps its session, though it's partitions after the last Event", async () => {
