@@ -1,5 +1,5 @@
 import { LogError } from '@aepkit/hub/durable';
-import { delay, errorMessage, ignoreErrors, systemTimers } from '@aepkit/utils';
+import { delay, errorMessage, ignoreErrors, succeeds, systemTimers, within } from '@aepkit/utils';
 import {
   type ApiError,
   JetStreamApiCodes,
@@ -150,6 +150,7 @@ export class Connection {
 
   async close(): Promise<void> {
     this.#closing.abort();
+    await within(systemTimers, POLL_MS, succeeds(this.nats.flush()));
     await this.nats.close();
   }
 

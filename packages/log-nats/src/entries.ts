@@ -8,7 +8,7 @@ import { dedupeKey } from '@aepkit/envelope';
 import { LogError } from '@aepkit/hub/durable';
 import { BoundedMap } from '@aepkit/utils';
 
-import { type Commit, decodeCommit, readContent, readLabel } from './format.js';
+import { type Commit, decodeCommit, NO_TAG, readContent, readLabel } from './format.js';
 import type { Stream } from './stream.js';
 
 /** A commit is void if its writer had missed more than this. Part of the format. */
@@ -36,7 +36,12 @@ export interface Entry extends Footprint {
   readonly commit?: Commit;
 }
 
-const BLANK: Footprint = { tag: '0', weight: MESSAGE_WEIGHT, keys: new Set(), claims: new Map() };
+const BLANK: Footprint = {
+  tag: NO_TAG,
+  weight: MESSAGE_WEIGHT,
+  keys: new Set(),
+  claims: new Map(),
+};
 
 /** Reads the stream, and tells valid commits from void ones. */
 export class Entries {
@@ -89,7 +94,7 @@ export class Entries {
     if (label?.type !== 'commit') {
       const type = label?.type === 'snapshot' ? 'snapshot' : 'other';
       this.#footprints.set(String(seq), BLANK, BLANK.weight);
-      return { ...BLANK, seq, type, tag: label?.tag ?? BLANK.tag };
+      return { ...BLANK, seq, type, tag: label?.tag ?? NO_TAG };
     }
 
     const { tag } = label;

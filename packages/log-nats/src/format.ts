@@ -12,6 +12,9 @@ import type { Stream, Subject } from './stream.js';
 /** Message `n` has the offsets up to `n * SLOTS`, so they're the same in every process. */
 export const SLOTS = 10_000;
 
+/** Stands for the tag of a message that's missing, or isn't ours. */
+export const NO_TAG = '0';
+
 const NEWLINE = 10;
 
 export interface Label {

@@ -5,7 +5,7 @@ import { coalesced, delay, systemTimers, Wakeup, within } from '@aepkit/utils';
 import { PATIENCE_MS, POLL_MS } from './connection.js';
 import { Entries, type Entry } from './entries.js';
 import { closedError, unavailable } from './errors.js';
-import { readContent, readLabel, SLOTS } from './format.js';
+import { NO_TAG, readContent, readLabel, SLOTS } from './format.js';
 import type { Settings } from './options.js';
 import type { Stream } from './stream.js';
 import { NO_SNAPSHOT, type Snapshot, View } from './view.js';
@@ -41,7 +41,7 @@ export class Reader {
   /** Resolves once every message that any process had been acknowledged has been applied. */
   readonly sync: () => Promise<void> = coalesced(async () => {
     const last = await this.#look();
-    await this.until(() => this.view.seq >= last && !this.stream.isInDoubt);
+    await this.until(() => this.view.seq >= last && this.stream.doubts === 0);
   });
 
   /** Waits for a condition that reading will bring about. */
@@ -75,27 +75,28 @@ export class Reader {
   async #has(seq: number, tag: string): Promise<boolean> {
     if (seq === 0) return true;
     const data = await this.stream.get(seq);
-    if (data !== undefined) return (readLabel(data)?.tag ?? '0') === tag;
-    return seq < (await this.stream.connection.retry(() => this.stream.bounds())).first;
+    if (data !== undefined) return (readLabel(data)?.tag ?? NO_TAG) === tag;
+    const { first, last } = await this.stream.bounds();
+    return seq < first || (tag === NO_TAG && seq <= last);
   }
 
   /** Returns the stream's last sequence number. */
   async #look(): Promise<number> {
     const { view } = this;
     const { seq } = view;
-    const { id, last } = await this.stream.connection.retry(() => this.stream.bounds());
+    const { id, last } = await this.stream.bounds();
     if (view === this.view && (id !== view.streamId || last < seq)) this.stream.doubt();
     return last;
   }
 
   async #read(): Promise<void> {
     const { stream, view } = this;
-    if (stream.isInDoubt) return await this.#verify();
+    if (stream.doubts > 0) return await this.#verify();
     if (view.seq >= stream.last) return await stream.changed.wait();
     for await (const entry of this.entries.read(view.seq + 1, stream.last)) {
       // Without a message, the view may lack owners. The latest snapshot has them.
       if (entry.type === 'lost') return await this.#reset();
-      if (this.stream.isInDoubt) return;
+      if (this.stream.doubts > 0) return;
       view.apply(entry);
       for (const listener of this.entryListeners) listener(entry);
       this.#progress.wake();
@@ -104,11 +105,11 @@ export class Reader {
 
   async #verify(): Promise<void> {
     const { stream, view } = this;
-    const { id, last } = await stream.connection.retry(() => stream.bounds());
+    const { doubts } = stream;
+    const { id } = await stream.bounds();
     if (id !== view.streamId || !(await this.#has(view.seq, view.tag))) return await this.#reset();
     this.entries.forget();
-    stream.last = last;
-    stream.isInDoubt = false;
+    stream.doubts -= doubts;
     this.#progress.wake();
   }
 
@@ -123,7 +124,7 @@ export class Reader {
 /** Reads the latest snapshot, and every message from the start of its window. */
 async function loadView(stream: Stream, entries: Entries, settings: Settings): Promise<View> {
   const snapshot = await readSnapshot(stream);
-  const { id, first, last } = await stream.connection.retry(() => stream.bounds());
+  const { id, first, last } = await stream.bounds();
   const view = new View(id, snapshot, first, settings);
   for await (const entry of entries.read(view.seq + 1, last)) view.apply(entry);
   return view;

@@ -71,7 +71,7 @@ async function* readRows(
   { offset, skipEvicted = false }: OffsetFrom,
   upTo: LogOffset,
 ): AsyncGenerator<{ seq: number; rows?: ReturnType<typeof toRows> }> {
-  const findFirst = async () => (await stream.connection.retry(() => stream.bounds())).first;
+  const findFirst = async () => (await stream.bounds()).first;
   const first = Math.max(Math.floor(offset / SLOTS) + 1, skipEvicted ? await findFirst() : 0);
   let hasStarted = false;
   for await (const { seq, type, commit } of entries.read(first, Math.ceil(upTo / SLOTS))) {

@@ -37,9 +37,9 @@ export class Stream {
   last = 0;
   /** The lowest one that retention had left at the last look. */
   first = 1;
-  /** Whether the stream may have lost messages unnoticed. Whoever checks that clears it. */
-  isInDoubt = false;
-  /** Wakes when `last` or `isInDoubt` may have changed. */
+  /** Signs that the stream may have lost messages. Whoever checks that subtracts them. */
+  doubts = 0;
+  /** Wakes when `last` or `doubts` may have changed. */
   readonly changed: Wakeup = new Wakeup();
   readonly connection: Connection;
   readonly #name: string;
@@ -54,7 +54,7 @@ export class Stream {
         else this.#receive(Number(message.headers?.get('Nats-Sequence')), message.data);
       },
     });
-    // Only servers that have stopped can lose messages, and that ends every connection.
+    // The servers may have lost power, and with it their last messages.
     connection.reconnectListeners.add(() => this.doubt());
   }
 
@@ -94,12 +94,13 @@ export class Stream {
     return (await connection.retry(publish)).seq;
   }
 
-  /** Asks once. Throws unless the answer is from a leader that can't have been replaced yet. */
+  /** Only accepts the answer of a leader that can't have been replaced yet. */
   async bounds(): Promise<Bounds> {
-    const { config, state, cluster } = await this.connection.manager.streams
-      .info(this.#name)
-      .catch((error: unknown) => Promise.reject(unavailable(error)));
-    if (!hasQuorum(cluster, config.num_replicas)) throw unavailable();
+    const { config, state } = await this.connection.retry(async () => {
+      const info = await this.connection.manager.streams.info(this.#name);
+      if (!hasQuorum(info.cluster, info.config.num_replicas)) throw unavailable();
+      return info;
+    });
     const [, id = ''] = DESCRIPTION.exec(config.description ?? '') ?? [];
     this.first = state.messages === 0 ? state.last_seq + 1 : state.first_seq;
     this.reach(state.last_seq);
@@ -114,7 +115,8 @@ export class Stream {
 
   doubt(): void {
     this.#recent.clear();
-    this.isInDoubt = true;
+    this.last = 0;
+    this.doubts += 1;
     this.changed.wake();
   }
 

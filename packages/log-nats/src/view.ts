@@ -7,7 +7,7 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { BoundedMap, Fifo } from '@aepkit/utils';
 
 import type { Entry } from './entries.js';
-import { type Batch, type Commit, SLOTS } from './format.js';
+import { type Batch, type Commit, NO_TAG, SLOTS } from './format.js';
 import type { Settings } from './options.js';
 
 const MAX_OWNERS = 100_000;
@@ -34,7 +34,7 @@ export class View {
   readonly streamId: string;
   /** The last message that has been applied. */
   seq: number;
-  tag = '0';
+  tag: string = NO_TAG;
   /** The last message that reported a loss. */
   lastLoss: number;
   /** The weight of the messages since the last snapshot. */

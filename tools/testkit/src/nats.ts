@@ -34,6 +34,8 @@ export interface NatsMember {
   readonly name: string;
   readonly url: string;
   readonly port: number;
+  /** Where it keeps its data. */
+  readonly folder: string;
   /** Undefined while it isn't running. */
   readonly pid: number | undefined;
   /** The end of its log. */
@@ -157,6 +159,7 @@ jetstream { store_dir: ${JSON.stringify(join(folder, name))} }\n${config}\n`,
     name,
     url: `nats://127.0.0.1:${port}`,
     port,
+    folder: join(folder, name),
     get pid() {
       return child?.pid;
     },
