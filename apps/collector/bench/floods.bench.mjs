@@ -130,7 +130,7 @@ try {
     const records = await createRecords(count);
     await measure(`15 MB in ${count} hook records`, post('/hooks/claude-code', records));
   }
-  await measure('50 overviews', readOften('/api/sessions/1/overview'));
+  await measure('50 conversations', readOften('/api/sessions/1/conversation'));
   await measure('50 reports over 399 days', readOften(`/api/insights?since=${since}`));
   await measure('100 streams', openStreams());
 

@@ -221,21 +221,12 @@ it('each route answers as the description says', async () => {
   );
   const session = { sessionId: 1 };
   expect((await get('sessions', 'folder=~/code')).sessions).toHaveLength(1);
-  for (const name of ['', '/overview']) {
-    await get(`sessions/{sessionId}${name}`, undefined, session);
-  }
+  await get('sessions/{sessionId}', undefined, session);
   for (const table of ['turns', 'calls', 'requests']) {
     expect((await get(`sessions/{sessionId}/${table}`, undefined, session)).rows).not.toHaveLength(
       0,
     );
   }
-  const { rows } = await get('sessions/{sessionId}/turns/{turn}/rows', undefined, {
-    ...session,
-    turn: 1,
-  });
-  expect(new Set((rows as unknown as { kind: string }[]).map(({ kind }) => kind))).toEqual(
-    new Set(['call', 'fold', 'pause', 'gap', 'request']),
-  );
   await get('sessions/{sessionId}/events/{id}', undefined, { ...session, id: 'e5' });
   await get('sessions/{sessionId}/calls/{call}', undefined, { ...session, call: 4 });
   for (const name of ['conversation', 'markdown', 'files', 'edits']) {

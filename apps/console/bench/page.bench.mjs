@@ -87,8 +87,6 @@ function events(session, from, count, time) {
   return lines;
 }
 
-const CALLS_SCROLLER = `document.querySelector('[aria-label="Tool calls"]').parentNode.parentNode`;
-
 const REMARKS = [
   'The route drops the reason, so I store it in `refunds.ts` now. The **queue** needs a fixed one.',
   'Three places write a refund:\n\n| File | Change |\n| - | - |\n| `routes.ts` | store it |\n| `queue.ts` | set it |',
@@ -288,9 +286,8 @@ try {
       await page.evaluate(`(async () => {
       const from = performance.now();
       const link = [...document.querySelectorAll('[data-row]')].find((row) => row.textContent.includes('Step 0 of long'));
-      link.search = '?tab=timeline';
       link.click();
-      while (document.querySelectorAll('[aria-posinset] a').length < 5) await new Promise(requestAnimationFrame);
+      while (document.querySelector('[data-item]') === null) await new Promise(requestAnimationFrame);
       return performance.now() - from;
     })()`),
     );
@@ -300,39 +297,13 @@ try {
     atMost: 500,
     note: `the first time ${opens[0].toFixed(0)} ms`,
   });
-  const jumps = await page.evaluate(`(async () => {
-    const flow = ${CALLS_SCROLLER};
-    const times = [];
-    for (let n = 0; n < 20; n += 1) {
-      const from = performance.now();
-      flow.scrollTop = ((n * 7919) % 1000) / 1000 * (flow.scrollHeight - flow.clientHeight);
-      const isThere = () => document.elementFromPoint(700, 500)?.closest('[data-row]') != null;
-      do await new Promise(requestAnimationFrame); while (!isThere() && performance.now() - from < 3000);
-      times.push(performance.now() - from);
-    }
-    return times.sort((a, b) => a - b);
-  })()`);
-  row('page: jump by the scrollbar, p95', jumps[18], {
-    unit: 'ms',
-    atMost: 150,
-    note: `median ${jumps[10].toFixed(0)} ms`,
-  });
-
-  await page.evaluate(`(async () => {
-    const flow = ${CALLS_SCROLLER};
-    // One step for each window of 200 rows.
-    for (let top = 0; top < flow.scrollHeight; top += 6000) {
-      flow.scrollTop = top;
-      do await new Promise(requestAnimationFrame); while (document.elementFromPoint(700, 500)?.closest('[data-row]') == null);
-    }
-  })()`);
   const cdp = await page.context().newCDPSession(page);
   // CPU time stays meaningful on a busy machine.
   await cdp.send('Performance.enable', { timeDomain: 'threadTicks' });
   const metric = async (name) =>
     (await cdp.send('Performance.getMetrics')).metrics.find((each) => each.name === name).value;
   await cdp.send('HeapProfiler.collectGarbage');
-  row('page: memory after scrolling', (await metric('JSHeapUsedSize')) / 1024 ** 2, {
+  row('page: memory with that session open', (await metric('JSHeapUsedSize')) / 1024 ** 2, {
     unit: 'MB',
     atMost: 60,
   });
@@ -347,38 +318,12 @@ try {
     return (100 * ((await metric('TaskDuration')) - before)) / ((performance.now() - from) / 1000);
   };
   row('page: idle', await busy(pause(SECONDS * 1000)), { unit: '% of a core', atMost: 1 });
-  await page.evaluate(`${CALLS_SCROLLER}.scrollTop = 1e9`);
   const live = underLoad(pause(SECONDS * 1000));
   row(`page: live at ${PER_SECOND.toLocaleString('en')} Events a second`, await busy(live), {
     unit: '% of a core',
     atMost: 20,
     note: await live,
   });
-  const lastShown = Number(
-    await page.locator('[aria-posinset]').last().getAttribute('aria-posinset'),
-  );
-  row(
-    'page: age of the last row under that load',
-    (1000 * Math.max(0, nextSeq - 2 * lastShown)) / PER_SECOND,
-    { unit: 'ms' },
-  );
-
-  await page.mouse.move(700, 500);
-  await page.mouse.wheel(0, -100);
-  await pause(1000);
-  const visibleRow = () =>
-    page.evaluate(`Number(document.elementFromPoint(700, 300).closest('li')?.ariaPosInSet ?? 0)`);
-  const before = await visibleRow();
-  // Counts, bars and the overview grow, as they should. Rows must stay.
-  await page.evaluate(`globalThis.shifts = 0; new PerformanceObserver((list) => {
-    shifts += list.getEntries().filter(({ sources }) => sources.some(({ node }) => node?.matches?.('[data-list], [aria-posinset], [data-row]'))).length;
-  }).observe({ type: 'layout-shift' })`);
-  const scrolledRate = await underLoad(pause(size(5000, 250)));
-  row(
-    'page: rows that move under that load, one notch up',
-    (await page.evaluate('shifts')) + Math.abs((await visibleRow()) - before),
-    { unit: 'rows', atMost: 0, note: scrolledRate },
-  );
 
   // The browser only reports key presses that take at least 16 ms.
   await page.evaluate(`globalThis.slowKeys = []; new PerformanceObserver((list) => {

@@ -147,7 +147,6 @@ try {
   await take('session', cart, 'Allow');
   await take('menu', cart, 'Allow', () => click('button', 'More actions'));
   await take('changes', `${cart}?tab=changes`, 'Rounds an amount');
-  await take('timeline', `${await pathOf('a1')}?tab=timeline&turn=5&call=290`, 'Same input');
   await take('sessions', '/sessions', 'Yesterday');
   await take('projects', '/sessions?group=project', 'Show all');
   await take('search', '/sessions?q=migrate', 'matches in');

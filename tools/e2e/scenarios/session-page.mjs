@@ -89,23 +89,16 @@ async function checkWithoutText(t, script) {
   await t.expect('a second session', async () => (await t.aep.sessions()).length, 2);
   const [{ sessionId }] = await t.aep.sessions();
   await t.page.goto(`${t.aep.url}/s/${sessionId}`);
-  await t.shows('the tab without text', 'role=navigation[name="Session"] >> [aria-current]', [
-    'Timeline',
-  ]);
-  await t.shows('the calls without text', 'role=list[name="Tool calls"]', [
-    /Read[^]*Bash[^]*Bash[^]*Rerun/,
-  ]);
+  await t.shows('the calls without text', CONVERSATION, [/Prompt 1[^]*Read[^]*Bash[^]*Done/]);
   await takePictures(t.page, 'without-text');
-  for (const tab of ['Conversation', 'Changes']) {
-    await follow(t, tab);
-    await t.shows(`${tab} without text`, 'role=main', [/Conversations aren’t being saved/]);
-  }
+  await follow(t, 'Changes');
+  await t.shows('Changes without text', 'role=main', [/Conversations aren’t being saved/]);
 }
 
 /** The view of a session, beside the terminal. */
 export const scenarios = [
   {
-    name: 'three-tabs',
+    name: 'conversation-and-changes',
     agents: ['claude'],
     expects:
       'The page shows conversation, calls and changes while the agent works, and saves them.',
@@ -142,9 +135,7 @@ export const scenarios = [
       t.finish('deploy.sh');
       await t.idle('Refunds store a reason now.');
       await t.shows('the answer', CONVERSATION, [/a reason now\.\s+Done in/]);
-      await follow(t, 'Timeline');
-      await t.shows('an allowed call', 'role=link[name=/deploy.sh/]', [/You allowed/]);
-      await takePictures(page, 'timeline');
+      await t.shows('an allowed call', step(/deploy.sh/), [/You allowed/]);
 
       await checkChanges(t);
       await checkCopies(t);

@@ -184,12 +184,11 @@ describe(
         ),
       );
       for (const { url } of [sqlite, writer]) await post(url, body, headers);
-      const rows = '/api/sessions/1/turns/1/rows';
+      const session = '/api/sessions/1';
       const expected = {
-        [`${rows}?only=asks`]: { total: 1 },
-        [`${rows}?only=slow,failed`]: { total: 2 },
-        [`${rows}?at=same-3`]: { from: 1 },
-        [`${rows}?at=same-4`]: { from: 2 },
+        [`${session}/requests`]: { rows: [{ number: 1 }] },
+        [`${session}/calls`]: { rows: [{ number: 1 }, { number: 2 }] },
+        [`${session}/conversation?at=same-4`]: { target: expect.any(Number) as unknown },
         '/api/facets?until=1600000000000': { agent: [{ sessions: 1 }] },
       };
       for (const [path, part] of Object.entries(expected)) {

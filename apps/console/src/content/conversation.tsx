@@ -83,7 +83,7 @@ function Prompt({ item, children }: { item: Item<'prompt'>; children: ComponentC
   return (
     <div class="prompt">
       <h2 class={isShort ? undefined : 'sr-only'}>
-        {isShort ? <Text text={text ?? 'This prompt wasn’t saved'} /> : `Prompt ${turn ?? 1}`}
+        {isShort && text !== null ? <Text text={text} /> : `Prompt ${turn ?? 1}`}
       </h2>
       {!isShort && <div class="markdown">{children}</div>}
       <time class="end small dim" title={new Date(time).toDateString()}>

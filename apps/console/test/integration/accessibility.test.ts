@@ -30,7 +30,6 @@ const VIEWS: readonly View[] = [
     opener: 'More actions',
   },
   { name: 'Changes', path: '/s/:cart?tab=changes', text: 'Rounds an amount' },
-  { name: 'Timeline', path: '/s/:a1?tab=timeline&turn=5&call=290', text: 'Same input' },
   { name: 'Sessions', path: '/sessions', text: 'Group by', opener: 'Outcome' },
   { name: 'Search', path: '/sessions?q=migrate&days=7', text: 'matches in' },
   { name: 'Insights', path: '/insights', text: 'Approved every time' },

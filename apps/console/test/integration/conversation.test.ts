@@ -1,10 +1,12 @@
 import { readFile } from 'node:fs/promises';
 
+import { MAX_PAGE_ROWS } from '@aepkit/api/client';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
 import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 
+import { createSampleWork, withoutText } from '../../scripts/sample-work.mjs';
 import { accessibilityIssues } from '../browser/support/accessibility.js';
 import type { TestCollector } from '../browser/support/collector.js';
 import { it } from '../browser/support/fixtures.js';
@@ -233,4 +235,60 @@ it('a long run of steps folds, opens on request, and is opened by a link into it
 
   await open(`${path}?call=200`);
   await expectVisible(page, 'echo 200');
+});
+
+it('a step pages through all of its calls', async ({ collector, open, page }) => {
+  const total = 30 + MAX_PAGE_ROWS + 1;
+  const reads = Array.from({ length: total }, (_, index) =>
+    call('Read', { file_path: `/f${index + 1}` }),
+  );
+  await open(await importSteps(collector, 'reader', [['run.started', {}], ...reads.flat()]));
+  await button(page, /^Read/).click();
+  await button(page, `Show ${MAX_PAGE_ROWS} more tool calls`).click();
+  await button(page, 'Show 1 more tool call').click();
+  await page.getByText(`/f${total}`, { exact: true }).waitFor();
+  expect(await page.locator('.step-content [data-row]').count()).toBe(total);
+  expect(await button(page, /^Show/).count()).toBe(0);
+});
+
+it('a link to a call in a tab that no longer exists leads to it, whatever its payload', async ({
+  collector,
+  open,
+  page,
+  problems,
+}) => {
+  const tool = { name: 'constructor', call_id: 'c' };
+  const path = await importSteps(collector, 'odd', [
+    ['run.started', { prompt: 'Be odd' }],
+    [
+      'tool.requested',
+      { tool, args_redacted: { old_string: 'old', new_string: 'x'.repeat(100_000) } },
+    ],
+    ['tool.failed', { tool, error: { message: { is: 'no string' } } }],
+  ]);
+  await open(`${path}?tab=timeline&turn=1&call=1&only=failed`);
+  await thread(page).locator('[aria-current] button').click();
+  await page.getByText(/^Show 96,0\d\d more characters/).waitFor();
+  expect(problems).toEqual([]);
+});
+
+it('a session without text shows its turns and calls, and leads to the setting', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await collector.import(withoutText(createSampleWork(), 'a1'));
+  await open(`/s/${await collector.idOf('bare-a1')}`);
+  await role(page, 'heading', 'Prompt 5').waitFor();
+  await button(page, /Bash.*Failed.*\ds/)
+    .last()
+    .waitFor();
+  expect(await page.evaluate('document.body.innerText')).not.toMatch(/undefined|null|NaN|\[object/);
+  await page.screenshot({ path: '/tmp/page-notext.png' });
+  await link(page, 'Open Privacy settings').click();
+  await role(page, 'radio', 'Save conversations').waitFor();
+
+  await collector.import(withoutText(createSampleWork(), 'd4'));
+  await open(`/s/${await collector.idOf('bare-d4')}?tab=changes`);
+  await role(page, 'heading', 'Conversations aren’t being saved').waitFor();
 });

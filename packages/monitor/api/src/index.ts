@@ -40,7 +40,6 @@ export { type Deleted } from './routes/storage.js';
 export { ROUTES, type Routes } from './routes/table.js';
 export { type Abilities } from './routes/commands.js';
 export { type Terminal } from './routes/terminal.js';
-export { type RowFilter, type Timeline, type TurnRow, type TurnRows } from './routes/timeline.js';
 export {
   type FoundTranscripts,
   type ImportProgress,

@@ -9,7 +9,7 @@ export { SearchWords } from './search-words.js';
 export type { Deleted } from './deletion.js';
 export type { Derived } from './derive.js';
 export type { HistoryErrorCode } from './errors.js';
-export type { EventGap, EventQuery, StoredEvent } from './event-queries.js';
+export type { EventQuery, StoredEvent } from './event-queries.js';
 export type { History, HistoryReader, HistoryStats } from './history.js';
 export type { HistoryOptions } from './options.js';
 export type { ReadOnlyHistory } from './read-history.js';

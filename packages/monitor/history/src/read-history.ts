@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { type Database, openReader, openWriter } from './database.js';
 import { type DeriveGoal, deriveSome, isDerived } from './derive.js';
 import { classifyError, HistoryError, withFileErrors } from './errors.js';
-import { findEvent, findGaps, scanEvents } from './event-queries.js';
+import { findEvent, scanEvents } from './event-queries.js';
 import { fileSize } from './files.js';
 import type { HistoryReader } from './history.js';
 import { SCHEMA_VERSION } from './migrations.js';
@@ -86,7 +86,6 @@ export function createQueries(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
     deletedPosition: (session) => reader.read(() => deletedPosition(db, session)),
     event: (source, id) => reader.read(() => findEvent(db, source, id)),
     has: (source, id) => reader.read(() => findEvent(db, source, id) !== undefined),
-    gaps: (session) => reader.read(() => findGaps(db, session)),
     events: (query) => reader.items(scanEvents(db, query), ({ json }) => json.length),
     usage: (query) => reader.items(scanUsage(db, query)),
     waits: (query) => reader.items(scanWaits(db, query)),

@@ -70,7 +70,6 @@ it('no query scans all Events or sessions to find a few', async () => {
     history.search({}),
     history.search({ text: 'word' }),
     history.changes(0),
-    history.gaps(1),
     history.has(undefined, 'e'),
     history.event('s', 'e'),
   ]);

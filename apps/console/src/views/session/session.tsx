@@ -4,7 +4,7 @@ import './session.css';
 import type { Session, SessionDetails } from '@aepkit/api';
 import { useEffect } from 'preact/hooks';
 
-import { deletions, isOtherProgram, isPlain, now, sessions } from '../../data/live.js';
+import { deletions, isPlain, now, sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api, asErrorResponse, isPaired } from '../../data/source.js';
 import { HandoffBanner } from '../../launch/session-actions.js';
@@ -20,11 +20,10 @@ import { BackButton, Header } from './header.js';
 import { MAX_CHANGED_FILES } from './shared/tab.js';
 
 const Changes = lazy(async () => (await import('./changes/changes.js')).Changes);
-const Timeline = lazy(async () => (await import('./timeline/timeline.js')).Timeline);
 
 /** The collector reports a busy session up to four times a second. */
 const RELOAD_MS = 500;
-const TABS = ['conversation', 'changes', 'timeline'] as const;
+const TABS = ['conversation', 'changes'] as const;
 type Tab = (typeof TABS)[number];
 
 export function SessionPage({ sessionId }: { sessionId: number }) {
@@ -77,25 +76,15 @@ function useMarkSeen(sessionId: number): void {
   }, [sessionId, mayMark]);
 }
 
-/** Timeline shows turns, which a plain session doesn't have. */
 function listTabs(session: Session): readonly Tab[] {
-  if (!isPlain(session)) return TABS;
-  return session.changedFiles ? ['conversation', 'changes'] : ['conversation'];
-}
-
-/** Without a tab in the URL, a session that has no text opens on Timeline. */
-function resolveTab(tabs: readonly Tab[], { session, turns }: SessionDetails): Tab {
-  const hasText = turns.some(({ prompt, answer }) => (prompt ?? answer) !== null);
-  const hasOnlyEvents = session.calls === 0 && isOtherProgram(session);
-  const fallback = hasText || hasOnlyEvents || turns.length === 0 ? 'conversation' : 'timeline';
-  return tabs.find((tab) => tab === readQuery('tab')) ?? fallback;
+  return isPlain(session) && !session.changedFiles ? ['conversation'] : TABS;
 }
 
 function SessionView({ details, reload }: { details: SessionDetails; reload: () => unknown }) {
   const { session, turns } = details;
   const { sessionId } = session;
   const tabs = listTabs(session);
-  const tab = resolveTab(tabs, details);
+  const tab = tabs.find((each) => each === readQuery('tab')) ?? 'conversation';
   const toHref = (target: Tab): string => sessionHref(sessionId, { tab: target });
   useKeys({ v: () => navigate(toHref(tabs[tabs.indexOf(tab) + 1] ?? TABS[0]), { replace: true }) });
 
@@ -113,10 +102,9 @@ function SessionView({ details, reload }: { details: SessionDetails; reload: () 
         Changes <span class="small">{files.data && <LineCounts {...files.data} />}</span>
       </>
     ),
-    timeline: 'Timeline',
   };
 
-  const View = { conversation: Conversation, changes: Changes, timeline: Timeline }[tab];
+  const View = tab === 'changes' ? Changes : Conversation;
   return (
     <>
       <Header {...details} files={files} onChange={reload} />

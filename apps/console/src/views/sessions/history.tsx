@@ -125,7 +125,7 @@ export function History({ query, facets, selection, isImporting, onSummary }: Hi
                 total={entries.length}
                 rowHeight={isNarrow.value ? NARROW_ROW_PX : ROW_PX}
                 row={renderRow}
-                onVisibleRange={(_first, last) => {
+                onLastVisible={(last) => {
                   if (last > entries.length - PREFETCH_ROWS) pages.loadMore?.();
                 }}
               />

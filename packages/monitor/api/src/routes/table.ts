@@ -28,7 +28,6 @@ import { SETTING_ROUTES } from './settings.js';
 import { SETUP_ROUTES } from './setup.js';
 import { STORAGE_ROUTES } from './storage.js';
 import { TERMINAL_ROUTES } from './terminal.js';
-import { TIMELINE_ROUTES } from './timeline.js';
 import { TRANSCRIPT_ROUTES } from './transcripts.js';
 import { TREND_ROUTES } from './trends.js';
 import { UPLINK_ROUTES } from './uplink.js';
@@ -44,7 +43,6 @@ const DESCRIPTION_ROUTES = routeTable(
 /** Spelled out by part, so that the emitted declarations don't repeat every schema. */
 export type Routes = typeof SESSION_ROUTES &
   typeof ROW_ROUTES &
-  typeof TIMELINE_ROUTES &
   typeof CONVERSATION_ROUTES &
   typeof EDIT_ROUTES &
   typeof HANDOFF_ROUTES &
@@ -80,7 +78,6 @@ export type Routes = typeof SESSION_ROUTES &
 export const ROUTES: Routes = {
   ...SESSION_ROUTES,
   ...ROW_ROUTES,
-  ...TIMELINE_ROUTES,
   ...CONVERSATION_ROUTES,
   ...EDIT_ROUTES,
   ...HANDOFF_ROUTES,

@@ -134,18 +134,3 @@ describe('has', () => {
     await expect(history.has('aep://test/2', 'b0')).rejects.toMatchObject({ code: 'closed' });
   });
 });
-
-it('gaps says when Events of a session are missing, and how many', async () => {
-  await using store = await testStore();
-  const second = (seconds: number): string =>
-    new Date(Date.UTC(2026, 0, 1, 10, 0, seconds)).toISOString();
-  await store.history.append(
-    [0, 1, 5, 6, 8].map((seq) => at(seq, { id: `g${String(seq)}`, time: second(seq) })),
-  );
-  const time = (seconds: number): number => Date.parse(second(seconds));
-  expect((await store.history.gaps(1)).map((gap) => ({ ...gap }))).toEqual([
-    { since: time(1), until: time(5), events: 3 },
-    { since: time(6), until: time(8), events: 1 },
-  ]);
-  expect(await store.history.gaps(2)).toEqual([]);
-});

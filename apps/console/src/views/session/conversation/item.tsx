@@ -20,7 +20,7 @@ import { formatDuration } from '../../../lib/format.js';
 import { sessionHref } from '../../../lib/route.js';
 import { Markdown } from '../../../markdown/markdown.js';
 import { describeApprover } from '../../../requests/wording.js';
-import { Button, LinkButton } from '../../../ui/button.js';
+import { Button } from '../../../ui/button.js';
 import { Await, Failure } from '../../../ui/states.js';
 import { ShowMore, sizeAfter, truncate } from '../../../ui/text.js';
 import { CallDetails } from '../shared/call-details.js';
@@ -168,14 +168,16 @@ function Step({ sessionId, item }: ItemProps<StepItem>) {
   );
 }
 
-/** Lists a step's calls, and links to Timeline if there are too many. */
-function Calls({ sessionId, item }: ItemProps) {
-  const [count, setCount] = useState(FIRST_CALLS);
+/** Lists a page of a step's calls, followed on request by the next one. */
+function Calls({ sessionId, item, from = 0 }: ItemProps & { from?: number }) {
+  const [showsMore, setShowsMore] = useState(false);
+  const count = from === 0 ? FIRST_CALLS : MAX_PAGE_ROWS;
   const loaded = useLoad(
     'GET /api/sessions/{sessionId}/conversation/{item}/calls',
-    { sessionId, item: item.id, count },
+    { sessionId, item: item.id, from, count },
     { revision: item },
   );
+  const next = from + count;
   const showsAll = (total: number): boolean =>
     item.kind === 'edits' || (total === 1 && item.kind !== 'subagent');
   return (
@@ -195,18 +197,11 @@ function Calls({ sessionId, item }: ItemProps) {
               </Disclosure>
             ),
           )}
-          {total > calls.length && count < MAX_PAGE_ROWS && (
-            <Button variant="ghost" onClick={() => setCount(MAX_PAGE_ROWS)}>
-              Show {formatCount(total - calls.length, 'more tool call')}
+          {showsMore && <Calls sessionId={sessionId} item={item} from={next} />}
+          {!showsMore && total > next && (
+            <Button variant="ghost" onClick={() => setShowsMore(true)}>
+              Show {formatCount(Math.min(total - next, MAX_PAGE_ROWS), 'more tool call')}
             </Button>
-          )}
-          {total > calls.length && calls.length === MAX_PAGE_ROWS && (
-            <LinkButton
-              variant="ghost"
-              href={sessionHref(sessionId, { tab: 'timeline', turn: item.turn })}
-            >
-              See the rest on Timeline
-            </LinkButton>
           )}
         </>
       )}

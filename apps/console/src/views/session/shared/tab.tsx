@@ -9,7 +9,7 @@ import { openRequests } from '../../../data/live.js';
 import type { Loaded } from '../../../data/load.js';
 import { navigate, sessionHref } from '../../../lib/route.js';
 import { ReplyBox } from '../../../reply/reply-box.js';
-import { Button, LinkButton } from '../../../ui/button.js';
+import { Button } from '../../../ui/button.js';
 import * as icons from '../../../ui/icons.js';
 import { useKeys } from '../../../ui/keys.js';
 import { StateMark } from '../../../ui/marks.js';
@@ -25,20 +25,44 @@ export interface TabProps {
   readonly files: Loaded<ChangedFiles>;
 }
 
-/** Says why a tab has no text. */
-export function NoText({ state }: { state: Exclude<Conversation['textState'], 'shown'> }) {
-  if (state === 'hidden') {
-    return (
-      <Empty title="This browser can’t read conversations">
-        Run <code>{aep.value} open</code> to pair it.
-      </Empty>
-    );
-  }
-  const action = <LinkButton href="settings?tab=privacy">Open Privacy settings</LinkButton>;
+interface NoTextProps {
+  readonly state: Exclude<Conversation['textState'], 'shown'>;
+}
+
+/** Says why a tab is empty. */
+export function NoText({ state }: NoTextProps) {
+  const title =
+    state === 'hidden'
+      ? 'This browser can’t read conversations'
+      : 'Conversations aren’t being saved';
   return (
-    <Empty title="Conversations aren’t being saved" action={action}>
-      Only names, times and counts were stored for this session.
+    <Empty title={title}>
+      <Remedy state={state} />
     </Empty>
+  );
+}
+
+/** Says why turns and calls have no text. */
+export function NoTextNote({ state }: NoTextProps) {
+  return (
+    <p class="no-text dim">
+      <Remedy state={state} />
+    </p>
+  );
+}
+
+function Remedy({ state }: NoTextProps) {
+  return state === 'hidden' ? (
+    <>
+      To see the text, pair this browser with <code>{aep.value} open</code>.
+    </>
+  ) : (
+    <>
+      Only names, times and counts were stored for this session.{' '}
+      <a class="address" href="settings?tab=privacy">
+        Open Privacy settings
+      </a>
+    </>
   );
 }
 

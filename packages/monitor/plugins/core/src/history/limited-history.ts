@@ -51,7 +51,6 @@ export function limitHistory<H extends CatalogReader>(history: H, senders: reado
     waits: (query) => history.waits({ ...query, senders }),
     notableCalls: (query) => history.notableCalls({ ...query, senders }),
     search: (query) => history.search({ ...query, senders }),
-    gaps: async (sessionId) => ((await isVisible({ sessionId })) ? history.gaps(sessionId) : []),
     deletedPosition: () => Promise.resolve(undefined),
     async senders() {
       return (await history.senders()).filter(({ sender }) => senders.includes(sender));

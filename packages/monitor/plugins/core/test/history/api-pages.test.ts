@@ -109,28 +109,6 @@ it.each(['open', 'settled'])(
   },
 );
 
-it('the rows of a turn can be limited to requests', async () => {
-  expect(await get('sessions/1/turns/1/rows?only=asks')).toMatchObject({ total: 3 });
-});
-
-it('filters of rows can be combined', async () => {
-  expect(await get('sessions/1/turns/1/rows?only=asks,slow,failed&count=2')).toMatchObject({
-    total: 4,
-    rows: [{ number: 2 }, { kind: 'request' }],
-  });
-  expect(await get('sessions/1/turns/1/rows?only=failed,other')).toMatchObject({
-    error: 'invalid-parameter',
-  });
-});
-
-it('rows can begin at an Event of the session', async () => {
-  const pages = await Promise.all(
-    [2, 3, 4, 5, 7].map((seq) => get(`sessions/1/turns/1/rows?at=shop-${seq}`)),
-  );
-  expect(pages.map(({ from }) => from)).toEqual([0, 1, 2, 3, 4]);
-  expect(await get('sessions/1/turns/1/rows?at=blog-0')).toMatchObject({ error: 'unknown-event' });
-});
-
 /** Returns the session ids in the first message of a stream of changes. */
 async function changedIds(query: string, headers: Record<string, string> = {}): Promise<number[]> {
   const { body } = await fetch(`${collector.url}/api/changes?${query}`, { headers });

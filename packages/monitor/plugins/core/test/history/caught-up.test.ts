@@ -15,20 +15,20 @@ it('the API shows each acknowledged Event, and so does a data folder in which no
     (await fetch(`${collector.url}/api/sessions/1/${path}`)).json();
   const tool = { name: 'Bash', call_id: 'c' };
   const steps = [
-    ['run.started', { prompt: 'Paint it' }, { total: 0 }],
-    ['tool.requested', { tool }, { rows: [{ call: { outcome: 'running' } }] }],
-    ['tool.completed', { tool, status: 'unknown' }, { rows: [{ call: { outcome: 'completed' } }] }],
-    ['tool.completed', { tool: { name: 'Read' } }, { total: 2, counts: { failed: 0 } }],
-    ['x.codex.tool.status', { tool, status: 'error' }, { total: 2, counts: { failed: 1 } }],
+    ['run.started', { prompt: 'Paint it' }, []],
+    ['tool.requested', { tool }, ['running']],
+    ['tool.completed', { tool, status: 'unknown' }, ['completed']],
+    ['tool.completed', { tool: { name: 'Read' } }, ['completed', 'completed']],
+    ['x.codex.tool.status', { tool, status: 'error' }, ['failed', 'completed']],
   ] as const;
   // In a session that has long been silent, no call is shown as running.
   const time = new Date().toISOString();
-  for (const [seq, [type, data, shown]] of steps.entries()) {
+  for (const [seq, [type, data, outcomes]] of steps.entries()) {
     await post(
       collector.url,
       ndjson([buildWire({ seq, type, time, data, run: 'r', capture: 'redacted' })]),
     );
-    expect(await get('turns/1/rows')).toMatchObject(shown);
+    expect(await get('calls')).toMatchObject({ rows: outcomes.map((outcome) => ({ outcome })) });
   }
   expect([await get('turns?turn=1'), await get('turns?turn=0')]).toMatchObject([
     { rows: [{ calls: 2 }] },
@@ -56,7 +56,7 @@ it('the API shows each acknowledged Event, and so does a data folder in which no
   });
 });
 
-it('the timeline counts a background command that fails after later calls', async () => {
+it('the conversation shows a background command that fails after later calls', async () => {
   await using collector = await startHistory();
   const tool = { name: 'Bash', call_id: 'c' };
   const steps = [
@@ -68,8 +68,8 @@ it('the timeline counts a background command that fails after later calls', asyn
   ] as const;
   for (const [seq, [type, data, failed]] of steps.entries()) {
     await post(collector.url, ndjson([buildWire({ seq, type, data, run: 'r', capture: 'full' })]));
-    const response = await fetch(`${collector.url}/api/sessions/1/turns/1/rows`);
-    expect(await response.json()).toMatchObject({ counts: { failed } });
+    const response = await fetch(`${collector.url}/api/sessions/1/conversation`);
+    expect((await response.text()).split('"outcome":"failed"')).toHaveLength(failed + 1);
   }
 });
 

@@ -88,11 +88,6 @@ it('no route reports a running turn or call of a quiet session', async () => {
   expect(calls.rows).toMatchObject([call]);
   const one = await api.call('GET /api/sessions/{sessionId}/calls/{call}', { sessionId, call: 1 });
   expect(one.call).toMatchObject(call);
-  const { rows } = await api.call('GET /api/sessions/{sessionId}/turns/{turn}/rows', {
-    sessionId,
-    turn: 1,
-  });
-  expect(rows).toMatchObject([{ call }]);
 });
 
 it('a call of a working session runs', async () => {

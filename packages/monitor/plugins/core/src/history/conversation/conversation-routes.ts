@@ -5,8 +5,13 @@ import { RouteError } from '@aepkit/utils/http';
 
 import type { CatalogReader } from '../sessions/catalog.js';
 import { viewSessions } from '../sessions/rows.js';
-import { findTarget } from '../turn-rows.js';
-import { requireContentAccess, unknownCall, unknownSession } from '../views.js';
+import {
+  findEvent,
+  requireContentAccess,
+  unknownCall,
+  unknownEvent,
+  unknownSession,
+} from '../views.js';
 import { createChangesReader, editRoutes } from './edit-routes.js';
 import { changesTodos, type Entry, listCalls } from './entries.js';
 import { readItems, viewSessionCall, viewTodos } from './items.js';
@@ -18,6 +23,8 @@ import { readTodos } from './todo-lists.js';
 const MAX_WINDOW_CHARS = 8_000_000;
 /** Exports truncate each diff, so that a lockfile doesn't bury the rest. */
 const EXPORTED_CHANGES = { from: 0, count: 1000, lines: 400 };
+/** How many calls before an Event are searched for the one that it belongs to. */
+const TARGET_CALLS = 5000;
 
 export function conversationRoutes(api: AddRoute, history: CatalogReader): void {
   const openSession = createSessionOpener(history);
@@ -28,7 +35,7 @@ export function conversationRoutes(api: AddRoute, history: CatalogReader): void 
     const { sessionId, at, count } = input;
     const session = await openSession(sessionId, caller);
     const { entries, textState } = session;
-    const locator = at === undefined ? input : await findTarget(history, { sessionId, event: at });
+    const locator = at === undefined ? input : await locateEvent(history, sessionId, at);
     const target = findEntryIndex(session, locator);
     const start =
       target === undefined ? (input.from ?? entries.length - count) : target - input.lead;
@@ -81,6 +88,26 @@ interface Target {
   /** Id of an Event. */
   readonly event?: string | undefined;
   readonly time?: number | undefined;
+}
+
+async function locateEvent(
+  history: CatalogReader,
+  sessionId: number,
+  event: string,
+): Promise<Target> {
+  const stored = await findEvent(history, sessionId, event);
+  if (stored === undefined) throw unknownEvent();
+
+  const time = Date.parse(stored.event.time);
+  const calls = await history.rows('calls', {
+    sessionId,
+    until: time + 1,
+    order: 'descending',
+    limit: TARGET_CALLS,
+    columns: ['number', 'startEvent', 'endEvent'],
+  });
+  const call = calls.find(({ startEvent, endEvent }) => startEvent === event || endEvent === event);
+  return { event, time, call: call?.number };
 }
 
 /**

@@ -119,38 +119,6 @@ describe('/api/sessions', () => {
   });
 });
 
-describe('/api/sessions/{sessionId}/turns/{turn}/rows', () => {
-  beforeAll(startShop);
-
-  it('the API returns the rows of a turn in windows, and finds the row of a call', async () => {
-    const { body } = await get('sessions/1/turns/1/rows?from=1&count=1');
-    expect(body).toMatchObject({
-      total: 2,
-      from: 1,
-      rows: [{ kind: 'call', call: { error: 'no rule' } }],
-      counts: { failed: 1, repeated: 0, slow: 0 },
-    });
-    expect((await get('sessions/1/turns/1/rows?call=2&count=1')).body).toMatchObject({
-      from: 1,
-      rows: [{ call: { number: 2 } }],
-    });
-    expect((await get('sessions/1/turns/1/rows?only=failed')).body).toMatchObject({ total: 1 });
-    expect((await get('sessions/1/turns/1/rows?only=x')).status).toBe(400);
-    expect(JSON.stringify(await get('sessions/1/turns/1/rows', {}))).not.toMatch(/make|no rule/);
-  });
-
-  it('the API shows the whole session on one axis', async () => {
-    expect((await get('sessions/1/overview')).body).toMatchObject({
-      axis: [
-        [expect.any(Number), 0],
-        [expect.any(Number), 1],
-      ],
-      calls: [[expect.any(Number), 2, 1]],
-      waits: [],
-    });
-  });
-});
-
 describe('/api/requests', () => {
   beforeEach(startShop);
 
@@ -358,30 +326,6 @@ describe('/api/delete', () => {
 describe('sessions of the past', () => {
   beforeEach(startShop);
 
-  const START = Date.UTC(2026, 0);
-
-  /** Stores steps a second after each other, and returns the path of their session. */
-  async function store(session: string, steps: readonly object[]): Promise<string> {
-    await post(
-      collector.url,
-      ndjson(
-        steps.map((step, seq) =>
-          buildWire({
-            ...step,
-            session,
-            seq,
-            run: 'r',
-            time: new Date(START + seq * 1000).toISOString(),
-          }),
-        ),
-      ),
-    );
-    const [{ sessionId }] = (await get(`sessions?prefix=${session}`)).body.sessions as unknown as [
-      { sessionId: number },
-    ];
-    return `sessions/${sessionId}`;
-  }
-
   it('the API lists turns by time, also if an import has added the earlier ones last', async () => {
     const events = ['12:00', '09:00', '10:00'].map((time, seq) =>
       buildWire({
@@ -399,26 +343,5 @@ describe('sessions of the past', () => {
       const { body } = await get('sessions/2');
       expect(body.turns).toMatchObject([{ run: 'r0' }, { run: 'r2' }, { run: 'r1' }]);
     }, 20_000);
-  });
-
-  it('a turn with more than 100 questions has a row for each', async () => {
-    const question = (_: unknown, index: number) => [
-      { type: 'attention.requested', id: `q${index}` },
-      { type: 'attention.answered', subject: `q${index}` },
-    ];
-    const path = await store('curious', [
-      { type: 'run.started' },
-      ...Array.from({ length: 101 }, question).flat(),
-    ]);
-    expect((await get(`${path}/turns/1/rows?only=asks`)).body.total).toBe(101);
-  });
-
-  it('the overview of an agent that was killed during a turn ends at its last Event', async () => {
-    const call = { type: 'tool.completed', data: { tool: { name: 'Read' } } };
-    const path = await store('killed', [{ type: 'run.started' }, call, call]);
-    expect((await get(`${path}/overview`)).body.axis).toEqual([
-      [START, 0],
-      [START + 2000, 1],
-    ]);
   });
 });
