@@ -17,7 +17,7 @@ Coding agents
   search <text>     Search every conversation
   show [session]    Print a conversation, or its changes with --diff
   usage             Show cost and limits, --by project|model|branch|day
-  insights          Show recurring failures and the slowest commands
+  insights          Show recurring failures and costs
   open [session]    Open aepkit in your browser
   new [prompt]      Start an agent in this project and attach
   reply [session]   Send a follow-up

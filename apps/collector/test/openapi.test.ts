@@ -403,9 +403,6 @@ it('each route answers as the description says', async () => {
     check(name, await (await send(name, {}, {})).json(), 'responses', 'default');
     asked.add(name);
   }
-  await get('allowed');
-  await get('rules/{agent}', 'command=npm+test', { agent: 'codex' });
-  await change('POST /api/rules/{agent}', { command: 'npm test' }, { agent: 'codex' });
   await get('audit');
   await get('ignored');
   await get('notices');

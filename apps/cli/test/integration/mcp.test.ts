@@ -19,11 +19,17 @@ const home = await tempDir();
 const aep = aepIn(home.path);
 const collector = await startCollector(aep, ['--capture', 'redacted']);
 const ownerFile = await readOwnerToken(ownerTokenFile(home.file(DATA)));
-for (const folder of ['shop/.git', 'shop/src', 'blog/.git']) {
+for (const folder of ['shop/.git', 'shop/src', 'blog/.git', 'depot/.git']) {
   await mkdir(home.file(folder), { recursive: true });
 }
 
-async function addSession(session: string, folder: string, prompt: string, headers?: object) {
+async function addSession(
+  session: string,
+  folder: string,
+  prompt: string,
+  headers?: object,
+  error?: string,
+) {
   const post = headers === undefined ? fetchAsHook : fetch;
   const options = { method: 'POST', home: home.path };
   for (const [index, name] of HOOKS.entries()) {
@@ -31,13 +37,13 @@ async function addSession(session: string, folder: string, prompt: string, heade
       ...options,
       body: JSON.stringify({
         session_id: session,
-        hook_event_name: name,
+        hook_event_name: error && name === 'PostToolUse' ? 'PostToolUseFailure' : name,
+        error,
         cwd: home.file(folder),
         prompt,
         tool_name: 'Bash',
         tool_use_id: `call-${Math.floor(index / CALL.length)}`,
         tool_input: { command: `make ${session}` },
-        duration_ms: 2000,
       }),
       headers: { 'content-type': 'application/json', ...headers },
     });
@@ -162,19 +168,25 @@ it('an agent gets only its project, and no session that came without a key', asy
 });
 
 it("insights cover only the agent's project, and lead to its sessions", async () => {
-  const { text, data } = await call('get_insights', {});
-  expect(data).toMatchObject({
-    slowestCommands: [{ name: 'make in-shop', medianSeconds: 2 }],
-  });
-  const finding = /"finding":"(c\w+)"/.exec(text)?.[1];
-  expect((await call('list_sessions', { finding })).data).toMatchObject({
-    sessions: [{ session: 'in-shop' }],
+  for (const session of ['depot1', 'depot2']) {
+    await addSession(session, 'depot', 'Build it', undefined, 'Error: no rule');
+  }
+  const inDepot = await connect('depot');
+  const { text, data } = await call('get_insights', {}, inDepot);
+  expect(data).toMatchObject({ recurringFailures: [{ error: 'Error: no rule', failures: 6 }] });
+  const finding = /"finding":"(f\w+)"/.exec(text)?.[1];
+  expect((await call('list_sessions', { finding }, inDepot)).data).toMatchObject({
+    sessions: [{ session: 'depot2' }, { session: 'depot1' }],
   });
   for (const [input, client] of [
-    [{ project: 'shop2' }, inShop],
+    [{}, inShop],
+    [{ project: 'depot' }, inShop],
     [{}, await connect('.')],
   ] as const) {
-    expect((await call('get_insights', input, client)).data).toHaveProperty('slowestCommands', []);
+    expect((await call('get_insights', input, client)).data).toHaveProperty(
+      'recurringFailures',
+      [],
+    );
   }
 });
 

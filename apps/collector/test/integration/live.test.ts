@@ -136,19 +136,6 @@ it("a guardrail asks about the cost of a turn through the agent's plugin", async
   expect(await waiting).toEqual({ verdict: 'go' });
 });
 
-it('a command that was allowed three times in the terminal is offered as a rule', async () => {
-  const turn = await startTurn();
-  for (let count = 0; count < 3; count += 1) {
-    const call = { ...bash(''), tool_input: { command: 'npm run lint' } };
-    for (const name of ['PreToolUse', 'PermissionRequest', 'PostToolUse']) {
-      await turn.hook(name, call);
-    }
-  }
-  await expect
-    .poll(() => api.call('GET /api/allowed'))
-    .toMatchObject({ rows: [{ times: 3, offer: { rule: 'Bash(npm run lint)' } }] });
-});
-
 it('a session has a resume command', async () => {
   const { session, sessionId } = await startTurn('codex');
   expect(await api.call('GET /api/sessions/{sessionId}/terminal', { sessionId })).toEqual({

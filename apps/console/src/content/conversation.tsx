@@ -160,7 +160,7 @@ interface DecisionProps {
 }
 
 /** A tag that shows a request's outcome, such as `You allowed`. */
-export function Decision({ request, approver, isPlan = false }: DecisionProps) {
+function Decision({ request, approver, isPlan = false }: DecisionProps) {
   if (!request) return null;
   const decision = (isPlan ? PLAN_DECISIONS : DECISIONS).get(request.decision) ?? 'answered';
   const answeredLabel = approver ? `${sentence(decision)} ${approver}` : `You ${decision}`;
@@ -334,7 +334,7 @@ interface CallLabelProps {
   readonly isDecided?: boolean;
 }
 
-export function CallLabel({ call, count = 1, isDecided = false }: CallLabelProps) {
+function CallLabel({ call, count = 1, isDecided = false }: CallLabelProps) {
   const { tool, text, outcome, tests } = call;
   const action = findToolAction(tool);
   const status = {

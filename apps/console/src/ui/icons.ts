@@ -30,7 +30,6 @@ export { default as info } from 'lucide-static/icons/info.svg?raw';
 export { default as keyboard } from 'lucide-static/icons/keyboard.svg?raw';
 export { default as listChecks } from 'lucide-static/icons/list-checks.svg?raw';
 export { default as filter } from 'lucide-static/icons/list-filter.svg?raw';
-export { default as question } from 'lucide-static/icons/message-circle-question.svg?raw';
 export { default as comment } from 'lucide-static/icons/message-square.svg?raw';
 export { default as pause } from 'lucide-static/icons/pause.svg?raw';
 export { default as pencil } from 'lucide-static/icons/pencil.svg?raw';

@@ -1,10 +1,8 @@
 // @vitest-environment happy-dom
-import type { AgentSetup, Insights } from '@aepkit/api';
+import type { AgentSetup } from '@aepkit/api';
 import { screen } from '@testing-library/dom';
-import { describe, expect, onTestFinished } from 'vitest';
+import { describe, expect } from 'vitest';
 
-import { preferences } from '../../src/data/preferences.js';
-import { WaitingSection } from '../../src/views/insights/waiting.js';
 import { Agents } from '../../src/views/settings/agents.js';
 import { buildAgent } from './support/builders.js';
 import {
@@ -157,59 +155,5 @@ describe('add-ons', () => {
     await showAgent(collector, { connected: false, ...withStatusLine(true) });
     await click(screen.getByRole('switch', { name: 'Track usage limits' }));
     expect(collector.writes).toEqual([[`DELETE ${ADD_ON}`, input]]);
-  });
-});
-
-describe('allow rules', () => {
-  const ADD_RULE = 'POST /api/rules/{agent}';
-  const data = {
-    since: 0,
-    until: 1,
-    waiting: { days: [], waitedMs: 1, medianMs: null },
-  } as unknown as Insights;
-  const row = { agent, tool: 'Bash', text: 'npm test', times: 3, waitedMs: 9000 };
-
-  it.beforeEach(({ collector }) => {
-    const offer = { rule: 'Bash(npm test)', effect: 'It no longer asks.' };
-    collector.respond('GET /api/allowed', {
-      rows: [
-        { ...row, text: 'make && rm', offer: null },
-        { ...row, offer },
-      ],
-    });
-    collector.respond('GET /api/rules/{agent}', previewOf);
-  });
-
-  it('"Always allow" in Insights shows the rule first, and then adds it for that command', async ({
-    collector,
-  }) => {
-    await show(WaitingSection, { data });
-    await click('Always allow…');
-    await click('Cancel');
-    await click('Always allow…');
-    expect(pageText()).toContain(JSON.stringify({ agent, command: 'npm test' }));
-    expect(collector.writes).toEqual([]);
-
-    await click('Save rule');
-    expect(collector.writes).toEqual([[ADD_RULE, { agent, body: { command: 'npm test' } }]]);
-    expect(pageText()).toContain('Rule added');
-    expect(enabledButtons()).toEqual([]);
-  });
-
-  it('a rule that the collector refuses is not reported as added', async ({ collector }) => {
-    collector.refuse(ADD_RULE, 'only the owner can do that');
-    await show(WaitingSection, { data });
-    await click('Always allow…');
-    await click('Save rule');
-    expect(alertText()).toMatch(/^Only the owner/);
-    expect(pageText()).not.toContain('Rule added');
-  });
-
-  it("no rules are offered while the page shows someone else's sessions", async () => {
-    const before = preferences.value;
-    onTestFinished(() => void (preferences.value = before));
-    preferences.value = { ...before, person: 'ann' };
-    await show(WaitingSection, { data });
-    expect(pageText()).not.toContain('npm test');
   });
 });

@@ -32,7 +32,7 @@ const VIEWS: readonly View[] = [
   { name: 'Changes', path: '/s/:cart?tab=changes', text: 'Rounds an amount' },
   { name: 'Sessions', path: '/sessions', text: 'Group by', opener: 'Outcome' },
   { name: 'Search', path: '/sessions?q=migrate&days=7', text: 'matches in' },
-  { name: 'Insights', path: '/insights', text: 'Approved every time' },
+  { name: 'Insights', path: '/insights', text: 'Recurring failures' },
   { name: 'Events', path: '/inspect?filter={"type":"run.*"}', text: 'run.finished' },
   { name: 'The first run', path: '/welcome', text: 'Recommended', opener: /^This changes/ },
   {

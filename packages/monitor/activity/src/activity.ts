@@ -97,8 +97,6 @@ export interface SessionActivity extends Tokens, Work {
   phase?: Phase;
   /** The call count when the latest pause was requested. Only later calls are held. */
   callsBeforePause?: number;
-  /** Absent if the next request can't reuse a cached prompt, as after a compaction. */
-  lastResponse?: LastResponse;
   /** The session of the agent that started this one. */
   parent: string | null;
   /** The session that handed off to this one. */
@@ -150,11 +148,6 @@ export type LastCommand = Pick<
   Call,
   'number' | 'turn' | 'text' | 'startedAt' | 'outcome' | 'errorLine' | keyof TestResult
 >;
-
-/** The latest model response, whose prompt stays cached for `cacheMs`. */
-export interface LastResponse extends Pick<Usage, 'time' | 'model' | 'inputTokens'> {
-  readonly cacheMs: number;
-}
 
 /** A call that has ended, but may yet turn out to have failed. */
 type UnclearCall = [callId: string, number: number, turn: number | null, errorLine: string | null];

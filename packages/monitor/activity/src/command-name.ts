@@ -1,11 +1,9 @@
-// Names a command line after what it spends its time on, so that its runs can be counted together.
+// Names a command line after its main commands, so that its failures can be counted together.
 import { isIncidental, parseShell, type ShellCommand } from './shell.js';
 import { skipFlags } from './shell-wrappers.js';
 
 const MAX_PARTS = 3;
 const MAX_WORD_CHARS = 40;
-/** A shorter `sleep` is just a delay between commands, so it never names the line. */
-const MIN_SLEEP_S = 5;
 
 /** Commands that finish at once, whatever they work on. */
 const INSTANT =
@@ -55,9 +53,7 @@ export function nameCommand(commands: readonly ShellCommand[]): string | null {
   const namedCommands = commands
     .filter(({ words: [program = ''] }) => !SYNTAX.test(program))
     .map((command) => ({ ...command, name: nameWords(command.words) }));
-  const mainCommands = namedCommands.filter(
-    (command) => !isIncidental(command) || isLongSleep(command),
-  );
+  const mainCommands = namedCommands.filter((command) => !isIncidental(command));
   const slowCommands = mainCommands.filter(({ name }) => !QUICK.test(name));
   const unpiped = slowCommands.filter(({ isPiped }) => !isPiped);
   const names = new Set(
@@ -80,10 +76,6 @@ export function isNegativeAnswer(
   if (!names.some((name) => PREDICATE.test(name))) return false;
   // An error message may come from another command in the same chain.
   return errorLine === null || names.every((name) => PREDICATE.test(name) || QUICK.test(name));
-}
-
-function isLongSleep({ words: [program, time = ''] }: ShellCommand): boolean {
-  return program === 'sleep' && (Number.parseFloat(time) >= MIN_SLEEP_S || /[mh]$/.test(time));
 }
 
 function nameWords([program = '', ...rest]: readonly string[]): string {

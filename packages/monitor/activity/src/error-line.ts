@@ -1,6 +1,8 @@
 // Picks the line of a failure's output that a person would quote.
 import { cutText } from '@aepkit/utils';
 
+import type { Call } from './rows.js';
+
 const MAX_CHARS = 300;
 
 /** What agents wrap output in. Qwen Code repeats the command and labels its error. */
@@ -17,8 +19,17 @@ const NOISE = [
   /^[\W_]*(?:FAILURES|ERRORS|failures|failing tests|Failed Tests \d+|Failed examples)?[\W_]*$/,
 ];
 
+/** How agents say that they've stopped a command for taking too long. */
+const TIMEOUT =
+  /^(?:\w+(?: failed)?: )?(?:command timed out|command killed by timeout|(?:command|\w+ tool terminated command)\b.{0,50} exceed(?:ed|ing) (?:the )?timeout)/i;
+/** The exit code of the `timeout` program. */
+const TIMEOUT_EXIT_CODE = 124;
+/** Some MCP servers put a heading such as `### Error` first. */
+const HEADING = /^\W*error\W*$/i;
+
 /** Signs of an error, strongest first. The first line with the strongest sign wins. */
 const ERROR_PATTERNS = [
+  TIMEOUT,
   // A problem with the environment explains any failed assertions that follow.
   /\bE(?:CONN[A-Z]+|ADDRINUSE|ACCES|NOSPC|NOTFOUND|TIMEDOUT)\b|(?:command|\d: \S+:) not found|[Cc]onnection refused|Cannot find (?:module|package)|No module named|No space left/,
   /^(?:E {2,}\S|(?:[\w.$:]{0,80}(?:Error|Exception)(?: \[\w+\])?|error(?:\[\w+\])?|ERROR|fatal|FATAL|panic): \S)|\berror (?:TS|CS)\d+|\d: (?:fatal )?error\b|^\d+:\d+ +error /,
@@ -51,7 +62,12 @@ export function findErrorLine(output: readonly string[]): string | null {
 
 /** For tools other than commands, whose errors begin with what matters. */
 export function findFirstLine(output: readonly string[]): string | null {
-  return toExcerpt(cleanLines(output)[0]);
+  return toExcerpt(cleanLines(output).find((line) => !HEADING.test(line)));
+}
+
+/** Returns whether a command failed because it ran out of time. */
+export function isTimeout({ errorLine, exitCode }: Pick<Call, 'errorLine' | 'exitCode'>): boolean {
+  return exitCode === TIMEOUT_EXIT_CODE || TIMEOUT.test(errorLine ?? '');
 }
 
 function cleanLines(output: readonly string[]): string[] {

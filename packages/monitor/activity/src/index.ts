@@ -2,6 +2,7 @@ export { buildActivity, addEvent, isNext, orderOf } from './add-event.js';
 export { emptyActivity } from './activity.js';
 export { MAX_CLOCK_SKEW_MS } from './clock.js';
 export { isInstant, isNegativeAnswer } from './command-name.js';
+export { isTimeout } from './error-line.js';
 export { addCost, sumCosts } from './costs.js';
 export {
   findGroup,

@@ -42,7 +42,6 @@ export function addAnswer(step: Step): void {
 
 /** Handles `session.compacted`. */
 export function addCompaction(step: Step): void {
-  delete step.activity.lastResponse;
   addMessage(step, { kind: 'compaction' });
 }
 

@@ -184,12 +184,6 @@ export interface Usage extends Readonly<Tokens> {
   /** The part of `cacheWriteTokens` that is cached for an hour, at a higher price. */
   readonly cacheWrite1hTokens: number;
   /**
-   * For a reply that came after the prompt cache had expired, the input that would have been cached
-   * and the time since the previous response. Both are 0 otherwise.
-   */
-  readonly expiredTokens: number;
-  readonly idleMs: number;
-  /**
    * The cost that the agent reported, and its ISO 4217 currency. If an Event covers several models,
    * its first row has the whole cost and the others have 0.
    */

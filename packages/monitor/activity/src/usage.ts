@@ -1,7 +1,6 @@
 import type { JsonValue } from '@aepkit/envelope';
 
-import { memberAt, numberAt, type SessionActivity, type Step, stringAt } from './activity.js';
-import { findCacheMiss, rememberResponse } from './cache-misses.js';
+import { memberAt, numberAt, type Step, stringAt } from './activity.js';
 import { findBranchAt } from './project.js';
 import type { Tokens, Usage } from './rows.js';
 import { findTurn } from './turns.js';
@@ -35,23 +34,13 @@ export function addUsage(step: Step): void {
       branch: findBranchAt(activity, time),
       cost: rowCost,
       currency: rowCost === null ? null : stringAt(data, 'cost', 'currency'),
-      expiredTokens: 0,
-      idleMs: 0,
     };
-    // An Event's later items are side requests to other models.
-    if (index === 0) trackCache(activity, turn, usage);
     step.changed({ kind: 'usage', row: usage });
     addTokens(activity, part);
     if (turn === undefined) continue;
     addTokens(turn, part);
     step.changed({ kind: 'turn', row: turn });
   }
-}
-
-function trackCache(activity: SessionActivity, turn: Tokens | undefined, usage: Usage): void {
-  const isFirstOfTurn = turn?.inputTokens === 0;
-  if (isFirstOfTurn) Object.assign(usage, findCacheMiss(activity.lastResponse, usage));
-  rememberResponse(activity, usage);
 }
 
 /** Adds the counts in `part` to `total`, in place. */

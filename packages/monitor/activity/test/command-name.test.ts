@@ -28,7 +28,7 @@ it.each([
   ['grep -rn cart src | head', 'grep'],
   ['for f in *.png; do optipng "$f"; done', 'optipng'],
   ['sleep 1 && curl localhost', 'curl'],
-  ['sleep 120; gh run view', 'sleep && gh run view'],
+  ['sleep 120; gh run view', 'gh run view'],
   ['cd shop', 'cd'],
   ['# nothing', null],
 ])('`%s` is named %s', (line, name) => {

@@ -166,25 +166,6 @@ export interface PermissionSettings {
    * such as `permissions.deny`. Omit it if the agent has no such rules.
    */
   readonly hide?: (folder: string) => Readonly<Record<string, string>>;
-  /** Lets aepkit allow a command permanently. */
-  readonly allow?: CommandRules;
-}
-
-/** How to allow a shell command in the user's settings. */
-export interface CommandRules {
-  /** The shell tool's name in permission prompts. */
-  readonly tool: string;
-  /** The rules file, relative to the agent's own folder. */
-  readonly file: string;
-  /** The list in a JSON file, such as `permissions.allow`. Omit it for one rule per line. */
-  readonly list?: string;
-  /**
-   * Returns the rule for a command, or undefined if that rule would allow far more than the
-   * command. None of the words need shell quoting.
-   */
-  readonly toRule: (words: readonly string[]) => string | undefined;
-  /** A sentence that tells the user what such a rule does. */
-  readonly effect: string;
 }
 
 /** How to detect an agent's version, and which versions work. */

@@ -115,7 +115,6 @@ export type {
 export type {
   AgentPlace,
   AgentVersions,
-  CommandRules,
   Coverage,
   HookProblem,
   HookProblemCode,

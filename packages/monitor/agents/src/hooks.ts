@@ -7,9 +7,7 @@ export { describeHooks, hookStatus, hookStatuses, isConnected } from './hook-sta
 export { installHooks, uninstallHooks } from './install-hooks.js';
 export { hookedProjects } from './install-record.js';
 export {
-  allowCommand,
   areFoldersHidden,
-  createRule,
   findAllowRules,
   hideFolders,
   unhideFolders,

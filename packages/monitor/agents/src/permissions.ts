@@ -1,4 +1,4 @@
-// Reads and adds an agent's allow rules, and stops it from reading aepkit's files.
+// Reads an agent's allow rules, and stops it from reading aepkit's files.
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 
@@ -11,7 +11,7 @@ import { HookError, withFilePath } from './errors.js';
 import { readSettingsText } from './hook-entries.js';
 import { backUp, recordFolder } from './install-record.js';
 import { agentFolder, settingsFile } from './installed-agent.js';
-import { type Agent, loadAgent } from './list.js';
+import { loadAgent } from './list.js';
 import { readSettings, replaceSettings } from './settings-file.js';
 
 interface EditOptions {
@@ -59,55 +59,6 @@ async function listFiles(pattern: string): Promise<string[]> {
   return names
     .filter((name) => name.startsWith(prefix) && name.endsWith(suffix))
     .map((name) => join(dirname(pattern), name));
-}
-
-/** Words that mean the same in every shell and every agent's rules. */
-const PLAIN_COMMAND = /^[\w./][\w./-]*(?: [\w./:=@+,-]+)*$/;
-const MAX_COMMAND_CHARS = 200;
-/** Allowing `aep` would bring an agent one step closer to approving its own requests. */
-const AEP_COMMAND = /\baep(?:kit)?\b/i;
-
-/**
- * Returns a rule that allows a command, in the agent's own syntax. Undefined if the agent isn't
- * supported, or the command has quotes, wildcards, variables or several parts.
- */
-export function createRule({ hookSettings }: Agent, command: string): string | undefined {
-  const isPlain = command.length <= MAX_COMMAND_CHARS && PLAIN_COMMAND.test(command);
-  if (!isPlain || AEP_COMMAND.test(command)) return undefined;
-  return hookSettings.permissions?.allow?.toRule(command.split(' '));
-}
-
-/**
- * Adds the rule from {@link createRule} to the user's settings.
- *
- * @throws {@link HookError} if there's no such rule, or the settings can't be edited
- */
-export async function allowCommand(
-  name: string,
-  command: string,
-  options: EditOptions = {},
-): Promise<HookChange> {
-  const agent = await loadAgent(name);
-  const { hookSettings } = agent;
-  const rule = createRule(agent, command);
-  const allow = hookSettings.permissions?.allow;
-  if (rule === undefined || allow === undefined) {
-    throw new HookError(
-      'unsupported',
-      `aepkit can't write a rule that lets ${hookSettings.title} run this command`,
-    );
-  }
-  const { list } = allow;
-  const file = join(agentFolder(hookSettings), allow.file);
-  return await editFile({ agent: name, file }, options, (text) =>
-    list === undefined ? addLine(text, rule) : addItem(text, list.split('.'), rule),
-  );
-}
-
-function addLine(text: string, line: string): string {
-  if (text.split(/\r?\n/).includes(line)) return text;
-  const separator = text === '' || text.endsWith('\n') ? '' : '\n';
-  return `${text}${separator}${line}\n`;
 }
 
 export interface HideOptions extends EditOptions {

@@ -1,8 +1,5 @@
-import { readFile, rm } from 'node:fs/promises';
+import { expect, it } from 'vitest';
 
-import { expect, it, onTestFinished } from 'vitest';
-
-import { allowCommand, createRule, findAllowRules } from '../src/hooks.js';
 import { loadAgent } from '../src/index.js';
 
 const claude = await loadAgent('claude-code');
@@ -68,37 +65,4 @@ it.each([
   ['no stored text', ask('ls', 'ls *', 'metadata')],
 ])('a request with %s offers only allow and deny', (_what, { data }) => {
   expect(data?.options).toMatchObject([{ id: 'allow' }, { id: 'deny' }]);
-});
-
-it.each([
-  'npm *',
-  'a && b',
-  'a "b"',
-  'a $B',
-  'A=1 b',
-  'a\nb',
-  'ls ~',
-  'a) b',
-  'npx aep inbox answer',
-  'AEP inbox',
-])('aepkit writes no rule for the command %j', (command) => {
-  expect(createRule(claude, command)).toBeUndefined();
-});
-
-it.each(['env', '/usr/bin/env A=1', 'bash -c', 'python3.12', 'timeout 5', 'npm run', 'git'])(
-  'Codex gets no rule for %j, since that would allow every command',
-  async (command) => {
-    expect(createRule(await loadAgent('codex'), command)).toBeUndefined();
-    expect(createRule(claude, command)).toBe(`Bash(${command})`);
-  },
-);
-
-it.each(['claude-code', 'codex'])('a rule goes into the settings of %s once', async (agent) => {
-  const shown = await allowCommand(agent, 'npm test', { dryRun: true });
-  onTestFinished(() => rm(shown.file, { force: true }));
-  expect(await findAllowRules(agent)).toEqual([]);
-  await allowCommand(agent, 'npm test');
-  await allowCommand(agent, 'npm test');
-  expect(await readFile(shown.file, 'utf8')).toBe(shown.after);
-  expect(await findAllowRules(agent)).toEqual([{ file: shown.file, command: 'npm test' }]);
 });

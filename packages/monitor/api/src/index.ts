@@ -16,7 +16,6 @@ export { type SessionFilter } from './routes/parameters.js';
 export type { Reply, ReplyObstacle, ReplyState } from './routes/replies.js';
 export { FIRST_DECISION, type FirstDecision, type SessionRequest } from './routes/requests.js';
 export { type Call, type CallDetails, type Cost, type Request, type Turn } from './routes/rows.js';
-export type { OftenAllowed } from './routes/rules.js';
 export { type SearchResult, type SessionSearch } from './routes/search.js';
 export { type SenderInfo } from './routes/senders.js';
 export {

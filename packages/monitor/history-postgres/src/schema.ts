@@ -117,7 +117,7 @@ const MOVE = `
  * The version with the latest `REBUILD`. During a rolling update, the database refuses activities
  * from older collectors, which would rebuild them by the old rules.
  */
-export const RULES = 6;
+export const RULES = 7;
 
 /** Matches calls that edit or remove files. */
 export const CHANGES_FILES =
@@ -168,6 +168,7 @@ export const HISTORY_SCHEMA: Schema = {
     { from: 3, to: 4, sql: PLUGIN_STATE },
     { from: 4, to: 5, sql: REBUILD, isBreaking: true },
     { from: 5, to: 6, sql: REBUILD, isBreaking: true },
+    { from: 6, to: 7, sql: REBUILD, isBreaking: true },
   ],
 };
 

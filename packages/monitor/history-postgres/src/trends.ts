@@ -1,5 +1,5 @@
 // Reports over a period. `facts` has a row per turn, call, request and usage, with JSON `data`.
-import type { NotableCall, PeriodQuery, SessionOfPeriod, TurnUsage, Wait } from '@aepkit/history';
+import type { NotableCall, PeriodQuery, SessionOfPeriod, TurnUsage } from '@aepkit/history';
 import { QUARTER_MS, sizeClass, TOKENS } from '@aepkit/history/rules';
 import { type Query, sqlInteger, unescaped } from '@aepkit/log-postgres/extend';
 
@@ -30,10 +30,7 @@ const USAGE = `
     FROM aepkit.facts WHERE kind = 'turns' AND ${IN_STEP} AND ${numberField('inputTokens')} = 0 AND ${numberField('outputTokens')} = 0
   ) AS used ORDER BY "sessionId", turn`;
 
-const WAITS = `SELECT session AS "sessionId", time AS "askedAt", ${numberField('settledAt')} AS "settledAt", ${numberField('expiresAt')} AS "expiresAt", data ->> 'outcome' AS outcome
-  FROM aepkit.facts WHERE kind = 'requests' AND ${IN_STEP} ORDER BY session, number`;
-
-const NOTABLE_CALLS = `SELECT session AS "sessionId", number, ${numberField('turn')} AS turn, data ->> 'tool' AS tool, data ->> 'command' AS command, time AS "startedAt", ${numberField('ms')} AS ms,
+const NOTABLE_CALLS = `SELECT session AS "sessionId", number, ${numberField('turn')} AS turn, data ->> 'tool' AS tool, data ->> 'command' AS command, time AS "startedAt",
     CASE WHEN data ->> 'outcome' = 'failed' THEN data ->> 'text' END AS text, (data ->> 'text' IS NOT NULL)::int AS "hasInput",
     data ->> 'outcome' AS outcome, data ->> 'errorLine' AS "errorLine", ${numberField('exitCode')} AS "exitCode"
   FROM aepkit.facts WHERE kind = 'calls' AND ${IN_STEP}
@@ -41,10 +38,6 @@ const NOTABLE_CALLS = `SELECT session AS "sessionId", number, ${numberField('tur
 
 export function scanUsage(query: Query, period: PeriodQuery): AsyncIterable<TurnUsage> {
   return scanBySession(query, USAGE, period);
-}
-
-export function scanWaits(query: Query, period: PeriodQuery): AsyncIterable<Wait> {
-  return scanBySession(query, WAITS, period);
 }
 
 export function scanNotableCalls(query: Query, period: PeriodQuery): AsyncIterable<NotableCall> {

@@ -27,10 +27,4 @@ export type {
   StoredRow,
 } from './session-queries.js';
 export type { SessionMarks } from './marks.js';
-export type {
-  NotableCall,
-  PeriodQuery,
-  SessionOfPeriod,
-  TurnUsage,
-  Wait,
-} from './trend-queries.js';
+export type { NotableCall, PeriodQuery, SessionOfPeriod, TurnUsage } from './trend-queries.js';

@@ -17,7 +17,7 @@ import { readState } from './schema.js';
 import { search } from './search-queries.js';
 import { listSenders } from './senders.js';
 import { listChanges, listRows, listSessions } from './session-queries.js';
-import { scanNotableCalls, scanUsage, scanWaits } from './trend-queries.js';
+import { scanNotableCalls, scanUsage } from './trend-queries.js';
 
 /** Derive in short steps, with pauses that let a running collector commit. */
 const STEP_MS = 20;
@@ -88,7 +88,6 @@ export function createQueries(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
     has: (source, id) => reader.read(() => findEvent(db, source, id) !== undefined),
     events: (query) => reader.items(scanEvents(db, query), ({ json }) => json.length),
     usage: (query) => reader.items(scanUsage(db, query)),
-    waits: (query) => reader.items(scanWaits(db, query)),
     notableCalls: (query) => reader.items(scanNotableCalls(db, query)),
     search: (query) => reader.result(search(db, query)),
   };

@@ -1,5 +1,5 @@
 // Reports over a period. A bare `yield` lets the `Reader` pause to serve other requests.
-import type { Call, Request, Usage } from '@aepkit/activity';
+import type { Call, Usage } from '@aepkit/activity';
 
 import { conditions, type Database, IN_LIST } from './database.js';
 import type { Read } from './reader.js';
@@ -36,10 +36,6 @@ export interface TurnUsage extends SessionOfPeriod, Omit<Usage, 'number' | 'run'
   readonly time: number;
 }
 
-/** A request and how long it waited. Times are in Unix milliseconds. */
-export type Wait = SessionOfPeriod &
-  Readonly<Pick<Request, 'askedAt' | 'settledAt' | 'expiresAt' | 'outcome'>>;
-
 /**
  * A call that ran a command or failed, or whose input wasn't stored. `text` is only read for a
  * failure, but `hasInput` always says whether there is one.
@@ -55,7 +51,6 @@ type NotableColumn =
   | 'command'
   | 'text'
   | 'startedAt'
-  | 'ms'
   | 'outcome'
   | 'errorLine'
   | 'exitCode';
@@ -76,8 +71,6 @@ export const TOKENS: readonly string[] = [
   'cacheReadTokens',
   'cacheWriteTokens',
   'cacheWrite1hTokens',
-  'expiredTokens',
-  'idleMs',
 ];
 
 /** Returns SQL for the size class of a request: the highest of the limits that it exceeds, or 0. */
@@ -99,7 +92,7 @@ const TURNS_WITHOUT_TOKENS = `SELECT number AS turn, startedAt AS time, NULL AS 
     ${TOKENS.map((name) => `0 AS ${name}`).join(', ')}, calls
   FROM turns WHERE sessionId = :sessionId AND startedAt >= :since AND startedAt < :until AND inputTokens + outputTokens = 0`;
 
-const NOTABLE_CALLS = `SELECT number, turn, tool, command, iif(outcome = 'failed', text, NULL) AS text, text IS NOT NULL AS hasInput, startedAt, ms, outcome, errorLine, exitCode
+const NOTABLE_CALLS = `SELECT number, turn, tool, command, iif(outcome = 'failed', text, NULL) AS text, text IS NOT NULL AS hasInput, startedAt, outcome, errorLine, exitCode
   FROM calls WHERE sessionId = :sessionId AND number > :after AND number <= :after + ${STEP_ROWS} AND +startedAt >= :since AND +startedAt < :until
     AND (command IS NOT NULL OR outcome = 'failed' OR text IS NULL)`;
 
@@ -126,14 +119,6 @@ export function* scanNotableCalls(db: Database, query: PeriodQuery): Read<Notabl
 function listSteps(db: Database, table: 'usages' | 'calls', sessionId: number): number[] {
   const last = db.value(`SELECT max(number) FROM ${table} WHERE sessionId = ?`, sessionId) ?? 0;
   return Array.from({ length: Math.ceil(last / STEP_ROWS) }, (_, step) => step * STEP_ROWS);
-}
-
-export function* scanWaits(db: Database, query: PeriodQuery): Read<Wait> {
-  const sql =
-    'SELECT askedAt, settledAt, expiresAt, outcome FROM requests WHERE sessionId = ? AND askedAt >= ? AND askedAt < ?';
-  for (const session of readSessions(db, query)) {
-    yield* withSession(session, db.all<Wait>(sql, session.sessionId, query.since, query.until));
-  }
 }
 
 function* readSessions(

@@ -93,32 +93,6 @@ it('the history adds up tokens by turn and model, with long requests apart from 
   ).toEqual([[1, 1, 1, 'small', 1, 5, null]]);
 });
 
-it('the history finds the requests of a period', async () => {
-  await using store = await testStore();
-  await store.history.append([
-    ...session('shop', '~/shop', []),
-    ...session('other', '~/blog', [
-      ['tool.requested', 'r', { tool: { name: 'Read' } }],
-      ['attention.requested', 'r', { kind: 'permission' }],
-    ]),
-  ]);
-  await store.history.caughtUp();
-  expect(await all(store.history.waits(ALL_TIME))).toEqual([
-    {
-      sessionId: 2,
-      agent: 'codex',
-      folder: '~/blog',
-      project: '~/blog',
-      branch: null,
-      askedAt: START + 120_000,
-      settledAt: null,
-      expiresAt: null,
-      outcome: 'open',
-    },
-  ]);
-  expect(await all(store.history.waits({ ...ALL_TIME, until: START }))).toEqual([]);
-});
-
 it('tokens of an unknown number of requests do not make a short request look long', async () => {
   await using store = await testStore();
   const unknown = { models: [{ model: 'big', input: 150_000, output: 0 }] };
@@ -135,7 +109,7 @@ it('tokens of an unknown number of requests do not make a short request look lon
   ]);
 });
 
-it('the history finds the commands and failures of a period, and what cold caches have cost', async () => {
+it('the history finds the commands and failures of a period', async () => {
   await using store = await testStore();
   const call = (name: string, args?: object) => ({ tool: { name }, args_redacted: args });
   const error = { message: 'Exit code 2\nfatal: no remote' };
@@ -154,14 +128,10 @@ it('the history finds the commands and failures of a period, and what cold cache
   await store.history.caughtUp();
 
   expect(await all(store.history.notableCalls(ALL_TIME))).toMatchObject([
-    { command: 'make all', text: null, hasInput: 1, ms: 5, outcome: 'completed', folder: '~/shop' },
+    { command: 'make all', text: null, hasInput: 1, outcome: 'completed', folder: '~/shop' },
     { command: 'git push', text: 'git push -f', errorLine: 'fatal: no remote', exitCode: 2 },
     { tool: 'Bash', command: null, hasInput: 0, startedAt: START + 6 * 60_000 },
   ]);
   const minute = { since: START + 5 * 60_000, until: START + 6 * 60_000 };
   expect(await all(store.history.notableCalls(minute))).toMatchObject([{ command: 'git push' }]);
-  expect(await all(store.history.usage(ALL_TIME))).toMatchObject([
-    { expiredTokens: 0, idleMs: 0 },
-    { expiredTokens: 999, idleMs: 6 * 60_000 },
-  ]);
 });

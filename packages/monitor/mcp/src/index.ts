@@ -104,7 +104,7 @@ export function createHistoryServer(options: HistoryServerOptions): McpServer {
     {
       title: 'Find what keeps going wrong',
       description:
-        'Returns the errors and edits that fail again and again across sessions, the commands that take the most time, and the cost, by default for the last 30 days. Pass a `finding` to list_sessions, with the same filters, to see its sessions.',
+        "Returns the errors and edits that fail again and again across sessions, and the cost, by default for the last 30 days. Pass a failure's `finding` to list_sessions, with the same filters, to see its sessions.",
       inputSchema: INSIGHTS_INPUT,
       annotations,
     },

@@ -3,7 +3,7 @@ import { CLAUDE, CODEX, OPENCODE } from './agents.js';
 import { commit, edit, failing, grep, read, run, tests } from './calls.js';
 import { type Call, Script } from './script.js';
 
-/** Each project's slow command, its duration in seconds, and its recurring error. */
+/** Each project's main command, its duration in seconds, and its recurring error. */
 const COMMANDS = {
   shop: ['npm run e2e', 95, 'Error: connect ECONNREFUSED 127.0.0.1:5432'],
   'payments-api': ['npm run migrate', 40, 'error: lock timeout on table "refunds"'],

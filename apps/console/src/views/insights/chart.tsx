@@ -1,13 +1,14 @@
-// A stacked bar chart by day. It's a single tab stop: arrow keys select a bar, and Enter opens it.
+// A stacked chart of daily costs. It's a single tab stop: arrow keys select a bar, and Enter opens it.
 import { useState } from 'preact/hooks';
 
 import { minute } from '../../data/live.js';
-import { formatDate } from '../../lib/format.js';
+import { formatCost, formatDate } from '../../lib/format.js';
 import { navigate } from '../../lib/route.js';
 import { clamp, classes, sum } from '../../lib/utils.js';
 
 /** Longer periods are grouped into bars of one or more weeks. */
 const MAX_BARS = 92;
+const LABEL = 'Cost by day';
 /** Values below this are floating-point noise, and aren't drawn. */
 const NEGLIGIBLE = 1e-6;
 const TICKS = 4;
@@ -29,11 +30,8 @@ export interface Series {
 }
 
 interface ChartProps {
-  readonly label: string;
   readonly days: readonly Period[];
   readonly series: readonly Series[];
-  readonly format: (value: number) => string;
-  readonly formatTick: (value: number) => string;
   /** The daily average of the previous period. */
   readonly average?: number | undefined;
   readonly href: (period: Period) => string;
@@ -64,7 +62,7 @@ function computeTicks(max: number): number[] {
   return Array.from({ length: Math.ceil((max || 1) / step) + 1 }, (_, index) => index * step);
 }
 
-export function Chart({ label, days, series, format, formatTick, average, href }: ChartProps) {
+export function Chart({ days, series, average, href }: ChartProps) {
   const [activeIndex, setActiveIndex] = useState<number>();
   const bars = toBars(days, series);
   const averageLine = bars.length === days.length ? average : undefined;
@@ -92,11 +90,11 @@ export function Chart({ label, days, series, format, formatTick, average, href }
         class="plot"
         role="slider"
         tabIndex={0}
-        aria-label={label}
+        aria-label={LABEL}
         aria-valuemin={0}
         aria-valuemax={bars.length - 1}
         aria-valuenow={index}
-        aria-valuetext={bar && `${bar.name}: ${format(bar.total)}`}
+        aria-valuetext={bar && `${bar.name}: ${formatCost(bar.total)}`}
         onKeyDown={onKeyDown}
         onFocus={() => setActiveIndex(index)}
         onBlur={() => setActiveIndex(undefined)}
@@ -104,7 +102,7 @@ export function Chart({ label, days, series, format, formatTick, average, href }
       >
         {ticks.map((tick) => (
           <div key={tick} class="tick" style={{ bottom: toPercent(tick) }}>
-            <span>{formatTick(tick)}</span>
+            <span>${Number(tick.toFixed(2))}</span>
           </div>
         ))}
         {bars.map((each, position) => (
@@ -136,9 +134,9 @@ export function Chart({ label, days, series, format, formatTick, average, href }
         {activeIndex !== undefined && bar && (
           <div class={classes('tooltip', index < bars.length / 2 && 'at-end')}>
             <b class="inline">
-              {bar.name} <span class="end">{format(bar.total)}</span>
+              {bar.name} <span class="end">{formatCost(bar.total)}</span>
             </b>
-            {series.length > 1 && <Breakdown series={series} values={bar.values} format={format} />}
+            {series.length > 1 && <Breakdown series={series} values={bar.values} />}
           </div>
         )}
       </div>
@@ -146,12 +144,12 @@ export function Chart({ label, days, series, format, formatTick, average, href }
         <p class="legend inline">Daily average, previous {days.length} days</p>
       )}
       <div class="sr-only">
-        <table aria-label={label}>
+        <table aria-label={LABEL}>
           <tbody>
             {bars.map(({ name, total }) => (
               <tr key={name}>
                 <th scope="row">{name}</th>
-                <td>{format(total)}</td>
+                <td>{formatCost(total)}</td>
               </tr>
             ))}
           </tbody>
@@ -161,16 +159,16 @@ export function Chart({ label, days, series, format, formatTick, average, href }
   );
 }
 
-type BreakdownProps = Pick<ChartProps, 'series' | 'format'> & { values: readonly number[] };
+type BreakdownProps = Pick<ChartProps, 'series'> & { values: readonly number[] };
 
-function Breakdown({ series, values, format }: BreakdownProps) {
+function Breakdown({ series, values }: BreakdownProps) {
   return series.map((each, index) => {
     const value = values[index] ?? 0;
     if (value <= NEGLIGIBLE) return null;
     return (
       <p key={each.name} class="inline">
         <SeriesLabel {...each} />
-        <span class="end number">{format(value)}</span>
+        <span class="end number">{formatCost(value)}</span>
       </p>
     );
   });

@@ -52,15 +52,12 @@ export function CostSection({ data }: { data: Insights }) {
   ] as const;
 
   return (
-    <Section title="Cost" finding={<Finding {...data.cost} />} control={control} isWide>
+    <Section title="Cost" finding={<Finding {...data.cost} />} control={control}>
       <div class="columns">
         {data.cost.total.usd !== null && (
           <Chart
-            label="Cost by day"
             days={days}
             series={toRows(data.cost, grouping)}
-            format={formatCost}
-            formatTick={(usd) => `$${Number(usd.toFixed(2))}`}
             average={previous?.usd ? previous.usd / days.length : undefined}
             href={(period) =>
               sessionsHref(period, { finding: data.cost.finding, about: 'Had costs' })

@@ -29,7 +29,7 @@ export function sessionsHref(
  * @param hiddenCount how many of the section's rows `data` omits
  */
 export function useMoreRows(data: Insights, section: string, hiddenCount: number) {
-  const isOpen = hiddenCount > 0 && isExpanded(section);
+  const isOpen = hiddenCount > 0 && readQuery(section) === 'all';
   const { project, agent, person } = readFilter();
   const { since, until } = data;
   const input = { project, agent, person, since, until, zone: ZONE, limit: MAX_ROWS };
@@ -38,37 +38,27 @@ export function useMoreRows(data: Insights, section: string, hiddenCount: number
   const footer = (
     <>
       {isOpen && <Failure what="more rows" {...fullReport} />}
-      {hiddenCount > 0 && <ExpandButton section={section} />}
+      {hiddenCount > 0 && (
+        <Button variant="ghost" onClick={() => setQuery({ [section]: isOpen ? null : 'all' })}>
+          {isOpen ? 'Show fewer' : 'Show more'}
+        </Button>
+      )}
     </>
   );
   return [report, footer] as const;
 }
 
-export function isExpanded(section: string): boolean {
-  return readQuery(section) === 'all';
-}
-
-export function ExpandButton({ section }: { section: string }) {
-  const isOpen = isExpanded(section);
-  return (
-    <Button variant="ghost" onClick={() => setQuery({ [section]: isOpen ? null : 'all' })}>
-      {isOpen ? 'Show fewer' : 'Show more'}
-    </Button>
-  );
-}
-
 interface SectionProps {
   readonly title: string;
   readonly finding: ComponentChildren;
-  readonly isWide?: boolean;
   readonly control?: ComponentChildren;
   readonly children: ComponentChildren;
 }
 
-export function Section({ title, finding, isWide, control, children }: SectionProps) {
+export function Section({ title, finding, control, children }: SectionProps) {
   const id = useId();
   return (
-    <section class={classes(isWide && 'wide')} aria-labelledby={id}>
+    <section aria-labelledby={id}>
       <header class="wrap">
         <div>
           <h2 id={id}>{title}</h2>
@@ -86,9 +76,9 @@ interface Column<Row> {
   readonly cell: (row: Row) => ComponentChildren;
   /**
    * Omit it for a right-aligned number. `text` is left-aligned, `bar` and `extra` are hidden on
-   * phones, and `bar` and `action` have no visible title.
+   * phones, and `bar` has no visible title.
    */
-  readonly kind?: 'text' | 'bar' | 'extra' | 'action';
+  readonly kind?: 'text' | 'bar' | 'extra';
 }
 
 interface TableProps<Row> {
@@ -111,9 +101,7 @@ export function Table<Row>(props: TableProps<Row>) {
         <tr>
           {columns.map(({ title, kind }) => (
             <th key={title} scope="col" data-kind={kind}>
-              <span class={classes((kind === 'bar' || kind === 'action') && 'sr-only')}>
-                {title}
-              </span>
+              <span class={classes(kind === 'bar' && 'sr-only')}>{title}</span>
             </th>
           ))}
           <td />

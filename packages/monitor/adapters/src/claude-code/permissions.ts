@@ -24,13 +24,6 @@ export const permissions: PermissionSettings = {
     // For shell commands, if the sandbox is on.
     'sandbox.filesystem.denyRead': folder,
   }),
-  allow: {
-    tool: 'Bash',
-    file: 'settings.json',
-    list: 'permissions.allow',
-    toRule: (words) => `Bash(${words.join(' ')})`,
-    effect: 'Claude Code then runs exactly this command without asking, in all your projects.',
-  },
 };
 
 /** Where a rule applies, by its `destination`. */

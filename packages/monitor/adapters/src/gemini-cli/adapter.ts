@@ -173,8 +173,8 @@ const REPORT_CHARS = 4096;
 const FAILURE_LINE = /^(?:Exit Code: -?[1-9]\d{0,9}|Signal: \S{1,32})$/;
 /** Lines that can follow the exit code. */
 const TRAILER = /^(?:Background PIDs: [\d, ]*|Process Group PGID: \d+|<\/untrusted_context>|)$/;
-/** Cancelled commands have no exit report. */
-const CANCELLED = /^(?:<untrusted_context>\n)?Command was (?:automatically )?cancelled /;
+/** Cancelled commands have no exit report. `automatically` means that one has timed out. */
+const CANCELLED = /^(?:<untrusted_context>\n)?Command was (automatically )?cancelled /;
 
 /**
  * Parses the exit report that follows a shell command's output in the model-facing text. Output
@@ -182,7 +182,8 @@ const CANCELLED = /^(?:<untrusted_context>\n)?Command was (?:automatically )?can
  */
 function shellStatus(tool: string, text: unknown): 'error' | 'cancelled' | undefined {
   if (tool !== SHELL_TOOL || typeof text !== 'string') return undefined;
-  if (CANCELLED.test(text)) return 'cancelled';
+  const cancelled = CANCELLED.exec(text);
+  if (cancelled !== null) return cancelled[1] === undefined ? 'cancelled' : 'error';
   const lastLine = text
     .slice(-REPORT_CHARS)
     .split('\n')

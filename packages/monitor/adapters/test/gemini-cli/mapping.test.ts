@@ -191,7 +191,7 @@ describe('a call of a tool', () => {
         llmContent:
           'Command was automatically cancelled because it exceeded the timeout of 5.0 minutes without output.',
       },
-      'cancelled',
+      'error',
     ],
   ])(
     'a failed command is recognised by %s in the text for the model',

@@ -20,7 +20,6 @@ import { PROJECT_ROUTES } from './projects.js';
 import { REPLY_ROUTES } from './replies.js';
 import { REQUEST_ROUTES } from './requests.js';
 import { ROW_ROUTES } from './rows.js';
-import { RULE_ROUTES } from './rules.js';
 import { SEARCH_ROUTES } from './search.js';
 import { SENDER_ROUTES } from './senders.js';
 import { SESSION_ROUTES } from './sessions.js';
@@ -49,7 +48,6 @@ export type Routes = typeof SESSION_ROUTES &
   typeof REQUEST_ROUTES &
   typeof PREVIEW_ROUTES &
   typeof REPLY_ROUTES &
-  typeof RULE_ROUTES &
   typeof SEARCH_ROUTES &
   typeof PROJECT_ROUTES &
   typeof TREND_ROUTES &
@@ -84,7 +82,6 @@ export const ROUTES: Routes = {
   ...REQUEST_ROUTES,
   ...PREVIEW_ROUTES,
   ...REPLY_ROUTES,
-  ...RULE_ROUTES,
   ...SEARCH_ROUTES,
   ...PROJECT_ROUTES,
   ...TREND_ROUTES,

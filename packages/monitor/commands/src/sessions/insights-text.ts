@@ -1,12 +1,5 @@
 // Each section is a heading, a sentence with the finding, and the evidence.
-import {
-  formatCallDuration,
-  formatCost,
-  formatDate,
-  formatDuration,
-  GUESS_NOTE,
-  percentChange,
-} from '@aepkit/activity';
+import { formatCost, formatDate, GUESS_NOTE, percentChange } from '@aepkit/activity';
 import type { Cost, CostFinding, FailureFinding, Insights } from '@aepkit/api';
 import { escapeText, oneLine, paint } from '@aepkit/commands';
 import { capitalize, formatCount } from '@aepkit/utils';
@@ -21,7 +14,6 @@ const SPARK_LABEL_COLUMNS = 46;
 const VERBS = { command: '', tool: '', edit: 'Edit ', read: 'Read ' };
 const MISSING = {
   failures: 'recurring failures',
-  commands: 'the slowest commands',
   projects: 'cost by project',
 };
 
@@ -34,9 +26,9 @@ interface Options {
 
 /** Renders insights for a terminal, omitting empty sections. */
 export function insightLines(insights: Insights, { width, isFiltered, filter }: Options): string[] {
-  const sections = [failureLines, commandLines, costLines, cacheLines, waitingLines]
-    .map((section) => section(insights, width))
-    .filter((lines) => lines.length > 0);
+  const sections = [failureLines(insights, width), costLines(insights, width)].filter(
+    (lines) => lines.length > 0,
+  );
   const notes = describeIncomplete(insights);
   if (sections.length === 0) {
     const advice = isFiltered
@@ -45,13 +37,13 @@ export function insightLines(insights: Insights, { width, isFiltered, filter }: 
     return notes.length > 0 ? notes : [advice];
   }
 
-  const { failures, commands, cost } = insights;
-  const [failure] = failures.rows;
-  const example = failure ?? commands.rows[0] ?? cost.byModel.rows[0];
-  const links = [
-    failure && `To list the calls that failed: aep insights --finding ${failure.finding}`,
-    example && `To list a row's sessions: aep sessions --finding ${example.finding}`,
-  ].flatMap((link) => (link === undefined ? [] : paint.dim(escapeText(`${link} ${filter}`))));
+  const links = insights.failures.rows
+    .slice(0, 1)
+    .flatMap(({ finding }) => [
+      `To list the calls that failed: aep insights --finding ${finding}`,
+      `To list their sessions: aep sessions --finding ${finding}`,
+    ])
+    .map((link) => paint.dim(escapeText(`${link} ${filter}`)));
   const footer = [...notes, ...links];
   return [[paint.dim(formatPeriod(insights))], ...sections, footer]
     .filter((lines) => lines.length > 0)
@@ -93,6 +85,7 @@ function failureLines({ failures: { rows, groups, failedCalls } }: Insights, wid
   const coveredCalls = formatNumber(rows.reduce((sum, { failures }) => sum + failures, 0));
   const subject = rows.length === 1 ? 'One error accounts' : `${rows.length} errors account`;
   const columns: Column<FailureFinding>[] = [
+    { heading: 'FINDING', text: ({ finding }) => finding, paint: paint.dim },
     { heading: 'WHAT FAILED', text: formatFailure, maxWidth: 50 },
     { heading: 'ERROR', text: formatError, paint: paint.red, maxWidth: 80 },
     { heading: 'MOSTLY IN', text: ({ projectName }) => oneLine(projectName ?? ''), maxWidth: 20 },
@@ -113,7 +106,7 @@ function failureLines({ failures: { rows, groups, failedCalls } }: Insights, wid
   return [
     paint.bold('Recurring failures'),
     `${subject} for ${coveredCalls} of ${formatCount(failedCalls, 'failed tool call')}.`,
-    ...findingTable(rows, columns, { width, squeezes }),
+    ...tableLines(rows, columns, width, squeezes),
     ...moreRowsLines(groups - rows.length),
   ];
 }
@@ -124,24 +117,6 @@ function formatFailure({ action, name, otherNames }: FailureFinding): string {
 
 function formatError({ error, otherErrors }: FailureFinding): string {
   return error === null ? '' : `${oneLine(error)}${otherErrors > 0 ? ` +${otherErrors}` : ''}`;
-}
-
-function commandLines({ commands: { rows, groups } }: Insights, width: number): string[] {
-  const [top] = rows;
-  if (top === undefined) return [];
-  const columns: Column<typeof top>[] = [
-    { heading: 'COMMAND', text: ({ name }) => oneLine(name ?? ''), maxWidth: 50 },
-    barColumn((row) => row.totalMs / top.totalMs),
-    numberColumn('EST. TOTAL', (row) => formatTotal(row.totalMs)),
-    numberColumn('TYPICAL', ({ medianMs }) => formatCallDuration(medianMs)),
-    numberColumn('RUNS', ({ runs }) => formatNumber(runs)),
-  ];
-  return [
-    paint.bold('Slowest commands'),
-    `${oneLine(top.name ?? '')} ran ${formatNumber(top.runs)} times, and typically took ${formatCallDuration(top.medianMs)}.`,
-    ...findingTable(rows, columns, { width, squeezes: nameSqueezes('COMMAND') }),
-    ...moreRowsLines(groups - rows.length),
-  ];
 }
 
 function costLines({ cost }: Insights, width: number): string[] {
@@ -188,7 +163,12 @@ function costTable(
     numberColumn('PREVIOUS', ({ previous }) => (previous === null ? '' : formatCell(previous))),
     numberColumn('CHANGE', ({ cost, previous }) => formatChange(percentChange(cost, previous))),
   ];
-  return (width) => findingTable(allRows, columns, { width, squeezes: nameSqueezes(heading) });
+  // In a narrow terminal, drop the bars first and then truncate the names.
+  const squeezes: Squeeze[] = [
+    ['', 0],
+    [heading, 12],
+  ];
+  return (width) => tableLines(allRows, columns, width, squeezes);
 }
 
 function formatChange(percent: number | undefined): string {
@@ -231,45 +211,6 @@ function sparkline(days: Insights['cost']['days'], width: number): string[] {
   return [`${INDENT}${from} ${paint.cyan(sparks.join(''))}  ${paint.dim(note)}`];
 }
 
-function cacheLines({ cacheMisses }: Insights, width: number): string[] {
-  const { replies, extraUsd, unpricedReplies, rows } = cacheMisses;
-  if (replies === 0) return [];
-  const subject = `${formatNumber(replies)} ${replies === 1 ? 'reply' : 'replies'}`;
-  const amount = `${unpricedReplies > 0 ? 'at least ' : ''}${formatCost(extraUsd)}`;
-  const maxUsd = rows[0]?.extraUsd ?? 0;
-  const columns: Column<(typeof rows)[number]>[] = [
-    { heading: 'PROJECT', text: ({ projectName }) => oneLine(projectName ?? 'No project') },
-    barColumn((row) => row.extraUsd / maxUsd),
-    numberColumn(
-      'EXTRA COST',
-      (row) => `${formatCost(row.extraUsd)}${row.unpricedReplies > 0 ? '+' : ''}`,
-    ),
-    numberColumn('REPLIES', (row) => formatNumber(row.replies)),
-    numberColumn('TYPICAL GAP', ({ medianIdleMs }) => formatDuration(medianIdleMs ?? 0)),
-  ];
-  return [
-    paint.bold('Cache misses'),
-    unpricedReplies === replies
-      ? `You sent ${subject} after the prompt cache had expired.`
-      : `${subject} sent after the prompt cache had expired cost ${amount} extra.`,
-    ...findingTable(rows, columns, { width, squeezes: nameSqueezes('PROJECT') }),
-    ...moreRowsLines(cacheMisses.groups - rows.length),
-  ];
-}
-
-function waitingLines({ waiting }: Insights): string[] {
-  const { requests, waitedMs, previousWaitedMs: before, medianMs } = waiting;
-  if (requests === 0) return [];
-  const direction = waitedMs > (before ?? 0) ? 'up' : 'down';
-  const hasChanged = before !== null && formatTotal(before) !== formatTotal(waitedMs);
-  const trend = hasChanged ? `, ${direction} from ${formatTotal(before)}` : '';
-  const medianNote = medianMs === null ? '' : ` You usually answer in ${formatDuration(medianMs)}.`;
-  return [
-    paint.bold('Time waiting on you'),
-    `Agents waited ${formatTotal(waitedMs)} for answers${trend}.${medianNote}`,
-  ];
-}
-
 function describeIncomplete({ incomplete }: Insights): string[] {
   if (incomplete === null) return [];
   const { reason, sessions, findings } = incomplete;
@@ -281,18 +222,14 @@ function describeIncomplete({ incomplete }: Insights): string[] {
   ];
 }
 
-/** Adds the id of each row's finding. */
-function findingTable<Row extends { readonly finding: string }>(
+function tableLines<Row>(
   rows: readonly Row[],
   columns: readonly Column<Row>[],
-  { width, squeezes }: { readonly width: number; readonly squeezes: readonly Squeeze[] },
+  width: number,
+  squeezes: readonly Squeeze[],
 ): string[] {
   if (rows.length === 0) return [];
-  const id: Column<Row> = { heading: 'FINDING', text: (row) => row.finding, paint: paint.dim };
-  const { heading, lines } = layOut(rows, [id, ...columns], {
-    width: width - INDENT.length,
-    squeezes,
-  });
+  const { heading, lines } = layOut(rows, columns, { width: width - INDENT.length, squeezes });
   return [heading, ...lines].map((line) => INDENT + line);
 }
 
@@ -305,22 +242,8 @@ function barColumn<Row>(toShare: (row: Row) => number): Column<Row> {
   return { heading: '', text, paint: paint.cyan };
 }
 
-/** In a narrow terminal, drop the bars first and then truncate the names. */
-function nameSqueezes(heading: string): Squeeze[] {
-  return [
-    ['', 0],
-    [heading, 12],
-  ];
-}
-
 function moreRowsLines(rows: number): string[] {
   return rows > 0 ? [INDENT + paint.dim(`${formatNumber(rows)} more: use --limit`)] : [];
-}
-
-/** Sums stay in hours, which are easier to compare than days. */
-function formatTotal(ms: number): string {
-  const hours = ms / 3_600_000;
-  return hours < 24 ? formatCallDuration(ms) : `${formatNumber(Math.round(hours))}h`;
 }
 
 function formatNumber(value: number): string {

@@ -42,9 +42,8 @@ it('insights name each cause, and end with a command that lists its sessions', a
   const text = await run('insights --project shop');
   expect(text).toContain('One error accounts for 3 of 3 failed tool calls.');
   expect(text).toMatch(/npm run e2e +Error: \\u202edatabase is down .* shop +3 +3/);
-  expect(text).toContain('npm run e2e ran 3 times, and typically took 1m 30s.');
   expect(text).toContain('$3.00, up 200% from $1.00.');
-  expect(text).not.toMatch(/Cache misses|Time waiting/);
+  expect(text).not.toMatch(/\bu[0-9a-f]{7}\b/);
 
   const listed = await run(/aep (sessions --finding .*--project shop)/.exec(text)?.[1] ?? '');
   expect(listed.match(/shop\d/g)?.sort()).toEqual(['shop1', 'shop2', 'shop3']);
@@ -74,7 +73,7 @@ it('insights say what missing prices and missing text leave out', async () => {
   const text = await run('insights --since all');
   expect(text).toContain('At least $4.00. ');
   expect(text).toMatch(/unheard-of +no price/);
-  expect(text).toContain('Recurring failures and the slowest commands leave out 1 session');
+  expect(text).toContain('Recurring failures leave out 1 session');
 });
 
 it('insights say so if no session fits', async () => {

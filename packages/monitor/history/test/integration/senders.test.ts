@@ -128,7 +128,6 @@ it('each query with senders leaves out the sessions of other senders', async () 
   expect(await history.rows('calls', { senders, sessionId: 1 })).toEqual([]);
   expect((await history.search({ senders, text: 'shared' })).hits).toMatchObject(ofBob);
   expect(await Array.fromAsync(history.usage(period))).toMatchObject(ofBob);
-  expect(await Array.fromAsync(history.waits(period))).toMatchObject(ofBob);
   expect(await Array.fromAsync(history.notableCalls(period))).toMatchObject([{ tool: 'bob' }]);
   expect(await query(history, { senders })).toHaveLength(3);
   expect(await query(history, { senders, session: 'alice' })).toEqual([]);

@@ -1,4 +1,3 @@
-import { rulesPlugin } from './approvals/rules.js';
 import { guardrailsPlugin } from './guardrails/index.js';
 import { handoffPlugin } from './handoff/index.js';
 import { hooksPlugin } from './hooks-plugin.js';
@@ -28,7 +27,6 @@ export const LIVE_PLUGINS = [
   limitsPlugin,
   launchPlugin,
   handoffPlugin,
-  rulesPlugin,
 ] as const;
 
 export { hooksPlugin } from './hooks-plugin.js';

@@ -10,7 +10,6 @@ import { startLive } from './support.js';
 /** `own`: also open to a token that is limited to its own sessions. */
 const RIGHTS: Readonly<Record<string, readonly [Scope, 'own'?]>> = {
   'GET /api/agents': ['observe', 'own'],
-  'GET /api/allowed': ['observe', 'own'],
   'GET /api/limits': ['observe', 'own'],
   'GET /api/preview': ['control', 'own'],
   'GET /api/sessions/{sessionId}/terminal': ['observe', 'own'],
@@ -26,8 +25,6 @@ const RIGHTS: Readonly<Record<string, readonly [Scope, 'own'?]>> = {
   'GET /api/sessions/{sessionId}/handoff': ['owner'],
   'DELETE /api/interrupted': ['owner'],
   'POST /api/sessions/{sessionId}/end': ['owner'],
-  'GET /api/rules/{agent}': ['owner'],
-  'POST /api/rules/{agent}': ['owner'],
   'GET /api/transcripts': ['owner'],
   'GET /api/import': ['owner'],
   'POST /api/import': ['owner'],

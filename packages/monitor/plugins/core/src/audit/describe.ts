@@ -42,7 +42,6 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
   'POST /api/sessions/{sessionId}/replies': ({ sessionId, body }) =>
     `Sent a ${body.kind} to session ${sessionId}`,
   'POST /api/sessions/{sessionId}/end': ({ sessionId }) => `Ended session ${sessionId}`,
-  'POST /api/rules/{agent}': (_input, { file }) => `Added a rule to ${file}`,
   'POST /api/senders/move': ({ body }, { sessions }) =>
     `Moved ${formatCount(sessions, 'session')} from ${body.from} to ${body.to}`,
   'POST /api/import': () => 'Started importing history',

@@ -15,7 +15,3 @@ export function getOrCreate<Key, Value>(
 export function median(values: readonly number[]): number | null {
   return Float64Array.from(values).sort()[Math.floor((values.length - 1) / 2)] ?? null;
 }
-
-export function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
-}

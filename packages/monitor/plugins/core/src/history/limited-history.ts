@@ -48,7 +48,6 @@ export function limitHistory<H extends CatalogReader>(history: H, senders: reado
     rows: (table, query) => history.rows(table, { ...query, senders }),
     events: (query) => history.events({ ...query, senders }),
     usage: (query) => history.usage({ ...query, senders }),
-    waits: (query) => history.waits({ ...query, senders }),
     notableCalls: (query) => history.notableCalls({ ...query, senders }),
     search: (query) => history.search({ ...query, senders }),
     deletedPosition: () => Promise.resolve(undefined),

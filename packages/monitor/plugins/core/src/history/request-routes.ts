@@ -12,7 +12,7 @@ import { BoundedMap, ownString } from '@aepkit/utils';
 
 import { decideRequest, type DecisionInput, MAX_PER_MILLISECOND } from './decisions.js';
 import { findFailureBefore } from './failure-before.js';
-import { findSession, SETTLED, viewEvent, viewRequest } from './views.js';
+import { findSession, viewEvent, viewRequest } from './views.js';
 
 /** Number of idempotency keys to remember. */
 const MAX_IDEMPOTENCY_KEYS = 1000;
@@ -60,7 +60,7 @@ export function decisionRoute(api: AddRoute, history: History, hub: Hub): void {
 const OUTCOMES = {
   open: ['open'],
   sent: ['sent'],
-  settled: SETTLED.filter((outcome) => outcome !== 'sent'),
+  settled: ['answered', 'unconfirmed', 'dismissed', 'auto', 'expired'],
 };
 
 type RequestQuery = HandlerInput<Routes['GET /api/requests']>;

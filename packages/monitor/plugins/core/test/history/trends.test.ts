@@ -172,21 +172,6 @@ it.each([
   });
 });
 
-it('the trends API adds up waits by day', async () => {
-  expect((await get(`insights?${PERIOD}`)).body).toMatchObject({
-    waiting: {
-      requests: 1,
-      waitedMs: 1000,
-      answered: 1,
-      medianMs: 1000,
-      days: [
-        { requests: 0, medianMs: null },
-        { key: '2026-03-30', waitedMs: 1000 },
-      ],
-    },
-  });
-});
-
 it('the trends API filters by agent, folder and session', async () => {
   expect((await get('usage?by=turn&sessionId=2')).body).toMatchObject({
     groups: 2,
@@ -199,9 +184,6 @@ it('the trends API filters by agent, folder and session', async () => {
   expect((await get(`usage?agent=codex&${PERIOD}`)).body).toMatchObject({ total: { turns: 2 } });
   expect((await get(`usage?folder=~/code/blog&${PERIOD}`)).body).toMatchObject({
     total: { calls: 0 },
-  });
-  expect((await get(`insights?folder=~/code/shop&${PERIOD}`)).body).toMatchObject({
-    waiting: { requests: 0, medianMs: null },
   });
 });
 
@@ -227,19 +209,6 @@ it.each([
   'usage?until=9999999999999999',
 ])('%s is rejected', async (path) => {
   expect(await get(path)).toMatchObject({ status: 400, body: { error: 'invalid-parameter' } });
-});
-
-it('waits count requests only until they expire, and shared time once', async () => {
-  const start = Date.now() - HOUR;
-  const request = { kind: 'permission', expires_at: new Date(start + 61_000).toISOString() };
-  const events = session('killed', 'codex', start, [
-    ['attention.requested', 'r9', request],
-    ['attention.requested', 'r9', request],
-  ]);
-  await post(collector.url, ndjson(events));
-  expect((await get(`insights?since=${start}`)).body).toMatchObject({
-    waiting: { waitedMs: 60_000 },
-  });
 });
 
 it.each(['usage', 'insights'])(

@@ -114,7 +114,6 @@ const HABITS = {
 } satisfies Record<string, [projects: string, occur: (session: Session) => unknown]>;
 
 const planted = new Map(Object.keys(HABITS).map((habit) => [habit, [] as string[]]));
-let coldReplies = 0;
 
 function plantHabits(session: Session, project: string): void {
   for (const [habit, [projects, occur]] of Object.entries(HABITS)) {
@@ -136,7 +135,6 @@ function generateSession(): Session {
     const isCold = project === 'docs' || below(20) === 0;
     const cached = isCold ? 0 : 40_000 + turn * 10_000;
     const input = 50_000 + turn * 10_000;
-    coldReplies += Number(isCold);
     session.reply((isCold ? 20 + below(100) : 1) * MINUTE);
     for (let step = 0; step < 4; step += 1) pick(NOISE)(session);
     session.respond({ model, input, cache_read: cached, cache_write: input - cached });
@@ -185,17 +183,6 @@ it.each([
     expect(await listSessions(collector, row!)).toEqual(sessions);
   },
 );
-
-it('the slowest command is the build, not the one that waited for a person', () => {
-  expect(insights.commands.rows[0]).toMatchObject({ name: 'docker build', medianMs: 4 * MINUTE });
-  expect(insights.commands.rows.slice(0, 5).map(({ name }) => name)).not.toContain('git push');
-  expect(insights.waiting.medianMs).toBe(60 * MINUTE);
-});
-
-it('the project with the slow replies loses the most to cold caches', () => {
-  expect(insights.cacheMisses.replies).toBe(coldReplies);
-  expect(insights.cacheMisses.rows[0]?.projectName).toBe('docs');
-});
 
 it('the project with the expensive model costs the most, and worktrees count for their project', () => {
   const names = insights.cost.byProject.rows.map(({ projectName }) => projectName);

@@ -10,7 +10,7 @@ import { HISTORY } from '@aepkit/storage';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 
-import { type Poster, startLive } from '../support.js';
+import { startLive } from '../support.js';
 
 const PUBLIC_URL = 'https://aep.example';
 const HOLD = { 'aep-hold': '60000' };
@@ -106,24 +106,6 @@ describe.for<Caller>(['owner-file', 'owner'])('the token %s', (as) => {
       { type: 'write', name: file_path, text: '' },
     ]);
   });
-});
-
-it('only what hooks have reported counts as often allowed', async () => {
-  const allowThrice = async (as: Poster, command: string): Promise<void> => {
-    const session = await live.open('claude-code', as);
-    for (const tool_use_id of ['a', 'b', 'c']) {
-      const call = { tool_name: 'Bash', tool_input: { command }, tool_use_id };
-      for (const hook of ['PreToolUse', 'PermissionRequest', 'PostToolUse']) {
-        await session.hook(hook, call);
-      }
-    }
-  };
-  await allowThrice('owner-file', 'make forged');
-  await allowThrice('owner', 'make forged');
-  await allowThrice('hook', 'make real');
-  await expect
-    .poll(async () => (await live.call('GET /api/allowed')).body)
-    .toMatchObject({ rows: [{ text: 'make real', times: 3 }] });
 });
 
 it.for<[Caller, string]>([

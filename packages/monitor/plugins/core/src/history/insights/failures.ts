@@ -1,4 +1,10 @@
-import { findToolAction, guessProject, resolvePath, shortenPaths } from '@aepkit/activity';
+import {
+  findToolAction,
+  guessProject,
+  isTimeout,
+  resolvePath,
+  shortenPaths,
+} from '@aepkit/activity';
 import type { FailureFinding, Insights } from '@aepkit/api';
 import { withTilde } from '@aepkit/config/folders';
 import type { NotableCall } from '@aepkit/history';
@@ -61,6 +67,11 @@ function toFailure(call: NotableCall, { project, worktree }: SessionInfo): Failu
   if (missingProgram !== undefined) {
     const line = `command not found: ${missingProgram}`;
     return { ...common, action: 'command', name: missingProgram, line, pattern: missingProgram };
+  }
+  if (call.command !== null && isTimeout(call)) {
+    // Agents word this differently, and one slow command has nothing to do with another.
+    const name = call.command;
+    return { ...common, action: 'command', name, line: 'Timed out', pattern: `timeout:${name}` };
   }
   if (isOrdinary(call)) return undefined;
   const line = errorLine === null ? null : shortenPaths(errorLine.replace(TIMESTAMP, ''), worktree);

@@ -2,7 +2,7 @@ import type { Day } from '../days.js';
 import type { Entry } from '../sessions/catalog.js';
 
 /** The first letter of a finding's id names its section, and so the scan that finds it again. */
-export const SECTION_LETTERS = { failure: 'f', command: 'c', cost: 'u', cache: 'm', wait: 'w' };
+export const SECTION_LETTERS = { failure: 'f', cost: 'u' };
 type Section = keyof typeof SECTION_LETTERS;
 
 export type SessionInfo = Pick<Entry, 'project' | 'worktree' | 'title'>;

@@ -194,13 +194,43 @@ it('a finding names a project only if that has the majority, and then a command 
   expect(await readRows()).toMatchObject([{ project: '~/shop', name }]);
 });
 
-it('a permission prompt that was left overnight makes no slow command', async () => {
-  await using collector = await startHistory();
-  const night = 14 * 3_600_000;
-  const sessions = times(3, (session) => session.run('find .', 2000).run('docker build .', 90_000));
-  await store(collector, [...sessions, new Session().run('find .', night).run('tree', night)]);
-  expect((await readInsights(collector)).commands.rows).toMatchObject([
-    { name: 'docker build', totalMs: 270_000 },
-    { name: 'find', totalMs: 8000 },
+it.each([
+  [
+    'Claude Code',
+    'Exit code 143\nCommand timed out after 2m 0s\nAssertionError: expected 1 to be 2',
+  ],
+  [
+    'Codex',
+    'Exit code: 124\nWall time: 10 seconds\nOutput:\ncommand timed out after 10012 milliseconds',
+  ],
+  [
+    'OpenCode 1',
+    '1 failed\n<shell_metadata>\nshell tool terminated command after exceeding timeout 2000 ms.',
+  ],
+  ['OpenCode 2', 'Command exceeded timeout of 2000 ms. Retry with a larger timeout.'],
+  [
+    'Gemini CLI',
+    'Command was automatically cancelled because it exceeded the timeout of 5.0 minutes',
+  ],
+  ['Kimi Code', '1 failed\nCommand killed by timeout (60s)'],
+  ['Cline', 'Command failed: Command timed out after 30000ms'],
+  ['the timeout program', 'Exit code 124\n1 failed'],
+])('each command that %s keeps timing out is a finding of its own', async (_who, error) => {
+  const sessions = times(3, (session) => {
+    session.fail('npm test', '', { code: 143 }).run('npm test').run('npm test');
+    for (const command of ['npm test', 'make']) session.call('Bash', { command }, { error });
+    return session;
+  });
+  expect((await findFailures(sessions)).sort()).toEqual([
+    'make: Timed out ×3',
+    'npm test: Timed out ×3',
+  ]);
+});
+
+it("a finding doesn't quote a heading as the error", async () => {
+  const error = '### Error\nError: Browser is already in use';
+  const sessions = times(3, (session) => session.call('mcp__browser__go', { url: 'a' }, { error }));
+  expect(await findFailures(sessions)).toEqual([
+    'mcp__browser__go: Error: Browser is already in use ×3',
   ]);
 });

@@ -91,7 +91,6 @@ it('nothing is compared with a period that the history covers only in part', asy
   expect(await readInsights(collector)).toMatchObject({
     previous: null,
     cost: { total: { usd: 1, unpricedTokens: 500 }, previous: null },
-    waiting: { previousWaitedMs: null },
   });
 });
 
@@ -103,71 +102,6 @@ it('a period can begin with the history, however long ago that was', async () =>
   expect([since, cost.total.usd, cost.days.at(-1)?.until]).toEqual([firstDay, 2, END]);
 });
 
-it('a cache miss costs what writing the old prompt again costs more than reading it', async () => {
-  await using collector = await startHistory({ prices });
-  const cold = { model: 'one', input: 1_200_000, cache_write: 1_200_000 };
-  const start = (more = {}) => new Session().respond({ ...dollars(1), cache_write: 1e6, ...more });
-  const compacted = start();
-  compacted.add('session.compacted');
-  const missed = start()
-    .reply(10 * MINUTE)
-    .respond(cold)
-    .respond(cold);
-  await store(collector, [
-    missed,
-    start()
-      .reply(10 * MINUTE)
-      .respond({ ...cold, cache_read: 1e6, cache_write: 200_000 }),
-    start().reply(MINUTE).respond(cold),
-    start({ cache_write_1h: 1e6 })
-      .reply(30 * MINUTE)
-      .respond(cold),
-    start({ model: 'other' })
-      .reply(10 * MINUTE)
-      .respond(cold),
-    start({ cache_write: 0 })
-      .reply(10 * MINUTE)
-      .respond(dollars(1)),
-    start()
-      .run('make', 10 * MINUTE)
-      .respond(cold),
-    compacted.reply(10 * MINUTE).respond(cold),
-  ]);
-  const { cacheMisses } = await readInsights(collector);
-  expect(cacheMisses).toMatchObject({
-    replies: 1,
-    extraUsd: expect.closeTo(1.15) as number,
-    medianIdleMs: 10 * MINUTE + 1000,
-    rows: [{ projectName: 'shop' }],
-  });
-  expect(await listSessions(collector, cacheMisses)).toEqual([missed.name]);
-});
-
-it('time spent waiting for a person counts as a wait, and not for the command', async () => {
-  await using collector = await startHistory();
-  const asked = new Session()
-    .run('make', 1000, 2 * MINUTE)
-    .run('make', 3000)
-    .run('make', 9000);
-  await store(collector, [
-    new Session({ at: START - 30 * DAY }).run('make', 500, 5 * MINUTE),
-    new Session().run('ls'),
-    asked,
-  ]);
-  const { commands, waiting } = await readInsights(collector);
-  expect(commands.rows[0]).toMatchObject({
-    name: 'make',
-    totalMs: 9000,
-    medianMs: 3000,
-    runs: 3,
-  });
-  expect(waiting).toMatchObject({ waitedMs: 2 * MINUTE, previousWaitedMs: 5 * MINUTE });
-  expect(waiting.days[1]).toMatchObject({ requests: 1 });
-  for (const finding of [commands.rows[0]!, waiting]) {
-    expect(await listSessions(collector, finding)).toEqual([asked.name]);
-  }
-});
-
 it('sessions without text still have a cost, and the findings that need more are named', async () => {
   await using collector = await startHistory({ prices });
   const sessions = [1, 2, 3].map(() =>
@@ -177,7 +111,7 @@ it('sessions without text still have a cost, and the findings that need more are
   expect(await readInsights(collector)).toMatchObject({
     failures: { failedCalls: 3, rows: [] },
     cost: { total: { usd: 3 } },
-    incomplete: { reason: 'capture', sessions: 3, findings: ['failures', 'commands'] },
+    incomplete: { reason: 'capture', sessions: 3, findings: ['failures'] },
   });
 });
 
@@ -189,7 +123,7 @@ it('a caller without a key learns no command, error, project or branch', async (
       .respond(dollars(1)),
   );
   await store(collector, sessions);
-  const { failures, commands, cost, incomplete } = await readInsights(collector);
+  const { failures, cost, incomplete } = await readInsights(collector);
   expect(incomplete).toBeNull();
 
   const get = async (path: string): Promise<unknown> => (await fetch(collector.url + path)).json();
@@ -197,21 +131,10 @@ it('a caller without a key learns no command, error, project or branch', async (
   expect(JSON.stringify(open)).not.toMatch(/secret|shop/);
   expect(open).toMatchObject({
     cost: { byModel: { rows: [{ cost: { usd: 3 } }] }, byProject: { rows: [] } },
-    incomplete: { reason: 'key', findings: ['failures', 'commands', 'projects'] },
+    incomplete: { reason: 'key', findings: ['failures', 'projects'] },
   });
   // An id is a hash of a name, so it could confirm a guess.
-  for (const row of [failures.rows[0], commands.rows[0], cost.byBranch.rows[0]]) {
+  for (const row of [failures.rows[0], cost.byBranch.rows[0]]) {
     expect(await get(`/api/sessions?finding=${row?.finding}`)).toMatchObject({ sessions: [] });
   }
-});
-
-it('a wait for permission that no Event has recorded does not make `touch` the slowest command', async () => {
-  await using collector = await startHistory();
-  const session = new Session({ at: START });
-  for (const waitMs of [9 * MINUTE, 5 * MINUTE, 20]) {
-    session.run('touch .env', waitMs).run('docker build .', MINUTE);
-  }
-  await store(collector, [session]);
-  const { commands } = await readInsights(collector, PERIOD);
-  expect(commands.rows).toMatchObject([{ name: 'docker build' }]);
 });
