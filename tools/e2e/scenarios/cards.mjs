@@ -8,6 +8,21 @@ const CHANGED_LINES = '[data-line=removed], [data-line=added]';
 const DONE = { text: 'That was all.' };
 const WITHOUT_AWAIT = 'const token = createToken(user, password);';
 const WITH_AWAIT = 'const token = await createToken(user, password);';
+const CART = [
+  'export function discount(coupon, sum) {',
+  '  if (coupon === undefined) return 0;',
+  "  if (coupon.kind === 'fixed') return coupon.off;",
+  '  // The rest is in percent',
+  '  return (sum * coupon.off) / 100;',
+  '}',
+  '',
+];
+const EDITED_LINES = [
+  [/^\s*if \(coupon.kind === 'fixed'\) return Math.min\(coupon.off, sum\);$/],
+  [/^export .*total\) \{$/, /^\s*if .*total\);$/, /^\s*return \(total .*;$/],
+  // Claude Code also deletes the line break, which comments out the next line.
+  [/^\s*\/\/ The rest is\s+return \(total .*;$/],
+];
 
 /** An MCP server with the tool `query`, which writes its arguments into a file. */
 const MCP_SERVER = `import { writeFileSync } from 'node:fs';
@@ -46,6 +61,38 @@ export const scenarios = [
       await t.goesOn('the terminal goes on', DONE.text);
       t.expectNow('the hidden command has run', t.exists('MARK'), false);
       t.expectNow('the model has the reason', t.model.hasRead('password=papaya42'), true);
+    },
+  },
+  {
+    name: 'edit-in-context',
+    agents: ['claude'],
+    answersFromElsewhere: true,
+    expects: 'A card shows the whole lines of an edit, exactly as they end up in the file.',
+    prepare: (t) => t.write('cart.js', CART.join('\r\n')),
+    async run(t) {
+      const page = await t.openPage();
+      const file_path = t.path('cart.js');
+      const edit = (input) => ({ calls: [{ name: 'Edit', input: { file_path, ...input } }] });
+      await t.say('Cap the discount', [
+        { calls: [{ name: 'Read', input: { file_path } }] },
+        edit({ old_string: 'return coupon.off;', new_string: 'return Math.min(coupon.off, sum);' }),
+        edit({ old_string: 'sum', new_string: 'total', replace_all: true }),
+        edit({ old_string: ' in percent', new_string: '' }),
+        DONE,
+      ]);
+      await t.dialog();
+      await openSession(t);
+      const added = `${CARD} >> [data-line=added] code`;
+      for (const [index, lines] of EDITED_LINES.entries()) {
+        await t.shows(`edit ${index + 1}`, added, lines);
+        await takePictures(page, `edit-${index + 1}`, ['wide', 'phone']);
+        await t.respond(await t.request(), '--option', 'allow');
+        const readKept = () => {
+          const file = readFileSync(file_path, 'utf8').split('\r\n');
+          return lines.every((line) => file.some((each) => line.test(each)));
+        };
+        await t.expect(`the file after edit ${index + 1}`, readKept, true);
+      }
     },
   },
   {

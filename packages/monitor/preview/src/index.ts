@@ -11,5 +11,5 @@ export {
   MAY_HAVE_WARNING,
 } from './shown-in.js';
 
-export type { Block, BlockType, Detour, Obstacle, Preview } from './preview.js';
+export type { Block, BlockType, Detour, Excerpt, Obstacle, Preview } from './preview.js';
 export type { Rule } from './rule.js';

@@ -1,11 +1,11 @@
 // `@aepkit/preview/lines`. This is a separate entry because it loads a diff library.
 import { diffArrays, diffWordsWithSpace } from 'diff';
 
-import type { Block } from './preview.js';
+import type { Block, Excerpt } from './preview.js';
 
 /** A line of a block. */
 export interface Line {
-  /** `hunk` says where the next lines of a patch apply. */
+  /** `hunk` is a note, such as where the next lines apply. */
   readonly type: 'same' | 'added' | 'removed' | 'hunk';
   readonly text: string;
   /** The line's number in the new file, from 1. Undefined if it's unknown or was removed. */
@@ -22,13 +22,14 @@ export interface Line {
 const MAX_CHANGED_LINES = 1000;
 /** Longer lines don't get a word diff. */
 const MAX_COMPARED_CHARS = 500;
+const FRAGMENT_NOTE = 'Only the replaced text is shown, not its whole lines';
 const PATCH_SIGNS: Readonly<Record<string, Line['type']>> = { '+': 'added', '-': 'removed' };
 
 /** Returns a block's lines. For a file, they form a diff with nothing omitted. */
-export function toLines({ type, text, before = '', line }: Block): Line[] {
+export function toLines({ type, text, before = '', excerpts }: Block): Line[] {
   switch (type) {
     case 'edit':
-      return withNumbers(withChanges(diffEdit(before, text)), line);
+      return excerpts === undefined ? diffFragment(before, text) : diffExcerpts(excerpts);
     case 'patch':
       return withChanges(splitLines(text).map(parsePatchLine));
     case 'write':
@@ -96,6 +97,25 @@ function ofType(type: Line['type'], texts: readonly string[]): Line[] {
   return texts.map((text) => ({ type, text }));
 }
 
+function diffExcerpts(excerpts: readonly Excerpt[]): Line[] {
+  let lastNumber: number | undefined;
+  return excerpts.flatMap(({ line, before, after }) => {
+    const gap = lastNumber === undefined ? [] : [toGapLine(line - lastNumber - 1)];
+    const lines = withNumbers(withChanges(diffEdit(before, after)), line);
+    lastNumber = lines.findLast(({ number }) => number !== undefined)?.number ?? line;
+    return [...gap, ...lines];
+  });
+}
+
+/** Without the file, a `return` that follows an `if` on its line would look unconditional. */
+function diffFragment(before: string, after: string): Line[] {
+  // An edit that replaces nothing creates its file.
+  if (before === '') return ofType('added', splitFile(after));
+  const end = before.endsWith('\n') && after.endsWith('\n') ? '' : '…';
+  const lines = withChanges(diffEdit(`…${before}${end}`, `…${after}${end}`));
+  return [{ type: 'hunk', text: FRAGMENT_NOTE }, ...lines];
+}
+
 function diffEdit(before: string, after: string): Line[] {
   // If only one side ends with a newline, the edit joins or splits lines, which must be visible.
   const end = before.endsWith('\n') && after.endsWith('\n') ? -1 : undefined;
@@ -116,8 +136,7 @@ function parsePatchLine(line: string): Line {
   return { type: PATCH_SIGNS[line.charAt(0)] ?? 'same', text: line.slice(1) };
 }
 
-function withNumbers(lines: Line[], first: number | undefined): Line[] {
-  if (first === undefined) return lines;
+function withNumbers(lines: Line[], first: number): Line[] {
   let next = first;
   return lines.map((line) => (line.type === 'removed' ? line : { ...line, number: next++ }));
 }

@@ -38,8 +38,18 @@ export interface Block {
   readonly text: string;
   /** The text being replaced. Set for `edit`, and for `replace` if it's known. */
   readonly before?: string | undefined;
-  /** For `edit`, the line where `before` starts, counting from 1, if it's known. */
-  readonly line?: number | undefined;
+  /** For `edit`: whether deleting `before` also deletes a line break that follows it. */
+  readonly deletesLineBreak?: true | undefined;
+  /** For `edit`: where it applies, if the collector found `before` in the file. */
+  readonly excerpts?: readonly Excerpt[] | undefined;
+}
+
+/** The lines that an edit changes, with a few around them. `…` marks where a huge line was cut. */
+export interface Excerpt {
+  /** The first line's number after the edit, counting from 1. */
+  readonly line: number;
+  readonly before: string;
+  readonly after: string;
 }
 
 /** All values of {@link Obstacle}. */

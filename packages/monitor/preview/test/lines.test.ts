@@ -9,7 +9,8 @@ const draw = (block: Omit<Block, 'name'>): string[] =>
   );
 
 it('an edit is a diff, numbered from the line at which it starts', () => {
-  expect(draw({ type: 'edit', before: 'a\nb\nc\n', text: 'a\nx\ny\nc\n', line: 41 })).toEqual([
+  const excerpts = [{ line: 41, before: 'a\nb\nc\n', after: 'a\nx\ny\nc\n' }];
+  expect(draw({ type: 'edit', before: 'b', text: 'x\ny', excerpts })).toEqual([
     'same 41|a',
     'removed |b',
     'added 42|x',
@@ -20,14 +21,16 @@ it('an edit is a diff, numbered from the line at which it starts', () => {
 
 it('an edit that only removes a line feed is not shown as unchanged', () => {
   expect(draw({ type: 'edit', before: '# off\n', text: '# off' })).toEqual([
-    'same |# off',
-    'removed |',
+    'hunk |Only the replaced text is shown, not its whole lines',
+    'removed |…# off',
+    'removed |…',
+    'added |…# off…',
   ]);
 });
 
 it('a changed line knows which of its words differ', () => {
   const lines = toLines({ type: 'edit', name: '', before: 'let a = 1;', text: 'let a = 2 + 3;' });
-  expect(lines.map(({ text, change }) => text.slice(change?.start, change?.end))).toEqual([
+  expect(lines.slice(1).map(({ text, change }) => text.slice(change?.start, change?.end))).toEqual([
     '1',
     '2 + 3',
   ]);
@@ -36,7 +39,7 @@ it('a changed line knows which of its words differ', () => {
 it('an edit with too many changes to compare still has all its lines', () => {
   const lines = (letter: string): string =>
     Array.from({ length: 600 }, (_, index) => letter + String(index)).join('\n');
-  expect(draw({ type: 'edit', before: lines('a'), text: lines('b') })).toHaveLength(1200);
+  expect(draw({ type: 'edit', before: lines('a'), text: lines('b') })).toHaveLength(1 + 1200);
 });
 
 it('a new file has only added lines, and a patch keeps its places', () => {

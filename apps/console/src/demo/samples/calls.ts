@@ -57,7 +57,17 @@ export function edit(file: string, line: number, ...lines: readonly string[]): C
       filePath: file,
       structuredPatch: [{ oldStart: line, newStart: line, ...size, lines: [...lines] }],
     },
-    preview: { blocks: [{ type: 'edit', name: file, text, before: old, line }] },
+    preview: {
+      blocks: [
+        {
+          type: 'edit',
+          name: file,
+          text,
+          before: old,
+          excerpts: [{ line, before: old, after: text }],
+        },
+      ],
+    },
   };
 }
 

@@ -16,6 +16,8 @@ export interface ToolView {
   readonly path?: string;
   /** For `edit`: the text that is replaced. */
   readonly before?: string;
+  /** For `edit`: whether deleting text also deletes a line break that follows it. */
+  readonly deletesLineBreak?: true;
   /** The agent's reason, which the prompt shows and the tool ignores. */
   readonly reason?: string;
   /** Fields that don't change what the call does, such as a timeout. A prompt may omit them. */
@@ -73,9 +75,9 @@ function viewInput(input: JsonObject, view: ToolView): readonly Block[] | undefi
     name === undefined ? undefined : ownString(input, name);
   const text = read(view.text) ?? '';
   if (view.type === 'patch') return parsePatch(text);
-  return [
-    defined({ type: view.type, name: read(view.path) ?? '', text, before: read(view.before) }),
-  ];
+  const name = read(view.path) ?? '';
+  const deletesLineBreak = text === '' ? view.deletesLineBreak : undefined;
+  return [defined({ type: view.type, name, text, before: read(view.before), deletesLineBreak })];
 }
 
 function toArgument([name, value]: Member): Block {

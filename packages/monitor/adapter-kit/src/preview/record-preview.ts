@@ -180,6 +180,7 @@ function readBlock(value: unknown): Block {
     name: ownString(value, 'name') ?? reject(),
     text: ownString(value, 'text') ?? reject(),
     before: ownString(value, 'before'),
+    deletesLineBreak: own(value, 'deletesLineBreak') === true || undefined,
   });
 }
 

@@ -300,7 +300,13 @@ const SHELL: ToolView = {
 const VIEWS: Readonly<Record<string, ToolView>> = {
   Bash: SHELL,
   PowerShell: SHELL,
-  Edit: { type: 'edit', path: 'file_path', before: 'old_string', text: 'new_string' },
+  Edit: {
+    type: 'edit',
+    path: 'file_path',
+    before: 'old_string',
+    text: 'new_string',
+    deletesLineBreak: true,
+  },
   Write: { type: 'write', path: 'file_path', text: 'content' },
   ExitPlanMode: { type: 'plan', text: 'plan', hidden: ['planFilePath'] },
 };

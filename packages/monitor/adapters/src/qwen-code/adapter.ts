@@ -65,7 +65,13 @@ const VIEWS: Readonly<Record<string, ToolView>> = {
     reason: 'description',
     minor: ['timeout', 'is_background'],
   },
-  edit: { type: 'edit', path: 'file_path', before: 'old_string', text: 'new_string' },
+  edit: {
+    type: 'edit',
+    path: 'file_path',
+    before: 'old_string',
+    text: 'new_string',
+    deletesLineBreak: true,
+  },
   write_file: { type: 'write', path: 'file_path', text: 'content' },
 };
 

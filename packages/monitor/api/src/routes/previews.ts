@@ -11,7 +11,10 @@ const BLOCK = Type.Object({
   name: Type.String(),
   text: Type.String(),
   before: Type.Optional(Type.String()),
-  line: Type.Optional(NUMBER),
+  deletesLineBreak: Type.Optional(Type.Literal(true)),
+  excerpts: Type.Optional(
+    Type.Array(Type.Object({ line: NUMBER, before: Type.String(), after: Type.String() })),
+  ),
 });
 
 /** Schema of `Preview` in `@aepkit/preview`. */

@@ -111,7 +111,13 @@ describe('requestLines', () => {
   it('a permission prompt shows its preview and its warning', () => {
     const data = { prompt: 'Permission requested: Edit\n/shop/a', 'aepkit.leaves_sandbox': true };
     const blocks = [
-      { type: 'edit', name: 'a', before: 'x\ny', text: 'x\nKEY=papaya', line: 9 },
+      {
+        type: 'edit',
+        name: 'a',
+        before: 'y',
+        text: 'KEY=papaya',
+        excerpts: [{ line: 9, before: 'x\ny', after: 'x\nKEY=papaya' }],
+      },
       { type: 'argument', name: 'replace_all', text: 'true' },
     ] as const;
     const lines = requestLines(ask(data, { subject: 'Edit' }), { ...CARD, preview: { blocks } });

@@ -1,4 +1,4 @@
-// Enriches a preview from the disk: the line where an edit starts, the content that a write
+// Enriches a preview from the disk: the lines around an edit, the content that a write
 // replaces, and whether a file is inside the session's project.
 import { constants, lstat, open, realpath } from 'node:fs/promises';
 import { isAbsolute, normalize, sep } from 'node:path';
@@ -9,6 +9,8 @@ import type { Block, Preview } from '@aepkit/preview';
 import { systemTimers, within } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
+import { findExcerpts } from './excerpts.js';
+
 const MAX_FILE_BYTES = 2_097_152;
 /** Overwriting a larger file is shown without a diff. */
 const MAX_REPLACED_BYTES = 262_144;
@@ -18,7 +20,7 @@ const MAX_LOOKUPS = 20;
 const MAX_WAIT_MS = 1000;
 
 /**
- * Adds line numbers, turns each `write` into `create` or `replace`, and makes paths inside the
+ * Adds each edit's excerpts, turns each `write` into `create` or `replace`, and makes paths inside the
  * worktree relative. Never rejects.
  * @param folder where the session was started
  */
@@ -49,10 +51,11 @@ function toRelative(path: string, worktree: string): string {
 }
 
 async function enrichBlock(block: Block, worktree: string | undefined): Promise<Block> {
-  const { type, name: path, before = '' } = block;
+  const { type, name: path } = block;
   try {
     if (type === 'edit') {
-      return { ...block, line: findLine(await readInside(worktree, path, MAX_FILE_BYTES), before) };
+      const content = await readInside(worktree, path, MAX_FILE_BYTES);
+      return content === undefined ? block : { ...block, excerpts: findExcerpts(content, block) };
     }
     if (type !== 'write') return block;
     await lstat(path);
@@ -78,11 +81,4 @@ async function readInside(
   const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(stats.size) });
   const content = buffer.toString('utf8', 0, bytesRead);
   return content.includes('\0') ? undefined : content;
-}
-
-/** Returns the line where `text` starts, provided that it occurs exactly once. */
-function findLine(content: string | undefined, text: string): number | undefined {
-  const start = content?.indexOf(text) ?? -1;
-  if (content === undefined || start === -1 || content.includes(text, start + 1)) return undefined;
-  return content.slice(0, start).split('\n').length;
 }

@@ -47,17 +47,16 @@ it('shows the lines that a write removes, but reveals no file outside the projec
 });
 
 it.for([
-  ['an edit of unique text has a line number', 'edit', 'a\nb\n', 2],
-  ['an edit of repeated text has none', 'edit', 'b\nb\n', undefined],
-  ['an edit of missing text has none', 'edit', 'a\n', undefined],
+  ['an edit gets its lines from the file', 'edit', 'a\nab\n', 'a\nac\n'],
+  ['an edit of missing text gets none', 'edit', 'a\n', undefined],
   ['a huge file is not read', 'edit', 'b'.padEnd(3_000_000), undefined],
   ['other blocks are left alone', 'command', 'b\n', undefined],
-] as const)('%s', async ([, type, content, line]) => {
+] as const)('%s', async ([, type, content, after]) => {
   await using dir = await tempDir();
   await writeFile(dir.file('a'), content);
   const block = { type, name: dir.file('a'), before: 'b', text: 'c' };
   const { blocks } = await withFileInfo({ blocks: [block] }, dir.path);
-  expect(blocks.map((each) => each.line)).toEqual([line]);
+  expect(blocks.map((each) => each.excerpts?.[0]?.after)).toEqual([after]);
 });
 
 it("doesn't reveal whether a file outside the project contains some text", async () => {
