@@ -72,6 +72,24 @@ export const scenarios = [
     },
   },
   {
+    name: 'quit-counts-as-seen',
+    agents: ['claude', 'codex'],
+    expects: 'A session that you quit leaves Your turn. The result of a script stays.',
+    async run(t) {
+      const listCurrent = async () => {
+        const { sessions } = await t.aep.call('GET /api/sessions', { current: true });
+        return sessions.map(({ state, turn }) => `${state}: ${turn?.answer}`);
+      };
+      await t.runOnce('Count the returns', [{ text: 'There are three.' }]);
+      await t.say('Count the orders', [{ text: 'There are twelve.' }]);
+      await t.idle('There are twelve.');
+      await t.expect('before the exit', async () => (await listCurrent()).length, 2);
+      await t.say(t.agent.quit);
+      await t.terminal.waitForExit();
+      await t.expect('after the exit', listCurrent, ['ended: There are three.']);
+    },
+  },
+  {
     name: 'reconnect',
     agents: ['codex-shared'],
     expects:

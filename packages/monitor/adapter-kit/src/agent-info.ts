@@ -71,6 +71,11 @@ export interface HookSettings {
    * Arguments are only available on Linux.
    */
   readonly isScript?: (args: readonly string[]) => boolean;
+  /**
+   * The `trigger`s of `session.ended` which mean that a person left the session. Omit it if the agent
+   * reports the same for a script.
+   */
+  readonly quitTriggers?: readonly string[];
   /** Hooks that are opt-in, because they're noisy or of little use. */
   readonly optionalHooks?: readonly string[];
   /** Extra fields for each hook entry, such as `{ name: 'aepkit' }`. */

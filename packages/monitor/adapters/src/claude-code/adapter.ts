@@ -85,6 +85,8 @@ export const hookSettings: HookSettings = {
     CLAUDE_CODE_ENTRYPOINT === 'cli' &&
     (env.CLAUDE_CODE_SESSION_ATTENDED !== '0' || env.CLAUDE_JOB_DIR !== undefined) &&
     ['', '0', 'false'].includes(CI),
+  // Scripts and signals give `other`.
+  quitTriggers: ['prompt_input_exit', 'clear', 'resume', 'logout'],
   versions: { program: 'claude', oldest: '1.0.85' },
   strictVersions: {
     before: '2.1.101',
@@ -155,7 +157,7 @@ export const adapter: AdapterDefinition = defineAdapter({
     // You can't type /clear into a dialog, so with a plan open it must be "Yes, clear context".
     SessionEnd: (call) => ({
       type: 'session.ended',
-      data: { reason: 'normal' },
+      data: { reason: 'normal', trigger: call.token('reason') },
       handsOverAt: call.token('reason') === 'clear' ? PLAN_TOOL : undefined,
     }),
     // Unlike the common mappings, these two omit `endsCalls`, since calls can outlive their turn.

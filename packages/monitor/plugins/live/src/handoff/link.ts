@@ -1,14 +1,20 @@
 import { vendorEvent } from '@aepkit/activity';
 import { nameEvent } from '@aepkit/adapter-kit';
-import type { SessionSummary } from '@aepkit/history';
+import type { History, SessionSummary } from '@aepkit/history';
 
 import type { LiveSession } from '../session/live-session.js';
+import { markSeen } from '../shared/summaries.js';
 
 /**
  * Records that a session has taken over from another one. It's an Event, so that the link survives
  * backups and exports. The title carries over too, or the handoff's first line would become it.
+ * The old session counts as seen.
  */
-export async function recordHandoff(successor: LiveSession, from: SessionSummary): Promise<void> {
+export async function recordHandoff(
+  history: Pick<History, 'mark'>,
+  successor: LiveSession,
+  from: SessionSummary,
+): Promise<void> {
   const { agent, session } = successor.name;
   const title = from.marks.name ?? from.activity?.label ?? from.activity?.firstPrompt?.text;
   const events = [
@@ -18,4 +24,5 @@ export async function recordHandoff(successor: LiveSession, from: SessionSummary
   const payload = { session_id: session, hook_event_name: 'Handoff' };
   const levels = successor.tracker?.saved.levels ?? { ceiling: 'metadata' };
   await successor.store((adapter) => adapter.handle(payload, { ...levels, events }));
+  await markSeen(history, from);
 }

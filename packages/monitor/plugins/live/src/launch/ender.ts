@@ -1,7 +1,7 @@
 // Implements "End session" for the page, `aep end`, handoffs and uninstalling.
 import { OWNER } from '@aepkit/access';
 import { isRunning, parseProcess } from '@aepkit/agents/process';
-import type { HistoryReader, SessionSummary } from '@aepkit/history';
+import type { History, SessionSummary } from '@aepkit/history';
 import { RouteError } from '@aepkit/plugin';
 import { delay, ignoreErrors, systemTimers } from '@aepkit/utils';
 
@@ -9,6 +9,7 @@ import type { LiveSession } from '../session/live-session.js';
 import type { LiveSessionInfo } from '../session/services.js';
 import type { Sessions } from '../session/sessions.js';
 import { tryLoadAgent } from '../shared/agents.js';
+import { markSeen } from '../shared/summaries.js';
 import { Channels } from '../steering/channels.js';
 import { findPane } from '../terminal/find-pane.js';
 import type { FindTerminal } from '../terminal/index.js';
@@ -20,7 +21,7 @@ const REACTION_TIMEOUT_MS = 8000;
 
 interface EnderDeps {
   readonly data: string;
-  readonly history: HistoryReader;
+  readonly history: Pick<History, 'sessions' | 'mark'>;
   readonly sessions: Pick<Sessions, 'get'>;
   readonly findTerminal: FindTerminal;
 }
@@ -67,6 +68,7 @@ export class Ender {
       throw cannotEndError('the agent may still be working in the background. Check its session');
     }
     if (session?.running !== undefined) await recordEnd(session);
+    await markSeen(this.#deps.history, summary);
   }
 
   async #findTarget(summary: SessionSummary): Promise<Target | undefined> {

@@ -58,7 +58,7 @@ export const launchPlugin = definePlugin({
         const [from] = await history.sessions({ sessionId: continues, senders: [OWNER] });
         const to = sessions.get(name);
         if (from === undefined || to === undefined) return;
-        await recordHandoff(to, from).catch(warn('cannot save a handoff'));
+        await recordHandoff(history, to, from).catch(warn('cannot save a handoff'));
         void endPredecessor(handoff, from, name).catch(warn('cannot finish a handoff'));
       },
     });

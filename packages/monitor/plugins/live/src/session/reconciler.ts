@@ -19,6 +19,7 @@ import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import type { HookState } from '@aepkit/api';
 import { expandPath, isInFolder } from '@aepkit/config/folders';
 import type { WireEvent } from '@aepkit/envelope';
+import type { History } from '@aepkit/history';
 import type { Log, State, StateStore } from '@aepkit/plugin';
 import { backgroundTimers, coalesced, delay, ownString, within } from '@aepkit/utils';
 
@@ -27,6 +28,7 @@ import type { ReadCall } from '../ingest/read-payload.js';
 import type { SessionName } from '../shared/session-name.js';
 import { findSummary } from '../shared/summaries.js';
 import type { LiveSession } from './live-session.js';
+import { markSeenIfQuit } from './quit.js';
 import { SAVED_SESSIONS, type SavedSession, type SavedSessions } from './saved-sessions.js';
 import type { Sessions } from './sessions.js';
 import {
@@ -46,6 +48,7 @@ const FRESH_CALL_MS = 2000;
 const CATCH_UP_MS = 500;
 
 export interface ReconcilerDeps extends TranscriptDeps {
+  readonly history: TranscriptDeps['history'] & Pick<History, 'mark'>;
   readonly sessions: Sessions;
   /** Returns Events that correct the open requests, after a poll that found nothing else. */
   readonly checkRequests: (
@@ -150,6 +153,7 @@ export class Reconciler {
 
     tracker.hookCalled(record);
     if (tracker.hasEnded) plugin.release();
+    if (hasEvent(record, 'session.ended')) this.#noteEnd(record, tracker);
     if (hasEvent(record, 'run.started')) this.#signals.set(agent, tracker.signals);
     const start = events.find(({ type }) => type === 'session.started');
     // A short session can end, and its worktree be deleted, before the first poll.
@@ -226,6 +230,15 @@ export class Reconciler {
     this.#closing.abort();
     await Promise.all(this.#trackers().flatMap(({ polling }) => polling ?? []));
     await this.#save();
+  }
+
+  #noteEnd(record: HookRecord, { process }: Tracker): void {
+    const { agents, history, log } = this.#deps;
+    const agent = agents.find(({ adapter }) => adapter.agent === record.agent);
+    if (agent === undefined) return;
+    markSeenIfQuit(history, record, agent, process).catch((err: unknown) => {
+      log.warn({ err }, 'cannot mark a session as seen');
+    });
   }
 
   #trackers(): readonly Tracker[] {

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 
 import { mayAccessSender, OWNER, type Principal } from '@aepkit/access';
-import type { HistoryReader, SessionSummary } from '@aepkit/history';
+import type { History, HistoryReader, SessionSummary } from '@aepkit/history';
 import { RouteError } from '@aepkit/plugin';
 
 import type { SessionName } from './session-name.js';
@@ -37,6 +37,15 @@ export async function requireSummary(
     throw new RouteError(404, 'unknown-session', 'there is no such session');
   }
   return summary;
+}
+
+/** Takes the results that a session had at `time` out of "Your turn". */
+export async function markSeen(
+  history: Pick<History, 'mark'>,
+  { sessionId, marks }: SessionSummary,
+  time: number = Date.now(),
+): Promise<void> {
+  if (time > marks.seenAt) await history.mark(sessionId, { seenAt: time });
 }
 
 /** Returns the host in the `source` of this machine's sessions. */

@@ -23,12 +23,15 @@ it("ends the owner's process, but not for another sender's session with the same
     observe: () => ({ state: 'idle', since: 0 }),
   });
   Object.assign(tracker!, { saved: {} });
-  const ender = new Ender({ data: '/nowhere', sessions } as never);
+  const history = { mark: vi.fn() };
+  const ender = new Ender({ data: '/nowhere', sessions, history } as never);
 
   await expect(ender.end({ ...NAME, sender: 'laptop' } as never)).rejects.toMatchObject({
     code: 'cannot-end',
   });
-  await ender.end({ ...NAME, sender: OWNER } as never);
+  expect(history.mark).not.toHaveBeenCalled();
+  await ender.end({ ...NAME, sender: OWNER, sessionId: 1, marks: { seenAt: 0 } } as never);
+  expect(history.mark).toHaveBeenCalledWith(1, { seenAt: expect.any(Number) as number });
   expect(await exited).toEqual([null, 'SIGTERM']);
 });
 

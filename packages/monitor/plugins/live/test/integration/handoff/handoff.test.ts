@@ -223,13 +223,14 @@ it.each([
   const second = await open(on);
   await second.turn((await first.read()).text, 'On it.');
   const [summary] = await on.service(HISTORY)!.sessions({ session: first.name.session });
-  await recordHandoff(on.service(SESSIONS)!.get(second.name)!, summary!);
+  await recordHandoff(on.service(HISTORY)!, on.service(SESSIONS)!.get(second.name)!, summary!);
   // Anyone can name a session as the subject of an Event.
   const forged = { type: 'x.a.session.handoff', subject: first.name.session, seq: 0 };
   const body = buildEvent({ ...forged, session: 'forged', time: '2099-01-01T00:00:00.000Z' });
   await on.emit([body], 'teammate');
 
   const [from, to] = [await details(first), await details(second)];
+  expect(from.seenAt).toBeGreaterThanOrEqual(from.turn!.endedAt!);
   expect(from.continuedIn).toEqual({ sessionId: to.sessionId, agent: 'claude-code' });
   expect(to).toMatchObject({ name, state: 'your-turn', continues: { sessionId: from.sessionId } });
   expect((await second.read()).text).not.toMatch(/^## My original request/m);
