@@ -15,7 +15,6 @@ const CART = [
   '  // The rest is in percent',
   '  return (sum * coupon.off) / 100;',
   '}',
-  '',
 ];
 const EDITED_LINES = [
   [/^\s*if \(coupon.kind === 'fixed'\) return Math.min\(coupon.off, sum\);$/],
@@ -88,7 +87,7 @@ export const scenarios = [
         await takePictures(page, `edit-${index + 1}`, ['wide', 'phone']);
         await t.respond(await t.request(), '--option', 'allow');
         const readKept = () => {
-          const file = readFileSync(file_path, 'utf8').split('\r\n');
+          const file = readFileSync(file_path, 'utf8').split(/\r?\n/);
           return lines.every((line) => file.some((each) => line.test(each)));
         };
         await t.expect(`the file after edit ${index + 1}`, readKept, true);
@@ -113,7 +112,10 @@ export const scenarios = [
         DONE,
       ]);
 
-      await t.shows('the card', `${CARD} >> ${CHANGED_LINES} >> code`, [WITHOUT_AWAIT, WITH_AWAIT]);
+      await t.shows('the card', `${CARD} >> ${CHANGED_LINES} >> code`, [
+        `  ${WITHOUT_AWAIT}`,
+        `  ${WITH_AWAIT}`,
+      ]);
       await t.shows('the change', `${CARD} >> role=insertion`, [/^await ?$/]);
       await steps.expectOnCard(t, [WITH_AWAIT]);
       await takePictures(page, 'real-text', ['half', 'phone']);
@@ -163,7 +165,7 @@ export const scenarios = [
       await click(t, 'Show 3 more lines');
       await click(t, 'Allow');
 
-      await t.shows('the edit', `${CARD} >> [data-line]`, [
+      await t.shows('the edit', `${CARD} >> ${CHANGED_LINES}`, [
         /−\s*ripe banana/,
         /14\s*\+\s*ripe lychee/,
       ]);

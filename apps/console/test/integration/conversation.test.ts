@@ -284,7 +284,6 @@ it('a session without text shows its turns and calls, and leads to the setting',
     .last()
     .waitFor();
   expect(await page.evaluate('document.body.innerText')).not.toMatch(/undefined|null|NaN|\[object/);
-  await page.screenshot({ path: '/tmp/page-notext.png' });
   await link(page, 'Open Privacy settings').click();
   await role(page, 'radio', 'Save conversations').waitFor();
 

@@ -188,9 +188,9 @@ it('a card shows an edit as a diff with its marks, and is accessible', async ({
   });
   await button(page, 'Allow').waitFor();
   const texts = (type: string) => page.locator(`[data-line=${type}] code`).allTextContents();
-  expect(await texts('removed')).toEqual(['make one']);
+  expect(await texts('removed')).toEqual(['…make one']);
   expect(await texts('added')).toEqual([
-    'make two',
+    '…make two',
     'echo\\u00a0[REDACTED:secret]',
     'TOKEN=papaya42',
   ]);

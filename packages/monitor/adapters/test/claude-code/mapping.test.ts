@@ -112,7 +112,7 @@ describe('sessions and runs', () => {
     ]);
     expect([data(events[0]), data(events[3])]).toEqual([
       { resolution: 'dismissed' },
-      { reason: 'normal' },
+      { reason: 'normal', trigger: 'prompt_input_exit' },
     ]);
   });
 

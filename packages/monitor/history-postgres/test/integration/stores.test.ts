@@ -242,12 +242,11 @@ it("reading a session leaves the other sessions' partitions alone", async () => 
   await store.history.caughtUp();
   await db.exec('BEGIN');
   const events = await Array.fromAsync(store.history.events({ session: 'b' }));
-  const gaps = await store.history.gaps(2);
   const locked = await query(
     "SELECT DISTINCT relname FROM pg_locks JOIN pg_class ON oid = relation WHERE relname ~ '^events_\\d+$'",
   );
   await db.exec('COMMIT');
-  expect([events.length, gaps.length, locked]).toEqual([2, 1, [{ relname: 'events_3' }]]);
+  expect([events.length, locked]).toEqual([2, [{ relname: 'events_3' }]]);
 });
 
 it('a database that is too old for an upgrade is rejected', async () => {

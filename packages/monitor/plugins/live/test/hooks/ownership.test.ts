@@ -102,7 +102,7 @@ describe.for<Caller>(['owner-file', 'owner'])('the token %s', (as) => {
       blocks.push(await vi.waitUntil(read));
     }
     expect(blocks).toEqual([
-      { type: 'edit', name: file_path, before: 'b3Bl', text: '' },
+      { type: 'edit', name: file_path, before: 'b3Bl', text: '', deletesLineBreak: true },
       { type: 'write', name: file_path, text: '' },
     ]);
   });

@@ -194,8 +194,8 @@ describe('a permission prompt', () => {
     };
 
     const [own, foreign] = [await ask('hook'), await ask(LAPTOP)];
-    expect(await own.read()).toHaveProperty('blocks.0.line', 2);
-    expect(await foreign.read()).not.toHaveProperty('blocks.0.line');
+    expect(await own.read()).toHaveProperty('blocks.0.excerpts.0.after', 'apple\nlychee\n');
+    expect(await foreign.read()).not.toHaveProperty('blocks.0.excerpts');
     expect(await own.read({ scopes: ['observe', 'control'], ownSessions: true })).toBeNull();
     for (const { session, response, read } of [own, foreign]) {
       await decide(session, { option: 'allow' });
