@@ -13,7 +13,7 @@ import { asOwner } from './support.js';
 
 const READ = 'GET /api/sessions/{sessionId}/replies';
 const SEND = 'POST /api/sessions/{sessionId}/replies';
-const body = { id: 'reply-one', text: 'Ship it', kind: 'prompt', turn: 0, after: null } as const;
+const body = { id: 'reply-one', text: 'Ship it', turn: 0, after: null } as const;
 
 /** Starts a collector with one idle session of OpenCode. */
 async function start(settings: CollectorSettings) {
@@ -51,7 +51,7 @@ it('a reply needs more than the file owner-token, and the default level stores n
 
   const poll = post(LISTEN_TYPE, 's');
   const read = () => api.call(READ, { sessionId });
-  await expect.poll(read).toMatchObject({ channel: { kind: 'prompt', when: 'now' } });
+  await expect.poll(read).toMatchObject({ channel: { when: 'now' } });
   await api.call(SEND, { sessionId, body });
   expect(await (await poll).json()).toMatchObject({ message: { type: 'prompt', text: 'Ship it' } });
   expect(await readFile(dir.file('plugin-state/replies.json'), 'utf8')).not.toContain('Ship it');

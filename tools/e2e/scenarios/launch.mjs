@@ -41,8 +41,8 @@ async function runNew(t, prompt, script) {
 async function reply(t, text) {
   const { sessionId } = await latest(t);
   const read = () => t.aep.call(`GET ${SESSION}/replies`, { sessionId });
-  await t.expect('a reply is possible', read, { channel: { kind: 'prompt' } });
-  const body = { id: randomUUID(), text, kind: 'prompt', turn: (await read()).turn, after: null };
+  await t.expect('a reply is possible', read, { obstacle: null });
+  const body = { id: randomUUID(), text, turn: (await read()).turn, after: null };
   await t.aep.call(`POST ${SESSION}/replies`, { sessionId, body });
 }
 

@@ -1,11 +1,10 @@
 import { randomUUID } from 'node:crypto';
 
 import { click, openSession, takePictures } from '../lib/page.mjs';
-import { findProcesses } from '../lib/processes.mjs';
 import * as steps from '../lib/steps.mjs';
 
 const REPLIES = '/api/sessions/{sessionId}/replies';
-const PROMPT_NOW = { channel: { kind: 'prompt', when: /now|soon/ } };
+const PROMPT_NOW = { channel: { when: /now|soon/ } };
 /** Every part has a meaning for a terminal, a shell, tmux or the parser of a command. */
 const AWKWARD = '--keep the "old" route;\nfor $HOME #{pane_id} é\n\none more\nrelease, see @bui';
 
@@ -22,10 +21,10 @@ const expectState = (t, when, expected) => t.expect(when, () => read(t), expecte
 /**
  * Returns a function that sends a reply to the session as it is now, and returns the error code.
  */
-async function draft(t, text, kind = 'prompt') {
+async function draft(t, text) {
   const sessionId = await findSessionId(t);
   const { turn, latest } = await read(t);
-  const body = { id: randomUUID(), text, kind, turn, after: latest?.id ?? null };
+  const body = { id: randomUUID(), text, turn, after: latest?.id ?? null };
   return () =>
     t.aep.call(`POST ${REPLIES}`, { sessionId, body }).then(
       () => 'accepted',
@@ -33,8 +32,8 @@ async function draft(t, text, kind = 'prompt') {
     );
 }
 
-async function send(t, text, expected = 'accepted', kind = undefined) {
-  t.expectNow(`the reply ${JSON.stringify(text)}`, await (await draft(t, text, kind))(), expected);
+async function send(t, text, expected = 'accepted') {
+  t.expectNow(`the reply ${JSON.stringify(text)}`, await (await draft(t, text))(), expected);
 }
 
 /** Starts a turn in the terminal, and returns the latch that holds it open. */
@@ -43,10 +42,6 @@ async function startTurn(t, prompt, answer) {
   await t.agree('after the prompt', steps.WORKING);
   await expectState(t, 'during a turn', { channel: { when: 'after-turn' } });
   return hold;
-}
-
-async function countNoteHooks(t) {
-  return (await findProcesses(t.home)).filter(({ words }) => words.includes('--notes')).length;
 }
 
 /** The next prompt, from elsewhere than the terminal. */
@@ -145,15 +140,7 @@ export const scenarios = [
     name: 'reply-from-the-page',
     agents: ['claude'],
     settings: { replies: true },
-    expects: 'The box says how a reply arrives. With a draft in the terminal, that is a note.',
-    async prepare(t) {
-      const { code, stderr } = await t.aep.run(
-        ...['agents', 'connect', t.agent.aepName, '--add-on', 'notes'],
-      );
-      if (code !== 0) throw new Error(stderr);
-      // This would never return if the hook waited without a terminal.
-      await t.runOnce('Say hello', [{ text: 'Hello.' }]);
-    },
+    expects: 'The box says how a reply arrives.',
     async run(t) {
       const hold = await startTurn(t, 'Review the sender', 'Should it give up after 24 hours?');
       const page = await t.openPage();
@@ -177,24 +164,6 @@ export const scenarios = [
       await field.press('Enter');
       await t.idle('It gives up now.');
       await t.shows('after the arrival', 'role=dialog', []);
-
-      await t.terminal.type('half a thought');
-      await expectState(t, 'with a draft', { channel: { kind: 'note', when: 'now' } });
-      await send(t, 'Staging is back', 'changed');
-      t.model.script('Staging is back', [{ text: 'Good to know.' }]);
-      const { stderr } = await t.aep.run('reply', await t.sessionId(), 'Staging is back', '--note');
-      t.expectNow('aep reply', stderr, /Delivered as a note/);
-      await t.idle('Good to know.');
-      t.expectNow('the draft stays', await t.terminal.has('half a thought'), true);
-      t.expectNow(
-        'the note says where it is from',
-        t.model.hasRead(/through aepkit.*Staging/),
-        true,
-      );
-      await t.agree('after the note', {
-        prompts: ['Review the sender', /^Yes, after 24 hours ?$/, 'Your note: Staging is back'],
-      });
-      await t.expect('hooks that wait for notes', () => countNoteHooks(t), 1);
     },
   },
 ];

@@ -65,17 +65,17 @@ export async function playAgents(api: AddRoute, history: MemoryHistory): Promise
   api(ROUTES['GET /api/sessions/{sessionId}/replies'], async ({ sessionId }) => {
     const { state, turn } = await requireScript(sessionId);
     const obstacle = OBSTACLES[state];
-    const channel = obstacle === null ? ({ kind: 'prompt', when: 'now' } as const) : null;
+    const channel = obstacle === null ? ({ when: 'now' } as const) : null;
     return { turn, channel, obstacle, latest: replies.get(sessionId) ?? null };
   });
   api(ROUTES['POST /api/sessions/{sessionId}/replies'], async ({ sessionId, body }) => {
-    const { id, text, kind } = body;
+    const { id, text } = body;
     (await requireScript(sessionId))
       .resume()
       .prompt(text)
       .wait(2)
       .done('No model read this, since it’s only a demo. Your own agent would start on it now.');
-    const reply = { id, text, kind, state: 'arrived', obstacle: null } as const;
+    const reply = { id, text, state: 'arrived', obstacle: null } as const;
     replies.set(sessionId, reply);
     return reply;
   });

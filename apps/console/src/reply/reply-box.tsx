@@ -132,14 +132,14 @@ function ReplyField(props: ReplyFieldProps) {
         <Button
           variant="primary"
           icon={icons.arrowUp}
-          label={channel?.kind === 'note' ? `${verb} note` : verb}
+          label={verb}
           disabled={!canSend}
           onClick={send}
         />
       </div>
       {text !== '' && <p class="warning phone-only small dim">{getTimingHint(state, session)}</p>}
       <p id={`${id}-warning`} class="warning small dim">
-        {getWarning(state, agentName(session.agent))}
+        {getWarning(state)}
       </p>
     </>
   );
@@ -159,16 +159,12 @@ function getTimingHint({ channel }: ReplyState, session: Session): string | unde
   return undefined;
 }
 
-function getWarning({ channel, obstacle, latest }: ReplyState, agent: string): string {
+function getWarning({ channel, obstacle, latest }: ReplyState): string {
   if (!connection.value.live) return 'Reconnect to reply. Your draft is kept.';
   if (channel === null) return obstacle?.message ?? '';
-  const warnings = [
-    channel.kind === 'note' &&
-      `This arrives as a note, which ${agent} doesn’t take as your approval. To approve something, use the terminal.`,
-    latest?.state === 'unconfirmed' &&
-      'Your last message may still arrive. Check the terminal before you send it again.',
-  ];
-  return warnings.filter(Boolean).join(' ');
+  return latest?.state === 'unconfirmed'
+    ? 'Your last message may still arrive. Check the terminal before you send it again.'
+    : '';
 }
 
 interface PendingReplyProps {

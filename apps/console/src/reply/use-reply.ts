@@ -48,7 +48,7 @@ export function useReply(session: Session, onArrival?: () => void) {
 
   const send = async (): Promise<void> => {
     if (draft === undefined || !data?.channel) return;
-    const body = { ...draft, kind: data.channel.kind, turn: data.turn, after: latest?.id ?? null };
+    const body = { ...draft, turn: data.turn, after: latest?.id ?? null };
     trackReply(draft.id);
     try {
       await api.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });

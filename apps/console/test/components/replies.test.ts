@@ -27,7 +27,7 @@ const WITHDRAW = 'DELETE /api/sessions/{sessionId}/replies/{id}';
 const LABEL = 'Reply to Claude Code';
 const READY: ReplyState = {
   turn: 3,
-  channel: { kind: 'prompt', when: 'now' },
+  channel: { when: 'now' },
   obstacle: null,
   latest: null,
 };
@@ -39,7 +39,6 @@ function buildReply(state: Reply['state'], overrides: Partial<Reply> = {}): Repl
   return {
     id: 'from-elsewhere',
     text: 'Ship it',
-    kind: 'prompt',
     state,
     obstacle: null,
     ...overrides,
@@ -82,16 +81,15 @@ it.beforeEach(({ collector }) => collector.respond(READ, READY));
 
 describe('sending', () => {
   it.for([
-    ['Send', 'prompt', 'now', ''],
-    ['Send note', 'note', 'soon', 'doesn’t take as your approval'],
-    ['Queue', 'prompt', 'after-turn', 'Sent when this turn ends'],
+    ['Send', 'now', ''],
+    ['Queue', 'after-turn', 'Sent when this turn ends'],
   ] as const)(
-    '%s sends the text with the kind, turn and latest reply that the box showed',
-    async ([label, kind, when, promise], { collector }) => {
+    '%s sends the text with the turn and latest reply that the box showed',
+    async ([label, when, promise], { collector }) => {
       collector.respond(READ, {
         ...READY,
         turn: 7,
-        channel: { kind, when },
+        channel: { when },
         latest: buildReply('arrived'),
       });
       const session = idleSession();
@@ -102,7 +100,6 @@ describe('sending', () => {
       const body = {
         id: expect.any(String) as string,
         text: 'Go on',
-        kind,
         turn: 7,
         after: 'from-elsewhere',
       };
@@ -155,9 +152,9 @@ describe('sending', () => {
   it('after a refusal, the box shows how a reply would arrive now', async ({ collector }) => {
     collector.refuse(SEND, 'the session has changed');
     await show(ReplyBox, { session: idleSession() });
-    collector.respond(READ, { ...READY, channel: { kind: 'note', when: 'now' } });
+    collector.respond(READ, { ...READY, channel: { when: 'after-turn' } });
     await sendReply(collector);
-    expect(enabledButtons()).toEqual(['Send note']);
+    expect(enabledButtons()).toEqual(['Queue']);
   });
 
   it.for([

@@ -20,15 +20,8 @@ export { diffsEvent } from './diffs.js';
 export { isExpendable, mayBeSilent } from './hook-record.js';
 export { isToken, toJsonValue } from './hook-call.js';
 export { parseEmbedded, parsePayload } from './parse-payload.js';
-export {
-  addedPromptEvent,
-  NOTE_INTRODUCTION,
-  NOTE_SUMMARY,
-  noticeEvent,
-  promptEvent,
-  unannouncedPromptEvent,
-} from './prompts.js';
-export type { Cell, Keystroke, NoteHook, Replies, Screen, TerminalInput } from './replies.js';
+export { addedPromptEvent, noticeEvent, promptEvent, unannouncedPromptEvent } from './prompts.js';
+export type { Cell, Keystroke, Replies, Screen, TerminalInput } from './replies.js';
 export type { Startup } from './startup.js';
 export { deriveIdempotencyKey, isEventOfCall, isIdempotencyKey } from './idempotency-key.js';
 export {

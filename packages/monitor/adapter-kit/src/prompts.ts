@@ -4,11 +4,6 @@ import { vendorEvent } from '@aepkit/activity/vendor-events';
 import type { HookEvent } from './hook-event.js';
 import { UNANNOUNCED } from './run-events.js';
 
-/** What the terminal displays for a note from aepkit. */
-export const NOTE_SUMMARY = 'Note from aepkit';
-/** Introduces a note to the model. It must say where the note came from. */
-export const NOTE_INTRODUCTION = 'This note was sent through aepkit, not typed in this terminal:';
-
 /** The `run.started` subject for work caused by neither the user nor a background task. */
 export const UNPROMPTED = 'unprompted';
 
@@ -48,7 +43,6 @@ const REQUEST_HEADING = '\n## My request for Codex:';
 export function promptEvent(text: string | undefined): HookEvent {
   if (text === undefined) return { type: 'run.started', data: { trigger: 'user' } };
   const summary = findNotice(stripLeadingTags(text));
-  if (summary === NOTE_SUMMARY) return noteEvent(text);
   if (summary !== undefined) return noticeEvent(summary);
   const prompt = extractUserText(text);
   const isReminder = prompt === '' && CONTEXT_START.test(text) && !EDITOR_START.test(text);
@@ -98,15 +92,6 @@ export function noticeEvent(text = ''): HookEvent {
   const summary = text.trim();
   const prompt = summary === '' ? heading : `${heading}: ${summary}`;
   return { type: 'run.started', data: { trigger: 'agent', prompt } };
-}
-
-function noteEvent(text: string): HookEvent {
-  const body = text.split(NOTE_INTRODUCTION).slice(1).join(NOTE_INTRODUCTION);
-  const note = body
-    .trim()
-    .replace(/<\/system-reminder>$/, '')
-    .trimEnd();
-  return { type: 'run.started', data: { trigger: 'user', prompt: `Your note: ${note}` } };
 }
 
 function extractUserText(text: string): string {

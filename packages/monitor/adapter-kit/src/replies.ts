@@ -14,8 +14,6 @@ export interface Replies {
   readonly stallsAfterStop?: true;
   /** How to type into the agent's terminal. Requires an `observe` that detects when it's idle. */
   readonly terminal?: TerminalInput;
-  /** How to wake the agent with a note, which the model doesn't treat as coming from the user. */
-  readonly note?: NoteHook;
 }
 
 /** The input line in an agent's terminal. */
@@ -54,21 +52,4 @@ export interface Cell {
   readonly char: string;
   /** `faint` is dim or gray. `inverse` takes precedence over the others. */
   readonly appearance: 'plain' | 'faint' | 'coloured' | 'inverse';
-}
-
-/** A background hook that wakes its agent by printing a note to stderr and exiting with code 2. */
-export interface NoteHook {
-  /** The hook events that start it. */
-  readonly events: readonly string[];
-  /** The oldest agent version known not to block on it. */
-  readonly oldest: string;
-  /**
-   * The environment variable that holds the session id. Other programs run the same hooks and would
-   * block on this one, but they don't set the variable.
-   */
-  readonly sessionVariable: string;
-  /** Its maximum lifetime, in the agent's timeout unit. */
-  readonly timeout: number;
-  /** Extra fields for its entry in the settings. */
-  readonly entry: Readonly<Record<string, string | boolean>>;
 }

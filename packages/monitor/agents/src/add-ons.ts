@@ -1,7 +1,7 @@
 // An add-on is an optional entry in an agent's settings, separate from the hooks.
 import { resolve } from 'node:path';
 
-import type { McpSettings, NoteHook } from '@aepkit/adapter-kit';
+import type { McpSettings } from '@aepkit/adapter-kit';
 import { hookFolder } from '@aepkit/config/folders';
 import { type Installation, installPaths } from '@aepkit/installation';
 
@@ -11,19 +11,17 @@ import { findHooks } from './hook-entries.js';
 import { writeHookFolder } from './hook-folder.js';
 import { hooksTarget } from './install-hooks.js';
 import { readRecord, recordFolder } from './install-record.js';
-import { agentFolder, agentVersion, isOlder } from './installed-agent.js';
+import { agentFolder } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
 import { getMcpFormat } from './mcp-entry.js';
-import { addNoteHook, hasNoteHook, removeNoteHook } from './note-entries.js';
 import { readSettings } from './settings-file.js';
 import { addStatusLine, hasStatusLine, removeStatusLine } from './status-line-entry.js';
 
 /**
  * - `status-line` lets aepkit read usage limits.
  * - `mcp` lets the agent search the history.
- * - `notes` lets a reply wake the agent in any terminal.
  */
-export type AddOnName = 'status-line' | 'mcp' | 'notes';
+export type AddOnName = 'status-line' | 'mcp';
 
 export interface AddOnStatus {
   readonly name: AddOnName;
@@ -114,38 +112,11 @@ async function loadAddOn(agentName: string, name: AddOnName): Promise<AddOn> {
 
 function listAddOns(agent: Agent): AddOn[] {
   const { mcp } = agent.hookSettings;
-  const { note } = agent.replies ?? {};
   const hasShell = process.platform !== 'win32';
   return [
     ...(hasShell && agent.readStatusLine ? [statusLineAddOn(agent)] : []),
     ...(mcp ? [mcpAddOn(agent, mcp)] : []),
-    ...(hasShell && note ? [notesAddOn(agent, note)] : []),
   ];
-}
-
-function notesAddOn(agent: Agent, note: NoteHook): AddOn {
-  const name = agent.adapter.agent;
-  const { title } = agent.hookSettings;
-  return {
-    name: 'notes',
-    title: 'hook for notes',
-    description: `Outside of tmux, Zellij and kitty, a reply can reach ${title} only as a note. For that, a small program waits beside each session.`,
-    target: hooksTarget(agent),
-    isInstalledIn: hasNoteHook,
-    async prepare({ data, program }) {
-      const version = await agentVersion(agent.hookSettings);
-      if (version !== undefined && isOlder(version, note.oldest)) {
-        throw new HookError('unsupported', `notes need ${title} ${note.oldest} or later`);
-      }
-      await writeHookFolder(hookFolder(data), program);
-    },
-    add: (text, original, data) =>
-      addNoteHook(removeNoteHook(text, original), name, hookFolder(data), note),
-    remove: (text, original) =>
-      findHooks(text, name).length === 0 && !hasStatusLine(text)
-        ? original
-        : removeNoteHook(text, original),
-  };
 }
 
 function statusLineAddOn(agent: Agent): AddOn {
@@ -160,7 +131,7 @@ function statusLineAddOn(agent: Agent): AddOn {
     add: (text, _original, data) =>
       addStatusLine(removeStatusLine(text.trim() === '' ? '{}\n' : text), name, hookFolder(data)),
     remove: (text, original) =>
-      findHooks(text, name).length === 0 && !hasNoteHook(text) ? original : removeStatusLine(text),
+      findHooks(text, name).length === 0 ? original : removeStatusLine(text),
   };
 }
 

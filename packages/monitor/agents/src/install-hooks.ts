@@ -11,7 +11,7 @@ import { writeHookFolder } from './hook-folder.js';
 import { getHookFormat, hasTomlHooks } from './hook-format.js';
 import { acceptsHook, agentVersion, loadsPlugin, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
-import { addNoteHook, hasNoteHook, removeNoteHook } from './note-entries.js';
+import { hasNoteHook, removeNoteHook } from './note-entries.js';
 import { isOurPlugin, pluginText } from './plugin-file.js';
 import { addStatusLine, hasStatusLine, removeStatusLine } from './status-line-entry.js';
 
@@ -82,28 +82,19 @@ export async function installHooks(name: string, options: InstallOptions): Promi
   const definitions = events.map((event) => createHook(agent, event, options));
   return changeSettings(target, options, (current, original) => {
     if (emptyPlugin === undefined) {
-      if (isUpToDate(current ?? '', agent, definitions)) return current;
+      const isJson = !hasTomlHooks(agent.hookSettings);
+      const hasLeftover = isJson && hasNoteHook(current ?? '');
+      if (!hasLeftover && isUpToDate(current ?? '', agent, definitions)) return current;
       const format = getHookFormat(agent.hookSettings);
       const text = format.add(original ?? '', definitions, agent.hookSettings);
-      if (hasTomlHooks(agent.hookSettings)) return text;
-      return keepAddOns(agent, text, { current, folder: chooseHookFolder(options) });
+      const keepsStatusLine = isJson && hasStatusLine(current ?? '');
+      return keepsStatusLine ? addStatusLine(text, name, chooseHookFolder(options)) : text;
     }
     if (original !== undefined) {
       throw new HookError('invalid-settings', 'was not written by aepkit. Rename it and try again');
     }
     return pluginText(name, chooseHookFolder(options), emptyPlugin);
   });
-}
-
-/** Carries add-ons over from the `current` settings. */
-function keepAddOns(
-  { adapter: { agent }, replies }: Agent,
-  text: string,
-  { current = '', folder }: { readonly current: string | undefined; readonly folder: string },
-): string {
-  const note = hasNoteHook(current) ? replies?.note : undefined;
-  const withNotes = note === undefined ? text : addNoteHook(text, agent, folder, note);
-  return hasStatusLine(current) ? addStatusLine(withNotes, agent, folder) : withNotes;
 }
 
 /**
@@ -223,7 +214,7 @@ function isUpToDate(text: string, agent: Agent, definitions: readonly HookDefini
   return installedHooks.length === definitions.length && definitions.every(isPresent);
 }
 
-/** Describes the file that holds our hooks, along with the status line and note add-ons. */
+/** Describes the file that holds our hooks, along with the status line. */
 export function hooksTarget({ adapter, hookSettings }: Agent, project?: string): SettingsTarget {
   const { agent } = adapter;
   if (project !== undefined && hookSettings.isUserOnly === true) {
@@ -240,7 +231,7 @@ export function hooksTarget({ adapter, hookSettings }: Agent, project?: string):
   const hasHooks = (text: string): boolean => format.find(text, agent).length > 0;
   const removeHooks = (text: string, original: string): string =>
     format.remove(text, agent, original);
-  // Those add-ons only exist in JSON settings.
+  // Only JSON settings can have our other entries.
   if (hasTomlHooks(hookSettings)) {
     return { ...location, hasEntries: hasHooks, stripEntries: removeHooks };
   }

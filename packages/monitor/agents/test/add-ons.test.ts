@@ -43,17 +43,15 @@ async function write(name: string, text: string | undefined): Promise<string> {
 const OWN = String.raw`{"statusLine":  {"type":"command","padding":0,"command":"printf '%s \u00e9\/' \"$(cat)\" \"$LC_ALL\"; exit 3 # it's mine"} }`;
 
 it.each([undefined, '{}', OWN])(
-  'uninstalling restores %s to the byte after a status line and a hook for notes',
+  'uninstalling restores %s to the byte after a status line',
   async (text) => {
     const file = await write('.claude/settings.json', text);
     await installHooks('claude-code', { program });
     await installAddOn('claude-code', 'status-line', options());
-    await installAddOn('claude-code', 'notes', options());
     await installHooks('claude-code', { program, holdS: 5 });
     expect(await findAddOns('claude-code')).toMatchObject([
       { installed: true },
       { installed: false },
-      { installed: true },
     ]);
     const { before, after } = await installAddOn('claude-code', 'status-line', options());
     expect(after).toBe(before);

@@ -146,10 +146,7 @@ function describeStop({ steering = {} }: RecordedAgent): string {
 
 function describeReply({ replies = {} }: RecordedAgent): string {
   if (replies.plugin === true || replies.command !== undefined) return 'yes';
-  const otherwise = replies.note === undefined ? 'no' : 'as a note';
-  return replies.terminal === undefined
-    ? otherwise
-    : `in [a pane](#terminals), otherwise ${otherwise}`;
+  return replies.terminal === undefined ? 'no' : 'in [a pane](#terminals)';
 }
 
 function hasSignals({ coverage }: RecordedAgent): boolean {

@@ -27,8 +27,7 @@ it.each<[reason: string, agent: string, text: string, change: (data: string) => 
   ['must be at most', 'codex', '{}', connect('codex', { holdS: 10_000_000 })],
   ['"hooks" field that is not an object', 'claude-code', '{"hooks":[]}', connect('claude-code')],
   ['without a command', 'claude-code', '{"statusLine":{}}', add('claude-code', 'status-line')],
-  ['has no add-on', 'codex', '{}', add('codex', 'notes')],
-  ['notes need', 'claude-code', '{}', add('claude-code', 'notes')],
+  ['has no add-on', 'codex', '{}', add('codex', 'status-line')],
 ])('a change is refused, and the file stays: %s', async (reason, agent, text, change) => {
   await using home = await tempDir();
   stubHome(home.path);

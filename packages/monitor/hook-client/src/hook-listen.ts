@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { ownString, parseBoundedJson } from '@aepkit/utils';
 
-import { type HookRequest, postHook } from './hook-post.js';
+import { postHook } from './hook-post.js';
 import { findHookTarget } from './hook-target.js';
 import { LISTEN_MS, LISTEN_TYPE, RELEASED } from './protocol/pause-point.js';
 
-export const RETRY_DELAY_MS = 2000;
+const RETRY_DELAY_MS = 2000;
 const TIMEOUT_MS = 2000;
 
 /**
@@ -32,7 +32,7 @@ export function createListener(agent: string): (sessions: readonly string[]) => 
 
 async function listen(agent: string, session: string, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    const message = await pollMessage(agent, session, { signal }).catch(() => undefined);
+    const message = await pollMessage(agent, session, signal).catch(() => undefined);
     const isEmpty = message === undefined || ownString(message, 'type') === RELEASED;
     if (isEmpty) await sleep(RETRY_DELAY_MS, undefined, { signal }).catch(() => undefined);
     else process.stdout.write(`${JSON.stringify({ message })}\n`);
@@ -40,15 +40,11 @@ async function listen(agent: string, session: string, signal: AbortSignal): Prom
 }
 
 /** Long-polls for a session's next message. Rejects like {@link postHook}. */
-export async function pollMessage(
-  agent: string,
-  session: string,
-  options: Pick<HookRequest, 'signal' | 'onPending'>,
-): Promise<unknown> {
+async function pollMessage(agent: string, session: string, signal: AbortSignal): Promise<unknown> {
   const target = await findHookTarget(agent, process.env);
   // The plugin obeys each message, so only the user's own collector may send one.
   if (!target.isOwn) return undefined;
-  const request = { body: Buffer.from(session), approvalWaitMs: LISTEN_MS, ...options };
+  const request = { body: Buffer.from(session), approvalWaitMs: LISTEN_MS, signal };
   const { body } = await postHook(target, { ...request, type: LISTEN_TYPE }, TIMEOUT_MS);
   return (parseBoundedJson(body) as { readonly message?: unknown }).message;
 }

@@ -1,9 +1,6 @@
-import { ownString } from '@aepkit/utils';
-
 import { exitWithParent } from './exit-with-parent.js';
 import { forwardLines } from './hook-lines.js';
 import { createListener } from './hook-listen.js';
-import { waitForNote } from './hook-note.js';
 import { waitAtPausePoint } from './hook-pause.js';
 import { APPROVAL_SLACK_MS, describeNotRunning } from './hook-post.js';
 import { findHookTarget, type HookCall } from './hook-target.js';
@@ -43,7 +40,6 @@ const loadSlowPath = () => import('./hook-record.js');
  *
  * - `--hold` waits for a decision, if the collector allows it.
  * - `--lines` reads one call per line until the input ends. Plugins use it.
- * - `--notes` waits in the background instead of forwarding the call (see `hook-note.ts`).
  * - `--gate TICKET` waits at a pause point, after the launcher has sent the call itself.
  */
 export async function runHook([agent = '', ...options]: readonly string[]): Promise<void> {
@@ -56,7 +52,6 @@ export async function runHook([agent = '', ...options]: readonly string[]): Prom
     });
     return;
   }
-  if (options[0] === '--notes') return listenForNote(agent).catch(report);
   const { ticket, expectsJson }: CallResult =
     options[0] === '--gate' ? { ticket: options[1] } : await handleCall(agent, options);
   const verdict = ticket === undefined ? undefined : await passPausePoint(ticket);
@@ -65,16 +60,6 @@ export async function runHook([agent = '', ...options]: readonly string[]): Prom
   // The agent may have closed the pipe. That must not change the exit code.
   process.stdout.on('error', () => undefined);
   await new Promise((resolve) => process.stdout.write(`${JSON.stringify(output)}\n`, resolve));
-}
-
-async function listenForNote(agent: string): Promise<void> {
-  const session = ownString(await parseOnDemand(await readInput(process.stdin))(), 'session_id');
-  const { hookSettings, replies } = await (await loadSlowPath()).loadAgent(agent);
-  const variable = replies?.note?.sessionVariable ?? '';
-  if (session === undefined || process.env[variable] !== session) return;
-  // Without a terminal, an agent waits for its hooks before it exits.
-  if (hookSettings.isAttended?.(process.env) === false) return;
-  await waitForNote(agent, session);
 }
 
 async function findPauseMs(agent: string): Promise<number> {
@@ -112,6 +97,8 @@ async function handleCall(
   try {
     // Read the input before anything can fail, or the agent would report a broken hook.
     const body = pluginCall?.line ?? (await readInput(process.stdin));
+    // An earlier version installed this beside the ordinary hook, which sends the same call.
+    if (options[0] === '--notes') return result;
     const payload = parseOnDemand(body);
     const wait = options.length === 0 ? NO_WAIT : await findApprovalWait(agent, payload, options);
     const target = await findHookTarget(agent, process.env);

@@ -32,7 +32,6 @@ const ADD_ONS = {
     'History search',
     'Lets the agent search this project’s past sessions. Results go to its model.',
   ],
-  notes: ['Replies as notes', 'Delivers your replies outside tmux, Zellij and kitty, as a note.'],
 } as const;
 const CHANGES = {
   connect: {

@@ -1,11 +1,4 @@
-import {
-  type Cell,
-  NOTE_INTRODUCTION,
-  NOTE_SUMMARY,
-  type Replies,
-  type Screen,
-  type TerminalInput,
-} from '@aepkit/adapter-kit';
+import type { Cell, Replies, Screen, TerminalInput } from '@aepkit/adapter-kit';
 
 import { cellText } from '../shared.js';
 
@@ -14,7 +7,6 @@ const RULE = /^─{8}|^─+ [↑↓] \d+ more ─/;
 /** The upper rule of an input that is too long to show its first line. */
 const SCROLLED = /^─+ ↑ \d+ more ─/;
 const MARKER = '❯';
-const WEEK_S = 604_800;
 
 export const input: TerminalInput = {
   read: readInput,
@@ -24,22 +16,7 @@ export const input: TerminalInput = {
   maxPasteChars: 700,
 };
 
-export const replies: Replies = {
-  terminal: input,
-  note: {
-    // A note counts as a prompt, so each delivery starts the next waiting hook. With `Stop`, none
-    // would be waiting after Esc or an error.
-    events: ['SessionStart', 'UserPromptSubmit'],
-    oldest: '2.1.332',
-    sessionVariable: 'CLAUDE_CODE_SESSION_ID',
-    timeout: WEEK_S,
-    entry: {
-      asyncRewake: true,
-      rewakeSummary: NOTE_SUMMARY,
-      rewakeMessage: NOTE_INTRODUCTION,
-    },
-  },
-};
+export const replies: Replies = { terminal: input };
 
 /** The input is between two rules, has the cursor, and starts with the marker. */
 export function readInput({ lines, cursorLine }: Screen): string | undefined {

@@ -5,8 +5,6 @@ import { defineRoute, routeTable } from '../contract.js';
 import { CONTENT, type Data, METADATA, nullable, NUMBER } from '../schema.js';
 import { IDEMPOTENCY_KEY, SESSION_ID, string } from './parameters.js';
 
-const KIND = Type.Enum(['prompt', 'note']);
-
 const REPLY_OBSTACLE = Type.Object({
   code: Type.Enum([
     'replies-off',
@@ -37,7 +35,6 @@ export type ReplyObstacle = Data<typeof REPLY_OBSTACLE>;
 const REPLY = Type.Object({
   id: METADATA,
   text: CONTENT,
-  kind: KIND,
   state: Type.Enum(['queued', 'sending', 'arrived', 'unconfirmed', 'not-sent', 'taken-back']),
   obstacle: nullable(REPLY_OBSTACLE),
 });
@@ -49,14 +46,13 @@ export type Reply = Data<typeof REPLY>;
 
 const REPLY_STATE = Type.Object({
   turn: NUMBER,
-  channel: nullable(Type.Object({ kind: KIND, when: Type.Enum(['now', 'soon', 'after-turn']) })),
+  channel: nullable(Type.Object({ when: Type.Enum(['now', 'soon', 'after-turn']) })),
   obstacle: nullable(REPLY_OBSTACLE),
   latest: nullable(REPLY),
 });
 /**
  * The `channel` that a reply would use right now, or the `obstacle` that prevents one. `turn` is
- * the latest turn's number, and `latest` the latest reply. A model doesn't treat a `note` as your
- * approval.
+ * the latest turn's number, and `latest` the latest reply.
  */
 export type ReplyState = Data<typeof REPLY_STATE>;
 
@@ -71,13 +67,12 @@ export const REPLY_ROUTES = routeTable(
   defineRoute('POST /api/sessions/{sessionId}/replies', {
     summary:
       'queues the next prompt, or adds to the queued one. `id` is a new idempotency key. ' +
-      '409 `changed` unless `kind`, `turn` and `after`, the id of the latest reply, are still right',
+      '409 `changed` unless `turn` and `after`, the id of the latest reply, are still right',
     scope: 'control',
     parameters: { sessionId: SESSION_ID },
     body: Type.Object({
       id: IDEMPOTENCY_KEY,
       text: Type.String(),
-      kind: KIND,
       turn: NUMBER,
       after: nullable(IDEMPOTENCY_KEY),
     }),

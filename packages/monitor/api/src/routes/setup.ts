@@ -43,9 +43,7 @@ export type KnownAgent = Data<typeof KNOWN_AGENT>;
 /** Hook calls that were lost in the last week, and the time of the last loss. */
 const LOST_CALLS = Type.Object({ count: NUMBER, time: NUMBER });
 
-const ADD_ON_NAME = Type.Enum(['status-line', 'mcp', 'notes'], {
-  description: 'name of the add-on',
-});
+const ADD_ON_NAME = Type.Enum(['status-line', 'mcp'], { description: 'name of the add-on' });
 
 const AGENT_SETUP = Type.Object({
   agent: METADATA,

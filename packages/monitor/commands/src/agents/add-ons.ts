@@ -31,8 +31,7 @@ export function addAddOn(
 export async function offerAddOns(context: MonitorContext, agent: string): Promise<void> {
   if ((await hookStatus(agent)).hooks.length === 0) return;
   for (const addOn of await findAddOns(agent)) {
-    // Notes are useless until replies are enabled, and setup doesn't ask about replies.
-    if (addOn.installed || addOn.name === 'notes') continue;
+    if (addOn.installed) continue;
     // One unwritable file shouldn't abort the rest of the setup.
     await offerAddOn(context, agent, addOn).catch(async (error: unknown) => {
       if (!(error instanceof HookError)) throw error;

@@ -32,9 +32,9 @@ const changeCommand = (name: string) =>
     .addOption(
       new Option(
         '--add-on <name>',
-        'Use an add-on instead of the hooks: status-line shows limits in aepkit, mcp lets the agent search your history, and notes lets a reply wake it in any terminal',
+        'Use an add-on instead of the hooks: status-line shows limits in aepkit, and mcp lets the agent search your history',
       )
-        .choices(['status-line', 'mcp', 'notes'] as const)
+        .choices(['status-line', 'mcp'] as const)
         .conflicts(['project', 'all', 'hold', 'events']),
     )
     .option('--dry-run', 'Show the change without making it');

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { text as readText } from 'node:stream/consumers';
 
-import type { Reply, ReplyObstacle, ReplyState } from '@aepkit/api';
+import type { Reply, ReplyObstacle } from '@aepkit/api';
 import { CliError, escapeText, EXIT, type FlagsOf, URL_FLAG } from '@aepkit/commands';
 import { delay, systemTimers } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
@@ -22,10 +22,6 @@ export function replyCommand(context: MonitorContext) {
     )
     .argument('[session]', SESSION_HELP)
     .argument('[text...]', 'The prompt, or - to read it from standard input')
-    .option(
-      '--note',
-      "Fall back to a note if a prompt can't be sent. A note doesn't count as approval",
-    )
     .option('--wait', "If the reply is queued, wait until it's delivered")
     .option('--take-back', 'Remove the reply from the queue and print it')
     .option(...URL_FLAG)
@@ -61,19 +57,19 @@ async function sendReply(
   }
 
   // Check this before prompting, so that nobody writes a reply that can't be sent.
-  const { kind, when } = requireChannel(state, flags);
+  if (state.channel === null) throw notSentError(state.obstacle);
   const text = providedText ?? (await askText(context, 'Your reply'));
   const after = state.latest?.id ?? null;
-  const body = { id: randomUUID(), text, kind, turn: state.turn, after };
+  const body = { id: randomUUID(), text, turn: state.turn, after };
   await history.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
-  if (when === 'after-turn') {
+  if (state.channel.when === 'after-turn') {
     context.say(
       `Queued until this turn ends. To remove it from the queue, run: aep reply ${sessionId} --take-back`,
     );
     if (flags.wait !== true) return;
   }
   await waitForDelivery(history, sessionId, body.id);
-  context.say(kind === 'note' ? 'Delivered as a note.' : 'Delivered.');
+  context.say('Delivered.');
 }
 
 /** Returns undefined if the user should be prompted for the text. */
@@ -89,15 +85,6 @@ async function readReply(
     throw new CliError('pass either the text of your reply or --take-back', EXIT.usage);
   }
   return words.join(' ') === '-' ? await readText(context.stdin) : words.join(' ');
-}
-
-function requireChannel({ channel, obstacle }: ReplyState, { note }: ReplyFlags) {
-  if (channel === null) throw notSentError(obstacle);
-  if (channel.kind === 'prompt' || note === true) return channel;
-  throw new CliError(
-    "not sent: this session can only take a note right now, which doesn't count as your approval. To send one, add --note",
-    EXIT.rejected,
-  );
 }
 
 async function waitForDelivery(history: HistoryClient, sessionId: number, id: string) {

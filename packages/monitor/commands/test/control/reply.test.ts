@@ -9,12 +9,10 @@ const REPLIES = '/api/sessions/7/replies';
 const EARLIER: Reply = {
   id: 'earlier-reply',
   text: 'Hi',
-  kind: 'prompt',
   state: 'queued',
   obstacle: null,
 };
-const AFTER_TURN = { channel: { kind: 'prompt', when: 'after-turn' } } as const;
-const NOTE = { channel: { kind: 'note', when: 'soon' } } as const;
+const AFTER_TURN = { channel: { when: 'after-turn' } } as const;
 
 interface Scenario extends Partial<ReplyState> {
   /** What becomes of a sent reply, one step per poll. A poll after the last step fails. */
@@ -38,7 +36,7 @@ async function reply(
     [`GET ${REPLIES}`]: (): ReplyState => {
       const initial: ReplyState = {
         turn: 3,
-        channel: { kind: 'prompt', when: 'now' },
+        channel: { when: 'now' },
         obstacle: null,
         latest: null,
         ...state,
@@ -70,7 +68,7 @@ describe('sending', () => {
       writes: [
         {
           route: `POST ${REPLIES}`,
-          body: { id: expect.any(String), text: 'Go ahead', kind: 'prompt', turn: 3, after: null },
+          body: { id: expect.any(String), text: 'Go ahead', turn: 3, after: null },
         },
       ],
       unseenSteps: 0,
@@ -93,23 +91,6 @@ describe('sending', () => {
     expect(writes).toMatchObject([{ body: { text: 'Go' } }]);
   });
 
-  it('aep reply sends a note only with --note', async () => {
-    expect(await reply(['Go'], NOTE)).toMatchObject({
-      code: 3,
-      stderr: expect.stringContaining('add --note'),
-      writes: [],
-    });
-    expect(await reply(['Go', '--note'], NOTE)).toMatchObject({
-      code: 0,
-      stderr: 'Delivered as a note.\n',
-      writes: [{ body: { kind: 'note' } }],
-    });
-  });
-
-  it('aep reply --note still sends a prompt if it can', async () => {
-    expect(await reply(['Go', '--note'])).toMatchObject({ writes: [{ body: { kind: 'prompt' } }] });
-  });
-
   it.each([
     ['replies-off', 'aep: not sent: No. Turn them on in Settings: aep open\n'],
     ['asks-you', 'aep: not sent: No.\n'],
@@ -118,7 +99,7 @@ describe('sending', () => {
       channel: null,
       obstacle: { code, message: 'No.', isLasting: code === 'replies-off' },
     };
-    expect(await reply(['Go', '--note'], blocked)).toMatchObject({ code: 3, stderr, writes: [] });
+    expect(await reply(['Go'], blocked)).toMatchObject({ code: 3, stderr, writes: [] });
   });
 
   it.each([[[]], [['Go', '--take-back']]])('aep reply %j is a usage error', async (args) => {

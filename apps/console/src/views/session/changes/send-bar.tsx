@@ -4,7 +4,7 @@ import { MAX_REPLY_CHARS } from '@aepkit/api/client';
 import { formatCount } from '@aepkit/utils';
 import { useEffect, useState } from 'preact/hooks';
 
-import { agentName, offlineReason } from '../../../data/live.js';
+import { offlineReason } from '../../../data/live.js';
 import type { Loaded } from '../../../data/load.js';
 import { api } from '../../../data/source.js';
 import { useReply } from '../../../reply/use-reply.js';
@@ -38,11 +38,11 @@ export function SendBar({ session, turns, review, onSent }: SendBarProps) {
   const text = formatReview(message, comments);
   const send = async (): Promise<void> => {
     if (!data?.channel) return;
-    const { channel, turn, latest } = data;
+    const { turn, latest } = data;
     setPreview(false);
     setDeliveryError(undefined);
     try {
-      const body = { id, text, kind: channel.kind, turn, after: latest?.id ?? null };
+      const body = { id, text, turn, after: latest?.id ?? null };
       await api.call('POST /api/sessions/{sessionId}/replies', { sessionId, body });
       review.markSent({ message, comments }, { id, turn });
       await onSent();
@@ -83,7 +83,7 @@ export function SendBar({ session, turns, review, onSent }: SendBarProps) {
         <>
           <p class="small dim" role="status">
             {deliveryError && <span class="bad">{deliveryError} </span>}
-            {offlineReason() ?? copyReason ?? describeChannel(data, agentName(session.agent))}
+            {offlineReason() ?? copyReason ?? describeChannel(data)}
           </p>
           <input
             class="field not-phone"
@@ -199,10 +199,7 @@ function getCopyOnlyReason(state: ReplyState | undefined, error: unknown, text: 
   return obstacle?.isLasting ? obstacle.message : undefined;
 }
 
-function describeChannel(state: ReplyState | undefined, agent: string): string | undefined {
-  if (state?.channel?.kind === 'note') {
-    return `This arrives as a note, which ${agent} doesn’t take as your approval.`;
-  }
+function describeChannel(state: ReplyState | undefined): string | undefined {
   return state?.channel?.when === 'after-turn'
     ? 'Sent when this turn ends.'
     : state?.obstacle?.message;

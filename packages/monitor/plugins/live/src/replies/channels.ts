@@ -1,7 +1,6 @@
 // Picks the channel that delivers a reply to an agent, from those that its adapter declares.
 import type { Replies, TerminalInput } from '@aepkit/adapter-kit';
 import { type Agent, isPlainId } from '@aepkit/agents';
-import type { Reply } from '@aepkit/api';
 import { type ProgramError, runProgram } from '@aepkit/installation/programs';
 import type { Log } from '@aepkit/plugin';
 
@@ -14,7 +13,6 @@ import type { Typist } from './typing.js';
 const MAX_COMMAND_MS = 20_000;
 
 export interface Channel {
-  readonly kind: Reply['kind'];
   /** Whether the agent takes a few seconds to notice a reply. */
   readonly isSlow?: boolean;
   /** Matches a reply that would be a command on this channel. */
@@ -39,43 +37,27 @@ export interface ChannelDeps {
   readonly log: Log;
 }
 
-/**
- * Returns the best channel, or the reason why there is none. Never rejects.
- * @param kind the kind that the user chose. A prompt must never turn into a note
- */
+/** Returns the best channel, or the reason why there is none. Never rejects. */
 export async function findChannel(
-  deps: ChannelDeps,
-  recipient: Recipient,
-  kind?: Channel['kind'],
-): Promise<Channel | ObstacleCode> {
-  const { replies } = recipient;
-  if (deps.session.running === undefined && !deps.session.plugin.isListening()) return 'elsewhere';
-
-  const prompt = kind === 'note' ? 'no-way' : await findPromptChannel(deps, recipient);
-  if (typeof prompt !== 'string' || kind === 'prompt') return prompt;
-  if (replies.note === undefined || !deps.session.plugin.isListening()) return prompt;
-  return { kind: 'note', send: (text) => deps.session.plugin.send({ type: 'note', text }) };
-}
-
-async function findPromptChannel(
   deps: ChannelDeps,
   recipient: Recipient,
 ): Promise<Channel | ObstacleCode> {
   const { name, replies } = recipient;
   const { plugin, command, terminal } = replies;
+  if (deps.session.running === undefined && !deps.session.plugin.isListening()) return 'elsewhere';
   // Until the agent reports a reopened session, it can only be reached through its terminal.
   if (deps.session.running?.isReopened === true) {
     return await throughTerminal(deps, recipient, recipient.agent?.startup?.input);
   }
   if (plugin === true && deps.session.plugin.isListening()) {
-    return { kind: 'prompt', send: (text) => deps.session.plugin.send({ type: 'prompt', text }) };
+    return { send: (text) => deps.session.plugin.send({ type: 'prompt', text }) };
   }
   if (command !== undefined && isPlainId(name.session)) {
     if (replies.stallsAfterStop === true && recipient.isInterrupted) {
       return await findChannelAfterStop(deps, recipient);
     }
     const send: Channel['send'] = (text) => runCommand(command(name.session, text), deps.log);
-    return { kind: 'prompt', isSlow: true, send };
+    return { isSlow: true, send };
   }
   return await throughTerminal(deps, recipient, terminal);
 }
@@ -91,7 +73,7 @@ async function findChannelAfterStop(
   if (startTurn !== undefined && useServer !== undefined) {
     const send: Channel['send'] = (text) =>
       useServer((call) => startTurn(call, name.session, text));
-    return { kind: 'prompt', send };
+    return { send };
   }
   const channel = await throughTerminal(deps, recipient, agent?.startup?.input);
   return channel === 'no-way' ? 'interrupted' : channel;
@@ -105,7 +87,7 @@ async function throughTerminal(
   if (terminal === undefined) return 'no-way';
   const send: Channel['send'] = (text) => deps.typist.type(text, terminal);
   const obstacle = await deps.typist.findObstacle(terminal, recipient);
-  return obstacle ?? { kind: 'prompt', commands: terminal.commands, send };
+  return obstacle ?? { commands: terminal.commands, send };
 }
 
 async function runCommand([program, ...args]: readonly [string, ...string[]], log: Log) {

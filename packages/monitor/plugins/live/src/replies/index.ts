@@ -47,10 +47,10 @@ export const repliesPlugin = definePlugin({
         isOn: () => isOn,
         mayReply: (author) => mayReply(access, author),
         readSession: (sessionId) => readSession(history, sessionId),
-        findChannel: async (recipient, kind) =>
+        findChannel: async (recipient) =>
           session === undefined
             ? 'elsewhere'
-            : await findChannel({ session, typist, log }, recipient, kind),
+            : await findChannel({ session, typist, log }, recipient),
         lowerPrompt: (text) => session?.running?.lowerPrompt(text),
         save,
         log,

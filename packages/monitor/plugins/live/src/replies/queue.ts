@@ -38,7 +38,7 @@ export interface Entry extends Omit<Reply, 'obstacle'> {
 }
 
 /** A new reply, along with the state of the session that its author saw. */
-export interface NewReply extends Pick<Entry, 'id' | 'kind' | 'turn'> {
+export interface NewReply extends Pick<Entry, 'id' | 'turn'> {
   readonly text: string;
   readonly author: CallerId;
   /** The id of the previous reply. */
@@ -50,10 +50,7 @@ export interface QueueDeps {
   /** Returns whether an earlier caller still has the right to reply. */
   readonly mayReply: (author: CallerId) => boolean;
   readonly readSession: (sessionId: number) => Promise<SessionState | undefined>;
-  readonly findChannel: (
-    session: SessionState,
-    kind?: Channel['kind'],
-  ) => Promise<Channel | ObstacleCode>;
+  readonly findChannel: (session: SessionState) => Promise<Channel | ObstacleCode>;
   /** Returns a prompt as the history would store it, or undefined if no text is stored. */
   readonly lowerPrompt: (text: string) => string | undefined;
   /** Writes the `saved` entry of every queue to the file. */
@@ -105,7 +102,7 @@ export class ReplyQueue implements SessionPart {
     }
     const ifIdle = channel.isSlow === true ? 'soon' : 'now';
     const when = session.isWorking ? 'after-turn' : ifIdle;
-    return { ...base, channel: { kind: channel.kind, when }, obstacle: null };
+    return { ...base, channel: { when }, obstacle: null };
   }
 
   /**
@@ -121,9 +118,6 @@ export class ReplyQueue implements SessionPart {
     if (typeof channel === 'string') {
       throw new RouteError(409, channel, describeObstacle(channel, session).message);
     }
-    if (channel.kind !== reply.kind) {
-      throw conflictError(`your reply would now arrive as a ${channel.kind}`);
-    }
     if (session.turn !== reply.turn) throw conflictError('another turn has started');
 
     const queued = latest?.state === 'queued' ? latest : undefined;
@@ -133,7 +127,6 @@ export class ReplyQueue implements SessionPart {
       authors: addAuthor(queued, reply.author),
       id: reply.id,
       text: checkText(reply.text, { queued: queued?.text, commands: channel.commands }),
-      kind: reply.kind,
       turn: reply.turn,
       awaitsTurn: session.isWorking || queued?.awaitsTurn === true,
       state: 'queued',
@@ -170,8 +163,7 @@ export class ReplyQueue implements SessionPart {
   async #findChannel(session: SessionState): Promise<Channel | ObstacleCode> {
     const obstacle = this.#findObstacle(session);
     if (obstacle !== undefined) return obstacle;
-    const queuedKind = this.#entry?.state === 'queued' ? this.#entry.kind : undefined;
-    const channel = await this.#deps.findChannel(session, queuedKind);
+    const channel = await this.#deps.findChannel(session);
     // Check this last, since sending may have started in the meantime.
     return this.#entry?.state === 'sending' ? 'sending' : channel;
   }
@@ -217,7 +209,7 @@ export class ReplyQueue implements SessionPart {
     if (obstacle === 'asks-you' || (obstacle === undefined && session.isWorking)) return;
     if (obstacle !== undefined) return void this.#replace(entry, notSent(obstacle));
 
-    const channel = await this.#deps.findChannel(session, entry.kind);
+    const channel = await this.#deps.findChannel(session);
     if (typeof channel !== 'string') await this.#send(entry, channel);
     else if (entry.blockedAt === undefined) this.#replace(entry, { blockedAt: Date.now() });
     else if (Date.now() - entry.blockedAt > READY_TIMEOUT_MS) {
@@ -294,13 +286,7 @@ function conflictError(reason: string): RouteError {
   return new RouteError(409, 'changed', `nothing was changed: ${reason}. Check the session again`);
 }
 
-function toReply({ id, text, kind, state, obstacle }: Entry, session: SessionState): Reply {
+function toReply({ id, text, state, obstacle }: Entry, session: SessionState): Reply {
   const isExplained = state === 'not-sent' && obstacle !== undefined;
-  return {
-    id,
-    text,
-    kind,
-    state,
-    obstacle: isExplained ? describeObstacle(obstacle, session) : null,
-  };
+  return { id, text, state, obstacle: isExplained ? describeObstacle(obstacle, session) : null };
 }

@@ -23,7 +23,8 @@ const ENTRY = Type.Object({
   sessionId: Type.Integer(),
   id: Type.String(),
   text: Type.Union([Type.String(), Type.Null()]),
-  kind: Type.Enum(['prompt', 'note']),
+  // An earlier version's `note` must not be sent as a prompt, which can approve something.
+  kind: Type.Optional(Type.Literal('prompt')),
   state: Type.Enum(['queued', 'sending', 'arrived', 'unconfirmed', 'not-sent', 'taken-back']),
   // A reply without an author would be sent without any permission check.
   authors: Type.Array(AUTHOR, { minItems: 1 }),

@@ -9,7 +9,6 @@ import { Typist } from '../../src/replies/typing.js';
 import { fakeLiveSessions, fakePane, fakePrograms, freshHome } from '../fakes.js';
 
 const NAME = { agent: 'a', session: 's' };
-const NOTE = {} as NonNullable<Replies['note']>;
 const INPUT: TerminalInput = { read: () => '', clearKeys: [], commands: /^!/, maxPasteChars: 8 };
 
 function createStage(replies: Replies, { isListening = false, name = NAME } = {}) {
@@ -21,9 +20,9 @@ function createStage(replies: Replies, { isListening = false, name = NAME } = {}
   const { log, messages } = watchLog();
   const session = live.set(name);
   if (isListening) plugins.listening.add(name.session);
-  const find = (state: Partial<Recipient> = {}, kind?: Channel['kind']) => {
+  const find = (state: Partial<Recipient> = {}) => {
     const recipient = { name, replies, isWorking: false, isInterrupted: false, ...state };
-    return findChannel({ session, typist, log }, recipient, kind);
+    return findChannel({ session, typist, log }, recipient);
   };
   const open = async (...all: Parameters<typeof find>) => (await find(...all)) as Channel;
   return { live, plugins, terminal, typist, messages, find, open };
@@ -47,28 +46,6 @@ describe('a plugin', () => {
   });
 });
 
-describe('a note', () => {
-  const replies = { terminal: INPUT, note: NOTE };
-
-  it('a note is offered only if a prompt is impossible, and its hook listens', async () => {
-    const { terminal, plugins, find, open } = createStage(replies, { isListening: true });
-    expect(await find()).toMatchObject({ kind: 'prompt' });
-    terminal.isGone = true;
-    const channel = await open();
-    await channel.send('Go');
-    expect([channel.kind, plugins.sent]).toMatchObject(['note', [{ type: 'note', text: 'Go' }]]);
-    plugins.listening.clear();
-    expect(await find()).toBe('no-way');
-  });
-
-  it('a queued note never becomes a prompt, nor a prompt a note', async () => {
-    const { terminal, find } = createStage(replies, { isListening: true });
-    expect(await find({}, 'note')).toMatchObject({ kind: 'note' });
-    terminal.isGone = true;
-    expect(await find({}, 'prompt')).toBe('no-way');
-  });
-});
-
 describe('a command', () => {
   const replies: Replies = {
     command: (session, text) => ['agent-queue', session, text],
@@ -79,7 +56,7 @@ describe('a command', () => {
     const home = await freshHome();
     await fakePrograms({ 'agent-queue': 'cat; printf "%s|" "$@" > got' });
     const channel = await createStage(replies).open();
-    expect(channel).toMatchObject({ kind: 'prompt', isSlow: true });
+    expect(channel).toMatchObject({ isSlow: true });
     expect(await channel.send('a $(b) c')).toBe(true);
     expect(await readFile(home.file('got'), 'utf8')).toBe('s|a $(b) c|');
   });

@@ -26,7 +26,7 @@ import { fakeLiveSessions, fakeSessions } from '../fakes.js';
 
 const PATH = '/api/sessions/1/replies';
 const NAME = { agent: 'opencode', session: 's' };
-const REPLY = { id: 'reply-one', text: 'Ship it', kind: 'prompt', turn: 1, after: null };
+const REPLY = { id: 'reply-one', text: 'Ship it', turn: 1, after: null };
 
 /** A session of OpenCode in its first turn. */
 function createSession() {
@@ -123,7 +123,7 @@ it.for<Caller>(['owner', { scopes: ['control'] }])(
   'a reply of %j outlasts a restart, and reaches the agent after its turn',
   async (as) => {
     const stage = await start();
-    expect((await stage.read()).channel).toEqual({ kind: 'prompt', when: 'after-turn' });
+    expect((await stage.read()).channel).toEqual({ when: 'after-turn' });
     await stage.send(as);
     await stage.restart();
     expect(await stage.endTurn()).toMatchObject({ state: 'sending' });

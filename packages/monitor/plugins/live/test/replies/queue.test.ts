@@ -20,7 +20,7 @@ function createStage() {
     wasStopped: false,
     turns: [{ number: 1, outcome: 'working', prompt: 'Start' }] as Turn[],
     obstacle: undefined as ObstacleCode | undefined,
-    channel: 'prompt' as 'prompt' | 'note' | 'draft',
+    channel: 'prompt' as 'prompt' | 'draft',
     file: [] as readonly Entry[],
     sent: [] as string[],
     send: (): Promise<boolean> => Promise.resolve(true),
@@ -51,14 +51,13 @@ function createStage() {
       isOn: () => world.isOn,
       mayReply: ({ name }) => name !== world.revoked,
       readSession: () => delayed('readSession', readSession()),
-      findChannel(_session, promised) {
-        const kind = world.channel;
-        if (kind === 'draft' || (promised ?? kind) !== kind) return Promise.resolve('draft');
+      findChannel() {
+        if (world.channel === 'draft') return Promise.resolve('draft');
         const send = (text: string) => {
           world.sent.push(text);
           return world.send();
         };
-        return delayed('findChannel', { kind, commands: /^!/, isSlow: world.isSlow, send });
+        return delayed('findChannel', { commands: /^!/, isSlow: world.isSlow, send });
       },
       lowerPrompt: (text) => (world.storesText ? text.replace('hunter2', '[REDACTED]') : undefined),
       save() {
@@ -82,7 +81,6 @@ function createStage() {
       stage.queue.add(readSession(), {
         id: text,
         text,
-        kind: 'prompt',
         turn: 1,
         after: null,
         author: { name: 'owner' },
@@ -162,12 +160,9 @@ it('the queue rejects the second of two people, and does not give a sent reply b
   expect(world.sent).toEqual(['Yes']);
 });
 
-it.each([{ turn: 0 }, { kind: 'note' }] as const)(
-  'a reply is rejected if its author has seen %o',
-  async (seen) => {
-    await expect(createStage().add('Go on', seen)).rejects.toMatchObject({ code: 'changed' });
-  },
-);
+it('a reply is rejected if its author has seen an earlier turn', async () => {
+  await expect(createStage().add('Go on', { turn: 0 })).rejects.toMatchObject({ code: 'changed' });
+});
 
 it.each([' \n', 'a\x1b[201~', 'a\rb', 'a\0', 'a\u009b', '\ud800', ' !rm', 'x'.repeat(20_001)])(
   'the text number %# is rejected',
@@ -184,7 +179,6 @@ it.each<[when: string, code: ObstacleCode, change: Change]>([
   ['another turn starts first', 'overtaken', ({ startTurn }) => startTurn('Other')],
   ['the session ends', 'ended', ({ world }) => Object.assign(world, { obstacle: 'ended' })],
   ['replies go off', 'replies-off', ({ world }) => Object.assign(world, { isOn: false })],
-  ['only a note is possible', 'draft', ({ world }) => Object.assign(world, { channel: 'note' })],
   ['the disk is full', 'not-taken', ({ world }) => Object.assign(world, { isDiskFull: true })],
 ])('a queued prompt returns to its author if %s', async (_when, code, change) => {
   const stage = createStage();
@@ -324,15 +318,14 @@ it('a reply waits 10 seconds for its channel, counted anew after a restart', asy
   expect(stage.world.sent).toEqual(['Go on']);
 });
 
-it('a queued reply keeps its kind, and returns to its author when it was not sent', async () => {
+it('a queued reply returns to its author when it was not sent', async () => {
   const { world, queue, read, add, pass, endTurn } = createStage();
   await add('Go on');
-  world.channel = 'note';
+  world.channel = 'draft';
   expect(await read()).toMatchObject({ channel: null, obstacle: { code: 'draft' } });
   endTurn();
   await pass(11_000);
   expect(world.file).toMatchObject([{ state: 'not-sent', text: null }]);
-  expect(await read()).toMatchObject({ channel: { kind: 'note' } });
   expect(await queue.withdraw('Go on')).toBe('Go on');
   expect(await queue.withdraw('Go on')).toBeNull();
   expect((await read()).latest).toMatchObject({ state: 'taken-back', obstacle: null });
