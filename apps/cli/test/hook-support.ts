@@ -2,6 +2,8 @@ import { join } from 'node:path';
 
 import type { AepEvent } from '@aepkit/envelope';
 import { hasLines, openSpool } from '@aepkit/spool';
+import { launch } from '@aepkit/testkit';
+import { cleanEnv } from '@aepkit/testkit/commands';
 import { vi } from 'vitest';
 
 import { SPOOL } from './support.js';
@@ -52,4 +54,11 @@ export function spoolFor(home: string, url: string): string {
 /** Returns how many calls of Claude Code wait in a spool. */
 export async function waitingIn(path: string): Promise<number> {
   return (await (await openSpool({ path })).linesByLabel()).get('claude-code') ?? 0;
+}
+
+/** Runs an installed hook as Cursor does, with a here-document. Returns its exit code and output. */
+export async function runCommandLine(home: string, command: string, payload: object, env = {}) {
+  const line = `${command} <<'END'\n${JSON.stringify(payload)}\nEND`;
+  const { code, stdout } = await launch('sh', { args: ['-c', line], env: cleanEnv(home, env) }).exit;
+  return [code, stdout];
 }

@@ -6,11 +6,10 @@ const NAMES = readdirSync(new URL('../../../packages/monitor/adapters/src/', imp
   .map((folder) => folder.split('-')[0]);
 /** Names that are ordinary words, too, and the forms in which they certainly mean the agent. */
 const AMBIGUOUS = {
-  cursor: /^Cursor$|[a-z,] Cursor\b|\.cursor[./]|(?:hooks|install|--agent|--from)[ /]cursor\b/,
   pi: /^pi$|\.pi[./]|(?:hooks|install|--agent|--from)[ /]pi\b/,
 };
 /** Names for people that are not the first word of a folder. */
-const TITLES = /\b(?:VS Code|Kilo)\b/;
+const TITLES = /\bKilo\b/;
 const PLAIN_NAMES = NAMES.filter((name) => !Object.hasOwn(AMBIGUOUS, name));
 
 /** Returns the name of an agent in a string or an identifier, such as `isCodex`. */

@@ -18,10 +18,8 @@ it.each([
   "import '@aepkit/adapters/codex'",
   'const isCodex = true',
   '`x.gemini-cli.${type}`',
-  "type === 'x.cursor.run.usage'",
   '/^x\\.opencode/',
   '<p>Start OpenCode again.</p>',
-  '<p>Open VS Code.</p>',
 ])('the linter rejects the name of an agent in %j', (code) => {
   expect(lint(code)).toEqual(['name']);
 });

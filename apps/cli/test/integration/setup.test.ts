@@ -149,11 +149,3 @@ it(
     await collector.process.stop();
   },
 );
-
-it("aep setup doesn't connect an untested agent by default", async () => {
-  await using home = await tempDir();
-  await mkdir(home.file('.cursor'));
-  const { stdout } = await aepIn(home.path).run(['setup'], { input: '\n', env: { PATH: '' } });
-  expect(stdout).toContain("hasn't been tested with this agent [n]");
-  await expect(readFile(home.file('.cursor/hooks.json'))).rejects.toThrow('ENOENT');
-});

@@ -111,12 +111,6 @@ it('on a phone, the menu has the details, which say what the agent cannot report
     .waitFor();
 });
 
-it('the session of an untested agent says so', async ({ collector, open, page }) => {
-  await collector.send('untried', 'run.started', { prompt: 'Hello' }, { agent: 'vscode' });
-  await open(`/s/${await collector.idOf('untried')}`);
-  await page.getByText('Support for this agent is untested').waitFor();
-});
-
 it('a cost is called an estimate only if the agent did not report it', async ({
   collector,
   open,

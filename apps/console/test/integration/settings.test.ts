@@ -25,9 +25,7 @@ it('the first run writes nothing before its one click, and then connects the age
 }) => {
   const readConfig = () => readFile(home.file('config.toml'), 'utf8');
   await mkdir(home.file('.claude'));
-  await mkdir(home.file('.cursor'));
   await open();
-  expect(await role(page, 'checkbox', /Cursor.*Untested/).isChecked()).toBe(false);
   // These would install a service and send notifications on the machine that runs the test.
   for (const name of [/^Keep aepkit running/, /^Notify me/]) {
     await role(page, 'checkbox', name).uncheck();
@@ -145,14 +143,6 @@ it('a field says what is wrong with a value, and saves a right one', async ({
   await page.keyboard.press('Enter');
   await button(page, 'Delete old sessions…').waitFor();
   expect(await readFile(home.file('config.toml'), 'utf8')).toBe('keep-days = 90\n');
-});
-
-it('only an agent that we could not run is marked as untested', async ({ home, open, page }) => {
-  await mkdir(home.file('.codex'));
-  await mkdir(home.file('.cursor'));
-  await open('/settings');
-  const marked = page.getByRole('region').filter({ hasText: 'untested' }).getByRole('heading');
-  await expect.poll(() => marked.allInnerTexts()).toEqual(['Cursor']);
 });
 
 it('a person turns answers for Qwen Code on and off', async ({ home, open, page }) => {

@@ -21,12 +21,12 @@ const LAUNCH_PATTERNS = [
   /<command (?:started in [\w ]{1,30})?with (?:shell|session)Id: ([\w-]{1,100})[^<>]*>\s*$/,
   // Kimi Code and Qwen Code: "task_id: bash-7"
   /^(?:task_id:|Background shell started\.\nid:|Foreground command .* to background as) ([\w-]{1,100})/,
-  // Claude Code, Gemini CLI, OpenCode and VS Code: "Command running in background with ID: b7"
-  /^Command [\w ]{0,80}(?:background|terminal)\.? \(?(?:with |shell )?P?ID(?:: |=)([\w-]{1,100})/,
+  // Claude Code, Gemini CLI and OpenCode: "Command running in background with ID: b7"
+  /^Command [\w ]{0,80}background\.? \(?(?:with |shell )?P?ID(?:: |=)([\w-]{1,100})/,
 ];
 const MAX_TASK_ID_CHARS = 100;
 const POLL_TOOL =
-  /^(?:write_stdin|(?:Bash|Task)Output|(?:read|write)_(?:bash|powershell)|read_background_output|get_terminal_output)$/;
+  /^(?:write_stdin|(?:Bash|Task)Output|(?:read|write)_(?:bash|powershell)|read_background_output)$/;
 const TASK_MEMBERS = ['session_id', 'task_id', 'bash_id', 'shellId', 'sessionId', 'pid', 'id'];
 /** Newer versions of Claude Code have no tool for polling, and read this file instead. */
 const OUTPUT_FILE = /[\\/]tasks[\\/](b\w{1,20})\.output$/;
@@ -54,8 +54,8 @@ const REPORT_PATTERNS: readonly (readonly [kind: CommandReport['outputKind'], pa
       'full',
       /^(?<text>[^]*)<(?:[^<>]{1,130} with exit code (?<code>\d+)|command with [^<>]*)>\s*$/,
     ],
-    // Gemini CLI and VS Code, which don't report an exit code.
-    ['full', /^(?:Full Log Output:\n|Output of terminal .*\n|(?=Showing last \d))(?<text>[^]*)/],
+    // Gemini CLI, which doesn't report an exit code.
+    ['full', /^(?:Full Log Output:\n|(?=Showing last \d))(?<text>[^]*)/],
   ];
 const EXIT_TRAILER = /\n\[exited with code (\d+)\]\s*$/;
 

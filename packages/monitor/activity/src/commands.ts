@@ -138,16 +138,14 @@ export function toExit(code: number | null): Exit {
   return code === 0 ? 'success' : 'failure';
 }
 
-function classifyExit({ data, event }: Step, { outcome, exitCode, tool }: Call): Exit {
+function classifyExit({ data, event }: Step, { outcome, exitCode }: Call): Exit {
   const status = stringAt(data, 'status');
   if (outcome === 'failed') {
     // Without a code, the tool itself has failed, as with a timeout.
     if (exitCode === null) return event.type === 'tool.failed' ? 'unknown' : 'failure';
     return toExit(exitCode || 1);
   }
-  // VS Code reports every terminal command as a success.
-  const isSuccess = (status ?? 'success') === 'success' && tool !== 'run_in_terminal';
-  return isSuccess ? 'success' : 'unknown';
+  return (status ?? 'success') === 'success' ? 'success' : 'unknown';
 }
 
 /**

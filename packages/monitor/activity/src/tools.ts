@@ -17,14 +17,14 @@ export type ToolAction =
 const NAMES: Readonly<Record<Exclude<ToolAction, 'other'>, string>> = {
   read: 'read readfile readfiles readmanyfiles readmediafile view viewimage notebookread',
   search:
-    'grep glob ls find list listdirectory grepsearch searchfilecontent searchcodebase listdir filesearch semanticsearch',
-  command: 'bash shell powershell runshellcommand runcommands execcommand runinterminal',
-  web: 'webfetch websearch googlewebsearch fetchwebcontent fetchwebpage fetchurl',
-  edit: 'edit multiedit notebookedit editor write writefile replace applypatch patch strreplace createfile replacestringinfile delete',
-  todo: 'todowrite todolist writetodos updatetodo updateplan taskcreate taskupdate managetodolist',
+    'grep glob ls find list listdirectory grepsearch searchfilecontent searchcodebase listdir filesearch',
+  command: 'bash shell powershell runshellcommand runcommands execcommand',
+  web: 'webfetch websearch googlewebsearch fetchwebcontent fetchurl',
+  edit: 'edit multiedit notebookedit editor write writefile replace applypatch patch strreplace createfile delete',
+  todo: 'todowrite todolist writetodos updatetodo updateplan taskcreate taskupdate',
   plan: 'exitplanmode',
-  question: 'askuserquestion askuser askquestion question requestuserinput vscodeaskquestions',
-  delegate: 'agent task subagent spawnagent invokeagent runsubagent',
+  question: 'askuserquestion askuser askquestion question requestuserinput',
+  delegate: 'agent task subagent spawnagent invokeagent',
 };
 
 const ACTIONS = new Map(

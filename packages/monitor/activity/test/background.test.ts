@@ -158,12 +158,6 @@ it.each([
     { pid: 9 },
     'Full Log Output:',
   ],
-  [
-    'Command is running in terminal with ID=t-1',
-    'get_terminal_output',
-    { id: 't-1' },
-    'Output of terminal t-1:',
-  ],
 ])(
   'after "%s", polls without an exit status prove only a failure',
   (launched, tool, input, heading) => {

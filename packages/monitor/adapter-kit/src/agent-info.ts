@@ -29,12 +29,6 @@ export interface HookSettings {
    */
   readonly folder?: string;
   /**
-   * The agent counts as installed if any of these exists in the home folder.
-   *
-   * @defaultValue `[folder]`
-   */
-  readonly foundIn?: readonly string[];
-  /**
    * The source of a no-op plugin, for agents that load plugins instead of running hook commands.
    * aepkit then writes `file` as a module that exports the adapter's plugin, and falls back to this
    * one if aepkit can't be loaded.
@@ -80,17 +74,11 @@ export interface HookSettings {
   readonly optionalHooks?: readonly string[];
   /** Extra fields for each hook entry, such as `{ name: 'aepkit' }`. */
   readonly entry?: Readonly<Record<string, string>>;
-  /** Set this if each hook lists its entries directly rather than in groups. */
-  readonly isFlat?: boolean;
-  /** Top-level fields that the file needs besides `hooks`, such as `{ version: 1 }`. */
-  readonly fileMembers?: Readonly<Record<string, number>>;
   /**
    * Set this if any program that runs these hooks passes the payload as a here-document on the
    * command line, rather than writing it to stdin.
    */
   readonly getsHereDocument?: boolean;
-  /** Set this if a hook with no output must print `{}`. */
-  readonly expectsJson?: boolean;
   /**
    * How shared project hooks run on Windows. With `bash`, the agent runs the command in Git Bash.
    * With `powerShellMember`, it runs that field of the entry in PowerShell instead. Without either,
@@ -250,11 +238,8 @@ export type Signal = 'process' | 'status' | 'transcript' | 'commands';
  * isn't listed is fully supported.
  */
 export interface Coverage {
-  /**
-   * The agent version that produced the adapter's recorded sessions. Undefined if the adapter was
-   * written from documentation and has never run against the real agent.
-   */
-  readonly recordedVersion: string | undefined;
+  /** The agent version that produced the adapter's recorded sessions. */
+  readonly recordedVersion: string;
   /** Partly supported subjects, each with an explanation for the user. */
   readonly partly: Readonly<Partial<Record<Subject, string>>>;
   /** Unsupported subjects, each with an explanation for the user. */

@@ -19,8 +19,6 @@ const REMINDER_END = new RegExp(`</(${REMINDER_TAGS})>$`);
 const MAX_TAG_CHARS = 30;
 /** Such as `<task-notification>` and `<system_notification>`. */
 const NOTICE_START = /^\s*<([a-z]{1,20}[-_]notification|teammate-message)(?: [^>]{0,1000})?>/;
-/** VS Code sends this when a background command exits or needs input. */
-const TERMINAL_NOTICE = /^\[Terminal [\w-]{1,50} notification: ([^.\]]{1,200})/;
 
 /** pi expands `/skill:name` to the skill's text. */
 const SKILL = /^<skill name="([^"]{1,200})"[^>]*>\n[^]*\n<\/skill>/;
@@ -60,7 +58,7 @@ export function unpromptedEvent(): HookEvent {
 /** Returns a notice's summary, which may be empty, or undefined if the text isn't a notice. */
 export function findNotice(text: string): string | undefined {
   const [start, tag] = NOTICE_START.exec(text) ?? [];
-  if (start === undefined) return TERMINAL_NOTICE.exec(text)?.[1];
+  if (start === undefined) return undefined;
   const [body = ''] = text.slice(start.length).split(`</${tag}>`, 1);
   const summary = /<summary>([^<]*)<\/summary>/.exec(body) ?? / summary="([^"]*)"/.exec(start);
   return unescapeXml(summary?.[1] ?? (/^\s*[<{]/.test(body) ? '' : body.trim()));

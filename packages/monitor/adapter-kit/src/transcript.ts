@@ -53,11 +53,6 @@ export interface TranscriptFormat {
    * turn it ends up in.
    */
   readonly showsQueue?: boolean;
-  /**
-   * Set if lines have no ids or exact times, and so can't be matched to hook calls. They're then
-   * only read for sessions that hooks haven't reported.
-   */
-  readonly lacksIds?: boolean;
   /** Locates continuation files, for agents that start a new file when the user rewinds. */
   readonly rewoundFiles?: (session: string) => SubagentFiles;
   /**
@@ -70,9 +65,8 @@ export interface TranscriptFormat {
    *
    * @param path the file's path, which for some agents is all that ties a subagent to its session
    * @param cwd the contents of `cwdFile`
-   * @param modifiedAt when the file was last written, in milliseconds since 1970
    */
-  createReader(path?: string, cwd?: string, modifiedAt?: number): TranscriptReader;
+  createReader(path?: string, cwd?: string): TranscriptReader;
 }
 
 /**

@@ -58,7 +58,6 @@ it.each([
   ],
   ['<subagent_notification>\n{"agent_id":"a"}\n</subagent_notification>', /background task$/],
   ['<teammate-message teammate_id="a" summary="Q &amp; A">{}</teammate-message>', /: Q & A$/],
-  ['[Terminal a-1 notification: command completed. Use a tool.]\nOutput', /: command completed$/],
   [`<system-reminder>Not from the user.</system-reminder>\n${NOTICE}`, /"Review" finished$/],
 ])('what an agent writes to its own model is a notice, and no prompt: %j', (text, words) => {
   expect(promptEvent(text).data).toEqual({

@@ -68,7 +68,7 @@ export const ADAPTERS: readonly AdapterEntry[] = [
   },
   {
     name: 'copilot-cli',
-    runsHooksOf: ['claude-code', 'vscode'],
+    runsHooksOf: ['claude-code'],
     load: () => import('./copilot-cli/index.js'),
     loadTranscript: () => import('./copilot-cli/transcript.js'),
   },
@@ -91,17 +91,5 @@ export const ADAPTERS: readonly AdapterEntry[] = [
     name: 'kimi-code',
     load: () => import('./kimi-code/index.js'),
     loadTranscript: () => import('./kimi-code/transcript.js'),
-  },
-  {
-    name: 'cursor',
-    runsHooksOf: ['claude-code'],
-    load: () => import('./cursor/index.js'),
-    loadTranscript: () => import('./cursor/transcript.js'),
-  },
-  {
-    name: 'vscode',
-    runsHooksOf: ['claude-code', 'copilot-cli'],
-    load: () => import('./vscode/index.js'),
-    loadTranscript: () => import('./vscode/transcript.js'),
   },
 ];

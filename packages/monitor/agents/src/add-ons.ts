@@ -12,8 +12,9 @@ import { writeHookFolder } from './hook-folder.js';
 import { hooksTarget } from './install-hooks.js';
 import { readRecord, recordFolder } from './install-record.js';
 import { agentFolder } from './installed-agent.js';
-import { type Agent, loadAgent } from './list.js';
+import { loadAgent } from './list.js';
 import { getMcpFormat } from './mcp-entry.js';
+import { type AgentSettings, loadAgentSettings } from './removed-agents.js';
 import { readSettings } from './settings-file.js';
 import { addStatusLine, hasStatusLine, removeStatusLine } from './status-line-entry.js';
 
@@ -56,7 +57,7 @@ interface AddOn extends Omit<AddOnStatus, 'file' | 'installed'> {
 
 /** Returns the add-ons available for an agent on this platform. */
 export async function findAddOns(agent: string): Promise<AddOnStatus[]> {
-  const statuses = listAddOns(await loadAgent(agent)).map(async (addOn) => {
+  const statuses = listAddOns(await loadAgentSettings(agent)).map(async (addOn) => {
     const { name, title, description, target, isInstalledIn } = addOn;
     const { file } = target;
     // If the file is now unreadable, `aep uninstall` should still try it and report the failure.
@@ -79,7 +80,7 @@ export async function installAddOn(
   name: AddOnName,
   options: AddOnOptions,
 ): Promise<HookChange> {
-  const { target, prepare, add } = await loadAddOn(agent, name);
+  const { target, prepare, add } = requireAddOn(await loadAgent(agent), name);
   if (options.dryRun !== true) await prepare(options);
   return changeSettings(target, options, (text = '', original = '') =>
     add(text, original, options.data),
@@ -96,12 +97,11 @@ export async function uninstallAddOn(
   name: AddOnName,
   options: Pick<AddOnOptions, 'dryRun'> = {},
 ): Promise<HookChange> {
-  const { target, remove } = await loadAddOn(agent, name);
+  const { target, remove } = requireAddOn(await loadAgentSettings(agent), name);
   return changeSettings(target, options, (text, original) => text && remove(text, original));
 }
 
-async function loadAddOn(agentName: string, name: AddOnName): Promise<AddOn> {
-  const agent = await loadAgent(agentName);
+function requireAddOn(agent: AgentSettings, name: AddOnName): AddOn {
   const addOn = listAddOns(agent).find((each) => each.name === name);
   if (addOn !== undefined) return addOn;
   throw new HookError(
@@ -110,7 +110,7 @@ async function loadAddOn(agentName: string, name: AddOnName): Promise<AddOn> {
   );
 }
 
-function listAddOns(agent: Agent): AddOn[] {
+function listAddOns(agent: AgentSettings): AddOn[] {
   const { mcp } = agent.hookSettings;
   const hasShell = process.platform !== 'win32';
   return [
@@ -119,7 +119,7 @@ function listAddOns(agent: Agent): AddOn[] {
   ];
 }
 
-function statusLineAddOn(agent: Agent): AddOn {
+function statusLineAddOn(agent: AgentSettings): AddOn {
   const name = agent.adapter.agent;
   return {
     name: 'status-line',
@@ -135,7 +135,7 @@ function statusLineAddOn(agent: Agent): AddOn {
   };
 }
 
-function mcpAddOn({ adapter, hookSettings }: Agent, settings: McpSettings): AddOn {
+function mcpAddOn({ adapter, hookSettings }: AgentSettings, settings: McpSettings): AddOn {
   const { member } = settings;
   const file = resolve(settings.file({ folder: agentFolder(hookSettings), env: process.env }));
   const format = getMcpFormat(file);

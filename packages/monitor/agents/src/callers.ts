@@ -5,10 +5,14 @@ import type { IsCaller } from '@aepkit/adapter-kit';
 import { ADAPTERS } from '@aepkit/adapters';
 import { isObject, ownString } from '@aepkit/utils';
 
+import { REMOVED_AGENTS } from './removed-agents.js';
+
 /** A program that runs another agent's hooks. It only has a `name` if it has an adapter. */
 interface ForeignCaller {
   readonly name?: string;
   readonly isCaller: IsCaller | undefined;
+  /** Limits the check to these agents' hooks. */
+  readonly runsHooksOf?: readonly string[];
 }
 
 /** Calls from these programs would create empty sessions, or be counted as lost. */
@@ -18,9 +22,21 @@ const UNSUPPORTED_CALLERS: readonly ForeignCaller[] = [
     isCaller: (payload) =>
       /[\\/]\.factory[\\/]sessions[\\/]/.test(ownString(payload, 'transcript_path') ?? ''),
   },
-  // Grok Build runs Claude Code's and Cursor's hooks.
+  // Grok Build runs Claude Code's hooks.
   { isCaller: (payload) => 'hookEventName' in payload && 'workspaceRoot' in payload },
+  // Cursor runs Claude Code's hooks.
+  { isCaller: (payload) => 'cursor_version' in payload },
+  { isCaller: isVsCode, runsHooksOf: ['claude-code', 'copilot-cli'] },
 ];
+
+/** A window with no folder has no transcript. Then only the order of the fields gives it away. */
+function isVsCode(payload: Readonly<Record<string, unknown>>): boolean {
+  if (!('timestamp' in payload)) return false;
+  const transcript = ownString(payload, 'transcript_path');
+  if (transcript !== undefined) return /\.copilot-chat[\\/]transcripts[\\/]/i.test(transcript);
+  const [first, second] = Object.keys(payload);
+  return first === 'timestamp' && second === 'hook_event_name';
+}
 
 const callerCache = new Map<string, Promise<readonly ForeignCaller[]>>();
 
@@ -31,6 +47,7 @@ const callerCache = new Map<string, Promise<readonly ForeignCaller[]>>();
  * @param hooksOf the agent named on the hook's command line
  */
 export async function findCaller(hooksOf: string, payload: unknown): Promise<string | undefined> {
+  if (REMOVED_AGENTS.has(hooksOf)) return undefined;
   if (!isObject(payload)) return hooksOf;
   const callers = callerCache.get(hooksOf) ?? loadForeignCallers(hooksOf);
   callerCache.set(hooksOf, callers);
@@ -47,5 +64,6 @@ async function loadForeignCallers(hooksOf: string): Promise<readonly ForeignCall
   const callers = ADAPTERS.filter(({ runsHooksOf }) => runsHooksOf?.includes(hooksOf)).map(
     async ({ name, load }) => ({ name, isCaller: (await load()).isCaller }),
   );
-  return [...(await Promise.all(callers)), ...UNSUPPORTED_CALLERS];
+  const others = UNSUPPORTED_CALLERS.filter(({ runsHooksOf }) => runsHooksOf?.includes(hooksOf) ?? true);
+  return [...(await Promise.all(callers)), ...others];
 }

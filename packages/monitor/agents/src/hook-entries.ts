@@ -2,7 +2,7 @@
 //
 //     { hooks: { EVENT: [{ matcher, hooks: [{ command, timeout }] }] } }
 //
-// `group` indexes the outer array, and `handler` the inner one. In the flat format, the outer array
+// `group` indexes the outer array, and `handler` the inner one. In the flat format of removed agents, the outer array
 // holds the entries directly and `handler` is 0. Callers prefix errors with the file's path.
 import type { HookSettings, InstalledHook } from '@aepkit/adapter-kit';
 import { elementsOf, isObject } from '@aepkit/utils';
@@ -101,21 +101,12 @@ function findHooksInGroup(
 export function addHooks(
   text: string,
   definitions: readonly HookDefinition[],
-  {
-    entry,
-    isFlat = false,
-    fileMembers = {},
-  }: Pick<HookSettings, 'isFlat' | 'fileMembers'> & { readonly entry?: object },
+  { entry }: Pick<HookSettings, 'entry'>,
 ): string {
   let edited = text.trim() === '' ? `{}${/\r?\n/.exec(text)?.[0] ?? '\n'}` : text;
-  for (const [name, value] of Object.entries(fileMembers)) {
-    const root = parseSettingsTree(edited);
-    if (findNodeAtLocation(root, [name]) !== undefined) continue;
-    edited = appendChild(edited, root, value, name);
-  }
   for (const { event, command, timeout, members } of definitions) {
     const hook = { ...entry, type: 'command', command, ...members, timeout };
-    const group = isFlat ? hook : { hooks: [hook] };
+    const group = { hooks: [hook] };
     const root = parseSettingsTree(edited);
     const hooks = findNodeAtLocation(root, ['hooks']);
     const groups = findNodeAtLocation(root, ['hooks', event]);

@@ -17,7 +17,6 @@ import { defaultHooks, type HookOptions, MAX_APPROVAL_WAIT_S } from './install-h
 import {
   agentFolder,
   agentVersion,
-  isInstalled,
   loadsPlugin,
   settingsFile,
 } from './installed-agent.js';
@@ -64,7 +63,7 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
   const settings = agent.hookSettings;
   const file = settingsFile(settings, options.project);
   const folder = agentFolder(settings);
-  const found = options.project === undefined ? isInstalled(settings) : existsSync(dirname(file));
+  const found = existsSync(options.project === undefined ? agentFolder(settings) : dirname(file));
   const agentInfo = { title: settings.title, file, found };
   const emptyStatus = {
     ...agentInfo,

@@ -13,6 +13,7 @@ import { acceptsHook, agentVersion, loadsPlugin, settingsFile } from './installe
 import { type Agent, loadAgent } from './list.js';
 import { hasNoteHook, removeNoteHook } from './note-entries.js';
 import { isOurPlugin, pluginText } from './plugin-file.js';
+import { type AgentSettings, loadAgentSettings } from './removed-agents.js';
 import { addStatusLine, hasStatusLine, removeStatusLine } from './status-line-entry.js';
 
 /** Selects which of an agent's settings files to use. */
@@ -108,7 +109,7 @@ export async function uninstallHooks(
   options: UninstallOptions = {},
 ): Promise<HookChange> {
   return changeSettings(
-    hooksTarget(await loadAgent(name), options.project),
+    hooksTarget(await loadAgentSettings(name), options.project),
     options,
     (_, original) => original,
   );
@@ -215,7 +216,7 @@ function isUpToDate(text: string, agent: Agent, definitions: readonly HookDefini
 }
 
 /** Describes the file that holds our hooks, along with the status line. */
-export function hooksTarget({ adapter, hookSettings }: Agent, project?: string): SettingsTarget {
+export function hooksTarget({ adapter, hookSettings }: AgentSettings, project?: string): SettingsTarget {
   const { agent } = adapter;
   if (project !== undefined && hookSettings.isUserOnly === true) {
     throw new HookError(

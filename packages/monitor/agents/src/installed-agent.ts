@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 
@@ -16,12 +15,6 @@ export function agentFolder({
 }: HookSettings): string {
   const override = folderVariable === undefined ? undefined : process.env[folderVariable];
   return override === undefined || override === '' ? inHome(folder) : join(override, subfolder);
-}
-
-/** Returns whether this user has run an agent, judging by its folders. */
-export function isInstalled(settings: HookSettings): boolean {
-  const folders = settings.foundIn?.map(inHome) ?? [agentFolder(settings)];
-  return folders.some((folder) => existsSync(folder));
 }
 
 /** Returns whether an agent loads a plugin instead of running hook commands. */

@@ -25,8 +25,6 @@ export async function loadAgent(name: string): Promise<Agent> {
   return agent;
 }
 
-const UNTESTED_NOTICE = 'This integration is based on documentation. We have not tried it yet.';
-
 /** Returns whether an agent can be stopped, and whether it can be paused. */
 export function findAbilities({ steering = {} }: Agent): { stops: boolean; pauses: boolean } {
   const { plugin = false, stopKeys, server } = steering;
@@ -39,8 +37,7 @@ export function findAbilities({ steering = {} }: Agent): { stops: boolean; pause
 }
 
 /** Returns user-facing sentences about the gaps in aepkit's support for an agent. */
-export function describeLimits({ recordedVersion, missing, partly }: Coverage): string[] {
-  const notices = recordedVersion === undefined ? [UNTESTED_NOTICE] : [];
+export function describeLimits({ missing, partly }: Coverage): string[] {
   // One sentence can explain several limits.
-  return [...new Set([...notices, ...Object.values(missing), ...Object.values(partly)])];
+  return [...new Set([...Object.values(missing), ...Object.values(partly)])];
 }

@@ -2,6 +2,7 @@ import { findAddOns, uninstallAddOn } from './add-ons.js';
 import { uninstallHooks } from './install-hooks.js';
 import { hookedProjects } from './install-record.js';
 import { AGENTS } from './list.js';
+import { REMOVED_AGENTS } from './removed-agents.js';
 
 /** The result of removing `what`, such as `the hooks`, from an agent's settings. */
 export type Removal = { readonly agent: string; readonly what: string } & (
@@ -13,7 +14,7 @@ export type Removal = { readonly agent: string; readonly what: string } & (
  * Yields each change or failure, and keeps going after failures.
  */
 export async function* uninstallAll(): AsyncGenerator<Removal> {
-  for (const agent of AGENTS.keys()) {
+  for (const agent of [...AGENTS.keys(), ...REMOVED_AGENTS.keys()]) {
     for (const project of [undefined, ...(await hookedProjects(agent))]) {
       const what = 'the hooks';
       try {

@@ -19,12 +19,12 @@ it.for(agents)(
   },
 );
 
-it('VS Code is recognised in a window without a transcript, and on Windows', async () => {
+it('VS Code cannot pose as another agent, in a window without a transcript or on Windows', async () => {
   const call = { timestamp: '2026-12-25T10:00:00Z', hook_event_name: 'Stop', session_id: 's' };
   const path = String.raw`c:\Code\User\workspaceStorage\0\GitHub.copilot-chat\transcripts\s.jsonl`;
   for (const hooksOf of ['claude-code', 'copilot-cli']) {
     expect(await findCallers(hooksOf, [call, { ...call, transcript_path: path }])).toEqual([
-      'vscode',
+      undefined,
     ]);
   }
 });
@@ -43,5 +43,10 @@ it('a call of Claude Code stays its own if it gets a timestamp, or quotes anothe
 it('a call of a program without an adapter gets no adapter', async () => {
   const droid = { session_id: 's', transcript_path: '/home/dev/.factory/sessions/a/s.jsonl' };
   const grok = { hookEventName: 'stop', sessionId: 's', workspaceRoot: '/home/dev/shop' };
-  expect(await findCallers('claude-code', [droid, grok])).toEqual([undefined]);
+  const cursor = { session_id: 's', hook_event_name: 'stop', cursor_version: '3' };
+  expect(await findCallers('claude-code', [droid, grok, cursor])).toEqual([undefined]);
+});
+
+it.for(['cursor', 'vscode'])('every call to the hooks of the removed %s is dropped', async (name) => {
+  expect(await findCallers(name, [{ session_id: 's' }, undefined])).toEqual([undefined]);
 });

@@ -109,11 +109,11 @@ function row(cells: readonly string[]): string {
 
 function summary({
   hookSettings: { title },
-  coverage: { recordedVersion, missing, partly },
+  coverage: { missing, partly },
 }: RecordedAgent): string {
   const link = `[${title}](#${title.toLowerCase().replaceAll(' ', '-')})`;
   return row([
-    recordedVersion === undefined ? `${link} (untried)` : link,
+    link,
     ...SUBJECTS.map((subject) => {
       if (subject in missing) return 'no';
       return subject in partly ? 'partly' : 'yes';
@@ -162,15 +162,11 @@ function section({ name, hookSettings, coverage }: RecordedAgent): string {
   const { title, file, projectFile = file, folderVariable, emptyPlugin } = hookSettings;
   const inProject =
     hookSettings.isUserOnly === true ? '' : ` (with \`--project\`, \`${projectFile}\`)`;
-  const evidence =
-    coverage.recordedVersion === undefined
-      ? `follows the documentation of ${title}, and **hasn't been tried with it**.`
-      : `is tested with recordings of version ${coverage.recordedVersion}.`;
   const limits = { ...coverage.partly, ...coverage.missing };
   return `### ${title}
 
 \`aep agents connect ${name}\` ${emptyPlugin === undefined ? 'adds hooks to' : 'writes the plugin'} \`~/${file}\`${inProject}.
-${folderVariable === undefined ? '' : `It respects \`${folderVariable}\`. `}The [adapter](../../packages/monitor/adapters/docs/${name}.md) ${evidence}
+${folderVariable === undefined ? '' : `It respects \`${folderVariable}\`. `}The [adapter](../../packages/monitor/adapters/docs/${name}.md) is tested with recordings of version ${coverage.recordedVersion}.
 
 ${SUBJECTS.filter((subject) => subject in limits)
   .map((subject) => `- **${COLUMNS[subject]}:** ${limits[subject]}\n`)

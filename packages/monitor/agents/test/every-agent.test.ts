@@ -19,8 +19,6 @@ it.for(agents)(
   async ({ name, hookSettings }) => {
     const home = await emptyHome();
     expect(await hookStatus(name)).toMatchObject({ found: false });
-    const [ownFolder] = hookSettings.foundIn ?? [];
-    if (ownFolder !== undefined) await mkdir(inHome(ownFolder), { recursive: true });
     const projects = hookSettings.isUserOnly === true ? [] : [home.file('shop')];
     for (const project of [undefined, ...projects]) {
       const folder = project ?? agentFolder(hookSettings);
@@ -57,9 +55,10 @@ it.for(withHookCommands)(
   },
 );
 
-it.for(['copilot-cli', 'vscode'])(
-  'each project hook of %s has a line that both agents run on Windows',
-  async (name) => {
+it(
+  'each project hook of Copilot CLI has a line for Windows',
+  async () => {
+ const name = 'copilot-cli';
     const project = (await emptyHome()).path;
     const { after = '' } = await installHooks(name, { program, project });
     const { hooks } = await hookStatus(name, { project });

@@ -14,8 +14,6 @@ it.each([
   ['opencode', 'PostToolUse', 'read', FILE],
   ['kilocode', 'PostToolUse', 'read', FILE],
   ['kimi-code', 'PostToolUse', 'Read', FILE],
-  ['cursor', 'postToolUse', 'Read', JSON.stringify({ content: FILE })],
-  ['vscode', 'PostToolUse', 'read_file', FILE],
   ['pi', 'PostToolUse', 'read', FILE],
   ['cline', 'PostToolUse', 'read_files', [{ result: FILE }]],
 ])('only the level full stores the file in %s %s of %s', async (agent, hook, tool, result) => {
@@ -91,8 +89,6 @@ describe.each<[string, string, (path: string) => JsonObject, JsonValue]>([
   ['opencode', 'edit', (path) => ({ filePath: path, oldString: 'before', newString: 'after' }), ''],
   ['kilocode', 'apply_patch', (path) => ({ patchText: patch(path) }), 'Done'],
   ['kimi-code', 'Edit', (path) => ({ path, ...STRINGS }), 'Done\n1 after'],
-  ['cursor', 'StrReplace', (path) => ({ path, ...STRINGS }), '{}'],
-  ['vscode', 'replace_string_in_file', (path) => ({ filePath: path, ...STRINGS }), 'Done'],
   ['pi', 'edit', (path) => ({ path, edits: [{ oldText: 'before', newText: 'after' }] }), 'Done'],
   ['cline', 'editor', (path) => ({ path, old_text: 'before', new_text: 'after' }), 'Done'],
 ])('%s %s', (agent, tool, input, result) => {

@@ -129,7 +129,7 @@ export function readSteps(
   format: TranscriptFormat,
   { path, cwd, lines }: RecordedTranscript,
 ) {
-  const reader = withRules(format.createReader(path, cwd, 1000), adapter);
+  const reader = withRules(format.createReader(path, cwd), adapter);
   return { steps: [...lines.flatMap((line) => reader.read(line) ?? []), ...reader.end()], reader };
 }
 

@@ -64,9 +64,11 @@ export async function forwardRecord(
   const { agent, target } = call;
   // `readRecord` reports a payload that is not JSON.
   const caller = await findCaller(agent, await call.payload().catch(() => undefined));
-  if (caller === undefined) return;
-  const { adapter: definition, hookSettings } = await loadAgent(caller);
-  if (hookSettings.expectsJson === true) call.onExpectsJson();
+  if (caller === undefined) {
+    call.onExpectsJson();
+    return;
+  }
+  const { adapter: definition } = await loadAgent(caller);
   // Records have no host, so any name will do. The collector adds its own to the Events.
   const adapter = definition.create({ host: 'localhost', ...toAdapterOptions(target), secrets });
   const deadline = Date.now() + target.timeoutMs;

@@ -35,8 +35,8 @@ const loadSlowPath = () => import('./hook-record.js');
  * standard input and sends it to the collector, or spools it.
  *
  * Agents treat exit code 2 as "block this call" and any output as an answer. So the hook exits with
- * 0 unless it hangs and kills itself, and only ever prints a decision, a stop, or `{}` for an agent
- * that expects JSON.
+ * 0 unless it hangs and kills itself, and only ever prints a decision, a stop, or `{}` for a
+ * caller without an adapter.
  *
  * - `--hold` waits for a decision, if the collector allows it.
  * - `--lines` reads one call per line until the input ends. Plugins use it.

@@ -13,7 +13,6 @@ export const AGENTS: KnownAgent[] = [CLAUDE, CODEX, OPENCODE].map(({ agent, titl
   limits: [],
   needsHold: false,
   canStop: true,
-  untried: false,
 }));
 
 /** @param start when the demo began */

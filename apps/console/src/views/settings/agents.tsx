@@ -189,9 +189,8 @@ function HooksDialog(props: AgentProps & { change: Change; onClose: () => void }
 /** Only says "Connected" once a hook call has arrived, since installed hooks may not be running. */
 function Status({ setup: { title, found, connected, problems }, info }: AgentProps) {
   const lastCallAt = info?.hooks?.lastCallAt ?? null;
-  const untested = info?.untried ? ' · untested' : '';
   if (!connected) {
-    return <p class="status">{(found ? 'Found on this machine' : 'Not found') + untested}</p>;
+    return <p class="status">{found ? 'Found on this machine' : 'Not found'}</p>;
   }
   if (problems.length > 0) return <p class="status bad">Not connected yet</p>;
   return (

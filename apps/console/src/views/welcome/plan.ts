@@ -33,8 +33,6 @@ export interface PlannedFile {
 
 export interface Plan {
   readonly agents: readonly AgentSetup[];
-  /** The ids of the agents that aepkit hasn't been tested with. */
-  readonly untried: readonly string[];
   /** The names of all supported agents. */
   readonly supported: readonly string[];
   readonly extras: readonly Step[];
@@ -55,9 +53,8 @@ export function toAgentStep({ agent, title, file }: AgentSetup): Step {
 
 /** Builds the plan, leaving out any steps that this collector doesn't support. */
 export async function loadPlan(): Promise<Plan> {
-  const [{ agents }, agentList, transcripts, service, command] = await Promise.all([
+  const [{ agents }, transcripts, service, command] = await Promise.all([
     api.call('GET /api/setup'),
-    api.call('GET /api/agents'),
     api.call('GET /api/transcripts').catch(() => undefined),
     api.call('GET /api/setup/service').catch(() => undefined),
     api.call('GET /api/setup/command').catch(() => undefined),
@@ -91,7 +88,6 @@ export async function loadPlan(): Promise<Plan> {
   ];
   return {
     agents: localAgents,
-    untried: agentList.agents.filter(({ untried }) => untried).map(({ agent }) => agent),
     supported: agents.map(({ title }) => title),
     extras: extras.filter((step) => step !== false).filter(isSupported),
   };

@@ -102,7 +102,7 @@ function NoAgents({ plan, onRetry }: { plan: Plan; onRetry: () => unknown }) {
 
 /** Tracks which steps are checked. `connect` runs those that haven't succeeded yet. */
 function useSetup(plan: Plan) {
-  const [uncheckedIds, setUncheckedIds] = useState(plan.untried);
+  const [uncheckedIds, setUncheckedIds] = useState<readonly string[]>([]);
   const [results, setResults] = useState<Results>({});
   const agents = plan.agents.filter(({ agent }) => !uncheckedIds.includes(agent));
   const steps = [
@@ -173,7 +173,6 @@ function Form({ plan }: { plan: Plan }) {
             <label key={agent} class="option">
               <Agent agent={agent} isDecorative />
               <b>{title}</b>
-              {plan.untried.includes(agent) && <span class="small dim">Untested</span>}
               {renderCheckbox(agent)}
             </label>
           ))}

@@ -21,7 +21,6 @@ export function buildAgent(overrides: Partial<KnownAgent> = {}): KnownAgent {
     limits: [],
     needsHold: false,
     canStop: true,
-    untried: false,
     ...overrides,
   };
 }

@@ -271,10 +271,6 @@ it.each([
     'a run that moves to the background',
     call('Bash', { command: 'npm test' }, 'tool.completed', { result: { backgroundTaskId: 'b1' } }),
   ],
-  [
-    'an agent that reports no status',
-    call('run_in_terminal', { command: 'npm test' }, 'tool.completed', { result: '' }),
-  ],
 ])('%s has no result', (_name, action) => {
   expect(testsOf(run('npm test'), action)).toBeUndefined();
 });
@@ -406,13 +402,6 @@ it.each([
         message: `Command: npm test\nOutput: ${LONG}\nError: (none)\nExit Code: 1\nSignal: (none)`,
       },
     },
-  ],
-  [
-    'Cursor',
-    'Shell',
-    { command: 'npm test' },
-    'tool.completed',
-    { status: 'error', result: { exitCode: 1, stdout: '', stderr: LONG } },
   ],
   [
     'Kimi Code',

@@ -46,7 +46,7 @@ export const hookSettings: HookSettings = {
 };
 
 /**
- * Copilot CLI also runs a project's Claude Code hooks, and VS Code's. Claude Code's calls have no
+ * Copilot CLI also runs a project's Claude Code hooks. Claude Code's calls have no
  * `timestamp` and always point to its own transcript, while VS Code's start with `timestamp`.
  */
 export const isCaller: IsCaller = (payload) => {

@@ -175,8 +175,8 @@ function readTokens(tokens: TokenCounter, type: string, data: unknown, id: strin
   if (type === 'session.model_change') tokens.model = ownString(data, 'newModel');
 }
 
-/** Reads an `assistant.message` line, which Copilot in VS Code also writes. */
-export function readResponse(calls: SessionCalls, data: unknown, id: string): void {
+/** Reads an `assistant.message` line. */
+function readResponse(calls: SessionCalls, data: unknown, id: string): void {
   const text = ownString(data, 'content');
   const isAnswer = objects(own(data, 'toolRequests')).length === 0;
   const thinking = ownString(data, 'reasoningText');

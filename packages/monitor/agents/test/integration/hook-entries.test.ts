@@ -294,31 +294,3 @@ it.each([
     }) as Error,
   );
 });
-
-it('the flat hooks of Cursor go beside those of the user, and leave the file as it was', async () => {
-  await emptyHome();
-  const { file } = await hookStatus('cursor');
-  const mine = '{\r\n\t"hooks": {\r\n\t\t"stop": [{ "command": "./mine.sh" }]\r\n\t}\r\n}\r\n';
-  await mkdir(dirname(file), { recursive: true });
-  await writeFile(file, mine);
-  const { after = '' } = await installHooks('cursor', { program: import.meta.filename });
-  const { version, hooks } = JSON.parse(after);
-  expect([version, hooks.preToolUse, hooks.stop]).toMatchObject([
-    1,
-    undefined,
-    [{ command: './mine.sh' }, { command: expect.stringContaining(' cursor'), timeout: 5 }],
-  ]);
-  expect(await hookStatus('cursor')).toMatchObject({ missing: [], problems: [] });
-  await uninstallHooks('cursor');
-  expect(await readFile(file, 'utf8')).toBe(mine);
-
-  // After a change by the user, only our hooks are removed. Those of the user need the version,
-  // too.
-  await installHooks('cursor', { program: import.meta.filename });
-  await writeFile(file, after.replace('mine.sh', 'other.sh'));
-  await uninstallHooks('cursor');
-  expect(JSON.parse(await readFile(file, 'utf8'))).toEqual({
-    version: 1,
-    hooks: { stop: [{ command: './other.sh' }] },
-  });
-});

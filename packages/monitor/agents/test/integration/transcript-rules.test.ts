@@ -52,14 +52,12 @@ const SAID: Readonly<Record<string, (line: unknown) => unknown[]>> = {
       : []),
   ],
   'copilot-cli': ofCopilot,
-  cursor: (line) => textsIf(is(line, 'role', 'assistant'), line, 'message.content'),
   'gemini-cli': (line) => textsIf(is(line, 'type', 'gemini'), line, 'content'),
   kilocode: ofOpenCode,
   'kimi-code': (line) => textsIf(is(line, 'event.type', 'content.part'), line, 'event.part.text'),
   opencode: ofOpenCode,
   pi: (line) => textsIf(is(line, 'message.role', 'assistant'), line, 'message.content'),
   'qwen-code': (line) => textsIf(is(line, 'type', 'assistant'), line, 'message.parts'),
-  vscode: ofCopilot,
 };
 
 /** Returns the first line of each text of the agent. Some agents write a line again. */

@@ -30,13 +30,11 @@ const KNOWN_AGENT = Type.Object({
   limits: Type.Array(METADATA),
   needsHold: Type.Boolean(),
   canStop: Type.Boolean(),
-  untried: Type.Boolean(),
   hooks: Type.Optional(HOOK_STATE),
 });
 /**
  * A supported agent. `limits` lists what aepkit can't observe. If `needsHold` is set, aepkit can
- * only answer permission prompts when the hooks use `--hold`. An `untried` adapter follows the
- * agent's documentation, but has never been run against it.
+ * only answer permission prompts when the hooks use `--hold`.
  */
 export type KnownAgent = Data<typeof KNOWN_AGENT>;
 

@@ -38,11 +38,10 @@ export async function confirmChange(
   context: MonitorContext,
   question: string,
   dryRun: () => Promise<HookChange>,
-  initial: 'y' | 'n' = 'y',
 ): Promise<boolean> {
   const labels = { y: 'Yes', n: 'No', s: 'Show the change first' };
   for (;;) {
-    const answer = await choose(context, question, labels, initial);
+    const answer = await choose(context, question, labels, 'y');
     if (answer !== 's') return answer === 'y';
     await context.print(renderDiff(await dryRun()));
   }

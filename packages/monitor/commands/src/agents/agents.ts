@@ -1,4 +1,4 @@
-import { AGENTS, loadAgent } from '@aepkit/agents';
+import { AGENTS, loadAgent, REMOVED_AGENTS } from '@aepkit/agents';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import {
   type AddOnName,
@@ -21,12 +21,12 @@ import { addAddOn } from './add-ons.js';
 import { findAgents, renderDiff } from './agent-hooks.js';
 import { showStatus } from './list.js';
 
-const agentArgument = () =>
-  new Argument('[agent]', 'Name of the agent').choices([...AGENTS.keys()]);
+const agentArgument = (others: Iterable<string> = []) =>
+  new Argument('[agent]', 'Name of the agent').choices([...AGENTS.keys(), ...others]);
 
-const changeCommand = (name: string) =>
+const changeCommand = (name: string, argument = agentArgument()) =>
   new Command(name)
-    .addArgument(agentArgument())
+    .addArgument(argument)
     .option('--all', 'Every agent on this machine')
     .option('--project', "Change the current project's settings instead of your own")
     .addOption(
@@ -70,12 +70,15 @@ export function agentsCommand(context: MonitorContext) {
   );
 
   command.addCommand(
-    changeCommand('disconnect')
+    changeCommand('disconnect', agentArgument(REMOVED_AGENTS.keys()))
       .description(
         "Remove aepkit's hooks from an agent's settings. Nothing else in the file changes.",
       )
       .addHelpText('after', `\nExample: aep agents disconnect ${EXAMPLE_AGENT.name}`)
-      .action((name, flags) => forAgents(context, name, flags, disconnectAgent)),
+      .action(async (name, flags) => {
+        if (name === undefined && flags.all === true) await disconnectRemoved(context, flags);
+        await forAgents(context, name, flags, disconnectAgent);
+      }),
   );
   return command;
 }
@@ -182,6 +185,15 @@ async function adviseOnHold(context: MonitorContext, agent: string, title: strin
     context.say(
       `${title} asks for permission in its terminal. To answer in aepkit first, run: aep agents connect ${agent} --hold 60. ${title} then asks in its terminal 60 seconds later`,
     );
+  }
+}
+
+async function disconnectRemoved(context: MonitorContext, flags: HookFlags): Promise<void> {
+  const project = flags.project && context.cwd();
+  for (const agent of REMOVED_AGENTS.keys()) {
+    // Those editors' settings are none of our business unless they have our hooks.
+    const change = await uninstallHooks(agent, { project, dryRun: true }).catch(() => undefined);
+    if (change?.before !== change?.after) await disconnectAgent(context, agent, flags);
   }
 }
 

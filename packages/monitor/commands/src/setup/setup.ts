@@ -1,4 +1,3 @@
-import { loadAgent } from '@aepkit/agents';
 import {
   areFoldersHidden,
   describeProblem,
@@ -119,7 +118,6 @@ async function offerHooks(
   question: string,
   data: string,
 ): Promise<void> {
-  const isTested = (await loadAgent(agent)).coverage.recordedVersion !== undefined;
   const options = {
     program: context.app.hookProgram,
     installation: context.installation,
@@ -129,9 +127,8 @@ async function offerHooks(
   };
   const isConfirmed = await confirmChange(
     context,
-    isTested ? question : `${question}. aepkit hasn't been tested with this agent`,
+    question,
     () => installHooks(agent, { ...options, dryRun: true }),
-    isTested ? 'y' : 'n',
   );
   if (!isConfirmed) return;
   await installHooks(agent, options);

@@ -31,14 +31,14 @@ interface WiringDeps extends IngestDeps {
 }
 
 export async function wireHooks(deps: WiringDeps, values: HookValues) {
-  const { host, api, agents, history, data, program } = deps;
+  const { host, api, history, data, program } = deps;
   const ingest = createIngest(deps, values);
   const marker = new MarkerFile(ARMED_FILE);
   const live = wireSessions(deps, ingest, marker);
   const { sessions, reconciler } = live;
   const { approvals, serverPrompts } = wireApprovals(deps, ingest, live);
   const { limits } = host.backend;
-  const route = new HookRoute({ ...ingest, ...live, limits, agents, approvals, serverPrompts });
+  const route = new HookRoute({ ...ingest, ...live, limits, approvals, serverPrompts });
   const startCommand = program?.startCommand;
   const server = new HookServer({ host, data, ingest, route, startCommand });
   await reconciler.load();

@@ -194,13 +194,11 @@ function Files(props: {
 }
 
 function AgentLimits({ agent }: { agent: string }) {
-  const { limits = [], untried = false } = agents.value.get(agent) ?? {};
+  const { limits = [] } = agents.value.get(agent) ?? {};
   if (limits.length === 0) return null;
   return (
     <details class="small dim">
-      <summary>
-        {untried ? 'Support for this agent is untested' : 'What this agent doesn’t report'}
-      </summary>
+      <summary>What this agent doesn’t report</summary>
       {limits.map((limit) => (
         <p key={limit}>{limit}</p>
       ))}

@@ -194,8 +194,6 @@ describe.each(agents)('$name', { timeout: 120_000 }, (agent) => {
     expect.hasAssertions();
   });
 
-  // VS Code doesn't say whether a command has succeeded.
-  if (agent.name === 'vscode') return;
   it('they have net changes without plans or removed files, and a quiet commit', async () => {
     const time = new Date().toISOString();
     const line = 'rm /srv/shop/probe.ts && git commit -qam "Round totals"';

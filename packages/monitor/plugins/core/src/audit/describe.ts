@@ -39,8 +39,8 @@ const DESCRIPTIONS: { readonly [Name in keyof Routes]?: Describe<Name> } = {
     `Added the ${addOn} add-on to ${agent.title}`,
   'DELETE /api/setup/agents/{agent}/add-ons/{addOn}': ({ addOn }, { agent }) =>
     `Removed the ${addOn} add-on from ${agent.title}`,
-  'POST /api/sessions/{sessionId}/replies': ({ sessionId, body }) =>
-    `Sent a ${body.kind} to session ${sessionId}`,
+  'POST /api/sessions/{sessionId}/replies': ({ sessionId }) =>
+    `Sent a prompt to session ${sessionId}`,
   'POST /api/sessions/{sessionId}/end': ({ sessionId }) => `Ended session ${sessionId}`,
   'POST /api/senders/move': ({ body }, { sessions }) =>
     `Moved ${formatCount(sessions, 'session')} from ${body.from} to ${body.to}`,

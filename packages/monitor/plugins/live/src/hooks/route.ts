@@ -8,7 +8,7 @@ import {
   type HookRecord,
   parsePayload,
 } from '@aepkit/adapter-kit';
-import { type Agent, findCaller } from '@aepkit/agents';
+import { findCaller, REMOVED_AGENTS } from '@aepkit/agents';
 import { findAgentProcess } from '@aepkit/agents/process';
 import type { Limits } from '@aepkit/binding';
 import { bodyReader } from '@aepkit/binding-http';
@@ -46,7 +46,6 @@ const PARENT_HEADER = 'aep-parent';
 
 interface HookRouteDeps extends Ingest {
   readonly limits: Limits;
-  readonly agents: readonly Agent[];
   readonly approvals: Approvals;
   readonly sessions: Sessions;
   readonly serverPrompts: PartDefinition<ServerPrompts>;
@@ -64,18 +63,18 @@ type BodyResult = StoredCall | Response;
 /** Handles `POST /hooks/{agent}`. */
 export class HookRoute {
   readonly #deps: HookRouteDeps;
-  readonly #agents: ReadonlyMap<string, Agent>;
   readonly #bodies: ReturnType<typeof bodyReader>;
   readonly #queue = new FairQueue();
 
   constructor(deps: HookRouteDeps) {
     this.#deps = deps;
-    this.#agents = new Map(deps.agents.map((agent) => [agent.adapter.agent, agent]));
     this.#bodies = bodyReader({ maxBodyBytes: deps.limits.maxBodyBytes });
   }
 
   async handle(c: Context, principal: Principal): Promise<Response> {
-    const adapter = this.#deps.adapters.byAgent.get(c.req.param('agent') ?? '');
+    const name = c.req.param('agent') ?? '';
+    if (REMOVED_AGENTS.has(name)) return dropCall();
+    const adapter = this.#deps.adapters.byAgent.get(name);
     if (adapter === undefined) {
       const advice = 'unknown agent. See GET /api/agents for the supported ones';
       throw new RouteError(404, 'unknown-agent', advice);
@@ -120,8 +119,6 @@ export class HookRoute {
   /** Builds the response to a call that isn't waiting for a decision. */
   #accept(body: object, pausePoint: PausePointId, principal: Principal): Response {
     const response = json(body, 202);
-    const { expectsJson = false } = this.#agents.get(pausePoint.agent)?.hookSettings ?? {};
-    if (expectsJson) response.headers.set(EXPECTS_JSON_HEADER, '1');
     const session = principal.isHook === true ? this.#deps.sessions.get(pausePoint) : undefined;
     if (session?.pausePoints?.isArmed(pausePoint.hook) === true) {
       response.headers.set(TICKET_HEADER, formatTicket(pausePoint));
@@ -142,7 +139,7 @@ export class HookRoute {
     const isLarge = bytes.length > LARGE_CALL_BYTES;
     const payload = isLarge ? undefined : decodeOrReject(() => parsePayload(bytes));
     const adapter = this.#deps.adapters.byAgent.get((await findCaller(hooksOf, payload)) ?? '');
-    if (adapter === undefined) return { events: [] };
+    if (adapter === undefined) return dropCall();
     // Spooled calls are older, so store them first.
     await this.#deps.spools.flush();
 
@@ -162,7 +159,7 @@ export class HookRoute {
     const read = isLarge
       ? await this.#deps.largeCalls.read({ agent: adapter.agent, bytes, options }, principal)
       : readPayload(adapter, payload, options);
-    if (read === undefined) return { events: [] };
+    if (read === undefined) return dropCall();
     const hint = { hook: read.record.hook, payload, isHeld: deadline !== undefined };
     const isTakenOver = mayWait && (await this.#takeOver(read.record, hint, principal));
     const record = await this.#withProcess(
@@ -289,4 +286,11 @@ function waitForDecision(
   addAbortListener(c.req.raw.signal, abandon);
   writeProcessing(c);
   return result;
+}
+
+/** Answers a program without an adapter. */
+function dropCall(): Response {
+  const response = json({ accepted: 0 }, 202);
+  response.headers.set(EXPECTS_JSON_HEADER, '1');
+  return response;
 }

@@ -83,9 +83,8 @@ export class Reconciler {
     for (const agent of this.#deps.agents) {
       const name = agent.adapter.agent;
       const format = await TRANSCRIPT_FORMATS.get(name)?.();
-      const followed = format?.lacksIds === true ? undefined : format;
       const findAdapter = (): HookAdapter | undefined => this.#deps.adapters.get(name);
-      this.#sources.set(name, { observer: createObserver(agent), format: followed, findAdapter });
+      this.#sources.set(name, { observer: createObserver(agent), format, findAdapter });
     }
     this.#state = await this.#deps.state.open(SAVED_SESSIONS);
     this.#state.onForget((name) => {

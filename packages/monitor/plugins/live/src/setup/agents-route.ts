@@ -30,7 +30,6 @@ export function agentsRoute(api: AddRoute, sources?: HookSources): void {
         title: agent.hookSettings.title,
         limits: describeLimits(agent.coverage),
         needsHold: needsHold(agent),
-        untried: agent.coverage.recordedVersion === undefined,
         canStop: sources !== undefined && findAbilities(agent).stops,
         hooks: visible && (await readHookState(agent.adapter.agent, visible, spooled)),
       }));

@@ -23,9 +23,7 @@ function recorded(agent: string, session: string): object[] {
 }
 
 it.for([
-  ['cursor', ['claude-code']],
-  ['vscode', ['claude-code', 'copilot-cli']],
-  ['copilot-cli', ['claude-code', 'vscode']],
+  ['copilot-cli', ['claude-code']],
 ] as const)(
   'a session of %s has the same Events through its own hooks, those of others, or all at once',
   async ([agent, others]) => {
@@ -51,13 +49,6 @@ it('two equal calls without ids count as two, although each comes through two fi
   expect(await storyOf('twice')).toEqual(Array(2).fill('copilot-cli tool.requested'));
 });
 
-it('a large call of Cursor through the hooks of Claude Code is one of Cursor', async () => {
-  const prompt = 'word '.repeat(50_000);
-  const call = { hook_event_name: 'beforeSubmitPrompt', cursor_version: '3', prompt };
-  await post('claude-code', { ...call, conversation_id: 'large' });
-  expect(await storyOf('large')).toEqual(['cursor session.started', 'cursor run.started']);
-});
-
 it('an unknown hook opens no session, but is stored in one that is open', async () => {
   for (const hook of ['NewHook', 'SessionStart', 'NewHook']) {
     await post('codex', { session_id: 'unknown-hook', hook_event_name: hook });
@@ -75,6 +66,10 @@ it.for(['', 'word '.repeat(50_000)])(
     const call = { session_id: 'droid', hook_event_name: 'UserPromptSubmit', prompt };
     await post('claude-code', { ...call, transcript_path: transcript });
     await post('claude-code', { hookEventName: 'stop', workspaceRoot: '/shop', prompt });
+    const vsCode = { timestamp: '2026-12-25T10:00:00Z', hook_event_name: 'UserPromptSubmit' };
+    await post('claude-code', { ...call, cursor_version: '3' });
+    await post('claude-code', { ...vsCode, ...call });
+    for (const hooksOf of ['cursor', 'vscode']) await post(hooksOf, call);
     expect(await storyOf('droid')).toEqual([]);
   },
 );

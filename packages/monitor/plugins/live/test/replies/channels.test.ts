@@ -33,7 +33,7 @@ describe('a plugin', () => {
     const { live, plugins, open } = createStage({ plugin: true }, { isListening: true });
     live.end(NAME);
     const channel = await open();
-    expect([channel.kind, await channel.send('Go')]).toEqual(['prompt', true]);
+    expect(await channel.send('Go')).toBe(true);
     expect(plugins.sent).toEqual([{ type: 'prompt', text: 'Go', session: 's' }]);
   });
 
@@ -79,7 +79,7 @@ describe('a command', () => {
   it('after a stopped turn, only an agent that would stall gets no command', async () => {
     const stopped = { isInterrupted: true };
     expect(await createStage(replies).find(stopped)).toBe('interrupted');
-    expect(await createStage({ command: () => ['a'] }).find(stopped)).toHaveProperty('kind');
+    expect(await createStage({ command: () => ['a'] }).find(stopped)).toHaveProperty('send');
   });
 });
 

@@ -67,14 +67,6 @@ it.each([
   expect(request?.data?.respond_via).toEqual(['oob']);
 });
 
-it('JSON in a string of a hook call is bounded too', async () => {
-  await using live = await startLive({ capture: 'redacted' });
-  const members = { hook_event_name: 'postToolUse', tool_output: FLOOD };
-  expect((await live.post('cursor', call('s', members))).status).toBe(202);
-  const stored = (await live.stored()).find(({ type }) => type === 'tool.completed');
-  expect(stored?.data?.result_redacted).toMatch(/^\[\{\},.*…$/);
-});
-
 it('records with too many values are refused before they are parsed', async () => {
   await using live = await startLive();
   const headers = { 'content-type': 'application/x-ndjson' };

@@ -9,7 +9,6 @@ import type { Caller } from '@aepkit/endpoint/testing';
 import { createId } from '@aepkit/envelope';
 import {
   ARMED_FILE,
-  EXPECTS_JSON_HEADER,
   LISTEN_TYPE,
   TICKET_HEADER,
   TICKET_TYPE,
@@ -73,13 +72,6 @@ describe('a call', () => {
     const body = `{"session_id":"digits",${members},"tool_input":{"id":1497549923779084388}}`;
     await live.post('claude-code', body);
     expect(JSON.stringify(live.events.at(-1))).toContain('{"id":"1497549923779084388"}');
-  });
-
-  it('only an agent that expects JSON from its hooks is told to print some', async () => {
-    for (const [agent, header] of [['cursor', '1'], ['claude-code']]) {
-      const { headers } = await (await live.open(agent)).hook('Stop');
-      expect(headers[EXPECTS_JSON_HEADER]).toBe(header);
-    }
   });
 
   it("only the owner's calls can name a session, a process or a file to follow", async () => {

@@ -93,17 +93,6 @@ it.each([
 );
 
 it.each([
-  ['cursor', '.cursor/projects'],
-  ['vscode', '.vscode-server/data/User/workspaceStorage'],
-])('an import repeats no turn and no call that %s has reported', async (agent, folder) => {
-  const { play, imports } = await machine(agent, 'HOME', folder);
-  await play();
-  imports.start({ from: [agent] });
-  await expect.poll(() => imports.progress()?.state, PATIENT).toBe('done');
-  expect(imports.progress()).toMatchObject({ files: 1, unknownLines: 0, events: 0 });
-});
-
-it.each([
   ['model-error', ['run.started', 'run.failed']],
   [
     'permission-denied',

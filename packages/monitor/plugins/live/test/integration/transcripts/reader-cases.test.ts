@@ -452,40 +452,7 @@ describe('files', () => {
     expect(await runImport()).toMatchObject({ turns: 1, leftOut: [{ reason: 'cut' }] });
   });
 
-  it('a subagent of Cursor has its calls and its report in the session', async () => {
-    const id = newId();
-    const folder = `.cursor/projects/srv-shop/agent-transcripts/${id}`;
-    const time = '<timestamp>Tuesday, Sep 1, 2026, 3:30 PM (UTC+5:30)</timestamp>';
-    const user = (words: string) => ({
-      role: 'user',
-      message: { content: `${time}\n<user_query>${words}</user_query>` },
-    });
-    const answer = (...content: readonly object[]) => ({ role: 'assistant', message: { content } });
-    const use = (name: string) => ({ type: 'tool_use', name, input: {} });
-    write(
-      `${folder}/${id}.jsonl`,
-      user('Review.'),
-      answer(text('I delegate.'), use('Subagent')),
-      answer(text('Fine.')),
-    );
-    write(
-      `${folder}/subagents/${newId()}.jsonl`,
-      user('Check.'),
-      answer(use('Shell')),
-      answer(text('It is right.')),
-    );
-    expect(await runImport()).toMatchObject({ sessions: 1, turns: 1, calls: 2, leftOut: [] });
-    expect((await show({ id })).startedAt).toBe(Date.parse(at(0)));
-    expect(await readItems({ id })).toEqual([
-      'prompt: Review.',
-      'text: I delegate.',
-      'subagent: It is right.',
-      'text: Fine.',
-    ]);
-  });
-
   it.each([
-    '.cursor/projects/shop/agent-transcripts/s1.txt',
     '.kimi-code/sessions/wd_shop/s1/agents/agent-0/wire.jsonl',
     '.qwen/projects/shop/subagents/s1/agent-a1.jsonl',
   ])('an import says that it has left out %s', async (name) => {

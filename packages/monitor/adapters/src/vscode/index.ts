@@ -1,1 +1,0 @@
-export { adapter, AGENT, coverage, hookSettings, isCaller } from './adapter.js';
