@@ -46,6 +46,17 @@ describe('help', () => {
     ]);
   });
 
+  it.each(['collector', 'relay'])(
+    'aep %s --help fits one screen, and points to the settings',
+    async (name) => {
+      const help = await output(name, '--help');
+      const lines = help.trimEnd().split('\n');
+      expect(lines.length).toBeLessThanOrEqual(24);
+      expect(lines.filter((line) => line.length > 80)).toEqual([]);
+      expect(help).toContain('aep config list');
+    },
+  );
+
   it.each(['collector', 'agents', 'history', 'access', 'config'])(
     'aep --help lists the subcommands of %s',
     async (group) => {

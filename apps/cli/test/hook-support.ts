@@ -56,9 +56,12 @@ export async function waitingIn(path: string): Promise<number> {
   return (await (await openSpool({ path })).linesByLabel()).get('claude-code') ?? 0;
 }
 
-/** Runs an installed hook as Cursor does, with a here-document. Returns its exit code and output. */
+/**
+ * Runs an installed hook as Cursor does, with a here-document. Returns its exit code and output.
+ */
 export async function runCommandLine(home: string, command: string, payload: object, env = {}) {
   const line = `${command} <<'END'\n${JSON.stringify(payload)}\nEND`;
-  const { code, stdout } = await launch('sh', { args: ['-c', line], env: cleanEnv(home, env) }).exit;
+  const { code, stdout } = await launch('sh', { args: ['-c', line], env: cleanEnv(home, env) })
+    .exit;
   return [code, stdout];
 }

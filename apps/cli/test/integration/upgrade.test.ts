@@ -24,7 +24,10 @@ async function createOldHome() {
   const read = (file: string) => readFile(home.file(file), 'utf8').catch(() => '');
   const write = async (file: string, content: string | object) => {
     await mkdir(home.file(file, '..'), { recursive: true });
-    await writeFile(home.file(file), typeof content === 'string' ? content : JSON.stringify(content));
+    await writeFile(
+      home.file(file),
+      typeof content === 'string' ? content : JSON.stringify(content),
+    );
   };
   const connect = () => aep.call(['agents', 'connect', 'claude-code', '--events', 'Stop']);
   await connect();
@@ -52,7 +55,11 @@ it('old hooks do nothing, and old settings get a warning', { timeout: 120_000 },
   async function expectNothing() {
     const run = (command: string) => runCommandLine(home.path, `{ ${command}; }`, call);
     const results = await Promise.all(Object.values(commands).map(run));
-    expect(results).toEqual([[0, '{}\n'], [0, '{}\n'], [0, '']]);
+    expect(results).toEqual([
+      [0, '{}\n'],
+      [0, '{}\n'],
+      [0, ''],
+    ]);
   }
   await expectNothing();
 

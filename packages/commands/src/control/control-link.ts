@@ -18,6 +18,8 @@ import type { Endpoint } from '../endpoint.js';
 /** Fixed, because a retried command must have the same source as the original. */
 const CONTROL_AGENT = 'aep-cli';
 const SOURCE = sourceUri({ host: 'localhost', agent: CONTROL_AGENT });
+/** How many times to resend a command that isn't acknowledged in time. */
+const RETRIES = 1;
 
 interface LinkOptions {
   /** Must match the agent's acks, `control.accepted` and `control.rejected`. */
@@ -28,18 +30,6 @@ interface LinkOptions {
   readonly onStopped?: () => void;
   /** The id of an earlier command to retry. */
   readonly id?: string;
-  /**
-   * Ack timeout in milliseconds.
-   *
-   * @defaultValue the window that the agent declares
-   */
-  readonly ackWindow?: number;
-  /**
-   * How many times to resend a command after a timeout.
-   *
-   * @defaultValue 1
-   */
-  readonly retries?: number;
 }
 
 /** Creates a command that the agent must acknowledge within `ackWindowMs`. */
@@ -64,7 +54,7 @@ interface Refusal {
 export async function openLink(
   context: Context,
   endpoint: Endpoint,
-  { filter, onEvent, onStopped, id, ackWindow, retries = 1 }: LinkOptions,
+  { filter, onEvent, onStopped, id }: LinkOptions,
 ) {
   const dispatcher = createDispatcher({
     source: SOURCE,
@@ -113,12 +103,12 @@ export async function openLink(
     // A retried command may already have been acknowledged.
     const earlierEvents =
       id === undefined ? [] : await Array.fromAsync(storedEvents(context, endpoint, { session }));
-    const ackWindowMs = ackWindow ?? (await fetchAckWindow(client, session));
+    const ackWindowMs = await fetchAckWindow(client, session);
     let sent = create(dispatcher, defined({ ackWindowMs }));
     // Must come after `create`, because the dispatcher ignores Events for unknown commands.
     earlierEvents.forEach(observe);
 
-    for (let retriesLeft = retries; ; retriesLeft -= 1) {
+    for (let retriesLeft = RETRIES; ; retriesLeft -= 1) {
       const refusal = await deliver(sent);
       if (refusal !== undefined) {
         dispatcher.refused({ cause: sent.id, code: refusal.code, detail: refusal.detail });

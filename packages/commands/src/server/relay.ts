@@ -3,8 +3,20 @@ import { runEndpoint } from '@aepkit/endpoint';
 import type { Context } from '../context.js';
 import { createServerCommand, type Server } from './server-command.js';
 
+const COMMON_FLAGS = {
+  store: ['place', 'Folder or URL that keeps Events across restarts'],
+  upstream: ['urls', 'Collectors and relays to read from'],
+  'token-file': ['file', 'File with the tokens that may connect'],
+  'tls-cert': ['file', 'TLS certificate chain (PEM)'],
+  'tls-key': ['file', 'TLS private key (PEM)'],
+  plugins: ['names', 'Plugins to load, by package name or path'],
+  'log-level': ['level', 'silent, error, warn, info or debug'],
+} as const;
+
 export function relayCommand(context: Context, relay: Server) {
-  return createServerCommand(context, relay, (sources) => runEndpoint({ ...relay, sources }))
+  return createServerCommand(context, relay, COMMON_FLAGS, (sources) =>
+    runEndpoint({ ...relay, sources }),
+  )
     .description('Run a relay. It accepts Events and passes them on, from memory or a --store.')
     .addHelpText('after', 'Example: aep relay --port 9000 --upstream http://127.0.0.1:8787');
 }

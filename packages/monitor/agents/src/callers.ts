@@ -64,6 +64,8 @@ async function loadForeignCallers(hooksOf: string): Promise<readonly ForeignCall
   const callers = ADAPTERS.filter(({ runsHooksOf }) => runsHooksOf?.includes(hooksOf)).map(
     async ({ name, load }) => ({ name, isCaller: (await load()).isCaller }),
   );
-  const others = UNSUPPORTED_CALLERS.filter(({ runsHooksOf }) => runsHooksOf?.includes(hooksOf) ?? true);
+  const others = UNSUPPORTED_CALLERS.filter(
+    ({ runsHooksOf }) => runsHooksOf?.includes(hooksOf) ?? true,
+  );
   return [...(await Promise.all(callers)), ...others];
 }

@@ -14,12 +14,7 @@ import { parseHookCommand } from './hook-command.js';
 import { getHookFormat } from './hook-format.js';
 import { hookProblems } from './hook-problems.js';
 import { defaultHooks, type HookOptions, MAX_APPROVAL_WAIT_S } from './install-hooks.js';
-import {
-  agentFolder,
-  agentVersion,
-  loadsPlugin,
-  settingsFile,
-} from './installed-agent.js';
+import { agentFolder, agentVersion, loadsPlugin, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
 import { findPlugin } from './plugin-file.js';
 import { readSettings } from './settings-file.js';

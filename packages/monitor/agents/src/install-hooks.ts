@@ -216,7 +216,10 @@ function isUpToDate(text: string, agent: Agent, definitions: readonly HookDefini
 }
 
 /** Describes the file that holds our hooks, along with the status line. */
-export function hooksTarget({ adapter, hookSettings }: AgentSettings, project?: string): SettingsTarget {
+export function hooksTarget(
+  { adapter, hookSettings }: AgentSettings,
+  project?: string,
+): SettingsTarget {
   const { agent } = adapter;
   if (project !== undefined && hookSettings.isUserOnly === true) {
     throw new HookError(

@@ -47,6 +47,9 @@ it('a call of a program without an adapter gets no adapter', async () => {
   expect(await findCallers('claude-code', [droid, grok, cursor])).toEqual([undefined]);
 });
 
-it.for(['cursor', 'vscode'])('every call to the hooks of the removed %s is dropped', async (name) => {
-  expect(await findCallers(name, [{ session_id: 's' }, undefined])).toEqual([undefined]);
-});
+it.for(['cursor', 'vscode'])(
+  'every call to the hooks of the removed %s is dropped',
+  async (name) => {
+    expect(await findCallers(name, [{ session_id: 's' }, undefined])).toEqual([undefined]);
+  },
+);

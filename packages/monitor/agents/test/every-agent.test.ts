@@ -55,16 +55,13 @@ it.for(withHookCommands)(
   },
 );
 
-it(
-  'each project hook of Copilot CLI has a line for Windows',
-  async () => {
- const name = 'copilot-cli';
-    const project = (await emptyHome()).path;
-    const { after = '' } = await installHooks(name, { program, project });
-    const { hooks } = await hookStatus(name, { project });
-    expect(after.match(/"powershell": "if \(Test-Path /g)).toHaveLength(hooks.length);
-  },
-);
+it('each project hook of Copilot CLI has a line for Windows', async () => {
+  const name = 'copilot-cli';
+  const project = (await emptyHome()).path;
+  const { after = '' } = await installHooks(name, { program, project });
+  const { hooks } = await hookStatus(name, { project });
+  expect(after.match(/"powershell": "if \(Test-Path /g)).toHaveLength(hooks.length);
+});
 
 it.for(withPlugin)(
   'the plugin file of $name still loads silently when aepkit is gone, and status says what is missing',

@@ -10,6 +10,7 @@ import { installService, uninstallService } from './collector-service.js';
 
 export function autostartCommand(context: MonitorContext) {
   const command = new Command('autostart')
+    .summary('Start the collector when you log in.')
     .description('Show whether the collector starts when you log in, or turn that on or off.')
     .option('--json', 'Print one JSON object')
     .addHelpText(

@@ -12,10 +12,15 @@ import { collectorStatusCommand, flushCommand } from './spool.js';
 import { startCommand } from './start.js';
 import { stopCommand } from './stop.js';
 
+const COMMON_FLAGS = {
+  data: ['folder', 'Folder for the history'],
+  'log-level': ['level', 'silent, error, warn, info or debug'],
+} as const;
+
 /** Hooks and services run `aep collector` without a subcommand, which defaults to `run`. */
 export function collectorCommand(context: MonitorContext, servers: Servers) {
   const command = runCommand(context, servers).description(
-    'Run, start or stop the collector, which stores what your agents do and serves the page.',
+    'Run the collector, which stores what your agents do and serves the page.',
   );
   addSubcommands(command, [
     runCommand(context, servers)
@@ -34,13 +39,14 @@ function runCommand(context: MonitorContext, servers: Servers) {
   const command = createServerCommand(
     context,
     servers.collector,
+    COMMON_FLAGS,
     async (sources): Promise<number> => {
       new Service().adaptProcess();
       await upgrade(context, sources);
       return await servers.runCollector(sources, { open: command.getOptionValue('open') });
     },
   )
-    .option('--open', 'Open the page in your browser, as `aep` without a command does')
+    .option('--open', 'Open the page in your browser')
     .addHelpText('after', 'Example: aep collector run --port 9000 --data ./history');
   return command;
 }

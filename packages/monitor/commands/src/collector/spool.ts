@@ -21,6 +21,7 @@ import type { MonitorContext } from '../context.js';
 
 export function collectorStatusCommand(context: MonitorContext) {
   return new Command('status')
+    .summary('Show whether the collector is running.')
     .description(
       'Show whether the collector is running, and how many hook calls are waiting for it.',
     )
@@ -33,6 +34,7 @@ export function collectorStatusCommand(context: MonitorContext) {
 
 export function flushCommand(context: MonitorContext) {
   return new Command('flush')
+    .summary('Deliver queued hook calls now.')
     .description(
       'Deliver the hook calls that are queued for a collector now. Your own collector picks them up automatically.',
     )

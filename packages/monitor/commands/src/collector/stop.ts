@@ -6,6 +6,7 @@ import type { MonitorContext } from '../context.js';
 
 export function stopCommand(context: MonitorContext) {
   return new Command('stop')
+    .summary('Stop the collector.')
     .description("Stop the collector. Hook calls are queued on disk until it's back.")
     .option(...DATA_FLAG)
     .action(async ({ data }) => {

@@ -23,7 +23,7 @@ import { sendToSession, sessionCommand } from './send-command.js';
 import { attach, startAndAttach } from './start-agent.js';
 
 /** With one of these flags, `aep resume` always unpauses, so a script never ends up in tmux. */
-const UNPAUSE_FLAGS = ['json', 'wait', 'id', 'ackWindow', 'retries', 'tokenFile'] as const;
+const UNPAUSE_FLAGS = ['json', 'wait', 'id', 'tokenFile'] as const;
 
 export function resumeCommand(context: MonitorContext) {
   const command = sessionCommand('resume')

@@ -6,7 +6,6 @@ import {
   EXIT,
   findEndpoint,
   type FlagsOf,
-  nonNegative,
   positive,
   TOKEN_FLAG,
 } from '@aepkit/commands';
@@ -23,16 +22,6 @@ export function controlCommand(name: string) {
   return clientCommand(name)
     .option(...TOKEN_FLAG)
     .option('--id <id>', 'Id of an earlier command to retry. The agent carries it out only once')
-    .option(
-      '--ack-window <ms>',
-      'How long the agent has to accept, in milliseconds (default: what the agent declares, or 10000)',
-      positive,
-    )
-    .option(
-      '--retries <n>',
-      'How many times to resend the command after that (default: 1)',
-      nonNegative,
-    )
     .option(
       '--wait <seconds>',
       'Wait up to this many seconds for the result, and print it',

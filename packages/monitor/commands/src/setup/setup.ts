@@ -125,10 +125,8 @@ async function offerHooks(
     // Preserve the `--hold` of any hooks that are already installed.
     holdS: (await hookStatus(agent)).holdS,
   };
-  const isConfirmed = await confirmChange(
-    context,
-    question,
-    () => installHooks(agent, { ...options, dryRun: true }),
+  const isConfirmed = await confirmChange(context, question, () =>
+    installHooks(agent, { ...options, dryRun: true }),
   );
   if (!isConfirmed) return;
   await installHooks(agent, options);

@@ -225,22 +225,16 @@ describe('commands to an agent', () => {
       code: 3,
       stderr: expect.stringContaining("doesn't accept") as string,
     });
-    const silent = await aep.run([
-      'pause',
-      'mute',
-      '--retries',
-      '1',
-      '--id',
-      '01JC8Z5W3V0000000000000000',
-    ]);
+    const silent = await aep.run(['pause', 'mute', '--id', '01JC8Z5W3V0000000000000000']);
     expect([silent.code, silent.stdout, silent.stderr]).toEqual([
       4,
       '',
       expect.stringContaining('--id 01JC8Z5W3V0000000000000000'),
     ]);
-    expect(
-      await aep.run(['pause', 'mute', '--ack-window', '1', '--retries', '0', '--json']),
-    ).toMatchObject({ code: 4, stdout: expect.stringContaining('"result":"timeout"') as string });
+    expect(await aep.run(['pause', 'mute', '--json'])).toMatchObject({
+      code: 4,
+      stdout: expect.stringContaining('"result":"timeout"') as string,
+    });
   });
 
   it('pause, resume and stop wait for the Event that names them as its cause [C-055]', async () => {

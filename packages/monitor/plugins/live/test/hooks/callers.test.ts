@@ -22,9 +22,7 @@ function recorded(agent: string, session: string): object[] {
   return lines.map(({ payload }) => JSON.parse(JSON.stringify(payload).replaceAll(id, session)));
 }
 
-it.for([
-  ['copilot-cli', ['claude-code']],
-] as const)(
+it.for([['copilot-cli', ['claude-code']]] as const)(
   'a session of %s has the same Events through its own hooks, those of others, or all at once',
   async ([agent, others]) => {
     const ways = { own: [agent], foreign: [others[0]], all: [...others, agent] };

@@ -7,12 +7,7 @@ import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
 import { processScope } from '@aepkit/agents/process';
 import type { Caller } from '@aepkit/endpoint/testing';
 import { createId } from '@aepkit/envelope';
-import {
-  ARMED_FILE,
-  LISTEN_TYPE,
-  TICKET_HEADER,
-  TICKET_TYPE,
-} from '@aepkit/hook-client/protocol';
+import { ARMED_FILE, LISTEN_TYPE, TICKET_HEADER, TICKET_TYPE } from '@aepkit/hook-client/protocol';
 import { tempDir } from '@aepkit/testkit';
 import { afterAll, describe, expect, it } from 'vitest';
 
