@@ -11,7 +11,10 @@ import type { Log } from '@aepkit/plugin';
 import { postgresPlugin } from './provided-log.js';
 import { relayStore } from './store.js';
 
-/** The relay: an endpoint that stores Events in memory, in files, in PostgreSQL or in a plugin's log. */
+/**
+ * The relay: an endpoint that stores Events in memory, in files, in PostgreSQL or in a plugin's
+ * log.
+ */
 export const RELAY = {
   role: 'relay',
   store: relayStore,

@@ -76,7 +76,8 @@ async function checkOffsets(
   const start = log.offset();
   await log.append(trial.events(0, 1));
   await log.append(trial.events(2));
-  const [end, offsets] = [log.offset(), await readOffsets(log, start)];
+  const end = log.offset();
+  const offsets = await readOffsets(log, start);
   const other = await next();
   await other.sync?.();
   deepStrictEqual(other.offset(), end, 'the logs end at different offsets');
@@ -126,7 +127,8 @@ export const SHARED_CHECKS: readonly LogCheck[] = [
     rule: 'A command is stored as the hub says, and then reaches another process once, unchanged',
     needs: ['sync'],
     async run(log, trial) {
-      const [far, near] = [startProcess(log), startProcess(await trial.open())];
+      const far = startProcess(log);
+      const near = startProcess(await trial.open());
       far.hub.storeCommandsAs(({ event }) => wireEvent({ ...event, data: {} }));
       const agent = far.connect('ada');
       await agent.send(trial.events(0));
@@ -178,8 +180,10 @@ export const SHARED_CHECKS: readonly LogCheck[] = [
     rule: "A command ignores the claims of anyone but the session's sender",
     needs: ['sync'],
     async run(log, trial) {
-      const [far, near] = [startProcess(log), startProcess(await trial.open())];
-      const [agent, thief] = [far.connect('ada'), far.connect('eve')];
+      const far = startProcess(log);
+      const near = startProcess(await trial.open());
+      const agent = far.connect('ada');
+      const thief = far.connect('eve');
       // A claim starts before the log has checked its Event.
       for (const wire of trial.events(1)) far.router.seen(thief.peer, wire);
       await agent.send(trial.events(0));

@@ -179,7 +179,10 @@ it.each<[string, string, (log: EventLog, number: number) => object]>([
     (log) => ({
       createRouter(options?: RouterOptions) {
         const { append } = { ...log };
-        log.append = async (batch, sender) => (void append(batch, sender), ['admitted']);
+        log.append = async (batch, sender) => {
+          void append(batch, sender);
+          return ['admitted'];
+        };
         return log.createRouter!(options);
       },
     }),

@@ -64,7 +64,10 @@ export function checkLifecycle(value: unknown): void {
   );
 }
 
-/** Checks that names and schemes are unique, and that each required service has one earlier provider. */
+/**
+ * Checks that names and schemes are unique, and that each required service has one earlier
+ * provider.
+ */
 export function checkComposition({ role, store, plugins }: EndpointDefinition): void {
   checkSchemes(plugins);
   const names = new Set<string>();
