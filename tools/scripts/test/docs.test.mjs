@@ -64,7 +64,9 @@ it('docs/README.md lists every page, so that each is in the sidebar of the site'
 
 /** Other people's packages that a page may tell its reader to install or run. */
 const THIRD_PARTY = new Set(
-  '@hono/node-server @types/ws ai express hono koffi node pnpm typebox vitest ws'.split(' '),
+  '@hono/node-server @nats-io/jetstream @nats-io/transport-node @types/ws ai express hono koffi node pnpm typebox vitest ws'.split(
+    ' ',
+  ),
 );
 const INSTALL =
   /\b(?:(?:npm|pnpm|yarn|bun)(?: -\S+(?: [^\s-]\S*)??)* (?:install|i|add)\b(?<all>[^`\n#&|;]*)|(?:npx|bunx|npm exec|(?:pnpm|yarn) dlx)(?: --yes| -y)? (?<one>[\w@/.-]+))/g;

@@ -35,14 +35,6 @@ export async function startCluster(kind: Kind) {
   const site = /```nginx([^`]+)/
     .exec(readFileSync(GUIDE, 'utf8'))![1]!
     .replace(/900(\d)/g, (_, index) => String(ports[index]));
-  const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
-    (name) => `${name}_temp_path ${name};`,
-  );
-  writeFileSync(
-    dir.file('nginx.conf'),
-    `daemon off; master_process off; pid nginx.pid; error_log stderr notice; events {}
-    http { access_log off; ${folders.join(' ')} ${site} }`,
-  );
 
   /** 0 is nginx, and the others are replicas. */
   async function start(index: number) {
@@ -54,10 +46,7 @@ export async function startCluster(kind: Kind) {
       AEP_TOKEN: token,
       PGPASSWORD: postgres.password,
     };
-    const program =
-      index === 0
-        ? launch(NGINX!, { args: ['-p', dir.path, '-c', dir.file('nginx.conf')] })
-        : launchNode(script, { args, env });
+    const program = index === 0 ? launchNginx(dir.path, site) : launchNode(script, { args, env });
     onTestFinished(async () => void (await program.stop('SIGKILL')));
     await program.output(/ready at|event method/);
     return program;
@@ -79,4 +68,18 @@ export async function startCluster(kind: Kind) {
       'crash PostgreSQL': () => postgres.crash(),
     },
   };
+}
+
+/** Starts nginx in a folder, with what a guide puts into `conf.d`. */
+export function launchNginx(folder: string, site: string) {
+  const file = join(folder, 'nginx.conf');
+  const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+    (name) => `${name}_temp_path ${name};`,
+  );
+  writeFileSync(
+    file,
+    `daemon off; master_process off; pid nginx.pid; error_log stderr notice; events {}
+    http { access_log off; ${folders.join(' ')} ${site} }`,
+  );
+  return launch(NGINX!, { args: ['-p', folder, '-c', file] });
 }
