@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fakeTailscale, startPushService } from '@aepkit/testkit/phone';
 
 import { sharedCodex } from '../lib/agents/codex.mjs';
-import { takePictures } from '../lib/page.mjs';
+import { openSession, takePictures } from '../lib/page.mjs';
 import { openPhone } from '../lib/phone.mjs';
 import { findProcesses } from '../lib/processes.mjs';
 import * as steps from '../lib/steps.mjs';
@@ -77,13 +77,12 @@ export const scenarios = [
     withoutTerminal: true,
     settings: usePush,
     async run(t) {
-      const phone = await pairPhone(t);
-
       t.model.script(TASK, [{ text: 'The cache is in.' }]);
       await t.runAep('new', '--agent', t.agent.aepName, TASK);
       await t.agent.greet?.(t.terminal);
       await t.idle('The cache is in.');
-      await phone.getByRole('link', { name: TASK }).first().tap();
+      const phone = await pairPhone(t);
+      await openSession({ page: phone });
 
       await steps.startThinking(t, 'Think it over', { text: 'Too late.' });
       await t.agree('during the next turn', steps.WORKING);
@@ -114,16 +113,16 @@ export const scenarios = [
       await takePictures(page, 'continue', ['wide', 'phone']);
       const command = await page.getByText(/ --in codex$/).innerText();
 
-      t.model.script(TASK, [{ text: 'The queue syncs.' }]);
+      t.model.script('Now sync the queue', [{ text: 'The queue syncs.' }]);
       await t.runAep(...command.split(' ').slice(-4));
       await t.terminal.waitFor(/● Cancel/);
       await t.terminal.press('Down');
       await t.terminal.press('Enter');
       await t.terminal.waitFor('The queue syncs.');
       await expectHandoff(t, '');
-      await page.getByRole('link', { name: TASK }).first().click();
+      await page.goto(new URL('s/1', page.url()).href);
       await page
-        .getByText(/^Continued (from Claude Code|in Codex)/)
+        .getByText(/^Continued in Codex/)
         .first()
         .waitFor();
     },

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { readJson, write, writeJson } from '../lib/files.mjs';
 import { latch } from '../lib/model.mjs';
-import { takePictures } from '../lib/page.mjs';
+import { CARD, follow, PHONE, takePictures } from '../lib/page.mjs';
 import { endProcesses, findProcesses } from '../lib/processes.mjs';
 import { changeClaudeSettings, needsBubblewrap } from '../lib/sandbox.mjs';
 import * as steps from '../lib/steps.mjs';
@@ -31,9 +31,9 @@ function changeClaudeState(t, changes) {
   writeJson(file, { ...readJson(file), ...changes });
 }
 
-async function runNew(t, prompt, script) {
+async function runNew(t, prompt, script, flags = []) {
   t.model.script(prompt.split('\n').at(-1), script);
-  await t.runAep('new', '--agent', t.agent.aepName, prompt);
+  await t.runAep('new', '--agent', t.agent.aepName, prompt, '--', ...flags);
   // The prompt has to wait until the person has answered this.
   await t.agent.greet?.(t.terminal);
 }
@@ -124,6 +124,50 @@ export const scenarios = [
       await t.idle('There are three.');
       await t.say('/exit');
       await t.terminal.waitForExit();
+    },
+  },
+  {
+    name: 'subagent-asks-out-of-sight',
+    agents: ['claude'],
+    withoutTerminal: true,
+    expects: 'The card leads to the terminal, and to the switch that lets you answer on the page.',
+    async run(t) {
+      const audit = (name) => {
+        const task = `Look at all ${name}`;
+        t.model.script(task, [{ calls: [t.agent.runAsking(`touch ${name}`)] }, { text: 'Fine.' }]);
+        const input = { description: 'Audit', prompt: task, run_in_background: true };
+        const calls = [{ name: 'Agent', input }];
+        return [{ calls }, { text: 'It has started.' }, { text: `The ${name} are fine.` }];
+      };
+      await runNew(t, 'Audit the invoices', audit('invoices'), ['--permission-mode', 'default']);
+      await t.dialog();
+      await t.terminal.hangUp();
+      const { sessionId } = await latest(t);
+      const page = await t.openPage();
+      const directions = new RegExp(`in the terminal[^]* resume ${sessionId}[^]*subagents`);
+      await t.shows('the card', CARD, [directions]);
+      await takePictures(page, 'in-terminal', ['wide']);
+      const phone = await t.openPage(PHONE);
+      await phone.getByText('Wants to run').tap({ force: true });
+      await t.shows('on a phone', 'role=dialog', [directions]);
+      await takePictures(phone, 'in-terminal', ['phone']);
+      t.page = page;
+
+      await t.runAep('resume', String(sessionId));
+      await t.dialog();
+      await t.yes();
+      await t.idle('The invoices are fine.');
+
+      await follow(t, 'Settings');
+      const claude = page.getByRole('region', { name: 'Claude Code' });
+      await claude.getByRole('switch', { name: 'Approve from here' }).click();
+      await page.getByText('Saved').waitFor();
+      await takePictures(page, 'approve-from-here', ['wide', 'phone']);
+      await follow(t, /^Now/);
+      await t.say('Audit the refunds', audit('refunds'));
+      await page.getByRole('button', { name: /^Allow/ }).click();
+      await t.idle('The refunds are fine.');
+      t.expectNow('the command has run', existsSync(t.path('refunds')), true);
     },
   },
   {

@@ -11,17 +11,19 @@ import {
 } from '@aepkit/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { ownString } from '@aepkit/utils';
+import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 
 import { connection, type SessionRequest, withAgentName } from '../data/live.js';
 import { isPaired } from '../data/source.js';
-import { OpenTerminal } from '../steering/terminal.js';
+import { settingHref } from '../shell/settings-tabs.js';
 import { Button } from '../ui/button.js';
 import { Icon } from '../ui/icon.js';
 import * as icons from '../ui/icons.js';
 import { Text } from '../ui/text.js';
 import { Actions, useCard } from './actions.js';
 import { Fields, readItems } from './fields.js';
+import { AnswerSetting, TerminalDirections } from './in-terminal.js';
 import { Options, type ShowMore } from './options.js';
 import { type Part, toParts, truncateParts } from './parts.js';
 import { Argument, PreviewView } from './preview-view.js';
@@ -49,7 +51,6 @@ export function AgentRequest(props: { stored: SessionRequest; preview: MaybePrev
 
   const canAnswer = mayDecide(stored);
   const blocker = canAnswer ? getDenyOnlyReason(stored, preview) : undefined;
-  const showsBlocker = blocker !== undefined && preview !== undefined;
   return (
     <>
       <div class="request-input stack">
@@ -63,16 +64,31 @@ export function AgentRequest(props: { stored: SessionRequest; preview: MaybePrev
         )}
         <Warnings request={request} preview={preview} />
         <Reason request={request} />
-        {showsBlocker && <p class="dim">{blocker}</p>}
+        {blocker !== undefined && preview !== undefined && (
+          <>
+            <p class="dim">{blocker}</p>
+            <TerminalDirections request={request} />
+          </>
+        )}
+        {!canAnswer && <TerminalOnly request={request} />}
       </div>
       {canAnswer ? (
         <Answers {...{ request, preview, more }} isBlocked={blocker !== undefined} />
       ) : (
-        <Actions step="terminal">
-          <OpenTerminal sessionId={request.sessionId} />
-        </Actions>
+        <Actions step="terminal" />
       )}
     </>
+  );
+}
+
+function TerminalOnly({ request }: { request: SessionRequest }) {
+  if (!isPaired()) return null;
+  return (
+    <div class="labeled-command">
+      <b>Answer this in the terminal</b>
+      <TerminalDirections request={request} />
+      <AnswerSetting request={request} />
+    </div>
   );
 }
 
@@ -96,11 +112,7 @@ function Answers({ request, preview, isBlocked, more }: AnswersProps) {
 
   if (isBlocked || more !== undefined) {
     const options = offeredOptions.filter(({ id }) => id === 'deny');
-    return (
-      <Options options={options} isPlan={isPlan} more={isBlocked ? undefined : more}>
-        {isBlocked && preview !== undefined && <OpenTerminal sessionId={request.sessionId} />}
-      </Options>
-    );
+    return <Options options={options} isPlan={isPlan} more={isBlocked ? undefined : more} />;
   }
   if (fields.length > 0) {
     return (
@@ -122,15 +134,18 @@ function Answers({ request, preview, isBlocked, more }: AnswersProps) {
 }
 
 /** Explains why a request can't be shown in full, in which case it can only be denied. */
-function getDenyOnlyReason(stored: SessionRequest, preview: MaybePreview): string | undefined {
+function getDenyOnlyReason(stored: SessionRequest, preview: MaybePreview): ComponentChildren {
   const { kind, command, payload } = stored;
+  const setting = (
+    <a class="address" href={settingHref('Save conversations')}>
+      Your privacy setting
+    </a>
+  );
   if (kind !== 'permission') {
     const isStored = getPrompt(stored) !== undefined || readItems(payload?.fields).length > 0;
-    return isStored
-      ? undefined
-      : 'Your privacy setting hides the question. Answer it in the terminal.';
+    return isStored ? undefined : [setting, ' hides the question. Answer it in the terminal.'];
   }
-  if (command === null) return `Your privacy setting hides the details, ${IN_TERMINAL}`;
+  if (command === null) return [setting, ` hides the details, ${IN_TERMINAL}`];
   if (preview?.obstacle !== undefined) {
     return describeObstacle(preview.obstacle).replace(/\.$/, `, ${IN_TERMINAL}`);
   }

@@ -1,7 +1,6 @@
 import type { GuardrailReason } from '@aepkit/activity';
-import type { ComponentChildren } from 'preact';
 
-import { agents, connection, type SessionRequest, settledRequests } from '../data/live.js';
+import { agents, connection, type SessionRequest } from '../data/live.js';
 import { isPaired } from '../data/source.js';
 import { readItems } from './fields.js';
 import { mayDecide } from './use-preview.js';
@@ -16,7 +15,7 @@ export function HowToAnswer({ request, reason }: HowToAnswerProps) {
   const hint = getHint(request, reason);
   if (hint !== undefined) return <p class="how small dim">{hint}</p>;
   // Other programs may not have a terminal prompt to fall back on.
-  if (!agents.value.has(request.agent)) return null;
+  if (!mayDecide(request) || !agents.value.has(request.agent)) return null;
   return (
     <p class="how not-phone small dim">
       {request.expiresAt === null
@@ -26,29 +25,12 @@ export function HowToAnswer({ request, reason }: HowToAnswerProps) {
   );
 }
 
-function getHint(request: SessionRequest, reason: GuardrailReason | undefined): ComponentChildren {
+function getHint(request: SessionRequest, reason: GuardrailReason | undefined): string | undefined {
   if (!isPaired()) return 'This browser is view-only';
   if (!connection.value.live) return 'Reconnect to answer';
   if (reason !== undefined) {
     const canStop = readItems(request.payload?.options).some(({ id }) => id === 'stop');
     return `If nobody answers in time, ${canStop ? 'the agent stops' : 'the call is denied'}`;
   }
-  if (mayDecide(request)) return undefined;
-  if (!isHoldTurnedOff(request)) return 'Answer this in the terminal';
-  return (
-    <>
-      Answer this in the terminal. To answer here next time,{' '}
-      <a class="address" href="settings">
-        turn on “Approve from here”
-      </a>
-    </>
-  );
-}
-
-/** Whether the agent supports "Approve from here", but appears to have it turned off. */
-function isHoldTurnedOff({ agent, kind }: SessionRequest): boolean {
-  const isOn = settledRequests.value.some(
-    (each) => each.agent === agent && each.respondVia === 'control',
-  );
-  return kind === 'permission' && agents.value.get(agent)?.needsHold === true && !isOn;
+  return undefined;
 }

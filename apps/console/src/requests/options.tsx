@@ -1,6 +1,5 @@
 // The buttons for Allow, Deny and a request's other options, which are untrusted input.
 import { ACCEPT_EDITS, ALWAYS_ALLOW, formatRule, type Rule } from '@aepkit/preview';
-import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 
 import { agentName } from '../data/live.js';
@@ -37,8 +36,6 @@ interface OptionsProps {
   readonly rule?: Rule | undefined;
   /** The "Show more" button, which is primary while the input is truncated. */
   readonly more?: ShowMore | undefined;
-  /** Extra buttons to show before the options. */
-  readonly children?: ComponentChildren;
 }
 
 export function Options(props: OptionsProps) {
@@ -84,14 +81,13 @@ export function Options(props: OptionsProps) {
 }
 
 function Choices(props: OptionsProps & { onStep: (step: Step) => void }) {
-  const { options, isPlan, rule, more, children, onStep } = props;
+  const { options, isPlan, rule, more, onStep } = props;
   const { decide } = useCard();
   const labels = isPlan ? PLAN_LABELS : CALL_LABELS;
   // This button's label spells out its rule, so it doesn't need a confirmation step.
   const acceptsEdits = isPlan && rule && formatRule(rule) === formatRule(ACCEPT_EDITS);
   return (
     <>
-      {children}
       {more && <PrimaryButton onClick={more.show}>{more.label}</PrimaryButton>}
       {options.map(({ id, label }) => {
         const choose = (): void => decide({ option: id });

@@ -20,7 +20,11 @@ const RELOAD_MS = 1000;
 export function useTerminal(sessionId: number | undefined, revision?: unknown) {
   const refresh = { revision, throttleMs: RELOAD_MS };
   const input = sessionId === undefined ? undefined : { sessionId };
-  const { data, isStale } = useLoad('GET /api/sessions/{sessionId}/terminal', input, refresh);
+  const { data, error, isStale } = useLoad(
+    'GET /api/sessions/{sessionId}/terminal',
+    input,
+    refresh,
+  );
   const { run, alert } = useAction();
   const [command, setCommand] = useState<string | null>(null);
   const terminal = isPaired() && !isStale ? data?.terminal : undefined;
@@ -44,6 +48,8 @@ export function useTerminal(sessionId: number | undefined, revision?: unknown) {
   return {
     open: terminal ? () => run(focus) : undefined,
     resumeCommand: data?.resumeCommand ?? undefined,
+    isInBackground: data?.isInBackground === true,
+    isLoading: isStale && error === undefined,
     feedback: [alert, dialog],
   };
 }

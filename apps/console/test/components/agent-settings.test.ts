@@ -86,7 +86,9 @@ describe('hooks', () => {
   ] as const)(
     'given %j, "Approve from here" sets the wait to %i',
     async ([setup, holdS], { collector }) => {
-      collector.respond('GET /api/agents', { agents: [buildAgent({ needsHold: true })] });
+      collector.respond('GET /api/agents', {
+        agents: [buildAgent({ heldRequests: { permission: 'prompts' } })],
+      });
       await showAgent(collector, setup);
       await click(screen.getByRole('switch', { name: 'Approve from here' }));
       expect(collector.writes).toEqual([[`POST ${AGENT}/connect`, { agent, holdS }]]);
@@ -130,7 +132,9 @@ describe('hooks', () => {
   });
 
   it('an agent that is not connected is offered nothing else', async ({ collector }) => {
-    collector.respond('GET /api/agents', { agents: [buildAgent({ needsHold: true })] });
+    collector.respond('GET /api/agents', {
+      agents: [buildAgent({ heldRequests: { permission: 'prompts' } })],
+    });
     await showAgent(collector, { connected: false, isHidden: false, ...withStatusLine(false) });
     expect(enabledButtons()).toEqual(['Connect']);
     expect(screen.queryByRole('switch')).toBeNull();

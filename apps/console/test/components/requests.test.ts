@@ -255,17 +255,43 @@ describe('the hint below the buttons', () => {
   it.for([
     [{}, 'You can also answer in the terminal'],
     [{ expiresAt: NOW + 60_000 }, 'If you don’t answer here, the terminal asks next'],
-    [TERMINAL_ONLY, 'Answer this in the terminal'],
     [{ agent: 'my-script' }, undefined],
   ] as const)('a request with %j has the hint %j', async ([request, expected]) => {
     await ask(request);
     expect(hint()).toBe(expected);
   });
 
-  it('a request suggests "Approve from here" if its agent needs that setting', async () => {
-    agents.value = new Map([['claude-code', buildAgent({ needsHold: true })]]);
+  it.for([
+    [{ terminal: { program: 'tmux' } }, /run this on the agent’s computer:aep resume \d+/],
+    [{ resumeCommand: 'claude attach 1f', isInBackground: true }, /computer:claude attach 1f/],
+    [{ resumeCommand: 'claude --resume 1f' }, /waiting in the window where it was started\./],
+  ] as const)(
+    'with %j, a card says how to get to the terminal',
+    async ([found, text], { collector }) => {
+      collector.respond('GET /api/sessions/{sessionId}/terminal', found);
+      for (const request of [TERMINAL_ONLY, { expiresAt: NOW - 1 }, offeringRule('terminal')]) {
+        collector.respond(PREVIEW, { preview: null });
+        await ask(request);
+        expect(pageText()).toMatch(text);
+      }
+    },
+  );
+
+  it.for([
+    [{ heldRequests: { permission: 'its prompts' } }, 'its prompts here while “Approve from here”'],
+    [{ answers: 'off' }, 'the hold setting is 0'],
+    [{ answers: 'never' }, 'Claude Code only takes answers there'],
+  ] as const)('with %j, a card says which setting would help', async ([agent, text]) => {
+    agents.value = new Map([['claude-code', buildAgent(agent)]]);
     await ask(TERMINAL_ONLY);
-    expect(hint()).toContain('turn on “Approve from here”');
+    expect(pageText()).toContain('Answer this in the terminal');
+    expect(pageText()).toContain(text);
+  });
+
+  it("a card doesn't suggest a setting that only helps with other kinds", async () => {
+    agents.value = new Map([['claude-code', buildAgent({ heldRequests: { form: 'forms' } })]]);
+    await ask(TERMINAL_ONLY);
+    expect(pageText()).not.toContain('Approve from here');
   });
 
   it('an offline page asks to reconnect before answering', async () => {

@@ -273,7 +273,7 @@ it('a question that aepkit cannot answer has no buttons, and leads to the settin
     },
     { agent: 'qwen-code', id: 'asked' },
   );
-  await link(page, 'turn on “Approve from here”').waitFor();
+  await link(page, '“Approve from here”').waitFor();
   expect(await button(page, 'Allow').count()).toBe(0);
   await collector.send(
     'qwen',

@@ -112,6 +112,11 @@ export interface HookSettings {
   readonly problems?: (situation: HookSituation) => readonly HookProblem[];
   /** Lets aepkit read the agent's permission rules for commands and files. */
   readonly permissions?: PermissionSettings;
+  /**
+   * The requests that aepkit can only answer with `--hold`, by `kind`. Each value completes the
+   * sentence "You can answer … here".
+   */
+  readonly heldRequests?: Readonly<Record<string, string>>;
   /** The command that resumes a session when given its id, such as `claude --resume`. */
   readonly resumeCommand?: string;
   /**

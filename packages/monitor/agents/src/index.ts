@@ -5,4 +5,4 @@ export { REMOVED_AGENTS } from './removed-agents.js';
 
 export type { Coverage, HookSettings, InstalledHook, Subject } from '@aepkit/adapter-kit';
 export type { Agent } from './list.js';
-export { isPlainId, resumeCommand, type ResumedSession } from './resume-command.js';
+export { findResume, isPlainId, resumeCommand, type ResumedSession } from './resume-command.js';

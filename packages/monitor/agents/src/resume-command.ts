@@ -27,12 +27,17 @@ const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]/u;
  * Windows path, or contains invisible characters. Returns undefined if the agent can't resume, the
  * id is unsafe, or the sender isn't trusted to choose a folder.
  */
-export async function resumeCommand({
+export async function resumeCommand(session: ResumedSession): Promise<string | undefined> {
+  return (await findResume(session))?.command;
+}
+
+/** Like {@link resumeCommand}, but also says if the command attaches to a background session. */
+export async function findResume({
   agent,
   session,
   sender,
   folder,
-}: ResumedSession): Promise<string | undefined> {
+}: ResumedSession): Promise<{ command: string; isInBackground?: true } | undefined> {
   // An agent obeys the settings in its start folder, and even a sandboxed agent can read the keys
   // that local programs use.
   if (!isTrusted(sender) || sender === LOCAL_PROGRAMS) return undefined;
@@ -43,11 +48,11 @@ export async function resumeCommand({
   const attach = settings.attachCommand?.(session, (name) =>
     readAgentFile(settings, name, account),
   );
-  if (attach !== undefined) return prefix + attach;
+  if (attach !== undefined) return { command: prefix + attach, isInBackground: true };
 
   const start = `${prefix}${settings.resumeCommand} ${session}`;
   const path = folder === null ? undefined : quoteFolder(folder);
-  return path === undefined ? start : `cd ${path} && ${start}`;
+  return { command: path === undefined ? start : `cd ${path} && ${start}` };
 }
 
 function toPrefix([name, value]: readonly [name: string, value: string | undefined]): string {

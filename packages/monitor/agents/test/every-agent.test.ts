@@ -121,3 +121,8 @@ it('a broken database or JSON file is rejected like a file that cannot be read, 
     ).rejects.toHaveProperty('errno');
   }
 });
+
+it.for(agents)('$name says which requests need --hold, if any do', ({ adapter, hookSettings }) => {
+  const needsHold = Object.values(adapter.requestHooks).includes('afterwards');
+  expect(hookSettings.heldRequests !== undefined).toBe(needsHold);
+});

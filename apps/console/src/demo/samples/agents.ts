@@ -11,7 +11,8 @@ export const AGENTS: KnownAgent[] = [CLAUDE, CODEX, OPENCODE].map(({ agent, titl
   agent,
   title,
   limits: [],
-  needsHold: false,
+  answers: 'on' as const,
+  heldRequests: {},
   canStop: true,
 }));
 

@@ -214,6 +214,7 @@ function Extras({
 }: AgentProps & { onPropose: (change: Change) => void }) {
   const { agent, title, connected, outdated, isHidden, holdS, addOns } = setup;
   const disabledReason = offlineReason();
+  const held = Object.values(info?.heldRequests ?? {});
   const setHold = (isOn: boolean) =>
     api.call(`POST ${SETUP}/connect`, { agent, holdS: isOn ? HOLD_S : 0 }).then(onChange);
   const setAddOn = (addOn: keyof typeof ADD_ONS, isOn: boolean) =>
@@ -234,15 +235,15 @@ function Extras({
           They’re from an older version of aepkit.
         </Row>
       )}
-      {connected && info?.needsHold && (
+      {connected && held.length > 0 && (
         <Switch
           label="Approve from here"
           isOn={holdS !== undefined}
           disabledReason={disabledReason}
           onChange={setHold}
         >
-          {title} waits up to {holdS ?? HOLD_S} seconds for your answer here before asking in the
-          terminal.
+          Lets you answer {held.join(' and ')} here. {title} waits up to {holdS ?? HOLD_S} seconds
+          before asking in the terminal.
         </Switch>
       )}
       {addOns

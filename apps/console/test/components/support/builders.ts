@@ -19,7 +19,8 @@ export function buildAgent(overrides: Partial<KnownAgent> = {}): KnownAgent {
     agent: 'claude-code',
     title: 'Claude Code',
     limits: [],
-    needsHold: false,
+    answers: 'on',
+    heldRequests: {},
     canStop: true,
     ...overrides,
   };

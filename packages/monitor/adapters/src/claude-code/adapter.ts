@@ -61,6 +61,10 @@ export const hookSettings: HookSettings = {
   permissions,
   file: '.claude/settings.json',
   folderVariable: 'CLAUDE_CONFIG_DIR',
+  heldRequests: {
+    permission: 'subagents’ permission prompts',
+    form: 'MCP forms',
+  },
   resumeCommand: 'claude --resume',
   // `--resume` refuses a `claude --bg` job that's still running.
   attachCommand(session, readFile) {

@@ -53,6 +53,7 @@ export const hookSettings: HookSettings = {
   file: '.codex/hooks.json',
   remains: 'the hooks.state entries in its config.toml',
   folderVariable: 'CODEX_HOME',
+  heldRequests: { permission: 'prompts that bypass its shared server' },
   resumeCommand: 'codex resume',
   mcp: {
     file: ({ folder }) => `${folder}/config.toml`,

@@ -39,6 +39,7 @@ export const coverage: Coverage = {
 
 export const hookSettings: HookSettings = {
   title: 'Qwen Code',
+  heldRequests: { permission: 'permission prompts' },
   resumeCommand: 'qwen --resume',
   permissions,
   file: '.qwen/settings.json',

@@ -28,13 +28,16 @@ const KNOWN_AGENT = Type.Object({
   agent: METADATA,
   title: METADATA,
   limits: Type.Array(METADATA),
-  needsHold: Type.Boolean(),
+  answers: Type.Enum(['on', 'off', 'never']),
+  heldRequests: Type.Record(Type.String(), METADATA),
   canStop: Type.Boolean(),
   hooks: Type.Optional(HOOK_STATE),
 });
 /**
- * A supported agent. `limits` lists what aepkit can't observe. If `needsHold` is set, aepkit can
- * only answer permission prompts when the hooks use `--hold`.
+ * A supported agent.
+ * - `limits` lists what aepkit can't observe.
+ * - `answers` is `never` if it takes no answers from aepkit, and `off` if the `hold` setting is 0.
+ * - `heldRequests` describes, by `kind`, the requests that aepkit can only answer with `--hold`.
  */
 export type KnownAgent = Data<typeof KNOWN_AGENT>;
 

@@ -22,7 +22,12 @@ export const TERMINAL_ROUTES = routeTable(
     summary: 'the terminal in which the agent runs, and the shell command that resumes the session',
     scope: 'observe',
     parameters: { sessionId: SESSION_ID },
-    response: Type.Object({ terminal: nullable(TERMINAL), resumeCommand: CONTENT }),
+    response: Type.Object({
+      terminal: nullable(TERMINAL),
+      resumeCommand: CONTENT,
+      /** Set if the session has no terminal, and `resumeCommand` attaches to it. */
+      isInBackground: Type.Optional(Type.Boolean()),
+    }),
   }),
 
   defineRoute('POST /api/sessions/{sessionId}/terminal/focus', {

@@ -97,7 +97,9 @@ async function printCard(
   const card = { ...origin, preview, position, now: Date.now(), width: terminalWidth(context) };
   await context.print(requestLines(request, card));
   if (requests.isDisputed(event)) await context.print(paint.red(DISPUTED));
-  if (isAnswerable(event) === false) await context.print("Answer this in the agent's terminal.");
+  const directions = origin.resumeCommand ? ` To get there, run: ${origin.resumeCommand}` : '';
+  if (isAnswerable(event) === false)
+    await context.print(`Answer this in the agent's terminal.${directions}`);
   else if (allowProblem !== undefined) await context.print(paint.red(allowProblem));
   return { event: request, preview, allowProblem, title: origin.title };
 }

@@ -18,6 +18,8 @@ export interface RequestContext {
   /** Project, branch and sender, as far as they are known and worth saying. */
   readonly origin: readonly string[];
   readonly agent: string;
+  /** Leads to the session's terminal, if it's one of the owner's. */
+  readonly resumeCommand?: string | undefined;
   /** Such as `npm test (2 failed)`. */
   readonly lastCommand?: string | undefined;
   /** The input and the error of the turn's last failed call. */
@@ -46,6 +48,7 @@ export async function loadContext(api: Api, request: AepEvent): Promise<RequestC
     title: name,
     origin: [projectName, branch, describeSender(session)].flatMap((part) => part ?? []),
     agent,
+    resumeCommand: session.sender === OWNER ? `aep resume ${session.sessionId}` : undefined,
     lastCommand: command && formatCommand(command),
     lastFailure: [failure?.text, failure?.errorLine].flatMap((text) =>
       text ? clipCommand(text) : [],

@@ -1,10 +1,11 @@
-import { type Agent, describeLimits, findAbilities } from '@aepkit/agents';
+import { type Agent, AGENTS, describeLimits, findAbilities } from '@aepkit/agents';
 import { lostCalls } from '@aepkit/agents/lost-calls';
-import { type HookState, ROUTES } from '@aepkit/api';
+import { type HookState, type KnownAgent, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import { hookFolder } from '@aepkit/config/folders';
 
 import type { Ingest } from '../ingest/index.js';
+import { approvalTimes } from '../ingest/setting-values.js';
 import type { Reconciler } from '../session/reconciler.js';
 import { loadAgents } from '../shared/agents.js';
 
@@ -29,7 +30,8 @@ export function agentsRoute(api: AddRoute, sources?: HookSources): void {
         agent: agent.adapter.agent,
         title: agent.hookSettings.title,
         limits: describeLimits(agent.coverage),
-        needsHold: needsHold(agent),
+        answers: findAnswerMode(agent, sources),
+        heldRequests: agent.hookSettings.heldRequests ?? {},
         canStop: sources !== undefined && findAbilities(agent).stops,
         hooks: visible && (await readHookState(agent.adapter.agent, visible, spooled)),
       }));
@@ -43,13 +45,13 @@ export function agentsRoute(api: AddRoute, sources?: HookSources): void {
   );
 }
 
-/**
- * Some agents only show their own prompt once the hook has exited. Unless their server accepts
- * answers, they won't wait for aepkit without `--hold`.
- */
-function needsHold({ adapter, steering }: Agent): boolean {
-  const asksAfterHook = adapter.requestHooks.PermissionRequest === 'afterwards';
-  return asksAfterHook && steering?.server?.prompts === undefined;
+function findAnswerMode(
+  { adapter }: Agent,
+  sources: HookSources | undefined,
+): KnownAgent['answers'] {
+  if (Object.keys(adapter.requestHooks).length === 0) return 'never';
+  const hold = sources?.ingest.adapters.config.values.hold ?? [];
+  return approvalTimes(hold, [...AGENTS.keys()]).has(adapter.agent) ? 'on' : 'off';
 }
 
 async function readHookState(

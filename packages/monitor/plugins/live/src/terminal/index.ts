@@ -1,5 +1,5 @@
 import { OWNER } from '@aepkit/access';
-import { resumeCommand } from '@aepkit/agents';
+import { findResume } from '@aepkit/agents';
 import { ROUTES } from '@aepkit/api';
 import type { SessionSummary } from '@aepkit/history';
 import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
@@ -56,7 +56,9 @@ export const terminalPlugin = definePlugin({
         // Only reveal the terminal, and spawn processes to find it, for callers who can use it.
         const pane = caller.scopes.has('control') ? await findOwnTerminal(summary) : undefined;
         const terminal = pane?.terminal ?? null;
-        return { terminal, resumeCommand: (await findResumeCommand(summary)) ?? null };
+        const folder = summary.activity?.folder ?? null;
+        const { command = null, ...background } = (await findResume({ ...summary, folder })) ?? {};
+        return { terminal, resumeCommand: command, ...background };
       },
       { obeysSenders: true },
     );
@@ -81,8 +83,4 @@ function readState(live: LiveSessions, name: SessionName): ReturnType<SessionPan
   const state = live.find(name)?.observe().state ?? 'gone';
   if (state === 'unknown' || state === 'gone') return undefined;
   return state === 'idle' ? state : 'active';
-}
-
-function findResumeCommand({ agent, session, sender, activity }: SessionSummary) {
-  return resumeCommand({ agent, session, sender, folder: activity?.folder ?? null });
 }
