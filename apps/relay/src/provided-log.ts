@@ -87,8 +87,8 @@ function findProvider(url: string, plugins: readonly Plugin[]): NonNullable<Plug
 
   const known = providers.flatMap(({ schemes }) => schemes.map((each) => `${each}://`));
   const advice =
-    scheme === 'nats'
-      ? 'Install @aepkit/log-nats, and add: --plugins @aepkit/log-nats'
+    scheme === 'nats' || scheme === 'tls'
+      ? 'Install @aepkit/log-nats, and add: --plugins @aepkit/log-nats. In a clone of aepkit, add: --plugins ./packages/log-nats'
       : `Install a package with such a log and add it to --plugins, or use a folder or one of: ${known.join(', ')}`;
   throw new Error(`no plugin has a log for ${scheme}:// URLs. ${advice}`);
 }
