@@ -47,6 +47,12 @@ interface LineCountsProps {
   readonly linesRemoved: number | null;
 }
 
+/** Shows a session's line counts or, if it has none, how many files it has changed. */
+export function ChangeSize(work: LineCountsProps & { readonly changedFiles: number }) {
+  if (work.linesAdded || work.linesRemoved) return <LineCounts {...work} />;
+  return <span class="number dim">{formatCount(work.changedFiles, 'file')}</span>;
+}
+
 /** Shows added and removed lines, such as `+19 −4`. */
 export function LineCounts({ linesAdded, linesRemoved }: LineCountsProps) {
   if (!linesAdded && !linesRemoved) return null;

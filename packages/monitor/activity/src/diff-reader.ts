@@ -5,7 +5,15 @@ import type { AepEvent } from '@aepkit/envelope';
 import { findFileDiffs, isShellEdit, readSharedDiffs } from './file-diffs.js';
 import type { FileHistory } from './file-histories.js';
 import { combineDiffs } from './net-diff.js';
-import { countLines, type DiffText, type FileDiff, type LineCounts, sumLines } from './patches.js';
+import {
+  countLines,
+  type DiffText,
+  type FileDiff,
+  keepIfExact,
+  type LineCounts,
+  NO_COUNTS,
+  sumLines,
+} from './patches.js';
 import { findInput, findResult } from './payloads.js';
 import type { Call, Edit } from './rows.js';
 
@@ -40,7 +48,7 @@ export function readEventsSync<Result>(
 /** An edit whose call has completed. */
 export type DoneEdit = Edit & Pick<Call, 'turn' | 'tool' | 'startEvent' | 'endEvent'>;
 
-/** The combined effect of a file's edits. Unless `isNet`, it lists and sums them separately. */
+/** The combined effect of a file's edits. Unless `isNet`, it lists them separately. */
 export interface NetChange extends LineCounts {
   readonly isNet: boolean;
   /** Whether a shell command made one of the edits. */
@@ -89,15 +97,17 @@ export class DiffReader {
       this.effort += lines * CHARS_PER_LINE;
     }
 
-    const summary = { ...sumLines(edits), byCommand: diffs.some(({ byCommand }) => byCommand) };
+    const byCommand = diffs.some((diff) => diff.byCommand);
     const net = isMixed ? undefined : combineDiffs(diffs);
-    if (net === undefined) return { ...summary, isNet: false, diffs };
+    if (net === undefined) return { ...NO_COUNTS, byCommand, isNet: false, diffs };
 
     const isComplete = net.form === 'exact' || net.form === 'dedented';
     if (isComplete && net.hunks.length === 0 && change === 'modified') return null;
     // A single edit's own counts are better, since they include lines that aren't stored.
-    const counts = diffs.length === 1 ? {} : countLines(net.hunks);
-    return { ...summary, ...counts, isNet: true, diffs: [net] };
+    const ownCounts = edits.length === 1 ? sumLines(edits) : NO_COUNTS;
+    const counts =
+      ownCounts.linesAdded === null ? keepIfExact(net.form, countLines(net.hunks)) : ownCounts;
+    return { ...counts, byCommand, isNet: true, diffs: [net] };
   }
 
   *#readCall({ call, tool, diffEvent, startEvent, endEvent }: DoneEdit): Reading<CallDiffs> {

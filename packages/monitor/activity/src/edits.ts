@@ -3,6 +3,7 @@ import type { JsonValue } from '@aepkit/envelope';
 
 import { type Step, stringAt } from './activity.js';
 import { type CountedDiff, findFileDiffs, readSharedDiffs } from './file-diffs.js';
+import { groupByFile } from './file-histories.js';
 import { invalidateCounts } from './net-changes.js';
 import { type DiffForm, sumLines } from './patches.js';
 import { resolvePath } from './paths.js';
@@ -19,7 +20,7 @@ const PROVISIONAL_FORMS = new Set<DiffForm>(['patch', 'write', 'unlisted']);
 export function addEdits(step: Step, call: Call, diffs: readonly CountedDiff[]): void {
   if (diffs.length === 0) return;
   const edits = diffs.map((diff, part) => addEdit(step, call, diff, part));
-  Object.assign(call, sumLines(edits));
+  setLineCounts(call, edits);
 }
 
 /** Refines a finished call's edits with whatever its result adds, and returns their rows. */
@@ -39,7 +40,7 @@ export function endEdits(step: Step, call: Call, result: JsonValue | undefined):
     edit.time = step.time;
     step.changed({ kind: 'edit', row: edit });
   }
-  Object.assign(call, sumLines(edits));
+  setLineCounts(call, edits);
   const { callId, number, turn, outcome } = call;
   const isFinal = isCorrected || (diffs.length > 0 && !diffs.some(isProvisional));
   if (callId !== null && outcome === 'completed' && !isFinal) {
@@ -66,6 +67,13 @@ function readResultDiffs(
   return [
     { ...diff, change: diff.change === 'added' ? 'added' : change, linesAdded, linesRemoved },
   ];
+}
+
+/** A call's counts also mark it as one that has edits, so they're never null. */
+function setLineCounts(call: Call, edits: readonly Edit[]): void {
+  const { linesAdded, linesRemoved } = sumLines(groupByFile(edits).flatMap((file) => file.edits));
+  call.linesAdded = linesAdded ?? 0;
+  call.linesRemoved = linesRemoved ?? 0;
 }
 
 function isProvisional({ form }: CountedDiff): boolean {

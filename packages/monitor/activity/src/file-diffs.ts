@@ -11,6 +11,7 @@ import {
   DIFF_FORMS,
   type DiffText,
   type FileDiff,
+  keepIfExact,
   type LineCounts,
   parseFilePatch,
   parseUnifiedDiff,
@@ -85,7 +86,7 @@ function readNativeDiffs(
 }
 
 function withCounts(diff: FileDiff): CountedDiff {
-  return { ...diff, ...countLines(diff.hunks) };
+  return { ...diff, ...keepIfExact(diff.form, countLines(diff.hunks)) };
 }
 
 function isCreationResult(result: JsonValue | undefined): boolean {
@@ -150,18 +151,20 @@ export function readSharedDiffs(result: JsonValue | undefined): CountedDiff[] {
 function readSharedDiff(diff: JsonValue): CountedDiff {
   const text = ownString(diff, 'diff');
   const { form: parsedForm, hunks } = parseUnifiedDiff(text ?? '');
+  // Without a known form, the diff can be shown, but not trusted to be complete.
+  const declaredForm = DIFF_FORMS.find((form) => form === memberAt(diff, 'form')) ?? 'cut';
   const fields = {
     path: ownString(diff, 'path') ?? '',
     change: CHANGES.find((change) => change === memberAt(diff, 'change')) ?? 'modified',
     from: ownString(diff, 'from'),
     hunks,
     linesBefore: numberAt(diff, 'old_length') ?? undefined,
-    linesAdded: numberAt(diff, 'added') ?? 0,
-    linesRemoved: numberAt(diff, 'removed') ?? 0,
+    ...keepIfExact(declaredForm, {
+      linesAdded: numberAt(diff, 'added') ?? 0,
+      linesRemoved: numberAt(diff, 'removed') ?? 0,
+    }),
   };
   if (text === undefined) return { ...fields, form: 'secret' };
-  // Without a known form, the diff can be shown, but not trusted to be complete.
-  const declaredForm = DIFF_FORMS.find((form) => form === memberAt(diff, 'form')) ?? 'cut';
   const isComplete = parsedForm === 'exact' && (text === '' || text.endsWith('\n'));
   return { ...fields, form: isComplete ? declaredForm : 'cut' };
 }

@@ -25,6 +25,7 @@ export {
   describeTests,
   describeWork,
   formatCost,
+  formatLineCounts,
   GUESS_NOTE,
   nameTool,
   percentChange,
@@ -84,13 +85,13 @@ export {
 } from './net-changes.js';
 export { groupByFile } from './file-histories.js';
 export { combineDiffs } from './net-diff.js';
-export { formatHunks, sumLines } from './patches.js';
+export { formatHunks, NO_COUNTS, sumLines } from './patches.js';
 export { findMessageText } from './messages.js';
 export { nameModel } from './model-name.js';
 export { resolvePath, shortenPaths } from './paths.js';
 export { toPlainText } from './plain-text.js';
 export { findInput, findResult } from './payloads.js';
-export { guessProject, isProjectNamed, nameProjects } from './project.js';
+export { guessProject, isProjectNamed, nameProjects, SHARED_WORKTREES } from './project.js';
 export { findFullestLimit, findQuota, type Quota, rankByQuota, suggestAgent } from './quota.js';
 export { isInScope } from './scope.js';
 export { findQuestions } from './questions.js';

@@ -7,7 +7,7 @@ import type { Change, SessionActivity } from './activity.js';
 import { compareMoments, coversFile } from './changed-files.js';
 import { DiffReader, type DoneEdit, type Reading } from './diff-reader.js';
 import { type FileHistory, groupByFile } from './file-histories.js';
-import { type LineCounts, sumLines } from './patches.js';
+import { type LineCounts, NO_COUNTS, sumLines } from './patches.js';
 import { isWithin } from './paths.js';
 import type { Call, Edit, Work } from './rows.js';
 
@@ -161,7 +161,8 @@ export class ChangeCounter {
   ): Reading<LineCounts | null> {
     const { edits } = file;
     const sums = sumLines(edits);
-    if (edits.length === 1 && sums.linesAdded + sums.linesRemoved > 0) return sums;
+    const hasLines = Boolean(sums.linesAdded) || Boolean(sums.linesRemoved);
+    if (edits.length === 1 && !file.isMixed && hasLines) return sums;
 
     const ends = [edits[0], edits.at(-1)].map((edit) => [edit?.event, edit?.part]);
     const events = edits
@@ -169,7 +170,7 @@ export class ChangeCounter {
       .filter(Boolean);
     const key = JSON.stringify([source, ends, events.length, sums, file.change, file.isMixed]);
     if (!this.#cache.has(key)) {
-      if (reader.effort > MAX_EFFORT) return sums;
+      if (reader.effort > MAX_EFFORT) return NO_COUNTS;
       const net = yield* reader.combine(file);
       this.#cache.set(key, net && sumLines([net]));
     }

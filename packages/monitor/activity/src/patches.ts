@@ -61,7 +61,16 @@ export interface FileDiff {
 /** The part of a {@link FileDiff} that describes its lines. */
 export type DiffText = Pick<FileDiff, 'form' | 'hunks'>;
 
+/** Both counts are null unless they're exact. */
 export interface LineCounts {
+  readonly linesAdded: number | null;
+  readonly linesRemoved: number | null;
+}
+
+export const NO_COUNTS: LineCounts = { linesAdded: null, linesRemoved: null };
+
+/** The lines that some hunks add and remove, however far those can be trusted. */
+interface HunkCounts {
   readonly linesAdded: number;
   readonly linesRemoved: number;
 }
@@ -74,22 +83,32 @@ export const REDACTED = '[REDACTED:';
 /** Diffing more changes takes too long, so every line then counts as replaced. */
 const MAX_CHANGED_LINES = 1000;
 const CONTEXT_LINES = 3;
+const COUNTABLE_FORMS = new Set<DiffForm>(['exact', 'dedented', 'patch']);
 
 const FILE_HEADING = /^\*\*\* (?<action>Add|Update|Delete) File: (?<path>.+)$/;
 const MOVE_HEADING = '*** Move to: ';
 const HUNK_HEADING = /^@@ -(\d{1,9})(?:,(\d+))? \+(\d{1,9})(?:,(\d+))? @@/;
 
-export function countLines(hunks: readonly Hunk[]): LineCounts {
+export function countLines(hunks: readonly Hunk[]): HunkCounts {
   const lines = hunks.flatMap((hunk) => hunk.lines);
   const count = (sign: string): number => lines.filter((line) => line.startsWith(sign)).length;
   return { linesAdded: count('+'), linesRemoved: count('-') };
 }
 
-/** Adds up the line counts of several edits. */
-export function sumLines(edits: readonly LineCounts[]): LineCounts {
+/** Returns a diff's counts if it has every changed line, whole, and no others. */
+export function keepIfExact(form: DiffForm, counts: HunkCounts): LineCounts {
+  const { linesAdded, linesRemoved } = counts;
+  const mayBeCoarse =
+    linesAdded > 0 && linesRemoved > 0 && linesAdded + linesRemoved > MAX_CHANGED_LINES;
+  return COUNTABLE_FORMS.has(form) && !mayBeCoarse ? counts : NO_COUNTS;
+}
+
+/** Adds up the line counts of different files. The sum is only known if all of them are. */
+export function sumLines(files: readonly LineCounts[]): LineCounts {
+  if (files.some(({ linesAdded }) => linesAdded === null)) return NO_COUNTS;
   return {
-    linesAdded: edits.reduce((sum, { linesAdded }) => sum + linesAdded, 0),
-    linesRemoved: edits.reduce((sum, { linesRemoved }) => sum + linesRemoved, 0),
+    linesAdded: files.reduce((sum, { linesAdded }) => sum + (linesAdded ?? 0), 0),
+    linesRemoved: files.reduce((sum, { linesRemoved }) => sum + (linesRemoved ?? 0), 0),
   };
 }
 

@@ -14,13 +14,14 @@ const MAX_NAME_PARTS = 32;
 const NESTED_WORKTREE =
   /^(?<project>.+?)(?:[\\/]\.[\w-]+[\\/]|[\\/]?\.)worktrees[\\/][^\\/]+(?=[\\/]|$)/;
 /**
- * Where agents keep the worktrees of all repositories: `conductor/workspaces/shop/lima`,
- * `.cursor/worktrees/shop/1a2b`, and for Codex `.codex/worktrees/1a2b/shop`.
+ * Where people and agents keep the worktrees of all repositories: `~/worktrees/shop/fix`,
+ * `conductor/workspaces/shop/lima` or `.codex/worktrees/1a2b/shop`. It captures that place and the
+ * two folders below it, one of which is named after the repository.
  */
-const SHARED_WORKTREES = [
-  /^(.*[\\/](?:conductor[\\/]workspaces|\.cursor[\\/]worktrees|\.claude-worktrees))([\\/][^\\/]+)[\\/][^\\/]+/,
-  /^(.*[\\/]\.codex[\\/]worktrees)[\\/][^\\/]+([\\/][^\\/]+)/,
-];
+export const SHARED_WORKTREES: RegExp =
+  /^(.*[\\/](?:(?:\.|\.\w+-)?worktrees?|conductor[\\/]workspaces)[\\/])([^\\/]+)[\\/]([^\\/]+)/;
+/** A folder that is named after an id, and not a repository. */
+const ID_FOLDER = /(?:\.codex[\\/]worktrees[\\/][^\\/]+|[\\/](?=[a-f]*\d)[\da-f]{4,40})$/;
 /** A home folder isn't the repository of the worktrees that agents keep in it. */
 const HOME = /^(?:~|\/root|(?:[A-Za-z]:)?[\\/](?:home|Users)[\\/][^\\/]+)(?:[\\/]\..*)?$/;
 
@@ -31,18 +32,24 @@ export interface Checkout {
 }
 
 /** Guesses the project from a working folder's path. Usually, it's the folder itself. */
-export function guessProject(folder: string): Checkout {
+export function guessProject(path: string): Checkout {
+  const folder = withUpperCaseDrive(path);
   const match = NESTED_WORKTREE.exec(folder);
   const project = match?.groups?.project;
   if (match !== null && project !== undefined && !HOME.test(project)) {
     return { project, worktree: match[0] };
   }
-  for (const pattern of SHARED_WORKTREES) {
-    const [worktree, parent, name] = pattern.exec(folder) ?? [];
-    if (worktree !== undefined) return { project: `${parent}${name}`, worktree };
+  const [worktree, place = '', first = '', second = ''] = SHARED_WORKTREES.exec(folder) ?? [];
+  if (worktree !== undefined) {
+    return { project: place + (ID_FOLDER.test(place + first) ? second : first), worktree };
   }
   const root = folder.replace(/(?<=[^:])[\\/]$/, '');
   return { project: root, worktree: root };
+}
+
+/** On Windows, VS Code reports `k:` where a terminal reports `K:`. */
+function withUpperCaseDrive(path: string): string {
+  return path.replace(/^[a-z]:(?=[\\/])/, (drive) => drive.toUpperCase());
 }
 
 /** Handles the `cwd` of `session.started`. A session stays in the project where it began. */
@@ -60,13 +67,16 @@ export function setFolder({ activity, data }: Step): void {
 
 /** Handles `x.*.session.project`. A recorded project is final, but its worktree can change. */
 export function setProject({ activity, data }: Step): void {
-  const project = stringAt(data, 'project');
+  const [project = null, worktree] = ['project', 'worktree'].map((name) => {
+    const path = stringAt(data, name);
+    return path && withUpperCaseDrive(path);
+  });
   activity.remote = stringAt(data, 'remote') ?? activity.remote;
   if (project === null) return;
   const isRecorded = memberAt(data, 'recorded') === true;
   if (activity.isProjectRecorded && !(isRecorded && project === activity.project)) return;
   activity.project = project;
-  activity.worktree = stringAt(data, 'worktree') ?? activity.worktree;
+  activity.worktree = worktree ?? activity.worktree;
   activity.isProjectRecorded = isRecorded;
 }
 

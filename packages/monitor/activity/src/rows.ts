@@ -40,8 +40,9 @@ export interface Work extends Omit<TestResult, 'tests'> {
   tests: TestResult['tests'] | 'stale';
   /** The net changes, as of the last run of a `ChangeCounter`. */
   changedFiles: number;
-  linesAdded: number;
-  linesRemoved: number;
+  /** Both counts are null unless they're exact. */
+  linesAdded: number | null;
+  linesRemoved: number | null;
 }
 
 export const NO_WORK: Readonly<Work> = {
@@ -112,7 +113,7 @@ export interface Call extends TestResult {
   errorLine: string | null;
   /** A failed command's exit code, if the stored output includes it. */
   exitCode: number | null;
-  /** Line counts for its edits, if they were stored. They're set even if the call fails. */
+  /** Null if it has no stored edits, even failed ones. Both are 0 if they wouldn't be exact. */
   linesAdded: number | null;
   linesRemoved: number | null;
   /** The paths that its `rm` commands deleted, one per line. Each can contain a `*`. */
@@ -233,8 +234,9 @@ export interface Edit {
   /** Where an `added` file was moved from. The previous row lists that path as `deleted`. */
   movedFrom: string | null;
   change: 'added' | 'modified' | 'deleted';
-  linesAdded: number;
-  linesRemoved: number;
+  /** Both counts are null unless they're exact. */
+  linesAdded: number | null;
+  linesRemoved: number | null;
 }
 
 /** A commit or a pull request that the agent has made. */

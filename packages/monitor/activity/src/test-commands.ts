@@ -71,7 +71,7 @@ function classifyProgram(words: readonly string[]): TestVerdict {
   const [program = '', ...rest] = words;
   const line = `${words.join(' ')} `;
   if (rest.some((word) => NO_RUN.test(word)) || NO_RUN_LINE.test(line)) return 'no';
-  if (RUNNERS.test(program) || WITH_SUBCOMMAND.test(line)) return 'yes';
+  if (RUNNERS.test(program.replace(/\.[cm]?js$/, '')) || WITH_SUBCOMMAND.test(line)) return 'yes';
   if (PACKAGE_MANAGERS.test(program)) return classifyScript(program, rest);
   if (TASK_RUNNERS.test(program)) return classifyTasks(program, rest);
   if (INTERPRETERS.test(program)) return classifyProgram(unwrap(skipFlags(rest)));

@@ -120,9 +120,9 @@ function toTitle(prompt: string, hasWorked: boolean): string | undefined {
     .map(withoutMarkdown);
   const first = lines.findIndex(namesTask);
   if (first < 0) return undefined;
-  // A line such as "Task:" says nothing without the next one.
+  // A line such as "Task:" or "/skill:review" says little without the next one.
   const [line = '', ...rest] = lines.slice(first).filter((each) => each !== '');
-  return truncateTitle(line.endsWith(':') ? `${line} ${rest[0] ?? ''}`.trim() : line);
+  return truncateTitle(/:$|^[/$][\w:.-]+$/.test(line) ? `${line} ${rest[0] ?? ''}`.trim() : line);
 }
 
 /** Strips the XML-like elements that programs put before the user's words. */

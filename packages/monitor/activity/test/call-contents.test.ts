@@ -81,11 +81,11 @@ it('the result of an edit gives the numbers of its lines, and says whether the f
     ]);
   }
   expect(rowsOf('edit', 'write', input, { result: 'Created file successfully: a' })).toMatchObject([
-    { change: 'added', linesAdded: 2 },
+    { change: 'added' },
   ]);
 });
 
-it('a patch has an edit for each file, and its call has their names and sums', () => {
+it('a patch has an edit for each file, and its call has their names', () => {
   const files =
     '*** Add File: ../n\n+1\n*** Delete File: d\n*** Update File: m\n*** Move to: o\n-2\n+3';
   const input = { command: `*** Begin Patch\n${files}\n*** End Patch\n` };
@@ -96,7 +96,8 @@ it('a patch has an edit for each file, and its call has their names and sums', (
     { path: '/shop/o', change: 'added' },
   ]);
   expect(rowsOf('call', 'apply_patch', input, {})).toMatchObject([
-    { text: '../n, d, m, o', linesAdded: 2, linesRemoved: 1 },
+    // The patch doesn't say how many lines the deleted file had.
+    { text: '../n, d, m, o', linesAdded: 0, linesRemoved: 0 },
   ]);
 });
 

@@ -75,6 +75,6 @@ it.each([
   ];
   expect(summarize(read(reordered))).toEqual(summarize(read(LONG_SESSION)));
   expect(summarize(read(reordered))).toMatchObject({
-    session: ['done', 'not retested', '2 files +8 −8', 'unfinished'],
+    session: ['done', 'not retested', '2 files', 'unfinished'],
   });
 });

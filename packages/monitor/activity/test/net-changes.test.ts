@@ -74,17 +74,35 @@ it('rm hides neither a file that existed before, nor one that is created again',
   expect(activity.changedFiles).toBe(2);
 });
 
-it('edits that are crafted to be slow to combine count as their sums', () => {
+it('edits that are crafted to be slow to combine have no line counts', () => {
   const undone = (path: string, line: number) => [
     replace(path, 'a', 'b', line),
     replace(path, 'b', 'a', line),
   ];
-  expect(play(...undone('far.ts', 9_000_000), ...undone('a.ts', 1)).activity.changedFiles).toBe(2);
+  const { activity } = play(...undone('far.ts', 9_000_000), ...undone('a.ts', 1));
+  expect(describeWork(activity)).toEqual(['2 files']);
+});
+
+it.each([
+  ['exact', 1, '2 files +2 −2'],
+  ['patch', 1, '2 files +2 −2'],
+  ['exact', 999, '2 files +1000 −2'],
+  // Our comparison may have given up, and replaced every line.
+  ['exact', 1000, '2 files'],
+  ['replace', 1, '2 files'],
+  ['replace-all', 1, '2 files'],
+  ['write', 1, '2 files'],
+  ['unlisted', 0, '2 files'],
+])('a session with a diff of the form %s that adds %i lines has %s', (form, added, expected) => {
+  const diff = `@@ -1 +1,${added} @@\n-a\n${'+b\n'.repeat(added)}`;
+  const diffs = [{ path: 'b.ts', change: 'modified', form, added, removed: 1, diff }];
+  const other = call('Edit', { file_path: 'b.ts' }, 'tool.completed', { result: { diffs } });
+  expect(describeWork(play(replace('a.ts', 'a', 'b'), other).activity)).toEqual([expected]);
 });
 
 it('an edit needs a count once it has ended, and a single one is counted without its Events', () => {
   const activity = emptyActivity(SOURCE, 's');
-  const events = toEvents([edit('a.ts')]);
+  const events = toEvents([replace('a.ts', 'a', 'b')]);
   const end = events.findIndex(({ type }) => type === 'tool.completed');
   for (const event of events.slice(0, end)) addEvent(activity, event);
   expect(needsCount(activity)).toBe(false);

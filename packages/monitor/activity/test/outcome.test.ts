@@ -141,6 +141,10 @@ it.for<Given>([['tool.requested'], ['run.finished', { summary: 'Done.' }]])(
       '/skill:tidy the cart',
     ];
     expect(commands.map(titleOf)).toEqual(commands);
+    expect(['/skill:tidy\n\nthe cart', '$tidy\nthe cart'].map(titleOf)).toEqual([
+      '/skill:tidy the cart',
+      '$tidy the cart',
+    ]);
     expect(['/compact', '! ls'].map(titleOf)).toEqual(['Commit', 'Commit']);
   },
 );

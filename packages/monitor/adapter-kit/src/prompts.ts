@@ -18,10 +18,14 @@ const EDITOR_START = new RegExp(String.raw`^\s*<(?:${EDITOR_TAGS})>`);
 const REMINDER_END = new RegExp(`</(${REMINDER_TAGS})>$`);
 const MAX_TAG_CHARS = 30;
 /** Such as `<task-notification>` and `<system_notification>`. */
-const NOTICE_START = /^\s*<([a-z]{1,20}[-_]notification|teammate-message)(?: [^>]{0,1000})?>/;
+const NOTICE_START =
+  /^\s*<([a-z]{1,20}[-_]notification|(?:teammate|cross-session)-message)(?: [^>]{0,1000})?>/;
+/** Claude Code puts this line before a message from another session. */
+const PEER_INTRODUCTION =
+  /^(?:Another Claude|A peer) session sent a message(?: while you were working)?:\n/;
 
 /** pi expands `/skill:name` to the skill's text. */
-const SKILL = /^<skill name="([^"]{1,200})"[^>]*>\n[^]*\n<\/skill>/;
+const SKILL = /^<skill name="([^"]{1,200})"[^>]*>\n[^]*\n<\/skill>\s*/;
 /** Gemini CLI and Qwen Code append any files that a prompt mentions with `@`. */
 const REFERENCED_FILES = '\n--- Content from referenced files ---';
 
@@ -40,7 +44,9 @@ const REQUEST_HEADING = '\n## My request for Codex:';
  */
 export function promptEvent(text: string | undefined): HookEvent {
   if (text === undefined) return { type: 'run.started', data: { trigger: 'user' } };
-  const summary = findNotice(stripLeadingTags(text));
+  const body = stripLeadingTags(text);
+  if (PEER_INTRODUCTION.test(body)) return peerEvent(body.replace(PEER_INTRODUCTION, ''));
+  const summary = findNotice(body);
   if (summary !== undefined) return noticeEvent(summary);
   const prompt = extractUserText(text);
   const isReminder = prompt === '' && CONTEXT_START.test(text) && !EDITOR_START.test(text);
@@ -92,9 +98,14 @@ export function noticeEvent(text = ''): HookEvent {
   return { type: 'run.started', data: { trigger: 'agent', prompt } };
 }
 
+function peerEvent(text: string): HookEvent {
+  const prompt = ['Message from another session', findNotice(text)].filter(Boolean).join(': ');
+  return { type: 'run.started', data: { trigger: 'agent', prompt } };
+}
+
 function extractUserText(text: string): string {
   const [request = ''] = stripContextHeadings(stripLeadingTags(text)).split(REFERENCED_FILES, 1);
-  const userText = stripTrailingTags(request).replace(PASTE_TAG, '').replace(SKILL, '/skill:$1');
+  const userText = stripTrailingTags(request).replace(PASTE_TAG, '').replace(SKILL, '/skill:$1 ');
   return userText === text ? text : userText.trim();
 }
 

@@ -44,7 +44,7 @@ it.each([
   ['Fix it.\n\n<environment_details>\nOpen tabs\n</environment_details>\n', 'Fix it.'],
   ['\n# Files mentioned by the user:\n\n## a.png\n\n## My request for Codex:\nFix it.', 'Fix it.'],
   ['Fix @a.ts\n--- Content from referenced files ---\nconst a = 1;', 'Fix @a.ts'],
-  ['<skill name="tax" location="/a">\nRound last.\n</skill>\n\nFix it.', '/skill:tax\n\nFix it.'],
+  ['<skill name="tax" location="/a">\nRound last.\n</skill>\n\nFix it.', '/skill:tax Fix it.'],
   [OPENED, ''],
 ])('a prompt has only the words of the person: %j', (text, prompt) => {
   expect(promptEvent(text).data).toEqual({ trigger: 'user', prompt });

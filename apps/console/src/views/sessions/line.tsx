@@ -10,7 +10,7 @@ import { Icon } from '../../ui/icon.js';
 import * as icons from '../../ui/icons.js';
 import { Agent, ProjectLabel } from '../../ui/labels.js';
 import { getDisplayState, getTone, type State, STATE_NAMES, StateMark } from '../../ui/marks.js';
-import { LineCounts, Tests } from '../../ui/work.js';
+import { ChangeSize, Tests } from '../../ui/work.js';
 import type { Selection } from './selection.js';
 
 /** States that are shown as just an icon, without a label. */
@@ -27,8 +27,7 @@ const CELLS = {
       </>
     ),
   tested: (session) => session.tests !== null && <Tests {...session} />,
-  changed: (session) =>
-    [session.linesAdded, session.linesRemoved].some(Boolean) && <LineCounts {...session} />,
+  changed: (session) => session.changedFiles > 0 && <ChangeSize {...session} />,
   'by-agent': ({ agent }) => <Agent agent={agent} />,
   cost: ({ cost }) => !!cost?.usd && formatCost(cost),
 } satisfies Record<string, (session: Session) => ComponentChildren>;

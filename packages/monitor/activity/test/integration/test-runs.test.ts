@@ -466,7 +466,7 @@ it('an edit after the last run makes its result stale, for the session and for t
     edit('b.ts'),
   );
   expect(turns.map(describeTests)).toEqual(['3 passed', 'not retested', undefined]);
-  expect(describeWork(activity)).toEqual(['not retested', '2 files +3 −3']);
+  expect(describeWork(activity)).toEqual(['not retested', '2 files']);
 });
 
 it('a failed edit, a scratch file and a denied run leave the result alone', () => {

@@ -7,6 +7,21 @@ export function isTitle({ type }: JsonObject): boolean {
   return type === 'custom-title' || type === 'ai-title';
 }
 
+/** A session's title. `number` counts renames. */
+export interface Title {
+  readonly name: string;
+  readonly isCustom: boolean;
+  readonly number: number;
+}
+
+/** Titles are written repeatedly, and a custom one takes precedence. */
+export function updateTitle(title: Title | undefined, line: JsonObject): Title | undefined {
+  const name = firstString(line, 'customTitle', 'aiTitle');
+  const isCustom = line.type === 'custom-title';
+  if (name === undefined || (title?.isCustom === true && !isCustom)) return title;
+  return { name, isCustom, number: (title?.number ?? 0) + Number(name !== title?.name) };
+}
+
 /** Returns who denied a call before it ran and why, given the line with its result. */
 export function findLineDenial(line: JsonObject, result = ''): Denial | undefined {
   if (line.toolDenialKind === 'permission-rule') return toRuleDenial(result);
@@ -89,11 +104,13 @@ function parseInput(line: JsonObject, content: unknown, text: string | undefined
   return LOCAL_TEXT.test(text) ? 'output' : { kind, prompt: text };
 }
 
+export const PLAN_INTRODUCTION = 'Implement the following plan:';
+
 /** Avoids the line's own text, which also tells the model where the previous transcript is. */
 function toPlanPrompt(line: JsonObject): string {
   const parts = [firstString(line, 'planContent'), firstString(line, 'planFeedback')];
   const texts = parts.flatMap((part) => part?.trim() ?? []);
-  return ['Implement the following plan:', ...texts].join('\n\n');
+  return [PLAN_INTRODUCTION, ...texts].join('\n\n');
 }
 
 /** Reconstructs a slash or shell command as the user typed it. */

@@ -6,7 +6,6 @@ import {
   findTaskExit,
   firstString,
   hasText,
-  type HookEvent,
   messageEvent,
   messageText,
   modelEvent,
@@ -15,10 +14,8 @@ import {
   own,
   ownCount,
   ownString,
-  permissionAnswer,
   rewindEvent,
   type StepParts,
-  type ToolCall,
   type TranscriptStep,
   transcriptStep,
   TurnStarts,
@@ -26,73 +23,30 @@ import {
   withExit,
 } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
-import { BoundedMap, isObject } from '@aepkit/utils';
+import { isObject } from '@aepkit/utils';
 
-import { AGENT, PLAN_TOOL } from './adapter.js';
+import { AGENT } from './adapter.js';
+import { type ClosedPlan, ToolCalls } from './transcript-calls.js';
 import {
   findAddedPrompt,
-  findInputError,
-  findLineDenial,
   findParent,
-  findSubagentId,
   parseUserLine,
-  type UserInput,
+  type Title,
+  updateTitle,
 } from './transcript-line.js';
 import { findReport, findThinking } from './transcript-messages.js';
-import { TokenCounter } from './transcript-tokens.js';
+import {
+  BATCH_MS,
+  createPrompt,
+  isSamePrompt,
+  isUnannounced,
+  type Prompt,
+  toEndId,
+} from './transcript-prompts.js';
+import { TokenCounter, withUniqueId } from './transcript-tokens.js';
 
-const MAX_OPEN_CALLS = 1000;
-/** Prompts that start a turn together are written within this interval. */
-const BATCH_MS = 250;
 /** How soon the agent leaves the session after a plan is approved with "clear context". */
 const HANDOVER_MS = 3000;
-
-interface Prompt extends UserInput {
-  readonly uuid: string;
-  readonly time: number;
-  readonly run: string;
-  readonly cwd: string | undefined;
-  readonly branch: string | undefined;
-  /** Whether it was written before the previous turn's end, as a queued prompt is after Esc. */
-  readonly isEarly: boolean;
-  /** Whether the agent gave the turn an id. Versions before 2.1 don't. */
-  readonly isNamed: boolean;
-}
-
-interface ResultContext {
-  readonly line: JsonObject;
-  /** The result as a hook would report it, if the line includes it. */
-  readonly response: unknown;
-  readonly time: number;
-}
-
-function createPrompt(input: UserInput, line: JsonObject, time: number): Prompt {
-  const uuid = firstString(line, 'uuid') ?? '';
-  const name = firstString(line, 'promptId');
-  return {
-    ...input,
-    uuid,
-    time,
-    run: name ?? uuid,
-    isNamed: name !== undefined,
-    isEarly: false,
-    cwd: firstString(line, 'cwd'),
-    branch: firstString(line, 'gitBranch'),
-  };
-}
-
-/**
- * Returns whether two lines belong to one prompt. Prompts that were queued together form one turn,
- * and version 2.0 writes a line per content block when it copies a session.
- */
-function isSamePrompt(first: Prompt, next: Prompt): boolean {
-  if (first.kind !== next.kind || Math.abs(next.time - first.time) >= BATCH_MS) return false;
-  return next.kind === 'queued' || (next.kind === 'prompt' && !next.isNamed);
-}
-
-function isUnannounced({ kind }: Prompt): boolean {
-  return kind === 'queued' || kind === 'shell' || kind === 'plan';
-}
 
 /**
  * Converts one Claude Code session's transcript lines to the equivalent hook calls. Subagent lines
@@ -110,6 +64,7 @@ export class TranscriptSession {
   #model: string | undefined;
   /** Id of the latest turn. */
   #run: string | undefined;
+  #endId = '';
   /** `failed` means that an API error ended the turn, but a retry can still reopen it. */
   #state: 'idle' | 'open' | 'failed' = 'idle';
   /**
@@ -124,25 +79,21 @@ export class TranscriptSession {
   #command: Prompt | undefined;
   /** The agent's latest text, buffered because it may turn out to be the answer. */
   #lastMessage: { readonly id: string; readonly time: number; readonly text: string } | undefined;
-  /** In-flight calls, by id. */
-  readonly #calls = new BoundedMap<ToolCall>(MAX_OPEN_CALLS);
+  readonly #calls = new ToolCalls(
+    (hook, parts) => this.#step(hook, parts),
+    (plan) => {
+      this.#closedPlan = plan;
+    },
+  );
   readonly #tokens = new TokenCounter((parts) => this.#step('Answer', parts));
   /** Counts the subagent responses that `progress` lines repeat. */
   readonly #progressTokens = new TokenCounter((parts) => this.#step('Answer', parts));
   /** Time of the latest line. */
   #time = 0;
-  /** `number` counts renames. */
-  #title:
-    { readonly name: string; readonly isCustom: boolean; readonly number: number } | undefined;
+  #title: Title | undefined;
   /** Whether the latest turn has finished, so that only a hook can make the agent continue. */
   #hasStopped = false;
-  /**
-   * Esc at a plan and "Yes, clear context" write identical lines, so we hold both interpretations:
-   * `denied` if the session continues, and `left`, which claims no decision, if it ends right away.
-   */
-  #closedPlan:
-    | { readonly time: number; readonly denied: TranscriptStep[]; readonly left: TranscriptStep[] }
-    | undefined;
+  #closedPlan: ClosedPlan | undefined;
 
   constructor(session: string) {
     this.#session = session;
@@ -180,7 +131,13 @@ export class TranscriptSession {
     if (type === 'progress') return this.#readProgress(line.data, time);
     if (type === 'queue-operation') return this.#readQueue(line, time);
     if (!isObject(message) || typeof uuid !== 'string') return undefined;
-    if (type === 'assistant') return this.#readResponse(line, message, time);
+    if (type === 'assistant') {
+      return this.#readResponse(
+        line,
+        withUniqueId(message, line, this.#pendingPrompt?.run ?? this.#run),
+        time,
+      );
+    }
     if (type !== 'user') return undefined;
 
     // A subagent's prompt doesn't start a turn, but says which turn it belongs to.
@@ -189,7 +146,7 @@ export class TranscriptSession {
     if (results.length > 0) {
       // A line has only one `toolUseResult`, so it's ambiguous if there are several results.
       const response = results.length === 1 ? line.toolUseResult : undefined;
-      return results.flatMap((result) => this.#readResult(result, { line, response, time }));
+      return results.flatMap((result) => this.#calls.end(result, { line, response, time }));
     }
     return line.isSidechain === true ? [] : this.#readUser(line, time);
   }
@@ -203,15 +160,11 @@ export class TranscriptSession {
     return this.#isStarted ? [...heldSteps, ...steps] : [];
   }
 
-  /** Reports a changed title. Titles are written repeatedly, and a custom one takes precedence. */
+  /** Reports a changed title. */
   readTitle(line: JsonObject): readonly TranscriptStep[] {
-    const name = firstString(line, 'customTitle', 'aiTitle');
-    const isCustom = line.type === 'custom-title';
-    const previousTitle = this.#title;
-    if (name === undefined || (previousTitle?.isCustom === true && !isCustom)) return [];
-    const isNew = name !== previousTitle?.name;
-    this.#title = { name, isCustom, number: (previousTitle?.number ?? 0) + Number(isNew) };
-    return isNew && this.#isStarted ? this.#reportTitle() : [];
+    const previous = this.#title;
+    this.#title = updateTitle(previous, line);
+    return this.#title?.number !== previous?.number && this.#isStarted ? this.#reportTitle() : [];
   }
 
   #reportTitle(): readonly TranscriptStep[] {
@@ -290,7 +243,7 @@ export class TranscriptSession {
     if (this.#state !== 'open') return steps;
     this.#state = 'idle';
     const event = { type: 'run.cancelled', data: { by: 'user' } } as const;
-    return [...steps, this.#step('Interrupt', { id: `end ${String(this.#run)}`, time, event })];
+    return [...steps, this.#step('Interrupt', { id: this.#endId, time, event })];
   }
 
   #readUser(line: JsonObject, time: number): readonly TranscriptStep[] {
@@ -362,6 +315,7 @@ export class TranscriptSession {
     this.#isStarted = true;
     this.#hasStopped = false;
     this.#run = run;
+    this.#endId = toEndId(prompt);
     this.#state = 'open';
     return [...steps, this.#reportPrompt(prompt), ...this.#changeBranch(prompt)];
   }
@@ -395,7 +349,7 @@ export class TranscriptSession {
     const blocks = objects(message.content);
     const text = messageText(message.content);
     if (line.isSidechain === true) {
-      return [...this.#tokens.read(message, time), ...this.#startToolCalls(blocks, line, time)];
+      return [...this.#tokens.read(message, time), ...this.#calls.start(blocks, line, time)];
     }
     if (this.#isCopiedResponse(line, time)) return this.#skipCopy(message);
     if (line.isApiErrorMessage === true) {
@@ -406,7 +360,7 @@ export class TranscriptSession {
         ...this.#reportLastMessage(),
       ];
       this.#state = 'failed';
-      const id = `end ${String(this.#run)}`;
+      const id = this.#endId;
       const members = { error: firstString(line, 'error'), error_details: text };
       return [...steps, this.#step('StopFailure', { id, time, members })];
     }
@@ -422,7 +376,7 @@ export class TranscriptSession {
       ...this.#tokens.flush(message.id),
       ...this.#tokens.read(message, time),
       ...this.#readMessages(line, message, time),
-      ...this.#startToolCalls(blocks, line, time),
+      ...this.#calls.start(blocks, line, time),
     ];
 
     // A response can span several lines. Wait for the text, which becomes the summary.
@@ -482,59 +436,6 @@ export class TranscriptSession {
     return requestId === undefined && (this.#isCopy || this.#pendingPrompt?.time === time);
   }
 
-  #startToolCalls(
-    blocks: readonly JsonObject[],
-    line: JsonObject,
-    time: number,
-  ): readonly TranscriptStep[] {
-    return blocks.flatMap(({ type, id, name, input }) => {
-      if (type !== 'tool_use' || typeof id !== 'string' || typeof name !== 'string') return [];
-      // Only file tools need their input again with the result, and it costs a scan for secrets.
-      const isFileTool = firstString(input, 'file_path', 'notebook_path', 'path') !== undefined;
-      this.#calls.set(id, { name, call: id, input: isFileTool ? (input ?? null) : null });
-      const call = { tool_name: name, tool_use_id: id, tool_input: input ?? null };
-      const members = { ...call, agent_id: findSubagentId(line) };
-      return [this.#step('PreToolUse', { id: `call ${id}`, time, members })];
-    });
-  }
-
-  #readResult(
-    { tool_use_id: id, content, is_error }: JsonObject,
-    { line, response, time }: ResultContext,
-  ): readonly TranscriptStep[] {
-    const tool = typeof id === 'string' ? this.#calls.get(id) : undefined;
-    if (typeof id !== 'string' || tool === undefined) return [];
-    this.#calls.delete(id);
-    const step = (hook: string, members: object, event?: HookEvent): TranscriptStep[] => [
-      this.#step(hook, {
-        id: `result ${id}`,
-        time,
-        event,
-        members: { ...members, agent_id: findSubagentId(line) },
-      }),
-    ];
-    const endWithoutResult = () => step('PostToolBatch', { tool_calls: [{ tool_use_id: id }] });
-    const denial = findLineDenial(line, messageText(content));
-    if (denial !== undefined) {
-      const steps = step('PermissionReply', {}, permissionAnswer(tool, 'deny', denial));
-      if (tool.name !== PLAN_TOOL || denial.reason !== undefined) return steps;
-      this.#closedPlan = { time, denied: steps, left: endWithoutResult() };
-      return [];
-    }
-    // Esc during a call looks the same as a denial, so just report that it ended, as hooks do.
-    if (line.toolDenialKind !== undefined || response === 'User rejected tool use') {
-      return endWithoutResult();
-    }
-    const call = { tool_name: tool.name, tool_use_id: id, tool_input: tool.input };
-    if (is_error !== true) {
-      return step('PostToolUse', { ...call, tool_response: response ?? content ?? null });
-    }
-    const error = messageText(content);
-    const message = findInputError(error);
-    if (message === undefined) return step('PostToolUseFailure', { ...call, error });
-    return step('InvalidCall', call, { type: 'tool.failed', tool, data: { error: { message } } });
-  }
-
   /**
    * Finishes the open turn. If a tool call came last, the turn was cut off, and the next prompt
    * cancels it.
@@ -549,7 +450,7 @@ export class TranscriptSession {
     this.#hasStopped = true;
     this.#lastMessage = undefined;
 
-    const id = `end ${String(this.#run)}${isRepeated ? ` ${last.time}` : ''}`;
+    const id = isRepeated ? `${this.#endId} ${last.time}` : this.#endId;
     const members = { last_assistant_message: last.text, stop_hook_active: isRepeated };
     return [...steps, this.#step('Stop', { id, time: last.time, members })];
   }

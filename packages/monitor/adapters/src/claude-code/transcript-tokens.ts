@@ -17,6 +17,8 @@ import { withCachedInput } from '../shared.js';
 import { AGENT } from './adapter.js';
 
 const MAX_OPEN_RESPONSES = 1000;
+/** A generated message id is longer than this. */
+const MAX_FIXED_ID_CHARS = 16;
 /** Types of `usage.iterations` that are billed on top of `usage` itself. */
 const EXTRA_ITERATIONS: readonly unknown[] = ['advisor_message', 'compaction'];
 
@@ -105,6 +107,17 @@ export class TokenCounter {
     this.#sums.add(response.billed);
     return [response.step];
   }
+}
+
+/**
+ * Some gateways give every response the same id, and no request id. Within a turn, the size of the
+ * input tells them apart.
+ */
+export function withUniqueId(message: JsonObject, line: JsonObject, run = ''): JsonObject {
+  const id = firstString(message, 'id');
+  if (line.requestId !== undefined || id === undefined || id.length > MAX_FIXED_ID_CHARS)
+    return message;
+  return { ...message, id: `${id} ${run} ${readCounts(message.usage).input}` };
 }
 
 /** Returns the usage for each model that a response bills. */

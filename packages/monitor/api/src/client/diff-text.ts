@@ -10,7 +10,7 @@ const NOTES: Readonly<Record<NonNullable<Diff['noDiff'] | Diff['caveat']>, strin
   'secret-file': "This kind of file holds secrets, so its lines aren't stored.",
   overwritten: "The agent wrote the whole file, and didn't report what it replaced, if anything.",
   excerpt: 'The agent reported only this text, which may begin or end in the middle of a line.',
-  'every-match': "The agent replaced every occurrence of this text. It's shown and counted once.",
+  'every-match': "The agent replaced every occurrence of this text. It's shown once.",
   dedented: 'The agent may have left out indentation that these lines share.',
   incomplete: 'Some lines are missing, because of a size limit or redaction.',
 };

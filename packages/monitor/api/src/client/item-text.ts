@@ -4,6 +4,7 @@ import {
   describeWork,
   findToolAction,
   formatDuration,
+  formatLineCounts,
   nameTool,
   OUTCOME_NAMES,
 } from '@aepkit/activity';
@@ -104,7 +105,7 @@ function describeCalls(
 }
 
 function describeEdits(item: ItemOf<'edits'>, style: LineStyle): string {
-  const { files, fileCount, linesAdded, linesRemoved } = item;
+  const { files, fileCount } = item;
   const list = listNames(
     files.map(({ name }) => name),
     fileCount,
@@ -113,7 +114,9 @@ function describeEdits(item: ItemOf<'edits'>, style: LineStyle): string {
   const areAll = (kind: string): boolean =>
     files.length === fileCount && files.every(({ change }) => change === kind);
   const verb = EDIT_VERBS.find(([kind]) => areAll(kind))?.[1] ?? 'Edited';
-  return `${verb} ${list ?? formatCount(fileCount, 'file')} (+${linesAdded} −${linesRemoved})`;
+  const text = `${verb} ${list ?? formatCount(fileCount, 'file')}`;
+  const counts = formatLineCounts(item);
+  return counts === undefined ? text : `${text} (${counts})`;
 }
 
 function describeCall({ call, count, request }: ItemOf<'call'>, style: LineStyle): string {

@@ -41,7 +41,7 @@ interface FileProps {
 
 /** Loads a file's diff when it comes near the viewport, unless it's folded. */
 function useDiffs({ scope, until, file }: FileProps, hasComments: boolean) {
-  const size = file.linesAdded + file.linesRemoved;
+  const size = (file.linesAdded ?? 0) + (file.linesRemoved ?? 0);
   const isFolded = !hasComments && (size > FOLD_LINES || LOCKFILE.test(file.name ?? ''));
   const [lineLimit, setLineLimit] = useState(isFolded ? 0 : PAGE_LINES);
   const { ref, isNear } = useNearViewport();
@@ -70,6 +70,7 @@ export function FileSection(props: FileProps) {
   const anchors = comments.map((comment) => ({ comment, range: locateQuote(comment, diffs) }));
   const isLoading = !loadedFile && lineLimit > 0 && loaded.error === undefined;
   const missingLines = sum(loadedFile?.diffs.map(countMissingLines) ?? []);
+  const foldedLines = size === 0 ? 'the diff' : formatCount(size, 'line');
   const renderDiff = (part: number) => (
     <CommentedDiff
       review={review}
@@ -101,8 +102,7 @@ export function FileSection(props: FileProps) {
       <Failure what="this diff" {...loaded} />
       {(lineLimit === 0 || (missingLines > 0 && lineLimit < MAX_LINES)) && (
         <Button variant="ghost" onClick={showMore}>
-          Show{' '}
-          {lineLimit === 0 ? formatCount(size, 'line') : formatCount(missingLines, 'more line')}
+          Show {lineLimit === 0 ? foldedLines : formatCount(missingLines, 'more line')}
         </Button>
       )}
     </section>

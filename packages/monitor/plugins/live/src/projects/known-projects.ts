@@ -1,17 +1,10 @@
 // Infers the project of a folder that no longer exists, from the projects of other sessions.
-import { type Checkout, guessProject, isProjectNamed } from '@aepkit/activity';
+import { type Checkout, guessProject, isProjectNamed, SHARED_WORKTREES } from '@aepkit/activity';
 import { toRemoteName } from '@aepkit/adapter-kit';
 import { expandPath, isInFolder } from '@aepkit/config/folders';
 import { findProject, listWorktrees, readRemotes } from '@aepkit/installation/repository';
 
 const MAX_FOLDERS = 10_000;
-
-/**
- * Where agents keep the worktrees of all repositories, such as `~/.codex/worktrees/1a2b/shop` and
- * `~/.cursor/worktrees/shop/1a2b`. One of the two folders is named after the repository.
- */
-const SHARED_WORKTREES =
-  /^.*[\\/](?:(?:\.\w+-)?worktrees?|conductor[\\/]workspaces)[\\/]([^\\/]+)[\\/]([^\\/]+)/;
 
 /** A deleted folder, and the Git remote that its session reported. */
 export interface LostFolder {
@@ -47,7 +40,7 @@ export class KnownProjects {
       if (worktree !== project && isInFolder(folder, worktree)) return { project, worktree };
     }
 
-    const [worktree = guessProject(folder).worktree, ...names] =
+    const [worktree = guessProject(folder).worktree, , ...names] =
       SHARED_WORKTREES.exec(folder) ?? [];
     const repos = [...this.#repositories];
     // Some agents report a remote without its host.

@@ -6,6 +6,7 @@ import {
   groupByFile,
   type Hunk,
   shortenPaths,
+  NO_COUNTS,
   sumLines,
 } from '@aepkit/activity';
 import type { Diff, EditedFile } from '@aepkit/api';
@@ -24,7 +25,7 @@ const CAVEATS: Readonly<Partial<Record<DiffForm, Diff['caveat']>>> = {
   cut: 'incomplete',
 };
 
-/** Totals edits by file, in order of first edit. */
+/** Groups edits by file, in order of first edit. */
 export function sumByFile(edits: readonly Edit[], folder: string | null): EditedFile[] {
   const files = groupByFile(edits);
   // Edits that only create and delete a file still need a name.
@@ -39,7 +40,9 @@ export function sumFile(file: FileHistory<Edit>, folder: string | null): EditedF
     name: shortenPaths(path, folder),
     oldName: oldPath && shortenPaths(oldPath, folder),
   };
-  return { path, ...names, change, ...sumLines(edits), edits: edits.length };
+  // A later edit can change the lines of an earlier one, so their counts don't add up.
+  const counts = edits.length === 1 ? sumLines(edits) : NO_COUNTS;
+  return { path, ...names, change, ...counts, edits: edits.length };
 }
 
 export function countChars({ hunks }: Pick<Diff, 'hunks'>): number {

@@ -1,0 +1,99 @@
+// Converts a Claude Code transcript's tool calls and their results.
+import {
+  firstString,
+  type HookEvent,
+  messageText,
+  permissionAnswer,
+  type StepParts,
+  type ToolCall,
+  type TranscriptStep,
+} from '@aepkit/adapter-kit';
+import type { JsonObject } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
+
+import { PLAN_TOOL } from './adapter.js';
+import { findInputError, findLineDenial, findSubagentId } from './transcript-line.js';
+
+const MAX_OPEN_CALLS = 1000;
+
+interface ResultContext {
+  readonly line: JsonObject;
+  /** The result as a hook would report it, if the line includes it. */
+  readonly response: unknown;
+  readonly time: number;
+}
+
+/**
+ * Esc at a plan and "Yes, clear context" write identical lines, so we hold both interpretations:
+ * `denied` if the session continues, and `left`, which claims no decision, if it ends right away.
+ */
+export interface ClosedPlan {
+  readonly time: number;
+  readonly denied: TranscriptStep[];
+  readonly left: TranscriptStep[];
+}
+
+type CreateStep = (hook: string, parts: StepParts) => TranscriptStep;
+
+/** Tracks one session's calls within one file. */
+export class ToolCalls {
+  /** In-flight calls, by id. */
+  readonly #calls = new BoundedMap<ToolCall>(MAX_OPEN_CALLS);
+  readonly #step: CreateStep;
+  readonly #onClosedPlan: (plan: ClosedPlan) => void;
+
+  /** @param step creates a step in the session's current turn */
+  constructor(step: CreateStep, onClosedPlan: (plan: ClosedPlan) => void) {
+    this.#step = step;
+    this.#onClosedPlan = onClosedPlan;
+  }
+
+  start(blocks: readonly JsonObject[], line: JsonObject, time: number): readonly TranscriptStep[] {
+    return blocks.flatMap(({ type, id, name, input }) => {
+      if (type !== 'tool_use' || typeof id !== 'string' || typeof name !== 'string') return [];
+      // Only file tools need their input again with the result, and it costs a scan for secrets.
+      const isFileTool = firstString(input, 'file_path', 'notebook_path', 'path') !== undefined;
+      this.#calls.set(id, { name, call: id, input: isFileTool ? (input ?? null) : null });
+      const call = { tool_name: name, tool_use_id: id, tool_input: input ?? null };
+      const members = { ...call, agent_id: findSubagentId(line) };
+      return [this.#step('PreToolUse', { id: `call ${id}`, time, members })];
+    });
+  }
+
+  end(
+    { tool_use_id: id, content, is_error }: JsonObject,
+    { line, response, time }: ResultContext,
+  ): readonly TranscriptStep[] {
+    const tool = typeof id === 'string' ? this.#calls.get(id) : undefined;
+    if (typeof id !== 'string' || tool === undefined) return [];
+    this.#calls.delete(id);
+    const step = (hook: string, members: object, event?: HookEvent): TranscriptStep[] => [
+      this.#step(hook, {
+        id: `result ${id}`,
+        time,
+        event,
+        members: { ...members, agent_id: findSubagentId(line) },
+      }),
+    ];
+    const endWithoutResult = () => step('PostToolBatch', { tool_calls: [{ tool_use_id: id }] });
+    const denial = findLineDenial(line, messageText(content));
+    if (denial !== undefined) {
+      const steps = step('PermissionReply', {}, permissionAnswer(tool, 'deny', denial));
+      if (tool.name !== PLAN_TOOL || denial.reason !== undefined) return steps;
+      this.#onClosedPlan({ time, denied: steps, left: endWithoutResult() });
+      return [];
+    }
+    // Esc during a call looks the same as a denial, so just report that it ended, as hooks do.
+    if (line.toolDenialKind !== undefined || response === 'User rejected tool use') {
+      return endWithoutResult();
+    }
+    const call = { tool_name: tool.name, tool_use_id: id, tool_input: tool.input };
+    if (is_error !== true) {
+      return step('PostToolUse', { ...call, tool_response: response ?? content ?? null });
+    }
+    const error = messageText(content);
+    const message = findInputError(error);
+    if (message === undefined) return step('PostToolUseFailure', { ...call, error });
+    return step('InvalidCall', call, { type: 'tool.failed', tool, data: { error: { message } } });
+  }
+}
