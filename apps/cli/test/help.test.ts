@@ -23,14 +23,13 @@ it('docs/reference/settings.md has every setting with its default, and no others
     'utf8',
   );
   /** A default that's described in words, such as a folder per user, isn't compared. */
-  const describeRows = (text: string, defaultColumn: number): string[] =>
-    (text.match(/^\| `[a-z-]+` +\|.*/gm) ?? [])
-      .map((row) => row.split(/(?<!\\)\|/))
-      .map((cells) => `${cells[1]?.trim()} ${/`.*`/.exec(cells[defaultColumn] ?? '')?.[0] ?? ''}`)
-      .sort();
-  const settings = describeRows(await output('config', 'list'), 4);
-  expect(settings).toContain('`port` `8787`');
-  expect(describeRows(page, 2)).toEqual(settings);
+  const listed = (await output('config', 'list')).match(/(?<=^ {2})[a-z-]+(?: = .*?(?= {3}))?/gm);
+  const documented = (page.match(/^\| `[a-z-]+` +\|.*/gm) ?? []).map((row) => {
+    const [, key = '', value = ''] = row.split(/(?<!\\)\|/);
+    return [key, value].flatMap((cell) => /`(.*)`/.exec(cell)?.[1] ?? []).join(' = ');
+  });
+  expect(listed).toContain('port = 8787');
+  expect(documented.sort()).toEqual(listed?.sort());
 });
 
 describe('help', () => {

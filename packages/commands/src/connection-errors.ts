@@ -72,11 +72,12 @@ const ADVICE: Readonly<Record<number, string>> = {
   403: 'If AEP_TOKEN is set, check its scopes, or unset it to use the owner token',
 };
 
-/** Returns the message for an error response with a JSON body. */
+/** Returns an error response's own explanation. Its status and code are for programs. */
 export function describeResponse(url: string, status: number, body: unknown): string {
-  const parts = ['error', 'detail'].flatMap((name) => ownString(body, name) ?? []);
-  const detail = parts.length === 0 ? 'check that this is a collector' : parts.join(': ');
+  const code = ownString(body, 'error');
+  if (code === undefined) return `${url} responded with ${status}. Check that this is a collector`;
+  const detail = ownString(body, 'detail') || `${url} refused this (${code})`;
   // This error names its own remedy, which has nothing to do with AEP_TOKEN.
-  const advice = ownString(body, 'error') === 'proof-needed' ? undefined : ADVICE[status];
-  return `${url} responded with ${status}: ${detail}${advice === undefined ? '' : `. ${advice}`}`;
+  const advice = code === 'proof-needed' ? undefined : ADVICE[status];
+  return advice === undefined ? detail : `${detail}. ${advice}`;
 }

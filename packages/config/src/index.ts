@@ -1,6 +1,6 @@
 export { changeSettings, saveSettings, type SettingChanges } from './change-settings.js';
 export { ConfigError, type ConfigErrorCode, type ConfigOrigin } from './errors.js';
-export { describeSettings, flagHelp, flagUsage, settingsTable } from './reference.js';
+export { describeSettings, flagHelp, flagUsage, settingsList } from './reference.js';
 export { type Resolved, resolveSettings, type Sources } from './resolve.js';
 export {
   boolean,

@@ -1,24 +1,31 @@
 import type { Resolved } from './resolve.js';
 import { type Setting, type Settings, variableName } from './setting.js';
 
-/** Renders a Markdown reference table for the settings. */
-export function settingsTable(settings: Settings): string {
-  const rows = Object.entries(settings).map(([key, setting]) => {
-    const range = setting.range === undefined ? '' : ` ${withUnit(setting.range, setting)}.`;
-    const cells = [
-      `\`${key}\``,
-      setting.flag === false ? '' : `\`${flagUsage(key, setting)}\``,
-      `\`${variableName(key, setting)}\``,
-      defaultText(setting),
-      `${setting.help}${range}`,
+/** Documents settings for a terminal. Each has a line with its names and default, then its help. */
+export function settingsList(settings: Settings): string {
+  const entries = Object.entries(settings).map(([key, setting]) => {
+    const names = [
+      formatDefault(key, setting),
+      ...(setting.flag === false ? [] : [flagUsage(key, setting)]),
+      variableName(key, setting),
     ];
-    return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
+    const range = setting.range === undefined ? '' : ` ${withUnit(setting.range, setting)}.`;
+    return `  ${names.join('   ')}\n${wrapHelp(setting.help + range)}`;
   });
-  return [
-    '| File | Flag | Environment | Default | Meaning |',
-    '|---|---|---|---|---|',
-    ...rows,
-  ].join('\n');
+  return entries.join('\n');
+}
+
+/** Returns `port = 8787`, or `data (a folder per user)` for a default that's described in words. */
+function formatDefault(key: string, setting: Setting): string {
+  const text = defaultText(setting);
+  if (text === '') return key;
+  return setting.defaultText === undefined ? `${key} = ${text}` : `${key} (${text})`;
+}
+
+/** Indents a text, and wraps it at 80 columns. */
+function wrapHelp(text: string): string {
+  const lines = text.match(/\S.{0,73}(?= |$)|\S+/g) ?? [];
+  return lines.map((line) => `      ${line}`).join('\n');
 }
 
 /**
@@ -31,8 +38,7 @@ export function flagUsage(key: string, setting: Setting): string {
 
 /** Returns a flag's help text, including its default. */
 export function flagHelp(setting: Setting): string {
-  const valueText =
-    typeof setting.default === 'boolean' ? '' : defaultText(setting).replaceAll('`', '');
+  const valueText = typeof setting.default === 'boolean' ? '' : defaultText(setting);
   const help = setting.help.replace(/\.$/, '');
   return valueText === '' ? help : `${help} (default: ${withUnit(valueText, setting)})`;
 }
@@ -76,5 +82,5 @@ function defaultText(setting: Setting): string {
   if (setting.defaultText !== undefined) return setting.defaultText;
   const { default: value } = setting;
   if (value === undefined || (Array.isArray(value) && value.length === 0)) return '';
-  return `\`${String(value)}\``;
+  return String(value);
 }

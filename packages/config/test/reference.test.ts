@@ -1,17 +1,16 @@
 import { expect, it } from 'vitest';
 
-import { describeSettings, flagHelp, resolveSettings, settingsTable } from '../src/index.js';
+import { describeSettings, flagHelp, resolveSettings, settingsList } from '../src/index.js';
 import { collectorSettings } from './settings.js';
 
-it('the reference has a row for every setting with its names, default and range', () => {
-  const rows = settingsTable(collectorSettings).split('\n');
+it('the reference lists every setting with its names, default and range', () => {
+  const rows = settingsList(collectorSettings).split('\n');
   expect(rows).toEqual(
     expect.arrayContaining([
-      '| `heartbeat-ms` | `--heartbeat-ms <n>` | `AEP_HEARTBEAT_MS` | `15000` | A time. 1000 to 30000 ms. |',
-      expect.stringMatching(/^\| `token` \| {2}\| `AEP_TOKEN` \| {2}\| /),
-      expect.stringMatching(
-        /^\| `synchronous` \| `--synchronous <normal\\\|full>` \| `AEP_SYNCHRONOUS` \| `normal` \| /,
-      ),
+      '  heartbeat-ms = 15000   --heartbeat-ms <n>   AEP_HEARTBEAT_MS',
+      '      A time. 1000 to 30000 ms.',
+      '  token   AEP_TOKEN',
+      expect.stringMatching(/^ {2}data \(a folder per user\) /),
     ]),
   );
 });

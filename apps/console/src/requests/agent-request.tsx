@@ -114,7 +114,7 @@ function Answers({ request, preview, isBlocked, more }: AnswersProps) {
     const options = offeredOptions.filter(({ id }) => id === 'deny');
     return <Options options={options} isPlan={isPlan} more={isBlocked ? undefined : more} />;
   }
-  if (fields.length > 0) {
+  if (fields.length > 0 || (request.kind === 'form' && offeredOptions.length === 0)) {
     return (
       <Fields fields={fields} blocks={blocks} onSubmit={(values) => decide({ values })}>
         {offeredOptions.map(({ id, label }) => (

@@ -35,7 +35,7 @@ interface FieldsProps {
 export function Fields({ fields, blocks, onSubmit, children }: FieldsProps) {
   const [index, setIndex] = useState(0);
   const [isMissing, setMissing] = useState(false);
-  const isLast = index === fields.length - 1;
+  const isLast = index >= fields.length - 1;
   // Validate by hand, since `required` can't express "at least one checkbox" or "a choice or free
   // text".
   const submit = withValues((form) => {

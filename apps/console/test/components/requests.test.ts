@@ -417,6 +417,12 @@ describe('a form', () => {
     expect(pageText().includes(prompt.replace('claude-code ', ''))).toBe(isShown);
   });
 
+  it('a form without fields is answered without values', async ({ collector }) => {
+    await ask(withFields());
+    await click('Answer');
+    expect(decisions(collector)).toEqual([{ values: {} }]);
+  });
+
   it('a form asks one question at a time, sends checkboxes as booleans and lists, and leaves out empty fields', async ({
     collector,
   }) => {

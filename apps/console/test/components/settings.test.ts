@@ -51,6 +51,17 @@ const checkbox = (name: RegExp) => screen.getByRole<HTMLInputElement>('switch', 
 const radio = (name: RegExp) => screen.getByRole<HTMLInputElement>('radio', { name });
 
 describe('switches and fields', () => {
+  it('a field keeps its draft if saving fails', async ({ collector }) => {
+    withSettings(collector, { 'keep-days': buildSetting(7) });
+    collector.respond(SAVE, () => Promise.reject(new Error('offline')));
+    await showTab('privacy');
+    const field = screen.getByRole<HTMLInputElement>('textbox');
+    fireEvent.input(field, { target: { value: '30' } });
+    await settle();
+    await leaveField();
+    expect([field.value, alertText()]).toEqual(['30', expect.stringContaining('responding')]);
+  });
+
   it('a field shows the value in force, and is empty if that means off', async ({ collector }) => {
     withSettings(collector, { 'keep-days': buildSetting(7), 'keep-mb': buildSetting(0) });
     await showTab('privacy');

@@ -64,7 +64,11 @@ const HOSTILE: readonly Step[] = [
   say('7. Run `make`\n\n```js\nconst a = "</style><script>alert(1)</script>"; // b\n```'),
   ...call('Read', { file_path: '/shop/src/a.ts' }),
   ...call('Write', { file_path: '/shop/logo.png', content: '\u0089PNG\u0000\u0000' }),
-  ...call('Write', { file_path: '/shop/src/long.ts', content: 'line\n'.repeat(401) }),
+  ...call(
+    'Write',
+    { file_path: '/shop/src/long.ts', content: 'line\n'.repeat(401) },
+    { type: 'create' },
+  ),
   ...call('Edit', { file_path: '/shop/src/a.ts', old_string: 'a = 1', new_string: 'a = \u202e2' }),
   say(`| Name | Size |\n| - | -: |\n${'| row | 1 |\n'.repeat(10_000)}`),
   ['run.finished', { summary: 'x'.repeat(1_000_000) }],

@@ -180,8 +180,14 @@ function withCapture(event: AepEvent): AepEvent {
 
 /** Validates an Event, blaming the flag with the same name as the invalid attribute. */
 function toValidEvent(event: AepEvent): WireEvent {
-  const toUsageError = ({ path, message }: { path: string; message: string }) =>
-    new CliError(`${message}. Check --${/\w+/.exec(path)?.[0] ?? 'data'}`, EXIT.usage);
+  const toUsageError = ({ path, message }: { path: string; message: string }) => {
+    const flag = /\w+/.exec(path)?.[0] ?? 'data';
+    const problem = message.replace(/ \(AEP-[^()]*\)/, '').replace(/^\$\./, '');
+    return new CliError(
+      flag in event ? `${problem}. Check --${flag}` : `an Event of this type needs --${flag}`,
+      EXIT.usage,
+    );
+  };
   try {
     const wire = wireEvent(event);
     for (const issue of checkEmission(wire.event)) {

@@ -186,6 +186,12 @@ describe('usage', () => {
 });
 
 describe('emit --dry-run', () => {
+  it('emit names a flag that is missing', async () => {
+    await using home = await tempDir();
+    const { stderr } = await aepIn(home.path).run(['emit', '--type', 'run.started', '--dry-run']);
+    expect(stderr).toBe('aep: an Event of this type needs --session\n');
+  });
+
   it('emit names the path of an invalid member once', async () => {
     await using home = await tempDir();
     const { code, stderr } = await aepIn(home.path).run([
@@ -198,7 +204,7 @@ describe('emit --dry-run', () => {
     ]);
     expect([code, stderr]).toEqual([
       2,
-      'aep: $.type: is not a registered type of AEP 0.1. Check --type\n',
+      'aep: type: is not a registered type of AEP 0.1. Check --type\n',
     ]);
   });
 

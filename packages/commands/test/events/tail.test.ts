@@ -88,7 +88,7 @@ describe('tail', async () => {
       '--url',
       endpoint.url,
     ]);
-    expect([code, stdout, stderr]).toEqual([1, '', expect.stringContaining('invalid-filter')]);
+    expect([code, stdout, stderr]).toEqual([1, '', expect.stringContaining('seq')]);
   });
 });
 

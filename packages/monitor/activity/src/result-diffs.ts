@@ -36,11 +36,16 @@ export function findResultDiff(result: JsonValue | undefined): ResultDiff | unde
     return preferFiles(parseUnifiedDiff(fileDiff), before, readFileContent(display, 'newContent'));
   }
 
+  const content = readFileContent(result, 'content');
+  if (memberAt(result, 'type') === 'create' && content !== undefined) {
+    return { form: 'exact', hunks: compareFiles('', content) };
+  }
+
   const before = readFileContent(result, 'originalFile');
   const patch = readHunks(memberAt(result, 'structuredPatch'));
   if (before === undefined) return patch.hunks.length === 0 ? undefined : patch;
   // Claude Code's diff has spaces in place of leading tabs.
-  const after = readFileContent(result, 'content') ?? applyReplacement(before, result);
+  const after = content ?? applyReplacement(before, result);
   const isConfirmed = after !== undefined && agreesWith(patch.hunks, before, after);
   return preferFiles(patch, before, isConfirmed ? after : undefined);
 }

@@ -111,3 +111,10 @@ it.each([
 it("a request with an unknown rule isn't a guardrail's", () => {
   expect(readGuardrailReason({ brake: { rule: 'other' } })).toBeUndefined();
 });
+
+it.each([
+  [0, '$0.29+'],
+  [0.1, '~$0.29'],
+])('an incomplete cost of which %d is guessed has one mark: %s', (guessedUsd, text) => {
+  expect(formatCost({ usd: 0.29, guessedUsd, unpricedTokens: 5 })).toBe(text);
+});

@@ -285,7 +285,7 @@ it("a file that Claude Code's shell moves is one rename, and a last empty line c
   expect(
     readDiffs(claudeStory('Bash', { command: 'mv' }, { bashEditDiff: { files } })),
   ).toMatchObject([
-    { path: 'a', change: 'deleted', linesRemoved: 0 },
+    { path: 'a', change: 'deleted', linesRemoved: null },
     { path: 'b', from: 'a', linesAdded: 0 },
     { path: 'c', linesRemoved: 2 },
   ]);

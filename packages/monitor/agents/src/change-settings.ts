@@ -34,6 +34,8 @@ export interface SettingsTarget {
    * before installation. Return undefined to delete the file.
    */
   readonly stripEntries: (text: string, earlier: string) => string | undefined;
+  /** Removes rules that were added without a record, so that the original lacks them too. */
+  readonly stripRules?: (text: string) => string;
 }
 
 /**
@@ -56,7 +58,8 @@ export async function changeSettings(
   try {
     const before = await readSettings(file);
     const record = readRecord(backupFolder);
-    const original = recoverOriginal(target, before, record);
+    const withoutRules = before && (target.stripRules?.(before) ?? before);
+    const original = recoverOriginal(target, withoutRules, record);
     const after = edit(before, original);
     if (dryRun === true || after === before) return { file, before, after };
 

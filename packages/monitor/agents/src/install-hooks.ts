@@ -1,9 +1,10 @@
 import { MAX_PAUSE_S, type TerminalPrompt } from '@aepkit/adapter-kit';
-import { hookFolder } from '@aepkit/config/folders';
+import { dataFolder, hookFolder, privateFolders } from '@aepkit/config/folders';
 import type { Installation } from '@aepkit/installation';
 
 import { rememberAccount } from './accounts.js';
 import { changeSettings, type HookChange, type SettingsTarget } from './change-settings.js';
+import { removeItem } from './edit-json.js';
 import { HookError } from './errors.js';
 import { hookCommand, type HookCommandOptions, windowsMembers } from './hook-command.js';
 import type { HookDefinition } from './hook-entries.js';
@@ -12,6 +13,7 @@ import { getHookFormat, hasTomlHooks } from './hook-format.js';
 import { acceptsHook, agentVersion, loadsPlugin, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
 import { hasNoteHook, removeNoteHook } from './note-entries.js';
+import { editHideRules } from './permissions.js';
 import { isOurPlugin, pluginText } from './plugin-file.js';
 import { type AgentSettings, loadAgentSettings } from './removed-agents.js';
 import { addStatusLine, hasStatusLine, removeStatusLine } from './status-line-entry.js';
@@ -22,12 +24,17 @@ export interface HookOptions {
   readonly project?: string | undefined;
 }
 
-export interface UninstallOptions extends HookOptions {
+interface ChangeOptions extends HookOptions {
   /** Computes the change without writing it. */
   readonly dryRun?: boolean | undefined;
 }
 
-export interface InstallOptions extends UninstallOptions {
+export interface UninstallOptions extends ChangeOptions {
+  /** The collector's data folder. The rules that hide it go too, and those for the default one. */
+  readonly data?: string | undefined;
+}
+
+export interface InstallOptions extends ChangeOptions {
   /** The path of the bundled hook command, which {@link writeHookFolder} copies. */
   readonly program: string;
   /** Gives hooks a permanent copy of Node. Without it, they use the running one. */
@@ -99,8 +106,8 @@ export async function installHooks(name: string, options: InstallOptions): Promi
 }
 
 /**
- * Removes aepkit's hooks and status line from an agent's settings. If nothing else has changed, the
- * file is restored byte for byte.
+ * Removes aepkit's hooks, status line and rules from an agent's settings. If nothing else has
+ * changed, the file is restored byte for byte.
  *
  * @throws {@link HookError} if the settings can't be edited
  */
@@ -108,11 +115,12 @@ export async function uninstallHooks(
   name: string,
   options: UninstallOptions = {},
 ): Promise<HookChange> {
-  return changeSettings(
-    hooksTarget(await loadAgentSettings(name), options.project),
-    options,
-    (_, original) => original,
-  );
+  const { project, data = dataFolder() } = options;
+  const agent = await loadAgentSettings(name);
+  const folders = project === undefined ? [data, dataFolder()].flatMap(privateFolders) : [];
+  const stripRules = (text: string): string => editHideRules(agent, folders, text, removeItem);
+  const target = { ...hooksTarget(agent, project), stripRules };
+  return changeSettings(target, options, (_, original) => original);
 }
 
 /** Projects always use the default folder, so that shared settings work for everyone. */

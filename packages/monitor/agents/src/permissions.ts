@@ -12,6 +12,7 @@ import { readSettingsText } from './hook-entries.js';
 import { backUp, recordFolder } from './install-record.js';
 import { agentFolder, settingsFile } from './installed-agent.js';
 import { loadAgent } from './list.js';
+import type { AgentSettings } from './removed-agents.js';
 import { readSettings, replaceSettings } from './settings-file.js';
 
 interface EditOptions {
@@ -101,18 +102,29 @@ async function changeHideRules(
   options: HideOptions,
   edit: typeof addItem,
 ): Promise<HookChange> {
-  const { hookSettings } = await loadAgent(name);
-  const hide = hookSettings.permissions?.hide;
-  if (hide === undefined) {
+  const agent = await loadAgent(name);
+  const { hookSettings } = agent;
+  if (hookSettings.permissions?.hide === undefined) {
     throw new HookError('unsupported', `aepkit cannot hide folders from ${hookSettings.title}`);
   }
 
-  const items = options.folders.flatMap((folder) => Object.entries(hide(resolve(folder))));
   return await editFile(
     { agent: name, file: settingsFile(hookSettings, undefined) },
     options,
-    (text) => items.reduce((edited, [list, item]) => edit(edited, list.split('.'), item), text),
+    (text) => editHideRules(agent, options.folders, text, edit),
   );
+}
+
+/** Adds or removes the rules that hide folders, if the agent has such rules. */
+export function editHideRules(
+  { hookSettings }: AgentSettings,
+  folders: readonly string[],
+  text: string,
+  edit: typeof addItem,
+): string {
+  return folders
+    .flatMap((folder) => Object.entries(hookSettings.permissions?.hide?.(resolve(folder)) ?? {}))
+    .reduce((edited, [list, item]) => edit(edited, list.split('.'), item), text);
 }
 
 /** Backs up and edits a file. Unlike `changeSettings`, it keeps no record for undoing that. */

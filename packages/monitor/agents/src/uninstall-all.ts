@@ -10,15 +10,17 @@ export type Removal = { readonly agent: string; readonly what: string } & (
 );
 
 /**
- * Removes every agent's hooks and add-ons, including hooks installed in projects on this machine.
- * Yields each change or failure, and keeps going after failures.
+ * Removes every agent's hooks, rules and add-ons, including hooks installed in projects on this
+ * machine. Yields each change or failure, and keeps going after failures.
+ *
+ * @param data the collector's data folder
  */
-export async function* uninstallAll(): AsyncGenerator<Removal> {
+export async function* uninstallAll(data: string): AsyncGenerator<Removal> {
   for (const agent of [...AGENTS.keys(), ...REMOVED_AGENTS.keys()]) {
     for (const project of [undefined, ...(await hookedProjects(agent))]) {
       const what = 'the hooks';
       try {
-        const { file, before, after } = await uninstallHooks(agent, { project });
+        const { file, before, after } = await uninstallHooks(agent, { project, data });
         if (before !== after) yield { agent, what, file };
       } catch (error) {
         yield { agent, what, error: error as Error };

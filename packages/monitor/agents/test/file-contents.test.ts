@@ -92,7 +92,12 @@ describe.each<[string, string, (path: string) => JsonObject, JsonValue]>([
   ['pi', 'edit', (path) => ({ path, edits: [{ oldText: 'before', newText: 'after' }] }), 'Done'],
   ['cline', 'editor', (path) => ({ path, old_text: 'before', new_text: 'after' }), 'Done'],
 ])('%s %s', (agent, tool, input, result) => {
-  const counted = [{ linesAdded: 1, linesRemoved: 1 }];
+  // A bare replacement may be part of a line, so it has no counts.
+  const count =
+    tool === 'apply_patch' || Object.keys(typeof result === 'object' ? result : {}).length > 0
+      ? 1
+      : null;
+  const counted = [{ linesAdded: count, linesRemoved: count }];
 
   it.each(['src/env.ts', '.env.example'])('stores an edit of %s once', async (path) => {
     const { stored, rows, diffs } = await edit(agent, tool, input(path), result);

@@ -1,10 +1,19 @@
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
+import { privateFolders } from '@aepkit/config/folders';
 import { expect, it } from 'vitest';
 
-import { areFoldersHidden, findAllowRules, hideFolders, unhideFolders } from '../src/hooks.js';
+import {
+  areFoldersHidden,
+  findAllowRules,
+  hideFolders,
+  installHooks,
+  unhideFolders,
+  uninstallHooks,
+} from '../src/hooks.js';
 
 async function write(name: string, content: string | object): Promise<string> {
   const file = join(homedir(), name);
@@ -75,4 +84,37 @@ it('hideFolders rejects an agent without such rules, and settings of another sha
       code: 'invalid-settings',
     });
   }
+});
+
+it.each(['hooks, rules', 'rules, hooks', 'rules'])(
+  'uninstallHooks takes back our rules and no others, after adding %s',
+  async (order) => {
+    const file = await write('.claude/settings.json', {
+      permissions: { deny: ['Read(//srv/**)'] },
+    });
+    const before = await readFile(file, 'utf8');
+    const data = join(homedir(), 'data');
+    const program = await write('hook.cjs', '');
+    for (const step of order.split(', ')) {
+      if (step === 'hooks') await installHooks('claude-code', { program, data });
+      else await hideFolders('claude-code', { folders: privateFolders(data) });
+    }
+
+    await uninstallHooks('claude-code', { data, project: join(homedir(), 'shop') });
+    expect(await areFoldersHidden('claude-code', privateFolders(data))).toBe(true);
+    await uninstallHooks('claude-code', { data });
+    expect(await readFile(file, 'utf8')).toBe(before);
+  },
+);
+
+it('uninstallHooks removes a file that only had our hooks and rules', async () => {
+  await rm(join(homedir(), '.claude/settings.json'), { force: true });
+  const data = join(homedir(), 'data');
+  const { file } = await installHooks('claude-code', {
+    program: await write('hook.cjs', ''),
+    data,
+  });
+  await hideFolders('claude-code', { folders: privateFolders(data) });
+  await uninstallHooks('claude-code', { data });
+  expect(existsSync(file)).toBe(false);
 });

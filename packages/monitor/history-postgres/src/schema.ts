@@ -166,7 +166,7 @@ export const HISTORY_SCHEMA: Schema = {
     { from: 0, to: 2, sql: TABLES },
     { from: 2, to: 3, sql: DELETE + MOVE + LOG_RULES },
     { from: 3, to: 4, sql: PLUGIN_STATE },
-    ...[4, 5, 6].map((from) => ({ from, to: RULES, sql: REBUILD, isBreaking: true })),
+    ...[4, 5, 6].map((from) => ({ from, to: RULES, sql: REBUILD, isBreaking: true as const })),
   ],
 };
 

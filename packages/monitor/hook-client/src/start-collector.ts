@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { AGENTS } from '@aepkit/agents';
 import { hookFolder, isSamePath, stateFolder } from '@aepkit/config/folders';
 import { startProgram } from '@aepkit/installation/programs';
-import { succeeds } from '@aepkit/utils';
+import { errorMessage, succeeds } from '@aepkit/utils';
 
 import { type Environment, isCi } from './environment.js';
 import type { HookTarget } from './hook-target.js';
@@ -71,7 +71,11 @@ async function isRunning(collector: HookTarget['collector']): Promise<boolean> {
   return 'socket' in collector ? await isListening(collector.socket) : true;
 }
 
-/** Starts the collector as a detached process that logs to {@link collectorLog}. */
+/**
+ * Starts the collector as a detached process that logs to {@link collectorLog}.
+ *
+ * @throws if the program can't be started
+ */
 export async function launchCollector(
   [program, ...args]: readonly [string, ...string[]],
   env: Environment,
@@ -82,14 +86,19 @@ export async function launchCollector(
   const log = await open(collectorLog(), isTooLarge ? 'w' : 'a', 0o600);
   try {
     // Agents kill a hook's whole process group, so the collector needs its own.
-    startProgram(program, args, {
+    const collector = startProgram(program, args, {
       argv0: STARTED_BY_AEPKIT,
       detached: true,
       stdio: ['ignore', log.fd, log.fd],
       env,
-    })
-      .on('error', () => undefined)
-      .unref();
+    });
+    collector.unref();
+    await once(collector, 'spawn');
+  } catch (error) {
+    // Agents hide what a hook prints, so the log has to say it too.
+    const message = `couldn't start the collector: ${errorMessage(error)}. To repair this, run: aep setup`;
+    await log.write(`${message}\n`);
+    throw new Error(message, { cause: error });
   } finally {
     await log.close();
   }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
 
-import { startCollector } from '../src/start-collector.js';
+import { collectorLog, launchCollector, startCollector } from '../src/start-collector.js';
 
 it('a collector that a hook starts finds the folders of agents and the desktop, and gets no other variables of the agent', async () => {
   await using folder = await tempDir();
@@ -38,4 +38,10 @@ it('a collector that a hook starts finds the folders of agents and the desktop, 
   );
   expect(env).toMatchObject({ ...kept, PATH: `/usr/bin:${join(homedir(), '.local/bin')}` });
   expect(Object.keys(env).filter((name) => name in dropped)).toEqual([]);
+});
+
+it("a collector that can't be started says so, also in its log", async () => {
+  const problem = /couldn't start the collector: .*ENOENT/;
+  await expect(launchCollector([join(homedir(), 'no-node')], {})).rejects.toThrow(problem);
+  expect(await readFile(collectorLog(), 'utf8')).toMatch(problem);
 });

@@ -129,7 +129,7 @@ function Finding({ total, previous }: Insights['cost']) {
   const change = percentChange(total, previous);
   return (
     <>
-      {total.unpricedTokens > 0 && 'At least '}
+      {total.unpricedTokens > 0 && total.guessedUsd === 0 && 'At least '}
       <b>{formatCost({ ...total, unpricedTokens: 0 })}</b>
       {!!change &&
         `, ${change > 0 ? 'up' : 'down'} ${Math.abs(change)}% from ${formatCost(previous)}`}

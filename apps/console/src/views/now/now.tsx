@@ -7,6 +7,7 @@ import type { ComponentChildren } from 'preact';
 import { useId, useState } from 'preact/hooks';
 
 import { aep } from '../../data/aep-command.js';
+import { useImport } from '../../data/import.js';
 import { limits } from '../../data/limits.js';
 import { agents, hasLoaded, lostCalls, minute, openRequests, sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
@@ -130,7 +131,9 @@ function useCostToday(): string | undefined {
   const input = hasLoaded.value ? { since: startOfDay(minute.value), limit: 1 } : undefined;
   const refresh = { revision: sessions.value, throttleMs: COST_RELOAD_MS };
   const cost = useLoad('GET /api/usage', input, refresh).data?.total.cost;
-  return cost?.usd ? `${formatCost(cost)} today` : undefined;
+  const isImporting = useImport().job?.state === 'running';
+  if (!cost?.usd) return undefined;
+  return `${formatCost(cost)} today${isImporting ? ', still importing' : ''}`;
 }
 
 /** A phone has no sidebar, so the limits are in the header. */

@@ -4,6 +4,7 @@ import './sessions.css';
 import type { Facets } from '@aepkit/api';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
+import { useImport } from '../../data/import.js';
 import { deletions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { isSearchable, useChangeCount } from '../../data/pages.js';
@@ -19,7 +20,7 @@ import { moveFocus, useKeys } from '../../ui/keys.js';
 import { isFiltered, readFilter, ZONE } from './filter.js';
 import { DateFilter, FacetFilter, LinkedFilters, PlaceFilter } from './filter-menus.js';
 import { History } from './history.js';
-import { ImportStatus, useImport } from './import-banner.js';
+import { ImportStatus } from './import-banner.js';
 import { Results } from './results.js';
 import { SelectionBar, useSelection } from './selection.js';
 

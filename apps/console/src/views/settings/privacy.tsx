@@ -4,6 +4,7 @@ import { formatBytes } from '@aepkit/api/import-text';
 import { formatCount } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
+import { useImport } from '../../data/import.js';
 import { deletions, minute, offlineReason } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { api } from '../../data/source.js';
@@ -12,7 +13,7 @@ import { sum } from '../../lib/utils.js';
 import { Button } from '../../ui/button.js';
 import { Dialog } from '../../ui/dialog.js';
 import { Failure } from '../../ui/states.js';
-import { ImportStatus, useImport } from '../sessions/import-banner.js';
+import { ImportStatus } from '../sessions/import-banner.js';
 import {
   Card,
   disabledProps,

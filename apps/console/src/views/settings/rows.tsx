@@ -196,7 +196,7 @@ export function SettingField({
           }
           throw error;
         })
-        .finally(() => setDraft(undefined)),
+        .then(() => setDraft(undefined)),
     );
   };
   const control = (aria: AriaProps) => (

@@ -22,6 +22,7 @@ export const steering: Steering = {
     // This hook comes before the next request to the model.
     PostToolBatch: { stop: END_TURN },
   },
+  limitWaitMs: 24 * 3_600_000,
   // SIGINT would end the whole session.
   stopKeys,
   quitsOnSigterm: true,

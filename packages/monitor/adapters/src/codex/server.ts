@@ -12,6 +12,7 @@ import {
 } from '@aepkit/adapter-kit';
 import { elementsOf } from '@aepkit/utils';
 
+import { DENIAL_PREFIX } from './adapter.js';
 import { readPrompt } from './server-prompts.js';
 
 /** How many threads, and how many prompts, to track per session. */
@@ -175,7 +176,7 @@ async function explainDenial(call: CallServer, request: unknown, reason: string)
   const steer = {
     threadId: ownString(params, 'threadId') ?? '',
     expectedTurnId: ownString(params, 'turnId') ?? '',
-    input: [{ type: 'text', text: `Denied in aepkit: ${reason}` }],
+    input: [{ type: 'text', text: DENIAL_PREFIX + reason }],
   };
   // Subagents may not accept input, but the denial still applies.
   await call('turn/steer', steer).catch(() => undefined);

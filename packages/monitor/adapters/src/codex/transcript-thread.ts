@@ -27,7 +27,7 @@ import {
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
-import { AGENT } from './adapter.js';
+import { AGENT, DENIAL_PREFIX } from './adapter.js';
 import { parseGauges } from './gauges.js';
 import { toPlainPrompt } from './questions.js';
 import { type Caller, ToolCalls } from './transcript-calls.js';
@@ -380,7 +380,8 @@ export class Thread implements Caller {
   }
 
   #addPrompt(prompt: string | undefined, time: number): readonly TranscriptStep[] {
-    if (prompt === undefined || prompt === '') return [];
+    // The denial itself already has its note.
+    if (prompt === undefined || prompt === '' || prompt.startsWith(DENIAL_PREFIX)) return [];
     const id = `prompt ${String(this.run)} ${time}`;
     return [this.step('AddedPrompt', { id, time, event: addedPromptEvent(AGENT, prompt) })];
   }

@@ -234,9 +234,9 @@ describe.each(['redacted', 'full'] as const)('at the level %s, a command', (ceil
       { path: '/a.js', change: 'modified', linesAdded: 1, linesRemoved: 1 },
       { path: '/.env', change: 'deleted', linesRemoved: 1 },
       { path: '/moved', change: 'added', linesAdded: 1 },
-      { path: '/large.txt', linesAdded: 0 },
+      { path: '/large.txt', linesAdded: null },
     ]);
-    expect(session.rows('call')).toMatchObject([{ linesAdded: 2, linesRemoved: 2 }]);
+    expect(session.rows('call')).toMatchObject([{ linesAdded: 0, linesRemoved: 0 }]);
     expect(JSON.stringify(session.events).includes('medlar')).toBe(ceiling === 'full');
   });
 

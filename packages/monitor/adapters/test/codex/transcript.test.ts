@@ -202,6 +202,8 @@ it.each([
     { type: 'user_message', message: 'Count' },
     { type: 'agent_message', message: 'Twelve.' },
     { type: 'user_message', message: 'Feed the zebra' },
+    // A denial's note is no prompt.
+    { type: 'user_message', message: 'Denied in aepkit: Not today' },
     { type: 'task_complete', last_agent_message: 'It ate.' },
   ].map((payload) => ({ type: 'event_msg', payload }));
   const reader = transcript.createReader();
@@ -211,7 +213,7 @@ it.each([
   expect(
     steps.map(({ payload, events }) => events?.[0]?.data?.summary ?? payload.hook_event_name),
   ).toEqual(['SessionStart', 'UserPromptSubmit', 'Twelve.', 'AddedPrompt', 'It ate.', ...end]);
-  expect(reader.turn).toMatchObject({ isOpen: false, since: 5 });
+  expect(reader.turn).toMatchObject({ isOpen: false, since: 6 });
 });
 
 it('a resumed `codex exec` whose file marks no ends of turns does not exit within the next turn', () => {

@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
 
+import { paint } from '@aepkit/commands';
 import {
   configPath,
   describeSettings,
   endpointSettings,
   type Settings,
-  settingsTable,
+  settingsList,
 } from '@aepkit/config';
 import { checkConfiguration, resolvePlugins } from '@aepkit/endpoint';
 import { Argument, Command } from '@commander-js/extra-typings';
@@ -13,9 +14,9 @@ import { Argument, Command } from '@commander-js/extra-typings';
 import type { MonitorContext } from '../context.js';
 import { testNotificationCommand } from './test-notification.js';
 
-const introduction = (settingsFile: string): string => `# Settings
-
-Flags override environment variables, which override your settings file:
+const introduction = (
+  settingsFile: string,
+): string => `Flags override environment variables, which override your settings file:
 ${settingsFile}
 
 To see the effective settings, run: aep config check`;
@@ -73,5 +74,5 @@ export function configCommand(context: MonitorContext) {
 }
 
 function formatSection(heading: string, settings: Settings | undefined): string | undefined {
-  return settings === undefined ? undefined : `## ${heading}\n\n${settingsTable(settings)}`;
+  return settings === undefined ? undefined : `${paint.bold(heading)}\n${settingsList(settings)}`;
 }

@@ -186,7 +186,7 @@ function formatTrend(total: Cost, previous: Cost | null): string {
 
 /** In a sentence, words replace the `+` that marks a lower bound in tables. */
 function formatCostInWords({ usd, guessedUsd, unpricedTokens }: Cost): string {
-  return `${unpricedTokens > 0 ? 'at least ' : ''}${formatCost({ usd: usd ?? 0, guessedUsd })}`;
+  return `${unpricedTokens > 0 && guessedUsd === 0 ? 'at least ' : ''}${formatCost({ usd: usd ?? 0, guessedUsd })}`;
 }
 
 function formatCell(cost: Cost): string {

@@ -44,7 +44,7 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
 
   // Do this first, because it needs the hooks and the collector.
   const agents = await offerToEndAgents(context, data, flags);
-  const { failures, remains } = await disconnectAgents(context);
+  const { failures, remains } = await disconnectAgents(context, data);
   for (const folder of new Set([hookFolder(data), hookFolder()])) await removeHookPrograms(folder);
   if (await uninstallService(data)) context.say('Removed the service.');
   if (await stopCollector(data)) context.say('Stopped the collector.');
@@ -115,10 +115,10 @@ function describeLeftovers(
 }
 
 /** Returns messages about failures, and about files that the agents leave behind. */
-async function disconnectAgents(context: MonitorContext) {
+async function disconnectAgents(context: MonitorContext, data: string) {
   const failures: string[] = [];
   const remains = new Set<string>();
-  for await (const removal of uninstallAll()) {
+  for await (const removal of uninstallAll(data)) {
     const { agent, what } = removal;
     if ('file' in removal) {
       context.say(`Removed ${what} from ${removal.file}.`);

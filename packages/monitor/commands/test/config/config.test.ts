@@ -59,8 +59,8 @@ describe('config', () => {
 
   it('config reference prints all settings', async () => {
     await using home = await tempDir();
-    expect((await aepIn(home.path).run(['config', 'list'])).stdout).toContain(
-      '| `buffer` | `--buffer <n>` | `AEP_BUFFER` |',
+    expect((await aepIn(home.path).run(['config', 'list'])).stdout).toMatch(
+      /^ {2}buffer = \d+ {3}--buffer <n> {3}AEP_BUFFER$/m,
     );
   });
 });

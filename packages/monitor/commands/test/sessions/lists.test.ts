@@ -56,7 +56,7 @@ it('aep sessions --project . lists the repository, with a total', async () => {
   const [heading, row, footer] = lines((await run('sessions --project . --since 2d')).stdout);
   expect(heading).toMatch(/^ID +TITLE +SENDER +BRANCH +AGENT +STATUS +CHANGES +COST +WHEN$/);
   expect(row).toMatch(
-    /^3 +Add fixed.* feat\/coupons +Claude Code +Done +\+2 −0 +\$1\.50 +\d\d:\d\d$/,
+    /^3 +Add fixed.* feat\/coupons +Claude Code +Done +1 file +\$1\.50 +\d\d:\d\d$/,
   );
   expect(footer).toBe('1 session in shop · $1.50');
 });

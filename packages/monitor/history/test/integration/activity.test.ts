@@ -269,7 +269,7 @@ it('the history keeps net changes up to date, across commits, a restart and late
   expect(await add(...starts.toSpliced(1, 0, edit(1, 'r0', 'a', 'b')))).toEqual([1, 1, 0]);
   expect(await add(edit(7, 'r6', 'b', 'c'))).toEqual([1, 1, 1]);
   await store.reopen();
-  expect(await add(edit(9, 'r6', 'd', 'a'))).toEqual([3, 1, 2]);
+  expect(await add(edit(9, 'r6', 'd', 'a'))).toEqual([null, 1, null]);
   expect(await add(edit(8, 'r6', 'c', 'd'))).toEqual([0, 1, 1]);
 });
 

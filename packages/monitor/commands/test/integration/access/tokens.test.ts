@@ -64,9 +64,11 @@ it('root does not change a token file that the running collector of another user
 it('aep has only the rights of a created token in AEP_TOKEN, although it finds the owner token', async () => {
   const options = { env: { AEP_TOKEN: await create('script --scope observe') } };
   expect(await aep.run(['sessions'], options)).toMatchObject({ code: 0 });
-  expect((await aep.run(['access', 'list', 'browsers'], options)).stderr).toContain('403');
+  expect((await aep.run(['access', 'list', 'browsers'], options)).stderr).toContain(
+    'check its scopes',
+  );
   await run('revoke token script');
-  expect((await aep.run(['sessions'], options)).stderr).toContain('401');
+  expect((await aep.run(['sessions'], options)).stderr).toContain('Set AEP_TOKEN');
 });
 
 it('aep lists the senders, finds the sessions of a person, and moves them to a new token', async () => {

@@ -143,7 +143,7 @@ describe('aep agents', () => {
     );
   });
 
-  it('status shows the hooks, their command and their problems, and whether a collector answers', async () => {
+  it('status shows the hooks and their problems, and whether a collector answers', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const none = await aep.run(['agents', 'list', 'claude-code'], {
@@ -161,9 +161,11 @@ describe('aep agents', () => {
     });
     server.close();
     expect(code).toBe(1);
-    expect(await aep.run(['agents', 'list'])).toMatchObject({ code: 0 });
+    expect(await aep.run(['agents', 'list'])).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/: 21 hooks\nnot connected: .*codex.*\ncollector /) as string,
+    });
     expect(stdout).toMatch(/^claude-code {2}user {2}.*\.claude\/settings\.json: 21 hooks$/m);
-    expect(stdout).toMatch(/^ {2}PermissionRequest: \{ test -s .* claude-code --hold 3600 .*$/m);
     expect(stdout).toContain("is a relay, which doesn't accept hook calls");
     await writeFile(
       home.file('.claude/settings.json'),

@@ -54,6 +54,9 @@ const TIER_FACTORS = new Map([
 /** The first models with a fast mode had a higher surcharge. */
 const EARLY_FAST = { models: /claude-opus-4[.-][67]/, factor: 6 };
 
+/** Models that the library lacks, at the list prices that Claude Code 2.1.358 reports for them. */
+const UNLISTED = ['claude-opus-5-6 like=claude-opus-5-5'];
+
 /** Loads the collector's cost estimator. */
 export type Prices = () => Promise<EstimateCost>;
 
@@ -77,7 +80,7 @@ async function loadPrices(entries: readonly string[]): Promise<EstimateCost> {
     library.calcPrice,
     VENDORS.flatMap((providerId) => library.findProvider({ providerId })?.models ?? []),
   );
-  const customPrices = entries.flatMap((entry) => parseCustomPrice(entry) ?? []);
+  const customPrices = [...entries, ...UNLISTED].flatMap((entry) => parseCustomPrice(entry) ?? []);
   return (usage) => {
     if (usage.model === null) return undefined;
     const customPrice = findCustomPrice(customPrices, usage.model);

@@ -114,12 +114,12 @@ it('a conversation folds calls between texts, and puts a late message at its tim
     'text: I look.',
     'calls: Read a',
     'calls: Searched x',
-    'edits: Edited a (+1 −1)',
+    'edits: Edited a',
     'call: make all failed 2 times: no rule',
     'subagent: Subagent: Audit (1 tool call, 7s)',
     'question: Asked: Red? You answered: No',
     'text: Done.',
-    'end: Done in 21s · 1 file +1 −1',
+    'end: Done in 21s · 1 file',
   ]);
 
   const fold = await api.call(`${CONVERSATION}/{item}/calls`, { sessionId, item: 'calls-1' });
@@ -145,7 +145,7 @@ it('commands are named, with the results of tests, the error, the commit and the
   await add(
     ask('Bash', { command: 'npm test' }),
     ['tool.failed', { tool: { name: 'Bash', call_id: 'Bash' }, error: { message } }],
-    ...use('Write', { file_path: 'money.ts', content: 'a\n' }, { type: 'create' }),
+    ...use('Write', { file_path: 'money.ts', content: 'a\n' }, { type: 'create', content: 'a\n' }),
     ...use('mcp__aepkit__search_history', { query: 'cents' }),
     ...runs('npm test', 'Tests: 3 passed, 3 total'),
     ...runs('git add . && git commit -m Round', '[main f1995c8] Round'),

@@ -186,3 +186,8 @@ it.each([
 ])('the setting of prices rejects the entry %j', (entry) => {
   expect(PRICE_SETTINGS.prices.isValid([entry])).toBe(false);
 });
+
+it("Claude Code's default model costs what Claude Code itself reports, and is no guess", () => {
+  const usage = { model: 'claude-opus-5-6', time: TIME, inputTokens: 1e6, outputTokens: 1e6 };
+  expect(listPrices(usage)).toEqual({ usd: 4 + 20 });
+});

@@ -33,6 +33,7 @@ export function agentsRoute(api: AddRoute, sources?: HookSources): void {
         answers: findAnswerMode(agent, sources),
         heldRequests: agent.hookSettings.heldRequests ?? {},
         canStop: sources !== undefined && findAbilities(agent).stops,
+        limitWaitMs: agent.steering?.limitWaitMs,
         hooks: visible && (await readHookState(agent.adapter.agent, visible, spooled)),
       }));
       const lost = visible && lostCalls(hookFolder(visible.data));

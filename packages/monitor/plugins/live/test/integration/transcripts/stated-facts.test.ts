@@ -125,10 +125,10 @@ describe('projects', () => {
       'worktrees/shop/feat/coupons',
       '.herdr/worktrees/blog/one',
     ];
-    expect(await findProjects(...folders.map((name) => `/srv/${name}`))).toEqual([
-      '/srv/worktrees/shop',
-      '/srv/worktrees/shop',
-      '/srv/.herdr/worktrees/blog',
+    expect(await findProjects(...folders.map((name) => `/home/al/${name}`))).toEqual([
+      '~/worktrees/shop',
+      '~/worktrees/shop',
+      '~/.herdr/worktrees/blog',
     ]);
   });
 
@@ -174,12 +174,12 @@ describe('turns', () => {
       working.answer(10),
     ];
     write(working.file, lines);
-    const { events, ...shown } = await importAndShow(working);
+    const shown = await importAndShow(working);
     expect(shown).toMatchObject({ outcome: 'done', turns: [{ answer: 'Done.' }] });
     expect(await show(planning)).toMatchObject({ outcome: 'stopped' });
 
     write(working.file.replace('-shop/', '-copy/'), lines);
-    expect(await importAndShow(working)).toMatchObject({ events });
+    expect(await importAndShow(working)).toMatchObject({ turns: shown.turns, inputTokens: 100 });
   });
 
   it.each([':', ' while you were working:'])(
@@ -207,13 +207,13 @@ describe('turns', () => {
     const s = pi();
     const content = '<skill name="tidy" location="/a">\nBe neat.\n</skill>\n\nRound the totals';
     write(s.file, s.header, s.message(0, { role: 'user', content }), s.turn(0).slice(1));
-    expect(await importAndShow(s)).toMatchObject({ title: '/skill:tidy Round the totals' });
+    expect(await importAndShow(s)).toMatchObject({ name: '/skill:tidy Round the totals' });
   });
 
   it('so has one of Claude Code, even if they begin on the next line', async () => {
     const s = claude();
     write(s.file, s.user(0, '/tidy\nRound the totals'), s.answer(1));
-    expect(await importAndShow(s)).toMatchObject({ title: '/tidy Round the totals' });
+    expect(await importAndShow(s)).toMatchObject({ name: '/tidy Round the totals' });
   });
 });
 
@@ -304,7 +304,9 @@ describe('tokens', () => {
     );
     write(`${folder}/journal.jsonl`, { type: 'started', key: 'k1', agentId: 'a1' });
     expect(await importAndShow(s)).toMatchObject({ inputTokens: 300 });
-    expect(await api.call('GET /api/sessions', {})).toMatchObject({ total: total + 1 });
+    expect(await api.call('GET /api/sessions', {})).toMatchObject({
+      total: { sessions: total.sessions + 1 },
+    });
   });
 
   it("a fork of OpenCode doesn't pay again for the history that it copies", async () => {

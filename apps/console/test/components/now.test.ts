@@ -1,0 +1,51 @@
+// @vitest-environment happy-dom
+import { expect } from 'vitest';
+
+import { limits } from '../../src/data/limits.js';
+import { agents, hasLoaded } from '../../src/data/live.js';
+import { Now } from '../../src/views/now/now.js';
+import { SessionRow } from '../../src/views/now/session-row.js';
+import { buildAgent, buildSession, buildTurn, NOW } from './support/builders.js';
+import { it, pageText, show } from './support/fixtures.js';
+
+const HOUR_MS = 3_600_000;
+
+it.for([
+  ['quiet', 2, 'should continue by itself at'],
+  ['quiet', 25, 'resets at'],
+  ['ended', 2, 'resets at'],
+] as const)(
+  'a %s session whose limit resets in %i hours says "%s"',
+  async ([state, hours, text]) => {
+    const agent = buildAgent({ limitWaitMs: 24 * HOUR_MS });
+    agents.value = new Map([[agent.agent, agent]]);
+    const limit = { windowMs: 168 * HOUR_MS, usedPercent: 100, resetsAt: NOW + hours * HOUR_MS };
+    limits.value = {
+      agents: [{ agent: agent.agent, updatedAt: NOW, limits: [limit] }],
+      sessions: [],
+    } as never;
+    const session = buildSession({
+      agent: agent.agent,
+      state,
+      outcome: 'limited',
+      turn: { ...buildTurn(1, 'failed'), calls: 0 },
+    });
+    await show(SessionRow, { session, children: null });
+    expect(pageText()).toContain(`Claude Code ${text}`);
+  },
+);
+
+it.for([
+  ['running', true],
+  ['done', false],
+] as const)(
+  "while an import is %s, today's cost has a note: %s",
+  async ([state, hasNote], { collector }) => {
+    hasLoaded.value = true;
+    collector.respond('GET /api/usage', { total: { cost: { usd: 1.2 } } });
+    collector.respond('GET /api/import', { import: { state } });
+    await show(Now, {});
+    expect(pageText()).toContain('$1.20 today');
+    expect(pageText().includes('still importing')).toBe(hasNote);
+  },
+);
