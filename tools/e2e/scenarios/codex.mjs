@@ -206,6 +206,9 @@ export const scenarios = [
       t.expectNow('the command has run', t.exists('released.txt'), false);
       const end = { calls: ['completed', 'denied'], answers: ['allow', 'deny'] };
       await t.agree('at the end', { ...FINISHED, ...end });
+      const readConversation = async () => JSON.stringify(await readSession(t, 'conversation'));
+      await t.expect('the last answer', readConversation, /That was all/);
+      t.expectNow('the note is a prompt', /Denied in aepkit/.test(await readConversation()), false);
     },
   },
   {

@@ -135,7 +135,7 @@ export const scenarios = [
       await t.expect('the tasks', () => callSession(t, 'conversation'), { todos: list });
       const said = [
         ...start,
-        { kind: 'edits', fileCount: 2, linesAdded: 2, linesRemoved: 1 },
+        { kind: 'edits', fileCount: 2, ...editCounts(t, 2, 1) },
         { kind: 'commit', title: 'Mend the price' },
         { kind: 'text', text: ANSWER },
         { kind: 'end', outcome: 'done', changedFiles: 2 },
@@ -183,10 +183,15 @@ async function readItems(t) {
   return (await callSession(t, 'conversation'))?.items ?? [];
 }
 
+/** Kimi Code only reports the text that an edit replaces, so its lines aren't counted. */
+function editCounts(t, linesAdded, linesRemoved) {
+  return t.agent.name === 'kimi' ? { linesAdded: null } : { linesAdded, linesRemoved };
+}
+
 async function checkChanges(t) {
   await t.expect('the changes', () => callSession(t, 'files'), {
     files: [
-      { name: 'cart.js', change: 'modified', linesAdded: 1, linesRemoved: 1 },
+      { name: 'cart.js', change: 'modified', ...editCounts(t, 1, 1) },
       { name: 'tax.js', change: 'added', linesAdded: 1, linesRemoved: 0 },
     ],
     commits: [{ branch: 'main', title: 'Mend the price' }],
