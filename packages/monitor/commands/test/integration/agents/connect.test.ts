@@ -163,7 +163,9 @@ describe('aep agents', () => {
     expect(code).toBe(1);
     expect(await aep.run(['agents', 'list'])).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/: 21 hooks\nnot connected: .*codex.*\ncollector /) as string,
+      stdout: expect.stringMatching(
+        /: 21 hooks\n(?: .*\n)?not connected: .*codex.*\ncollector /,
+      ) as string,
     });
     expect(stdout).toMatch(/^claude-code {2}user {2}.*\.claude\/settings\.json: 21 hooks$/m);
     expect(stdout).toContain("is a relay, which doesn't accept hook calls");
