@@ -66,8 +66,8 @@ export interface HookSettings {
    */
   readonly isScript?: (args: readonly string[]) => boolean;
   /**
-   * The `trigger`s of `session.ended` which mean that a person left the session. Omit it if the agent
-   * reports the same for a script.
+   * The `trigger`s of `session.ended` which mean that a person left the session. Omit it if the
+   * agent reports the same for a script.
    */
   readonly quitTriggers?: readonly string[];
   /** Hooks that are opt-in, because they're noisy or of little use. */

@@ -1,4 +1,5 @@
-// A stacked chart of daily costs. It's a single tab stop: arrow keys select a bar, and Enter opens it.
+// A stacked chart of daily costs. It's a single tab stop: arrow keys select a bar, and Enter opens
+// it.
 import { useState } from 'preact/hooks';
 
 import { minute } from '../../data/live.js';

@@ -19,8 +19,8 @@ interface Edge {
 }
 
 /**
- * Returns every place where an edit applies, or undefined if there's none or too many. Agents refuse
- * an ambiguous edit, so several matches mean that it replaces them all.
+ * Returns every place where an edit applies, or undefined if there's none or too many. Agents
+ * refuse an ambiguous edit, so several matches mean that it replaces them all.
  */
 export function findExcerpts(file: string, edit: Block): Excerpt[] | undefined {
   const { content, before, after } = toReplacement(file, edit);

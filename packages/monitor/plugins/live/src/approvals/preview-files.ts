@@ -16,12 +16,12 @@ const MAX_FILE_BYTES = 2_097_152;
 const MAX_REPLACED_BYTES = 262_144;
 /** Only the first blocks of a preview are looked up. */
 const MAX_LOOKUPS = 20;
-/** A hung disk must not leave the request card empty. */
-const MAX_WAIT_MS = 1000;
+/** A hung disk must not leave the card empty, but a busy one shouldn't cost it its context. */
+const MAX_WAIT_MS = 5000;
 
 /**
- * Adds each edit's excerpts, turns each `write` into `create` or `replace`, and makes paths inside the
- * worktree relative. Never rejects.
+ * Adds each edit's excerpts, turns each `write` into `create` or `replace`, and makes paths inside
+ * the worktree relative. Never rejects.
  * @param folder where the session was started
  */
 export async function withFileInfo(preview: Preview, folder = ''): Promise<Preview> {
