@@ -1,6 +1,9 @@
+import { cpSync, rmSync } from 'node:fs';
+
 import { createServer } from '@aepkit/server';
+import { tempDir } from '@aepkit/testkit';
 import { type NatsCluster, startNats } from '@aepkit/testkit/nats';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import type { NatsLog } from '../../src/index.js';
 import {
@@ -89,5 +92,45 @@ describe('when servers fail', { timeout: 240_000 }, () => {
     for (const seq of [1, 2])
       await expect.poll(async () => (await send(seq)).ok, PATIENT).toBe(true);
     expect((await readIds(events)).sort()).toEqual(['s-0', 's-1', 's-2']);
+  });
+
+  it('a power failure that undoes commits resets the log, and voids their cursors', async () => {
+    await using nats = await startNats();
+    await using disk = await tempDir();
+    const server = nats.members[0]!;
+    const stream = createStream(nats);
+    await using log = await stream.open();
+    const onReset = vi.fn();
+    log.onReset(onReset);
+    await log.append([wire('s', 0)]);
+    const kept = log.cursor();
+    await server.kill();
+    cpSync(server.folder, disk.path, { recursive: true });
+    await server.start();
+    await log.append([wire('s', 1)]);
+    const undone = log.cursor();
+    await log.sync();
+    expect(onReset).not.toHaveBeenCalled();
+
+    // Another server writes to the old files, so that the log finds its sequence number in use.
+    await using other = await startNats();
+    const replace = async (member: typeof server, folder: string): Promise<void> => {
+      await member.kill();
+      rmSync(member.folder, { recursive: true });
+      cpSync(folder, member.folder, { recursive: true });
+      await member.start();
+    };
+    await replace(other.members[0]!, disk.path);
+    await using early = await stream.open({ url: `${other.url}/${stream.name}` });
+    await early.append([wire('other', 0)]);
+    await other.members[0]!.kill();
+    await replace(server, other.members[0]!.folder);
+
+    await log.sync();
+    expect(onReset).toHaveBeenCalledOnce();
+    expect(await log.resolveCursor(undone)).toBeUndefined();
+    expect(await log.resolveCursor(kept)).toMatchObject({ hasGap: false });
+    expect(await log.append([wire('s', 1)])).toEqual(['admitted']);
+    expect(await readIds(log)).toEqual(['s-0', 'other-0', 's-1']);
   });
 });
