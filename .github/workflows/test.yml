@@ -54,7 +54,7 @@ jobs:
         shell: bash
         working-directory: my clone
     env:
-      # With this variable, tests that need PostgreSQL fail without it, instead of being skipped.
+      # With this variable, tests that need PostgreSQL or NATS fail without it, instead of skipping.
       CI: ''
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2

@@ -26,7 +26,8 @@ export function lead(
 ): Follower {
   const key = `lease ${name}`;
   const holder = randomUUID();
-  const [working, renewing] = [new AbortController(), new AbortController()];
+  const working = new AbortController();
+  const renewing = new AbortController();
   const changed = new Wakeup();
   /** Set while we hold the lease. */
   let held: AbortController | undefined;

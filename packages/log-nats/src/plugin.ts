@@ -71,4 +71,4 @@ const natsPlugin = definePlugin({
   },
 });
 
-export default natsPlugin;
+export { natsPlugin as default };

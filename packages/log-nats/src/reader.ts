@@ -91,12 +91,17 @@ export class Reader {
 
   async #read(): Promise<void> {
     const { stream, view } = this;
-    if (stream.doubts > 0) return await this.#verify();
-    if (view.seq >= stream.last) return await stream.changed.wait();
+    if (stream.doubts > 0) await this.#verify();
+    else if (view.seq < stream.last) await this.#catchUp();
+    else await stream.changed.wait();
+  }
+
+  async #catchUp(): Promise<void> {
+    const { stream, view } = this;
     for await (const entry of this.entries.read(view.seq + 1, stream.last)) {
       // Without a message, the view may lack owners. The latest snapshot has them.
-      if (entry.type === 'lost') return await this.#reset();
-      if (this.stream.doubts > 0) return;
+      if (entry.type === 'lost') await this.#reset();
+      if (stream.doubts > 0) return;
       view.apply(entry);
       for (const listener of this.entryListeners) listener(entry);
       this.#progress.wake();
@@ -107,12 +112,14 @@ export class Reader {
     const { stream, view } = this;
     const { doubts } = stream;
     const { id } = await stream.bounds();
-    if (id !== view.streamId || !(await this.#has(view.seq, view.tag))) return await this.#reset();
+    const isIntact = id === view.streamId && (await this.#has(view.seq, view.tag));
+    if (!isIntact) await this.#reset();
     this.entries.forget();
     stream.doubts -= doubts;
     this.#progress.wake();
   }
 
+  /** The new view starts out in doubt, which ends any reading for the old one. */
   async #reset(): Promise<void> {
     this.stream.doubt();
     this.entries.forget();

@@ -113,7 +113,10 @@ export class Transport implements RouterTransport {
   async #handle(message: Message): Promise<void> {
     const { from } = message;
     if (from === this.replica) return;
-    if (message.type === 'gone') return this.#forget(from);
+    if (message.type === 'gone') {
+      this.#forget(from);
+      return;
+    }
     const peer = this.#peers.get(from) ?? this.#meet(from);
     peer.heardAt = performance.now();
     switch (message.type) {

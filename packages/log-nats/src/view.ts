@@ -63,8 +63,9 @@ export class View {
     this.#snapshotSeq = snapshot.seq;
     this.#hasSkipped = this.seq > 0;
     this.#marks.set(String(this.seq), 0);
-    for (const [key, sender, seq] of snapshot.owners)
+    for (const [key, sender, seq] of snapshot.owners) {
       this.#owners.set(key, { sender, seq }, sender);
+    }
   }
 
   /** Whether the buffer has every Event that the stream has ever had. */

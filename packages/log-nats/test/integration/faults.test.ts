@@ -36,7 +36,10 @@ function keepSending(log: NatsLog, session: string) {
       const before = acknowledged.length;
       await expect.poll(() => acknowledged.length, PATIENT).toBeGreaterThan(before + 10);
     },
-    stop: () => (stop.abort(), sending),
+    async stop() {
+      stop.abort();
+      await sending;
+    },
   };
 }
 
@@ -89,8 +92,9 @@ describe('when servers fail', { timeout: 240_000 }, () => {
       ]);
     }
     await nats.members[1]?.start();
-    for (const seq of [1, 2])
+    for (const seq of [1, 2]) {
       await expect.poll(async () => (await send(seq)).ok, PATIENT).toBe(true);
+    }
     expect((await readIds(events)).sort()).toEqual(['s-0', 's-1', 's-2']);
   });
 
