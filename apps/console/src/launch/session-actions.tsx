@@ -24,10 +24,8 @@ export type SessionActions = ReturnType<typeof useSessionActions>;
  * to offer if the session has hit its usage limit.
  */
 export function useSessionActions(session: Session) {
-  const { sessionId, state, outcome, continuedIn } = session;
-  const input = isPaired() ? { sessionId } : undefined;
-  const loaded = useLoad('GET /api/sessions/{sessionId}/actions', input, { revision: state });
-  const { canEnd = false, successors = [] } = loaded.isStale ? {} : (loaded.data ?? {});
+  const { outcome, continuedIn } = session;
+  const { canEnd, successors } = useAvailableActions(session);
   const [openDialog, setOpenDialog] = useState<'continue' | 'end'>();
 
   const quotas = rankByQuota(successors, limits.value?.agents ?? [], minute.value);
@@ -43,6 +41,14 @@ export function useSessionActions(session: Session) {
       openDialog === 'end' && <EndDialog {...props} />,
     ],
   };
+}
+
+function useAvailableActions({ sessionId, state }: Session) {
+  const input = isPaired() ? { sessionId } : undefined;
+  const { data, isStale } = useLoad('GET /api/sessions/{sessionId}/actions', input, {
+    revision: state,
+  });
+  return data === undefined || isStale ? { canEnd: false, successors: [] } : data;
 }
 
 export function RowButton({ session }: { session: Session }) {

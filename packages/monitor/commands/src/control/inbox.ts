@@ -98,9 +98,11 @@ async function printCard(
   await context.print(requestLines(request, card));
   if (requests.isDisputed(event)) await context.print(paint.red(DISPUTED));
   const directions = origin.resumeCommand ? ` To get there, run: ${origin.resumeCommand}` : '';
-  if (isAnswerable(event) === false)
+  if (isAnswerable(event) === false) {
     await context.print(`Answer this in the agent's terminal.${directions}`);
-  else if (allowProblem !== undefined) await context.print(paint.red(allowProblem));
+  } else if (allowProblem !== undefined) {
+    await context.print(paint.red(allowProblem));
+  }
   return { event: request, preview, allowProblem, title: origin.title };
 }
 

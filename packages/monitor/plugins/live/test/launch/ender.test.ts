@@ -6,8 +6,8 @@ import * as processes from '@aepkit/agents/process';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { endPredecessor } from '../../src/launch/predecessor.js';
 import { Ender } from '../../src/launch/ender.js';
+import { endPredecessor } from '../../src/launch/predecessor.js';
 import { fakeLiveSessions } from '../fakes.js';
 
 const NAME = { agent: 'claude-code', session: 's' };
