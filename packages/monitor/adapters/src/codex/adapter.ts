@@ -166,6 +166,8 @@ export const adapter: AdapterDefinition = defineAdapter({
     ...commonHooks(AGENT, 'SessionEnd'),
     UserPromptSubmit: (call) => {
       const prompt = call.text('prompt');
+      // The denial itself already has its note.
+      if (prompt?.startsWith(DENIAL_PREFIX) === true) return [];
       return [...closeQuestions(prompt), promptEvent(toPlainPrompt(prompt))];
     },
     ...commonHooks(AGENT, 'SubagentStart', 'SubagentStop', 'PostCompact'),
