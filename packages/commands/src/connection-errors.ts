@@ -76,7 +76,8 @@ const ADVICE: Readonly<Record<number, string>> = {
 export function describeResponse(url: string, status: number, body: unknown): string {
   const code = ownString(body, 'error');
   if (code === undefined) return `${url} responded with ${status}. Check that this is a collector`;
-  const detail = ownString(body, 'detail') || `${url} refused this (${code})`;
+  const explanation = ownString(body, 'detail') ?? '';
+  const detail = explanation === '' ? `${url} refused this (${code})` : explanation;
   // This error names its own remedy, which has nothing to do with AEP_TOKEN.
   const advice = code === 'proof-needed' ? undefined : ADVICE[status];
   return advice === undefined ? detail : `${detail}. ${advice}`;

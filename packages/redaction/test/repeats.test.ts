@@ -230,3 +230,9 @@ it("doesn't remember the version of a dependency that is named like a credential
   const text = '"@shop/api-key": "workspace:*",\n"@shop/cart": "workspace:*"';
   expect(createRedactor().text(text)).toContain('"@shop/cart": "workspace:*"');
 });
+
+it('a listing with line numbers is no table of secrets', () => {
+  const listing =
+    '    41\t        or not next_token\n    42\t    ): return\n    44\t        job_id=operation.job_id,';
+  expect(createRedactor().text(listing)).toBe(listing);
+});

@@ -18,6 +18,7 @@ const NESTED_WORKTREE =
  * `conductor/workspaces/shop/lima` or `.codex/worktrees/1a2b/shop`. It captures that place and the
  * two folders below it, one of which is named after the repository.
  */
+// eslint-disable-next-line @typescript-eslint/no-inferrable-types -- isolatedDeclarations needs it
 export const SHARED_WORKTREES: RegExp =
   /^(.*[\\/](?:(?:\.|\.\w+-)?worktrees?|conductor[\\/]workspaces)[\\/])([^\\/]+)[\\/]([^\\/]+)/;
 /** A folder that is named after an id, and not a repository. */

@@ -48,8 +48,9 @@ export function isUnannounced({ kind }: Prompt): boolean {
 }
 
 /**
- * Returns the step id of a turn's end. It leaves out the session, so that a fork's copy isn't stored
- * again. But after "clear context", 2.1.74 to 2.1.80 gave a plan the previous session's prompt id.
+ * Returns the step id of a turn's end. It leaves out the session, so that a fork's copy isn't
+ * stored again. But after "clear context", 2.1.74 to 2.1.80 gave a plan the previous session's
+ * prompt id.
  */
 export function toEndId({ prompt, uuid, run }: Prompt): string {
   return `end ${prompt.startsWith(PLAN_INTRODUCTION) ? uuid : run}`;

@@ -131,13 +131,7 @@ export class TranscriptSession {
     if (type === 'progress') return this.#readProgress(line.data, time);
     if (type === 'queue-operation') return this.#readQueue(line, time);
     if (!isObject(message) || typeof uuid !== 'string') return undefined;
-    if (type === 'assistant') {
-      return this.#readResponse(
-        line,
-        withUniqueId(message, line, this.#pendingPrompt?.run ?? this.#run),
-        time,
-      );
-    }
+    if (type === 'assistant') return this.#readResponse(line, message, time);
     if (type !== 'user') return undefined;
 
     // A subagent's prompt doesn't start a turn, but says which turn it belongs to.
@@ -345,7 +339,8 @@ export class TranscriptSession {
     ];
   }
 
-  #readResponse(line: JsonObject, message: JsonObject, time: number): readonly TranscriptStep[] {
+  #readResponse(line: JsonObject, raw: JsonObject, time: number): readonly TranscriptStep[] {
+    const message = withUniqueId(raw, line, this.#pendingPrompt?.run ?? this.#run);
     const blocks = objects(message.content);
     const text = messageText(message.content);
     if (line.isSidechain === true) {

@@ -115,8 +115,9 @@ export class TokenCounter {
  */
 export function withUniqueId(message: JsonObject, line: JsonObject, run = ''): JsonObject {
   const id = firstString(message, 'id');
-  if (line.requestId !== undefined || id === undefined || id.length > MAX_FIXED_ID_CHARS)
+  if (line.requestId !== undefined || id === undefined || id.length > MAX_FIXED_ID_CHARS) {
     return message;
+  }
   return { ...message, id: `${id} ${run} ${readCounts(message.usage).input}` };
 }
 

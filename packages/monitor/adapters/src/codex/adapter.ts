@@ -23,11 +23,10 @@ import {
 import { inProject } from '../shared.js';
 import { permissions } from './permissions.js';
 import { askQuestions, closeQuestions, toPlainPrompt } from './questions.js';
+import { DENIAL_PREFIX } from './server-prompts.js';
 import { isScript } from './steering.js';
 
 export const AGENT = 'codex';
-/** Begins the message that tells the model why a call was denied. */
-export const DENIAL_PREFIX = 'Denied in aepkit: ';
 
 export const coverage: Coverage = {
   recordedVersion: '0.177.3',

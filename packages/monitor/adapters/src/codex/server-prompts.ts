@@ -11,6 +11,9 @@ import { defined, elementsOf } from '@aepkit/utils';
 
 import { type FileChange, formatPatch } from './patches.js';
 
+/** Begins the message that tells the model why a call was denied. */
+export const DENIAL_PREFIX = 'Denied in aepkit: ';
+
 /** Larger prompts are left to their hook call, which is parsed in a worker thread. */
 const MAX_CHARS = 131_072;
 

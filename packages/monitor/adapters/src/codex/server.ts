@@ -12,8 +12,7 @@ import {
 } from '@aepkit/adapter-kit';
 import { elementsOf } from '@aepkit/utils';
 
-import { DENIAL_PREFIX } from './adapter.js';
-import { readPrompt } from './server-prompts.js';
+import { DENIAL_PREFIX, readPrompt } from './server-prompts.js';
 
 /** How many threads, and how many prompts, to track per session. */
 const MAX_TRACKED = 256;

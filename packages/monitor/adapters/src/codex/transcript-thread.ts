@@ -27,9 +27,10 @@ import {
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
-import { AGENT, DENIAL_PREFIX } from './adapter.js';
+import { AGENT } from './adapter.js';
 import { parseGauges } from './gauges.js';
 import { toPlainPrompt } from './questions.js';
+import { DENIAL_PREFIX } from './server-prompts.js';
 import { type Caller, ToolCalls } from './transcript-calls.js';
 import { toFileChange } from './transcript-items.js';
 import type { Line } from './transcript-legacy.js';

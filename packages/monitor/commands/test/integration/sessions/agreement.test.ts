@@ -129,7 +129,10 @@ async function start() {
     ]);
     const { files } = await mcp('read_changes', { session: String(sessionId) });
     expect(files).toMatchObject(
-      changes.files.map((file) => ({ path: file.name, ...sumLines([file]) })),
+      changes.files.map((file) => ({
+        path: file.name,
+        ...(file.linesAdded !== null && sumLines([file])),
+      })),
     );
 
     await api.call('POST /api/delete', { body: { sessionIds: [sessionId] } });
