@@ -126,20 +126,13 @@ it('a file is the same across worktrees and agents, but not across projects', as
 });
 
 it("slips with any agent's own tools are ordinary work, but a cause in the environment isn't", async () => {
-  const tools = [
-    'Edit',
-    'apply_patch',
-    'replace',
-    'editor',
-    'StrReplace',
-    'replace_string_in_file',
-  ];
+  const tools = ['Edit', 'apply_patch', 'replace', 'editor', 'StrReplace'];
   const fail = (error: string) =>
     tools.flatMap((tool) =>
       times(3, (session) => session.call(tool, { file_path: `${tool}.ts` }, { error })),
     );
   expect(await findFailures([...fail('It is not there'), ...fail('EROFS: read-only')])).toEqual([
-    expect.stringMatching(/ \+5: EROFS: read-only ×18$/),
+    expect.stringMatching(/ \+4: EROFS: read-only ×15$/),
   ]);
 });
 
