@@ -4,7 +4,11 @@ import { hasClusters, NO_CLUSTERS } from '../test/integration/cluster.js';
 import { FLAWLESS, runFaults } from '../test/integration/faults.js';
 
 const KINDS = ['relay', 'server', 'collector'] as const;
-const RUNS = Array.from({ length: 20 }, (_, index) => [KINDS[index % 3]!, index + 1] as const);
+const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
+const RUNS = [
+  ...SEEDS.map((seed, index) => [KINDS[index % 3]!, seed] as const),
+  ...SEEDS.map((seed) => ['JetStream relay', seed] as const),
+];
 const SLOW = { timeout: 300_000 };
 
 beforeEach(({ skip }) => skip(!hasClusters, NO_CLUSTERS));

@@ -2,34 +2,71 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 import { launch, launchNode, reservePort, tempDir } from '@aepkit/testkit';
+import { hasNats, startNats } from '@aepkit/testkit/nats';
 import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import { onTestFinished } from 'vitest';
 
 export const token = 'a-token-for-both-replicas';
 export const AEP = join(import.meta.dirname, '../../../../apps/cli/bin/aep.js');
 const GUIDE = join(import.meta.dirname, '../../../../docs/kit/production.md');
+const NATS_PLUGIN = join(import.meta.dirname, '../../../../packages/log-nats');
 const SERVER = join(import.meta.dirname, 'server-program.mjs');
 const [NGINX] = globSync(
   ['/usr/sbin', ...process.env.PATH!.split(delimiter)].map((folder) => join(folder, 'nginx')),
 );
 
-export const hasClusters = hasPostgres && NGINX !== undefined;
-export const NO_CLUSTERS = 'needs PostgreSQL and nginx';
+export const hasClusters = hasPostgres && hasNats && NGINX !== undefined;
+export const NO_CLUSTERS = 'needs PostgreSQL, nats-server and nginx';
 
 const PROGRAMS = {
   relay: [AEP, 'relay'],
+  'JetStream relay': [AEP, 'relay', '--plugins', NATS_PLUGIN],
   collector: [AEP, 'collector'],
   server: [SERVER],
   'server without cursors': [SERVER, '--no-cursor'],
 } as const;
 export type Kind = keyof typeof PROGRAMS;
 
-/** Starts PostgreSQL, two replicas and the guide's nginx, for the length of a test. */
+/** What the replicas share: the variables that lead them there, and the ways in which it fails. */
+interface Store {
+  readonly env: Readonly<Record<string, string>>;
+  readonly faults: Readonly<Record<string, () => Promise<void>>>;
+}
+
+async function usePostgres(): Promise<Store> {
+  const postgres = await startPostgres();
+  onTestFinished(postgres.remove);
+  return {
+    env: { AEP_STORE: postgres.url, PGPASSWORD: postgres.password },
+    faults: { 'crash PostgreSQL': () => postgres.crash() },
+  };
+}
+
+async function useJetStream(): Promise<Store> {
+  const nats = await startNats({ servers: 3 });
+  onTestFinished(nats.remove);
+  return {
+    env: { AEP_STORE: nats.url },
+    faults: {
+      async 'kill the leader'() {
+        const leader = await nats.leader();
+        await leader.kill();
+        await nats.leader();
+        await leader.start();
+      },
+      async 'kill all servers'() {
+        await Promise.all(nats.members.map((member) => member.kill()));
+        await Promise.all(nats.members.map((member) => member.start()));
+      },
+    },
+  };
+}
+
+/** Starts a store, two replicas and the guide's nginx, for the length of a test. */
 export async function startCluster(kind: Kind) {
   const dir = await tempDir();
   onTestFinished(dir.remove);
-  const postgres = await startPostgres();
-  onTestFinished(postgres.remove);
+  const store = await (kind === 'JetStream relay' ? useJetStream() : usePostgres());
   const ports = [await reservePort(), await reservePort(), await reservePort()];
 
   const site = /```nginx([^`]+)/
@@ -42,9 +79,8 @@ export async function startCluster(kind: Kind) {
     const env = {
       HOME: dir.file(`home-${index}`),
       AEP_PORT: String(ports[index]),
-      AEP_STORE: postgres.url,
       AEP_TOKEN: token,
-      PGPASSWORD: postgres.password,
+      ...store.env,
     };
     const program = index === 0 ? launchNginx(dir.path, site) : launchNode(script, { args, env });
     onTestFinished(async () => void (await program.stop('SIGKILL')));
@@ -65,7 +101,7 @@ export async function startCluster(kind: Kind) {
       'kill 1': () => restart(1, 'SIGKILL'),
       'kill 2': () => restart(2, 'SIGKILL'),
       'cut all connections': () => restart(0, 'SIGKILL'),
-      'crash PostgreSQL': () => postgres.crash(),
+      ...store.faults,
     },
   };
 }

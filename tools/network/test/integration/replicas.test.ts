@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { AEP, hasClusters, NO_CLUSTERS, startCluster, token } from './cluster.js';
 import { FLAWLESS, runFaults } from './faults.js';
 
-it.for(['relay', 'server', 'collector'] as const)(
+it.for(['relay', 'JetStream relay', 'server', 'collector'] as const)(
   'two %ss pass aep conformance through round robin',
   async (kind, { skip }) => {
     skip(!hasClusters, NO_CLUSTERS);
@@ -18,12 +18,12 @@ it.for(['relay', 'server', 'collector'] as const)(
   },
 );
 
-it(
-  'two relays keep every promise through kills, restarts and cuts',
+it.for(['relay', 'JetStream relay'] as const)(
+  'two %ss keep every promise through kills, restarts and cuts',
   { timeout: 300_000 },
-  async ({ skip }) => {
+  async (kind, { skip }) => {
     skip(!hasClusters, NO_CLUSTERS);
-    expect(await runFaults('relay', 0)).toEqual(FLAWLESS);
+    expect(await runFaults(kind, 0)).toEqual(FLAWLESS);
   },
 );
 
