@@ -2,7 +2,6 @@
 // storage and deduplication. It needs Linux, and leaves out nats-server or PostgreSQL if missing.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -12,24 +11,12 @@ import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 
 import { eventText } from './lib/events.mjs';
 import { load } from './lib/http-load.mjs';
-import { createHome, startProgram } from './lib/program.mjs';
+import { createHome, readTreeCpu, startProgram } from './lib/program.mjs';
 
 const SHAPE = { perBatch: 100 };
 const SENDERS = 16;
 const ROUND_MS = size(2000, 100);
 const ROUNDS = size(5, 1);
-const TICK_SECONDS = 0.01;
-
-/** Returns the processor time of a process and its children, living or ended, in seconds. */
-function readTreeCpu(pid) {
-  const ticks = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ').slice(11, 15);
-  const { stdout } = spawnSync('ps', ['-o', 'pid=', '--ppid', pid], { encoding: 'utf8' });
-  const times = [
-    ...ticks.map((count) => count * TICK_SECONDS),
-    ...(stdout.match(/\d+/g) ?? []).map(readTreeCpu),
-  ];
-  return times.reduce((sum, time) => sum + time);
-}
 
 async function startRelay(variables, readOtherCpu = () => 0) {
   const relay = await startProgram('relay', variables);
@@ -39,9 +26,8 @@ async function startRelay(variables, readOtherCpu = () => 0) {
 
 async function startRelayOnPostgres() {
   const postgres = await startPostgres();
-  const { stdout } = await postgres.sql('postgres', "SELECT pg_read_file('postmaster.pid')");
   const variables = { AEP_STORE: postgres.url, PGPASSWORD: postgres.password };
-  const relay = await startRelay(variables, () => readTreeCpu(Number.parseInt(stdout)));
+  const relay = await startRelay(variables, () => readTreeCpu(postgres.pid));
   return { ...relay, stop: () => relay.stop().then(postgres.remove) };
 }
 

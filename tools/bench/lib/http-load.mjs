@@ -83,12 +83,14 @@ export async function warmUp(server, shape, { events, ms }) {
  * part. All include the work that the server has put off.
  *
  * @param shape `perBatch` Events go into each request. With `createText`, each has text to index.
+ * It has 16 `connections` by default, whose sessions' names start with `prefix`.
  */
 export async function load(server, shape, ms) {
+  const { connections = CONNECTIONS, prefix = 'session' } = shape;
   // Each connection cycles through as many different Events, whatever the size of a request.
-  const requests = Array.from({ length: CONNECTIONS }, (_, number) =>
+  const requests = Array.from({ length: connections }, (_, number) =>
     Array.from({ length: Math.ceil(DIFFERENT_EVENTS / shape.perBatch) }, () =>
-      prepare(shape, `session-${number}`),
+      prepare(shape, `${prefix}-${number}`),
     ),
   );
   const before = await server.used();

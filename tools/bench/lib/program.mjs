@@ -17,6 +17,8 @@ const METER = `data:text/javascript,
   process.on('message', () => process.send(process.cpuUsage()));
   process.channel?.unref();`;
 
+const TICK_SECONDS = 0.01;
+
 /** Returns a new folder, which is removed when this process ends. */
 export function createHome() {
   const home = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
@@ -32,6 +34,19 @@ export async function readCpu(child) {
   child.send('cpu');
   const [{ user, system }] = await once(child, 'message');
   return { cpu: (user + system) / 1e6, user: user / 1e6 };
+}
+
+/** Returns the processor time of a Linux process and its children, living or ended, in seconds. */
+export function readTreeCpu(pid) {
+  const ticks = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ').slice(11, 15);
+  const own = ticks.reduce((sum, count) => sum + count * TICK_SECONDS, 0);
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [];
+  try {
+    return children.reduce((sum, child) => sum + readTreeCpu(child), own);
+  } catch {
+    // A child has just ended, and its time now counts as its parent's.
+    return readTreeCpu(pid);
+  }
 }
 
 /** Starts `aep collector` or `aep relay`, and resolves when it listens. */

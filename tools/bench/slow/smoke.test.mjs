@@ -4,9 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { hasNats } from '@aepkit/testkit/nats';
+import { hasPostgres } from '@aepkit/testkit/postgres';
 import { afterAll, describe, expect, it } from 'vitest';
 
 const RUN = join(import.meta.dirname, '../run.mjs');
+const CAN_SCALE = process.platform === 'linux' && hasPostgres && hasNats;
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
 /** Ends a run that hangs. */
 const ending = new AbortController();
@@ -30,7 +33,7 @@ describe('npm run bench', { timeout: 300_000 }, () => {
     const { rows, failed, smoke } = JSON.parse(readFileSync(file, 'utf8'));
     expect([failed, smoke]).toEqual([[], true]);
     expect(names.length).toBeGreaterThan(10);
-    for (const name of names) {
+    for (const name of names.filter((each) => each !== 'scale' || CAN_SCALE)) {
       expect(
         rows.filter(({ bench }) => bench === name),
         name,

@@ -44,6 +44,8 @@ export interface PostgresServer {
   readonly url: string;
   readonly password: string;
   readonly port: number;
+  /** The process that starts all the others. */
+  readonly pid: number;
   /** Path of the certificate of a `hosted` server. */
   readonly certificate: string;
   /** Creates an empty database, and returns its name and address. */
@@ -52,6 +54,8 @@ export interface PostgresServer {
   sql(database: string, ...statements: readonly string[]): Promise<{ stdout: string }>;
   /** Starts the server again, as a standby. */
   becomeStandby(): Promise<void>;
+  /** Starts a standby that dials `port`, and makes commits wait for it. It ends with `remove`. */
+  startStandby(port: number): Promise<void>;
   /** Starts PgBouncer in transaction mode, with further lines of its settings. */
   startPooler(more: string): Promise<AsyncDisposable & { port: number }>;
   /** Makes a copy that gets no later commits, like a standby that lags. */
@@ -102,22 +106,35 @@ export async function startPostgres({
   };
   const tool = (name: string, args: string) =>
     run(join(dirname(INITDB), name), args.split(' '), options);
-  const start = async (folder: string) => {
+  const sql = (database: string, ...statements: readonly string[]) =>
+    run(
+      join(dirname(INITDB), 'psql'),
+      [
+        '-At',
+        '-v',
+        'ON_ERROR_STOP=1',
+        '-d',
+        database,
+        ...statements.flatMap((each) => ['-c', each]),
+      ],
+      options,
+    );
+  const start = async (folder: string, at = port) => {
     const child = spawn(
       join(dirname(INITDB), 'postgres'),
-      ['-D', folder, '-h', '127.0.0.1', '-k', '', '-F'],
+      ['-D', folder, '-h', '127.0.0.1', '-p', String(at), '-k', '', '-F'],
       { ...options, stdio: 'ignore' },
     );
     const quit = (): void => void child.kill('SIGQUIT');
     process.once('exit', quit);
     const exit = once(child, 'exit').then(() => process.off('exit', quit));
-    await retry(async () => child.exitCode ?? (await tool('pg_isready', '-q')));
+    await retry(async () => child.exitCode ?? (await tool('pg_isready', `-q -p ${at}`)));
     if (child.exitCode !== null) throw new Error('PostgreSQL did not start');
     const stop = async (signal: NodeJS.Signals): Promise<void> => {
       child.kill(signal);
       await exit;
     };
-    return { folder, stop };
+    return { folder, pid: child.pid!, stop };
   };
   const write = (name: string, text: string): string => {
     writeFileSync(join(cwd, name), text, { mode: 0o600 });
@@ -138,10 +155,14 @@ export async function startPostgres({
   }
   let databases = 0;
   let server = await start('first');
+  let standby: typeof server | undefined;
   return {
     url: `postgres://aepkit@127.0.0.1:${port}/postgres`,
     password: PASSWORD,
     port,
+    get pid() {
+      return server.pid;
+    },
     certificate: join(cwd, 'first/server.crt'),
     async createDatabase() {
       databases += 1;
@@ -149,23 +170,23 @@ export async function startPostgres({
       await tool('createdb', name);
       return { name, url: `postgres://aepkit@127.0.0.1:${port}/${name}` };
     },
-    sql: (database: string, ...statements: readonly string[]) =>
-      run(
-        join(dirname(INITDB), 'psql'),
-        [
-          '-At',
-          '-v',
-          'ON_ERROR_STOP=1',
-          '-d',
-          database,
-          ...statements.flatMap((sql) => ['-c', sql]),
-        ],
-        options,
-      ),
+    sql,
     async becomeStandby() {
       await server.stop('SIGINT');
       write(`${server.folder}/standby.signal`, '');
       server = await start(server.folder);
+    },
+    async startStandby(through: number) {
+      await tool('pg_basebackup', `-p ${through} -D standby -R --checkpoint fast --no-sync`);
+      standby = await start('standby', await reservePort());
+      await sql(
+        'postgres',
+        "ALTER SYSTEM SET synchronous_standby_names = '*'",
+        'SELECT pg_reload_conf()',
+      );
+      // Fails with a division by zero until the standby counts.
+      const check = "SELECT 1 / count(*) FROM pg_stat_replication WHERE sync_state = 'sync'";
+      await retry(() => sql('postgres', check));
     },
     async startPooler(more: string) {
       const poolerPort = await reservePort();
@@ -198,7 +219,7 @@ auth_type = scram-sha-256\nauth_file = ${users}\n${more}\n`;
       server = await retry(() => start(folder));
     },
     async remove() {
-      await server.stop('SIGQUIT');
+      await Promise.all([server.stop('SIGQUIT'), standby?.stop('SIGQUIT')]);
       rmSync(cwd, { recursive: true, force: true, maxRetries: 3 });
     },
   };
