@@ -2,12 +2,13 @@
 // keep calling them during a rolling upgrade, so their arguments must stay.
 import { UNKNOWN } from '@aepkit/access/principal';
 
-const INDEX_SCANS =
-  'LANGUAGE plpgsql SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off';
-/** Functions cache their plans, so force index scans in case the tables start out empty. */
-export const FUNCTION: string = `${INDEX_SCANS} SET plan_cache_mode = force_generic_plan`;
+/** Forces index scans, in case the tables start out empty. */
+const withPlans = (kind: 'generic' | 'custom'): string =>
+  `LANGUAGE plpgsql SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_${kind}_plan`;
+/** For functions that cache their plans. */
+export const FUNCTION: string = withPlans('generic');
 /** For functions that read `events`, since a cached plan would lock every partition. */
-const REPLANNED = `${INDEX_SCANS} SET plan_cache_mode = force_custom_plan`;
+const REPLANNED = withPlans('custom');
 /** Without a sort, `ORDER BY kind` can only use the index of sessions, however few there are. */
 const BY_SESSION = `${REPLANNED} SET enable_sort = off`;
 
@@ -191,8 +192,8 @@ const COMMIT = `
 
 /**
  * `expire` removes some of the Events that are older than `age_ms`, and returns whether there were
- * any. `forget` removes those of some sessions that have no Events left. Both lock `head` only for their last
- * step, which would otherwise race with a commit.
+ * any. `forget` removes the given sessions if they have no Events left. Both lock `head` only for
+ * their last step, which would otherwise race with a commit.
  *
  * `tidy` keeps a commit's tag for as long as a cursor can resume from it, and at least an hour. It
  * needs a lock on `events` to drop an empty partition, and blocks commits while it waits for a
