@@ -54,10 +54,10 @@ async function inRounds(...sides) {
  * Loads all the relays at once. Returns Events a second, and µs of processor time per Event: of the
  * engine's processes in `pids`, of the relays, and of the busiest one of either.
  */
-async function measure(relays, shape, pids = []) {
+async function measure(relays, shape, pids = [], ms = ROUND_MS) {
   const before = pids.map(readTreeCpu);
   const runs = await Promise.all(
-    relays.map((relay) => load(relay, { ...shape, prefix: `relay${relay.port}` }, ROUND_MS)),
+    relays.map((relay) => load(relay, { ...shape, prefix: `relay${relay.port}` }, ms)),
   );
   const events = sum(runs.map((run) => run.events));
   const inEngine = pids.map((pid, index) => (1e6 * (readTreeCpu(pid) - before[index])) / events);
@@ -156,9 +156,11 @@ async function measurePartitions() {
   const relays = await startMany(RELAYS, (index) => startOnNats(`${nats.url}/team-${index}`));
   await warmAll(relays);
   const pids = nats.members.map(({ pid }) => pid);
+  // In a short round, the busiest process is just the one that happened to collect its garbage.
+  const ms = 3 * ROUND_MS;
   const [one, many] = await inRounds(
-    () => measure(relays.slice(0, 1), BATCHES, pids),
-    () => measure(relays, BATCHES, pids),
+    () => measure(relays.slice(0, 1), BATCHES, pids, ms),
+    () => measure(relays, BATCHES, pids, ms),
   );
   const describe = ({ busiest, busiestServer }) =>
     `${busiest.toFixed(1)} µs per Event in a ${busiest === busiestServer ? 'server' : 'relay'}`;

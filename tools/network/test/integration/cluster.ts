@@ -9,7 +9,7 @@ import { onTestFinished } from 'vitest';
 export const token = 'a-token-for-both-replicas';
 export const AEP = join(import.meta.dirname, '../../../../apps/cli/bin/aep.js');
 const GUIDE = join(import.meta.dirname, '../../../../docs/kit/production.md');
-const NATS_PLUGIN = join(import.meta.dirname, '../../../../packages/log-nats');
+const NATS_PLUGIN = join(import.meta.dirname, '../../../../packages/log-nats/dist/plugin.js');
 const SERVER = join(import.meta.dirname, 'server-program.mjs');
 const [NGINX] = globSync(
   ['/usr/sbin', ...process.env.PATH!.split(delimiter)].map((folder) => join(folder, 'nginx')),
