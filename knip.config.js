@@ -9,7 +9,7 @@ const PROGRAMS = [
   'src/**/*-thread.ts!',
   'src/main.ts!',
   'test/**/*.mjs',
-  '{slow,smoke}/*.test.{mjs,ts}',
+  '{slow,smoke}/**/*.test.{mjs,ts}',
   'test/**/{example,*-program}.ts',
   '{bench,scripts}/*.mjs',
   'examples/*.ts',
@@ -62,7 +62,6 @@ export default {
     '.': { project: ['*.{js,ts}'], ignoreDependencies: ['@aepkit/cli', 'turbo'] },
     '{apps,packages,tools}/*': workspace(),
     'packages/monitor/*': workspace(),
-    'packages/monitor/plugins/*': workspace(),
     conformance: workspace(),
 
     // The programs choose the version of Hono, which is a peer of their packages.
@@ -77,36 +76,33 @@ export default {
         '@aepkit/emitter',
         'ai',
         // The bundle has a copy of the hook command, and resolves the other two as peers.
-        '@aepkit/hook-client',
+        '@aepkit/agents',
         'hono',
         'koffi',
       ],
     }),
     // Browsers load it by its address.
-    'apps/console': workspace({
+    'packages/monitor/console': workspace({
       entry: ['src/public/service-worker.js!', 'src/demo/{main.tsx,node.ts,no-storage.ts}!'],
       // A style sheet refers to their files.
       ignoreDependencies: ['@fontsource-variable/geist', '@fontsource-variable/geist-mono'],
     }),
     'packages/monitor/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
-    // The packaging tests write this file from the README.
-    'packages/monitor/hook-client': workspace({ ignoreUnresolved: ['./readme-1.js'] }),
     // Loaded with `createRequire`, and only for text outside ASCII.
     'packages/commands': workspace({ ignoreDependencies: ['string-width'] }),
     // The packaging tests also install the server, as the README says.
     'packages/binding': workspace({ ignoreDependencies: ['@aepkit/server'] }),
     // Optional peers, each for one entry.
     'packages/binding-{http,sse}': workspace({ ignoreDependencies: ['hono'] }),
+    'packages/monitor/model': workspace({ ignoreDependencies: ['hono'] }),
     'packages/{binding-mqtt,binding-weida,log-nats}': workspace({
       ignoreDependencies: ['@aepkit/config', '@aepkit/plugin'],
     }),
     'packages/emitter': workspace({
       ignoreDependencies: ['@aepkit/binding-jsonl', '@aepkit/spool'],
     }),
-    // The program in the README imports it.
-    'packages/monitor/plugins/core': workspace({ ignoreDependencies: ['typebox'] }),
     // A slow test installs what these programs import, outside the workspace.
-    'packages/monitor/plugins/otlp-ingest': workspace({ ignore: ['slow/frameworks/**'] }),
+    'packages/monitor/plugins': workspace({ ignore: ['slow/otlp-ingest/frameworks/**'] }),
     // koffi is optional. A benchmark compares with the other two, if you install them.
     'packages/weida': workspace({
       ignoreDependencies: ['koffi', '@nats-io/transport-node', 'zeromq'],

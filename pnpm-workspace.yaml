@@ -1,7 +1,6 @@
 packages:
   - packages/*
   - packages/monitor/*
-  - packages/monitor/plugins/*
   - apps/*
   - tools/*
   - conformance

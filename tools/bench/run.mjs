@@ -20,7 +20,7 @@ const PAGE = join(ROOT, 'docs/reference/performance.md');
 const CHART = join(ROOT, 'docs/images/performance.svg');
 const PATTERNS = [
   'tools/bench/*.bench.mjs',
-  '{apps,packages,packages/monitor,packages/monitor/plugins}/*/bench/*.bench.mjs',
+  '{apps,packages,packages/monitor}/*/bench/*.bench.mjs',
 ];
 
 const { values: options, positionals: words } = parseArgs({

@@ -5,8 +5,8 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
+import { createHookProof, hookKeyFile, PROOF_HEADER } from '@aepkit/agents/hook-client/protocol';
 import { median, openBench, size } from '@aepkit/bench-kit';
-import { createHookProof, hookKeyFile, PROOF_HEADER } from '@aepkit/hook-client/protocol';
 
 const ROUNDS = size(25, 1);
 const AEP = join(import.meta.dirname, '../../apps/cli/bin/aep.js');

@@ -11,8 +11,8 @@ import { promisify } from 'node:util';
 
 import { args, median, openBench, size } from '@aepkit/bench-kit';
 import { startCollector } from '@aepkit/collector';
-import { historyFile } from '@aepkit/storage/data-folder';
-import { openData } from '@aepkit/storage/maintenance';
+import { historyFile } from '@aepkit/history/storage/data-folder';
+import { openData } from '@aepkit/history/storage/maintenance';
 
 const { row, done } = openBench('questions');
 const AEP = fileURLToPath(new URL('../bin/aep.js', import.meta.url));

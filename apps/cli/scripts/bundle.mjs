@@ -20,9 +20,9 @@ const built = (name, path) => join(packages.get(`@aepkit/${name}`).folder, 'dist
 const ENTRY_POINTS = {
   main: 'src/main.ts',
   'hook-guard': 'src/agent-guard/hook.ts',
-  'call-thread': built('plugin-live', 'ingest/call-thread.js'),
+  'call-thread': built('monitor-plugins', 'live/ingest/call-thread.js'),
   'redact-thread': built('endpoint', 'plugins/redact/redact-thread.js'),
-  'transcript-thread': built('plugin-live', 'transcripts/transcript-thread.js'),
+  'transcript-thread': built('monitor-plugins', 'live/transcripts/transcript-thread.js'),
   'writer-thread': built('history', 'writer-thread.js'),
 };
 const ASSETS = {
@@ -30,7 +30,7 @@ const ASSETS = {
   page: built('console', 'page'),
   plugins: built('agents', 'plugins'),
   scripts: built('agents', 'scripts'),
-  'hook.mjs': built('hook-client', 'run-hook.js'),
+  'hook.mjs': built('agents', 'hook-client/run-hook.js'),
 };
 
 /** CommonJS has no `import.meta`, and esbuild would turn an `import` of a URL into `require`. */

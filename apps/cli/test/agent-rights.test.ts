@@ -2,7 +2,7 @@
 import { mkdir, readFile, symlink } from 'node:fs/promises';
 
 import { createTestHost } from '@aepkit/commands/testing';
-import { readAudit } from '@aepkit/plugin-core/audit-log';
+import { readAudit } from '@aepkit/monitor-plugins/core/audit-log';
 import { tempDir } from '@aepkit/testkit';
 import { borrowEnv, cleanEnv, writeFiles } from '@aepkit/testkit/commands';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';

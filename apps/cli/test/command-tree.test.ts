@@ -55,8 +55,8 @@ it('an agent may run no command outside the allowlist', async () => {
 });
 
 const TEXTS = [
-  '{apps,packages,packages/monitor,packages/monitor/plugins}/*/{src,docs}/**/*.{ts,tsx,sh,md}',
-  '{apps,packages,packages/monitor,packages/monitor/plugins}/*/README.md',
+  '{apps,packages,packages/monitor}/*/{src,docs}/**/*.{ts,tsx,sh,md}',
+  '{apps,packages,packages/monitor}/*/README.md',
   '{docs,deploy}/**/*.*',
   '{README,SECURITY,CONTRIBUTING}.md',
 ];

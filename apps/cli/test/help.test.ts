@@ -90,7 +90,7 @@ describe('help', () => {
 
   it('aep help explains the code of every error response', () => {
     const sources = globSync(
-      `${import.meta.dirname}/../../../{apps,packages,packages/monitor,packages/monitor/plugins}/*/src/**/*.ts`,
+      `${import.meta.dirname}/../../../{apps,packages,packages/monitor}/*/src/**/*.ts`,
     ).map((file) => readFileSync(file, 'utf8'));
     const codes = new Set(sources.join('').match(/(?<=new RouteError\(\s*\w+,\s+')[a-z-]+/g));
     const explained = app.errorCodes().map(({ word }) => word);

@@ -1,4 +1,4 @@
-import { fetchAsHook } from '@aepkit/hook-client/testing';
+import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
 import { buildSession, reservePort, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';

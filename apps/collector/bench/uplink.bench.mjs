@@ -11,11 +11,11 @@ import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
 import { args, median, openBench, size } from '@aepkit/bench-kit';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import { createId } from '@aepkit/envelope';
-import { openData } from '@aepkit/storage/maintenance';
+import { openData } from '@aepkit/history/storage/maintenance';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire, launchNode } from '@aepkit/testkit';
 
-import { UplinkUploader } from '../../../packages/monitor/plugins/uplink/dist/uploader.js';
+import { UplinkUploader } from '../../../packages/monitor/plugins/dist/uplink/uploader.js';
 
 const { row, done } = openBench('uplink');
 const KILLS = Number(args[0] ?? size(40, 0));

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 
+import { Installation, installPaths, nodePath } from '@aepkit/agents/installation';
 import { weidaPlugin } from '@aepkit/binding-weida/plugin';
 import { configPath, dataSettings, loadSomeSettings, type SettingSources } from '@aepkit/config';
 import {
@@ -16,8 +17,7 @@ import {
   subscriptionsPlugin,
   upstreamPlugin,
 } from '@aepkit/endpoint/plugins';
-import { Installation, installPaths, nodePath } from '@aepkit/installation';
-import { definePlugin, type Log } from '@aepkit/plugin';
+import { historyStore } from '@aepkit/history/storage';
 import {
   apiPlugin,
   auditPlugin,
@@ -29,16 +29,16 @@ import {
   noticesPlugin,
   retentionPlugin,
   settingsPlugin,
-} from '@aepkit/plugin-core';
-import { followPlugin } from '@aepkit/plugin-follow';
-import { LIVE_PLUGINS, PROGRAM } from '@aepkit/plugin-live';
-import { notifyPlugin } from '@aepkit/plugin-notify';
-import { otlpExportPlugin } from '@aepkit/plugin-otlp-export';
-import { otlpIngestPlugin } from '@aepkit/plugin-otlp-ingest';
-import { tailscalePlugin } from '@aepkit/plugin-tailscale';
-import { uplinkPlugin } from '@aepkit/plugin-uplink';
-import { webPushPlugin } from '@aepkit/plugin-web-push';
-import { historyStore } from '@aepkit/storage';
+} from '@aepkit/monitor-plugins/core';
+import { followPlugin } from '@aepkit/monitor-plugins/follow';
+import { LIVE_PLUGINS, PROGRAM } from '@aepkit/monitor-plugins/live';
+import { notifyPlugin } from '@aepkit/monitor-plugins/notify';
+import { otlpExportPlugin } from '@aepkit/monitor-plugins/otlp-export';
+import { otlpIngestPlugin } from '@aepkit/monitor-plugins/otlp-ingest';
+import { tailscalePlugin } from '@aepkit/monitor-plugins/tailscale';
+import { uplinkPlugin } from '@aepkit/monitor-plugins/uplink';
+import { webPushPlugin } from '@aepkit/monitor-plugins/web-push';
+import { definePlugin, type Log } from '@aepkit/plugin';
 
 /** The collector: an endpoint that stores Events on disk and accepts agents' hook calls. */
 export const COLLECTOR = {

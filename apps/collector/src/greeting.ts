@@ -1,6 +1,6 @@
 // The startup message. Every command in it has to work for whoever started the collector.
-import { firstEventCommand } from '@aepkit/api/client';
-import { tunnelCommand } from '@aepkit/installation';
+import { tunnelCommand } from '@aepkit/agents/installation';
+import { firstEventCommand } from '@aepkit/model/api/client';
 
 interface Greeting {
   readonly url: string;

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 
-import { findProgram, startProgram } from '@aepkit/installation/programs';
+import { findProgram, startProgram } from '@aepkit/agents/installation/programs';
 import { ignoreErrors, systemTimers, within } from '@aepkit/utils';
 
 const MAX_WAIT_MS = 60_000;

@@ -1,6 +1,6 @@
 import { readOwnerToken } from '@aepkit/access/owner-token';
-import { type Client, createClient } from '@aepkit/api/client';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { type Client, createClient } from '@aepkit/model/api/client';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 

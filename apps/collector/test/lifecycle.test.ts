@@ -2,8 +2,8 @@ import { existsSync, rmSync } from 'node:fs';
 import { stat, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { stopCollector } from '@aepkit/storage/running-collector';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { stopCollector } from '@aepkit/history/storage/running-collector';
 import { buildSession, rawClient, selfSigned, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it, vi } from 'vitest';

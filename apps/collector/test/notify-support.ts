@@ -1,4 +1,4 @@
-import type { Message } from '@aepkit/plugin-notify';
+import type { Message } from '@aepkit/monitor-plugins/notify';
 import { type Receiver as AnyReceiver, startReceiver } from '@aepkit/testkit';
 
 /** A webhook or an ntfy server. */

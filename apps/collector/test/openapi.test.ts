@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { formatMarkdown } from '@aepkit/testkit/markdown';
 import { stubHome } from '@aepkit/testkit/system';

@@ -4,13 +4,13 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import { proveOwner } from '@aepkit/access/owner-token';
+import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
 import { connect } from '@aepkit/client';
 import type { Emitter, Session } from '@aepkit/emitter';
 import { type AgentKey, MAX_PREVIEW_BYTES } from '@aepkit/emitter/agent-key';
 import { createLocalEmitter } from '@aepkit/emitter/local';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
-import { fetchAsHook } from '@aepkit/hook-client/testing';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';

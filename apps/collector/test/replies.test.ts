@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 
-import { createClient } from '@aepkit/api/client';
-import { LISTEN_TYPE } from '@aepkit/hook-client/protocol';
-import { fetchAsHook } from '@aepkit/hook-client/testing';
-import { pageAddress } from '@aepkit/plugin-core';
+import { LISTEN_TYPE } from '@aepkit/agents/hook-client/protocol';
+import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
+import { createClient } from '@aepkit/model/api/client';
+import { pageAddress } from '@aepkit/monitor-plugins/core';
 import { tempDir } from '@aepkit/testkit';
 import { createBrowser } from '@aepkit/testkit/browser-keys';
 import { expect, it, onTestFinished } from 'vitest';

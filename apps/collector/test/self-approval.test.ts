@@ -9,11 +9,11 @@ import { join } from 'node:path';
 
 import { ownerTokenFile, proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
 import { addToken, createToken } from '@aepkit/access/token-store';
-import { ROUTES } from '@aepkit/api';
-import { createClient } from '@aepkit/api/client';
 import { connect } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';
 import type { AepEvent } from '@aepkit/envelope';
+import { ROUTES } from '@aepkit/model/api';
+import { createClient } from '@aepkit/model/api/client';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, expect, it, vi } from 'vitest';
@@ -138,7 +138,7 @@ it('the audit log has a loaded plugin, a change at its route, and a deletion', a
     plugin,
     `export default {
       name: 'reset',
-      needs: { api: { name: '@aepkit/plugin-core/api' } },
+      needs: { api: { name: '@aepkit/monitor/api' } },
       setup(host, values, { api }) {
         const route = { name: 'POST /api/reset', method: 'POST', path: '/api/reset' };
         api({ ...route, scope: 'owner', response: {}, contentType: 'application/json' }, () => ({}));

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 
-import type { HookRecord } from '@aepkit/adapter-kit';
 import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
+import type { HookRecord } from '@aepkit/adapters/kit';
 import type { AepEvent } from '@aepkit/envelope';
 import { openSpool, type Spool } from '@aepkit/spool';
 

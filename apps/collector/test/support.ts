@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import type { WireEvent } from '@aepkit/envelope';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { type Launched, launchNode } from '@aepkit/testkit';
 
 export interface RunningCollector {

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 
-import { createClient } from '@aepkit/api/client';
 import { connect } from '@aepkit/client';
 import { RESPOND } from '@aepkit/client/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import { createClient } from '@aepkit/model/api/client';
 import { buildWire, type EventOverrides, tempDir } from '@aepkit/testkit';
 import { onTestFinished } from 'vitest';
 

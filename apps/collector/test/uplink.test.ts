@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 
-import { createClient } from '@aepkit/api/client';
+import { createClient } from '@aepkit/model/api/client';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 

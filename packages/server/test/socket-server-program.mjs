@@ -5,12 +5,12 @@ import { join } from 'node:path';
 
 import { Access } from '@aepkit/access';
 import { attachWebSocket, webSocketBinding } from '@aepkit/binding-ws';
-import { openHistory } from '@aepkit/history';
 import { createBackend, createHub } from '@aepkit/hub';
+import { openFileLog } from '@aepkit/log-jsonl';
 
 const [folder, port, origins = ''] = process.argv.slice(2);
-const history = await openHistory({ path: join(folder, 'log.db'), buffer: 10_000 });
-const hub = createHub({ log: history, id: `endpoint-${process.pid}` });
+const log = await openFileLog({ path: join(folder, 'log') });
+const hub = createHub({ log, id: `endpoint-${process.pid}` });
 const tokens = [
   {
     name: 'all',
@@ -34,7 +34,7 @@ process.on('SIGTERM', () => {
     server.close();
     await hub.close('shutdown');
     await binding.close();
-    await history.close();
+    await log.close();
     process.exit(0);
   })();
 });

@@ -1,4 +1,4 @@
-// The rules for creating Events that `@aepkit/emitter` and `@aepkit/adapter-kit` share.
+// The rules for creating Events that `@aepkit/emitter` and `@aepkit/adapters/kit` share.
 export {
   categoryOf,
   ceilingOf,

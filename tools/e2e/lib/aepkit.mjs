@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { createClient } from '@aepkit/api/client';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { createClient } from '@aepkit/model/api/client';
 
 import { write } from './files.mjs';
 import { findFreePort } from './ports.mjs';

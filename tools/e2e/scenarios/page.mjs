@@ -1,6 +1,6 @@
 import { execSync } from 'node:child_process';
 
-import { firstEventCommand } from '@aepkit/api/client';
+import { firstEventCommand } from '@aepkit/model/api/client';
 
 import { CARD, click, CONVERSATION, openSession } from '../lib/page.mjs';
 import * as steps from '../lib/steps.mjs';

@@ -15,7 +15,10 @@ const SHORT = { width: 1400, height: 640 };
 const PHONE = { width: 390, height: 844 };
 /** Time for highlighting, fonts and buttons that fade in. Only the pictures depend on it. */
 const SETTLE_MS = 1500;
-const TRACES = new URL('../../../packages/monitor/otlp/test/recordings/ai-sdk/', import.meta.url);
+const TRACES = new URL(
+  '../../../packages/monitor/plugins/test/otlp/recordings/ai-sdk/',
+  import.meta.url,
+);
 
 const fileFor = (t, name) => join(process.env.PICTURES ?? t.home, name);
 

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 
 /** The first word of each adapter's folder: `claude` for `claude-code`. */
 const NAMES = readdirSync(new URL('../../../packages/monitor/adapters/src/', import.meta.url))
-  .filter((name) => name !== 'index.ts')
+  .filter((name) => name !== 'kit' && !name.endsWith('.ts'))
   .map((folder) => folder.split('-')[0]);
 /** Names that are ordinary words, too, and the forms in which they certainly mean the agent. */
 const AMBIGUOUS = {

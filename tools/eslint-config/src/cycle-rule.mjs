@@ -11,10 +11,11 @@ import { parseImports, readImports } from './imports.mjs';
 export const cycleRule = defineCycleRule((file) => file);
 
 /**
- * `aepkit/no-folder-cycles`: the same for the entries of `src`, with each folder as one module.
+ * `aepkit/no-folder-cycles`: the same for the entries of `src`, with each folder as one module. The
+ * live plugins are large enough to count as a `src` of their own.
  */
 export const folderCycleRule = defineCycleRule(
-  (file) => /^.*[\\/]src[\\/][^\\/]+/.exec(file)?.[0] ?? file,
+  (file) => /^.*[\\/]src[\\/](?:live[\\/])?[^\\/]+/.exec(file)?.[0] ?? file,
 );
 
 /** `moduleOf` maps a file to the file or folder that stands for it in the import graph. */

@@ -46,7 +46,7 @@ const WILDCARD_EXPORTS = {
 const CHILD_PROCESS = {
   selector:
     'Literal[value=/^(node:)?child_process$/], TemplateElement[value.cooked=/^(node:)?child_process$/]',
-  message: 'Start programs with @aepkit/installation/programs.',
+  message: 'Start programs with @aepkit/agents/installation/programs.',
 };
 
 /** Test files share their workers, so a mock misses whatever an earlier file has loaded. */
@@ -137,11 +137,16 @@ export const config = defineConfig(
     },
   },
   {
-    files: ['apps/console/src/**', 'packages/monitor/plugins/live/src/**'],
+    files: ['packages/monitor/console/src/**', 'packages/monitor/plugins/src/live/**'],
     rules: { 'aepkit/no-folder-cycles': 'error' },
   },
   {
-    files: ['packages/monitor/installation/src/programs/start.ts'],
+    // The page runs these, but the rest of their package needs Node's types.
+    files: ['packages/monitor/model/src/{activity,preview}/**'],
+    rules: { 'no-restricted-globals': ['error', 'Buffer', 'process', 'setImmediate'] },
+  },
+  {
+    files: ['packages/monitor/agents/src/installation/programs/start.ts'],
     rules: { 'no-restricted-syntax': ['error', ...PACKED, WILDCARD_EXPORTS] },
   },
   {
@@ -152,13 +157,13 @@ export const config = defineConfig(
     files: [
       'apps/*/src/**',
       'packages/endpoint/src/plugins/**',
-      'packages/monitor/plugins/*/src/**',
-      'packages/{commands,monitor/commands}/src/**',
+      'packages/commands/src/**',
+      'packages/monitor/{commands,console,plugins}/src/**',
     ],
     ignores: [
       // These name models, and some agents are called after a model.
-      'packages/monitor/plugins/core/src/history/{model-*,prices}.ts',
-      'apps/console/src/demo/samples/**',
+      'packages/monitor/plugins/src/core/history/{model-*,prices}.ts',
+      'packages/monitor/console/src/demo/samples/**',
     ],
     rules: { 'aepkit/no-agent-names': 'error' },
   },
@@ -184,7 +189,7 @@ export const config = defineConfig(
     },
   },
   {
-    files: ['apps/console/src/**'],
+    files: ['packages/monitor/console/src/**'],
     plugins: { 'react-hooks': reactHooks },
     rules: {
       'react-hooks/exhaustive-deps': 'error',
@@ -193,8 +198,8 @@ export const config = defineConfig(
     },
   },
   {
-    files: ['apps/console/src/**'],
-    ignores: ['apps/console/src/data/collector.ts'],
+    files: ['packages/monitor/console/src/**'],
+    ignores: ['packages/monitor/console/src/data/collector.ts'],
     rules: {
       'no-restricted-globals': [
         'error',

@@ -42,6 +42,23 @@ it('the linter accepts lower layers and files of the same package', () => {
 });
 
 it.each([
+  ['model/src/activity/calls.ts', '../api/index.js', ['layer']],
+  ['model/src/activity/calls.ts', 'node:fs', ['layer']],
+  ['model/src/api/node.ts', '../activity/index.js', []],
+  ['model/src/api/node.ts', 'node:fs', []],
+  ['adapters/src/kit/index.ts', '../codex/index.js', ['layer']],
+  ['adapters/src/codex/index.ts', '../kit/index.js', []],
+  ['adapters/src/codex/index.ts', '@aepkit/model/api', ['layer']],
+  ['agents/src/hook-client/hook.ts', '@aepkit/model/api/client', ['layer']],
+  ['history/src/writer.ts', './postgres/sql.js', ['layer']],
+  ['plugins/src/core/index.ts', '../live/index.js', ['layer']],
+  ['plugins/src/notify/index.ts', '../live/index.js', ['layer']],
+  ['plugins/src/live/hooks/route.ts', '../../core/index.js', []],
+])("the monitor's folders are layers: %s importing %s", (file, specifier, problems) => {
+  expect(lint(`import '${specifier}';`, `monitor/${file}`)).toEqual(problems);
+});
+
+it.each([
   ['binding-http', 'hono.ts', 'hono'],
   ['binding-sse', 'hono.ts', 'hono/utils/accept'],
   ['binding-mqtt', 'plugin.ts', '@aepkit/plugin'],
@@ -72,7 +89,7 @@ it.each([
   ['envelope', '@aepkit/taxonomy'],
   ['envelope', '@aepkit/utils/files'],
   ['taxonomy', '@aepkit/attr-match'],
-  ['history', '@aepkit/storage'],
+  ['history', '@aepkit/history/storage'],
   ['binding-http', '@aepkit/binding-sse'],
   ['binding-sse', '@aepkit/taxonomy'],
   ['adapters', '@aepkit/emitter'],
@@ -80,6 +97,7 @@ it.each([
   ['collector', '@aepkit/cli'],
   ['attr-match', 'node:fs'],
   ['newcomer', '@aepkit/envelope'],
+  ['model', '@aepkit/model/activity'],
 ])('%s may not import %s', (name, specifier) => {
   expect(mayImport(name, specifier)).toBe(false);
 });
@@ -90,9 +108,9 @@ function namesIn(pattern) {
 }
 
 const kit = [...namesIn('packages/*'), '@aepkit/conformance'];
-const monitor = namesIn('packages/monitor/{*,plugins/*}');
+const monitor = namesIn('packages/monitor/*');
 const listed = (layers) =>
-  layers.flatMap(({ packages }) => packages).map((name) => `@aepkit/${name}`);
+  layers.flatMap(({ packages }) => packages).map((name) => `@aepkit/${name.split('/')[0]}`);
 
 it('every package is listed in the wing that its folder is in', () => {
   expect(listed(KIT)).toEqual(expect.arrayContaining(kit));
@@ -100,10 +118,11 @@ it('every package is listed in the wing that its folder is in', () => {
 });
 
 it('neither the kit nor the relay may import from the monitor', () => {
+  const parts = MONITOR.flatMap(({ packages }) => packages.map((name) => `@aepkit/${name}`));
   const crossings = [...kit, '@aepkit/relay'].flatMap((name) =>
-    monitor.filter((other) => mayImport(basename(name), other)).map((other) => [name, other]),
+    parts.filter((other) => mayImport(basename(name), other)).map((other) => [name, other]),
   );
-  expect(monitor).toContain('@aepkit/history');
+  expect(parts).toContain('@aepkit/history');
   expect(crossings).toEqual([]);
 });
 
@@ -111,6 +130,6 @@ it('the kit and the monitor each have their own version', () => {
   const { fixed } = JSON.parse(readFileSync(join(ROOT, '.changeset/config.json'), 'utf8'));
   expect(fixed.map((group) => group.toSorted())).toEqual([
     [...kit, '@aepkit/relay'].sort(),
-    [...monitor, '@aepkit/cli', '@aepkit/collector', '@aepkit/console'].sort(),
+    [...monitor, '@aepkit/cli', '@aepkit/collector'].sort(),
   ]);
 });

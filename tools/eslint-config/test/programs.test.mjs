@@ -19,7 +19,9 @@ it.each([
   "await import('child_process')",
   'process.getBuiltinModule(`node:child_process`)',
 ])('only one file of the shipped code may have %s', async (code) => {
-  expect(await isRejected('packages/monitor/plugins/live/src/new.ts', code)).toBe(true);
+  expect(await isRejected('packages/monitor/plugins/src/live/new.ts', code)).toBe(true);
   expect(await isRejected('apps/cli/bin/aep.js', code)).toBe(true);
-  expect(await isRejected('packages/monitor/installation/src/programs/start.ts', code)).toBe(false);
+  expect(await isRejected('packages/monitor/agents/src/installation/programs/start.ts', code)).toBe(
+    false,
+  );
 });

@@ -11,7 +11,11 @@ import { ROOT, specifier } from '../src/workspace.js';
 // Budgets in KB with gzip. They catch accidents, such as a library that an import pulls in. If code
 // grows for a good reason, raise its number.
 const FILES = [
-  { name: 'the hook bundle', path: 'packages/monitor/hook-client/dist/run-hook.js', budget: 120 },
+  {
+    name: 'the hook bundle',
+    path: 'packages/monitor/agents/dist/hook-client/run-hook.js',
+    budget: 120,
+  },
 ];
 const BROWSER_ENTRY = 60;
 /** An adapter includes the rules of redaction, and writes diffs. */

@@ -7,7 +7,7 @@ import { transform } from 'esbuild';
 import { HONO_OF_PROGRAMS } from './hono.js';
 import { projectFolder, tarballPath } from './lab-paths.js';
 import { findInstalledNames, findPrograms } from './readme.js';
-import { type Published, readReadme, specifier } from './workspace.js';
+import { type Published, readGuides, readReadme, specifier } from './workspace.js';
 
 const DRIVERS = join(import.meta.dirname, '../drivers');
 
@@ -65,7 +65,7 @@ function copyDrivers(each: Published, folder: string): void {
 /** Writes each program as TypeScript and as JavaScript. Returns the specifiers of the latter. */
 async function writeReadmePrograms(each: Published, folder: string): Promise<string[]> {
   const specifiers: string[] = [];
-  for (const [index, program] of findPrograms(readReadme(each)).entries()) {
+  for (const [index, program] of findPrograms(readGuides(each)).entries()) {
     const name = `readme-${index + 1}`;
     const { code } = await transform(program, {
       loader: 'ts',

@@ -6,15 +6,6 @@ import { expect, it } from 'vitest';
 import { INDEPENDENT, MONITOR } from '../../eslint-config/src/layers.mjs';
 import { findInstalls, PAGE, renderPage } from '../installs.mjs';
 
-/** The monitor's packages that plugin and adapter authors import. */
-const FOR_AUTHORS = [
-  'adapter-kit',
-  'api',
-  'plugin-core',
-  'plugin-live',
-  'plugin-notify',
-  'storage',
-];
 const SERVER_PARTS = ['@aepkit/hub', '@aepkit/access', '@aepkit/plugin', 'hono'];
 
 const installs = await findInstalls();
@@ -56,10 +47,9 @@ it('no package has an internal entry', () => {
   expect(toNames(manifests.filter(hasInternal))).toEqual([]);
 });
 
-it('a monitor package is published only if plugin or adapter authors need it', () => {
-  const needed = FOR_AUTHORS.flatMap((name) => installedWith(`@aepkit/${name}`));
-  const monitor = MONITOR.flatMap(({ packages }) => packages.map((name) => `@aepkit/${name}`));
-  expect(monitor.filter((name) => installs.has(name) !== needed.includes(name))).toEqual([]);
+it('no package of the monitor is published', () => {
+  const folders = MONITOR.flatMap(({ packages }) => packages);
+  expect(folders.filter((folder) => installs.has(`@aepkit/${folder.split('/')[0]}`))).toEqual([]);
 });
 
 it('the command installs nothing but itself', () => {

@@ -5,9 +5,9 @@ import { once } from 'node:events';
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { ROUTES } from '@aepkit/api';
-import { describeApi } from '@aepkit/api/server';
 import { consoleFolder } from '@aepkit/console';
+import { ROUTES } from '@aepkit/model/api';
+import { describeApi } from '@aepkit/model/api/server';
 
 import { describeCommands } from './commands.mjs';
 import { describeHttpApi } from './http-api.mjs';

@@ -11,7 +11,7 @@ export interface RecordedCall {
 }
 
 /**
- * Methods of a `HookAdapter` that the tests use. This package cannot import `@aepkit/adapter-kit`,
+ * Methods of a `HookAdapter` that the tests use. This package cannot import `@aepkit/adapters/kit`,
  * whose tests depend on it.
  */
 interface TestedAdapter<Stored> {

@@ -48,7 +48,7 @@ type Message = JsonObject & { readonly type: string; readonly session: string };
  * Creates a `PluginHost` that collects the calls of a plugin. Unlike the real one, it lets errors
  * through.
  *
- * @param SessionCalls the class of `@aepkit/adapter-kit`. This package cannot import it, since
+ * @param SessionCalls the class of `@aepkit/adapters/kit`. This package cannot import it, since
  *   its tests depend on this package
  */
 export function testHost<Calls>(

@@ -1,5 +1,5 @@
+import { STARTED_BY_AEPKIT } from '@aepkit/agents/hook-client/protocol';
 import { findRunningAgent, type RunningAgent } from '@aepkit/agents/running-agent';
-import { STARTED_BY_AEPKIT } from '@aepkit/hook-client/protocol';
 
 /** Returns the agent that ran this command, if any. */
 export function findAgent(): RunningAgent | undefined {

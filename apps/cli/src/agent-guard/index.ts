@@ -3,9 +3,9 @@
 import { existsSync } from 'node:fs';
 
 import { CliError, EXIT } from '@aepkit/commands';
+import { historyFile } from '@aepkit/history/storage/data-folder';
 import type { MonitorContext } from '@aepkit/monitor-commands';
-import { appendAudit } from '@aepkit/plugin-core/audit-log';
-import { historyFile } from '@aepkit/storage/data-folder';
+import { appendAudit } from '@aepkit/monitor-plugins/core/audit-log';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 

@@ -8,8 +8,8 @@ import { dirname, join } from 'node:path';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { isInFolder } from '@aepkit/config/folders';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { scratchRoot } from '@aepkit/monitor-commands';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { errorCode, makeFolder, orMissing, realPath } from '@aepkit/utils/files';
 
 /** Each scratch folder records the path of its link in this file. */

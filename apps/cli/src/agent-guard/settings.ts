@@ -12,13 +12,13 @@ import {
 } from '@aepkit/config';
 import { isSamePath } from '@aepkit/config/folders';
 import { collectSettings } from '@aepkit/endpoint';
+import { historyFile } from '@aepkit/history/storage/data-folder';
 import {
   isHiddenInHome,
   isInWorkspace,
   isUserOnlyPath,
   type MonitorContext,
 } from '@aepkit/monitor-commands';
-import { historyFile } from '@aepkit/storage/data-folder';
 import { ignoreErrors } from '@aepkit/utils';
 
 import { findAgent } from './agent.js';

@@ -4,9 +4,9 @@ import { readdir, readFile, realpath, rm, stat, symlink, writeFile } from 'node:
 import { basename, dirname } from 'node:path';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { createClient } from '@aepkit/api/client';
-import { STARTED_BY_AEPKIT } from '@aepkit/hook-client/protocol';
-import { readAudit } from '@aepkit/plugin-core/audit-log';
+import { STARTED_BY_AEPKIT } from '@aepkit/agents/hook-client/protocol';
+import { createClient } from '@aepkit/model/api/client';
+import { readAudit } from '@aepkit/monitor-plugins/core/audit-log';
 import { launch, tempDir } from '@aepkit/testkit';
 import { cleanEnv, writeFiles } from '@aepkit/testkit/commands';
 import { needs, skipUnless } from '@aepkit/testkit/system';

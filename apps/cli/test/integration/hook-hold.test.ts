@@ -4,7 +4,7 @@ import { proveOwner } from '@aepkit/access/owner-token';
 import { connect, type SocketClient } from '@aepkit/client';
 import { createDispatcher, type Dispatcher } from '@aepkit/client/control';
 import type { AepEvent } from '@aepkit/envelope';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import {
   launch,

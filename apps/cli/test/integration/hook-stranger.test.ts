@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 
-import { PROOF_HEADER } from '@aepkit/hook-client/protocol';
+import { PROOF_HEADER } from '@aepkit/agents/hook-client/protocol';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 

@@ -1,8 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
-import { fetchAsHook } from '@aepkit/hook-client/testing';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
 import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';

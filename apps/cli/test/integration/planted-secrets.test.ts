@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { fetchAsHook } from '@aepkit/hook-client/testing';
+import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
 import { type Launched, reservePort, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { orMissing } from '@aepkit/utils/files';

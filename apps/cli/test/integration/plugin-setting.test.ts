@@ -55,7 +55,7 @@ it('a plugin that throws at the start ends the process with one line, even if it
 it('a relay rejects a plugin that needs the history', async () => {
   await using home = await tempDir();
   const file = home.file('mine.mjs');
-  await writeFile(file, plugin(`needs: { history: { name: '@aepkit/storage/history' } }`));
+  await writeFile(file, plugin(`needs: { history: { name: '@aepkit/monitor/history' } }`));
   const check = (program: string) =>
     aepIn(home.path).call(['config', 'check', program], { env: { AEP_PLUGINS: file } });
   expect((await check('collector')).code).toBe(0);
@@ -108,7 +108,7 @@ it('aep config check knows the same plugins and services as the start', async ()
   const file = home.file('mine.mjs');
   // A process imports each plugin file only once.
   const check = () => aepIn(home.path).run(['config', 'check'], { env: { AEP_PLUGINS: file } });
-  await writeFile(file, plugin(`needs: { it: { name: '@aepkit/plugin-live/program' } }`));
+  await writeFile(file, plugin(`needs: { it: { name: '@aepkit/monitor/program' } }`));
   expect((await check()).code).toBe(0);
   await writeFile(file, plugin(`name: 'hook-upgrade'`));
   expect((await check()).code).toBe(2);

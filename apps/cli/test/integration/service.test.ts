@@ -1,6 +1,6 @@
 import { readdir, readFile, utimes } from 'node:fs/promises';
 
-import { findCollector, stopCollector } from '@aepkit/storage/running-collector';
+import { findCollector, stopCollector } from '@aepkit/history/storage/running-collector';
 import { reservePort, tempDir } from '@aepkit/testkit';
 import { lines, writeFiles } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';

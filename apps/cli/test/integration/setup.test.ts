@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { stopCollector } from '@aepkit/storage/running-collector';
+import { stopCollector } from '@aepkit/history/storage/running-collector';
 import { launch, reservePort, tempDir } from '@aepkit/testkit';
 import { cleanEnv } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';

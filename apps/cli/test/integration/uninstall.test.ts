@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readdir, rm, utimes } from 'node:fs/promises';
 import { homedir } from 'node:os';
 
-import { stopCollector } from '@aepkit/storage/running-collector';
+import { stopCollector } from '@aepkit/history/storage/running-collector';
 import { tempDir } from '@aepkit/testkit';
 import { writeFiles } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';

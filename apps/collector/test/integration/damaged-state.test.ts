@@ -2,7 +2,7 @@
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, join, relative } from 'node:path';
 
-import { createClient } from '@aepkit/api/client';
+import { createClient } from '@aepkit/model/api/client';
 import { buildSession, tempDir } from '@aepkit/testkit';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 

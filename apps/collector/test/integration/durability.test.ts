@@ -1,4 +1,4 @@
-import { askData } from '@aepkit/plugin-core';
+import { askData } from '@aepkit/monitor-plugins/core';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 

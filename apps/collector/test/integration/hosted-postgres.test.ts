@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 
 import { startPlugins } from '@aepkit/endpoint/testing';
 import { createId } from '@aepkit/envelope';
-import { apiPlugin, retentionPlugin } from '@aepkit/plugin-core';
-import { historyStore } from '@aepkit/storage';
+import { historyStore } from '@aepkit/history/storage';
+import { apiPlugin, retentionPlugin } from '@aepkit/monitor-plugins/core';
 import { buildWire, reservePort, type TempDir, tempDir } from '@aepkit/testkit';
 import { hasPooler, hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import { skipUnless } from '@aepkit/testkit/system';

@@ -1,11 +1,11 @@
-// One journey for each live feature. The cases are in the tests of `@aepkit/plugin-live`.
+// One journey for each live feature. The cases are in the tests of `@aepkit/monitor-plugins/live`.
 import { execFileSync } from 'node:child_process';
 
+import { LISTEN_TYPE, TICKET_HEADER, TICKET_TYPE } from '@aepkit/agents/hook-client/protocol';
+import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
 import { writeHookFolder } from '@aepkit/agents/hooks';
-import { createClient } from '@aepkit/api/client';
 import { createId } from '@aepkit/envelope';
-import { LISTEN_TYPE, TICKET_HEADER, TICKET_TYPE } from '@aepkit/hook-client/protocol';
-import { fetchAsHook } from '@aepkit/hook-client/testing';
+import { createClient } from '@aepkit/model/api/client';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, expect, it } from 'vitest';

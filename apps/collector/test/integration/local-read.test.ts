@@ -1,6 +1,6 @@
 import { proveOwner } from '@aepkit/access/owner-token';
 import { connect } from '@aepkit/client';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 

@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 
-import { createClient } from '@aepkit/api/client';
-import { decodeTraces } from '@aepkit/otlp';
+import { createClient } from '@aepkit/model/api/client';
+import { decodeTraces } from '@aepkit/monitor-plugins/otlp';
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 

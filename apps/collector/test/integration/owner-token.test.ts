@@ -2,7 +2,7 @@ import { mkdir, readdir, rmdir, stat } from 'node:fs/promises';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { connect } from '@aepkit/client';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';

@@ -2,14 +2,14 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 
 import { proveOwner } from '@aepkit/access/owner-token';
+import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
 import { connect } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';
 import type { Question } from '@aepkit/emitter';
 import { createLocalEmitter } from '@aepkit/emitter/local';
 import type { JsonObject } from '@aepkit/envelope';
-import { fetchAsHook } from '@aepkit/hook-client/testing';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { openData } from '@aepkit/storage/maintenance';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { openData } from '@aepkit/history/storage/maintenance';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 

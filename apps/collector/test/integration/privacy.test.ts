@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import type { AepEvent } from '@aepkit/envelope';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
 import { formatMarkdown } from '@aepkit/testkit/markdown';
 import { expect, it } from 'vitest';

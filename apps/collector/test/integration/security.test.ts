@@ -7,7 +7,7 @@ import { inspect } from 'node:util';
 import { gzipSync } from 'node:zlib';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { needs, stubHome } from '@aepkit/testkit/system';
 import { afterAll, expect, it, vi } from 'vitest';

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 
-import { ROUTES } from '@aepkit/api';
-import { createClient } from '@aepkit/api/client';
 import { RESPOND } from '@aepkit/client/control';
 import { type AepEvent, createId } from '@aepkit/envelope';
+import { ROUTES } from '@aepkit/model/api';
+import { createClient } from '@aepkit/model/api/client';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 
 import { type Collector, startCollector } from '../../src/index.js';

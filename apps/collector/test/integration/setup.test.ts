@@ -1,7 +1,7 @@
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { needs, stubHome } from '@aepkit/testkit/system';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';

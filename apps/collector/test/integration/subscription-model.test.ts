@@ -1,13 +1,13 @@
 // The subscription model in a collector, with our client and with a plain consumer.
 import { writeFileSync } from 'node:fs';
 
-import { createClient } from '@aepkit/api/client';
 import { httpPlugin } from '@aepkit/endpoint';
 import { subscriptionsPlugin } from '@aepkit/endpoint/plugins';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import type { WireEvent } from '@aepkit/envelope';
-import { apiPlugin, historyApiPlugin } from '@aepkit/plugin-core';
-import { historyStore } from '@aepkit/storage';
+import { historyStore } from '@aepkit/history/storage';
+import { createClient } from '@aepkit/model/api/client';
+import { apiPlugin, historyApiPlugin } from '@aepkit/monitor-plugins/core';
 import {
   type ConsumerItem,
   DELIVERY_MODES,

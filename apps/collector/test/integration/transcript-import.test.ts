@@ -5,9 +5,9 @@ import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 
 import { proveOwner } from '@aepkit/access/owner-token';
-import { createClient } from '@aepkit/api/client';
-import { decodeTraces } from '@aepkit/otlp';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { createClient } from '@aepkit/model/api/client';
+import { decodeTraces } from '@aepkit/monitor-plugins/otlp';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 

@@ -1,42 +1,26 @@
-// The same behavior on every log.
-import { cp, readdir, rm, stat, truncate } from 'node:fs/promises';
+import { readdir, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { parseEvent } from '@aepkit/envelope';
-import { openHistory } from '@aepkit/history';
-import { type EventLog, memoryLog } from '@aepkit/hub';
+import { memoryLog } from '@aepkit/hub';
 import { openFileLog } from '@aepkit/log-jsonl';
 import { openPostgresLog } from '@aepkit/log-postgres';
-import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
+import { tempDir } from '@aepkit/testkit';
 import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import { skipUnless } from '@aepkit/testkit/system';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 
-import { serve, take } from '../plugins/subscriptions/support.js';
-
-interface Storage {
-  open(): Promise<EventLog>;
-  /** Copies the closed log, and returns a function that restores the copy. */
-  backUp?(): Promise<() => Promise<unknown>>;
-}
+import {
+  inFolder,
+  start,
+  type Storage,
+  testDatabase,
+  testDurableLog,
+  testEveryLog,
+} from '../plugins/subscriptions/log-cases.js';
+import { take } from '../plugins/subscriptions/support.js';
 
 const postgres = hasPostgres ? await startPostgres() : undefined;
 afterAll(() => postgres?.remove());
-
-async function inFolder(open: (path: string) => Promise<EventLog>): Promise<Storage> {
-  const dir = await tempDir();
-  onTestFinished(dir.remove);
-  return {
-    open: () => open(dir.file('log')),
-    async backUp() {
-      await cp(dir.file('log'), dir.file('copy'), { recursive: true });
-      return async () => {
-        await rm(dir.file('log'), { recursive: true });
-        await cp(dir.file('copy'), dir.file('log'), { recursive: true });
-      };
-    },
-  };
-}
 
 async function inPostgres(): Promise<Storage> {
   skipUnless(hasPostgres, 'needs PostgreSQL');
@@ -51,133 +35,21 @@ async function inPostgres(): Promise<Storage> {
   };
 }
 
-const inMemory = (): Storage => ({ open: async () => memoryLog() });
-const DURABLE = {
-  files: () => inFolder((path) => openFileLog({ path })),
-  SQLite: () => inFolder((path) => openHistory({ path: `${path}/history.db` })),
-  PostgreSQL: inPostgres,
-};
+const inFiles = (): Promise<Storage> => inFolder((path) => openFileLog({ path }));
 
-async function start(storage: Storage) {
-  const log = await storage.open();
-  const endpoint = await serve(log);
-  const add = (sessions: string[], sender?: string) =>
-    endpoint.emit(
-      sessions.map((session) => buildWire({ session }).event),
-      sender,
-    );
-  return { ...endpoint, log, add };
-}
-
-describe.each(Object.entries({ memory: inMemory, ...DURABLE }))('in %s', (_name, create) => {
-  it('every Event of a commit has a cursor that resumes right after it [S-089, S-094, S-095]', async () => {
-    const { log, subscribe, replay } = await start(await create());
-    const subscription = subscribe();
-    await subscription.opened;
-    const [a, b, c] = ['a', 'b', 'c'].map((session) => buildWire({ session }));
-    const sessionless = buildWire({ type: 'agent.registered', session: undefined, seq: undefined });
-    await log.append([a!, a!, sessionless, b!, c!]);
-
-    const live = await take(subscription, 4);
-    expect(live.splice(1, 1)[0]?.delivery).toEqual({
-      mode: 'best_effort',
-      sequence: expect.any(Number),
-    });
-    const stored = await Array.fromAsync(subscribe({ from: 'all', live: false }));
-    for (const messages of [live, stored]) {
-      const rests = await Promise.all(messages.map(({ delivery }) => replay(delivery?.cursor)));
-      expect(rests).toEqual([['b', 'c'], ['c'], []]);
-    }
-  });
-
-  it('a replay continues with live Events, without a gap or a duplicate [S-097, S-140]', async () => {
-    const { log, subscribe } = await start(await create());
-    const events = buildSession(700);
-    await log.append(events.slice(0, 500));
-    const taken = take(subscribe({ from: 'all' }), events.length);
-    for (let at = 500; at < events.length; at += 5) await log.append(events.slice(at, at + 5));
-    const sequences = (await taken).map(({ delivery }) => delivery?.sequence);
-    expect(sequences).toEqual(events.map((_, index) => index + 1));
-  });
-
-  it('a malformed, forged or foreign cursor is reported as a gap [S-098]', async () => {
-    const [own, other] = [await start(await create()), await start(await create())];
-    const empty = await own.head();
-    await Promise.all([own.add(['a']), other.add(['a'])]);
-    for (const cursor of ['__proto__', '1@\0', empty.replace('0', '1'), await other.head()]) {
-      expect(await own.replay(cursor), cursor).toEqual(['gap', 'a']);
-    }
-  });
-
-  it("after an upstream's loss, a cursor gets a gap and only what it has missed", async () => {
-    const { log, add, head, replay } = await start(await create());
-    await add(['before']);
-    const cursor = await head();
-    await add(['a']);
-    await log.missed?.();
-    await add(['b']);
-    expect(await replay(cursor)).toEqual(['gap', 'a', 'b']);
-  });
-
-  it("a live consumer hears of an upstream's loss, and misses nothing else", async () => {
-    const { host, add, subscribe } = await start(await create());
-    const seen: unknown[] = [];
-    for await (const item of subscribe().items()) {
-      if (item.type === 'gap') seen.push('gap');
-      if (item.type === 'message') seen.push(item.message.session_id);
-      if (item.type === 'open' && seen.length === 0) await add(['before']);
-      if (item.type !== 'message') continue;
-      if (seen.length > 1) break;
-      await host.hub.missed({ name: 'link', scopes: new Set(), authenticated: true });
-      await add(['after']);
-    }
-    expect(seen).toEqual(['before', 'gap', 'after']);
-  });
-
-  it('numbers above 2^53 arrive unchanged', async () => {
-    const { log, subscribe } = await start(await create());
-    const data = '{"n":12345678901234567890}';
-    await log.append([parseEvent(buildWire({ data: { n: 1 } }).json.replace('{"n":1}', data))]);
-    const [, item] = await take(subscribe({ from: 'all' }).items(), 2);
-    expect(item).toMatchObject({ text: expect.stringContaining(`"payload":${data}`) });
-  });
+describe('in memory', () => {
+  testEveryLog(() => ({ open: async () => memoryLog() }));
 });
 
-describe.each(Object.entries(DURABLE))('in %s', (_name, create) => {
-  it('a cursor survives a restart, but not a restore that undoes its Events [S-081]', async () => {
-    const storage = await create();
-    const first = await start(storage);
-    await first.add(['kept']);
-    const early = await first.head();
-    await first.close();
-    const restore = await storage.backUp!();
-
-    const second = await start(storage);
-    await second.add(['undone']);
-    expect(await second.replay(early, { delivery: 'replayable' })).toEqual(['undone']);
-    const late = await second.head();
-    await second.close();
-    await restore();
-
-    const third = await start(storage);
-    await third.add(['a', 'b']);
-    expect(await third.replay(late)).toEqual(['gap', 'kept', 'a', 'b']);
-  });
+describe('in files', () => {
+  testEveryLog(inFiles);
+  testDurableLog(inFiles);
 });
 
-describe.each(['SQLite', 'PostgreSQL'] as const)('in %s', (name) => {
-  it("a token for its own sessions gets no others, even with another reader's cursor", async () => {
-    const { add, authorize, head, replay, subscribe } = await start(await DURABLE[name]());
-    const cursor = await head();
-    const headers = await authorize({ name: 'ann', scopes: ['observe'], ownSessions: true });
-    const subscription = subscribe({}, headers);
-    await subscription.opened;
-    await add(['of-bob'], 'bob');
-    await add(['of-ann'], 'ann');
-    expect(await take(subscription, 1)).toMatchObject([{ session_id: 'of-ann' }]);
-    expect(await replay(cursor, {}, headers)).toEqual(['of-ann']);
-    expect(await replay('earliest', {}, headers)).toEqual(['of-ann']);
-  });
+describe('in PostgreSQL', () => {
+  testEveryLog(inPostgres);
+  testDurableLog(inPostgres);
+  testDatabase(inPostgres);
 });
 
 it("a power failure that undoes a cursor's Event costs a gap, and repeats nothing", async () => {

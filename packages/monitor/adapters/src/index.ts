@@ -9,7 +9,7 @@ import type {
   Startup,
   Steering,
   TranscriptFormat,
-} from '@aepkit/adapter-kit';
+} from './kit/index.js';
 
 /** What an agent's entry point exports. */
 export interface Agent {

@@ -1,5 +1,6 @@
-import type { Cell, ResponseTokens, Sources } from '@aepkit/adapter-kit';
 import { tryParseJson } from '@aepkit/utils';
+
+import type { Cell, ResponseTokens, Sources } from './kit/index.js';
 
 /** Resolves paths against the project folder, or returns none if there's no project. */
 export function inProject(project: string | undefined, ...paths: readonly string[]): string[] {

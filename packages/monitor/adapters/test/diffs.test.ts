@@ -1,13 +1,7 @@
 // The results here have the shapes that the real agents gave, for one story: in the file `a`, the
 // indented line 2 becomes two lines. tools/e2e/scenarios/diffs.mjs compares sessions with Git.
-import { findFileDiffs } from '@aepkit/activity';
-import {
-  type AdapterDefinition,
-  SessionCalls,
-  type TranscriptFormat,
-  type TranscriptStep,
-} from '@aepkit/adapter-kit';
 import type { AepEvent, Capture, JsonObject } from '@aepkit/envelope';
+import { findFileDiffs } from '@aepkit/model/activity';
 import { describe, expect, it } from 'vitest';
 
 import { adapter as claude } from '../src/claude-code/index.js';
@@ -19,6 +13,12 @@ import { adapter as gemini } from '../src/gemini-cli/index.js';
 import { transcript as geminiFile } from '../src/gemini-cli/transcript.js';
 import { adapter as kimi } from '../src/kimi-code/index.js';
 import { transcript as kimiFile } from '../src/kimi-code/transcript.js';
+import {
+  type AdapterDefinition,
+  SessionCalls,
+  type TranscriptFormat,
+  type TranscriptStep,
+} from '../src/kit/index.js';
 import { adapter as opencode } from '../src/opencode/index.js';
 import { endCall } from '../src/opencode/results.js';
 import { adapter as pi } from '../src/pi/index.js';

@@ -1,8 +1,8 @@
-import type { TranscriptFormat } from '@aepkit/adapter-kit';
 import { expect, it } from 'vitest';
 
 import { transcript as codex } from '../src/codex/transcript.js';
 import { transcript as copilot } from '../src/copilot-cli/transcript.js';
+import type { TranscriptFormat } from '../src/kit/index.js';
 import { transcript as qwen } from '../src/qwen-code/transcript.js';
 
 const at = (second: number): string => `2026-10-01T10:00:0${second}.000Z`;

@@ -1,8 +1,8 @@
-import type { Screen } from '@aepkit/adapter-kit';
 import { expect, it } from 'vitest';
 
 import { startup as claude } from '../src/claude-code/index.js';
 import { startup as codex } from '../src/codex/index.js';
+import type { Screen } from '../src/kit/index.js';
 import { startup as opencode } from '../src/opencode/index.js';
 
 /** `|` is a visible cursor, `¦` a hidden one, and capitals are faint. */

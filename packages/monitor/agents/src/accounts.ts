@@ -5,8 +5,8 @@ import { readdir, readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 
-import type { HookSettings } from '@aepkit/adapter-kit';
 import { ADAPTERS } from '@aepkit/adapters';
+import type { HookSettings } from '@aepkit/adapters/kit';
 import { stateFolder } from '@aepkit/config/folders';
 import { elementsOf, ignoreErrors, own, ownString } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';

@@ -1,9 +1,8 @@
 // An add-on is an optional entry in an agent's settings, separate from the hooks.
 import { resolve } from 'node:path';
 
-import type { McpSettings } from '@aepkit/adapter-kit';
+import type { McpSettings } from '@aepkit/adapters/kit';
 import { hookFolder } from '@aepkit/config/folders';
-import { type Installation, installPaths } from '@aepkit/installation';
 
 import { changeSettings, type HookChange, type SettingsTarget } from './change-settings.js';
 import { HookError } from './errors.js';
@@ -11,6 +10,7 @@ import { findHooks } from './hook-entries.js';
 import { writeHookFolder } from './hook-folder.js';
 import { hooksTarget } from './install-hooks.js';
 import { readRecord, recordFolder } from './install-record.js';
+import { type Installation, installPaths } from './installation/index.js';
 import { agentFolder } from './installed-agent.js';
 import { loadAgent } from './list.js';
 import { getMcpFormat } from './mcp-entry.js';

@@ -1,8 +1,8 @@
 // Some programs also run another agent's hooks, usually Claude Code's, so the command line doesn't
 // identify the caller. Nor does the environment, since one agent can run inside another's terminal.
 // Only the payload does.
-import type { IsCaller } from '@aepkit/adapter-kit';
 import { ADAPTERS } from '@aepkit/adapters';
+import type { IsCaller } from '@aepkit/adapters/kit';
 import { isObject, ownString } from '@aepkit/utils';
 
 import { REMOVED_AGENTS } from './removed-agents.js';

@@ -2,8 +2,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { removeFolders } from '@aepkit/installation';
-
 import { withFilePath } from './errors.js';
 import {
   backUp,
@@ -13,6 +11,7 @@ import {
   recordFolder,
   writeRecordFile,
 } from './install-record.js';
+import { removeFolders } from './installation/index.js';
 import { readSettings, replaceSettings, type SettingsChange } from './settings-file.js';
 
 /** A change to a settings file. `after` equals `before` if there's nothing to do. */

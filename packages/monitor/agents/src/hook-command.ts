@@ -2,12 +2,12 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-import type { HookSettings } from '@aepkit/adapter-kit';
-import { nodePath } from '@aepkit/installation';
+import type { HookSettings } from '@aepkit/adapters/kit';
 import { quoteWord } from '@aepkit/utils';
 
 import { HookError } from './errors.js';
 import { PROGRAM_NAME } from './hook-folder.js';
+import { nodePath } from './installation/index.js';
 
 /**
  * Drains stdin. Hooks run outside the sandbox, so they must not use the agent's PATH, which can

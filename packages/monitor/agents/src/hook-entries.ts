@@ -5,7 +5,7 @@
 // `group` indexes the outer array, and `handler` the inner one. In the flat format of removed
 // agents, the outer array holds the entries directly and `handler` is 0. Callers prefix errors with
 // the file's path.
-import type { HookSettings, InstalledHook } from '@aepkit/adapter-kit';
+import type { HookSettings, InstalledHook } from '@aepkit/adapters/kit';
 import { elementsOf, isObject } from '@aepkit/utils';
 import { findNodeAtLocation, getNodeValue, type JSONPath, type Node } from 'jsonc-parser';
 

@@ -3,12 +3,12 @@ import { chmod, readdir, readFile, realpath, rename, rm, stat, symlink } from 'n
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { nodePath } from '@aepkit/installation';
-import { cleanPath, runProgram } from '@aepkit/installation/programs';
 import { errorMessage, quoteWord } from '@aepkit/utils';
 import { makeFolder, orMissing, replaceFile } from '@aepkit/utils/files';
 
 import { HookError } from './errors.js';
+import { nodePath } from './installation/index.js';
+import { cleanPath, runProgram } from './installation/programs/index.js';
 import { AGENTS } from './list.js';
 
 export const PROGRAM_NAME = 'aep.mjs';

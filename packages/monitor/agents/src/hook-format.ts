@@ -1,7 +1,7 @@
 // The file formats that agents use for hooks. Callers prefix errors with the file's path.
 import { isDeepStrictEqual } from 'node:util';
 
-import type { HookSettings, InstalledHook } from '@aepkit/adapter-kit';
+import type { HookSettings, InstalledHook } from '@aepkit/adapters/kit';
 import { elementsOf, ignoreErrors } from '@aepkit/utils';
 import { stringify } from 'smol-toml';
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { installPaths } from '@aepkit/installation';
+import { installPaths } from './installation/index.js';
 
 /**
  * Returns the Node executable for a hook folder: its link or, on Windows, the installed copy. Falls

@@ -7,7 +7,7 @@ import type {
   HookSettings,
   HookSituation,
   InstalledHook,
-} from '@aepkit/adapter-kit';
+} from '@aepkit/adapters/kit';
 import { ignoreErrors, own } from '@aepkit/utils';
 
 import { parseHookCommand } from './hook-command.js';

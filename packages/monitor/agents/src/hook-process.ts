@@ -3,11 +3,11 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 
-import { STOP_REASON } from '@aepkit/adapter-kit';
-import { startProgram } from '@aepkit/installation/programs';
+import { STOP_REASON } from '@aepkit/adapters/kit';
 import { ignoreErrors, type JsonValue, own, ownString } from '@aepkit/utils';
 
 import { findHookNode } from './hook-node.js';
+import { startProgram } from './installation/programs/index.js';
 
 const IDLE_TIMEOUT_MS = 60_000;
 /** How much to buffer in the agent's memory before dropping calls. */

@@ -6,7 +6,7 @@ import {
   type HookSettings,
   type InstalledHook,
   MAX_PAUSE_S,
-} from '@aepkit/adapter-kit';
+} from '@aepkit/adapters/kit';
 import { formatCount, ignoreErrors } from '@aepkit/utils';
 
 import { HookError } from './errors.js';

@@ -6,17 +6,12 @@ export { describeProblem } from './hook-problems.js';
 export { describeHooks, hookStatus, hookStatuses, isConnected } from './hook-status.js';
 export { installHooks, uninstallHooks } from './install-hooks.js';
 export { hookedProjects } from './install-record.js';
-export {
-  areFoldersHidden,
-  findAllowRules,
-  hideFolders,
-  unhideFolders,
-} from './permissions.js';
+export { areFoldersHidden, findAllowRules, hideFolders, unhideFolders } from './permissions.js';
 export { isProbe, sendProbe } from './probe.js';
 export { textDiff } from './settings-file.js';
 export { type Removal, uninstallAll } from './uninstall-all.js';
 
-export type { HookProblem, HookProblemCode } from '@aepkit/adapter-kit';
+export type { HookProblem, HookProblemCode } from '@aepkit/adapters/kit';
 export type { AddOnName, AddOnOptions, AddOnStatus } from './add-ons.js';
 export type { HookChange } from './change-settings.js';
 export type { HookErrorCode } from './errors.js';

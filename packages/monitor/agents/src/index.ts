@@ -3,6 +3,6 @@ export { agentFolder } from './installed-agent.js';
 export { AGENTS, describeLimits, findAbilities, loadAgent } from './list.js';
 export { REMOVED_AGENTS } from './removed-agents.js';
 
-export type { Coverage, HookSettings, InstalledHook, Subject } from '@aepkit/adapter-kit';
+export type { Coverage, HookSettings, InstalledHook, Subject } from '@aepkit/adapters/kit';
 export type { Agent } from './list.js';
 export { findResume, isPlainId, resumeCommand, type ResumedSession } from './resume-command.js';

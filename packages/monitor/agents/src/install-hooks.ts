@@ -1,6 +1,5 @@
-import { MAX_PAUSE_S, type TerminalPrompt } from '@aepkit/adapter-kit';
+import { MAX_PAUSE_S, type TerminalPrompt } from '@aepkit/adapters/kit';
 import { dataFolder, hookFolder, privateFolders } from '@aepkit/config/folders';
-import type { Installation } from '@aepkit/installation';
 
 import { rememberAccount } from './accounts.js';
 import { changeSettings, type HookChange, type SettingsTarget } from './change-settings.js';
@@ -10,6 +9,7 @@ import { hookCommand, type HookCommandOptions, windowsMembers } from './hook-com
 import type { HookDefinition } from './hook-entries.js';
 import { writeHookFolder } from './hook-folder.js';
 import { getHookFormat, hasTomlHooks } from './hook-format.js';
+import type { Installation } from './installation/index.js';
 import { acceptsHook, agentVersion, loadsPlugin, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
 import { hasNoteHook, removeNoteHook } from './note-entries.js';

@@ -1,8 +1,9 @@
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 
-import type { HookSettings } from '@aepkit/adapter-kit';
-import { runProgram } from '@aepkit/installation/programs';
+import type { HookSettings } from '@aepkit/adapters/kit';
+
+import { runProgram } from './installation/programs/index.js';
 
 const XDG_FOLDERS = { XDG_CONFIG_HOME: '.config/', XDG_DATA_HOME: '.local/share/' };
 

@@ -1,5 +1,5 @@
-import type { Coverage } from '@aepkit/adapter-kit';
 import { ADAPTERS, type Agent } from '@aepkit/adapters';
+import type { Coverage } from '@aepkit/adapters/kit';
 
 import { HookError } from './errors.js';
 

@@ -3,7 +3,7 @@
 import { closeSync, constants, lstatSync, openSync, readSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 
-import { type Observation, type Sources, UNKNOWN } from '@aepkit/adapter-kit';
+import { type Observation, type Sources, UNKNOWN } from '@aepkit/adapters/kit';
 import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 
 import { agentFolder } from './installed-agent.js';

@@ -2,7 +2,7 @@
 import { homedir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 
-import type { InstalledHook } from '@aepkit/adapter-kit';
+import type { InstalledHook } from '@aepkit/adapters/kit';
 import { ignoreErrors } from '@aepkit/utils';
 
 import { HookError } from './errors.js';

@@ -4,7 +4,7 @@ import {
   type PluginHost,
   type PluginMessage,
   SessionCalls,
-} from '@aepkit/adapter-kit';
+} from '@aepkit/adapters/kit';
 import {
   addListener,
   BoundedMap,

@@ -2,13 +2,13 @@
 import { randomUUID } from 'node:crypto';
 import { dirname, join, resolve } from 'node:path';
 
-import type { InstalledHook } from '@aepkit/adapter-kit';
+import type { InstalledHook } from '@aepkit/adapters/kit';
 import { isSamePath } from '@aepkit/config/folders';
-import { checkPath, runProgram } from '@aepkit/installation/programs';
 
 import { parseHookCommand } from './hook-command.js';
 import { PROGRAM_NAME } from './hook-folder.js';
 import { findHookNode } from './hook-node.js';
+import { checkPath, runProgram } from './installation/programs/index.js';
 import { loadsPlugin } from './installed-agent.js';
 import { loadAgent } from './list.js';
 

@@ -3,8 +3,7 @@
 import { uptime } from 'node:os';
 import { basename } from 'node:path';
 
-import type { RunningCommand } from '@aepkit/adapter-kit';
-import { runProgram } from '@aepkit/installation/programs';
+import type { RunningCommand } from '@aepkit/adapters/kit';
 import { ignoreErrors } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import {
@@ -16,6 +15,8 @@ import {
   readProcessEnvironment,
   readProcessStat,
 } from '@aepkit/utils/proc';
+
+import { runProgram } from './installation/programs/index.js';
 
 /** Shells that can sit between an agent and its hook. */
 const SHELL = /^-?(?:(?:ba|da|z|a|k|mk|fi|c|tc)?sh|busybox|pwsh|nu)$/;

@@ -1,5 +1,5 @@
 // Earlier versions had adapters for these editors. Their hooks do nothing, and can be uninstalled.
-import type { HookSettings } from '@aepkit/adapter-kit';
+import type { HookSettings } from '@aepkit/adapters/kit';
 
 import { type Agent, loadAgent } from './list.js';
 

@@ -1,9 +1,9 @@
 // Users paste this command into a shell, but any sender of Events controls its inputs.
 import { isTrusted, LOCAL_PROGRAMS, OWNER } from '@aepkit/access/principal';
 import { withTilde } from '@aepkit/config/folders';
-import { checkPath } from '@aepkit/installation/programs';
 import { quoteWord } from '@aepkit/utils';
 
+import { checkPath } from './installation/programs/index.js';
 import { AGENTS } from './list.js';
 import { readAgentFile } from './observe.js';
 import { accountVariables, findSessionAccount } from './transcripts.js';

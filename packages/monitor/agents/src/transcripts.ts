@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { lstat, readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, parse, relative, sep } from 'node:path';
 
-import type { SubagentFiles, TranscriptFormat } from '@aepkit/adapter-kit';
 import { ADAPTERS } from '@aepkit/adapters';
+import type { SubagentFiles, TranscriptFormat } from '@aepkit/adapters/kit';
 import { countJsonValues } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 

@@ -9,7 +9,7 @@ import {
   type TranscriptReader,
   type TranscriptStep,
   usageEvent,
-} from '@aepkit/adapter-kit';
+} from '@aepkit/adapters/kit';
 import { BoundedMap, tryParseJson } from '@aepkit/utils';
 
 import { readTranscript } from './transcript-lines.js';

@@ -4,7 +4,6 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import { dataFolder, hookFolder } from '@aepkit/config/folders';
-import { installPaths } from '@aepkit/installation';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -15,6 +14,7 @@ import {
   uninstallAddOn,
   uninstallHooks,
 } from '../src/hooks.js';
+import { installPaths } from '../src/installation/index.js';
 
 needs('sh');
 

@@ -1,5 +1,5 @@
-import { buildActivity, type Edit, findFileDiffs } from '@aepkit/activity';
 import type { Capture, JsonObject, JsonValue } from '@aepkit/envelope';
+import { buildActivity, type Edit, findFileDiffs } from '@aepkit/model/activity';
 import { describe, expect, it } from 'vitest';
 
 import { loadAgent } from '../src/index.js';

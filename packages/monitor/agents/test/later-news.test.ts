@@ -1,6 +1,6 @@
 // What transcripts say after the fact: a turn was taken back, or a command has ended.
-import { buildActivity, findTitle, isRewound } from '@aepkit/activity';
 import type { Capture } from '@aepkit/envelope';
+import { buildActivity, findTitle, isRewound } from '@aepkit/model/activity';
 import { expect, it } from 'vitest';
 
 import { TRANSCRIPT_FORMATS } from '../src/transcripts.js';

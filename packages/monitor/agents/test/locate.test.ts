@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import fs, { mkdir, rm, symlink } from 'node:fs/promises';
 
-import { HAS_DETOURS, listWarnings } from '@aepkit/preview';
+import { HAS_DETOURS, listWarnings } from '@aepkit/model/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { tempDir } from '@aepkit/testkit';
 import { needs, replaceBuiltins } from '@aepkit/testkit/system';

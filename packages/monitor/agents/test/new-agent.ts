@@ -1,4 +1,4 @@
-import { type AdapterDefinition, defineAdapter } from '@aepkit/adapter-kit';
+import { type AdapterDefinition, defineAdapter } from '@aepkit/adapters/kit';
 
 import type { Coverage, HookSettings } from '../src/index.js';
 

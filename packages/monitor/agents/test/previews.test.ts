@@ -1,6 +1,6 @@
 // What a person gets to see of a call that waits, for each agent that can be answered.
-import type { AdapterOptions, HookRecord } from '@aepkit/adapter-kit';
-import { MAY_HAVE_WARNING } from '@aepkit/preview';
+import type { AdapterOptions, HookRecord } from '@aepkit/adapters/kit';
+import { MAY_HAVE_WARNING } from '@aepkit/model/preview';
 import { createRedactor } from '@aepkit/redaction';
 import { shownIn } from '@aepkit/taxonomy';
 import { describe, expect, it } from 'vitest';

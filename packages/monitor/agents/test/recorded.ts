@@ -7,7 +7,7 @@ import {
   type TranscriptFormat,
   type TranscriptStep,
   withRules,
-} from '@aepkit/adapter-kit';
+} from '@aepkit/adapters/kit';
 import type { AepEvent, Capture } from '@aepkit/envelope';
 import {
   copyTranscripts,

@@ -1,6 +1,6 @@
-import { buildActivity, type Change } from '@aepkit/activity';
-import { AdapterError } from '@aepkit/adapter-kit';
+import { AdapterError } from '@aepkit/adapters/kit';
 import { type AepEvent, CAPTURES } from '@aepkit/envelope';
+import { buildActivity, type Change } from '@aepkit/model/activity';
 import { StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { expect, it } from 'vitest';
 

@@ -19,7 +19,7 @@ export const DATA = relative(ANY_USER.home, dataFolder(ANY_USER));
 export const SETTINGS = relative(ANY_USER.home, settingsFile(ANY_USER));
 
 const main = resolve('/usr/lib/node_modules/@aepkit/cli/bin/aep.js');
-const hookCommand = createRequire(import.meta.url).resolve('@aepkit/hook-client/run-hook');
+const hookCommand = createRequire(import.meta.url).resolve('@aepkit/agents/hook-client/run-hook');
 
 const APP: App = {
   version: '1.2.3',

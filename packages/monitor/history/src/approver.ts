@@ -1,6 +1,6 @@
-// Determines who answered a request. Shared with `@aepkit/history-postgres`.
-import type { Request } from '@aepkit/activity';
+// Determines who answered a request. Shared with `@aepkit/history/postgres`.
 import type { AepEvent } from '@aepkit/envelope';
+import type { Request } from '@aepkit/model/activity';
 import { own } from '@aepkit/utils';
 
 export interface SentJson {

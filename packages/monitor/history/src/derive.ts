@@ -7,6 +7,8 @@
 //
 // An out-of-order Event triggers a rebuild of its session. After an upgrade, sessions are rebuilt
 // one at a time, newest first, so that live ones don't wait for the rest.
+import type { AepEvent } from '@aepkit/envelope';
+import { SEQUENCED } from '@aepkit/hub/durable';
 import {
   addEvent,
   type Change,
@@ -23,9 +25,7 @@ import {
   recallTurn,
   type SessionActivity,
   type Turn,
-} from '@aepkit/activity';
-import type { AepEvent } from '@aepkit/envelope';
-import { SEQUENCED } from '@aepkit/hub/durable';
+} from '@aepkit/model/activity';
 
 import { findApprover, reportsAnswer, type SentJson } from './approver.js';
 import type { Database } from './database.js';

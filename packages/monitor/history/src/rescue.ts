@@ -1,5 +1,5 @@
-import { MAX_CLOCK_SKEW_MS } from '@aepkit/activity';
 import { SEQUENCED, UNANCHORED } from '@aepkit/hub/durable';
+import { MAX_CLOCK_SKEW_MS } from '@aepkit/model/activity';
 import { ignoreErrors } from '@aepkit/utils';
 
 import { replaceHistory } from './backup.js';

@@ -1,4 +1,4 @@
-// Chooses what to prune. Shared with `@aepkit/history-postgres`. Expiry goes by arrival time, never
+// Chooses what to prune. Shared with `@aepkit/history/postgres`. Expiry goes by arrival time, never
 // by an Event's own timestamp, which the sender controls.
 import { findDeliverer, OWNER, UNKNOWN } from '@aepkit/access/principal';
 

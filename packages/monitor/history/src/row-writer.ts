@@ -1,4 +1,4 @@
-import type { Change } from '@aepkit/activity';
+import type { Change } from '@aepkit/model/activity';
 
 import type { Database } from './database.js';
 import { ROW_TABLES } from './schema.js';
@@ -13,7 +13,7 @@ export function clearDerived(db: Database, session: number): void {
 }
 
 /**
- * Column names come from `@aepkit/activity`, never from an Event, so they're safe to interpolate. A
+ * Column names come from `@aepkit/model/activity`, never from an Event, so they're safe to interpolate. A
  * `correction` updates some columns of an earlier call.
  */
 export function writeChange(db: Database, session: number, { kind, row }: Change): void {

@@ -1,5 +1,5 @@
 // Logic that both stores must agree on, such as search matching, exported for
-// `@aepkit/history-postgres`.
+// `@aepkit/history/postgres`.
 export { findApprover, reportsAnswer, type SentJson } from './approver.js';
 export type { ArrivedEvent } from './derive.js';
 export { olderSchemaError } from './errors.js';

@@ -1,5 +1,5 @@
-import { findSearchText } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
+import { findSearchText } from '@aepkit/model/activity';
 
 import type { Database } from './database.js';
 import { fold } from './fold.js';

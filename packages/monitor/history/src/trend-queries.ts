@@ -1,5 +1,5 @@
 // Reports over a period. A bare `yield` lets the `Reader` pause to serve other requests.
-import type { Call, Usage } from '@aepkit/activity';
+import type { Call, Usage } from '@aepkit/model/activity';
 
 import { conditions, type Database, IN_LIST } from './database.js';
 import type { Read } from './reader.js';

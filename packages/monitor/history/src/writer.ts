@@ -1,10 +1,10 @@
 // Each Event gets an `Admission`. `admitted` Events are stored and replayed, and a `duplicate`
 // isn't stored. `unbuffered` Events (with no place in a session) are stored, but never replayed.
 import { UNKNOWN } from '@aepkit/access/principal';
-import { MAX_CLOCK_SKEW_MS, vendorName } from '@aepkit/activity';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import type { Admission, LogOffset } from '@aepkit/hub';
 import { ANCHORED, MIN_POSITION, SEQUENCED, UNANCHORED } from '@aepkit/hub/durable';
+import { MAX_CLOCK_SKEW_MS, vendorName } from '@aepkit/model/activity';
 
 import type { Database } from './database.js';
 import { deriveCommit, type SessionEvent } from './derive.js';

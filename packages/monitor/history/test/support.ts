@@ -20,7 +20,7 @@ export interface TestStore extends AsyncDisposable {
 }
 
 /**
- * The store under test. `@aepkit/history-postgres` replaces it, and runs the same files. Tests
+ * The store under test. `@aepkit/history/postgres` replaces it, and runs the same files. Tests
  * about the file or about load check `isFile`.
  */
 export const tested = { open: openHistory, isFile: true };

@@ -1,3 +1,5 @@
+import { formatCount, tryParseJson } from '@aepkit/utils';
+
 import {
   ACCEPT_EDITS,
   type AdapterDefinition,
@@ -28,9 +30,7 @@ import {
   stopEvent,
   taskEvent,
   type ToolView,
-} from '@aepkit/adapter-kit';
-import { formatCount, tryParseJson } from '@aepkit/utils';
-
+} from '../kit/index.js';
 import { inProject } from '../shared.js';
 import { findDenial } from './denials.js';
 import { findSuggestion, mayHaveWarning, permissions } from './permissions.js';

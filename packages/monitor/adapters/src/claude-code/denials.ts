@@ -1,5 +1,5 @@
 // Claude Code only reports a denial in the result text that it gives the model.
-import type { Denial } from '@aepkit/adapter-kit';
+import type { Denial } from '../kit/index.js';
 
 /** The second form is for a subagent. */
 const BY_PERSON = /^(?:The user doesn't want to proceed|Permission for this tool use was denied)/;

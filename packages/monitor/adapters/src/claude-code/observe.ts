@@ -1,7 +1,8 @@
 // Claude Code keeps a status file for each process. It's undocumented, so anything unexpected means
 // "unknown".
-import { type Observation, type Observe, own, ownString, UNKNOWN } from '@aepkit/adapter-kit';
 import { defined, isCount, tryParseJson } from '@aepkit/utils';
+
+import { type Observation, type Observe, own, ownString, UNKNOWN } from '../kit/index.js';
 
 /** Keyed by the file's `status`. `shell` means that only a background command is running. */
 const STATES = new Map<unknown, Observation['state']>([

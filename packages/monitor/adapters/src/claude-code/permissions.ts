@@ -1,12 +1,12 @@
+import type { JsonObject } from '@aepkit/envelope';
+
 import {
   type HookCall,
   objects,
   ownString,
   parseAllowRules,
   type PermissionSettings,
-} from '@aepkit/adapter-kit';
-import type { JsonObject } from '@aepkit/envelope';
-
+} from '../kit/index.js';
 import { inProject } from '../shared.js';
 
 export const permissions: PermissionSettings = {

@@ -1,5 +1,4 @@
-import type { Cell, Replies, Screen, TerminalInput } from '@aepkit/adapter-kit';
-
+import type { Cell, Replies, Screen, TerminalInput } from '../kit/index.js';
 import { cellText } from '../shared.js';
 
 /** A horizontal rule above or below the input. The upper one may end with the session's name. */

@@ -1,5 +1,4 @@
-import type { Startup } from '@aepkit/adapter-kit';
-
+import type { Startup } from '../kit/index.js';
 import { input } from './replies.js';
 
 export const startup: Startup = {

@@ -8,7 +8,7 @@ import {
   type PromptCache,
   type ReadStatusLine,
   sanitizeLimits,
-} from '@aepkit/adapter-kit';
+} from '../kit/index.js';
 
 const HOUR_MS = 3_600_000;
 /** Keyed by the fields of `rate_limits`. */

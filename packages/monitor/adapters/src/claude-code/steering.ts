@@ -5,8 +5,7 @@ import {
   type Screen,
   type Steering,
   STOP_REASON,
-} from '@aepkit/adapter-kit';
-
+} from '../kit/index.js';
 import { cellText } from '../shared.js';
 import { readInput } from './replies.js';
 

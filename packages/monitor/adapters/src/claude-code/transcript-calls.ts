@@ -1,4 +1,7 @@
 // Converts a Claude Code transcript's tool calls and their results.
+import type { JsonObject } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
+
 import {
   firstString,
   type HookEvent,
@@ -7,10 +10,7 @@ import {
   type StepParts,
   type ToolCall,
   type TranscriptStep,
-} from '@aepkit/adapter-kit';
-import type { JsonObject } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/utils';
-
+} from '../kit/index.js';
 import { PLAN_TOOL } from './adapter.js';
 import { findInputError, findLineDenial, findSubagentId } from './transcript-line.js';
 

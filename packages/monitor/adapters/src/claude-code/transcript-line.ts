@@ -1,6 +1,6 @@
-import { type Denial, firstString, messageText, objects, own } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 
+import { type Denial, firstString, messageText, objects, own } from '../kit/index.js';
 import { findDenial, toRuleDenial } from './denials.js';
 
 export function isTitle({ type }: JsonObject): boolean {

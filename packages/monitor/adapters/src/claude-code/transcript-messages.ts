@@ -1,11 +1,6 @@
-import {
-  type AgentMessage,
-  findTaskReport,
-  firstString,
-  own,
-  thinkingText,
-} from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
+
+import { type AgentMessage, findTaskReport, firstString, own, thinkingText } from '../kit/index.js';
 
 /** Returns an assistant line's reasoning, whose text may be empty. */
 export function findThinking(line: JsonObject): AgentMessage {

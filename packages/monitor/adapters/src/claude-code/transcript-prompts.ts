@@ -1,7 +1,7 @@
 // The prompts that start a Claude Code transcript's turns.
-import { firstString } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 
+import { firstString } from '../kit/index.js';
 import { PLAN_INTRODUCTION, type UserInput } from './transcript-line.js';
 
 /** Prompts that start a turn together are written within this interval. */

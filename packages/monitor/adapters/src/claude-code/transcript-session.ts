@@ -1,3 +1,6 @@
+import type { JsonObject } from '@aepkit/envelope';
+import { isObject } from '@aepkit/utils';
+
 import {
   addedPromptEvent,
   type AgentMessage,
@@ -21,10 +24,7 @@ import {
   TurnStarts,
   unannouncedPromptEvent,
   withExit,
-} from '@aepkit/adapter-kit';
-import type { JsonObject } from '@aepkit/envelope';
-import { isObject } from '@aepkit/utils';
-
+} from '../kit/index.js';
 import { AGENT } from './adapter.js';
 import { type ClosedPlan, ToolCalls } from './transcript-calls.js';
 import {

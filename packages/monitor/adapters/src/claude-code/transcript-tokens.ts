@@ -1,4 +1,7 @@
 // Counts a Claude Code transcript's tokens: each response once, plus any surplus in its totals.
+import type { JsonObject } from '@aepkit/envelope';
+import { BoundedMap, isObject } from '@aepkit/utils';
+
 import {
   firstString,
   objects,
@@ -9,10 +12,7 @@ import {
   TokenSums,
   type TranscriptStep,
   usageEvent,
-} from '@aepkit/adapter-kit';
-import type { JsonObject } from '@aepkit/envelope';
-import { BoundedMap, isObject } from '@aepkit/utils';
-
+} from '../kit/index.js';
 import { withCachedInput } from '../shared.js';
 import { AGENT } from './adapter.js';
 

@@ -1,3 +1,6 @@
+import type { JsonObject } from '@aepkit/envelope';
+import { BoundedMap, ignoreErrors, isObject } from '@aepkit/utils';
+
 import {
   firstString,
   ownString,
@@ -8,10 +11,7 @@ import {
   type TranscriptReader,
   type TranscriptStep,
   type TranscriptTurn,
-} from '@aepkit/adapter-kit';
-import type { JsonObject } from '@aepkit/envelope';
-import { BoundedMap, ignoreErrors, isObject } from '@aepkit/utils';
-
+} from '../kit/index.js';
 import { findPromptRefusal, isTitle } from './transcript-line.js';
 import { TranscriptSession } from './transcript-session.js';
 

@@ -6,7 +6,7 @@ import {
   defineAdapter,
   type HookSettings,
   ownString,
-} from '@aepkit/adapter-kit';
+} from '../kit/index.js';
 
 export const AGENT = 'cline';
 

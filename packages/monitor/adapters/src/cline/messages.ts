@@ -1,4 +1,6 @@
 // Reads Cline's messages for both the plugin and transcripts, which name some fields differently.
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+
 import {
   messageText,
   objects,
@@ -9,8 +11,7 @@ import {
   parseEmbedded,
   type SessionCalls,
   thinkingText,
-} from '@aepkit/adapter-kit';
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
+} from '../kit/index.js';
 
 /** Returns what the user typed, or undefined for tool results and Cline's own reminders. */
 export function findPrompt(message: unknown): string | undefined {

@@ -5,8 +5,7 @@ import {
   ownString,
   type PluginHost,
   type SessionCalls,
-} from '@aepkit/adapter-kit';
-
+} from '../kit/index.js';
 import { findPrompt, readResponse, readResults } from './messages.js';
 
 /** A Cline plugin. Each session loads its own instance. */

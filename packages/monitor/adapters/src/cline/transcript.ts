@@ -1,3 +1,5 @@
+import type { JsonValue } from '@aepkit/envelope';
+
 import {
   messageText,
   objects,
@@ -9,9 +11,7 @@ import {
   type SessionHeader,
   sessionReader,
   type TranscriptFormat,
-} from '@aepkit/adapter-kit';
-import type { JsonValue } from '@aepkit/envelope';
-
+} from '../kit/index.js';
 import { AGENT } from './adapter.js';
 import { findPrompt, readResponse, readResults } from './messages.js';
 

@@ -18,8 +18,7 @@ import {
   type Replies,
   type ToolCall,
   type ToolView,
-} from '@aepkit/adapter-kit';
-
+} from '../kit/index.js';
 import { inProject } from '../shared.js';
 import { permissions } from './permissions.js';
 import { askQuestions, closeQuestions, toPlainPrompt } from './questions.js';

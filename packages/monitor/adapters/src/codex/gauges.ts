@@ -7,7 +7,7 @@ import {
   ownString,
   sanitizeLimits,
   type UsageLimit,
-} from '@aepkit/adapter-kit';
+} from '../kit/index.js';
 
 /** Codex reserves these tokens for its own instructions, and excludes them from its percentage. */
 const BASELINE_TOKENS = 12_000;

@@ -1,6 +1,5 @@
 // None of this is documented, so anything unexpected means "unknown".
-import { firstString, type Observe, UNKNOWN } from '@aepkit/adapter-kit';
-
+import { firstString, type Observe, UNKNOWN } from '../kit/index.js';
 import { readIndexEntry } from '../shared.js';
 
 /**

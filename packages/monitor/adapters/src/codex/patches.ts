@@ -1,4 +1,4 @@
-import { type FileDiff, moveFile, parseUnifiedDiff, wholeFile } from '@aepkit/adapter-kit';
+import { type FileDiff, moveFile, parseUnifiedDiff, wholeFile } from '../kit/index.js';
 
 export interface FileChange {
   readonly path: string;

@@ -1,5 +1,4 @@
-import type { PermissionSettings } from '@aepkit/adapter-kit';
-
+import type { PermissionSettings } from '../kit/index.js';
 import { inProject } from '../shared.js';
 
 /** Commands that match one of Codex's allow rules run outside the sandbox. */

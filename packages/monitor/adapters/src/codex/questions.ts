@@ -1,6 +1,8 @@
 // Codex has two question tools, and no dedicated hook for either. `request_user_input` blocks until
 // it's answered. With `request_user_input_async`, the agent keeps working, and each question stays
 // open until a prompt answers it or the turn ends.
+import { elementsOf } from '@aepkit/utils';
+
 import {
   commonTool,
   firstString,
@@ -11,8 +13,7 @@ import {
   ownString,
   parseEmbedded,
   questionFields,
-} from '@aepkit/adapter-kit';
-import { elementsOf } from '@aepkit/utils';
+} from '../kit/index.js';
 
 /** Per call. Any further questions and answers are dropped. */
 const MAX_QUESTIONS = 10;

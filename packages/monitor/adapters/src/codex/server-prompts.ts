@@ -1,4 +1,6 @@
 // Converts a permission prompt from the shared server to the equivalent hook call.
+import { defined, elementsOf } from '@aepkit/utils';
+
 import {
   type CallServer,
   objects,
@@ -6,9 +8,7 @@ import {
   ownCount,
   ownString,
   type ServerPrompt,
-} from '@aepkit/adapter-kit';
-import { defined, elementsOf } from '@aepkit/utils';
-
+} from '../kit/index.js';
 import { type FileChange, formatPatch } from './patches.js';
 
 /** Begins the message that tells the model why a call was denied. */

@@ -1,5 +1,7 @@
 // By default, Codex runs its turns in a shared server, and the terminal is just one client. Every
 // client that joins a thread receives its permission prompts, and the first answer wins.
+import { elementsOf } from '@aepkit/utils';
+
 import {
   type AgentServer,
   type CallServer,
@@ -9,9 +11,7 @@ import {
   type PromptState,
   type ServerConnection,
   type ServerPrompt,
-} from '@aepkit/adapter-kit';
-import { elementsOf } from '@aepkit/utils';
-
+} from '../kit/index.js';
 import { DENIAL_PREFIX, readPrompt } from './server-prompts.js';
 
 /** How many threads, and how many prompts, to track per session. */

@@ -1,5 +1,4 @@
-import type { Screen, Startup } from '@aepkit/adapter-kit';
-
+import type { Screen, Startup } from '../kit/index.js';
 import { cellText } from '../shared.js';
 
 const MARKER = '›';

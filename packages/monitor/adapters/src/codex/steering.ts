@@ -1,5 +1,4 @@
-import { denyCall, type Steering } from '@aepkit/adapter-kit';
-
+import { denyCall, type Steering } from '../kit/index.js';
 import { server } from './server.js';
 
 export const steering: Steering = {

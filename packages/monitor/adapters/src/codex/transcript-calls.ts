@@ -1,3 +1,6 @@
+import type { JsonValue } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
+
 import {
   diffsEvent,
   exitEvent,
@@ -13,10 +16,7 @@ import {
   type TranscriptStep,
   vendorType,
   withDiffs,
-} from '@aepkit/adapter-kit';
-import type { JsonValue } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/utils';
-
+} from '../kit/index.js';
 import { AGENT } from './adapter.js';
 import { parseItem, readDiffs } from './transcript-items.js';
 import {

@@ -1,9 +1,9 @@
 // Reads the items that Codex writes when a call ends. In code mode, they're the only record of a
 // script's calls.
-import { type FileDiff, own, ownString } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { isObject } from '@aepkit/utils';
 
+import { type FileDiff, own, ownString } from '../kit/index.js';
 import { type FileChange, formatPatch, toDiffs } from './patches.js';
 import { type ToolUse, unwrapCommand } from './transcript-line.js';
 

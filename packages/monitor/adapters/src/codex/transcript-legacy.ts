@@ -1,7 +1,8 @@
 // Until September 2025, Codex wrote a header followed by bare conversation items, without times,
 // models or tokens. This file upgrades those lines to the current format.
-import { messageText, objects, own, ownString, ownTime } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
+
+import { messageText, objects, own, ownString, ownTime } from '../kit/index.js';
 
 /** A transcript line in the current format. */
 export interface Line {

@@ -1,5 +1,6 @@
-import { objects, own, ownString, parseEmbedded } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
+
+import { objects, own, ownString, parseEmbedded } from '../kit/index.js';
 
 /** A tool call, with the name and input that hooks would report. */
 export interface ToolUse {

@@ -1,9 +1,9 @@
 // Tracks code mode scripts. A script isn't a call itself, only a wrapper for calls. Most of those
 // get an item in the transcript, and this file accounts for the rest.
-import { objects, own, ownString, parseEmbedded } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
+import { objects, own, ownString, parseEmbedded } from '../kit/index.js';
 import { findScriptCalls } from './script-calls.js';
 import { hasItems } from './transcript-items.js';
 import { isRejection, type ToolUse, toToolUse } from './transcript-line.js';

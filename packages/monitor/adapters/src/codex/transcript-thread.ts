@@ -1,4 +1,7 @@
 // Turns the lines of one thread into steps. A thread is a session, or one of its subagents.
+import type { JsonValue } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
+
 import {
   addedPromptEvent,
   type AgentMessage,
@@ -23,10 +26,7 @@ import {
   TurnStarts,
   unannouncedPromptEvent,
   vendorType,
-} from '@aepkit/adapter-kit';
-import type { JsonValue } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/utils';
-
+} from '../kit/index.js';
 import { AGENT } from './adapter.js';
 import { parseGauges } from './gauges.js';
 import { toPlainPrompt } from './questions.js';

@@ -1,5 +1,4 @@
-import { own, ownCount, ownString, type StepParts, usageEvent } from '@aepkit/adapter-kit';
-
+import { own, ownCount, ownString, type StepParts, usageEvent } from '../kit/index.js';
 import { AGENT } from './adapter.js';
 
 /** Service tiers with their own pricing. Codex's "fast mode" is `priority`. */

@@ -1,4 +1,7 @@
 // Routes each line of a Codex transcript to the thread it belongs to.
+import type { JsonValue } from '@aepkit/envelope';
+import { ignoreErrors } from '@aepkit/utils';
+
 import {
   firstString,
   type Gauges,
@@ -14,10 +17,7 @@ import {
   type TranscriptStep,
   type TranscriptTurn,
   withExit,
-} from '@aepkit/adapter-kit';
-import type { JsonValue } from '@aepkit/envelope';
-import { ignoreErrors } from '@aepkit/utils';
-
+} from '../kit/index.js';
 import { CopyFinder } from './transcript-copies.js';
 import { createLegacyParser, type Line } from './transcript-legacy.js';
 import { Thread } from './transcript-thread.js';

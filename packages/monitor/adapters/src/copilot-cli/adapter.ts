@@ -10,8 +10,7 @@ import {
   type HookSettings,
   type IsCaller,
   ownString,
-} from '@aepkit/adapter-kit';
-
+} from '../kit/index.js';
 import { inProject } from '../shared.js';
 
 export const AGENT = 'copilot-cli';

@@ -1,4 +1,4 @@
-import { type FileDiff, ownString, parseUnifiedDiff } from '@aepkit/adapter-kit';
+import { type FileDiff, ownString, parseUnifiedDiff } from '../kit/index.js';
 
 /** Returns the `edit` tool's diff, which only transcripts have. */
 export function readDiffs(input: unknown, result: unknown): readonly FileDiff[] {

@@ -8,7 +8,7 @@ import {
   type ResponseTokens,
   type SessionCalls,
   TokenSums,
-} from '@aepkit/adapter-kit';
+} from '../kit/index.js';
 
 export class TokenCounter {
   /** The user's selected model, as a fallback for versions whose responses omit it. */

@@ -1,3 +1,6 @@
+import type { JsonValue } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
+
 import {
   firstString,
   type LineReader,
@@ -11,10 +14,7 @@ import {
   toCommandExit,
   type TranscriptFormat,
   withDiffs,
-} from '@aepkit/adapter-kit';
-import type { JsonValue } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/utils';
-
+} from '../kit/index.js';
 import { AGENT, commandError } from './adapter.js';
 import { readDiffs } from './diffs.js';
 import { TokenCounter } from './transcript-tokens.js';

@@ -10,8 +10,7 @@ import {
   isToken,
   own,
   permissionPrompt,
-} from '@aepkit/adapter-kit';
-
+} from '../kit/index.js';
 import { inProject } from '../shared.js';
 import { permissions } from './permissions.js';
 

@@ -1,5 +1,6 @@
-import { own, ownString } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
+
+import { own, ownString } from '../kit/index.js';
 
 /**
  * Returns a recorded call's diff under the field name that hooks use. Also works for Qwen Code.

@@ -1,4 +1,4 @@
-import type { TranscriptReader, TranscriptStep } from '@aepkit/adapter-kit';
+import type { TranscriptReader, TranscriptStep } from '../kit/index.js';
 
 /** A longer message is truncated, fails to parse, and is counted as an unrecognized line. */
 const MAX_MESSAGE_CHARS = 8_388_608;

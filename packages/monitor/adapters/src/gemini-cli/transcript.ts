@@ -1,4 +1,7 @@
 // Converts Gemini CLI's session files to the equivalent hook calls. A "record" is one message.
+import type { JsonValue } from '@aepkit/envelope';
+import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/utils';
+
 import {
   type AgentMessage,
   countOutput,
@@ -23,10 +26,7 @@ import {
   transcriptStep,
   TurnStarts,
   usageEvent,
-} from '@aepkit/adapter-kit';
-import type { JsonValue } from '@aepkit/envelope';
-import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/utils';
-
+} from '../kit/index.js';
 import { AGENT } from './adapter.js';
 import { readDisplay } from './diffs.js';
 import { documentReader } from './legacy-transcript.js';

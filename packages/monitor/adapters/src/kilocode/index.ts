@@ -1,6 +1,5 @@
 // Kilo is a fork of OpenCode 1, with the same plugin API and database under different names.
-import type { AdapterDefinition, Coverage, HookSettings } from '@aepkit/adapter-kit';
-
+import type { AdapterDefinition, Coverage, HookSettings } from '../kit/index.js';
 import { createAdapter, createHookSettings } from '../opencode/index.js';
 
 export { replies, steering } from '../opencode/index.js';

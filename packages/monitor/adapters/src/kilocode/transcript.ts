@@ -1,5 +1,4 @@
-import type { TranscriptFormat } from '@aepkit/adapter-kit';
-
+import type { TranscriptFormat } from '../kit/index.js';
 import { createTranscript } from '../opencode/transcript.js';
 import { AGENT } from './index.js';
 

@@ -1,3 +1,5 @@
+import type { JsonObject } from '@aepkit/envelope';
+
 import {
   type AdapterDefinition,
   addedPromptEvent,
@@ -20,8 +22,7 @@ import {
   promptEvent,
   questionAnswers,
   questionFields,
-} from '@aepkit/adapter-kit';
-import type { JsonObject } from '@aepkit/envelope';
+} from '../kit/index.js';
 
 export const AGENT = 'kimi-code';
 

@@ -1,7 +1,7 @@
 // None of this is documented, so anything unexpected means "unknown".
-import { firstString, type Observe, own, type Sources, UNKNOWN } from '@aepkit/adapter-kit';
 import { tryParseJson } from '@aepkit/utils';
 
+import { firstString, type Observe, own, type Sources, UNKNOWN } from '../kit/index.js';
 import { readIndexEntry } from '../shared.js';
 
 /** Extracts the workspace folder's name from a session's absolute path. */

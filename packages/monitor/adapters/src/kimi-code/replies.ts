@@ -1,5 +1,4 @@
-import type { Replies, Screen } from '@aepkit/adapter-kit';
-
+import type { Replies, Screen } from '../kit/index.js';
 import { cellText } from '../shared.js';
 
 /** The input box's borders, which may show how many lines have scrolled out of view. */

@@ -1,3 +1,5 @@
+import type { JsonObject } from '@aepkit/envelope';
+
 import {
   type HookProblem,
   type HookSettings,
@@ -6,8 +8,7 @@ import {
   own,
   ownString,
   parseAllowRules,
-} from '@aepkit/adapter-kit';
-import type { JsonObject } from '@aepkit/envelope';
+} from '../kit/index.js';
 
 /** The hooks that Kimi Code had before version 0.32.0. */
 const ORIGINAL_HOOKS = [

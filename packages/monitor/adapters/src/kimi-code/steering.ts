@@ -1,4 +1,4 @@
-import { denyCall, type Steering } from '@aepkit/adapter-kit';
+import { denyCall, type Steering } from '../kit/index.js';
 
 export const steering: Steering = {
   // No hook output can end a turn, and a timeout long enough to pause would disable all hooks.

@@ -1,3 +1,5 @@
+import { BoundedMap, ignoreErrors, utf8Length } from '@aepkit/utils';
+
 import {
   addedPromptEvent,
   type AgentMessage,
@@ -29,9 +31,7 @@ import {
   vendorEvent,
   wholeFile,
   withDiffs,
-} from '@aepkit/adapter-kit';
-import { BoundedMap, ignoreErrors, utf8Length } from '@aepkit/utils';
-
+} from '../kit/index.js';
 import { withCachedInput } from '../shared.js';
 import { AGENT, startOtherTurn } from './adapter.js';
 

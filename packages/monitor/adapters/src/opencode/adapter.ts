@@ -1,3 +1,5 @@
+import type { JsonObject } from '@aepkit/envelope';
+
 import {
   type AdapterDefinition,
   commonSpec,
@@ -16,9 +18,7 @@ import {
   type Replies,
   retryEvent,
   taskEvent,
-} from '@aepkit/adapter-kit';
-import type { JsonObject } from '@aepkit/envelope';
-
+} from '../kit/index.js';
 import { mapPermissionRequest } from './permission-request.js';
 import { createPermissions } from './permissions.js';
 

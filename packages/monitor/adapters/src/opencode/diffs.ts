@@ -1,4 +1,7 @@
 // Reads diffs from a tool result's metadata, for both versions of OpenCode and for Kilo.
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { groupBy } from '@aepkit/utils';
+
 import {
   compareFiles,
   type DiffText,
@@ -10,9 +13,7 @@ import {
   own,
   ownString,
   parseUnifiedDiff,
-} from '@aepkit/adapter-kit';
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { groupBy } from '@aepkit/utils';
+} from '../kit/index.js';
 
 export function readDiffs(metadata: unknown, input: JsonValue | undefined): readonly FileDiff[] {
   const inputDiffs = findFileDiffs('edit', input, null);

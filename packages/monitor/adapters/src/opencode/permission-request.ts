@@ -6,7 +6,7 @@ import {
   ownString,
   permissionRequest,
   type ToolView,
-} from '@aepkit/adapter-kit';
+} from '../kit/index.js';
 
 type Views = Readonly<Record<string, ToolView>>;
 

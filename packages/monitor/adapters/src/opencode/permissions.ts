@@ -1,5 +1,4 @@
-import type { PermissionSettings } from '@aepkit/adapter-kit';
-
+import type { PermissionSettings } from '../kit/index.js';
 import { inProject } from '../shared.js';
 
 /** @param program the base name of the settings files, which differs in forks */

@@ -1,5 +1,4 @@
-import type { PluginHost } from '@aepkit/adapter-kit';
-
+import type { PluginHost } from '../kit/index.js';
 import { type PluginHooks, type PluginInput, startV1 } from './v1/plugin.js';
 import { type PluginContext, startV2 } from './v2/plugin.js';
 

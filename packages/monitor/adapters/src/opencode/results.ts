@@ -7,8 +7,7 @@ import {
   type ResponseTokens,
   type SessionCalls,
   withDiffs,
-} from '@aepkit/adapter-kit';
-
+} from '../kit/index.js';
 import { readDiffs } from './diffs.js';
 
 const REJECTED = /^(?:Error: )?The user (?:rejected permission|declined this|dismissed this)/;

@@ -1,7 +1,8 @@
 // Plugin state shared by both versions of OpenCode: sessions, subagents and open requests.
-import type { PluginHost, SessionCalls } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
+
+import type { PluginHost, SessionCalls } from '../kit/index.js';
 
 export const MAX_ITEMS = 1000;
 

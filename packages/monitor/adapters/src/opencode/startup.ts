@@ -1,5 +1,4 @@
-import type { Screen, Startup } from '@aepkit/adapter-kit';
-
+import type { Screen, Startup } from '../kit/index.js';
 import { cellText } from '../shared.js';
 
 /** The left edge of the input box, and the corner below it. */

@@ -1,4 +1,4 @@
-import type { PluginHost, Steering } from '@aepkit/adapter-kit';
+import type { PluginHost, Steering } from '../kit/index.js';
 
 export const steering: Steering = { plugin: true };
 

@@ -1,3 +1,5 @@
+import type { JsonValue } from '@aepkit/envelope';
+
 import {
   own,
   ownCount,
@@ -6,9 +8,7 @@ import {
   sessionReader,
   type TranscriptFormat,
   type TranscriptReader,
-} from '@aepkit/adapter-kit';
-import type { JsonValue } from '@aepkit/envelope';
-
+} from '../kit/index.js';
 import { AGENT } from './adapter.js';
 import { reportTitle } from './results.js';
 import { createLineReaderV1, QUERIES_V1 } from './v1/transcript.js';

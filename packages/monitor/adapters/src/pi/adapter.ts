@@ -6,7 +6,7 @@ import {
   type HookSettings,
   type Replies,
   type Steering,
-} from '@aepkit/adapter-kit';
+} from '../kit/index.js';
 
 export const AGENT = 'pi';
 

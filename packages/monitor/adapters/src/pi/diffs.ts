@@ -1,4 +1,4 @@
-import { type FileDiff, type Hunk, ownString } from '@aepkit/adapter-kit';
+import { type FileDiff, type Hunk, ownString } from '../kit/index.js';
 
 /** A sign, line number and text. Added lines have their new number, and others their old one. */
 const LINE = /^([+\- ]) *(\d{1,9}) (.*)$/s;

@@ -9,8 +9,7 @@ import {
   type SessionCalls,
   thinkingText,
   withDiffs,
-} from '@aepkit/adapter-kit';
-
+} from '../kit/index.js';
 import { withCachedInput } from '../shared.js';
 import { readDiffs } from './diffs.js';
 

@@ -1,12 +1,6 @@
-import {
-  own,
-  ownString,
-  type PluginHost,
-  type SessionCalls,
-  STOP_REASON,
-} from '@aepkit/adapter-kit';
 import { abortable, after, backgroundTimers } from '@aepkit/utils';
 
+import { own, ownString, type PluginHost, type SessionCalls, STOP_REASON } from '../kit/index.js';
 import { reportMessage } from './messages.js';
 
 /**

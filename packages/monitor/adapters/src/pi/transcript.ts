@@ -1,3 +1,5 @@
+import type { JsonValue } from '@aepkit/envelope';
+
 import {
   own,
   ownString,
@@ -6,9 +8,7 @@ import {
   type SessionHeader,
   sessionReader,
   type TranscriptFormat,
-} from '@aepkit/adapter-kit';
-import type { JsonValue } from '@aepkit/envelope';
-
+} from '../kit/index.js';
 import { AGENT } from './adapter.js';
 import { reportMessage } from './messages.js';
 

@@ -18,8 +18,7 @@ import {
   questionFields,
   taskEvent,
   type ToolView,
-} from '@aepkit/adapter-kit';
-
+} from '../kit/index.js';
 import { inProject } from '../shared.js';
 import { permissions } from './permissions.js';
 

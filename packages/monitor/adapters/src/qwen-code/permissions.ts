@@ -1,5 +1,4 @@
-import { parseAllowRules, type PermissionSettings } from '@aepkit/adapter-kit';
-
+import { parseAllowRules, type PermissionSettings } from '../kit/index.js';
 import { inProject } from '../shared.js';
 
 export const permissions: PermissionSettings = {

@@ -1,4 +1,4 @@
-import { denyCall, type Steering } from '@aepkit/adapter-kit';
+import { denyCall, type Steering } from '../kit/index.js';
 
 export const steering: Steering = {
   // There's no `stop`, because `continue: false` only skips the call.

@@ -1,3 +1,6 @@
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+
+import { readDisplay } from '../gemini-cli/diffs.js';
 import {
   findTaskExit,
   findTaskReport,
@@ -12,10 +15,7 @@ import {
   sessionReader,
   thinkingText,
   type TranscriptFormat,
-} from '@aepkit/adapter-kit';
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
-
-import { readDisplay } from '../gemini-cli/diffs.js';
+} from '../kit/index.js';
 import { AGENT } from './adapter.js';
 
 /** Qwen Code writes one file per session, which includes its subagents' usage. */

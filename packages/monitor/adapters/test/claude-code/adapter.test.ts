@@ -1,8 +1,8 @@
-import type { HookAdapter } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
 import { StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { describe, expect, it } from 'vitest';
 
+import type { HookAdapter } from '../../src/kit/index.js';
 import { contentOf, recorded, recordedSessions, testAdapter, types } from './support.js';
 
 function play(adapter: HookAdapter, payloads = recorded): AepEvent[] {

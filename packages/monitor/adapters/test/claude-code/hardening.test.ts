@@ -1,9 +1,9 @@
-import { AdapterError } from '@aepkit/adapter-kit';
 import { parseEvent } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { adapter as definition } from '../../src/claude-code/index.js';
+import { AdapterError } from '../../src/kit/index.js';
 import { testAdapter } from './support.js';
 
 it('adapter treats hostile keys of an elicitation as data', () => {

@@ -1,11 +1,11 @@
 // Denials, plans and shell edits, from the hook calls and lines of version 2.1.358 to the rows.
-import { buildActivity, type Change, findSearchText } from '@aepkit/activity';
-import type { AdapterOptions, Observation, TranscriptStep } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
+import { buildActivity, type Change, findSearchText } from '@aepkit/model/activity';
 import { describe, expect, it } from 'vitest';
 
 import { observe } from '../../src/claude-code/index.js';
 import { transcript } from '../../src/claude-code/transcript.js';
+import type { AdapterOptions, Observation, TranscriptStep } from '../../src/kit/index.js';
 import { testAdapter } from './support.js';
 
 const START = Date.UTC(2026, 0, 1);

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-import type { AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
 import type { AepEvent, JsonObject } from '@aepkit/envelope';
 
 import { adapter } from '../../src/claude-code/index.js';
+import type { AdapterOptions, HookAdapter } from '../../src/kit/index.js';
 
 export interface Recorded {
   readonly hook: string;

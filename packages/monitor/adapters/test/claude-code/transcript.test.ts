@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-import { deriveIdempotencyKey, ownString } from '@aepkit/adapter-kit';
 import type { AepEvent, Capture } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
 import { adapter } from '../../src/claude-code/index.js';
 import { transcript } from '../../src/claude-code/transcript.js';
+import { deriveIdempotencyKey, ownString } from '../../src/kit/index.js';
 
 const root = new URL('../../recordings/claude-code/transcripts/', import.meta.url);
 const files = readdirSync(root, { recursive: true, encoding: 'utf8' })

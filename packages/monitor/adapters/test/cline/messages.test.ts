@@ -1,7 +1,7 @@
-import { SessionCalls, type TranscriptStep } from '@aepkit/adapter-kit';
 import { expect, it } from 'vitest';
 
 import { readResults } from '../../src/cline/messages.js';
+import { SessionCalls, type TranscriptStep } from '../../src/kit/index.js';
 
 const created = { query: 'edit:/a', result: 'File created successfully at: /a', success: true };
 const failed = { query: 'edit:/a', result: '', error: 'No match', success: false };

@@ -1,10 +1,10 @@
-import { SessionCalls } from '@aepkit/adapter-kit';
 import { readRecording, testHost } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { hookSettings } from '../../src/cline/index.js';
 import { createPlugin } from '../../src/cline/plugin.js';
 import { transcript } from '../../src/cline/transcript.js';
+import { SessionCalls } from '../../src/kit/index.js';
 
 it('the plugin turns what Cline gave it into the recorded hook calls', async () => {
   const host = testHost(SessionCalls);

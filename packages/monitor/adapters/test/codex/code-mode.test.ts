@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 
-import type { Sources, TranscriptStep } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
 import { observe } from '../../src/codex/index.js';
 import { findScriptCalls } from '../../src/codex/script-calls.js';
 import { transcript } from '../../src/codex/transcript.js';
+import type { Sources, TranscriptStep } from '../../src/kit/index.js';
 import { expectValid, feeder, testAdapter, types } from './support.js';
 
 function readLines(name: string): string[] {

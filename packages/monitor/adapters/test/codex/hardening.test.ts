@@ -1,9 +1,9 @@
-import { AdapterError, type AdapterOptions, type HookAdapter } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { adapter } from '../../src/codex/index.js';
+import { AdapterError, type AdapterOptions, type HookAdapter } from '../../src/kit/index.js';
 import { expectValid, feeder, LEVELS, sessions, testAdapter } from './support.js';
 
 it('adapter leaves text out of members for identifiers', () => {

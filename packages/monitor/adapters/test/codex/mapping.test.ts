@@ -1,8 +1,8 @@
-import type { HookAdapter } from '@aepkit/adapter-kit';
 import { type AepEvent, digest } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
 import { adapter } from '../../src/codex/index.js';
+import type { HookAdapter } from '../../src/kit/index.js';
 import { data, expectValid, feeder, testAdapter, types } from './support.js';
 
 const turn = { turn_id: 'turn-1' };

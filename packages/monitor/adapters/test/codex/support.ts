@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-import type { AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
 import { type AepEvent, type JsonObject, type JsonValue, parseEvent } from '@aepkit/envelope';
 import { checkEmission, type Redactor, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { expect } from 'vitest';
 
 import { adapter } from '../../src/codex/index.js';
+import type { AdapterOptions, HookAdapter } from '../../src/kit/index.js';
 
 export interface Recorded {
   readonly hook: string;

@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-import { deriveIdempotencyKey, type TranscriptStep } from '@aepkit/adapter-kit';
 import type { AepEvent, Capture } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
 import { adapter } from '../../src/codex/index.js';
 import { transcript } from '../../src/codex/transcript.js';
 import { parseToolUse } from '../../src/codex/transcript-line.js';
+import { deriveIdempotencyKey, type TranscriptStep } from '../../src/kit/index.js';
 
 const root = new URL('../../recordings/codex/transcripts/', import.meta.url);
 const files = readdirSync(root, { recursive: true, encoding: 'utf8' })

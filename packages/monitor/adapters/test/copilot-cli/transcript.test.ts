@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 
-import { readUsageEvent, TokenSums } from '@aepkit/adapter-kit';
 import { expect, it } from 'vitest';
 
 import { transcript } from '../../src/copilot-cli/transcript.js';
+import { readUsageEvent, TokenSums } from '../../src/kit/index.js';
 
 // Each recording has a turn, an exit, a resume, another turn, and an exit. The model has billed 12
 // tokens of input and 8 of output for each of its three answers.

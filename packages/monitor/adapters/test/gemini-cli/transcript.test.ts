@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-import { deriveIdempotencyKey, type TranscriptStep } from '@aepkit/adapter-kit';
 import type { AepEvent, Capture } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
 import { adapter } from '../../src/gemini-cli/index.js';
 import { transcript } from '../../src/gemini-cli/transcript.js';
+import { deriveIdempotencyKey, type TranscriptStep } from '../../src/kit/index.js';
 
 const root = new URL('../../recordings/gemini-cli/transcripts/', import.meta.url);
 const files = readdirSync(root, { recursive: true, encoding: 'utf8' })

@@ -1,8 +1,8 @@
-import { SessionCalls } from '@aepkit/adapter-kit';
 import { readRecording, testHost } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { createPlugin } from '../../src/kilocode/plugin.js';
+import { SessionCalls } from '../../src/kit/index.js';
 
 it('the plugin turns what Kilo gave it into the recorded hook calls', async () => {
   const host = testHost(SessionCalls);

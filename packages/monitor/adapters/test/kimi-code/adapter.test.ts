@@ -1,7 +1,7 @@
-import type { Sources } from '@aepkit/adapter-kit';
 import { expect, it } from 'vitest';
 
 import { adapter, observe } from '../../src/kimi-code/index.js';
+import type { Sources } from '../../src/kit/index.js';
 
 const BASH = { tool_name: 'Bash', tool_call_id: 'c1', tool_input: { command: 'rm -r shop' } };
 

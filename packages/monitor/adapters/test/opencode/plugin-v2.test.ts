@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 
-import { SessionCalls } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 import { readRecording, type RecordedLine, testHost } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
+import { SessionCalls } from '../../src/kit/index.js';
 import { adapter } from '../../src/opencode/index.js';
 import { createPlugin } from '../../src/opencode/plugin.js';
 import { transcript } from '../../src/opencode/transcript.js';

@@ -1,8 +1,8 @@
-import { SessionCalls } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 import { readRecording, type RecordedLine, testHost } from '@aepkit/testkit';
 import { afterEach, expect, it, vi } from 'vitest';
 
+import { SessionCalls } from '../../src/kit/index.js';
 import { adapter } from '../../src/pi/index.js';
 import { createPlugin, type ExtensionApi } from '../../src/pi/plugin.js';
 import { transcript } from '../../src/pi/transcript.js';

@@ -4,13 +4,13 @@ import { lstat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, normalize, parse } from 'node:path';
 
-import type { HookRecord } from '@aepkit/adapter-kit';
+import type { HookRecord } from '@aepkit/adapters/kit';
 import { isInFolder, isSamePath } from '@aepkit/config/folders';
-import { findProject } from '@aepkit/installation/repository';
-import { type Detour, HAS_DETOURS, LEAVES_PROJECT, type Preview } from '@aepkit/preview';
+import { type Detour, HAS_DETOURS, LEAVES_PROJECT, type Preview } from '@aepkit/model/preview';
 import { SHOWN_IN, shownIn } from '@aepkit/taxonomy';
 import { systemTimers, within } from '@aepkit/utils';
 
+import { findProject } from '../installation/repository/index.js';
 import { LinkResolver } from './links.js';
 import { findMentions, findWorkingFolder, type Mention } from './mentions.js';
 

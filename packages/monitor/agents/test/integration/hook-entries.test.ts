@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-import type { HookSettings } from '@aepkit/adapter-kit';
+import type { HookSettings } from '@aepkit/adapters/kit';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 

@@ -1,7 +1,7 @@
 // The rules of `withRules`, checked for every recorded transcript of every agent, and for each of
 // these cut after any line. To add a case, put a `.jsonl` file in `recordings/<agent>/cases`.
-import { buildActivity, type Change, findMessageText, plainType } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
+import { buildActivity, type Change, findMessageText, plainType } from '@aepkit/model/activity';
 import { elementsOf, own, ownString, tryParseJson } from '@aepkit/utils';
 import { expect, it } from 'vitest';
 

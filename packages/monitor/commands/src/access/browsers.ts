@@ -1,5 +1,3 @@
-import { formatTime } from '@aepkit/activity';
-import type { BrowserKeyInfo } from '@aepkit/api';
 import {
   CliError,
   clipOrPad,
@@ -9,6 +7,8 @@ import {
   findEndpoint,
   URL_FLAG,
 } from '@aepkit/commands';
+import { formatTime } from '@aepkit/model/activity';
+import type { BrowserKeyInfo } from '@aepkit/model/api';
 import { Command } from '@commander-js/extra-typings';
 
 import { connect } from '../client/api.js';

@@ -1,6 +1,6 @@
-import { formatTime } from '@aepkit/activity';
-import type { SenderInfo } from '@aepkit/api';
 import { clientCommand, clipOrPad, escapeText, findEndpoint } from '@aepkit/commands';
+import { formatTime } from '@aepkit/model/activity';
+import type { SenderInfo } from '@aepkit/model/api';
 import { defined, formatCount } from '@aepkit/utils';
 
 import { connect } from '../client/api.js';

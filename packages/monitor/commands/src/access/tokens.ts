@@ -12,7 +12,6 @@ import {
   removeToken,
   TokenStoreError,
 } from '@aepkit/access/token-store';
-import { formatTime } from '@aepkit/activity';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import {
   CliError,
@@ -26,7 +25,8 @@ import {
   positive,
 } from '@aepkit/commands';
 import { dataSettings, endpointSettings, loadSomeSettings } from '@aepkit/config';
-import { ownerTokenFile, tokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile, tokenFile } from '@aepkit/history/storage/data-folder';
+import { formatTime } from '@aepkit/model/activity';
 import { defined, ignoreErrors } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
 import { Command, Option } from '@commander-js/extra-typings';

@@ -1,5 +1,6 @@
 import { AGENTS, loadAgent, REMOVED_AGENTS } from '@aepkit/agents';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
+import { isListening } from '@aepkit/agents/hook-client';
 import {
   type AddOnName,
   describeHooks,
@@ -13,7 +14,6 @@ import {
   uninstallHooks,
 } from '@aepkit/agents/hooks';
 import { CliError, EXIT, type FlagsOf, positive } from '@aepkit/commands';
-import { isListening } from '@aepkit/hook-client';
 import { Argument, Command, Option } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';

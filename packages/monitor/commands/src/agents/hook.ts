@@ -2,7 +2,7 @@ import { AGENTS } from '@aepkit/agents';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import { Argument, Command } from '@commander-js/extra-typings';
 
-/** Only supplies the help for `aep hook`, which is implemented in `@aepkit/hook-client`. */
+/** Only supplies the help for `aep hook`, which is implemented in `@aepkit/agents/hook-client`. */
 export function hookCommand() {
   return new Command('hook')
     .description('Report one hook call from standard input. For trying hooks by hand.')

@@ -3,6 +3,8 @@ import { existsSync, realpathSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { isAbsolute, join, relative, resolve } from 'node:path';
 
+import { checkPath } from '@aepkit/agents/installation/programs';
+import { findWorktreeSync } from '@aepkit/agents/installation/repository';
 import { findAgentFolder, findRunningAgent } from '@aepkit/agents/running-agent';
 import {
   dataFolder,
@@ -11,19 +13,17 @@ import {
   settingsFile,
   stateFolder,
 } from '@aepkit/config/folders';
-import { checkPath } from '@aepkit/installation/programs';
-import { findWorktreeSync } from '@aepkit/installation/repository';
+import { ignoreErrors } from '@aepkit/utils';
+import { realPath } from '@aepkit/utils/files';
+
+import type { MonitorContext } from '../context.js';
 import {
   ALL_PROJECTS,
   readScope,
   type Scope,
   type Selection,
   selectProject,
-} from '@aepkit/mcp/scope';
-import { ignoreErrors } from '@aepkit/utils';
-import { realPath } from '@aepkit/utils/files';
-
-import type { MonitorContext } from '../context.js';
+} from '../mcp/scope.js';
 
 const SYSTEM_FOLDER = /^\/(?:proc|sys|dev|run|(?:private\/)?etc)(?:\/|$)/;
 

@@ -1,7 +1,4 @@
 // Sends requests to a collector, and turns failures into messages for the terminal.
-import type { Routes } from '@aepkit/api';
-import { ApiError, type Client, createClient, toApiError } from '@aepkit/api/client';
-import { type BufferedResponse, nodeFetch } from '@aepkit/api/node';
 import {
   CliError,
   describeCause,
@@ -10,6 +7,9 @@ import {
   type Endpoint,
   EXIT,
 } from '@aepkit/commands';
+import type { Routes } from '@aepkit/model/api';
+import { ApiError, type Client, createClient, toApiError } from '@aepkit/model/api/client';
+import { type BufferedResponse, nodeFetch } from '@aepkit/model/api/node';
 import { bearer } from '@aepkit/utils/http';
 
 import type { MonitorContext } from '../context.js';

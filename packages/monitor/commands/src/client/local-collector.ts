@@ -1,9 +1,9 @@
 import { proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
-import { nodeFetch } from '@aepkit/api/node';
 import type { LocalCollector } from '@aepkit/commands';
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
-import { socketState } from '@aepkit/storage/running-collector';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { socketState } from '@aepkit/history/storage/running-collector';
+import { nodeFetch } from '@aepkit/model/api/node';
 import { defined } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';

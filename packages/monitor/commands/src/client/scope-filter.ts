@@ -1,5 +1,5 @@
-import { listSessions } from '@aepkit/api/client';
 import type { WireEvent } from '@aepkit/envelope';
+import { listSessions } from '@aepkit/model/api/client';
 import { gate } from '@aepkit/taxonomy';
 import { BoundedMap } from '@aepkit/utils';
 

@@ -1,6 +1,7 @@
-import type { Client } from '@aepkit/api/client';
 import { CliError } from '@aepkit/commands';
-import type { Selection } from '@aepkit/mcp/scope';
+import type { Client } from '@aepkit/model/api/client';
+
+import type { Selection } from '../mcp/scope.js';
 
 type Caller = Pick<Client, 'call'>;
 

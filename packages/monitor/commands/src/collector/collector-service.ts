@@ -1,10 +1,14 @@
 // Runs the user's collector as a service, replacing any other collector on its data folder.
+import { agentFolderVariables } from '@aepkit/agents/hook-client';
 import { writeHookFolder } from '@aepkit/agents/hooks';
+import { isServiceProcess, Service } from '@aepkit/agents/installation/service';
 import { CliError } from '@aepkit/commands';
 import { hookFolder } from '@aepkit/config/folders';
-import { agentFolderVariables } from '@aepkit/hook-client';
-import { isServiceProcess, Service } from '@aepkit/installation/service';
-import { findCollector, stopCollector, waitForCollector } from '@aepkit/storage/running-collector';
+import {
+  findCollector,
+  stopCollector,
+  waitForCollector,
+} from '@aepkit/history/storage/running-collector';
 
 import type { MonitorContext } from '../context.js';
 

@@ -1,8 +1,8 @@
+import { Service } from '@aepkit/agents/installation/service';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import { addSubcommands } from '@aepkit/commands';
 import { createServerCommand } from '@aepkit/commands/server';
 import { dataSettings, loadSomeSettings, type SettingSources } from '@aepkit/config';
-import { Service } from '@aepkit/installation/service';
 import { errorMessage } from '@aepkit/utils';
 
 import type { MonitorContext, Servers } from '../context.js';

@@ -2,6 +2,12 @@ import { basename } from 'node:path';
 
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import {
+  deliverSpool,
+  findHookTarget,
+  findSpools,
+  readSpoolStats,
+} from '@aepkit/agents/hook-client';
+import {
   CliError,
   describeUnreachable,
   escapeText,
@@ -10,9 +16,8 @@ import {
   URL_FLAG,
 } from '@aepkit/commands';
 import { spoolFolder } from '@aepkit/config/folders';
-import { deliverSpool, findHookTarget, findSpools, readSpoolStats } from '@aepkit/hook-client';
+import { findCollector } from '@aepkit/history/storage/running-collector';
 import { hasLines, openSpool, SpoolError } from '@aepkit/spool';
-import { findCollector } from '@aepkit/storage/running-collector';
 import { formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 

@@ -1,8 +1,8 @@
+import { collectorLog, launchCollector } from '@aepkit/agents/hook-client';
+import { installPaths } from '@aepkit/agents/installation';
 import { AGENT_VARIABLES } from '@aepkit/agents/running-agent';
 import { CliError } from '@aepkit/commands';
-import { collectorLog, launchCollector } from '@aepkit/hook-client';
-import { installPaths } from '@aepkit/installation';
-import { findCollector, waitForCollector } from '@aepkit/storage/running-collector';
+import { findCollector, waitForCollector } from '@aepkit/history/storage/running-collector';
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';

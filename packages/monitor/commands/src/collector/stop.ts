@@ -1,5 +1,5 @@
 import { DATA_FLAG } from '@aepkit/commands';
-import { stopCollector } from '@aepkit/storage/running-collector';
+import { stopCollector } from '@aepkit/history/storage/running-collector';
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';

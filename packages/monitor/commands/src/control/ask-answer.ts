@@ -1,8 +1,8 @@
-import { nameGuardrailOption, readGuardrailReason } from '@aepkit/activity';
 import { checkAnswer } from '@aepkit/client/control';
 import { escapeText, oneLine, paint } from '@aepkit/commands';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
-import { ALWAYS_ALLOW, describeBlocks, isAllowing, type Preview } from '@aepkit/preview';
+import { nameGuardrailOption, readGuardrailReason } from '@aepkit/model/activity';
+import { ALWAYS_ALLOW, describeBlocks, isAllowing, type Preview } from '@aepkit/model/preview';
 import {
   type Choice,
   type FormField,

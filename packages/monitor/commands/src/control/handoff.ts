@@ -4,10 +4,10 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import type { Session } from '@aepkit/api';
+import { startProgram } from '@aepkit/agents/installation/programs';
 import { CliError, EXIT, oneLine } from '@aepkit/commands';
 import { expandPath } from '@aepkit/config/folders';
-import { startProgram } from '@aepkit/installation/programs';
+import type { Session } from '@aepkit/model/api';
 import { quoteWord } from '@aepkit/utils';
 
 import type { HistoryClient } from '../client/history-client.js';

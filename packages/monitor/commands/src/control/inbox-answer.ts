@@ -9,7 +9,7 @@ import {
 } from '@aepkit/commands';
 import { type CreateCommand, storedEvents } from '@aepkit/commands/control';
 import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
-import { findAllowProblem, HAS_DETOURS } from '@aepkit/preview';
+import { findAllowProblem, HAS_DETOURS } from '@aepkit/model/preview';
 import { needsWholeText, parseChoices, shownIn } from '@aepkit/taxonomy';
 import { defined, own } from '@aepkit/utils';
 

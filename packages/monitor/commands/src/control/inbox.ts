@@ -15,7 +15,7 @@ import {
 } from '@aepkit/commands';
 import { openLink } from '@aepkit/commands/control';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
-import { findAllowProblem, withRealText } from '@aepkit/preview';
+import { findAllowProblem, withRealText } from '@aepkit/model/preview';
 import { shownIn } from '@aepkit/taxonomy';
 import { capitalize, defined, Wakeup } from '@aepkit/utils';
 

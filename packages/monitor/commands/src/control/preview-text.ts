@@ -10,8 +10,8 @@ import {
   listWarnings,
   markText,
   type Preview,
-} from '@aepkit/preview';
-import { type Line, toLines } from '@aepkit/preview/lines';
+} from '@aepkit/model/preview';
+import { type Line, toLines } from '@aepkit/model/preview/lines';
 import { shownIn } from '@aepkit/taxonomy';
 import { capitalize } from '@aepkit/utils';
 

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { text as readText } from 'node:stream/consumers';
 
-import type { Reply, ReplyObstacle } from '@aepkit/api';
 import { CliError, escapeText, EXIT, type FlagsOf, URL_FLAG } from '@aepkit/commands';
+import type { Reply, ReplyObstacle } from '@aepkit/model/api';
 import { delay, systemTimers } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 

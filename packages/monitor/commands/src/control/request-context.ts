@@ -1,10 +1,10 @@
 // Where a request comes from, so that nobody allows a command without knowing where it runs.
 import { LOCAL_PROGRAMS, OWNER, UNKNOWN } from '@aepkit/access/principal';
-import { describeTests, findToolAction } from '@aepkit/activity';
-import type { Call, Session } from '@aepkit/api';
-import { type Client, listSessions } from '@aepkit/api/client';
 import { clip, oneLine } from '@aepkit/commands';
 import type { AepEvent } from '@aepkit/envelope';
+import { describeTests, findToolAction } from '@aepkit/model/activity';
+import type { Call, Session } from '@aepkit/model/api';
+import { type Client, listSessions } from '@aepkit/model/api/client';
 
 import { RequestError } from '../client/api.js';
 import { findAgentTitle } from '../sessions/session-text.js';

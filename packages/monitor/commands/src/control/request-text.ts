@@ -1,5 +1,7 @@
 // A request as a card for the terminal. Our own lines begin in the first column and an agent's are
 // indented, so that an agent can't imitate a warning or the prompt.
+import { clip, clipOrPad, escapeText, oneLine, paint, stringWidth } from '@aepkit/commands';
+import { type AepEvent, captureOf, type JsonValue, timeMs } from '@aepkit/envelope';
 import {
   describeGuardrailReason,
   formatAge,
@@ -7,10 +9,8 @@ import {
   phraseWant,
   readGuardrailReason,
   readPermission,
-} from '@aepkit/activity';
-import { clip, clipOrPad, escapeText, oneLine, paint, stringWidth } from '@aepkit/commands';
-import { type AepEvent, captureOf, type JsonValue, timeMs } from '@aepkit/envelope';
-import { findRule, HAS_DETOURS, type Preview } from '@aepkit/preview';
+} from '@aepkit/model/activity';
+import { findRule, HAS_DETOURS, type Preview } from '@aepkit/model/preview';
 import { type Choice, parseChoices } from '@aepkit/taxonomy';
 import { elementsOf, own, ownString, quoteWord } from '@aepkit/utils';
 

@@ -1,10 +1,10 @@
 // Where `aep inbox` gets open requests and sends its decisions. With a collector, it uses the same
 // routes as the page. With a relay or a restricted token, it has to work from Events.
-import type { SessionRequest } from '@aepkit/api';
 import { OpenRequests, REQUEST_TYPES } from '@aepkit/client/control';
 import type { Endpoint } from '@aepkit/commands';
 import { type Deliver, storedEvents } from '@aepkit/commands/control';
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
+import type { SessionRequest } from '@aepkit/model/api';
 import { coalesced, isObject, own, ownString } from '@aepkit/utils';
 
 import { connect, RequestError } from '../client/api.js';

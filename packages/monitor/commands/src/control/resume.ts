@@ -1,16 +1,16 @@
 import { OWNER } from '@aepkit/access/principal';
 import { AGENTS, isPlainId, resumeCommand as findResumeCommand } from '@aepkit/agents';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
-import type { Session } from '@aepkit/api';
 import { CliError, escapeText, EXIT, type FlagsOf, oneLine } from '@aepkit/commands';
 import { withTilde } from '@aepkit/config/folders';
+import type { Session } from '@aepkit/model/api';
 import {
   checkTmux,
   findPrivateTerminal,
   findResumeFolder,
   listPrivateTerminals,
   loadStartableAgents,
-} from '@aepkit/plugin-live/launch';
+} from '@aepkit/monitor-plugins/live/launch';
 import { Option } from '@commander-js/extra-typings';
 
 import { HistoryClient } from '../client/history-client.js';

@@ -1,7 +1,7 @@
 // An agent's ack only means that an answer has arrived. Whether it took effect shows up later.
-import { CONFIRM_WITHIN_MS, nameDecision } from '@aepkit/activity';
 import { oneLine, paint } from '@aepkit/commands';
 import { type AepEvent, dedupeKey, type JsonObject } from '@aepkit/envelope';
+import { CONFIRM_WITHIN_MS, nameDecision } from '@aepkit/model/activity';
 import { after, backgroundTimers, ownString } from '@aepkit/utils';
 
 const ELSEWHERE = 'the request was answered in the terminal, or is no longer open';

@@ -1,9 +1,9 @@
 // Starts an agent in a private tmux server and attaches to it. This works without a collector.
 import { once } from 'node:events';
 
+import { startProgram } from '@aepkit/agents/installation/programs';
 import { accountVariables, findSessionAccount } from '@aepkit/agents/transcripts';
 import { CliError, EXIT, oneLine } from '@aepkit/commands';
-import { startProgram } from '@aepkit/installation/programs';
 import {
   checkPrompt,
   checkTmux,
@@ -14,7 +14,7 @@ import {
   type StartableAgent,
   startAgent,
   typePrompt,
-} from '@aepkit/plugin-live/launch';
+} from '@aepkit/monitor-plugins/live/launch';
 import { errorMessage } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
 

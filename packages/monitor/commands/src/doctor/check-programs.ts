@@ -1,7 +1,7 @@
 import { isAbsolute } from 'node:path';
 
 import { AGENTS } from '@aepkit/agents';
-import { findIgnoredProgram, findProgram } from '@aepkit/installation/programs';
+import { findIgnoredProgram, findProgram } from '@aepkit/agents/installation/programs';
 import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 
 import type { MonitorContext } from '../context.js';

@@ -3,11 +3,11 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
+import { isListening } from '@aepkit/agents/hook-client';
 import { findEndpoint, toCliError } from '@aepkit/commands';
 import { checkConfiguration, type Configuration, loadConfiguration } from '@aepkit/endpoint';
-import { isListening } from '@aepkit/hook-client';
+import { findCollector, killCommand } from '@aepkit/history/storage/running-collector';
 import { type DoctorContext, type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';
-import { findCollector, killCommand } from '@aepkit/storage/running-collector';
 import { errorMessage, ownString } from '@aepkit/utils';
 
 import { connect, request } from '../client/api.js';

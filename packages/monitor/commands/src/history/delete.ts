@@ -1,5 +1,4 @@
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
-import type { Deleted, Session } from '@aepkit/api';
 import {
   clientCommand,
   CliError,
@@ -9,6 +8,7 @@ import {
   type FlagsOf,
   pastTime,
 } from '@aepkit/commands';
+import type { Deleted, Session } from '@aepkit/model/api';
 import { defined, formatCount } from '@aepkit/utils';
 
 import { connect } from '../client/api.js';

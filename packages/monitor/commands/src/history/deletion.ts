@@ -1,5 +1,5 @@
 // Shared by `aep history delete` and `aep history prune`.
-import type { Deleted } from '@aepkit/api';
+import type { Deleted } from '@aepkit/model/api';
 import { formatCount } from '@aepkit/utils';
 
 import type { ConnectOptions } from '../client/api.js';

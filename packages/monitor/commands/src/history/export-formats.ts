@@ -1,8 +1,8 @@
 // The foreign formats of `aep history export`. All of them have one JSON value per line.
 import { toCloudEvent } from '@aepkit/cloudevents';
 import { type AepEvent, type Capture, sessionKey, type WireEvent } from '@aepkit/envelope';
-import { encodeLogs, encodeTraces, type Span, toLogRecord } from '@aepkit/otlp';
-import { SessionSpans } from '@aepkit/otlp/genai';
+import { encodeLogs, encodeTraces, type Span, toLogRecord } from '@aepkit/monitor-plugins/otlp';
+import { SessionSpans } from '@aepkit/monitor-plugins/otlp/genai';
 
 import type { MonitorContext } from '../context.js';
 

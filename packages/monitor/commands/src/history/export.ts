@@ -230,7 +230,7 @@ async function* folderEvents(
   { filter, ...range }: Selection,
 ): AsyncGenerator<WireEvent> {
   const matches = createMatcher(filter);
-  const { openData } = await import('@aepkit/storage/maintenance');
+  const { openData } = await import('@aepkit/history/storage/maintenance');
   const history = openData(folder);
   try {
     const through = history.offset();

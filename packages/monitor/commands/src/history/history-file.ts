@@ -8,7 +8,7 @@ export const dataCommand = (name: string) =>
   new Command(name).option(...DATA_FLAG).option('--json', 'Print the result as a JSON object');
 
 /** Imported lazily, because it's slow and neither `aep help all` nor completion needs it. */
-export const loadHistory = () => import('@aepkit/storage/maintenance');
+export const loadHistory = () => import('@aepkit/history/storage/maintenance');
 
 /** Warns that `aep history delete` removes the old file, which would retain deleted text. */
 export function reportOldFile(

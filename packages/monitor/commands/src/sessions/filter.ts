@@ -1,13 +1,13 @@
 // The flags that every list shares, and how they become parameters of the API.
 import { existsSync } from 'node:fs';
 
-import { isProjectNamed, LIST_STATE_NAMES, type ListState } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
-import type { Facets, SessionFilter } from '@aepkit/api';
+import { findProject } from '@aepkit/agents/installation/repository';
 import { clientCommand, CliError, EXIT, type FlagsOf, oneLine } from '@aepkit/commands';
 import { folderNames } from '@aepkit/config/folders';
-import { findProject } from '@aepkit/installation/repository';
+import { isProjectNamed, LIST_STATE_NAMES, type ListState } from '@aepkit/model/activity';
+import type { Facets, SessionFilter } from '@aepkit/model/api';
 import { quoteWord } from '@aepkit/utils';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 

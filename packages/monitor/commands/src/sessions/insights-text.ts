@@ -1,7 +1,7 @@
 // Each section is a heading, a sentence with the finding, and the evidence.
-import { formatCost, formatDate, GUESS_NOTE, percentChange } from '@aepkit/activity';
-import type { Cost, CostFinding, FailureFinding, Insights } from '@aepkit/api';
 import { escapeText, oneLine, paint } from '@aepkit/commands';
+import { formatCost, formatDate, GUESS_NOTE, percentChange } from '@aepkit/model/activity';
+import type { Cost, CostFinding, FailureFinding, Insights } from '@aepkit/model/api';
 import { capitalize, formatCount } from '@aepkit/utils';
 
 import { type Column, layOut, type Squeeze } from './table.js';

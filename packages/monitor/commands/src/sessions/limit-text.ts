@@ -1,4 +1,5 @@
 // Usage limits, context and cache in `aep status` and `aep usage`.
+import { clipOrPad, oneLine, paint } from '@aepkit/commands';
 import {
   findFullestLimit,
   formatAge,
@@ -10,9 +11,8 @@ import {
   NEARLY_FULL_PERCENT,
   NOTABLE_CONTEXT_PERCENT,
   roundPercent,
-} from '@aepkit/activity';
-import type { AgentLimits, Limits, Session, SessionGauges } from '@aepkit/api';
-import { clipOrPad, oneLine, paint } from '@aepkit/commands';
+} from '@aepkit/model/activity';
+import type { AgentLimits, Limits, Session, SessionGauges } from '@aepkit/model/api';
 
 /** Anything older is shown with its age. */
 const FRESH_MS = 60_000;

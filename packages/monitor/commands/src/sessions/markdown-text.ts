@@ -7,7 +7,7 @@ import {
   parseMarkdown,
   type Token,
   type Tokens,
-} from '@aepkit/preview/markdown';
+} from '@aepkit/model/preview/markdown';
 
 /** Deep lists and narrow terminals still get this many columns for their text. */
 const MIN_COLUMNS = 20;

@@ -1,10 +1,10 @@
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
-import { readScope, saveScope } from '@aepkit/mcp/scope';
 import { Argument, Command } from '@commander-js/extra-typings';
 
 import { agentFolder, readAgentScope } from '../client/agent-scope.js';
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
+import { readScope, saveScope } from '../mcp/scope.js';
 
 export function mcpCommand(context: MonitorContext) {
   const command = new Command('mcp')
@@ -17,7 +17,7 @@ export function mcpCommand(context: MonitorContext) {
     )
     .action(async () => {
       // `aep help all` and completions load this file, and must not wait for the SDK.
-      const { serveHistory } = await import('@aepkit/mcp');
+      const { serveHistory } = await import('../mcp/index.js');
       // The server applies the scope itself.
       const client = new HistoryClient(context, {}).unlimited;
       serveHistory({

@@ -1,7 +1,7 @@
 // Works out which session a command is about when its argument is omitted.
-import type { Session } from '@aepkit/api';
-import type { SessionQuery } from '@aepkit/api/client';
 import { CliError, type EndpointFlags, EXIT } from '@aepkit/commands';
+import type { Session } from '@aepkit/model/api';
+import type { SessionQuery } from '@aepkit/model/api/client';
 
 import { HistoryClient } from '../client/history-client.js';
 import { hasTerminal, type MonitorContext } from '../context.js';

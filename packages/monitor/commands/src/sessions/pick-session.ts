@@ -1,6 +1,6 @@
-import { formatWhen } from '@aepkit/activity';
-import type { Session } from '@aepkit/api';
 import { CliError, clip, EXIT, oneLine } from '@aepkit/commands';
+import { formatWhen } from '@aepkit/model/activity';
+import type { Session } from '@aepkit/model/api';
 
 import { hasTerminal, type MonitorContext } from '../context.js';
 import { formatStatus } from './session-text.js';

@@ -1,4 +1,6 @@
 // Renders the groups of `aep status`, which match the page's Now view.
+import { AGENTS } from '@aepkit/agents';
+import { oneLine, paint } from '@aepkit/commands';
 import {
   describeWant,
   findGroup,
@@ -12,10 +14,8 @@ import {
   shortenPaths,
   type ToolAction,
   toPlainText,
-} from '@aepkit/activity';
-import { AGENTS } from '@aepkit/agents';
-import type { Limits, Session } from '@aepkit/api';
-import { oneLine, paint } from '@aepkit/commands';
+} from '@aepkit/model/activity';
+import type { Limits, Session } from '@aepkit/model/api';
 import { formatCount } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';

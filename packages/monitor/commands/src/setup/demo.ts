@@ -3,8 +3,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import { createApp } from '@aepkit/endpoint';
-import { DEMO_PATHS, serveDemo } from '@aepkit/plugin-core';
-import { describeStop } from '@aepkit/storage/running-collector';
+import { describeStop } from '@aepkit/history/storage/running-collector';
+import { DEMO_PATHS, serveDemo } from '@aepkit/monitor-plugins/core';
 import { Command } from '@commander-js/extra-typings';
 import { getRequestListener } from '@hono/node-server';
 

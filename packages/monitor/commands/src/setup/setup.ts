@@ -8,8 +8,8 @@ import {
 import { escapeText, findEndpoint, pastTime } from '@aepkit/commands';
 import { dataSettings, loadSomeSettings, saveSettings } from '@aepkit/config';
 import { privateFolders } from '@aepkit/config/folders';
-import { hookSettings } from '@aepkit/plugin-live/settings';
-import { findCollector } from '@aepkit/storage/running-collector';
+import { findCollector } from '@aepkit/history/storage/running-collector';
+import { hookSettings } from '@aepkit/monitor-plugins/live/settings';
 import { Command } from '@commander-js/extra-typings';
 
 import { createPageAddress } from '../access/pair.js';

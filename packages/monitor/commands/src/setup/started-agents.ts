@@ -2,7 +2,7 @@
 import { OWNER } from '@aepkit/access/principal';
 import { oneLine } from '@aepkit/commands';
 import { withTilde } from '@aepkit/config/folders';
-import { closePrivateTerminal, type PrivateTerminal } from '@aepkit/plugin-live/launch';
+import { closePrivateTerminal, type PrivateTerminal } from '@aepkit/monitor-plugins/live/launch';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';

@@ -3,13 +3,13 @@ import { isAbsolute, resolve } from 'node:path';
 
 import { AGENTS } from '@aepkit/agents';
 import { removeHookPrograms, uninstallAll } from '@aepkit/agents/hooks';
+import { installPaths, UserData } from '@aepkit/agents/installation';
 import { CliError, EXIT, type FlagsOf } from '@aepkit/commands';
 import { dataFolder, hookFolder } from '@aepkit/config/folders';
-import { installPaths, UserData } from '@aepkit/installation';
-import { listPrivateTerminals } from '@aepkit/plugin-live/launch';
-import { removeTunnel } from '@aepkit/plugin-tailscale';
-import { DATA_LAYOUT } from '@aepkit/storage/data-folder';
-import { stopCollector } from '@aepkit/storage/running-collector';
+import { DATA_LAYOUT } from '@aepkit/history/storage/data-folder';
+import { stopCollector } from '@aepkit/history/storage/running-collector';
+import { listPrivateTerminals } from '@aepkit/monitor-plugins/live/launch';
+import { removeTunnel } from '@aepkit/monitor-plugins/tailscale';
 import { errorMessage } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 

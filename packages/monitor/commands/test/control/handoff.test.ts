@@ -1,7 +1,7 @@
 // The start itself is covered by `continue-from-a-terminal` in tools/e2e.
 import { mkdirSync, writeFileSync } from 'node:fs';
 
-import { fetchAsHook } from '@aepkit/hook-client/testing';
+import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, beforeEach, expect, it } from 'vitest';

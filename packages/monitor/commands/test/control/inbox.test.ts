@@ -1,7 +1,7 @@
 // The dialogue against a relay. `integration/control` covers collectors and terminals.
 import { createTestHost } from '@aepkit/commands/testing';
 import { createId } from '@aepkit/envelope';
-import { HAS_DETOURS } from '@aepkit/preview';
+import { HAS_DETOURS } from '@aepkit/model/preview';
 import { buildEvent } from '@aepkit/testkit';
 import { Wakeup } from '@aepkit/utils';
 import { afterAll, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-import type { Reply, ReplyState } from '@aepkit/api';
+import type { Reply, ReplyState } from '@aepkit/model/api';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 
 import { startCollector } from '@aepkit/collector';
-import { decodeTraces } from '@aepkit/otlp';
+import { decodeTraces } from '@aepkit/monitor-plugins/otlp';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 

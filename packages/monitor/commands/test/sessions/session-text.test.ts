@@ -1,7 +1,7 @@
-import { buildActivity, toOverview } from '@aepkit/activity';
-import type { Session } from '@aepkit/api';
 import { clip, clipOrPad } from '@aepkit/commands';
 import { createTestHost } from '@aepkit/commands/testing';
+import { buildActivity, toOverview } from '@aepkit/model/activity';
+import type { Session } from '@aepkit/model/api';
 import { buildEvent } from '@aepkit/testkit';
 import stringWidth from 'string-width';
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-import type { UsageReport } from '@aepkit/api';
+import type { UsageReport } from '@aepkit/model/api';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import stringWidth from 'string-width';

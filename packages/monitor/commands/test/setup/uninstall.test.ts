@@ -6,7 +6,7 @@ import {
   listPrivateTerminals,
   loadStartableAgents,
   startAgent,
-} from '@aepkit/plugin-live/launch';
+} from '@aepkit/monitor-plugins/live/launch';
 import { tempDir } from '@aepkit/testkit';
 import { writeFiles } from '@aepkit/testkit/commands';
 import { needs, skipUnless } from '@aepkit/testkit/system';

@@ -1,5 +1,5 @@
-import { buildActivity, type Change } from '@aepkit/activity';
 import type { WireEvent } from '@aepkit/envelope';
+import { buildActivity, type Change } from '@aepkit/model/activity';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 

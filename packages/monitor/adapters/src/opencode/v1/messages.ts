@@ -1,4 +1,6 @@
 // Reads OpenCode 1's messages for both the plugin and transcripts.
+import type { JsonValue } from '@aepkit/envelope';
+
 import {
   messageText,
   objects,
@@ -6,9 +8,7 @@ import {
   ownCount,
   ownString,
   type SessionCalls,
-} from '@aepkit/adapter-kit';
-import type { JsonValue } from '@aepkit/envelope';
-
+} from '../../kit/index.js';
 import { endCall, isAborted, readTokens } from '../results.js';
 
 /** Returns the user's mode and model. A prompt sent without them would exit plan mode. */

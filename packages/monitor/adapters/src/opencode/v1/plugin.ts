@@ -1,7 +1,7 @@
-import { own, ownCount, ownString, type PluginHost, type PluginMessage } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
+import { own, ownCount, ownString, type PluginHost, type PluginMessage } from '../../kit/index.js';
 import { COMPACT_PROMPT, reportTitle } from '../results.js';
 import { MAX_ITEMS, type Session, Sessions, toRule } from '../sessions.js';
 import { waitBeforeCall } from '../steering.js';

@@ -1,6 +1,6 @@
-import { objects, ownString, type SessionCalls } from '@aepkit/adapter-kit';
 import { BoundedMap } from '@aepkit/utils';
 
+import { objects, ownString, type SessionCalls } from '../../kit/index.js';
 import { MAX_ITEMS } from '../sessions.js';
 
 /**

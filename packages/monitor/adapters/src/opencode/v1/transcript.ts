@@ -1,3 +1,5 @@
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+
 import {
   type DatabaseQueries,
   type LineReader,
@@ -6,9 +8,7 @@ import {
   ownCount,
   ownString,
   type SessionCalls,
-} from '@aepkit/adapter-kit';
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
-
+} from '../../kit/index.js';
 import { COMPACT_PROMPT } from '../results.js';
 import {
   endResponse,

@@ -1,4 +1,7 @@
 // The plugin for OpenCode 2. It runs in the server, which by default all terminals share.
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
+
 import {
   objects,
   own,
@@ -7,10 +10,7 @@ import {
   type PluginHost,
   type PluginMessage,
   type SessionCalls,
-} from '@aepkit/adapter-kit';
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/utils';
-
+} from '../../kit/index.js';
 import { reportTitle } from '../results.js';
 import { MAX_ITEMS, type Session, Sessions, toRule } from '../sessions.js';
 import { waitBeforeCall } from '../steering.js';

@@ -1,3 +1,5 @@
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+
 import {
   type DatabaseQueries,
   type LineReader,
@@ -7,9 +9,7 @@ import {
   ownCount,
   ownString,
   type SessionCalls,
-} from '@aepkit/adapter-kit';
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
-
+} from '../../kit/index.js';
 import { type Step, Turns } from './turns.js';
 
 /** One row per top-level session. `LINES` reads subagents along with their parent. */

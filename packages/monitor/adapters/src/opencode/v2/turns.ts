@@ -1,4 +1,6 @@
 // Groups OpenCode 2's messages into turns, for both the plugin and transcripts.
+import { BoundedMap } from '@aepkit/utils';
+
 import {
   hasText,
   messageText,
@@ -7,9 +9,7 @@ import {
   ownString,
   type SessionCalls,
   toCommandExit,
-} from '@aepkit/adapter-kit';
-import { BoundedMap } from '@aepkit/utils';
-
+} from '../../kit/index.js';
 import { COMPACT_PROMPT, endCall, findFeedback, readTokens } from '../results.js';
 import { MAX_ITEMS } from '../sessions.js';
 

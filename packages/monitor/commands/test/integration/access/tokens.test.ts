@@ -1,6 +1,6 @@
 import { chown, readFile, stat, writeFile } from 'node:fs/promises';
 
-import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { needs, skipUnless } from '@aepkit/testkit/system';

@@ -1,4 +1,4 @@
-import { createClient } from '@aepkit/api/client';
+import { createClient } from '@aepkit/model/api/client';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { describe, expect, it } from 'vitest';

@@ -1,11 +1,16 @@
 // Every view of a session tells the same story, for every recording of every agent.
 import { proveOwner } from '@aepkit/access/owner-token';
-import { buildActivity, type Call, describeWork, formatCost, sumLines } from '@aepkit/activity';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
-import type { Session } from '@aepkit/api';
-import { type Client, createClient } from '@aepkit/api/client';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
-import { createHistoryServer } from '@aepkit/mcp';
+import {
+  buildActivity,
+  type Call,
+  describeWork,
+  formatCost,
+  sumLines,
+} from '@aepkit/model/activity';
+import type { Session } from '@aepkit/model/api';
+import { type Client, createClient } from '@aepkit/model/api/client';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
@@ -18,6 +23,7 @@ import {
   type RecordedAgent,
   toEvents,
 } from '../../../../agents/test/recorded.js';
+import { createHistoryServer } from '../../../src/mcp/index.js';
 import { aepIn, startCollector } from '../../support.js';
 
 /** Returns the Events of each recorded session, from hooks and from transcripts. */

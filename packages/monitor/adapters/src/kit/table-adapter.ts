@@ -1,0 +1,323 @@
+import {
+  type AepEvent,
+  captureOf,
+  createId,
+  type JsonObject,
+  type Position,
+  sourceUri,
+  timeMs,
+  type WireEvent,
+} from '@aepkit/envelope';
+import { type VendorName, vendorType } from '@aepkit/model/activity/vendor-events';
+import { createRedactor, SessionSecrets } from '@aepkit/redaction';
+import {
+  ceilingOf,
+  type Ceilings,
+  lowerCeilings,
+  lowerLevel,
+  REQUEST_ENDS,
+  resolveCeilings,
+  UNFINISHED,
+  UNITS,
+} from '@aepkit/taxonomy/producer';
+import { BoundedMap, checkLimit, defined, elementsOf, own, ownString } from '@aepkit/utils';
+
+import type { AdapterSpec } from './adapter-spec.js';
+import { AdapterError } from './errors.js';
+import type { LinkOptions } from './event-writer.js';
+import type {
+  AdapterOptions,
+  AnswerDraft,
+  Decision,
+  EventDraft,
+  HookAdapter,
+  PlaceOptions,
+  ReadOptions,
+  RequestState,
+  TerminalPrompt,
+} from './hook-adapter.js';
+import { DEFAULT_SEVERITIES, type LowerOptions, lowerPayload } from './hook-event.js';
+import { type HookRecord, parseRecord } from './hook-record.js';
+import { HookSession } from './hook-session.js';
+import { linkEvents } from './link-events.js';
+import type { Observation } from './observation.js';
+import { type CallReader, readCall } from './read-call.js';
+import { firstString } from './read-json.js';
+import { reconcile } from './reconcile.js';
+import { createOutput, findTerminalPrompt } from './request-hooks.js';
+import { forSession } from './session-secrets.js';
+
+const DEFAULT_MAX_CONTENT_BYTES = 262_144;
+const DEFAULT_MAX_SESSIONS = 1000;
+/** A session remembers no more than this anyway. */
+const MAX_SENT_SECRETS = 200;
+
+/** The vendor types that a session needs to restore its state. */
+const VENDOR_STATE_TYPES: readonly VendorName[] = [
+  UNFINISHED,
+  'tool.status',
+  'run.end_proposed',
+  'run.answer',
+  'run.continued',
+  'run.prompt',
+  'session.busy',
+  'session.idle',
+  'session.named',
+  'session.ended',
+];
+
+/** A {@link HookAdapter} driven by an {@link AdapterSpec}. */
+export class TableAdapter implements HookAdapter {
+  readonly agent: string;
+  readonly stateTypes: readonly string[];
+  readonly #host: string;
+  readonly #reader: CallReader;
+  readonly #createId: () => string;
+  readonly #namedRuns: boolean;
+  readonly #findStranger: AdapterOptions['findStranger'];
+  readonly #sessions: BoundedMap<HookSession>;
+
+  constructor(spec: AdapterSpec, options: AdapterOptions) {
+    const { agent } = spec;
+    if (options.host === '') throw new RangeError('host must not be empty');
+    const lowering = {
+      agent,
+      ceilings: resolveCeilings(options),
+      redactor: options.redactor ?? createRedactor(),
+      maxContentBytes: checkLimit(
+        'maxContentBytes',
+        options.maxContentBytes ?? DEFAULT_MAX_CONTENT_BYTES,
+      ),
+    };
+    const maxSessions = checkLimit('maxSessions', options.maxSessions ?? DEFAULT_MAX_SESSIONS);
+
+    this.agent = agent;
+    this.stateTypes = [
+      ...UNITS.keys(),
+      ...REQUEST_ENDS,
+      'attention.requested',
+      'control.accepted',
+      'progress.status',
+      'session.started',
+      'session.ended',
+      ...VENDOR_STATE_TYPES.map((type) => vendorType(agent, type)),
+    ];
+    this.#host = options.host;
+    const secrets = options.secrets ?? new SessionSecrets();
+    this.#reader = { spec, lowering, secrets, now: options.now ?? Date.now };
+    this.#createId = options.createId ?? (() => createId());
+    this.#namedRuns = options.namedRuns ?? spec.namedRuns ?? false;
+    this.#findStranger = options.findStranger;
+    this.#sessions = new BoundedMap(maxSessions);
+  }
+
+  knows(session: string): boolean {
+    return this.#sessions.has(session);
+  }
+
+  async restore(
+    name: string,
+    events: Iterable<AepEvent> | AsyncIterable<AepEvent>,
+    deleted?: Pick<Position, 'epoch' | 'seq'>,
+  ): Promise<void> {
+    const session = this.#createSession(name, deleted);
+    for await (const event of events) {
+      if (event.session === name && event.agent === this.agent) session.restore(event);
+    }
+    this.#sessions.set(name, session);
+  }
+
+  forget(session: string): void {
+    this.#sessions.delete(session);
+  }
+
+  read(payload: unknown, options: ReadOptions = {}): HookRecord {
+    return readCall(payload, options, this.#reader);
+  }
+
+  findFolder(payload: unknown): string | undefined {
+    const { folder } = this.#reader.spec;
+    return folder === undefined ? firstString(payload, 'cwd') : folder(payload);
+  }
+
+  isStray({ hook, session, events }: HookRecord): boolean {
+    if (Object.hasOwn(this.#reader.spec.hooks, hook)) return false;
+    const hasEvents = (this.#sessions.get(session)?.lastAt ?? 0) > 0;
+    return !hasEvents && events.every(({ type }) => type.startsWith('x.'));
+  }
+
+  parse(record: unknown, { stranger }: Pick<ReadOptions, 'stranger'> = {}): HookRecord {
+    const { lowering, secrets } = this.#reader;
+    const memory = secrets.of(ownString(record, 'session') ?? '', stranger);
+    for (const secret of elementsOf(own(record, 'secrets')).slice(0, MAX_SENT_SECRETS)) {
+      if (typeof secret === 'string') memory.add(secret);
+    }
+    return parseRecord(record, forSession(lowering, memory));
+  }
+
+  learn(session: string, content: unknown): void {
+    this.#lowerOptions(session).redactor.learn?.(content);
+  }
+
+  place(record: HookRecord, options: PlaceOptions = {}): readonly WireEvent[] {
+    return this.#update(record.session, (session) =>
+      linkEvents(record, { ...options, ...this.#linkOptions(session) }),
+    );
+  }
+
+  reconcile(name: string, observation: Observation, levels?: Ceilings): readonly WireEvent[] {
+    const { now } = this.#reader;
+    const lowering = this.#lowerOptions(name);
+    const ceilings = lowerCeilings(lowering.ceilings, levels ?? lowering.ceilings);
+    return this.#update(name, (session) =>
+      reconcile(observation, {
+        ...this.#linkOptions(session),
+        sessionName: name,
+        lowering: { ...lowering, ceilings },
+        now: now(),
+      }),
+    );
+  }
+
+  hasOpenCall(session: string): boolean {
+    return (this.#sessions.get(session)?.openCalls().length ?? 0) > 0;
+  }
+
+  openRun(session: string): string | undefined {
+    return this.#sessions.get(session)?.run?.id;
+  }
+
+  runStartedAt(session: string): number | undefined {
+    return this.#sessions.get(session)?.run?.time;
+  }
+
+  handle(payload: unknown, options?: ReadOptions): readonly WireEvent[] {
+    return this.place(this.read(payload, options));
+  }
+
+  identify({ key: id, session, events }: HookRecord): ReturnType<HookAdapter['identify']> {
+    if (id === undefined) return undefined;
+    // `agent.*` Events use the agent's source rather than the session's.
+    if (events[0]?.type.startsWith('agent.') === true) {
+      return { source: sourceUri({ host: this.#host, agent: this.agent }), id };
+    }
+    return { source: this.#getOrCreateSession(session).source, id };
+  }
+
+  append(name: string, events: readonly AepEvent[]): readonly WireEvent[] {
+    return this.#update(name, (session) =>
+      events.map((event) => {
+        const { id, time, cause } = event;
+        const run = session.continuedRuns.get(event.run ?? '') ?? event.run;
+        const placement = { id, time: timeMs(time), run, cause };
+        return session.place({ ...event, capture: captureOf(event) }, placement);
+      }),
+    );
+  }
+
+  createEvent(name: string, { type, subject, run, cause, prompt, data }: EventDraft): WireEvent {
+    const { now } = this.#reader;
+    const lowering = this.#lowerOptions(name);
+    const session = this.#sessions.get(name);
+    if (session === undefined) {
+      throw new AdapterError(
+        'unknown-session',
+        '$.session',
+        'this session is not in memory. Restore it first',
+      );
+    }
+
+    const level = ceilingOf(lowering.ceilings, type);
+    // If the Event answers a form, the fields of that form decide which values are content.
+    const fields = session.request(subject)?.fields as readonly JsonObject[] | undefined;
+    const payload =
+      data === undefined
+        ? { capture: lowerLevel(level, 'metadata') }
+        : lowerPayload({ type, data, subject, prompt, fields }, level, lowering);
+
+    const event = defined({ type, subject, severity: DEFAULT_SEVERITIES[type], ...payload });
+    const placement = { id: this.#createId(), time: now(), run: run ?? session.run?.id, cause };
+    return session.place(event, placement);
+  }
+
+  acceptAnswer(name: string, { request, command, answer, by }: AnswerDraft): WireEvent {
+    const session = this.#sessions.get(name);
+    const memory = session?.request(request);
+    const ack = this.createEvent(name, {
+      type: 'control.accepted',
+      subject: request,
+      run: memory?.run,
+      cause: command,
+      data: defined({ option: ownString(answer, 'option'), by }),
+    });
+
+    const lowering = this.#lowerOptions(name);
+    const type = 'attention.answered';
+    const fields = memory?.fields as readonly JsonObject[] | undefined;
+    const input = { type, subject: request, fields, data: { answer, by, via: 'control' } };
+    const { capture, data } = lowerPayload(input, ceilingOf(lowering.ceilings, type), lowering);
+    const sent = session?.sentAnswers.get(request);
+    if (sent !== undefined && data !== undefined) {
+      session?.sentAnswers.set(request, { ...sent, whole: { capture, data } });
+    }
+    return ack;
+  }
+
+  requests(name: string): readonly RequestState[] {
+    const session = this.#sessions.get(name);
+    return (session?.requests() ?? []).map(({ memory }) => ({
+      ...memory,
+      ...defined({ sent: session?.sentAnswers.get(memory.id) }),
+    }));
+  }
+
+  terminalPrompt(payload: unknown): TerminalPrompt | undefined {
+    return findTerminalPrompt(this.#reader.spec, payload);
+  }
+
+  output(payload: unknown, decision: Decision): string {
+    return createOutput(this.#reader.spec, payload, decision);
+  }
+
+  #lowerOptions(session: string): LowerOptions {
+    const { lowering, secrets } = this.#reader;
+    return forSession(lowering, secrets.of(session, this.#findStranger?.(session)));
+  }
+
+  #linkOptions(session: HookSession): LinkOptions {
+    const { spec } = this.#reader;
+    return {
+      session,
+      createId: this.#createId,
+      namedRuns: this.#namedRuns,
+      unannouncedRuns: spec.unannouncedRuns ?? false,
+      unmarkedSubagents: spec.unmarkedSubagents ?? false,
+      watchedTools: spec.watchedTools ?? [],
+    };
+  }
+
+  #update(
+    name: string,
+    createEvents: (session: HookSession) => readonly WireEvent[],
+  ): readonly WireEvent[] {
+    const session = this.#getOrCreateSession(name);
+    try {
+      const events = createEvents(session);
+      this.#sessions.set(name, session);
+      return events;
+    } catch (error) {
+      // The session may have assigned positions to Events that are now discarded. Evict it, so that
+      // those positions are reused.
+      this.#sessions.delete(name);
+      throw error;
+    }
+  }
+
+  #getOrCreateSession(name: string): HookSession {
+    return this.#sessions.get(name) ?? this.#createSession(name);
+  }
+
+  #createSession(session: string, deleted?: Pick<Position, 'epoch' | 'seq'>): HookSession {
+    return new HookSession({ host: this.#host, agent: this.agent, session }, deleted);
+  }
+}

@@ -1,0 +1,130 @@
+import { once } from 'node:events';
+import { mkdir, open, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { dirname, join } from 'node:path';
+
+import { hookFolder, isSamePath, stateFolder } from '@aepkit/config/folders';
+import { errorMessage, succeeds } from '@aepkit/utils';
+
+import { AGENTS } from '../index.js';
+import { startProgram } from '../installation/programs/index.js';
+import { type Environment, isCi } from './environment.js';
+import type { HookTarget } from './hook-target.js';
+import { STARTED_BY_AEPKIT } from './protocol/command-settings.js';
+
+/** Throttles starts, or a failing collector would be respawned by every hook call. */
+const MIN_INTERVAL_MS = 60_000;
+/** A larger log is truncated at the next start. */
+const MAX_LOG_BYTES = 1_048_576;
+/**
+ * The variables that the collector inherits from the agent, because they change with each login.
+ * `LC_ALL` is excluded: the launcher sets it to `C` for Perl, which would limit the collector's
+ * child processes to ASCII.
+ */
+const SESSION_VARIABLE = /^(?:LANG|LC_(?!ALL)\w+|TZ|DISPLAY)$/;
+/** Only a Unix socket is safe, since other D-Bus addresses can name a program to run. */
+const BUS_ADDRESS = /^unix:[^;]*$/;
+
+/**
+ * Returns the variables that relocate agents' folders, such as `CODEX_HOME`. A collector needs them
+ * to find transcripts and hooks.
+ */
+export async function agentFolderVariables(): Promise<readonly string[]> {
+  const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
+  return agents.flatMap(({ hookSettings }) => hookSettings.folderVariable ?? []);
+}
+
+/** Returns the path of a background collector's log. */
+export function collectorLog(): string {
+  return join(stateFolder(), 'collector.log');
+}
+
+/**
+ * Starts the collector in the background if the user has opted in and it isn't running, and returns
+ * whether it did. It never starts in CI, where it would outlive the job.
+ */
+export async function startCollector(
+  target: Pick<HookTarget, 'folder' | 'start' | 'startEnv' | 'collector'>,
+  env: Environment,
+): Promise<boolean> {
+  const { folder, start, startEnv, collector } = target;
+  if (folder === undefined || start === undefined || startEnv === undefined) return false;
+  if (isCi(env) || (await isRunning(collector))) return false;
+  if (!(await claimStart(join(folder, 'started')))) return false;
+
+  const agentFolders = await agentFolderVariables();
+  const inheritedVariables = Object.entries(env).filter(([name, value = '']) =>
+    name === 'DBUS_SESSION_BUS_ADDRESS'
+      ? BUS_ADDRESS.test(value)
+      : SESSION_VARIABLE.test(name) || agentFolders.includes(name),
+  );
+  const userEnv = { ...Object.fromEntries(inheritedVariables), ...startEnv };
+  // Any hook folder but the default one sits directly inside its data folder.
+  if (!isSamePath(folder, hookFolder())) userEnv.AEP_DATA = dirname(folder);
+  await launchCollector(start, userEnv);
+  return true;
+}
+
+/** Probes a socket, which a killed collector may have left behind. A URL is taken on trust. */
+async function isRunning(collector: HookTarget['collector']): Promise<boolean> {
+  if (collector === undefined) return false;
+  return 'socket' in collector ? await isListening(collector.socket) : true;
+}
+
+/**
+ * Starts the collector as a detached process that logs to {@link collectorLog}.
+ *
+ * @throws if the program can't be started
+ */
+export async function launchCollector(
+  [program, ...args]: readonly [string, ...string[]],
+  env: Environment,
+): Promise<void> {
+  await mkdir(dirname(collectorLog()), { recursive: true, mode: 0o700 });
+  const oldLog = await stat(collectorLog()).catch(() => undefined);
+  const isTooLarge = (oldLog?.size ?? 0) > MAX_LOG_BYTES;
+  const log = await open(collectorLog(), isTooLarge ? 'w' : 'a', 0o600);
+  try {
+    // Agents kill a hook's whole process group, so the collector needs its own.
+    const collector = startProgram(program, args, {
+      argv0: STARTED_BY_AEPKIT,
+      detached: true,
+      stdio: ['ignore', log.fd, log.fd],
+      env,
+    });
+    collector.unref();
+    await once(collector, 'spawn');
+  } catch (error) {
+    // Agents hide what a hook prints, so the log has to say it too.
+    const message = `couldn't start the collector: ${errorMessage(error)}. To repair this, run: aep setup`;
+    await log.write(`${message}\n`);
+    throw new Error(message, { cause: error });
+  } finally {
+    await log.close();
+  }
+}
+
+/**
+ * Records a start in the mtime of `marker`. Returns false if another hook has started the collector
+ * within {@link MIN_INTERVAL_MS}.
+ */
+async function claimStart(marker: string): Promise<boolean> {
+  const lastStart = await stat(marker).catch(() => undefined);
+  if (lastStart !== undefined) {
+    if (Math.abs(Date.now() - lastStart.mtimeMs) < MIN_INTERVAL_MS) return false;
+    // When hooks race, usually only one manages to rename the old marker. A slow one could still
+    // rename the new marker, but its collector then exits because the data folder is in use.
+    const staleMarker = `${marker}.${process.pid}`;
+    if (!(await succeeds(rename(marker, staleMarker)))) return false;
+    await rm(staleMarker, { force: true });
+  }
+  return await succeeds(writeFile(marker, '', { flag: 'wx', mode: 0o600 }));
+}
+
+/** Returns whether anything accepts connections on a Unix socket. */
+export async function isListening(path: string): Promise<boolean> {
+  const socket = connect(path);
+  const isConnected = await succeeds(once(socket, 'connect'));
+  socket.destroy();
+  return isConnected;
+}

@@ -1,0 +1,99 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+import tls from 'node:tls';
+
+import { createId } from '@aepkit/envelope';
+import { tempDir } from '@aepkit/testkit';
+import { needs, replaceBuiltins } from '@aepkit/testkit/system';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { forwardRecord } from '../../src/hook-client/hook-record.js';
+import { findHookTarget, type HookCall } from '../../src/hook-client/hook-target.js';
+
+/** A collector that lets no request wait gets it again as an ordinary call. */
+const REFUSAL = '{"error":"invalid-hook","detail":""}';
+
+/** Passes a hook call to a collector, and returns the first body that it receives. */
+async function send(
+  payload: object,
+  { isOwn = true, approvalWaitMs = 0, agent = 'claude-code' },
+): Promise<string> {
+  needs('Unix sockets');
+  await using dir = await tempDir();
+  const bodies: string[] = [];
+  await using server = createServer((request, response) => {
+    void text(request).then((body) => {
+      bodies.push(body);
+      const [status, reply] = approvalWaitMs === 0 ? [202, '{"accepted":1}'] : [400, REFUSAL];
+      response.writeHead(status, {
+        'content-type': 'application/json',
+        'content-length': reply.length,
+      });
+      response.end(reply);
+    });
+  });
+  await once(server.listen(dir.file('socket')), 'listening');
+  replaceBuiltins(tls, { connect: () => connect(dir.file('socket')) });
+
+  const env = { AEP_DATA: dir.path, AEP_SPOOL: 'off', AEP_CAPTURE: 'redacted' };
+  const found = await findHookTarget(agent, env);
+  const url = isOwn ? found.url : new URL(found.url.pathname, 'https://events.example');
+  const call: Partial<HookCall> = {
+    agent,
+    target: { ...found, url, collector: { socket: dir.file('socket') }, isOwn, timeoutMs: 60_000 },
+    payload: () => Promise.resolve(payload),
+    idempotencyKey: createId(),
+    approvalWaitMs,
+    retryWindowMs: 0,
+  };
+  await forwardRecord(call as HookCall, { maySend: true });
+  return bodies[0]!;
+}
+
+it.each([
+  ['your own collector', true],
+  ['a collector elsewhere', false],
+])('%s gets the real text of a request that waits: %s', async (_name, isOwn) => {
+  const payload = {
+    session_id: createId(),
+    hook_event_name: 'PermissionRequest',
+    cwd: '/',
+    tool_name: 'Bash',
+    tool_input: { command: 'PASSWORD=papaya42 make' },
+  };
+  const body = await send(payload, { isOwn, approvalWaitMs: 60_000 });
+
+  expect(body).toContain('PASSWORD=[REDACTED:secret] make');
+  expect(body.includes('papaya42')).toBe(isOwn);
+});
+
+it.each([true, false])(
+  'found secrets go only to your own collector (%s), and a plugin remembers them',
+  async (isOwn) => {
+    const session_id = createId();
+    const submit = (prompt: string) =>
+      send({ session_id, hook_event_name: 'UserPromptSubmit', prompt }, { isOwn });
+
+    expect((await submit('PASSWORD=tiger-42')).includes('tiger')).toBe(isOwn);
+    expect(JSON.parse(await submit('Use tiger-42'))).toMatchObject({
+      events: [{ data: { prompt: 'Use [REDACTED:secret]' } }],
+    });
+  },
+);
+
+it.each(['claude-code', 'codex'])(
+  "a collector elsewhere can't allow a command that %s runs in another folder",
+  async (agent) => {
+    vi.stubEnv('CLAUDE_PROJECT_DIR', process.cwd());
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const ask = (cwd: string) => {
+      const call = { tool_name: 'Bash', tool_input: { command: 'rm -r build' }, cwd };
+      const payload = { session_id: createId(), hook_event_name: 'PermissionRequest', ...call };
+      return send(payload, { isOwn: false, approvalWaitMs: 60_000, agent });
+    };
+    expect(await ask(process.cwd())).toContain('"aepkit.shown_in":"prompt"');
+    expect(await ask('/srv/thesis')).toContain('"aepkit.shown_in":"preview"');
+  },
+);

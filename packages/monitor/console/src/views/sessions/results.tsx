@@ -1,0 +1,156 @@
+// Search results: each session once, with its best hits.
+import { findToolAction } from '@aepkit/model/activity';
+import type { SearchResult, SessionFilter } from '@aepkit/model/api';
+import { type Output, PLACE_NAMES, PLACES } from '@aepkit/model/api/client';
+import { formatCount } from '@aepkit/utils';
+import { useEffect } from 'preact/hooks';
+
+import { agents } from '../../data/live.js';
+import { useLoad } from '../../data/load.js';
+import { usePages } from '../../data/pages.js';
+import { api } from '../../data/source.js';
+import { formatNumber, visible } from '../../lib/format.js';
+import { readChoice, readQuery, sessionHref, setQuery } from '../../lib/route.js';
+import { settingHref } from '../../shell/settings-tabs.js';
+import { Button } from '../../ui/button.js';
+import { Await, Empty, Failure } from '../../ui/states.js';
+import { isFiltered, NO_FILTERS, readList } from './filter.js';
+import { getVisibleColumns, SessionLine } from './line.js';
+import { useScrollRestoration } from './scroll-restoration.js';
+import type { Selection } from './selection.js';
+
+const CODE_PLACES: readonly string[] = ['command', 'path', 'output', 'error'];
+
+interface ResultsProps {
+  readonly filter: SessionFilter;
+  readonly selection: Selection;
+  readonly onSummary: (summary: string | undefined) => void;
+}
+
+export function Results({ filter, selection, onSummary }: ResultsProps) {
+  const text = readQuery('q');
+  const input = {
+    ...filter,
+    text,
+    changed: readQuery('changed'),
+    place: PLACES.filter((place) => readList('place').includes(place)),
+    sort: readChoice('sort', ['best', 'latest']),
+  };
+  // A search is costly, and results shouldn't change while they're being read.
+  const key = JSON.stringify(input);
+  const pages = usePages(key, (before) => api.call('GET /api/search', { ...input, before }), true);
+  const [firstPage] = pages.data ?? [];
+  const results = pages.data?.flatMap((page) => page.results) ?? [];
+  const siblings = results.map(({ session }) => session);
+
+  const columns = getVisibleColumns(siblings);
+  const scroll = useScrollRestoration(pages.isStale ? undefined : key);
+
+  const summary = results.length > 0 ? firstPage && formatTotal(firstPage.total) : undefined;
+  useEffect(() => onSummary(summary), [onSummary, summary]);
+  return (
+    <div class="scroll" aria-busy={pages.isStale} {...scroll}>
+      <Await what="results" loaded={pages}>
+        {() => (
+          <>
+            {results.length === 0 && !pages.loadMore && <NoResults text={text} />}
+            <ol class="results" aria-label="Results" data-list>
+              {results.map((result) => (
+                <li key={result.session.sessionId}>
+                  <SessionLine
+                    session={result.session}
+                    {...{ siblings, selection, columns }}
+                    showsDay
+                  >
+                    <Highlight text={result.session.name} matches={result.titleMatches} />
+                  </SessionLine>
+                  <Hits {...result} />
+                </li>
+              ))}
+            </ol>
+            {pages.loadMore && <Failure what="more results" {...pages} />}
+            {pages.loadMore && (
+              <p class="list-note">
+                <Button onClick={pages.loadMore}>
+                  {pages.data?.at(-1)?.total.hasOlder ? 'Include older' : 'Show more'}
+                </Button>
+              </p>
+            )}
+          </>
+        )}
+      </Await>
+    </div>
+  );
+}
+
+function formatTotal({ hits, sessions, hasOlder }: Output<'GET /api/search'>['total']) {
+  const matches = hits === 0 ? '' : `${formatNumber(hits)} ${hits === 1 ? 'match' : 'matches'} in `;
+  return `${hasOlder ? 'At least ' : ''}${matches}${formatCount(sessions, 'session')}`;
+}
+
+function Hits({ session: { sessionId }, hits, count, isCapped }: SearchResult) {
+  if (hits.length === 0) return null;
+  const hiddenCount = count - hits.length;
+  return (
+    <div class="hits">
+      {hits.map(({ event, place, tool, text, matches }) => {
+        const isEdit =
+          (place === 'path' || place === 'output') && findToolAction(tool ?? '') === 'edit';
+        const Text = CODE_PLACES.includes(place) ? 'code' : 'span';
+        return (
+          <a
+            key={`${event} ${place}`}
+            href={sessionHref(sessionId, { tab: 'conversation', at: event })}
+            data-row
+          >
+            <span class="small dim">{isEdit ? 'Edit' : PLACE_NAMES[place]}</span>{' '}
+            <Text class="cut">
+              <Highlight text={text} matches={matches} />
+            </Text>
+          </a>
+        );
+      })}
+      {hiddenCount > 0 && (
+        <p class="small dim">
+          {formatNumber(hiddenCount)}
+          {isCapped && '+'} more in this session
+        </p>
+      )}
+    </div>
+  );
+}
+
+function Highlight({ text, matches }: { text: string; matches: SearchResult['titleMatches'] }) {
+  const parts = matches.map(([start, end], index) => [
+    visible(text.slice(matches[index - 1]?.[1] ?? 0, start)),
+    <mark>{visible(text.slice(start, end))}</mark>,
+  ]);
+  return <>{[parts, visible(text.slice(matches.at(-1)?.[1] ?? 0))]}</>;
+}
+
+function NoResults({ text }: { text: string | undefined }) {
+  const input = isFiltered() && text !== undefined ? { text, limit: 1 } : undefined;
+  const unfilteredCount = useLoad('GET /api/search', input).data?.total.sessions ?? 0;
+  const capture = [...agents.value.values()].find(({ hooks }) => hooks)?.hooks?.capture;
+  const savesText = capture === undefined || ['redacted', 'full'].includes(capture);
+  const clear = isFiltered() && <Button onClick={() => setQuery(NO_FILTERS)}>Clear filters</Button>;
+  return (
+    <Empty
+      title={text === undefined ? 'No results' : `No results for “${visible(text.trim())}”`}
+      action={clear}
+    >
+      {input &&
+        unfilteredCount > 0 &&
+        `Without filters, there ${unfilteredCount === 1 ? 'is' : 'are'} ${formatCount(unfilteredCount, 'session')}.`}{' '}
+      {!savesText && (
+        <>
+          Conversations aren’t being saved, so only titles can be searched. You can change that in{' '}
+          <a class="address" href={settingHref('Save conversations')}>
+            Privacy
+          </a>
+          .
+        </>
+      )}
+    </Empty>
+  );
+}

@@ -1,0 +1,130 @@
+// @vitest-environment happy-dom
+import type { Session } from '@aepkit/model/api';
+import { h } from 'preact';
+import { afterEach, expect, vi } from 'vitest';
+
+import { limits } from '../../src/data/limits.js';
+import { agents } from '../../src/data/live.js';
+import { EndDialog } from '../../src/launch/end.js';
+import { Interrupted, RowHandoffButton } from '../../src/launch/entry.js';
+import { buildAgent, buildSession, NOW } from './support/builders.js';
+import {
+  click,
+  enabledButtons,
+  type FakeCollector,
+  isPaired,
+  it,
+  pageText,
+  settle,
+  show,
+} from './support/fixtures.js';
+
+const TITLES = { 'claude-code': 'Claude Code', codex: 'Codex', opencode: 'OpenCode' };
+const ACTIONS = { canEnd: false, folder: '/code/shop', successors: ['codex', 'opencode'] };
+const LIMITED = { state: 'failed', outcome: 'limited' } as const;
+
+afterEach(() => {
+  limits.value = undefined;
+});
+
+function prepare(collector: FakeCollector, actions: object = {}): void {
+  agents.value = new Map(
+    Object.entries(TITLES).map(([agent, title]) => [agent, buildAgent({ agent, title })]),
+  );
+  report({ 'claude-code': 100, codex: 22 });
+  collector.respond('GET /api/sessions/{sessionId}/actions', { ...ACTIONS, ...actions });
+  collector.respond('GET /api/sessions/{sessionId}/handoff', { text: 'Hi', hasConversation: true });
+}
+
+function report(percents: Readonly<Record<string, number>>): void {
+  const all = Object.entries(percents).map(([agent, usedPercent]) => ({
+    ...{ agent, title: agent, updatedAt: NOW },
+    limits: [{ windowMs: 18_000_000, usedPercent, resetsAt: NOW + 3_600_000 }],
+  }));
+  limits.value = { now: NOW, agents: all, sessions: [] };
+}
+
+const showRow = (session: Session) => show(RowHandoffButton, { session });
+
+it.for([
+  ['a crash', { state: 'ended', outcome: 'crashed' }, {}],
+  ['a limit without a successor', LIMITED, { successors: [] }],
+  [
+    'a limit that was handed off',
+    { ...LIMITED, continuedIn: { sessionId: 9, agent: 'codex' } },
+    {},
+  ],
+] as const)('the row of %s offers no handoff', async ([, state, actions], { collector }) => {
+  prepare(collector, actions);
+  await showRow(buildSession(state));
+  expect(enabledButtons()).toEqual([]);
+});
+
+it('a view-only browser is offered neither a handoff nor interrupted sessions', async ({
+  collector,
+}) => {
+  isPaired.value = false;
+  prepare(collector);
+  collector.respond('GET /api/interrupted', { sessionIds: [1] });
+  await show(
+    () => [h(Interrupted, {}), h(RowHandoffButton, { session: buildSession(LIMITED) })],
+    {},
+  );
+  expect(enabledButtons()).toEqual([]);
+});
+
+it('a row at its limit suggests the agent with the most quota left, if any', async ({
+  collector,
+}) => {
+  prepare(collector);
+  report({ codex: 60, opencode: 10 });
+  await showRow(buildSession(LIMITED));
+  expect(enabledButtons()).toEqual(['Continue in OpenCode']);
+  report({ codex: 100, opencode: 100 });
+  await settle();
+  expect(enabledButtons()).toEqual([]);
+});
+
+it.for([
+  [true, 'ends this session once'],
+  [false, 'Quit Claude Code in its terminal'],
+] as const)(
+  'a handoff is a command to copy (canEnd: %s)',
+  async ([canEnd, note], { collector }) => {
+    prepare(collector, { canEnd });
+    const session = buildSession(LIMITED);
+    await showRow(session);
+    await click('Continue in Codex');
+    expect(pageText()).toContain(`aep resume ${session.sessionId} --in codex`);
+    expect(pageText()).toContain(note);
+    expect(enabledButtons()).toContain('Copy handoff');
+    expect(collector.writes).toEqual([]);
+  },
+);
+
+it('a session ends only after a confirmation', async ({ collector }) => {
+  const route = 'POST /api/sessions/{sessionId}/end';
+  collector.respond(route, {});
+  const session = buildSession({ state: 'working' });
+  await show(EndDialog, { session, onClose: vi.fn() });
+  expect([pageText(), collector.writes]).toEqual([expect.stringContaining('stops the'), []]);
+  await click('End session');
+  expect(collector.writes).toEqual([[route, { sessionId: session.sessionId }]]);
+});
+
+it('interrupted sessions are listed with their commands, until dismissed', async ({
+  collector,
+}) => {
+  const sessions = ['shop', 'docs'].map((name) => buildSession({ state: 'ended', name }));
+  const sessionIds = sessions.map(({ sessionId }) => sessionId);
+  collector.respond('GET /api/interrupted', { sessionIds });
+  collector.respond('GET /api/sessions', { sessions });
+  collector.respond('DELETE /api/interrupted', {});
+  await show(Interrupted, {});
+  await settle();
+  await click('Show…');
+  for (const id of sessionIds) expect(pageText()).toContain(`aep resume ${id}`);
+  await click('Close');
+  await click('Dismiss');
+  expect([pageText(), collector.writes]).toEqual(['', [['DELETE /api/interrupted', undefined]]]);
+});

@@ -1,0 +1,112 @@
+// @vitest-environment happy-dom
+import type { Changes, Session } from '@aepkit/model/api';
+import { expect } from 'vitest';
+
+import {
+  applyUpdate,
+  loadAll,
+  openRequests,
+  type SessionRequest,
+  sessions,
+  tick,
+} from '../../src/data/live.js';
+import { buildSession, NOW } from './support/builders.js';
+import { type FakeCollector, it, settle } from './support/fixtures.js';
+
+type Request = Pick<SessionRequest, 'sessionId' | 'event'>;
+
+const changes = (revision: number, more: Partial<Changes> = {}) =>
+  ({ revision, now: NOW, sessions: [], deleted: [], ...more }) as Changes;
+const waiting = () => openRequests.value.map(({ event }) => event);
+
+/** Lets the collector list these sessions. Returns its open requests, which a test can change. */
+function serve(collector: FakeCollector, ...listed: Session[]): Request[] {
+  const open: Request[] = [];
+  collector.respond('GET /api/agents', { agents: [] });
+  collector.respond('GET /api/sessions', changes(1, { sessions: listed }));
+  collector.respond('GET /api/requests', ({ state }: { state?: string }) => ({
+    requests: state ? [] : [...open],
+  }));
+  return open;
+}
+
+it('a request that is asked while the sessions load is shown', async ({ collector }) => {
+  const open = serve(collector);
+  collector.respond('GET /api/sessions', async () => {
+    await settle();
+    open.push({ sessionId: 1, event: 'asked' });
+    return changes(1);
+  });
+  await loadAll();
+  expect(waiting()).toEqual(['asked']);
+});
+
+it('a request comes and goes with the updates of its session', async ({ collector }) => {
+  const session = buildSession();
+  const open = serve(collector, session);
+  await loadAll();
+  open.push({ sessionId: session.sessionId, event: 'asked' });
+  await applyUpdate(changes(2, { sessions: [{ ...session, openRequests: 1 }] }));
+  expect(waiting()).toEqual(['asked']);
+
+  open.pop();
+  await applyUpdate(changes(3, { sessions: [session] }));
+  expect(waiting()).toEqual([]);
+});
+
+it('the request of a deleted session goes with it', async ({ collector }) => {
+  const session = buildSession({ openRequests: 1 });
+  const open = serve(collector, session);
+  open.push({ sessionId: session.sessionId, event: 'asked' });
+  await loadAll();
+  open.pop();
+  await applyUpdate(changes(2, { deleted: [session.sessionId] }));
+  expect([waiting(), sessions.value.size]).toEqual([[], 0]);
+});
+
+it('requests are listed oldest first, across pages', async ({ collector }) => {
+  serve(collector);
+  collector.respond('GET /api/requests', ({ before }: { before?: number }) =>
+    before === undefined
+      ? { requests: [{ event: 'new' }], next: 7 }
+      : { requests: [{ event: 'old' }] },
+  );
+  await loadAll();
+  expect(waiting()).toEqual(['old', 'new']);
+});
+
+it('a slow response does not bring back a request that was settled since', async ({
+  collector,
+}) => {
+  const slow = Promise.withResolvers<object>();
+  collector.respond('GET /api/requests', slow.promise);
+  const session = buildSession({ openRequests: 1 });
+  const first = applyUpdate(changes(2, { sessions: [session] }));
+  serve(collector);
+  await applyUpdate(changes(3, { sessions: [{ ...session, openRequests: 0 }] }));
+  slow.resolve({ requests: [{ event: 'asked' }] });
+  await first;
+  expect(waiting()).toEqual([]);
+});
+
+it('an update that arrives during a load is not undone by the older response', async ({
+  collector,
+}) => {
+  const session = buildSession();
+  serve(collector, session);
+  const loading = loadAll();
+  await applyUpdate(changes(2, { sessions: [{ ...session, state: 'your-turn' }] }));
+  await loading;
+  expect(sessions.value.get(session.sessionId)?.state).toBe('your-turn');
+});
+
+it('requests that fail to load are fetched again on the next tick', async ({ collector }) => {
+  serve(collector);
+  await loadAll();
+  collector.refuse('GET /api/requests', 'the history is busy');
+  await applyUpdate(changes(2, { sessions: [buildSession({ openRequests: 1 })] }));
+  serve(collector).push({ sessionId: 1, event: 'asked' });
+  tick();
+  await settle();
+  expect(waiting()).toEqual(['asked']);
+});

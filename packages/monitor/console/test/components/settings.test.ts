@@ -1,0 +1,419 @@
+// @vitest-environment happy-dom
+import type { SettingState } from '@aepkit/model/api';
+import { fireEvent, screen } from '@testing-library/dom';
+import { describe, expect } from 'vitest';
+
+import { now } from '../../src/data/live.js';
+import { navigate } from '../../src/lib/route.js';
+import { type RowLabel, settingHref, SETTINGS_TABS } from '../../src/shell/settings-tabs.js';
+import { Settings } from '../../src/views/settings/settings.js';
+import { settingStates } from '../../src/views/settings/values.js';
+import { buildSetting, NOW } from './support/builders.js';
+import {
+  alertText,
+  click,
+  enabledButtons,
+  type FakeCollector,
+  it,
+  pageText,
+  settle,
+  show,
+  type,
+} from './support/fixtures.js';
+
+const SAVE = 'PUT /api/settings';
+
+/** Gives the collector these settings. Returns the list of changes that it has applied. */
+function withSettings(collector: FakeCollector, settings: Record<string, SettingState>): unknown[] {
+  const saved: unknown[] = [];
+  settingStates.value = settings;
+  collector.respond('GET /api/settings', { settings });
+  collector.respond(SAVE, ({ body }: { body: Record<string, SettingState['value']> }) => {
+    saved.push(body);
+    const changed = Object.entries(body).map(([key, value]) => [key, buildSetting(value)] as const);
+    return { settings: { ...settingStates.value, ...Object.fromEntries(changed) } };
+  });
+  return saved;
+}
+
+function showTab(tab: string): Promise<void> {
+  navigate(`settings?tab=${tab}`);
+  return show(Settings, {});
+}
+
+async function leaveField(): Promise<void> {
+  for (const field of screen.getAllByRole('textbox')) fireEvent.blur(field);
+  await settle();
+}
+
+const NOTIFY = { 'notify-on': buildSetting([]) };
+const checkbox = (name: RegExp) => screen.getByRole<HTMLInputElement>('switch', { name });
+const radio = (name: RegExp) => screen.getByRole<HTMLInputElement>('radio', { name });
+
+describe('switches and fields', () => {
+  it('a field keeps its draft if saving fails', async ({ collector }) => {
+    withSettings(collector, { 'keep-days': buildSetting(7) });
+    collector.respond(SAVE, () => Promise.reject(new Error('offline')));
+    await showTab('privacy');
+    const field = screen.getByRole<HTMLInputElement>('textbox');
+    fireEvent.input(field, { target: { value: '30' } });
+    await settle();
+    await leaveField();
+    expect([field.value, alertText()]).toEqual(['30', expect.stringContaining('responding')]);
+  });
+
+  it('a field shows the value in force, and is empty if that means off', async ({ collector }) => {
+    withSettings(collector, { 'keep-days': buildSetting(7), 'keep-mb': buildSetting(0) });
+    await showTab('privacy');
+    expect(screen.getAllByRole<HTMLInputElement>('textbox').map(({ value }) => value)).toEqual([
+      '7',
+      '',
+    ]);
+  });
+
+  it.for([
+    ['replies', 'agents', /Reply from here/],
+    ['keep-importing', 'privacy', /Import new sessions/],
+    ['notify-text', 'notifications', /Include the command/],
+  ] as const)(
+    'the switch for %s turns it on and off',
+    async ([key, step, label], { collector }) => {
+      const saved = withSettings(collector, { ...NOTIFY, [key]: buildSetting(false) });
+      await showTab(step);
+      await click(checkbox(label));
+      await click(checkbox(label));
+      expect(saved).toEqual([{ [key]: true }, { [key]: false }]);
+    },
+  );
+
+  it('a switch that the collector refuses stays off, and says why', async ({ collector }) => {
+    withSettings(collector, { replies: buildSetting(false) });
+    collector.refuse(SAVE, 'the file is read-only');
+    await showTab('agents');
+    await click(checkbox(/Reply from here/));
+    expect(alertText()).toMatch(/^The file is read-only/);
+    expect(checkbox(/Reply from here/).checked).toBe(false);
+  });
+
+  it.for([
+    ['guardrail-failures', 'guardrails', /Repeated failures/],
+    ['guardrail-turn-usd', 'guardrails', /per turn/],
+    ['guardrail-day-usd', 'guardrails', /per day/],
+    ['keep-days', 'privacy', /Keep sessions for/],
+    ['keep-mb', 'privacy', /Keep at most/],
+  ] as const)(
+    'the field for %s saves that setting, once it is left',
+    async ([key, step, label], { collector }) => {
+      const saved = withSettings(collector, { [key]: buildSetting(0) });
+      await showTab(step);
+      await type(label, '5');
+      expect(saved).toEqual([]);
+      await leaveField();
+      expect(saved).toEqual([{ [key]: 5 }]);
+      expect(pageText()).toContain('Saved');
+    },
+  );
+
+  it.for([
+    [1, ' 2.5 ', 2.5],
+    [1, '0', 0],
+    [1, 'soon', 'soon'],
+    [1, ' ', null],
+    ['text', '007', '007'],
+    [['a'], 'a, b', ['a', 'b']],
+  ] as const)(
+    'a field with %j saves the input "%s" as %j',
+    async ([value, input, expected], { collector }) => {
+      const saved = withSettings(collector, { volume: buildSetting(value, { plugin: 'bell' }) });
+      await showTab('general');
+      await type(/volume/, input);
+      await leaveField();
+      expect(saved).toEqual([{ volume: expected }]);
+    },
+  );
+
+  it.for([
+    ['flag', true],
+    ['environment', true],
+    ['file', false],
+    ['default', false],
+  ] as const)(
+    'a field whose value has the origin %s is locked: %s',
+    async ([origin, isLocked], { collector }) => {
+      withSettings(collector, { 'keep-days': buildSetting(7, { origin }) });
+      await showTab('privacy');
+      expect(screen.getByRole<HTMLInputElement>('textbox').disabled).toBe(isLocked);
+    },
+  );
+});
+
+it('Escape discards what was typed into a field', async ({ collector }) => {
+  const saved = withSettings(collector, { 'keep-days': buildSetting(90) });
+  await showTab('privacy');
+  await type(/Keep sessions for/, '9');
+  fireEvent.keyDown(screen.getByRole('textbox'), { key: 'Escape' });
+  await settle();
+  await leaveField();
+  expect([saved, screen.getByRole<HTMLInputElement>('textbox').value]).toEqual([[], '90']);
+});
+
+it.for(SETTINGS_TABS)(
+  'the palette only leads to rows that $name has',
+  async ({ id, rows }, { collector }) => {
+    const numbers = ['failures', 'turn-usd', 'day-usd'].map((name) => `guardrail-${name}`);
+    const keys = [...numbers, 'keep-days', 'replies', 'capture', 'notify-quiet'];
+    withSettings(collector, {
+      ...NOTIFY,
+      ...Object.fromEntries(keys.map((key) => [key, buildSetting(0)])),
+    });
+    const addOns = ['status-line', 'mcp'].map((name) => ({ name, installed: true }));
+    const agent = {
+      agent: 'codex',
+      title: 'Codex',
+      connected: true,
+      problems: [],
+      notes: [],
+      addOns,
+    };
+    collector.respond('GET /api/setup', { agents: [agent] });
+    collector.respond('GET /api/setup/service', { installed: false });
+    collector.respond('GET /api/setup/command', { state: 'ready' });
+    await showTab(id);
+    for (const row of Object.keys(rows)) {
+      navigate(settingHref(row as RowLabel));
+      await settle();
+      expect(document.activeElement?.textContent.startsWith(row), row).toBe(true);
+    }
+  },
+);
+
+describe('the capture level', () => {
+  it.for([
+    [/^Save conversations/, 'redacted'],
+    [/^Don’t save/, 'default'],
+    [/^Save everything/, 'full'],
+  ] as const)('%s saves the level %s', async ([label, capture], { collector }) => {
+    const saved = withSettings(collector, { capture: buildSetting('metadata') });
+    await showTab('privacy');
+    await click(radio(label));
+    expect([saved, radio(label).checked]).toEqual([[{ capture }], true]);
+  });
+
+  it('a level that the collector refuses isn’t checked', async ({ collector }) => {
+    withSettings(collector, { capture: buildSetting('full') });
+    collector.refuse(SAVE, 'the file is read-only');
+    await showTab('privacy');
+    await click(radio(/^Save conversations/));
+    expect(alertText()).toMatch(/^The file is read-only/);
+    expect(radio(/^Save conversations/).checked).toBe(false);
+  });
+});
+
+describe('the history', () => {
+  it('old sessions are deleted only with a limit, and after a confirmation', async ({
+    collector,
+  }) => {
+    withSettings(collector, { 'keep-days': buildSetting(0), 'keep-mb': buildSetting(0) });
+    collector.respond('POST /api/prune', { sessions: 2 });
+    await showTab('privacy');
+    expect(enabledButtons()).toEqual([]);
+
+    withSettings(collector, { 'keep-days': buildSetting(0), 'keep-mb': buildSetting(100) });
+    await settle();
+    await click('Delete old sessions…');
+    await click('Cancel');
+    expect(collector.writes).toEqual([]);
+    await click('Delete old sessions…');
+    await click('Delete');
+    expect(collector.writes).toEqual([['POST /api/prune', undefined]]);
+    expect(pageText()).toContain('Deleted 2 sessions.');
+  });
+
+  it('an import says if it would leave out the text, and starts on request', async ({
+    collector,
+  }) => {
+    withSettings(collector, {});
+    collector.respond('GET /api/transcripts', {
+      agents: [{ files: 2, newFiles: 2 }],
+      capture: 'default',
+    });
+    await showTab('privacy');
+    expect(pageText()).toContain('Their text won’t be saved');
+    await click('Import');
+    expect(collector.writes).toEqual([['POST /api/import', { body: {} }]]);
+  });
+
+  it('a running import says that totals are incomplete, and can be stopped', async ({
+    collector,
+  }) => {
+    collector.respond('GET /api/import', {
+      import: { state: 'running', bytes: 2, bytesDone: 1, files: 2, filesDone: 1, sessions: 1 },
+    });
+    withSettings(collector, {});
+    await showTab('privacy');
+    expect(pageText()).toContain('totals are incomplete');
+    await click('Cancel');
+    expect(collector.writes).toEqual([['DELETE /api/import', undefined]]);
+  });
+});
+
+describe('notifications', () => {
+  const TEST = 'POST /api/notifications/test';
+
+  it('a new ntfy topic clears the old token, and is tested after it is saved', async ({
+    collector,
+  }) => {
+    withSettings(collector, NOTIFY);
+    collector.respond(TEST, { results: [{ error: null }] });
+    await showTab('notifications');
+    await click('Set up ntfy');
+    await type('Topic URL', ' https://ntfy.example/a ');
+    await click('Save and send a test');
+    expect(collector.writes).toEqual([
+      [SAVE, { body: { 'notify-ntfy': 'https://ntfy.example/a', 'notify-ntfy-token': null } }],
+      [TEST, { channel: 'ntfy' }],
+    ]);
+  });
+
+  it('turning a channel off removes all of its secrets', async ({ collector }) => {
+    const saved = withSettings(collector, {
+      ...NOTIFY,
+      'notify-telegram-token': buildSetting(null, { isSecret: true }),
+    });
+    await showTab('notifications');
+    await click('Turn off Telegram');
+    expect(saved).toEqual([{ 'notify-telegram-token': null, 'notify-telegram-chat': null }]);
+  });
+
+  it.for([
+    [[{ error: null }], 'Saved'],
+    [[{ error: null }, { error: 'no display' }], 'The test failed: no display'],
+    [[], 'The test failed'],
+  ] as const)(
+    'a desktop test with the results %j says "%s"',
+    async ([results, text], { collector }) => {
+      const saved = withSettings(collector, NOTIFY);
+      collector.respond(TEST, { results });
+      await showTab('notifications');
+      await click(checkbox(/This computer/));
+      expect(saved[0]).toEqual({ 'notify-desktop': true });
+      expect(checkbox(/This computer/).checked).toBe(text === 'Saved');
+      expect(pageText()).toContain(text);
+    },
+  );
+
+  it('the reasons and the delay are saved one change at a time', async ({ collector }) => {
+    const saved = withSettings(collector, {
+      'notify-on': buildSetting(['asks-you']),
+      'notify-delay-ms': buildSetting(0),
+    });
+    await showTab('notifications');
+    await click(checkbox(/Failed/));
+    await click(checkbox(/Needs you/));
+    await click('1m');
+    expect(saved).toEqual([
+      { 'notify-on': ['asks-you', 'failed'] },
+      { 'notify-on': ['failed'] },
+      { 'notify-delay-ms': 60_000 },
+    ]);
+  });
+});
+
+describe('phones', () => {
+  const TUNNEL = 'https://aep.example';
+  const TAILNET = 'https://laptop.ts.net';
+  const FORWARDED = 'http://127.0.0.1:9000';
+  const CODES = 'POST /api/browser-keys/phone-codes';
+
+  async function showPhones(collector: FakeCollector, urls: string[], browserKeys: object[] = []) {
+    withSettings(collector, { 'public-url': buildSetting(urls) });
+    collector.respond('GET /api/tailscale', { installed: true, url: TAILNET });
+    collector.respond('GET /api/browser-keys', { browserKeys });
+    collector.respond(CODES, { address: `${TUNNEL}/#code=abc`, expiresAt: NOW + 600_000 });
+    await showTab('devices');
+  }
+
+  it.for([
+    [[], ['PUT /api/tailscale', CODES]],
+    [[TUNNEL], [CODES]],
+  ] as const)(
+    'pairing with the public URLs %j calls %j, and shows the code until it expires',
+    async ([urls, routes], { collector }) => {
+      await showPhones(collector, [...urls]);
+      await click('Pair a phone');
+      expect(collector.writes.map(([route]) => route)).toEqual(routes);
+      expect(pageText()).toContain('Scan this');
+      now.value += 600_000;
+      await settle();
+      expect(pageText()).not.toContain('Scan this');
+    },
+  );
+
+  it.for([
+    [[TAILNET], ['DELETE /api/tailscale', undefined]],
+    [[TUNNEL], [SAVE, { body: { 'public-url': null } }]],
+    [
+      [FORWARDED, TUNNEL],
+      [SAVE, { body: { 'public-url': [FORWARDED] } }],
+    ],
+  ] as const)('turning off the public URLs %j sends %j', async ([urls, write], { collector }) => {
+    await showPhones(collector, [...urls]);
+    await click('Turn off');
+    expect(collector.writes).toEqual([write]);
+  });
+
+  it('Remove revokes the key of that browser', async ({ collector }) => {
+    const keys = [
+      { id: 'k1', name: 'Laptop', origin: FORWARDED, createdAt: NOW, usedAt: NOW },
+      { id: 'k2', name: 'Android', origin: TUNNEL, createdAt: NOW, usedAt: NOW },
+    ];
+    await showPhones(collector, [TUNNEL], keys);
+    expect(document.body.textContent.match(/ends the sessions/g)).toHaveLength(1);
+    await click('Remove Android');
+    expect(collector.writes).toEqual([['DELETE /api/browser-keys/{id}', { id: 'k2' }]]);
+  });
+});
+
+describe('installation', () => {
+  it.for([
+    [false, 'PUT'],
+    [true, 'DELETE'],
+  ] as const)(
+    'if the login service is installed: %s, its switch sends %s',
+    async ([installed, method], { collector }) => {
+      collector.respond('GET /api/setup/service', { installed, file: '/aepkit.service', text: '' });
+      withSettings(collector, { autostart: buildSetting(installed) });
+      await showTab('general');
+      await click(checkbox(/Keep aepkit running/));
+      expect(collector.writes).toEqual([
+        [`${method} /api/setup/service`, undefined],
+        [SAVE, { body: { autostart: !installed } }],
+      ]);
+    },
+  );
+
+  it('without a service manager, agents keep aepkit running', async ({ collector }) => {
+    collector.respond('GET /api/setup/service', { installed: false, file: '/aepkit.service' });
+    withSettings(collector, { autostart: buildSetting(false) });
+    await showTab('general');
+    expect(pageText()).not.toContain('when you log in');
+    await click(checkbox(/Keep aepkit running/));
+    expect(collector.writes).toEqual([[SAVE, { body: { autostart: true } }]]);
+  });
+
+  it('aep is put on the PATH on request', async ({ collector }) => {
+    collector.respond('GET /api/setup/command', { state: 'missing', file: '/bin/aep' });
+    withSettings(collector, {});
+    await showTab('general');
+    await click('Install');
+    expect(collector.writes).toEqual([['POST /api/setup/command', undefined]]);
+  });
+
+  it('another program named aep is left alone', async ({ collector }) => {
+    collector.respond('GET /api/setup/command', { state: 'taken', file: '/bin/aep' });
+    withSettings(collector, {});
+    await showTab('general');
+    expect(pageText()).toContain('already has this name');
+    expect(enabledButtons()).not.toContain('Install');
+  });
+});

@@ -1,6 +1,0 @@
-// Runs where the package is installed alone: see tools/packaging/README.md. No server is there, so
-// this only shows that the client loads and connects.
-export const expected = 'unavailable';
-
-export const run = ({ programs: [{ storeEvent }] }) =>
-  storeEvent('postgres://aepkit@127.0.0.1:9/aepkit', '{}').catch(({ code }) => code);

@@ -1,0 +1,39 @@
+// Even opening the history or deleting from it needs to write, so set a little space aside in case
+// another program fills the disk.
+import { randomBytes } from 'node:crypto';
+import { rm, stat, statfs } from 'node:fs/promises';
+
+import { orMissing, replaceFile } from '@aepkit/utils/files';
+
+import type { History } from '../index.js';
+import { historyFile } from './data-folder.js';
+
+const RESERVE_BYTES = 4 * 1024 ** 2;
+
+/**
+ * Frees the reserve if the disk is nearly full, and restores it once there is room. Never rejects.
+ */
+export async function balanceReserve(data: string): Promise<void> {
+  const file = `${historyFile(data)}.reserve`;
+  try {
+    const { bavail, bsize } = await statfs(data);
+    const freeBytes = bavail * bsize;
+    if (freeBytes < RESERVE_BYTES) await rm(file, { force: true });
+    else if (freeBytes > 4 * RESERVE_BYTES) {
+      const isComplete = (await orMissing(stat(file)))?.size === RESERVE_BYTES;
+      // Zeros would take no space on a file system that compresses.
+      if (!isComplete) await replaceFile(file, randomBytes(RESERVE_BYTES));
+    }
+  } catch {
+    // The history reports what is wrong with the disk.
+  }
+}
+
+/** Returns a history whose deletions can draw on the reserve. */
+export function withReserve(history: History, data: string): History {
+  return {
+    ...history,
+    delete: (sessionIds) => balanceReserve(data).then(() => history.delete(sessionIds)),
+    prune: (retention) => balanceReserve(data).then(() => history.prune(retention)),
+  };
+}

@@ -1,0 +1,181 @@
+import { access, constants, lstat, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
+
+import { choice, dataSettings, integer, string, type Values } from '@aepkit/config';
+import { defineStore, EndpointError, type StateTable, wrapErrors } from '@aepkit/endpoint';
+import { LogError } from '@aepkit/hub/durable';
+import { defineService, type Log, type Notice } from '@aepkit/plugin';
+import { errorCode, makeFolder, orMissing, readPrivateFile } from '@aepkit/utils/files';
+
+import { type History, openHistory } from '../index.js';
+import { historyFile, nearestExisting, ownerTokenFile, tokenFile } from './data-folder.js';
+import { checkStorage } from './doctor.js';
+import { loadIdentity } from './identity.js';
+import { balanceReserve, withReserve } from './reserve.js';
+
+export const HISTORY = defineService<History>('@aepkit/monitor/history');
+/** The collector's data folder, which always exists. Use `host.state` rather than files in it. */
+export const DATA_FOLDER = defineService<string>('@aepkit/monitor/data-folder');
+
+/** The sticky and world-writable bits, as on /tmp. */
+const STICKY_AND_OPEN = 0o1002;
+
+const settings = {
+  ...dataSettings,
+  buffer: integer({
+    default: 1_000_000,
+    min: 1,
+    unit: 'Events',
+    help: 'How many Events per session a client can replay after reconnecting.',
+  }),
+  synchronous: choice({
+    values: ['normal', 'full'],
+    default: 'normal',
+    help: 'Durability: `normal` survives a process crash, and `full` a power failure.',
+  }),
+  'store-password-file': string({
+    help: 'File that contains the database password. Falls back to `PGPASSWORD`.',
+  }),
+};
+
+type StoreValues = Values<typeof settings>;
+
+/** Stores Events in the data folder, or in PostgreSQL if the `store` setting is set. */
+export const historyStore = defineStore({
+  settings,
+  provides: [HISTORY, DATA_FOLDER],
+  tokenFiles: ({ data }) => ({ tokens: tokenFile(data), ownerToken: ownerTokenFile(data) }),
+  async check(values) {
+    await withFolderErrors(values, () => checkFolder(values.data));
+    if (values.store !== undefined) await withDatabaseErrors(() => checkDatabase(values));
+  },
+  doctor: (values, context) => checkStorage(values, context),
+  async open(values, log) {
+    const { id, history, notices, states } = await withFolderErrors(values, () =>
+      openStore(values, log),
+    );
+    if (history.backup !== undefined) {
+      log.info(
+        { copy: history.backup },
+        'the history was upgraded; delete this copy of the old one when you no longer need it',
+      );
+    }
+    return {
+      id,
+      notices,
+      states,
+      events: history,
+      services: { [HISTORY.name]: history, [DATA_FOLDER.name]: values.data },
+      checkHealth: () => history.sync?.() ?? history.stats(),
+      async bytes() {
+        const { databaseBytes, walBytes } = await history.stats();
+        return databaseBytes + walBytes;
+      },
+      close: () => history.close(),
+    };
+  },
+});
+
+function withFolderErrors<T>({ data }: StoreValues, step: () => T): T {
+  const describe = (error: Error): string =>
+    errorCode(error) === 'locked'
+      ? 'another collector is using it. Stop it, or choose another folder with --data'
+      : error.message;
+  return wrapErrors('data-unusable', `cannot use the data folder ${data}`, step, describe);
+}
+
+function withDatabaseErrors<T>(step: () => T): T {
+  const describe = (error: Error): string =>
+    error instanceof LogError
+      ? error.message
+      : `${error.message}. Check store and store-password-file`;
+  return wrapErrors('data-unusable', 'cannot use the database', step, describe);
+}
+
+/** Rejects unless this user can write in a folder, or create it. */
+async function checkFolder(folder: string): Promise<void> {
+  const existing = nearestExisting(folder);
+  if (!(await stat(existing)).isDirectory()) {
+    throw new Error(`${existing} is not a folder. Choose another one with --data`);
+  }
+  await access(existing, constants.W_OK);
+  await rejectSquatted(existing);
+}
+
+/**
+ * In a folder such as /tmp, another user can create the data folder first, with a history that they
+ * can read. Elsewhere a foreign owner is normal, as with the volumes of containers.
+ */
+async function rejectSquatted(folder: string): Promise<void> {
+  const owners = [0, process.getuid?.() ?? 0];
+  for (let path = folder; path !== dirname(path); path = dirname(path)) {
+    const isShared = ((await stat(dirname(path))).mode & STICKY_AND_OPEN) === STICKY_AND_OPEN;
+    if (isShared && !owners.includes((await lstat(path)).uid)) {
+      throw new Error(`${path} belongs to another user. Choose another folder with --data`);
+    }
+  }
+}
+
+/** Validates the settings without connecting. */
+async function checkDatabase(values: StoreValues): Promise<void> {
+  if (/^(?!postgres(?:ql)?:)[\w+.-]+:\/\//i.test(values.store ?? '')) {
+    throw new EndpointError(
+      'data-unusable',
+      'a collector keeps its history in its data folder or in PostgreSQL, so store must be a postgres:// URL. Other logs are for: aep relay',
+    );
+  }
+  const { checkUrl } = await import('@aepkit/log-postgres');
+  checkUrl(values.store ?? '');
+  await readPassword(values);
+}
+
+interface OpenedStore {
+  readonly id: string;
+  readonly history: History;
+  readonly notices: readonly Notice[];
+  readonly states?: StateTable;
+}
+
+async function openStore(values: StoreValues, log: Log): Promise<OpenedStore> {
+  const { data, store, buffer } = values;
+  makeFolder(data);
+  if (store !== undefined) {
+    const history = await withDatabaseErrors(() => openDatabase(store, values, log));
+    return { id: history.id, history, notices: [], states: history.states };
+  }
+
+  await balanceReserve(data);
+  const hadHistory = ((await orMissing(stat(historyFile(data))))?.size ?? 0) > 0;
+  const synchronous = values.synchronous === 'full' ? 'FULL' : 'NORMAL';
+  const history = await openHistory({
+    path: historyFile(data),
+    buffer,
+    synchronous,
+  });
+  try {
+    // The history's lock also keeps other collectors away from the id file.
+    return { ...(await loadIdentity(data, hadHistory)), history: withReserve(history, data) };
+  } catch (error) {
+    await history.close();
+    throw error;
+  }
+}
+
+async function openDatabase(url: string, values: StoreValues, log: Log) {
+  const { openPostgresHistory } = await import('../postgres/index.js');
+  return await openPostgresHistory({
+    url,
+    password: await readPassword(values),
+    buffer: values.buffer,
+    onError: (error) =>
+      log.error({ err: error }, 'the database is unavailable; retrying every second'),
+    onWarning: (message) => log.warn({}, message),
+  });
+}
+
+async function readPassword({
+  'store-password-file': file,
+}: StoreValues): Promise<string | undefined> {
+  if (file === undefined) return undefined;
+  return (await readPrivateFile(file)).replace(/\r?\n$/, '');
+}

@@ -1,0 +1,107 @@
+import { readFileSync } from 'node:fs';
+
+import { parseEvent } from '@aepkit/envelope';
+import { openPostgresLog } from '@aepkit/log-postgres';
+import { buildSession } from '@aepkit/testkit';
+import { hasPostgres, type PostgresServer, startPostgres } from '@aepkit/testkit/postgres';
+import { skipUnless } from '@aepkit/testkit/system';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+
+import { openPostgresHistory } from '../../../src/postgres/index.js';
+
+const DUMP = readFileSync(new URL('../../postgres/version-8.sql', import.meta.url), 'utf8');
+const TO_VERSION_9 = 'UPDATE aep_version SET version = 9; ALTER TABLE sessions DROP calls_pending';
+
+let server: PostgresServer;
+
+async function createDatabase(...statements: string[]) {
+  const { name, url } = await server.createDatabase();
+  await server.sql(name, 'SELECT', ...statements);
+  const read = async (sql: string) => (await server.sql(name, sql)).stdout.trim();
+  return { url, password: server.password, read };
+}
+
+describe('upgrading a database (needs an installed server)', { timeout: 120_000 }, () => {
+  skipUnless(
+    hasPostgres || process.env.CI !== undefined,
+    'needs PostgreSQL. On Debian: apt-get install postgresql',
+  );
+  beforeAll(async () => {
+    server = await startPostgres();
+  }, 120_000);
+  afterAll(() => server.remove(), 60_000);
+
+  it.each([
+    ['commit 13f0ce7d', []],
+    ['version 9', [TO_VERSION_9]],
+    ['a schema that is already named aepkit', ['ALTER SCHEMA public RENAME TO aepkit']],
+  ])('an upgrade from %s keeps everything, and shuts out old collectors', async (_, changes) => {
+    const db = await createDatabase(DUMP, ...changes);
+    const id = await db.read('SELECT id FROM head');
+    const old = parseEvent(await db.read('SELECT json FROM events LIMIT 1'));
+    const sender = {
+      name: await db.read('SELECT sender FROM sessions'),
+      mayAdopt: false,
+      isExempt: () => false,
+    };
+    const [history, other] = await Promise.all([openPostgresHistory(db), openPostgresHistory(db)]);
+    await other.close();
+    onTestFinished(history.close);
+
+    const tools = history.replay({ type: 'all' }, history.offset(), { typePrefixes: ['tool.'] });
+    expect((await Array.fromAsync(tools)).flat()).toHaveLength(3);
+    const next = buildSession(1, { session: 'kept', first: 2, id: 'next' });
+    const deleted = buildSession(1, { session: 'deleted' });
+    expect(await history.append([old, ...next, ...deleted], sender)).toEqual([
+      'duplicate',
+      'admitted',
+      'duplicate',
+    ]);
+    await history.caughtUp();
+    expect(await history.sessions()).toMatchObject([
+      { activity: { session: 'kept', calls: 3 }, marks: { name: 'Mine', pinned: true } },
+    ]);
+    expect((await history.rows('calls')).map(({ tool }) => tool).sort()).toEqual([
+      'Read',
+      'Read',
+      'shell',
+    ]);
+    expect([history.id, await history.checkpoint('sent to team')]).toEqual([id, 7]);
+    expect(await history.delete([1])).toEqual({ sessions: 1, events: 3 });
+    expect(await db.read("SELECT oldest, to_regproc('aep_commit') FROM aep_version")).toBe('10|');
+  });
+
+  it('an upgrade corrects old sessions in the background, and takes none from old collectors', async () => {
+    const db = await createDatabase(DUMP, "UPDATE activities SET json = '{}'");
+    const history = await openPostgresHistory(db);
+    onTestFinished(history.close);
+    await history.caughtUp();
+    expect(await history.sessions()).toMatchObject([{ activity: { session: 'kept', calls: 2 } }]);
+    const oldSave = `INSERT INTO aepkit.activities SELECT 1, '{}', NULL, NULL, NULL, false, 1
+      ON CONFLICT (session) DO UPDATE SET json = excluded.json`;
+    await expect(db.read(oldSave)).rejects.toThrow('check constraint');
+  });
+
+  it("a database is left alone if it's too old, or if a relay opens it before a collector", async () => {
+    const db = await createDatabase(DUMP, 'UPDATE aep_version SET version = 7');
+    await expect(openPostgresHistory(db)).rejects.toMatchObject({
+      code: 'older-schema',
+      message: expect.stringContaining(`--store "${db.url}"`) as string,
+    });
+    await expect(openPostgresLog(db)).rejects.toThrow('Start a current collector');
+    expect(await db.read("SELECT to_regnamespace('aepkit'), version FROM aep_version")).toBe('|7');
+  });
+
+  it("a history takes over a relay's log, whose retention then stops", async () => {
+    const db = await createDatabase();
+    const log = await openPostgresLog(db);
+    onTestFinished(log.close);
+    await log.append(buildSession(2));
+    const history = await openPostgresHistory(db);
+    onTestFinished(history.close);
+    await log.append(buildSession(1, { first: 2 }));
+    expect(await db.read('SELECT aepkit.expire(0)')).toBe('f');
+    await history.caughtUp();
+    expect(await history.sessions()).toMatchObject([{ count: 3, activity: { calls: 3 } }]);
+  });
+});

@@ -1,5 +1,0 @@
-// Entry `@aepkit/installation/programs`: the one way to start another program.
-export { ProgramError } from '../errors.js';
-export { findIgnoredProgram, findProgram } from './find.js';
-export { runProgram, startProgram } from './start.js';
-export { checkPath, cleanPath } from './trust.js';

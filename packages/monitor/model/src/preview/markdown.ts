@@ -1,0 +1,68 @@
+// `@aepkit/model/preview/markdown`: parses an agent's Markdown within limits, since some inputs take
+// quadratic time or expand a few lines into millions of cells.
+import { Lexer, type MarkedToken, type Token, type Tokens, type TokensList } from 'marked';
+
+export type { MarkedToken, Token, Tokens } from 'marked';
+
+const MAX_CHARS = 100_000;
+/** A longer paragraph is shown as raw Markdown. */
+const MAX_PARAGRAPH_CHARS = 5000;
+/** How deeply quotes and lists may nest. */
+const MAX_DEPTH = 16;
+/** The delimiter row of a table with 30 or more columns. */
+const WIDE_TABLE = /(?:\|[ \t]*:?-+:?[ \t]*){30}/;
+
+class BoundedLexer extends Lexer {
+  #depth = 0;
+
+  override blockTokens(source: string, tokens?: Token[], isClipped?: boolean): TokensList {
+    this.#depth += 1;
+    if (this.#depth > MAX_DEPTH) throw new RangeError('the text is nested too deeply');
+    const result = super.blockTokens(source, tokens, isClipped) as TokensList;
+    this.#depth -= 1;
+    return result;
+  }
+
+  override inlineTokens(source: string, tokens: Token[] = []): Token[] {
+    if (source.length <= MAX_PARAGRAPH_CHARS) return super.inlineTokens(source, tokens);
+    tokens.push({ type: 'text', raw: source, text: source });
+    return tokens;
+  }
+}
+
+/** Tokenizes Markdown. Returns undefined if it exceeds a limit, or if any word would be lost. */
+export function parseMarkdown(text: string): readonly Token[] | undefined {
+  if (text.length > MAX_CHARS || WIDE_TABLE.test(text)) return undefined;
+  try {
+    const tokens = new BoundedLexer().lex(text);
+    // The parser drops some input, such as duplicate link definitions and a row's extra cells.
+    return hasAllWords(tokens, text) ? tokens : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns whether a link names a local file, as Codex's do. Readers only need its label. */
+export function isFileLink({ href, text }: Pick<Tokens.Link, 'href' | 'text'>): boolean {
+  return text.trim() !== '' && /^(?:file:|~?\/(?!\/)|[a-z]:[\\/])/i.test(href);
+}
+
+function hasAllWords(tokens: readonly Token[], source: string): boolean {
+  const parsedCounts = countWords(tokens.map(collectText).join(' '));
+  return [...countWords(source)].every(([word, count]) => (parsedCounts.get(word) ?? 0) >= count);
+}
+
+function countWords(text: string): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const [word] of text.matchAll(/\p{L}+/gu)) counts.set(word, (counts.get(word) ?? 0) + 1);
+  return counts;
+}
+
+function collectText(token: Token): string {
+  const block = token as MarkedToken;
+  if (block.type === 'blockquote') return block.tokens.map(collectText).join(' ');
+  if (block.type === 'list') return block.items.map(collectText).join(' ');
+  if (block.type === 'list_item') return block.tokens.map(collectText).join(' ');
+  if (block.type !== 'table') return block.raw;
+  return [block.header, ...block.rows].flatMap((row) => row.map(({ text }) => text)).join(' ');
+}

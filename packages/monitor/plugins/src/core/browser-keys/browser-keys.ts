@@ -1,0 +1,179 @@
+// A browser registers its public key once, using the code in a pairing link (`createCode`, `add`).
+// After that, it signs a nonce to get a token for its requests (`createNonce`, `signIn`, `find`).
+import { createPublicKey, verify } from 'node:crypto';
+
+import { createId } from '@aepkit/envelope';
+import { standardSchema } from '@aepkit/model/api/server';
+import type { Host, State, StateDefinition } from '@aepkit/plugin';
+import { ignoreErrors } from '@aepkit/utils';
+import * as Type from 'typebox';
+
+import { evictFairly, type Grant, Nonces, Secrets } from './secrets.js';
+
+/** How long a pairing link stays valid. */
+const CODE_TTL_MS = 3_600_000;
+/** Shorter for phones, since their code is shown on a screen where others may see it. */
+const PHONE_CODE_TTL_MS = 600_000;
+/** A token in a shared database outlives its collector, so it has to expire. */
+const SHARED_TOKEN_TTL_MS = 3_600_000;
+/** `usedAt` is saved at most this often, so most sign-ins don't wait for the disk. */
+const TOUCH_INTERVAL_MS = 3_600_000;
+const MAX_KEYS = 100;
+
+/** The key that a browser signs in with. The private half never leaves the browser. */
+export interface BrowserKey {
+  readonly id: string;
+  /** Browser and system, such as `Firefox on Linux`. */
+  readonly name: string;
+  /** The origin that created the key, and the only one where it's valid. */
+  readonly origin: string;
+  /** An ECDSA P-256 key, as base64-encoded SPKI. */
+  readonly publicKey: string;
+  /** The `tokenId` of whoever paired the browser, whose rights it inherits. Null for the owner. */
+  readonly token: string | null;
+  readonly createdAt: number;
+  readonly usedAt: number;
+}
+
+const BROWSER_KEYS: StateDefinition<readonly BrowserKey[]> = {
+  name: 'browser-keys',
+  schema: standardSchema(
+    Type.Array(
+      Type.Object({
+        id: Type.String(),
+        name: Type.String(),
+        origin: Type.String(),
+        publicKey: Type.String(),
+        token: Type.Union([Type.String(), Type.Null()]),
+        createdAt: Type.Number(),
+        usedAt: Type.Number(),
+      }),
+    ),
+  ),
+  shared: true,
+  ifLost: 'To pair your browsers and phones again, run: aep access pair',
+};
+
+/** Proof that a browser has a private key. */
+export interface SignIn {
+  readonly id: string;
+  readonly nonce: string;
+  readonly origin: string;
+  /** Signature in base64. The signed text is `id`, `nonce` and `origin`, one per line. */
+  readonly signature: string;
+}
+
+interface Stores {
+  readonly keys: State<readonly BrowserKey[]>;
+  readonly codes: Secrets;
+  readonly tokens: Secrets;
+  readonly nonces: Nonces;
+  readonly isShared: boolean;
+}
+
+export class BrowserKeys {
+  readonly #stores: Stores;
+
+  private constructor(stores: Stores) {
+    this.#stores = stores;
+  }
+
+  static async load({ state, store }: Host): Promise<BrowserKeys> {
+    return new BrowserKeys({
+      keys: await state.open(BROWSER_KEYS),
+      codes: await Secrets.load(state, 'browser-codes'),
+      tokens: await Secrets.load(state, 'browser-tokens'),
+      nonces: await Nonces.load(state),
+      isShared: store.sync !== undefined,
+    });
+  }
+
+  /** Resolves when the keys include the changes of other replicas. */
+  sync(): Promise<void> {
+    return this.#stores.keys.sync();
+  }
+
+  /** Returns all keys, oldest first. */
+  list(): readonly BrowserKey[] {
+    return this.#stores.keys.value ?? [];
+  }
+
+  get(id: string | undefined): BrowserKey | undefined {
+    return this.list().find((browserKey) => browserKey.id === id);
+  }
+
+  /** Creates a one-time pairing code. */
+  async createCode(grant: Grant): Promise<{ readonly code: string; readonly expiresAt: number }> {
+    const expiresAt = Date.now() + (grant.origin === undefined ? CODE_TTL_MS : PHONE_CODE_TTL_MS);
+    // Only 16 bytes, since people copy it as part of a URL.
+    return { code: await this.#stores.codes.create(grant, expiresAt, 16), expiresAt };
+  }
+
+  /** Registers a key. Returns undefined if it's invalid, or the code is wrong, used or expired. */
+  async add(
+    code: string,
+    { name, origin, publicKey }: Pick<BrowserKey, 'name' | 'origin' | 'publicKey'>,
+  ): Promise<BrowserKey | undefined> {
+    const grant = isPublicKey(publicKey) ? await this.#stores.codes.take(code) : undefined;
+    if (grant === undefined || (grant.origin ?? origin) !== origin) return undefined;
+    const { token, creator } = grant;
+    const now = Date.now();
+    const newKey = { id: createId(), name, origin, publicKey, token, createdAt: now, usedAt: now };
+    await this.#stores.keys.update((stored = []) => {
+      const isRevoked = creator !== undefined && !stored.some(({ id }) => id === creator);
+      return isRevoked ? stored : evictFairly([...stored, newKey], MAX_KEYS);
+    });
+    return this.get(newKey.id);
+  }
+
+  createNonce(): Promise<string> {
+    return this.#stores.nonces.create();
+  }
+
+  /** Returns a token for the browser that signed, or undefined if the proof is wrong. */
+  async signIn({ id, nonce, origin, signature }: SignIn): Promise<string | undefined> {
+    const { keys, nonces, tokens, isShared } = this.#stores;
+    await keys.sync();
+    const browserKey = this.get(id);
+    if (browserKey?.origin !== origin) return undefined;
+    if (!isSignedBy(browserKey, [id, nonce, origin].join('\n'), signature)) return undefined;
+    if (!(await nonces.take(nonce))) return undefined;
+
+    const usedAt = Date.now();
+    if (usedAt - browserKey.usedAt >= TOUCH_INTERVAL_MS) {
+      // Ignore write errors: the owner needs the page most when the disk is full.
+      await keys
+        .update((stored) => stored?.map((key) => (key.id === id ? { ...key, usedAt } : key)))
+        .catch(() => undefined);
+    }
+    const expiresAt = isShared ? usedAt + SHARED_TOKEN_TTL_MS : Infinity;
+    return await tokens.create({ token: browserKey.token, creator: id }, expiresAt);
+  }
+
+  /** Returns the browser key that a sign-in token was issued to. */
+  find(token: string): BrowserKey | undefined {
+    return this.get(this.#stores.tokens.find(token)?.creator);
+  }
+
+  /** Revokes the matching keys, and returns whether there were any. */
+  async remove(matches: (browserKey: BrowserKey) => boolean): Promise<boolean> {
+    const before = await this.#stores.keys.update((stored) =>
+      stored?.some(matches) === true ? stored.filter((key) => !matches(key)) : stored,
+    );
+    return before?.some(matches) === true;
+  }
+}
+
+function isSignedBy({ publicKey }: BrowserKey, text: string, signature: string): boolean {
+  // Web Crypto produces IEEE P1363 signatures, while Node defaults to DER.
+  const verifier = { key: readPublicKey(publicKey), dsaEncoding: 'ieee-p1363' } as const;
+  return verify('sha256', Buffer.from(text), verifier, Buffer.from(signature, 'base64'));
+}
+
+function readPublicKey(publicKey: string): ReturnType<typeof createPublicKey> {
+  return createPublicKey({ key: Buffer.from(publicKey, 'base64'), format: 'der', type: 'spki' });
+}
+
+function isPublicKey(text: string): boolean {
+  return ignoreErrors(() => readPublicKey(text).asymmetricKeyDetails?.namedCurve) === 'prime256v1';
+}

@@ -1,0 +1,162 @@
+import { type ConversationItem, ROUTES } from '@aepkit/model/api';
+import { WHOLE_TEXT_CHARS } from '@aepkit/model/api/client';
+import type { AddRoute } from '@aepkit/model/api/server';
+import { RouteError } from '@aepkit/utils/http';
+
+import type { CatalogReader } from '../sessions/catalog.js';
+import { viewSessions } from '../sessions/rows.js';
+import {
+  findEvent,
+  requireContentAccess,
+  unknownCall,
+  unknownEvent,
+  unknownSession,
+} from '../views.js';
+import { createChangesReader, editRoutes } from './edit-routes.js';
+import { changesTodos, type Entry, listCalls } from './entries.js';
+import { readItems, viewSessionCall, viewTodos } from './items.js';
+import { toMarkdown } from './markdown.js';
+import { createSessionOpener, type OpenSession } from './sessions.js';
+import { readTodos } from './todo-lists.js';
+
+/** A window is cut short once its text reaches this size. */
+const MAX_WINDOW_CHARS = 8_000_000;
+/** Exports truncate each diff, so that a lockfile doesn't bury the rest. */
+const EXPORTED_CHANGES = { from: 0, count: 1000, lines: 400 };
+/** How many calls before an Event are searched for the one that it belongs to. */
+const TARGET_CALLS = 5000;
+
+export function conversationRoutes(api: AddRoute, history: CatalogReader): void {
+  const openSession = createSessionOpener(history);
+  const readChanges = createChangesReader(history);
+  editRoutes(api, openSession, readChanges);
+
+  api(ROUTES['GET /api/sessions/{sessionId}/conversation'], async (input, caller) => {
+    const { sessionId, at, count } = input;
+    const session = await openSession(sessionId, caller);
+    const { entries, textState } = session;
+    const locator = at === undefined ? input : await locateEvent(history, sessionId, at);
+    const target = findEntryIndex(session, locator);
+    const start =
+      target === undefined ? (input.from ?? entries.length - count) : target - input.lead;
+    const from = Math.max(0, start);
+
+    const items: ConversationItem[] = [];
+    let chars = 0;
+    for await (const item of readItems(session, entries.slice(from, from + count), input.chars)) {
+      items.push(item);
+      chars += 'text' in item ? (item.text?.length ?? 0) : 0;
+      if (chars >= MAX_WINDOW_CHARS) break;
+    }
+    const todos = viewTodos(await readTodos(session));
+    return { total: entries.length, from, target, items, todos, textState };
+  });
+
+  api(ROUTES['GET /api/sessions/{sessionId}/conversation/{item}/calls'], async (input, caller) => {
+    const { sessionId, item, from, count } = input;
+    const session = await openSession(sessionId, caller);
+    const entry = session.entries.find(({ id }) => id === item);
+    if (entry === undefined) throw unknownItem();
+
+    const entryCalls = listCalls(entry);
+    const numbers = entryCalls.slice(from, from + count).map(({ number }) => number);
+    const rows = await session.readRows('calls', numbers);
+    const calls = numbers.flatMap((number) => rows.get(number) ?? []);
+    return { total: entryCalls.length, calls: calls.map((call) => viewSessionCall(session, call)) };
+  });
+
+  api(ROUTES['GET /api/sessions/{sessionId}/markdown'], async ({ sessionId, turn }, caller) => {
+    requireContentAccess(caller);
+    const session = await openSession(sessionId, caller);
+    const [summary] = await viewSessions(history, await history.sessions({ sessionId }), caller);
+    if (summary === undefined) throw unknownSession();
+
+    const entries = session.entries.filter((entry) => turn === undefined || entry.turn === turn);
+    if (turn !== undefined && entries.length === 0) throw unknownTurn();
+    const items = readItems(session, entries, WHOLE_TEXT_CHARS);
+    const todos = turn === undefined ? viewTodos(await readTodos(session)) : [];
+    const changes = await readChanges(session, { turn, ...EXPORTED_CHANGES });
+    return { markdown: await toMarkdown(summary, items, { changes, todos }) };
+  });
+}
+
+/** Where a window of a conversation begins. */
+interface Target {
+  readonly item?: string | undefined;
+  readonly turn?: number | undefined;
+  readonly call?: number | undefined;
+  /** Id of an Event. */
+  readonly event?: string | undefined;
+  readonly time?: number | undefined;
+}
+
+async function locateEvent(
+  history: CatalogReader,
+  sessionId: number,
+  event: string,
+): Promise<Target> {
+  const stored = await findEvent(history, sessionId, event);
+  if (stored === undefined) throw unknownEvent();
+
+  const time = Date.parse(stored.event.time);
+  const calls = await history.rows('calls', {
+    sessionId,
+    until: time + 1,
+    order: 'descending',
+    limit: TARGET_CALLS,
+    columns: ['number', 'startEvent', 'endEvent'],
+  });
+  const call = calls.find(({ startEvent, endEvent }) => startEvent === event || endEvent === event);
+  return { event, time, call: call?.number };
+}
+
+/**
+ * Returns the target's index, or undefined if no target was given. Throws a 404 if it's missing.
+ */
+function findEntryIndex(
+  session: OpenSession,
+  { item, turn, call, event, time }: Target,
+): number | undefined {
+  const { entries, rows } = session;
+  const requireIndex = (matches: (entry: Entry) => boolean, error: () => RouteError): number => {
+    const index = entries.findIndex(matches);
+    if (index < 0) throw error();
+    return index;
+  };
+  if (item !== undefined) return requireIndex(({ id }) => id === item, unknownItem);
+  if (turn !== undefined) return requireIndex((entry) => entry.turn === turn, unknownTurn);
+  if (call !== undefined) {
+    const row = rows.calls.get(call);
+    // To-do list updates have no entry of their own.
+    if (row !== undefined && changesTodos(row)) {
+      return findEntryIndex(session, { time: row.startedAt });
+    }
+    return requireIndex((entry) => hasCall(entry, call), unknownCall);
+  }
+  if (time === undefined) return undefined;
+
+  const exact = entries.findIndex((entry) => event !== undefined && textEventId(entry) === event);
+  if (exact >= 0) return exact;
+  const last = entries.findLastIndex((entry) => entry.time <= time);
+  return Math.max(0, last);
+}
+
+function hasCall(entry: Entry, call: number): boolean {
+  if (!('calls' in entry)) return false;
+  return entry.calls[0].number === call || listCalls(entry).some(({ number }) => number === call);
+}
+
+function textEventId(entry: Entry): string | null | undefined {
+  if ('calls' in entry) return entry.work?.report?.event;
+  if (entry.kind === 'commit') return undefined;
+  return 'event' in entry.row ? entry.row.event : entry.row.startEvent;
+}
+
+function unknownItem(): RouteError {
+  const detail = 'the conversation has no such item. Load it again: items change while agents work';
+  return new RouteError(404, 'unknown-item', detail);
+}
+
+function unknownTurn(): RouteError {
+  return new RouteError(404, 'unknown-turn', 'the session has no such turn');
+}

@@ -1,0 +1,22 @@
+import { formatDuration, MAX_CLOCK_SKEW_MS } from '@aepkit/model/activity';
+import { createClient } from '@aepkit/model/api/client';
+import { nodeFetch } from '@aepkit/model/api/node';
+import { type DoctorContext, type Finding, ok, warning } from '@aepkit/plugin/doctor';
+
+/** Checks this machine's clock against the collector (if it responds) and the latest Events. */
+export async function* checkClock({ collector, remote }: DoctorContext): AsyncGenerator<Finding> {
+  const target = remote ?? collector;
+  if (target === undefined) return;
+  const api = createClient({ ...target, fetch: nodeFetch });
+  const page = await api.call('GET /api/sessions', { limit: 50 }).catch(() => undefined);
+  if (page === undefined) return;
+
+  const skewMs = Math.abs(page.now - Date.now());
+  const aheadMs = Math.max(0, ...page.sessions.map(({ clockAheadMs }) => clockAheadMs));
+  const remedy = 'Turn on automatic time on each machine that runs agents or the collector.';
+  if (skewMs > MAX_CLOCK_SKEW_MS) {
+    yield warning(`this machine and the collector differ by ${formatDuration(skewMs)}`, remedy);
+  } else if (aheadMs > MAX_CLOCK_SKEW_MS) {
+    yield warning(`an Event was timestamped ${formatDuration(aheadMs)} in the future`, remedy);
+  } else yield ok('the clock agrees with the collector and the latest Events');
+}

@@ -1,0 +1,79 @@
+import type { Principal } from '@aepkit/access';
+import type { AepEvent } from '@aepkit/envelope';
+import type { HistoryReader, StoredRow } from '@aepkit/history';
+import { findInput, findResult, joinOutput, viewCall, viewTurn } from '@aepkit/model/activity';
+import { type CallDetails, ROUTES } from '@aepkit/model/api';
+import type { AddRoute } from '@aepkit/model/api/server';
+
+import { findEvent, findSummary, statusOf, unknownCall, viewEvent, viewRequest } from './views.js';
+
+export function rowRoutes(api: AddRoute, history: HistoryReader): void {
+  tableRoutes(api, history);
+  callRoute(api, history);
+}
+
+function tableRoutes(api: AddRoute, history: HistoryReader): void {
+  api(ROUTES['GET /api/sessions/{sessionId}/turns'], async (input) => {
+    const { sessionId, turn, ...page } = input;
+    const status = statusOf(await findSummary(history, sessionId));
+
+    // `turns` has no `turn` column, and the row after `turn - 1` may be a later turn.
+    const range = turn === undefined ? page : { after: turn - 1, limit: 1 };
+    const rows = await history.rows('turns', { sessionId, ...range });
+    const turns = rows.filter(({ number }) => turn === undefined || number === turn);
+    return { rows: turns.map((row) => viewTurn(row, status)) };
+  });
+
+  api(ROUTES['GET /api/sessions/{sessionId}/calls'], async (parameters) => {
+    const { sessionId, outcome, ...page } = parameters;
+    const query = { ...page, sessionId, outcomes: outcome };
+    const status = statusOf(await findSummary(history, sessionId));
+    const rows = await history.rows('calls', query);
+    return { rows: rows.map((row) => viewCall(row, status)) };
+  });
+
+  api(ROUTES['GET /api/sessions/{sessionId}/requests'], async (query) => {
+    const rows = await history.rows('requests', query);
+    return { rows: rows.map(viewRequest) };
+  });
+}
+
+function callRoute(api: AddRoute, history: HistoryReader): void {
+  api(ROUTES['GET /api/sessions/{sessionId}/calls/{call}'], async (parameters, caller) => {
+    const { sessionId, call: number } = parameters;
+    const [call] = await history.rows('calls', { sessionId, after: number - 1, limit: 1 });
+    if (call?.number !== number) throw unknownCall();
+
+    const { end, input, result } = await readCallEvents(history, call, caller);
+
+    const missing: ('input' | 'output')[] = [];
+    if (input === null) missing.push('input');
+    if (result === undefined && end?.type === 'tool.completed') missing.push('output');
+    return {
+      call: viewCall(call, statusOf(await findSummary(history, sessionId))),
+      input,
+      error: end?.data?.error ?? null,
+      output: result === undefined ? null : cutOutput(result, parameters.count),
+      missing,
+    };
+  });
+}
+
+/** Returns the Events of a call with its input and result, as the caller may see them. */
+async function readCallEvents(history: HistoryReader, call: StoredRow<'calls'>, caller: Principal) {
+  const read = async (id: string | null): Promise<AepEvent | undefined> => {
+    const stored = id === null ? undefined : await findEvent(history, call.sessionId, id);
+    return stored && viewEvent(stored, caller).event;
+  };
+  const [start, end] = await Promise.all([read(call.startEvent), read(call.endEvent)]);
+  const parts = await Promise.all((JSON.parse(call.outputEvents ?? '[]') as string[]).map(read));
+  const result = joinOutput(parts.map((part) => part?.data)) ?? findResult(end?.data);
+  return { end, input: findInput(start?.data) ?? null, result };
+}
+
+function cutOutput(result: unknown, maxChars: number): CallDetails['output'] {
+  const output = typeof result === 'string' ? result : JSON.stringify(result);
+  const cutsCharacter = (output.codePointAt(maxChars - 1) ?? 0) > 0xffff;
+  const end = cutsCharacter ? maxChars - 1 : maxChars;
+  return { text: output.slice(0, end), isCut: end < output.length };
+}

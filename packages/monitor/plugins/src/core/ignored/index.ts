@@ -1,0 +1,43 @@
+import { formatDuration } from '@aepkit/model/activity';
+import { ROUTES } from '@aepkit/model/api';
+import { createClient, ignoreNotFound } from '@aepkit/model/api/client';
+import { nodeFetch } from '@aepkit/model/api/node';
+import { definePlugin } from '@aepkit/plugin';
+import { type DoctorContext, type Finding, ok, warning } from '@aepkit/plugin/doctor';
+import { formatCount } from '@aepkit/utils';
+
+import { API } from '../api/index.js';
+
+/** Serves what the collector has ignored or rejected at `GET /api/ignored`, and to `aep doctor`. */
+export const ignoredPlugin = definePlugin({
+  name: 'ignored',
+  needs: { api: API },
+  doctor: (_values, context) => checkIgnored(context),
+  setup(host, _values, { api }) {
+    api(ROUTES['GET /api/ignored'], () => ({
+      ignored: host.ignored
+        .list()
+        .map(({ origin = null, example = null, remedy = null, ...rest }) => ({
+          ...rest,
+          origin,
+          example,
+          remedy,
+        })),
+    }));
+  },
+});
+
+async function* checkIgnored({ collector }: DoctorContext): AsyncGenerator<Finding> {
+  if (collector === undefined) return;
+  const api = createClient({ ...collector, fetch: nodeFetch });
+  const response = await api.call('GET /api/ignored').catch(ignoreNotFound);
+  if (response === undefined) return;
+  if (response.ignored.length === 0) yield ok('no input was ignored or rejected recently');
+
+  for (const { sender, origin, unit, count, reason, example, remedy, at } of response.ignored) {
+    const from = origin === null ? sender : `${origin} (${sender})`;
+    const latest = [example, `${formatDuration(Date.now() - at)} ago`].filter(Boolean).join(', ');
+    const text = `${formatCount(count, unit)} from ${from} ${reason}. Latest: ${latest}`;
+    yield remedy === null ? ok(text) : warning(text, remedy);
+  }
+}

@@ -1,0 +1,146 @@
+import { integer } from '@aepkit/config';
+import type { Deleted } from '@aepkit/history';
+import { HISTORY } from '@aepkit/history/storage';
+import { ROUTES } from '@aepkit/model/api';
+import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
+import { serial } from '@aepkit/utils';
+
+import { API } from '../api/index.js';
+import { DAY_MS } from '../history/days.js';
+import { forgetDeleted } from '../history/deletion-routes.js';
+import { readClock, readLastUse } from './clock.js';
+
+const MB = 1024 ** 2;
+const INTERVAL_MS = 3_600_000;
+const NOTICE_ID = 'clock-jumped';
+
+/** Lets a plugin protect Events that it has not sent yet. */
+export interface Retention {
+  /** Protects sessions with Events after the offset that `readOffset` returns. Call in `setup`. */
+  keepAfter(readOffset: () => Promise<number>): void;
+}
+
+export const RETENTION = defineService<Retention>('@aepkit/monitor/retention');
+
+/** Prunes old, unpinned sessions every hour, or on demand with `POST /api/prune`. */
+export const retentionPlugin = definePlugin({
+  name: 'retention',
+  settings: {
+    'keep-days': integer({
+      default: 0,
+      max: 36_500,
+      unit: 'days',
+      live: true,
+      editable: true,
+      help: 'Deletes a session this long after its last Event arrived. 0 means no limit. Pinned sessions are always kept.',
+    }),
+    'keep-mb': integer({
+      default: 0,
+      unit: 'MB',
+      live: true,
+      editable: true,
+      help: 'Deletes the oldest sessions from the largest sender when the history exceeds this size. 0 means no limit. Pinned sessions are always kept.',
+    }),
+  },
+  needs: { api: API, history: HISTORY },
+  provides: [RETENTION],
+  async setup(host, values, { api, history }) {
+    const { log, notices, state } = host;
+    let { 'keep-days': days, 'keep-mb': megabytes } = values;
+    const hasLimit = (): boolean => days !== 0 || megabytes !== 0;
+    const offsetReaders: (() => Promise<number>)[] = [];
+    let timer: NodeJS.Timeout | undefined;
+
+    const lastUse = await readLastUse(history);
+    const inOrder = serial();
+
+    /** Returns the expiry cutoff, or undefined if there is no age limit. */
+    async function computeCutoff({ isConfirmed = false } = {}): Promise<number | undefined> {
+      const keepMs = days === 0 ? Infinity : days * DAY_MS;
+      const { now, trusted, hasJumped } = await readClock(history, {
+        keepMs,
+        lastUse,
+        isConfirmed,
+      });
+      if (now - trusted <= keepMs) await notices.remove(NOTICE_ID);
+      else if (hasJumped) {
+        await notices.add({
+          id: NOTICE_ID,
+          text: `The date has jumped from ${toDate(trusted)} to ${toDate(now)}, so aepkit is holding off on deleting old sessions.`,
+          remedy:
+            'If the date is right and you want to delete them now, run: aep history prune --trust-clock',
+        });
+      }
+      return days === 0 ? undefined : trusted - keepMs;
+    }
+
+    async function prune({ isConfirmed = false } = {}): Promise<Deleted> {
+      // A full disk keeps the clock from being saved, but that's when `keep-mb` is needed most.
+      const before = await inOrder(() => computeCutoff({ isConfirmed })).catch((error: unknown) => {
+        if (megabytes === 0) throw error;
+        return undefined;
+      });
+      const offsets = await Promise.all(offsetReaders.map((read) => read()));
+      const deleted = await history.prune({
+        keepAfter: offsets.length === 0 ? undefined : Math.min(...offsets),
+        before,
+        maxBytes: megabytes === 0 ? undefined : megabytes * MB,
+      });
+      if (deleted.events > 0) {
+        log.info({ ...deleted }, 'deleted old sessions under the retention settings');
+        await forgetDeleted(history, state);
+      }
+      return deleted;
+    }
+
+    /** The clock is read even without a limit, since one can be set at any time. */
+    function tick(): void {
+      const task = hasLimit() ? prune() : inOrder(() => computeCutoff());
+      task.catch((error: unknown) => log.warn({ err: error }, 'old sessions cannot be deleted'));
+    }
+
+    function restartTimer(): void {
+      clearInterval(timer);
+      timer = setInterval(tick, INTERVAL_MS).unref();
+    }
+
+    host.provide(RETENTION, {
+      keepAfter(readOffset) {
+        offsetReaders.push(readOffset);
+      },
+    });
+    api(ROUTES['GET /api/storage'], async () => {
+      const { databaseBytes, walBytes, sessions, events } = await history.stats();
+      return { bytes: databaseBytes + walBytes, sessions, events };
+    });
+    api(ROUTES['POST /api/prune'], async ({ trustClock }) => {
+      if (hasLimit()) return await prune({ isConfirmed: trustClock === true });
+      throw new RouteError(409, 'no-limit', 'no limit is set. Set `keep-days` or `keep-mb`');
+    });
+
+    return {
+      // Wait for `ready`, so that a failed startup never deletes anything.
+      ready() {
+        tick();
+        // Catch up after a restore, or a crash right after a deletion.
+        inOrder(() => forgetDeleted(history, state)).catch((error: unknown) => {
+          log.warn({ err: error }, 'cannot remove deleted sessions from the state of plugins');
+        });
+        restartTimer();
+      },
+      // A new limit deletes nothing for an hour, which leaves time to fix a typo.
+      reload(newValues) {
+        ({ 'keep-days': days, 'keep-mb': megabytes } = newValues);
+        restartTimer();
+      },
+      async stop() {
+        clearInterval(timer);
+        await inOrder(() => undefined);
+      },
+    };
+  },
+});
+
+function toDate(time: number): string {
+  return new Date(time).toISOString().slice(0, 10);
+}

@@ -1,0 +1,117 @@
+// A local program posts the real text of a redacted request separately from its Event. The preview
+// is kept while that HTTP request stays open, and the program only accepts Allow during that time.
+import { addAbortListener } from 'node:events';
+
+import { emitsAs, LOCAL_PROGRAMS, senderOf } from '@aepkit/access';
+import { parsePayload } from '@aepkit/adapters/kit';
+import { bodyReader } from '@aepkit/binding-http';
+import { checkAnswer, RESPOND } from '@aepkit/client/control';
+import {
+  digestPreview,
+  MAX_PREVIEW_BYTES,
+  PREVIEW_DIGEST,
+  PREVIEW_PATH,
+} from '@aepkit/emitter/agent-key';
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import type { History } from '@aepkit/history';
+import { HubError, type Ingress } from '@aepkit/hub';
+import type { Preview } from '@aepkit/model/preview';
+import { type Host, RouteError } from '@aepkit/plugin';
+import { needsWholeText } from '@aepkit/taxonomy';
+import { ignoreErrors, isObject, own } from '@aepkit/utils';
+
+import { checkAllow } from './allow-rights.js';
+import type { PreviewSource } from './previews.js';
+
+const MAX_HELD_REQUESTS = 64;
+
+interface PreviewEntry {
+  readonly request: AepEvent;
+  readonly preview: Preview;
+  readonly release: () => void;
+}
+
+/** Adds the route that receives previews from local programs. `close` drops them all. */
+export function serveProgramPreviews(
+  host: Pick<Host, 'route' | 'hub'>,
+  history: Pick<History, 'event' | 'findSender'>,
+): PreviewSource & { close(): void } {
+  const bodies = bodyReader({ maxBodyBytes: MAX_PREVIEW_BYTES });
+  /** By {@link requestKey}. */
+  const entries = new Map<string, PreviewEntry>();
+
+  /** Returns a response that stays open, and keeps the preview until either side closes it. */
+  function hold(request: AepEvent, preview: Preview, signal: AbortSignal): Response {
+    const key = requestKey(request);
+    if (!entries.has(key) && entries.size >= MAX_HELD_REQUESTS) {
+      throw new RouteError(503, 'overloaded', 'too many requests are waiting. Answer some first');
+    }
+    const { promise: result, resolve } = Promise.withResolvers<undefined>();
+    const release = (): void => resolve(undefined);
+    const entry = { request, preview, release };
+    entries.get(key)?.release();
+    entries.set(key, entry);
+    addAbortListener(signal, release);
+    void result.then(() => {
+      if (entries.get(key) === entry) entries.delete(key);
+    });
+
+    const body = new ReadableStream<Uint8Array>({
+      start: (controller) => controller.enqueue(Buffer.from('\n')),
+      pull: (controller) => result.then(() => ignoreErrors(() => controller.close())),
+    });
+    return new Response(body, { headers: { 'content-type': 'text/event-stream' } });
+  }
+
+  host.route(PREVIEW_PATH, ['POST'], 'emit', async (c, caller) => {
+    const { source = '', id = '' } = c.req.query();
+    const request = (await history.event(source, id))?.event;
+    const isOwn =
+      emitsAs(caller) === LOCAL_PROGRAMS &&
+      history.findSender?.(request?.session ?? '') === LOCAL_PROGRAMS;
+    if (request?.type !== 'attention.requested' || !isOwn) {
+      throw new RouteError(404, 'unknown-request', 'no local program has made this request');
+    }
+    const fullRequest = await bodies.take(c, senderOf(caller), (bytes) => {
+      // Any agent can read the agent key, and could post harmless text for someone else's request.
+      if (digestPreview(bytes) !== own(request.data, PREVIEW_DIGEST)) return undefined;
+      const body = ignoreErrors(() => parsePayload(bytes));
+      return own(body, 'request');
+    });
+    if (!isObject(fullRequest)) {
+      throw new RouteError(400, 'invalid-body', "this isn't the text that the request announced");
+    }
+    return hold(request, { blocks: [], request: fullRequest }, c.req.raw.signal);
+  });
+
+  /** The program can't tell who has answered, or whether they have seen the preview. */
+  function checkCommand({ event }: WireEvent, { principal, via }: Ingress): void {
+    if (event.type !== RESPOND || via !== 'connection') return;
+    const { request } = entries.get(requestKey({ ...event, id: event.subject ?? '' })) ?? {};
+    if (request === undefined) return;
+    const checked = checkAnswer(request, event.data?.answer);
+    if (checked.type === 'invalid' || !needsWholeText(request.data, checked.answer.option)) return;
+    const detail = checkAllow(request, principal);
+    if (detail === undefined) return;
+    const refusal = { type: 'refused', code: 'unauthorized', detail } as const;
+    throw new HubError('command-refused', detail, { index: 0, refusal });
+  }
+  host.hub.addPolicy({
+    check: (events, from) => events.forEach((wire) => checkCommand(wire, from)),
+  });
+
+  return {
+    findPreview(session, id) {
+      const preview = entries.get(requestKey({ session, id }))?.preview;
+      return preview && { preview, sender: LOCAL_PROGRAMS, senderOf };
+    },
+    close() {
+      for (const { release } of entries.values()) release();
+    },
+  };
+}
+
+/** The id alone isn't unique, because any sender can reuse it in a session of its own. */
+function requestKey({ session = '', id }: Pick<AepEvent, 'session' | 'id'>): string {
+  return JSON.stringify([session, id]);
+}

@@ -1,0 +1,63 @@
+// Long polls from hook commands, which wait at a pause point or for a message.
+import type { ServerResponse } from 'node:http';
+
+import type { Principal } from '@aepkit/access';
+import { MAX_PAUSE_S } from '@aepkit/adapters/kit';
+import { TICKET_TYPE } from '@aepkit/agents/hook-client/protocol';
+import { json, RouteError } from '@aepkit/plugin';
+import type { Context } from 'hono';
+
+import { parseTicket } from '../session/pause-points.js';
+import type { Sessions } from '../session/sessions.js';
+
+/** How long the hook command is able to wait, in milliseconds. */
+export const WAIT_HEADER = 'aep-hold';
+/** The body is only a ticket or a session id. */
+const MAX_BODY_BYTES = 4096;
+
+/** A request whose media type is `TICKET_TYPE` or `LISTEN_TYPE`. */
+export interface WaitRequest {
+  readonly c: Context;
+  readonly principal: Principal;
+  readonly agent: string;
+  readonly type: string;
+}
+
+/** Sends an interim response (RFC 9110 §15.2), without which the hook command won't wait. */
+export function writeProcessing(c: Context): void {
+  (c.env as { readonly outgoing?: ServerResponse }).outgoing?.writeProcessing();
+}
+
+/**
+ * Waits, and then responds with a verdict or a message.
+ * @throws {@link RouteError} `not-proven` or `invalid-payload`
+ */
+export async function respondAfterWait(
+  { c, principal, agent, type }: WaitRequest,
+  sessions: Pick<Sessions, 'get' | 'open'>,
+): Promise<Response> {
+  // Anyone else could intercept a prompt, or end a pause.
+  if (principal.isHook !== true) {
+    throw new RouteError(403, 'not-proven', "only the owner's hook commands can wait here");
+  }
+  const detail = 'the body must be a ticket or a session id';
+  const invalid = new RouteError(400, 'invalid-payload', detail, { connection: 'close' });
+  if (!(Number(c.req.header('content-length')) <= MAX_BODY_BYTES)) throw invalid;
+  const body = await c.req.text();
+  const { signal } = c.req.raw;
+
+  if (type !== TICKET_TYPE) {
+    writeProcessing(c);
+    const { plugin } = sessions.open({ agent, session: body }, { isOwn: true });
+    return json({ message: await plugin.poll(signal) }, 200);
+  }
+  const pausePoint = parseTicket(body);
+  if (pausePoint === undefined) throw invalid;
+  writeProcessing(c);
+  const requestedMs = Math.max(0, Number(c.req.header(WAIT_HEADER)) || 0);
+  const waitMs = Math.min(requestedMs, 1000 * MAX_PAUSE_S);
+  const response = await sessions
+    .get(pausePoint)
+    ?.pausePoints?.arrive({ ...pausePoint, waitMs, signal });
+  return json(response ?? { verdict: 'go' }, 200);
+}

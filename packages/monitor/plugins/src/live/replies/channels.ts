@@ -1,0 +1,104 @@
+// Picks the channel that delivers a reply to an agent, from those that its adapter declares.
+import type { Replies, TerminalInput } from '@aepkit/adapters/kit';
+import { type Agent, isPlainId } from '@aepkit/agents';
+import { type ProgramError, runProgram } from '@aepkit/agents/installation/programs';
+import type { Log } from '@aepkit/plugin';
+
+import { findServer } from '../session/agent-server.js';
+import type { LiveSession } from '../session/live-session.js';
+import type { SessionName } from '../shared/session-name.js';
+import type { ObstacleCode } from './obstacles.js';
+import type { Typist } from './typing.js';
+
+const MAX_COMMAND_MS = 20_000;
+
+export interface Channel {
+  /** Whether the agent takes a few seconds to notice a reply. */
+  readonly isSlow?: boolean;
+  /** Matches a reply that would be a command on this channel. */
+  readonly commands?: RegExp;
+  /** Returns false if the text definitely didn't arrive, and rejects if that's unclear. */
+  readonly send: (text: string) => Promise<boolean>;
+}
+
+export interface Recipient {
+  readonly name: SessionName;
+  readonly agent?: Agent | undefined;
+  readonly replies: Replies;
+  /** Whether a turn is open. If so, the reply is queued and the input line doesn't matter yet. */
+  readonly isWorking: boolean;
+  /** Whether its latest turn was cancelled. */
+  readonly isInterrupted: boolean;
+}
+
+export interface ChannelDeps {
+  readonly session: Pick<LiveSession, 'running' | 'plugin' | 'tracker'>;
+  readonly typist: Typist;
+  readonly log: Log;
+}
+
+/** Returns the best channel, or the reason why there is none. Never rejects. */
+export async function findChannel(
+  deps: ChannelDeps,
+  recipient: Recipient,
+): Promise<Channel | ObstacleCode> {
+  const { name, replies } = recipient;
+  const { plugin, command, terminal } = replies;
+  if (deps.session.running === undefined && !deps.session.plugin.isListening()) return 'elsewhere';
+  // Until the agent reports a reopened session, it can only be reached through its terminal.
+  if (deps.session.running?.isReopened === true) {
+    return await throughTerminal(deps, recipient, recipient.agent?.startup?.input);
+  }
+  if (plugin === true && deps.session.plugin.isListening()) {
+    return { send: (text) => deps.session.plugin.send({ type: 'prompt', text }) };
+  }
+  if (command !== undefined && isPlainId(name.session)) {
+    if (replies.stallsAfterStop === true && recipient.isInterrupted) {
+      return await findChannelAfterStop(deps, recipient);
+    }
+    const send: Channel['send'] = (text) => runCommand(command(name.session, text), deps.log);
+    return { isSlow: true, send };
+  }
+  return await throughTerminal(deps, recipient, terminal);
+}
+
+async function findChannelAfterStop(
+  deps: ChannelDeps,
+  recipient: Recipient,
+): Promise<Channel | ObstacleCode> {
+  const { agent, name } = recipient;
+  const startTurn = agent?.steering?.server?.startTurn;
+  const account = deps.session.tracker?.transcript?.account;
+  const useServer = agent && (await findServer(agent, name.session, account));
+  if (startTurn !== undefined && useServer !== undefined) {
+    const send: Channel['send'] = (text) =>
+      useServer((call) => startTurn(call, name.session, text));
+    return { send };
+  }
+  const channel = await throughTerminal(deps, recipient, agent?.startup?.input);
+  return channel === 'no-way' ? 'interrupted' : channel;
+}
+
+async function throughTerminal(
+  deps: ChannelDeps,
+  recipient: Recipient,
+  terminal: TerminalInput | undefined,
+): Promise<Channel | ObstacleCode> {
+  if (terminal === undefined) return 'no-way';
+  const send: Channel['send'] = (text) => deps.typist.type(text, terminal);
+  const obstacle = await deps.typist.findObstacle(terminal, recipient);
+  return obstacle ?? { commands: terminal.commands, send };
+}
+
+async function runCommand([program, ...args]: readonly [string, ...string[]], log: Log) {
+  try {
+    await runProgram(program, args, { timeoutMs: MAX_COMMAND_MS });
+    return true;
+  } catch (error) {
+    const { code, message } = error as ProgramError;
+    // The agent may already have the reply.
+    if (code === 'timeout' || code === 'killed') throw error;
+    log.warn({ program, code, reason: message }, 'the reply command failed');
+    return false;
+  }
+}

@@ -1,0 +1,243 @@
+import {
+  type HookAdapter,
+  type HookRecord,
+  type Observation,
+  promptEvent,
+  type Signal,
+  type TranscriptFormat,
+} from '@aepkit/adapters/kit';
+import type { Observer } from '@aepkit/agents/observe';
+import { isFromEarlierBoot, isRunning, parseProcess, processScope } from '@aepkit/agents/process';
+import { QUIET_AFTER_MS } from '@aepkit/model/activity';
+import { BoundedMap, ownString } from '@aepkit/utils';
+
+import { LiveCheckout } from './live-checkout.js';
+import { LiveTranscript } from './live-transcript.js';
+import type { SavedSession } from './saved-sessions.js';
+import type { LiveSessionInfo } from './services.js';
+
+/** Agents write some transcript lines up to this long after the hook call. */
+const LATE_LINES_MS = 3000;
+/** A transcript that's still missing this long after the first prompt may never appear. */
+const FIRST_LINES_MS = 5000;
+/** On a rewind, the new transcript appears within this time of the session's end. */
+const REWIND_MS = 1000;
+/** No wrapper around a session start hook lives this long. */
+const MAX_HOOK_MS = 10_000;
+
+const MAX_COMMAND_DIGESTS = 500;
+
+/** How an agent's sessions are observed. */
+export interface AgentSources {
+  readonly observer: Observer;
+  readonly format: TranscriptFormat | undefined;
+  /** Returns the adapter that takes the agent's hook calls. A reload replaces it. */
+  readonly findAdapter: () => HookAdapter | undefined;
+}
+
+export function hasEvent({ events }: HookRecord, ...types: string[]): boolean {
+  return events.some(({ type }) => types.includes(type));
+}
+
+/** Returns whether a call starts a session or run, which is when the process can change. */
+export function isStart(record: HookRecord): boolean {
+  return hasEvent(record, 'session.started', 'run.started');
+}
+
+/** Follows the agent of one session through its process, its status file and its transcript. */
+export class Tracker implements LiveSessionInfo {
+  readonly saved: SavedSession;
+  readonly transcript: LiveTranscript | undefined;
+  readonly checkout = new LiveCheckout();
+  /** The signals that have worked in this session. */
+  readonly signals = new Set<Signal>();
+  /** The session's title, as last stored. */
+  name: string | undefined;
+  /** Whether the last poll failed, so that the error is logged once rather than twice a second. */
+  isFailing = false;
+  /** The poll in flight. */
+  polling: Promise<void> | undefined;
+  readonly #sources: AgentSources;
+  /** By call id. These never appear in an Event. */
+  readonly #commandDigests = new BoundedMap<string>(MAX_COMMAND_DIGESTS);
+  /** This and the other times are in milliseconds since 1970. */
+  #calledAt = Date.now();
+  #firstRunAt: number | undefined;
+  #seenAliveAt = 0;
+  #seenBusyAt = 0;
+  #unknownSince: number | undefined;
+  /** If the process is still alive at this time, it's the agent itself. */
+  #trustedAt = Infinity;
+  #endedAt: number | undefined;
+  #isReplaced = false;
+  /** The last `#endedAt` that was checked for a rewind, which is expensive. */
+  #checkedEnd: number | undefined;
+
+  /** @param readUntil see {@link LiveTranscript} */
+  constructor(saved: SavedSession, sources: AgentSources, readUntil: number) {
+    const { format } = sources;
+    this.saved = saved;
+    this.#sources = sources;
+    this.transcript =
+      format === undefined ? undefined : new LiveTranscript(saved.agent, format, readUntil);
+  }
+
+  get process(): string | undefined {
+    return this.saved.process;
+  }
+
+  get isReopened(): boolean {
+    return this.saved.isReopened === true;
+  }
+
+  get allowsNumbers(): boolean {
+    return this.saved.levels.ceiling !== 'none';
+  }
+
+  /** An ended session is tracked a little longer, to pick up its last lines. */
+  get hasEnded(): boolean {
+    return this.#endedAt !== undefined;
+  }
+
+  /** Whether a later collector could observe the session. */
+  get hasSource(): boolean {
+    return this.saved.process !== undefined || this.transcript?.isOpen === true;
+  }
+
+  /** Whether the agent may still write lines for its latest hook call, or for other work. */
+  get expectsLines(): boolean {
+    return Date.now() - Math.max(this.#calledAt, this.#seenBusyAt) < LATE_LINES_MS;
+  }
+
+  /** Whether there is nothing more to learn before the next hook call. */
+  get isOver(): boolean {
+    if (this.#endedAt !== undefined) return Date.now() - this.#endedAt > LATE_LINES_MS;
+    return !this.saved.isAgentProcess && Date.now() - this.#calledAt > QUIET_AFTER_MS;
+  }
+
+  findCommandDigest(callId: string): string | undefined {
+    return this.#commandDigests.get(callId);
+  }
+
+  lowerPrompt(text: string): string | undefined {
+    const { session, levels } = this.saved;
+    const payload = { session_id: session, hook_event_name: 'Prompt' };
+    const options = { ...levels, events: [promptEvent(text)] };
+    return ownString(this.#sources.findAdapter()?.read(payload, options).events[0]?.data, 'prompt');
+  }
+
+  /** Returns whether the agent is gone, or has stopped publishing its status. */
+  mayBeExiting({ state }: Observation): boolean {
+    return state === 'gone' || (state === 'unknown' && this.signals.has('status'));
+  }
+
+  hookCalled(record: HookRecord): void {
+    const { saved } = this;
+    const { ceiling, ceilings, events } = record;
+    this.#calledAt = Date.now();
+    this.checkout.hookCalled();
+    saved.levels = { ceiling, ceilings };
+    saved.run = record.run ?? saved.run;
+    for (const { tool: { call, command } = {} } of events) {
+      if (call !== undefined && command !== undefined) this.#commandDigests.set(call, command);
+    }
+    if (isStart(record)) {
+      this.#endedAt = undefined;
+      this.#isReplaced = false;
+      saved.isReopened = undefined;
+    }
+    if (hasEvent(record, 'run.started')) this.#firstRunAt ??= Date.now();
+    if (hasEvent(record, 'session.ended')) this.end();
+    if (isStart(record) || !saved.isAgentProcess) this.#adoptProcess(record);
+  }
+
+  /** Returns whether the transcript will show which turn picks up a prompt queued now. */
+  readsQueue(observe: () => Observation): boolean {
+    if (this.transcript?.showsQueue !== true) return false;
+    if (this.transcript.isOpen) return true;
+    // If we can read the agent's status, we'll also find its transcript once it's created.
+    const isStarting = Date.now() - (this.#firstRunAt ?? 0) < FIRST_LINES_MS;
+    return isStarting && observe().state !== 'unknown';
+  }
+
+  end(): void {
+    this.#endedAt ??= Date.now();
+  }
+
+  /** Resumes tracking if the session was rewound rather than ended, and returns whether it was. */
+  async resumeIfRewound(): Promise<boolean> {
+    const { saved } = this;
+    const endedAt = this.#endedAt;
+    if (endedAt === undefined || endedAt === this.#checkedEnd) return false;
+    if (Date.now() - endedAt < REWIND_MS) return false;
+    this.#checkedEnd = endedAt;
+    if (this.#isReplaced || saved.process === undefined || isRunning(saved.process) !== true) {
+      return false;
+    }
+
+    const path = await this.transcript?.findRewound(saved.session, endedAt - REWIND_MS);
+    // A hook call may have resumed the session in the meantime.
+    if (path === undefined || this.#endedAt !== endedAt) return false;
+    saved.transcript = path;
+    this.#endedAt = undefined;
+    this.#calledAt = Date.now();
+    return true;
+  }
+
+  /** Call this when the process has left this session for a new one. */
+  replace(): void {
+    this.#isReplaced = true;
+    this.#seenAliveAt = Date.now();
+  }
+
+  /** Reads the agent's current state. Never throws. */
+  observe({ isAsking = false } = {}): Observation {
+    const { process, isAgentProcess } = this.saved;
+    const isAlive = process === undefined ? undefined : isRunning(process);
+    const isRebooted = process !== undefined && isFromEarlierBoot(process);
+    if (this.#isReplaced || (isAgentProcess && (isAlive === false || isRebooted))) {
+      return { state: 'gone', since: this.#seenAliveAt };
+    }
+    if (isAlive === true) this.#markAlive();
+    // Its transcript may still end in the middle of the turn in which it crashed.
+    if (this.isReopened) return { state: 'idle', since: this.#calledAt };
+    const pid = isAlive === true ? parseProcess(process ?? '').pid : undefined;
+    return this.#readStatus({ pid, isAsking });
+  }
+
+  #readStatus(query: { pid: number | undefined; isAsking: boolean }): Observation {
+    const { session } = this.saved;
+    const { turn, account } = this.transcript ?? {};
+    const observation = this.#sources.observer({ ...query, session, turn, account });
+    if (observation.state === 'busy') this.#seenBusyAt = Date.now();
+    if (observation.state !== 'unknown') {
+      this.#unknownSince = undefined;
+      this.signals.add('status');
+      return observation;
+    }
+    // Report how long the state has been unknown, since a half-written file is only a blip.
+    this.#unknownSince = Math.min(this.#unknownSince ?? Infinity, Date.now());
+    return { ...observation, since: this.#unknownSince };
+  }
+
+  #markAlive(): void {
+    this.#seenAliveAt = Date.now();
+    this.signals.add('process');
+    if (this.#seenAliveAt > this.#trustedAt) this.saved.isAgentProcess = true;
+  }
+
+  /**
+   * A wrapper between the agent and its hook exits after every call, which must not end the
+   * session. A process is therefore only trusted if two calls name it, or if it outlives the first
+   * call.
+   */
+  #adoptProcess(record: HookRecord): void {
+    const { saved } = this;
+    const isLocal = parseProcess(record.process ?? '').scope === processScope();
+    const process = isLocal ? record.process : undefined;
+    saved.isAgentProcess = process !== undefined && process === saved.process;
+    saved.process = process;
+    const isFirst = hasEvent(record, 'session.started');
+    this.#trustedAt = isFirst ? Date.now() + MAX_HOOK_MS : Infinity;
+  }
+}

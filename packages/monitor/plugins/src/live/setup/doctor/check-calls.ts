@@ -1,0 +1,31 @@
+import { findSpools, readSpoolStats } from '@aepkit/agents/hook-client';
+import { lostCalls } from '@aepkit/agents/lost-calls';
+import { dataFolder, hookFolder } from '@aepkit/config/folders';
+import { formatDuration } from '@aepkit/model/activity';
+import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
+import { formatCount } from '@aepkit/utils';
+
+/** Reports hook calls that are still spooled, or were lost. */
+export async function* checkCalls(dataPath = dataFolder()): AsyncGenerator<Finding> {
+  const lost = lostCalls(hookFolder(dataPath));
+  const fillGaps =
+    "To fill the gaps from your agents' transcripts, run: aep history import --from all";
+  if (lost === undefined) yield ok('no hook calls were lost in the last week');
+  else {
+    const calls = formatCount(lost.count, 'hook call');
+    const age = formatDuration(Date.now() - lost.time);
+    yield warning(`lost ${calls}, most recently ${age} ago: ${lost.reason}`, fillGaps);
+  }
+  for (const { target, path } of await findSpools(dataPath)) {
+    const { lines, dropped } = await readSpoolStats(path);
+    const remedy =
+      target === 'collector'
+        ? "They'll be delivered once the collector is running."
+        : `Start the collector for ${target}, and run: aep collector flush --url URL. If that collector no longer exists, delete ${path}.`;
+    if (lines > 0) yield warning(`${path} has ${formatCount(lines, 'queued call')}`, remedy);
+    if (dropped > 0) {
+      const calls = formatCount(dropped, 'hook call');
+      yield warning(`lost ${calls}: ${path} or its disk was full`, fillGaps);
+    }
+  }
+}

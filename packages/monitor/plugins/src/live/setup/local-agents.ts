@@ -1,0 +1,61 @@
+import { hash } from 'node:crypto';
+import { readFile, rm } from 'node:fs/promises';
+
+import { createSecret, LOCAL_PROGRAMS, type Principal } from '@aepkit/access';
+import { localUrl } from '@aepkit/access/owner-token';
+import { type AgentKey, agentKeyFile, createProof, PROOF_PATH } from '@aepkit/emitter/agent-key';
+import { DATA_FOLDER } from '@aepkit/history/storage';
+import { definePlugin, json } from '@aepkit/plugin';
+import { makeFolder, replaceFile } from '@aepkit/utils/files';
+
+import { hookFolders } from '../shared/hook-folders.js';
+
+/** Whoever has the agent key. It can't write to the hooks' sessions or receive their decisions. */
+const LOCAL_AGENTS: Principal = Object.freeze({
+  name: LOCAL_PROGRAMS,
+  scopes: new Set(['emit'] as const),
+  authenticated: true,
+});
+
+/**
+ * Lets this user's programs send Events and make requests without a configured token, by writing
+ * the key that `createLocalEmitter` from `@aepkit/emitter/local` reads.
+ */
+export const localAgentsPlugin = definePlugin({
+  name: 'local-agents',
+  needs: { data: DATA_FOLDER },
+  setup(host, _values, { data }) {
+    const token = createSecret();
+    const digest = hash('sha256', token);
+    const files: string[] = [];
+
+    host.access.addTokens((input) => (hash('sha256', input) === digest ? LOCAL_AGENTS : undefined));
+    // Open to anyone, since a proof is no help in guessing 256 random bits.
+    host.route(PROOF_PATH, ['GET'], 'open', (c) => {
+      const proof = createProof(token, c.req.query('nonce') ?? '');
+      return json({ proof }, 200, { 'cache-control': 'no-store' });
+    });
+
+    return {
+      async start(url) {
+        const key: AgentKey = { url: localUrl(url), token };
+        for (const folder of hookFolders(data, url)) {
+          try {
+            makeFolder(folder);
+            await replaceFile(agentKeyFile(folder), `${JSON.stringify(key)}\n`);
+            files.push(agentKeyFile(folder));
+          } catch (error) {
+            host.log.warn({ err: error }, 'cannot write the agent key; programs will need a token');
+          }
+        }
+      },
+      async stop() {
+        for (const file of files) {
+          // In the default folder, another collector may have replaced it.
+          const text = await readFile(file, 'utf8').catch(() => '');
+          if (text.includes(token)) await rm(file, { force: true });
+        }
+      },
+    };
+  },
+});

@@ -1,0 +1,86 @@
+import { OWNER } from '@aepkit/access';
+import { findResume } from '@aepkit/agents';
+import type { SessionSummary } from '@aepkit/history';
+import { DATA_FOLDER, HISTORY } from '@aepkit/history/storage';
+import { ROUTES } from '@aepkit/model/api';
+import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
+
+import { API } from '../../core/index.js';
+import { LIVE_SESSIONS, type LiveSessions } from '../session/services.js';
+import type { SessionName } from '../shared/session-name.js';
+import { requireSummary } from '../shared/summaries.js';
+import { findPane } from './find-pane.js';
+import type { Pane, SessionPane } from './pane.js';
+import { findPrivateTerminal } from './private-terminal.js';
+
+export type { Pane, SessionPane, Snapshot } from './pane.js';
+
+/**
+ * Returns a live session's pane, if its agent is in the foreground there. That can change at any
+ * time, so call this right before you use the pane. Never rejects.
+ */
+export type FindTerminal = (name: SessionName) => Promise<SessionPane | undefined>;
+
+/** Finds a session's pane in tmux, Zellij or kitty. */
+export const FIND_TERMINAL = defineService<FindTerminal>('@aepkit/monitor/terminal');
+
+/**
+ * Provides {@link FIND_TERMINAL}, and adds the routes under `/api/sessions/{sessionId}/terminal`.
+ */
+export const terminalPlugin = definePlugin({
+  name: 'terminal',
+  needs: { api: API, history: HISTORY, live: LIVE_SESSIONS, data: DATA_FOLDER },
+  provides: [FIND_TERMINAL],
+  setup(host, _values, { api, history, live, data }) {
+    const findTerminal: FindTerminal = async (name) => {
+      const agentProcess = live.find(name)?.process;
+      const pane = agentProcess === undefined ? undefined : await findPane(agentProcess);
+      return pane && { ...pane, readState: () => readState(live, name) };
+    };
+    host.provide(FIND_TERMINAL, findTerminal);
+
+    const findOwnTerminal = async (summary: SessionSummary): Promise<Pane | undefined> => {
+      // Another sender could reuse one of the owner's session ids.
+      if (summary.sender !== OWNER) return undefined;
+      // If a background service runs the session, only our own record links it to a terminal.
+      // That's good enough for showing the terminal, but not for typing into it.
+      const privateTerminal = await findPrivateTerminal(data, summary);
+      if (privateTerminal === undefined) return await findTerminal(summary);
+      return { ...privateTerminal.pane, attachCommand: `aep resume ${summary.sessionId}` };
+    };
+
+    api(
+      ROUTES['GET /api/sessions/{sessionId}/terminal'],
+      async ({ sessionId }, caller) => {
+        const summary = await requireSummary(history, sessionId, caller);
+        // Only reveal the terminal, and spawn processes to find it, for callers who can use it.
+        const pane = caller.scopes.has('control') ? await findOwnTerminal(summary) : undefined;
+        const terminal = pane?.terminal ?? null;
+        const folder = summary.activity?.folder ?? null;
+        const { command = null, ...background } = (await findResume({ ...summary, folder })) ?? {};
+        return { terminal, resumeCommand: command, ...background };
+      },
+      { obeysSenders: true },
+    );
+
+    api(
+      ROUTES['POST /api/sessions/{sessionId}/terminal/focus'],
+      async ({ sessionId }, caller) => {
+        const pane = await findOwnTerminal(await requireSummary(history, sessionId, caller));
+        const shown = pane && (await pane.focus().catch(() => undefined));
+        if (pane === undefined || shown === undefined) {
+          const advice = "the agent isn't in tmux, Zellij or kitty now. Use the resume command";
+          throw new RouteError(409, 'no-terminal', advice);
+        }
+        return { shown, attachCommand: pane.attachCommand };
+      },
+      { obeysSenders: true },
+    );
+  },
+});
+
+function readState(live: LiveSessions, name: SessionName): ReturnType<SessionPane['readState']> {
+  const state = live.find(name)?.observe().state ?? 'gone';
+  if (state === 'unknown' || state === 'gone') return undefined;
+  return state === 'idle' ? state : 'active';
+}

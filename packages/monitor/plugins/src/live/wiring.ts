@@ -1,0 +1,128 @@
+// Builds the objects behind the hooks plugin in dependency order, and starts and stops them.
+import { AGENTS } from '@aepkit/agents';
+import { ARMED_FILE } from '@aepkit/agents/hook-client/protocol';
+import type { AddRoute } from '@aepkit/model/api/server';
+import { backgroundTimers, within } from '@aepkit/utils';
+
+import { Approvals } from './approvals/approvals.js';
+import { reopenIfAnswerIsLost } from './approvals/held-requests.js';
+import { previewRoute } from './approvals/previews.js';
+import { serveProgramPreviews } from './approvals/program-previews.js';
+import { ServerPrompts } from './approvals/server-prompts.js';
+import { HookServer } from './hooks/hook-server.js';
+import { HookRoute } from './hooks/route.js';
+import { HOOKS } from './ingest/hook-principal.js';
+import { createIngest, type Ingest, type IngestDeps } from './ingest/index.js';
+import { approvalTimes } from './ingest/setting-values.js';
+import type { HookValues } from './ingest/settings.js';
+import { lowerCommand } from './ingest/stored-commands.js';
+import { Reconciler } from './session/reconciler.js';
+import { Sessions } from './session/sessions.js';
+import { agentsRoute } from './setup/agents-route.js';
+import type { Program } from './setup/program.js';
+import { hookFolders, MarkerFile } from './shared/hook-folders.js';
+
+/** How long startup waits for sessions to recover. Slower ones finish in the background. */
+const RECOVERY_TIMEOUT_MS = 5000;
+
+interface WiringDeps extends IngestDeps {
+  readonly api: AddRoute;
+  readonly program: Program | undefined;
+}
+
+export async function wireHooks(deps: WiringDeps, values: HookValues) {
+  const { host, api, history, data, program } = deps;
+  const ingest = createIngest(deps, values);
+  const marker = new MarkerFile(ARMED_FILE);
+  const live = wireSessions(deps, ingest, marker);
+  const { sessions, reconciler } = live;
+  const { approvals, serverPrompts } = wireApprovals(deps, ingest, live);
+  const { limits } = host.backend;
+  const route = new HookRoute({ ...ingest, ...live, limits, approvals, serverPrompts });
+  const startCommand = program?.startCommand;
+  const server = new HookServer({ host, data, ingest, route, startCommand });
+  await reconciler.load();
+
+  host.hub.storeCommandsAs((command) => lowerCommand(command, ingest.adapters.config.options));
+  const programPreviews = serveProgramPreviews(host, history);
+  previewRoute(api, [approvals, programPreviews]);
+  agentsRoute(api, { data, ingest, reconciler });
+  server.addRoutes();
+
+  async function start(url: string): Promise<void> {
+    marker.folders = hookFolders(data, url);
+    marker.set(false);
+    server.watchSpools(url);
+    void reconciler.watch();
+    await server.listen(url);
+    await within(backgroundTimers, RECOVERY_TIMEOUT_MS, sessions.recover());
+  }
+
+  /** The steps that can fail come first, so that a failure leaves the old settings in effect. */
+  async function reload(newValues: HookValues): Promise<void> {
+    const config = ingest.adapters.loadConfig(newValues);
+    await server.writeSettings(config.values);
+    ingest.adapters.apply(config);
+    ingest.traces.reload();
+  }
+
+  async function stop(): Promise<void> {
+    programPreviews.close();
+    // The sockets close first, so that new hook calls go to the spool.
+    await Promise.all([server.close(), sessions.close(), reconciler.close()]);
+    await Promise.all([ingest.spools.close(), ingest.largeCalls.close()]);
+    await ingest.stats.close();
+  }
+
+  return { ingest, sessions, reconciler, server, start, reload, stop };
+}
+
+function wireSessions({ host, agents, history }: WiringDeps, ingest: Ingest, marker: MarkerFile) {
+  const { id: instance, hub, state, log } = host;
+  const { adapters, hookIngest, largeCalls, spools } = ingest;
+  const markArmed = (isArmed: boolean): void => marker.set(isArmed);
+  const sessions = new Sessions({ hub, hookIngest, history, instance, markArmed, log });
+  const reconciler = new Reconciler({
+    sessions,
+    agents,
+    adapters: adapters.byAgent,
+    hookIngest,
+    history,
+    state,
+    log,
+    createAdapter: (agent) => adapters.createForTranscript(agent),
+    readStep: (step, adapter, options) =>
+      largeCalls.readStep(step, { adapter, options, caller: HOOKS }),
+    flushSpools: () => spools.flush(),
+    checkRequests: (adapter, observation) => reopenIfAnswerIsLost(history, adapter, observation),
+  });
+  hookIngest.setObserver({
+    beforeCall: (record) => reconciler.beforeCall(record),
+    consultSources: (record) => reconciler.consultSources(record),
+    findClaimant: (agent) => sessions.targets.find(agent),
+    onStored: (record) => reconciler.hookCalled(record),
+    onEvents: (name, events) => sessions.get(name)?.onEvents(events),
+  });
+  return { sessions, reconciler };
+}
+
+function wireApprovals(
+  { host, agents, history }: WiringDeps,
+  { adapters, hookIngest }: Ingest,
+  { sessions, reconciler }: ReturnType<typeof wireSessions>,
+) {
+  const { id: instance, ignored, log } = host;
+  const times = approvalTimes(adapters.config.values.hold, [...AGENTS.keys()]);
+  const approvals = new Approvals({ sessions, hookIngest, history, times, instance, log });
+  const deps = {
+    agents,
+    adapters: adapters.byAgent,
+    approvals,
+    hookIngest,
+    reconciler,
+    ignored,
+    log,
+  };
+  const serverPrompts = sessions.addPart({ create: (session) => new ServerPrompts(session, deps) });
+  return { approvals, serverPrompts };
+}

@@ -1,0 +1,310 @@
+// Turns triggers (an open request, or the end of a turn) into messages on every channel.
+import { setMaxListeners } from 'node:events';
+
+import type { Redaction } from '@aepkit/endpoint/plugins';
+import type { History } from '@aepkit/history';
+import type { Log } from '@aepkit/plugin';
+import {
+  backgroundTimers,
+  delay,
+  errorMessage,
+  ownString,
+  systemTimers,
+  within,
+} from '@aepkit/utils';
+import { resolveBelow } from '@aepkit/utils/http';
+
+import type { Announcement, Decide, FindAlternative } from '../core/index.js';
+import { awaitConfirmation, createFailureMessage, sendDecision } from './button-decisions.js';
+import { Buttons } from './buttons.js';
+import { type Channel, SendError } from './channel.js';
+import { createChannels } from './channels.js';
+import { composeMessage, createMessage, type Message, type Option } from './message.js';
+import { offerAlternative } from './offer.js';
+import type { ButtonAction, SentLog } from './sent-log.js';
+import { isQuietTime, type NotifyValues } from './settings.js';
+import { isStillNeeded, toTriggerId, type Trigger, watchTriggers } from './triggers.js';
+
+const MINUTE_MS = 60_000;
+const MAX_PER_MINUTE = 20;
+/** Any further notifications are dropped. */
+const MAX_PENDING = 1000;
+/** The delay before each delivery attempt. */
+const ATTEMPT_DELAYS_MS = [0, 5000, 60_000];
+const CLOSE_TIMEOUT_MS = 2000;
+const STANDBY_POLL_MS = 2000;
+
+interface NotifierDeps {
+  readonly history: History;
+  readonly redaction: Redaction;
+  readonly decide: Decide;
+  readonly findAlternative: FindAlternative;
+  readonly sent: SentLog;
+  readonly log: Log;
+  /** Returns the channels that other plugins have added. */
+  readonly listPluginChannels: () => readonly Channel[];
+}
+
+interface TestResult {
+  readonly channel: string;
+  readonly device: string | undefined;
+  readonly error: string | null;
+}
+
+/** Sends notifications. It's replaced whenever the settings change. */
+export class Notifier {
+  readonly buttons: Buttons;
+  readonly #values: NotifyValues;
+  readonly #deps: NotifierDeps;
+  readonly #builtInChannels: readonly Channel[];
+  readonly #closing = new AbortController();
+  readonly #revision: number;
+  #isWatching = false;
+  readonly #pending = new Set<Promise<void>>();
+  #sentAt: readonly number[] = [];
+
+  constructor(values: NotifyValues, deps: NotifierDeps) {
+    const { signal } = this.#closing;
+    // Every pending notification listens to this signal.
+    setMaxListeners(Infinity, signal);
+    this.#values = values;
+    this.#deps = deps;
+    this.#builtInChannels = createChannels(values);
+    this.buttons = new Buttons(
+      values,
+      { ...deps, onPress: (action) => this.#handlePress(action) },
+      signal,
+    );
+    this.#revision = deps.history.revision();
+  }
+
+  /** Whether it's watching for triggers, which it only does if it started with a channel. */
+  get isWatching(): boolean {
+    return this.#isWatching;
+  }
+
+  get #channels(): readonly Channel[] {
+    return [...this.#builtInChannels, ...this.#deps.listPluginChannels()];
+  }
+
+  /**
+   * Starts notifying, including for changes since construction and requests that are still open.
+   */
+  start(): void {
+    const { signal } = this.#closing;
+    const values = this.#values;
+    const deps = this.#deps;
+    const onError = (error: unknown): void => this.#logError(error);
+    const onTrigger = (trigger: Trigger): void => {
+      if (!values['notify-on'].includes(trigger.reason) || this.#pending.size >= MAX_PENDING) {
+        return;
+      }
+      if (deps.sent.hasRequest(trigger.id)) return;
+      const pending: Promise<void> = this.#notify(trigger)
+        .catch(onError)
+        .finally(() => this.#pending.delete(pending));
+      this.#pending.add(pending);
+    };
+    if (this.#isWatching || this.#channels.length === 0) return;
+
+    this.#isWatching = true;
+    const askedSince = deps.sent.since;
+    watchTriggers(deps.history, { since: this.#revision, askedSince, signal, onTrigger, onError });
+    this.buttons.listen();
+    void deps.sent.save();
+  }
+
+  /**
+   * Sends a test message right away, even in quiet hours, and returns each channel's result.
+   *
+   * @param name if given, only channels with this name are tested
+   */
+  test(name?: string): Promise<TestResult[]> {
+    const channels = this.#channels.filter((each) => name === undefined || each.name === name);
+    return Promise.all(channels.map((channel) => this.#testChannel(channel)));
+  }
+
+  /** Sends an announcement right away, unless `notify-on` or quiet hours rule it out. */
+  announce(announcement: Announcement): void {
+    const values = this.#values;
+    if (!values['notify-on'].includes(announcement.reason)) return;
+    if (isQuietTime(values['notify-quiet'], new Date())) return;
+    const url = this.#linkTo('/');
+    const message = {
+      ...createMessage(announcement.reason, announcement.title, announcement.text),
+      ...announcement,
+      url,
+    };
+    for (const channel of this.#channels) void this.#deliver(channel, message);
+  }
+
+  /** Drops pending notifications and stops reading decisions. Never rejects. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    // Give them time to release their leases, so that a replica can take over at once.
+    await within(systemTimers, CLOSE_TIMEOUT_MS, Promise.all(this.#pending));
+  }
+
+  #linkTo(path: string): string | undefined {
+    const [publicUrl] = this.#values['public-url'];
+    return publicUrl === undefined ? undefined : resolveBelow(publicUrl, path);
+  }
+
+  #logError(error: unknown): void {
+    if (this.#closing.signal.aborted) return;
+    this.#deps.log.error({ err: error }, 'cannot prepare a notification');
+  }
+
+  async #testChannel(channel: Channel): Promise<TestResult> {
+    const { name, device, hasButtons = false } = channel;
+    const buttons = hasButtons
+      ? await this.buttons.create('Try this button', { channel: name })
+      : [];
+    const message = createMessage('test', 'aepkit', 'Notifications work.');
+    const url = this.#linkTo('/');
+    try {
+      await channel.send({ ...message, url, buttons }, this.#closing.signal);
+      return { channel: name, device, error: null };
+    } catch (error) {
+      return { channel: name, device, error: errorMessage(error) };
+    }
+  }
+
+  async #notify(trigger: Trigger): Promise<void> {
+    if (await this.#repeatsRequest(trigger)) return;
+    if (!(await this.#waitUntilDue(trigger))) return;
+    const { message, options } = await composeMessage(this.#deps, trigger, this.#values);
+    const url = this.#linkTo(`/s/${trigger.sessionId}`);
+    const finalMessage = await this.#addOffer({ ...message, url }, trigger);
+    const send = async (channel: Channel): Promise<boolean> => {
+      const buttons = await Promise.all(
+        options.map((option) => this.#createDecisionButton(channel, trigger, option)),
+      );
+      const isSent = await this.#deliver(
+        channel,
+        { ...finalMessage, buttons: buttons.flat() },
+        trigger,
+      );
+      if (isSent && trigger.reason === 'asks-you') await this.#deps.sent.addRequest(trigger.id);
+      return isSent;
+    };
+    const names = new Set(this.#channels.map(({ name }) => name));
+    await Promise.all(Array.from(names, (name) => this.#sendOnce(trigger, name, send)));
+  }
+
+  /** Only one replica sends on each kind of channel. The others stand by in case it fails. */
+  async #sendOnce(
+    trigger: Trigger,
+    name: string,
+    send: (channel: Channel) => Promise<boolean>,
+  ): Promise<void> {
+    const { sent } = this.#deps;
+    const id = `${trigger.id} ${name}`;
+    let lease = await sent.acquire(id);
+    while (lease === 'busy' && (await this.#isStillNeededAfter(STANDBY_POLL_MS, trigger))) {
+      lease = await sent.acquire(id);
+    }
+    if (lease !== 'acquired') return;
+    const results = await Promise.all(
+      this.#channels.filter((each) => each.name === name).map(send),
+    );
+    await sent.release(id, results.includes(true));
+  }
+
+  /** A limit notification must go out even if looking for an alternative fails. */
+  async #addOffer(message: Message, { sessionId }: Trigger): Promise<Message> {
+    if (message.outcome !== 'limited') return message;
+    const alternative = await this.#deps
+      .findAlternative(sessionId)
+      .catch((error: unknown) => this.#logError(error));
+    return alternative ? offerAlternative(message, sessionId, alternative) : message;
+  }
+
+  /** A request that moves from aepkit to the terminal gets a new id, but isn't news. */
+  async #repeatsRequest(trigger: Trigger): Promise<boolean> {
+    if (trigger.reason !== 'asks-you') return false;
+    const { history, sent } = this.#deps;
+    const stored = await history.event(trigger.activity.source, trigger.request.event);
+    const replacedEvent = ownString(stored?.event.data, 'replaces');
+    return (
+      replacedEvent !== undefined && sent.hasRequest(toTriggerId(trigger.sessionId, replacedEvent))
+    );
+  }
+
+  /**
+   * Waits for `notify-delay-ms`, and returns whether to send. During quiet hours or at the rate
+   * limit, requests keep waiting and other triggers are dropped.
+   */
+  async #waitUntilDue(trigger: Trigger): Promise<boolean> {
+    let waitMs = this.#values['notify-delay-ms'];
+    while (await this.#isStillNeededAfter(waitMs, trigger)) {
+      const now = new Date();
+      // `abs`, because the clock can be set back.
+      this.#sentAt = this.#sentAt.filter((time) => Math.abs(now.getTime() - time) < MINUTE_MS);
+      if (this.#sentAt.length < MAX_PER_MINUTE && !isQuietTime(this.#values['notify-quiet'], now)) {
+        this.#sentAt = [...this.#sentAt, now.getTime()];
+        return true;
+      }
+      if (trigger.reason !== 'asks-you') break;
+      waitMs = MINUTE_MS;
+    }
+    return false;
+  }
+
+  /** Waits, and then returns whether the trigger still applies. */
+  async #isStillNeededAfter(waitMs: number, trigger?: Trigger): Promise<boolean> {
+    if (!(await delay(backgroundTimers, waitMs, this.#closing.signal))) return false;
+    return trigger === undefined || isStillNeeded(this.#deps.history, trigger);
+  }
+
+  /** Sends with retries, and returns whether the channel accepted the message. */
+  async #deliver(channel: Channel, message: Message, trigger?: Trigger): Promise<boolean> {
+    const { signal } = this.#closing;
+    for (const waitMs of ATTEMPT_DELAYS_MS) {
+      if (waitMs > 0 && !(await this.#isStillNeededAfter(waitMs, trigger))) return false;
+      try {
+        await channel.send(message, signal);
+        return true;
+      } catch (error) {
+        if (!signal.aborted) {
+          this.#deps.log.warn(
+            { channel: channel.name },
+            `cannot send a notification: ${errorMessage(error)}`,
+          );
+        }
+        if (!(error instanceof SendError && error.code === 'unavailable')) break;
+      }
+    }
+    return false;
+  }
+
+  async #createDecisionButton(
+    channel: Channel,
+    trigger: Trigger,
+    { id: option, label }: Option,
+  ): Promise<Message['buttons']> {
+    if (trigger.reason !== 'asks-you' || channel.hasButtons !== true) return [];
+    const decision = { sessionId: trigger.sessionId, event: trigger.request.event, option };
+    return this.buttons.create(label, { channel: channel.name, decision });
+  }
+
+  /** Runs a button's action. Rejects if its decision can't be sent. */
+  async #handlePress({ channel: name, decision }: ButtonAction): Promise<void> {
+    const { decide, history } = this.#deps;
+    const channel = this.#channels.find((each) => each.name === name);
+    const report = async (message: Message | undefined): Promise<void> => {
+      if (channel !== undefined && message !== undefined) await this.#deliver(channel, message);
+    };
+    if (decision === undefined) return report(createMessage('test', 'aepkit', 'Buttons work.'));
+
+    try {
+      await sendDecision(decide, decision);
+    } catch (error) {
+      void report(createFailureMessage(error));
+      throw error;
+    }
+    awaitConfirmation(history, decision, this.#closing.signal)
+      .then(report)
+      .catch((error: unknown) => this.#logError(error));
+  }
+}

@@ -1,0 +1,168 @@
+import type { Log } from '@aepkit/plugin';
+import { CodedError, systemTimers, withDeadline } from '@aepkit/utils';
+import { parseRetryAfter } from '@aepkit/utils/http';
+
+import {
+  CONTENT_TYPES,
+  decodeResponse,
+  type Encoding,
+  findEncoding,
+  isAcknowledgement,
+  type Rejection,
+} from '../otlp/index.js';
+import type { ExportSettings } from './settings.js';
+
+const TIMEOUT_MS = 30_000;
+const MAX_RESPONSE_BYTES = 65_536;
+const MAX_REASON_CHARS = 200;
+/** If this many individual items get a 400 before any succeeds, they may not be the problem. */
+const MAX_REJECTED_IN_A_ROW = 32;
+
+const ADVICE: Readonly<Record<number, string>> = {
+  400: 'It rejects everything. Check which headers it needs',
+  401: 'Check otlp-headers-file',
+  403: 'Check otlp-headers-file',
+  404: 'Check the URL, and whether it accepts this signal',
+  415: 'It must accept OTLP over HTTP in protobuf',
+};
+
+/** The receiver refused the batch, which will be retried. */
+class ReceiverError extends CodedError<'batch-rejected'> {
+  override readonly name = 'ReceiverError';
+  /** From the `Retry-After` header. */
+  readonly retryAfterMs: number;
+
+  constructor({ status, message, retryAfterMs }: ExportResult) {
+    const isRedirect = status >= 300 && status < 400;
+    const advice = isRedirect
+      ? 'Set otlp-export to the new address, unless that is a login page'
+      : ADVICE[status];
+    const reason = message === '' ? '' : ` (${message})`;
+    super(
+      'batch-rejected',
+      `it responded with ${status}${reason}. ${advice ?? 'The export will be retried'}`,
+    );
+    this.retryAfterMs = retryAfterMs;
+  }
+}
+
+interface ExportResult extends Rejection {
+  readonly status: number;
+  readonly retryAfterMs: number;
+}
+
+/** The client side of OTLP over HTTP, for one signal. */
+export class OtlpClient {
+  /** Counts of spans or log records since startup. */
+  sent = 0;
+  rejected = 0;
+  readonly #settings: ExportSettings;
+  readonly #log: Log;
+  readonly #closing: AbortSignal;
+  #lastReason: string | undefined;
+
+  constructor(settings: ExportSettings, log: Log, closing: AbortSignal) {
+    this.#settings = settings;
+    this.#log = log;
+    this.#closing = closing;
+  }
+
+  /**
+   * Sends items. If the receiver rejects their size or content, bisects the batch to isolate and
+   * drop the offenders.
+   *
+   * @throws Error if the whole batch should be retried
+   */
+  async send<T>(
+    items: readonly T[],
+    encode: (items: readonly T[], encoding: Encoding) => Uint8Array,
+  ): Promise<void> {
+    const parts = items.length === 0 ? [] : [items];
+    const rejections: ExportResult[] = [];
+    let hasAccepted = false;
+    for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
+      const result = await this.#post(encode(part, 'protobuf'));
+      const { status } = result;
+      if (status < 300) {
+        hasAccepted = true;
+        this.#recordResult(part.length, result);
+      } else if (status !== 400 && status !== 413) {
+        throw new ReceiverError(result);
+      } else if (part.length > 1) {
+        const middle = Math.floor(part.length / 2);
+        parts.push(part.slice(middle), part.slice(0, middle));
+      } else {
+        rejections.push(result);
+        const shouldProbe = parts.length === 0 || rejections.length >= MAX_REJECTED_IN_A_ROW;
+        if (status !== 400 || !shouldProbe || hasAccepted) continue;
+        // An empty request distinguishes bad items, which must not block the export forever, from a
+        // receiver that rejects everything, for example over a missing header.
+        hasAccepted = (await this.#post(encode([], 'protobuf'))).status < 300;
+        if (!hasAccepted) throw new ReceiverError(result);
+      }
+    }
+    for (const result of rejections) this.#recordResult(1, { ...result, rejected: 1 });
+  }
+
+  /** OTLP forbids resending the items rejected in a partial success. */
+  #recordResult(items: number, result: ExportResult): void {
+    const rejected = Math.min(items, result.rejected);
+    this.sent += items - rejected;
+    this.rejected += rejected;
+
+    const { status, message: reason } = result;
+    if ((rejected === 0 && reason === '') || reason === this.#lastReason) return;
+    this.#lastReason = reason;
+    const info = { url: this.#settings.url, status, rejected, reason };
+    this.#log.warn(info, 'the OTLP receiver rejected items or returned a warning');
+  }
+
+  #post(body: Uint8Array): Promise<ExportResult> {
+    const { url, headers } = this.#settings;
+    return withDeadline(systemTimers, TIMEOUT_MS, this.#closing, async (signal) => {
+      const response = await fetch(url, {
+        method: 'POST',
+        body,
+        headers: { ...headers, 'content-type': CONTENT_TYPES.protobuf },
+        // Following a redirect could leak the headers and the history to another host.
+        redirect: 'manual',
+        signal,
+      });
+      const { status } = response;
+      const bytes = await readBodyPrefix(response);
+      if (response.ok && !isAcknowledgement(response, bytes)) {
+        throw new Error(
+          `it responded with ${status}, but not in OTLP. Check the URL, and that no proxy asks for a login`,
+        );
+      }
+      // Some receivers respond in JSON regardless of the request's encoding.
+      const encoding = findEncoding(response.headers.get('content-type')) ?? 'protobuf';
+      const { rejected, message } = decodeResponse(bytes, encoding, status);
+      const retryAfterMs = parseRetryAfter(response.headers.get('retry-after')) ?? 0;
+      return { status, rejected, message: this.#redactHeaders(message), retryAfterMs };
+    });
+  }
+
+  /** The reason is logged, and a receiver may quote the request. */
+  #redactHeaders(reason: string): string {
+    // The last word of `Bearer abc` is the secret.
+    const secrets = Object.values(this.#settings.headers).map((value) => value.split(' ').at(-1));
+    const redactedReason = secrets.reduce<string>(
+      (text, secret = '') => text.replaceAll(secret, '[header]'),
+      reason,
+    );
+    return redactedReason.slice(0, MAX_REASON_CHARS);
+  }
+}
+
+/** Reads the start of a body and cancels the rest. */
+async function readBodyPrefix(response: Response): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
+    chunks.push(chunk);
+    size += chunk.length;
+    if (size > MAX_RESPONSE_BYTES) break;
+  }
+  return Buffer.concat(chunks);
+}

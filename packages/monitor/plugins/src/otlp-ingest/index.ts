@@ -1,0 +1,52 @@
+import { definePlugin, RouteError } from '@aepkit/plugin';
+
+import { TRACE_STEPS } from '../live/index.js';
+import type { Receiver } from './receiver.js';
+
+/**
+ * Receives OTLP traces at `POST /v1/traces` and stores their turns as sessions. Logs and metrics
+ * are accepted and discarded, because SDKs send all three to the same endpoint.
+ */
+export const otlpIngestPlugin = definePlugin({
+  name: 'otlp-ingest',
+  needs: { steps: TRACE_STEPS },
+  setup(host, values, { steps }) {
+    let receiver: Receiver | undefined;
+
+    // Loaded lazily, because few collectors receive traces and protobufjs is slow to load.
+    async function loadReceiver(): Promise<Receiver> {
+      if (steps === undefined) {
+        const message =
+          'collectors that share a database cannot receive traces. Send them to a collector with an uplink';
+        throw new RouteError(404, 'not-found', message);
+      }
+      const { Receiver } = await import('./receiver.js');
+      receiver ??= new Receiver({ steps, host, maxBodyBytes: values['max-body-bytes'] });
+      return receiver;
+    }
+
+    host.route('/v1/traces', ['POST'], 'emit', async (c, caller) =>
+      (await loadReceiver()).receiveTraces(c, caller),
+    );
+    for (const signal of ['logs', 'metrics']) {
+      host.route(`/v1/${signal}`, ['POST'], 'emit', async (c, caller) =>
+        (await loadReceiver()).discard(c, caller, signal),
+      );
+    }
+    host.metric({
+      name: 'aep_otlp_spans_received_total',
+      help: 'Spans received over OTLP: used, ignored because they are not about an agent, or rejected.',
+      label: 'result',
+      read: () => receiver?.counts,
+    });
+    host.metric({
+      name: 'aep_otlp_steps_lost_total',
+      help: 'Parts of accepted traces that could not be stored. The log says why.',
+      read: () => receiver?.traces.lostSteps,
+    });
+
+    return { stop: () => receiver?.traces.close() };
+  },
+});
+
+export { otlpIngestPlugin as default };

@@ -1,0 +1,96 @@
+import { localUrl } from '@aepkit/access/owner-token';
+import { ConfigError } from '@aepkit/config';
+import { ROUTES } from '@aepkit/model/api';
+import { definePlugin, type Finding, RouteError, SETTINGS } from '@aepkit/plugin';
+import { readState } from '@aepkit/plugin/state-files';
+import { serial } from '@aepkit/utils';
+
+import { API } from '../core/index.js';
+import { findFreeUrl, isInstalled, isServed, serve, TailscaleError } from './tailscale.js';
+import { closeTunnel, TUNNEL } from './tunnel-file.js';
+
+/** Serves the collector on its owner's tailnet, controlled through `/api/tailscale`. */
+export const tailscalePlugin = definePlugin({
+  name: 'tailscale',
+  needs: { api: API, settings: SETTINGS },
+  doctor: ({ data }, { collector }) => checkTunnel(data, collector?.url),
+  async setup(host, values, { api, settings }) {
+    const tunnelState = await host.state.open(TUNNEL);
+    const enqueue = serial();
+    let publicUrls = values['public-url'];
+    let target = '';
+
+    /** Puts `newUrl` first, because links and codes use the first address. */
+    async function replaceUrl(oldUrl: string | undefined, newUrl?: string): Promise<void> {
+      const others = publicUrls.filter((url) => url !== oldUrl && url !== newUrl);
+      const urls = newUrl === undefined ? others : [newUrl, ...others];
+      if (urls.join() === publicUrls.join()) return;
+      await settings.change({ 'public-url': urls.length === 0 ? null : urls });
+    }
+
+    async function close(): Promise<void> {
+      const tunnel = tunnelState.value;
+      if (tunnel === undefined) return;
+      // Once the setting is gone, the collector rejects the tunnel even if closing it fails.
+      await replaceUrl(tunnel.url);
+      await closeTunnel(tunnel);
+      await tunnelState.save(undefined);
+    }
+
+    async function open(): Promise<void> {
+      const existingTunnel = tunnelState.value;
+      if (existingTunnel?.target === target && (await isServed(existingTunnel))) {
+        return replaceUrl(undefined, existingTunnel.url);
+      }
+
+      await close();
+      const tunnel = { url: await findFreeUrl(), target };
+      // Change the setting first, so that a key is required before anyone else can connect.
+      await replaceUrl(undefined, tunnel.url);
+      await tunnelState.save(tunnel);
+      try {
+        await serve(tunnel);
+      } catch (error) {
+        await close();
+        throw error;
+      }
+    }
+
+    async function getStatus(): Promise<{ installed: boolean; url: string | null }> {
+      return { installed: await isInstalled(), url: tunnelState.value?.url ?? null };
+    }
+
+    api(ROUTES['GET /api/tailscale'], getStatus);
+    api(ROUTES['PUT /api/tailscale'], () => enqueue(open).then(getStatus, rethrowAsRouteError));
+    api(ROUTES['DELETE /api/tailscale'], () => enqueue(close).then(getStatus, rethrowAsRouteError));
+
+    return {
+      start(url) {
+        target = new URL(localUrl(url)).origin;
+      },
+      reload(newValues) {
+        publicUrls = newValues['public-url'];
+      },
+    };
+  },
+});
+
+function rethrowAsRouteError(error: unknown): never {
+  const isKnown = error instanceof TailscaleError || error instanceof ConfigError;
+  throw isKnown ? new RouteError(409, error.code, error.message) : error;
+}
+
+async function* checkTunnel(data?: string, collectorUrl?: string): AsyncGenerator<Finding> {
+  const tunnel = data === undefined ? undefined : (await readState(data, TUNNEL)).value;
+  if (tunnel === undefined || collectorUrl === undefined) return;
+  const target = new URL(collectorUrl).origin;
+  if (await isServed({ url: tunnel.url, target }).catch(() => false)) {
+    yield { level: 'ok', text: `Tailscale serves aepkit at ${tunnel.url}` };
+    return;
+  }
+  yield {
+    level: 'warning',
+    text: `${tunnel.url} no longer leads to this collector, so your phone cannot reach it`,
+    remedy: 'Run: aep access pair --phone',
+  };
+}

@@ -1,0 +1,175 @@
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream';
+
+import { proveOwner } from '@aepkit/access/owner-token';
+import type { TestEndpoint } from '@aepkit/endpoint/testing';
+import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { stateFile } from '@aepkit/plugin/state-files';
+import { reservePort, tempDir } from '@aepkit/testkit';
+import { callApi as call, codeIn, createBrowser } from '@aepkit/testkit/browser-keys';
+import { expect, it, onTestFinished } from 'vitest';
+
+import { auditPlugin, browserKeysPlugin, pageAddress } from '../../../../src/core/index.js';
+import { startHistory } from '../../../core/support.js';
+
+function startCollector(settings: Record<string, unknown>): Promise<TestEndpoint> {
+  return startHistory(settings, [browserKeysPlugin]);
+}
+
+async function codeOf(url: string, token: string): Promise<string> {
+  return codeIn(await pageAddress({ url, token }));
+}
+
+async function ownerOf(data: string): Promise<string> {
+  return (await proveOwner(ownerTokenFile(data)))?.token ?? '';
+}
+
+it('a browser trades a code for a key once, signs in after a restart, and loses rights and streams when its key is removed', async () => {
+  await using dir = await tempDir();
+  const start = (port: number): Promise<TestEndpoint> => startCollector({ port, data: dir.path });
+  let collector = await start(await reservePort());
+  const { url, port } = collector;
+  const code = await codeOf(url, await ownerOf(dir.path));
+  const browser = await createBrowser(url, code);
+  expect([
+    browser.status,
+    (await createBrowser(url, code)).status,
+    (await createBrowser(url, 'x')).status,
+  ]).toEqual([201, 403, 403]);
+  const first = (await browser.signIn(url)).body.token;
+  expect((await call(url, 'GET', 'browser-keys', { token: first })).body.browserKeys).toMatchObject(
+    [{ id: browser.id, name: 'Firefox on Linux' }],
+  );
+  // It could otherwise make keys that outlast its own.
+  expect((await call(url, 'POST', 'browser-keys/codes', { token: first })).status).toBe(403);
+  await collector.close();
+
+  collector = await start(port);
+  expect((await call(url, 'GET', 'browser-keys', { token: first })).status).toBe(401);
+  const again = await browser.signIn(url);
+  expect((await call(url, 'GET', 'browser-keys', { token: again.body.token })).status).toBe(200);
+  expect((await browser.signIn(url, { nonce: again.nonce })).status).toBe(403);
+  expect(await readFile(stateFile(dir.path, 'browser-keys'), 'utf8')).not.toMatch(
+    new RegExp([code, first, again.body.token].join('|')),
+  );
+  const headers = { authorization: `Bearer ${again.body.token ?? ''}` };
+  const streams = await Promise.all(
+    ['stream', 'api/changes'].map((path) => fetch(`${url}/${path}`, { headers })),
+  );
+  expect(
+    (await call(url, 'DELETE', `browser-keys/${browser.id}`, { token: await ownerOf(dir.path) }))
+      .status,
+  ).toBe(200);
+  expect([
+    (await call(url, 'GET', 'browser-keys', { token: again.body.token })).status,
+    (await browser.signIn(url)).status,
+  ]).toEqual([401, 403]);
+  for (const stream of streams) await expect(stream.text()).rejects.toThrow();
+  await collector.close();
+});
+
+it('the key of a browser works for no collector at another address, even if another program passes on its signature', async () => {
+  await using dir = await tempDir();
+  const first = await startCollector({ port: 0, data: dir.path });
+  const code = await codeOf(first.url, await ownerOf(dir.path));
+  const browser = await createBrowser(first.url, code);
+  await first.close();
+  const second = await startCollector({ port: 0, data: dir.path });
+  for (const origin of [first.url, second.url]) {
+    expect((await browser.signIn(second.url, { origin })).status).toBe(403);
+  }
+  await second.close();
+});
+
+it('a browser has the rights of the token that let it in, while the collector knows that token', async () => {
+  await using dir = await tempDir();
+  const token = 'a-configured-token-0123456789';
+  const port = await reservePort();
+  const first = await startCollector({ port, data: dir.path, token });
+  const code = await codeOf(first.url, token);
+  const browser = await createBrowser(first.url, code);
+  const { body } = await browser.signIn(first.url);
+  expect([
+    (await call(first.url, 'GET', 'sessions', { token: body.token })).status,
+    (await call(first.url, 'GET', 'browser-keys', { token: body.token })).status,
+  ]).toEqual([200, 403]);
+  await first.close();
+  const second = await startCollector({
+    port,
+    data: dir.path,
+    token: 'another-token-with-the-same-name',
+  });
+  const later = await browser.signIn(second.url);
+  expect((await call(second.url, 'GET', 'sessions', { token: later.body.token })).status).toBe(401);
+  await second.close();
+});
+
+it('neither a stranger on the network nor a guest with many browsers can sign the owner out', async () => {
+  await using dir = await tempDir();
+  const token = 'a-configured-token-0123456789';
+  const collector = await startCollector({ port: 0, data: dir.path, token });
+  const { url } = collector;
+  const browser = await createBrowser(url, await codeOf(url, await ownerOf(dir.path)));
+  await fetch(url, { headers: { 'service-worker': 'script', 'x-forwarded-for': '192.0.2.1' } });
+  for (let count = 0; count < 100; count++) await createBrowser(url, await codeOf(url, token));
+  const { body } = await browser.signIn(url);
+  expect(
+    (await call(url, 'GET', 'browser-keys', { token: body.token })).body.browserKeys,
+  ).toHaveLength(100);
+  await collector.close();
+});
+
+it("a read-only token that asks for many codes cancels neither the owner's code nor its log entry", async () => {
+  await using collector = await startHistory({}, [auditPlugin, browserKeysPlugin]);
+  const code = await codeOf(collector.url, await ownerOf(collector.data));
+  for (let count = 0; count < 120; count++) {
+    await collector.call('POST /api/browser-keys/codes', { as: { scopes: ['observe'] } });
+  }
+  const { body } = await collector.call<{ entries: { by: string }[] }>('GET /api/audit');
+  expect(new Set(body.entries.map(({ by }) => by)).size).toBe(2);
+  expect((await createBrowser(collector.url, code)).status).toBe(201);
+});
+
+it('a phone that the owner lets in can read, but is not the owner, even if a proxy hides itself', async () => {
+  await using dir = await tempDir();
+  const origin = 'https://aep.example';
+  const collector = await startCollector({
+    port: 0,
+    data: dir.path,
+    token: 't'.repeat(32),
+    'tls-proxy': true,
+    'public-url': [origin],
+  });
+  const { url } = collector;
+  const phone = await createBrowser(url, await codeOf(url, await ownerOf(dir.path)), origin);
+  const { token } = (await phone.signIn(url, { origin })).body;
+  expect([
+    (await call(url, 'GET', 'sessions', { token })).status,
+    (await call(url, 'GET', 'browser-keys', { token })).status,
+  ]).toEqual([200, 403]);
+  await collector.close();
+});
+
+it('a browser on another forwarded port gets the right ssh command, and its code stays valid', async () => {
+  await using dir = await tempDir();
+  await using collector = await startCollector({ port: 0, data: dir.path });
+  const { url, port } = collector;
+  const code = await codeOf(url, await ownerOf(dir.path));
+  const tunnel = createServer((socket) =>
+    pipeline(socket, connect(port, '127.0.0.1'), socket, () => undefined),
+  );
+  await once(tunnel.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void tunnel.close());
+
+  const origin = `http://127.0.0.1:${(tunnel.address() as AddressInfo).port}`;
+  const response = await fetch(`${origin}/api/browser-keys`, {
+    method: 'POST',
+    headers: { origin, 'content-type': 'application/json' },
+    body: JSON.stringify({ code, name: 'Firefox', publicKey: 'AA==' }),
+  });
+  expect(response.status).toBe(403);
+  expect(await response.text()).toContain(`ssh -L ${port}:127.0.0.1:${port} `);
+  expect((await createBrowser(url, code)).status).toBe(201);
+});

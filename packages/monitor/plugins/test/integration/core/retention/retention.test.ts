@@ -1,0 +1,143 @@
+import type { WireEvent } from '@aepkit/envelope';
+import { definePlugin } from '@aepkit/plugin';
+import { buildWire, tempDir } from '@aepkit/testkit';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { askData, retentionPlugin } from '../../../../src/core/index.js';
+import { ndjson, post, startHistory } from '../../../core/support.js';
+
+const startRetention = (settings: Record<string, unknown>) =>
+  startHistory(settings, [retentionPlugin]);
+
+/** Posts Events so that they arrive in the year 2020. */
+async function postLongAgo(url: string, events: readonly WireEvent[]): Promise<void> {
+  vi.setSystemTime('2020-01-01');
+  await post(url, ndjson(events)).finally(() => vi.useRealTimers());
+}
+
+it('deletes sessions that are older than the settings allow, but no pinned ones', async () => {
+  await using collector = await startRetention({});
+  const send = async (route: string, body?: object) => (await collector.call(route, { body })).body;
+  const start = (session: string) => buildWire({ session, time: '2999-01-01T00:00:00Z' });
+  await postLongAgo(collector.url, [start('pinned'), start('old')]);
+  await post(collector.url, ndjson([start('new')]));
+  await send('PUT /api/sessions/1/marks', { pinned: true });
+  await collector.configure({ 'keep-days': 30 });
+  expect(await send('POST /api/prune', {})).toEqual({ sessions: 1, events: 1 });
+  await expect
+    .poll(() => send('GET /api/sessions'))
+    .toMatchObject({ sessions: [{ session: 'pinned' }, { session: 'new' }] });
+});
+
+it('a new limit needs no restart, and deletes nothing before it is applied', async () => {
+  await using collector = await startRetention({});
+  await postLongAgo(collector.url, [buildWire({ session: 'old' })]);
+  await collector.configure({ 'keep-days': 1 });
+  expect((await collector.call('GET /api/storage')).body).toMatchObject({ sessions: 1 });
+  expect((await collector.call('POST /api/prune')).body).toMatchObject({ sessions: 1 });
+});
+
+it('a start that fails deletes no sessions', async () => {
+  await using dir = await tempDir();
+  const data = dir.file('data');
+  const first = await startRetention({ data });
+  await postLongAgo(first.url, [buildWire()]);
+  await first.close();
+  const other = await startRetention({ data: dir.file('other') });
+  const failing = definePlugin({
+    name: 'failing',
+    setup: () => ({
+      // A request takes long enough for a deletion that has already begun.
+      async start(url) {
+        await fetch(`${url}/healthz`);
+        throw new Error('no');
+      },
+    }),
+  });
+
+  const settings = { data, 'keep-days': 1 };
+  await expect(startRetention({ ...settings, port: other.port })).rejects.toMatchObject({
+    code: 'address-unusable',
+  });
+  await expect(startHistory(settings, [retentionPlugin, failing])).rejects.toMatchObject({
+    code: 'plugin-failed',
+  });
+  await other.close();
+  expect(await (await askData(data, '/api/sessions')).json()).toMatchObject({ sessions: [{}] });
+});
+
+const DAY_MS = 86_400_000;
+
+/** A history with one session of today. `run` starts a collector that many days later. */
+async function withSession() {
+  const dir = await tempDir();
+  const today = Date.now();
+  onTestFinished(async () => {
+    vi.useRealTimers();
+    await dir.remove();
+  });
+  const first = await startHistory({ data: dir.path });
+  await first.emit([buildWire().event]);
+  await first.close();
+
+  return async function run(day: number, query = '') {
+    vi.setSystemTime(today + day * DAY_MS);
+    await using collector = await startRetention({ data: dir.path, 'keep-days': 20 });
+    expect((await collector.call(`POST /api/prune${query}`)).status).toBe(200);
+    const { body } = await collector.call<{ sessions: number }>('GET /api/storage');
+    return { sessions: body.sessions, notices: collector.host.notices.list().map(({ id }) => id) };
+  };
+}
+
+it('deletes nothing while the clock is a year ahead, and recovers when it is corrected', async () => {
+  const run = await withSession();
+  expect(await run(365)).toEqual({ sessions: 1, notices: ['clock-jumped'] });
+  expect(await run(366)).toEqual({ sessions: 1, notices: ['clock-jumped'] });
+  expect(await run(2)).toEqual({ sessions: 1, notices: [] });
+  for (const day of [8, 14, 19]) expect((await run(day)).sessions).toBe(1);
+  expect((await run(23)).sessions).toBe(0);
+});
+
+it('does not count a jump that is shorter than keep-days either', async () => {
+  const run = await withSession();
+  await run(6);
+  expect(await run(24)).toEqual({ sessions: 1, notices: [] });
+});
+
+it('deletes after a long break once the owner confirms the date', async () => {
+  const run = await withSession();
+  expect((await run(100)).sessions).toBe(1);
+  expect(await run(100, '?trustClock=true')).toEqual({ sessions: 0, notices: [] });
+});
+
+it('deletes after a long break without being asked once keep-days have passed again', async () => {
+  const run = await withSession();
+  for (const day of [100, 106, 112, 118]) expect((await run(day)).sessions).toBe(1);
+  expect(await run(121)).toEqual({ sessions: 0, notices: [] });
+});
+
+it('notices a jump while it runs', async () => {
+  await using collector = await startRetention({ 'keep-days': 20 });
+  await collector.emit([buildWire().event]);
+  await collector.call('POST /api/prune');
+  vi.setSystemTime(Date.now() + 365 * DAY_MS);
+  const pruned = await collector.call('POST /api/prune').finally(() => vi.useRealTimers());
+  expect(pruned.body).toMatchObject({ sessions: 0 });
+});
+
+it.each([
+  ['POST /api/delete', { sessionIds: [1] }],
+  ['POST /api/prune', undefined],
+])('%s removes the session from the state of plugins', async (route, body) => {
+  await using collector = await startRetention({ 'keep-days': 20 });
+  const [old, kept] = [buildWire({ session: 'old' }), buildWire({ session: 'kept' })];
+  await postLongAgo(collector.url, [old]);
+  await post(collector.url, ndjson([kept]));
+  const schema = (value: unknown): value is object => value !== null;
+  const notes = await collector.host.state.open({ name: 'notes', schema, ifLost: '' });
+  const { agent } = old.event;
+  await notes.save({ sessions: ['old', 'kept'].map((session) => ({ agent, session })) });
+
+  await collector.call(route, { body });
+  expect(notes.value).toEqual({ sessions: [{ agent, session: 'kept' }] });
+});

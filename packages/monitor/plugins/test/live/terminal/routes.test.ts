@@ -1,0 +1,94 @@
+import { ANONYMOUS, OWNER } from '@aepkit/access';
+import type { Observation } from '@aepkit/adapters/kit';
+import { type Caller, fakeService, startPlugins } from '@aepkit/endpoint/testing';
+import { DATA_FOLDER, HISTORY } from '@aepkit/history/storage';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { apiPlugin } from '../../../src/core/index.js';
+import { LIVE_SESSIONS } from '../../../src/live/session/services.js';
+import * as panes from '../../../src/live/terminal/find-pane.js';
+import { FIND_TERMINAL, terminalPlugin } from '../../../src/live/terminal/index.js';
+import { fakeLiveSessions, fakePane, fakeSessions } from '../fakes.js';
+
+const NAME = { agent: 'codex', session: 'own' };
+const RESUME = String.raw`cd '/srv/it'\''s' && codex resume own`;
+
+async function start(sender = OWNER) {
+  const summary = { sessionId: 1, ...NAME, sender, activity: { folder: "/srv/it's" } };
+  const live = fakeLiveSessions();
+  live.set(NAME, { process: 'agent' });
+  const focusPane = vi.fn(() => Promise.resolve(true));
+  const findPane = vi.spyOn(panes, 'findPane').mockResolvedValue(fakePane({ focus: focusPane }));
+  const endpoint = await startPlugins([
+    apiPlugin,
+    fakeService(HISTORY, { sessions: fakeSessions(() => [summary]) }),
+    fakeService(LIVE_SESSIONS, live),
+    fakeService(DATA_FOLDER, '/nowhere'),
+    terminalPlugin,
+  ]);
+  onTestFinished(async () => {
+    findPane.mockRestore();
+    await endpoint.close();
+  });
+  return {
+    live,
+    focusPane,
+    findPane,
+    endpoint,
+    read: async (as?: Caller) => (await endpoint.call('GET /api/sessions/1/terminal', { as })).body,
+    focus: async (as?: Caller) =>
+      (await endpoint.call('POST /api/sessions/1/terminal/focus', { as })).body,
+  };
+}
+
+it('the owner gets the pane, a reader only the resume command, and a stranger neither', async () => {
+  const { read, findPane } = await start();
+  expect(await read('anonymous')).toEqual({ terminal: null, resumeCommand: null });
+  expect(await read({ scopes: ['observe'] })).toEqual({ terminal: null, resumeCommand: RESUME });
+  expect(findPane).not.toHaveBeenCalled();
+  expect(await read()).toEqual({
+    terminal: { program: 'tmux', name: 'work:0.0', socket: '/tmp/tmux', pane: '%1' },
+    resumeCommand: RESUME,
+  });
+});
+
+it.for([
+  ['laptop', RESUME],
+  [ANONYMOUS, null],
+] as const)(
+  "a session of %s never gets the pane of the owner's",
+  async ([sender, resumeCommand]) => {
+    const { read, focus } = await start(sender);
+    expect(await read()).toEqual({ terminal: null, resumeCommand });
+    expect(await focus()).toMatchObject({ error: 'no-terminal' });
+  },
+);
+
+it("another sender's session is as unknown as one that does not exist", async () => {
+  const { read, focus, endpoint } = await start();
+  const as: Caller = { scopes: ['observe', 'control'], ownSessions: true };
+  const { body } = await endpoint.call('GET /api/sessions/2/terminal');
+  expect(body).toMatchObject({ error: 'unknown-session' });
+  expect([await read(as), await focus(as)]).toEqual([body, body]);
+});
+
+it('focus fails if the terminal does, or if the process of the agent is unknown', async () => {
+  const { focus, focusPane, live } = await start();
+  expect(await focus()).toEqual({ shown: true, attachCommand: 'tmux attach' });
+  focusPane.mockRejectedValueOnce(new Error('no server'));
+  expect(await focus()).toMatchObject({ error: 'no-terminal' });
+  live.set(NAME);
+  expect(await focus()).toMatchObject({ error: 'no-terminal' });
+});
+
+it('a pane tells the state of its agent at the moment of asking', async () => {
+  const { endpoint, live } = await start();
+  const pane = await endpoint.service(FIND_TERMINAL)?.(NAME);
+  const states = (['idle', 'busy', 'waiting', 'unknown', 'gone'] as const).map((state) => {
+    live.set(NAME, { observe: (): Observation => ({ state, since: 0 }) });
+    return pane?.readState();
+  });
+  live.end(NAME);
+  expect(states).toEqual(['idle', 'active', 'active', undefined, undefined]);
+  expect(pane?.readState()).toBeUndefined();
+});
