@@ -1,4 +1,4 @@
-// `@aepkit/monitor-commands/mcp/scope`: what agents may search. This entry doesn't load the MCP SDK.
+// What agents may search. This file doesn't load the MCP SDK.
 //
 // The scope is kept in the data folder rather than in a flag, variable or setting, because a
 // project can bring its own MCP settings and an agent can edit those.

@@ -21,7 +21,6 @@ export { default as eye } from 'lucide-static/icons/eye.svg?raw';
 export { default as fileDiff } from 'lucide-static/icons/file-diff.svg?raw';
 export { default as filePlus } from 'lucide-static/icons/file-plus.svg?raw';
 export { default as file } from 'lucide-static/icons/file-text.svg?raw';
-export { default as branch } from 'lucide-static/icons/git-branch.svg?raw';
 export { default as commit } from 'lucide-static/icons/git-commit-horizontal.svg?raw';
 export { default as globe } from 'lucide-static/icons/globe.svg?raw';
 export { default as history } from 'lucide-static/icons/history.svg?raw';

@@ -32,5 +32,5 @@ export {
 export { readConversation } from './client/conversation.js';
 export { firstEventCommand } from './client/first-event.js';
 export { MAX_PAGE_ROWS, MAX_REPLY_CHARS, WHOLE_TEXT_CHARS } from './page-size.js';
-export { describeEnding, describeFold, describeItem, type LineStyle } from './client/item-text.js';
+export { describeFold, describeItem, type LineStyle } from './client/item-text.js';
 export { findSessions, listSessions, type SessionQuery } from './client/sessions.js';

@@ -12,7 +12,7 @@ import { SOURCE, writer } from './events.js';
 /** What an agent does: the Events of a call or of the edge of a turn, without their run. */
 export type Action = readonly (readonly [type: string, data?: JsonObject])[];
 
-export const FOLDER = '/home/dev/shop';
+const FOLDER = '/home/dev/shop';
 export const NEXT_TURN: Action = [['run.finished'], ['run.started']];
 
 export function call(name: string, args: JsonObject, end: string, data: JsonObject): Action {

@@ -163,7 +163,7 @@ function describeEnd(item: ItemOf<'end'>, { plain }: LineStyle): string {
 }
 
 /** Returns a line such as "Done in 5m · 42 tests passed · 4 files +19 −4". */
-export function describeEnding(item: ItemOf<'end'>): string {
+function describeEnding(item: ItemOf<'end'>): string {
   const { outcome, ms } = item;
   // An interrupted turn has no known end time, and some transcripts have no timestamps.
   const isTimed = outcome !== 'interrupted' && ms >= 1000;

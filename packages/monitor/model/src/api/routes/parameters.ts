@@ -20,7 +20,7 @@ export function list<Item extends Type.TSchema>(description: string, item: Item)
 }
 
 /** A list of folders. The parameter must be repeated, because paths can contain commas. */
-export function folders(description: string) {
+function folders(description: string) {
   return Type.Array(Type.String(), { description, maxItems: MAX_FOLDERS });
 }
 
