@@ -22,8 +22,8 @@ export interface Footprint {
   readonly tag: string;
   /** Roughly the bytes of its commit. */
   readonly weight: number;
-  /** The source and id of each Event that it stores. */
-  readonly keys: ReadonlySet<string>;
+  /** The sender of each Event that it stores, by source and id. */
+  readonly keys: ReadonlyMap<string, string>;
   /** The sender that it claims each session for. */
   readonly claims: ReadonlyMap<string, string>;
 }
@@ -34,12 +34,14 @@ export interface Entry extends Footprint {
   /** `lost` means that the message is gone, or another that's needed to understand it. */
   readonly type: 'commit' | 'void' | 'lost' | 'snapshot' | 'other';
   readonly commit?: Commit;
+  /** The sender whose batch has made the commit void. */
+  readonly contested?: string;
 }
 
 const BLANK: Footprint = {
   tag: NO_TAG,
   weight: MESSAGE_WEIGHT,
-  keys: new Set(),
+  keys: new Map(),
   claims: new Map(),
 };
 
@@ -60,7 +62,7 @@ export class Entries {
     for await (const [seq, data] of this.#stream.range(first, last)) {
       const entry = await this.#parse(seq, data);
       if (entry.commit === undefined) yield entry;
-      else yield { ...entry, type: await this.#validate(entry, entry.commit.basis) };
+      else yield { ...entry, ...(await this.#validate(entry, entry.commit.basis)) };
     }
   }
 
@@ -74,18 +76,21 @@ export class Entries {
     this.#footprints.clear();
   }
 
-  async #validate(entry: Entry, basis: number): Promise<Entry['type']> {
+  async #validate(entry: Entry, basis: number): Promise<Pick<Entry, 'type' | 'contested'>> {
     const lag = entry.seq - 1 - basis;
-    if (!(lag >= 0 && lag <= MAX_LAG_MESSAGES)) return 'void';
+    if (!(lag >= 0 && lag <= MAX_LAG_MESSAGES)) return { type: 'void' };
     let weight = 0;
     for (let seq = entry.seq - 1; seq > basis; seq -= 1) {
       const other: Footprint & Partial<Entry> =
         this.#footprints.get(String(seq)) ?? (await this.#parse(seq, await this.#stream.get(seq)));
-      if (other.type === 'lost') return 'lost';
+      if (other.type === 'lost') return { type: 'lost' };
       weight += other.weight;
-      if (weight > MAX_LAG_WEIGHT || conflicts(entry, other)) return 'void';
+      // A publish that's retried can be stored twice, and then has the same tag.
+      if (weight > MAX_LAG_WEIGHT || other.tag === entry.tag) return { type: 'void' };
+      const contested = findConflict(entry, other);
+      if (contested !== undefined) return { type: 'void', contested };
     }
-    return 'commit';
+    return { type: 'commit' };
   }
 
   async #parse(seq: number, data: Buffer | undefined): Promise<Entry> {
@@ -115,23 +120,22 @@ export class Entries {
 }
 
 function findChanges({ batches }: Commit): Pick<Footprint, 'keys' | 'claims'> {
-  const keys = new Set<string>();
+  const keys = new Map<string, string>();
   const claims = new Map<string, string>();
   for (const { sender, sessions, admissions, events } of batches) {
     for (const session of sessions) claims.set(session, sender);
     for (const [index, { event }] of events.entries()) {
-      if (admissions[index] === 'admitted') keys.add(dedupeKey(event));
+      if (admissions[index] === 'admitted') keys.set(dedupeKey(event), sender);
     }
   }
   return { keys, claims };
 }
 
-/** A publish that's retried can be stored twice, and then has the same tag. */
-function conflicts(own: Footprint, other: Footprint): boolean {
-  if (own.tag === other.tag) return true;
-  for (const key of other.keys) if (own.keys.has(key)) return true;
+/** Returns the sender of a batch in `own` whose verdict `other` might have changed. */
+function findConflict(own: Footprint, other: Footprint): string | undefined {
+  for (const key of other.keys.keys()) if (own.keys.has(key)) return own.keys.get(key);
   for (const [session, sender] of other.claims) {
-    if ((own.claims.get(session) ?? sender) !== sender) return true;
+    if ((own.claims.get(session) ?? sender) !== sender) return own.claims.get(session);
   }
-  return false;
+  return undefined;
 }

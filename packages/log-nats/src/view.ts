@@ -116,7 +116,7 @@ export class View {
     this.seq = seq;
     this.tag = tag;
     this.unsavedWeight = type === 'snapshot' ? 0 : this.unsavedWeight + weight;
-    this.#slideWindow(seq, weight, type === 'commit' ? [...keys] : []);
+    this.#slideWindow(seq, weight, type === 'commit' ? [...keys.keys()] : []);
     this.#hasSkipped ||= type === 'lost';
     if (type === 'commit' && commit !== undefined) {
       this.#cache(commit);

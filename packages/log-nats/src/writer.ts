@@ -13,24 +13,35 @@ import type { Reader } from './reader.js';
 /** An offset has at most 15 digits. This leaves room for the commits that are under way. */
 const MAX_SEQ = 1e15 / SLOTS - 1e6;
 const MAX_BACKOFF_MS = 500;
+const BEHIND = "this relay can't keep up with the others. Split the stream into partitions";
+const CONTESTED = 'another relay keeps getting the same Events. Send them to one relay at a time';
+
+type Group = readonly PendingBatch[];
+
+interface Outcome {
+  readonly isSettled: boolean;
+  readonly contested?: string | undefined;
+}
 
 export class Writer {
   readonly #reader: Reader;
   readonly #snapshotWeight: number;
   readonly #queue = new BatchQueue();
   readonly #writes = serial();
-  /** The commit in flight, and what to do with its entry. */
-  #awaited: { readonly tag: string; readonly settle: (entry: Entry) => void } | undefined;
+  /** What to do with the entry of each commit in flight, by tag. */
+  readonly #awaited = new Map<string, (entry: Entry) => void>();
+  /** The retries of the senders that have been set aside. Their later batches wait in the queue. */
+  readonly #retries = new Map<string, Promise<void>>();
   #isClosed = false;
 
   constructor(reader: Reader, windowBytes: number) {
     this.#reader = reader;
     this.#snapshotWeight = windowBytes / 2;
     reader.entryListeners.add((entry) => {
-      const awaited = this.#awaited;
-      if (awaited?.tag !== entry.tag || entry.commit === undefined) return;
-      this.#awaited = undefined;
-      awaited.settle(entry);
+      const handle = this.#awaited.get(entry.tag);
+      if (handle === undefined || entry.commit === undefined) return;
+      this.#awaited.delete(entry.tag);
+      handle(entry);
       this.#snapshotIfDue(entry);
     });
   }
@@ -41,8 +52,7 @@ export class Writer {
     if (events.length > SLOTS) {
       return Promise.reject(refusal(`NATS takes up to ${SLOTS} Events at once. Split the batch`));
     }
-    // This runs after the function returns, so it sees the batch that's added below.
-    void this.#writes(() => this.#commitGroup(this.#queue.takeGroup()));
+    this.#drain();
     return this.#queue.add(events.map(withoutAnswerText), sender);
   }
 
@@ -53,35 +63,64 @@ export class Writer {
   /** Resolves once all appends have settled. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.#writes(() => undefined);
+    while (await this.#writes(() => this.#queue.events > 0 || this.#retries.size > 0)) {
+      await Promise.all(this.#retries.values());
+    }
     // The last commit may have queued a snapshot.
     await this.#writes(() => undefined);
   }
 
-  async #commitGroup(group: readonly PendingBatch[]): Promise<void> {
-    try {
-      await this.#commit(group);
-    } catch (error) {
-      // Otherwise, each waiting group would add its own timeout to the wait of the next.
-      for (let failed = group; failed.length > 0; failed = this.#queue.takeGroup()) {
-        for (const { reject } of failed) reject(error);
-      }
+  /** Commits what's queued. It starts after the caller has returned. */
+  #drain(): void {
+    void this.#writes(async () => {
+      const group = this.#queue.takeGroup((sender) => !this.#retries.has(sender));
+      if (group.length === 0) return;
+      await this.#commit(group).catch((error: unknown) => this.#fail(group, error));
+      this.#drain();
+    });
+  }
+
+  /** Rejects what's queued too, or each group would add its timeout to the wait of the next. */
+  #fail(group: Group, error: unknown, isAffected?: (sender: string) => boolean): void {
+    for (let failed = group; failed.length > 0; failed = this.#queue.takeGroup(isAffected)) {
+      for (const { reject } of failed) reject(error);
     }
   }
 
-  async #commit(group: readonly PendingBatch[], missed?: Commit['missed']): Promise<void> {
+  /** Tries until each batch is settled or set aside. */
+  async #commit(group: Group, missed?: Commit['missed']): Promise<void> {
     const deadline = performance.now() + PATIENCE_MS;
-    for (let attempt = 0; !(await this.#attempt(group, missed)); attempt += 1) {
-      if (performance.now() > deadline) {
-        throw refusal("this relay can't keep up with the others. Split the stream into partitions");
+    for (let attempt = 0; ; attempt += 1) {
+      const { isSettled, contested } = await this.#attempt(group, missed);
+      if (isSettled) return;
+      if (contested !== undefined && !this.#retries.has(contested)) {
+        this.#setAside(contested, group);
+        const rest = group.filter(({ sender }) => sender.name !== contested);
+        return await this.#commit(rest, missed);
       }
+      if (performance.now() > deadline) throw refusal(contested === undefined ? BEHIND : CONTESTED);
       // Two writers that always retried at once could void each other's commits forever.
       await delay(systemTimers, Math.random() * Math.min(5 * 2 ** attempt, MAX_BACKOFF_MS));
     }
   }
 
-  /** Settles the batches, or returns false if their commit was void. */
-  async #attempt(group: readonly PendingBatch[], missed: Commit['missed']): Promise<boolean> {
+  /**
+   * A sender can void every attempt, by feeding the Events of its batch to another process one by
+   * one. So it retries on its own, where nobody else waits for it.
+   */
+  #setAside(name: string, group: Group): void {
+    const own = group.filter(({ sender }) => sender.name === name);
+    const retry = this.#commit(own)
+      .catch((error: unknown) => this.#fail(own, error, (sender) => sender === name))
+      .finally(() => {
+        this.#retries.delete(name);
+        this.#drain();
+      });
+    this.#retries.set(name, retry);
+  }
+
+  /** Settles the batches, unless their commit is void. */
+  async #attempt(group: Group, missed: Commit['missed']): Promise<Outcome> {
     const reader = this.#reader;
     const { view, stream, entries } = reader;
     if (view.seq > MAX_SEQ) throw refusal('the stream has used up its offsets. Start a new one');
@@ -91,21 +130,18 @@ export class Writer {
 
     const tag = createTag();
     const commit = { basis: view.seq, batches, missed };
-    let isValid: boolean | undefined;
+    let outcome: Outcome | undefined;
     entries.own.set(tag, commit);
-    this.#awaited = {
-      tag,
-      settle: ({ type }) => {
-        isValid = type === 'commit' && settle(group, verdicts);
-      },
-    };
+    this.#awaited.set(tag, ({ type, contested }) => {
+      outcome = type === 'commit' ? settle(group, verdicts) : { isSettled: false, contested };
+    });
     try {
       stream.reach(await publish(stream, { type: 'commit', tag }, encodeCommit(commit)));
-      await reader.until(() => isValid !== undefined || reader.view !== view);
-      return isValid === true;
+      await reader.until(() => outcome !== undefined || reader.view !== view);
+      return outcome ?? { isSettled: false };
     } finally {
       entries.own.delete(tag);
-      this.#awaited = undefined;
+      this.#awaited.delete(tag);
     }
   }
 
@@ -121,10 +157,10 @@ export class Writer {
   }
 }
 
-function settle(group: readonly PendingBatch[], verdicts: readonly (Batch | Error)[]): true {
+function settle(group: Group, verdicts: readonly (Batch | Error)[]): Outcome {
   for (const [index, verdict] of verdicts.entries()) {
     if (verdict instanceof Error) group[index]?.reject(verdict);
     else group[index]?.resolve(verdict.admissions);
   }
-  return true;
+  return { isSettled: true };
 }

@@ -48,14 +48,14 @@ export class BatchQueue {
     );
   }
 
-  /** Removes and returns the batches for the next commit. */
-  takeGroup(): readonly PendingBatch[] {
+  /** Removes and returns the batches for the next commit, from any sender by default. */
+  takeGroup(isWanted: (sender: string) => boolean = () => true): readonly PendingBatch[] {
     const group: PendingBatch[] = [];
     let load = 0;
     // A sender that moves to the end of the map is visited again.
     for (const [name, batches] of this.#bySender) {
       const batch = batches.first;
-      if (batch === undefined) continue;
+      if (batch === undefined || !isWanted(name)) continue;
       load += estimateLoad(batch.events);
       if (group.length > 0 && load > 1) break;
 

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 
 import { Connection } from '../../src/connection.js';
 import { type Commit, encodeCommit, SLOTS } from '../../src/format.js';
+import { Stream } from '../../src/stream.js';
 import {
   administer,
   createStream,
@@ -191,6 +192,33 @@ describe('a commit that lands late', () => {
     await log.append([wire('s', 1)]);
     expect(await readIds(log)).toEqual(['s-0', 'gap', 's-1']);
   });
+});
+
+it("doesn't make others wait for a sender whose commits keep being void", async () => {
+  const stream = createStream(nats);
+  const [a, b] = [await stream.open(), await stream.open()];
+  const batch = range(100).map((seq) => wire('k', seq));
+  // Just before each commit of the batch, another of its Events arrives at the other process.
+  const feed = batch.slice(0, -1);
+  // eslint-disable-next-line @typescript-eslint/unbound-method -- it's called with its `this`
+  const { publish } = Stream.prototype;
+  const spy = vi.spyOn(Stream.prototype, 'publish');
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementation(async function (this: Stream, subject, data) {
+    if (data.includes('"k-99"')) await a.append(feed.splice(0, 1), KIM);
+    return await publish.call(this, subject, data);
+  });
+
+  const appends = [b.append(batch, KIM)];
+  expect(await b.append([wire('a', 0)], ADA)).toEqual(['admitted']);
+  appends.push(b.append([wire('k', 100)], KIM));
+  expect(await b.append([wire('a', 1)], ADA)).toEqual(['admitted']);
+
+  feed.length = 0;
+  await Promise.all([b.close(), ...appends]);
+  await a.sync();
+  const stored = (await readIds(a)).filter((id) => id.startsWith('k'));
+  expect(stored).toEqual(range(101).map((seq) => `k-${seq}`));
 });
 
 describe('retention', () => {
