@@ -19,7 +19,8 @@ interface Holder<V> {
 export class FairMap<V> {
   readonly #maxEntries: number;
   readonly #byKey = new Map<string, Holder<V>>();
-  readonly #bySender = new Map<string, Holder<V>>();
+  /** Idlest first, which is how `#counts` breaks a tie. */
+  readonly #bySender = new BoundedMap<Holder<V>>(Infinity);
   readonly #counts = new Tally<Holder<V>>();
 
   constructor(maxEntries: number) {
@@ -36,19 +37,29 @@ export class FairMap<V> {
     if (isNew) this.delete(key);
     holder.entries.set(key, value);
     this.#counts.add(holder, isNew ? 1 : 0);
+    this.#bySender.set(sender, holder);
     if (!isNew) return;
 
-    this.#bySender.set(sender, holder);
     this.#byKey.set(key, holder);
     if (this.#byKey.size <= this.#maxEntries) return;
     const [oldest = ''] = this.#counts.largest?.entries.keys() ?? [];
     this.delete(oldest);
   }
 
-  /** Yields each sender's entries, least recently set first. */
+  /** Setting the entries in this order gives a map that will evict the same ones. */
   *entries(): Generator<[key: string, value: V]> {
     for (const { entries } of this.#bySender.values()) {
       for (const key of entries.keys()) yield [key, entries.get(key) as V];
+    }
+  }
+
+  /** Deletes each sender's least recently set entries, up to the first that isn't stale. */
+  prune(isStale: (value: V) => boolean): void {
+    for (const { entries } of [...this.#bySender.values()]) {
+      for (const key of entries.keys()) {
+        if (!isStale(entries.get(key) as V)) break;
+        this.delete(key);
+      }
     }
   }
 

@@ -37,6 +37,8 @@ export interface Batch {
 export interface Commit {
   /** The last message that the writer had applied when it reached its verdicts. */
   readonly basis: number;
+  /** The first message that retention had left, as far as the writer knew. */
+  readonly first: number;
   readonly batches: readonly Batch[];
   readonly missed?: Exhausted | 'unknown' | undefined;
 }

@@ -51,6 +51,8 @@ export class View {
   /** The buffer's own offset after each recent message. */
   readonly #marks = new BoundedMap<number>(MAX_MARKS);
   #hasSkipped: boolean;
+  /** The owners of messages before this one have been deleted. */
+  #prunedTo = 0;
 
   /** @param first the first message that the stream still has */
   constructor(streamId: string, snapshot: Snapshot, first: number, settings: Settings) {
@@ -120,6 +122,7 @@ export class View {
     this.#hasSkipped ||= type === 'lost';
     if (type === 'commit' && commit !== undefined) {
       this.#cache(commit);
+      this.#pruneOwners(commit.first);
       if (commit.missed !== undefined) this.lastLoss = Math.max(this.lastLoss, seq);
       for (const [session, sender] of seq > this.#snapshotSeq ? claims : []) {
         this.#owners.set(toKey(session), { sender, seq }, sender);
@@ -128,14 +131,19 @@ export class View {
     this.#marks.set(String(seq), this.buffer.offset);
   }
 
-  toSnapshot(first: number): Snapshot {
-    const owners = [...this.#owners.entries()].filter(([, { seq }]) => seq >= first);
+  toSnapshot(): Snapshot {
     return {
       seq: this.seq,
       windowStart: this.#window.first?.seq ?? this.seq + 1,
       lastLoss: this.lastLoss,
-      owners: owners.map(([key, { sender, seq }]) => [key, sender, seq]),
+      owners: Array.from(this.#owners.entries(), ([key, { sender, seq }]) => [key, sender, seq]),
     };
+  }
+
+  /** Only a commit may trigger this, or processes would differ in whom a full map evicts. */
+  #pruneOwners(first: number): void {
+    if (first > this.#prunedTo) this.#owners.prune(({ seq }) => seq < first);
+    this.#prunedTo = Math.max(this.#prunedTo, first);
   }
 
   #slideWindow(seq: number, weight: number, keys: readonly string[]): void {

@@ -129,7 +129,7 @@ export class Writer {
     if (batches.length === 0 && missed === undefined) return settle(group, verdicts);
 
     const tag = createTag();
-    const commit = { basis: view.seq, batches, missed };
+    const commit = { basis: view.seq, first: stream.first, batches, missed };
     let outcome: Outcome | undefined;
     entries.own.set(tag, commit);
     this.#awaited.set(tag, ({ type, contested }) => {
@@ -151,7 +151,7 @@ export class Writer {
     const marks = (total: number): number => Math.floor(total / this.#snapshotWeight);
     if (marks(view.unsavedWeight) === marks(view.unsavedWeight - weight)) return;
     this.#writes(() => {
-      const content = Buffer.from(JSON.stringify(this.#reader.view.toSnapshot(stream.first)));
+      const content = Buffer.from(JSON.stringify(this.#reader.view.toSnapshot()));
       return publish(stream, { type: 'snapshot', tag: createTag() }, content);
     }).catch((error: unknown) => stream.connection.report(error));
   }

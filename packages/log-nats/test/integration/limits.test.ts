@@ -37,7 +37,7 @@ async function fill(log: EventLog, count: number, session = 'filler'): Promise<s
 
 describe('the window', () => {
   it('ends at the same Event in every process, and a start reads little more', async () => {
-    const stream = createStream(nats, { windowBytes: 100_000 });
+    const stream = createStream(nats, { windowBytes: 104_000 });
     const old = await stream.open();
     const cursor = old.cursor();
     const ids = await fill(old, 100);
@@ -90,23 +90,31 @@ describe('the window', () => {
   });
 });
 
-it('takes sessions from the sender that has the most, beyond 100,000', async () => {
-  const stream = createStream(nats, { windowBytes: 16_000_000, bufferBytes: 1_000_000 });
-  const old = await stream.open();
-  await old.append([wire('quiet', 0)], ADA);
+describe('beyond 100,000 sessions', () => {
   const { event } = wire('s', 0, { data: undefined });
-  for (const batch of range(10)) {
-    const events = range(10_000).map((index) => {
-      const id = String(batch * 10_000 + index);
-      const copy = { ...event, id, session: id };
+
+  /** Starts this many sessions, named `SENDER-0` and so on. */
+  async function start(log: EventLog, name: string, count: number): Promise<void> {
+    const events = range(count).map((index) => {
+      const copy = { ...event, id: `${name}-${index}`, session: `${name}-${index}` };
       return { event: copy, json: JSON.stringify(copy) };
     });
-    await old.append(events, KIM);
+    while (events.length > 0) await log.append(events.splice(0, SLOTS), sender(name));
   }
-  for (const log of [old, await stream.open()]) {
-    const owners = await Promise.all(['quiet', '0', '1'].map((session) => log.findOwner(session)));
-    expect(owners).toEqual(['ada', undefined, 'kim']);
-  }
+
+  it("the sender that has the most loses its idlest, and expired ones don't count", async () => {
+    const stream = createStream(nats, { windowBytes: 16_000_000, bufferBytes: 1_000_000 });
+    const old = await stream.open();
+    await start(old, 'gone', 10);
+    await (await administer(nats)).streams.purge(stream.name);
+    await old.sync();
+    await start(old, 'ada', 1);
+    await start(old, 'kim', 100_000);
+    for (const log of [old, await stream.open()]) {
+      const owners = ['ada-0', 'kim-0', 'kim-1'].map((session) => log.findOwner(session));
+      expect(await Promise.all(owners)).toEqual(['ada', undefined, 'kim']);
+    }
+  });
 });
 
 describe('a large batch', () => {
@@ -149,7 +157,7 @@ describe('a commit that lands late', () => {
         admissions: ['admitted'],
         events,
       } as const;
-      const commit: Commit = { basis, batches: [batch] };
+      const commit: Commit = { basis, first: 1, batches: [batch] };
       return publish(
         `${JSON.stringify({ type: 'commit', tag })}\n${encodeCommit(commit).toString()}`,
       );
