@@ -71,6 +71,7 @@ it.each([
   ['kafka://hunter2@a', /no plugin has a log for kafka:\/\/.*--plugins.*postgres:\/\//],
   ['postgres://ada:hunter2@db/aepkit', /must not contain the password/],
   ['host=db password=hunter2', /must be a folder, or a URL/],
+  ['hunter2@nats:4222', /must be a folder, or a URL/],
 ])('the store %s is refused with advice, even by a dry run', async (store, advice) => {
   const error = await checkConfiguration({ ...RELAY, sources: { options: { store } } }).catch(
     (thrown: unknown) => thrown,

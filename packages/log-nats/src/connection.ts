@@ -24,6 +24,8 @@ const RETRY_MS = 100;
 const MAX_MESSAGE_BYTES = 1024 ** 2;
 /** Left free in each message, for its first line and the server's headers. */
 const HEADER_BYTES = 1024;
+const NO_JETSTREAM =
+  'the NATS server is running without JetStream. Start it with --jetstream, or check that no other one has its port';
 
 export interface StoredMessage {
   readonly seq: number;
@@ -61,10 +63,15 @@ export class Connection {
       maxPingOut: 3,
       noAsyncTraces: true,
     }).catch((error: unknown) => {
-      const message = `cannot connect to NATS (${errorMessage(error)}). Check the URL, the credentials and the certificates`;
+      const message = `cannot connect to NATS (${errorMessage(error)}). Check that it's running, and check the URL, the credentials and the certificates`;
       throw new LogError('unavailable', message);
     });
     const manager = await jetstreamManager(nats, { timeout: REQUEST_TIMEOUT_MS, checkAPI: false });
+    // A server without JetStream can still pass requests on to others.
+    if (nats.info?.jetstream !== true && !(await succeeds(manager.getAccountInfo()))) {
+      await nats.close();
+      throw new LogError('unavailable', NO_JETSTREAM);
+    }
     return new Connection(manager, nats, onError);
   }
 

@@ -27,8 +27,8 @@ export interface NatsLogOptions {
    */
   readonly retentionMs?: number | undefined;
   /**
-   * Maximum size of the stream on each server, in bytes. Beyond it, the oldest Events are deleted.
-   * The last process to start sets it.
+   * Maximum size of the stream on each server, in bytes. Beyond it, the oldest Events are deleted,
+   * so allow at least four times your largest batch. The last process to start sets it.
    *
    * @defaultValue Infinity
    */

@@ -44,6 +44,12 @@ async function toOptions(
   if (values['max-batch'] > SLOTS) {
     throw new RangeError(`with NATS, max-batch can be at most ${SLOTS}`);
   }
+  // A batch that fills the stream would delete everyone's Events, and then its own first parts.
+  const minMb = Math.ceil((4 * values['max-body-bytes']) / MB);
+  const maxMb = values['nats-max-mb'] || Infinity;
+  if (maxMb < minMb) {
+    throw new RangeError(`nats-max-mb must be at least ${minMb}, or four times max-body-bytes`);
+  }
   const readPublic = async (file?: string) => file && (await readFile(file, 'utf8'));
   const readSecret = async (file?: string) => file && (await readPrivateFile(file));
   return {
@@ -55,7 +61,7 @@ async function toOptions(
       key: await readSecret(values['nats-key-file']),
     },
     replicas: values['nats-replicas'] || undefined,
-    maxBytes: (values['nats-max-mb'] || Infinity) * MB,
+    maxBytes: maxMb * MB,
     windowBytes: values['nats-window-mb'] * MB,
   };
 }

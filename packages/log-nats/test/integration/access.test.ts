@@ -19,6 +19,11 @@ it('refuses a server without TLS if the URL asks for it', async () => {
   await expect(openNatsLog({ url: nats.url.replace('nats:', 'tls:') })).rejects.toThrow(/tls/i);
 });
 
+it('says so if the server has no JetStream', async () => {
+  await using nats = await startNats({ config: 'jetstream: disabled' });
+  await expect(openNatsLog({ url: nats.url })).rejects.toThrow('Start it with --jetstream');
+});
+
 it('signs in with a .creds file', async () => {
   const [operator, system, account, user] = [
     nkeys.createOperator(),

@@ -88,6 +88,12 @@ it("passes on the log's refusals: 409 for a taken session, and 503 with the reas
   expect((await relay.send(wire('s', 0))).ok).toBe(true);
 });
 
+it('refuses a size limit that a single request could fill', async () => {
+  const args = ['--plugins', PLUGIN, '--store', 'nats://127.0.0.1:1', '--nats-max-mb', '67'];
+  const { stderr } = await aep('relay', '--port', '0', ...args).exit;
+  expect(stderr).toContain('nats-max-mb must be at least 68');
+});
+
 it('a link continues after a restart, even beyond the window', async () => {
   const stream = createStream(await serve());
   const upstream = await startRelay();
