@@ -1,4 +1,5 @@
-// Commits one group of batches at a time. The commits of different processes overlap.
+// Commits one group of batches at a time. That overlaps with the commits of other processes, and
+// with the retries of senders that have been set aside.
 import type { WireEvent } from '@aepkit/envelope';
 import { type Admission, type Exhausted, type Sender, withoutAnswerText } from '@aepkit/hub';
 import { BatchQueue, type PendingBatch } from '@aepkit/hub/durable';
@@ -96,7 +97,8 @@ export class Writer {
       if (contested !== undefined && !this.#retries.has(contested)) {
         this.#setAside(contested, group);
         const rest = group.filter(({ sender }) => sender.name !== contested);
-        return await this.#commit(rest, missed);
+        await this.#commit(rest, missed);
+        return;
       }
       if (performance.now() > deadline) throw refusal(contested === undefined ? BEHIND : CONTESTED);
       // Two writers that always retried at once could void each other's commits forever.
