@@ -31,7 +31,9 @@ export function endCall(calls: SessionCalls, id: string | undefined, result: Too
   // OpenCode doesn't treat a failed command as an error. `exit` is null if the command was stopped,
   // and missing for other tools.
   const exit = own(metadata, 'exit');
-  if (!isError && (exit === undefined || exit === 0)) {
+  // Version 2 also omits it after a timeout or a signal.
+  const wasKilled = own(metadata, 'timeout') === true || own(metadata, 'signal') !== undefined;
+  if (!isError && !wasKilled && (exit === undefined || exit === 0)) {
     calls.endCall(id, 'completed', withDiffs(text, readDiffs(metadata, calls.inputOf(id))));
   } else if (typeof exit === 'number') {
     calls.endCall(id, 'failed', `Exit code ${exit}\n${text}`);

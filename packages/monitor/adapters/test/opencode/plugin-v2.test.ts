@@ -8,6 +8,7 @@ import { expect, it } from 'vitest';
 import { SessionCalls } from '../../src/kit/index.js';
 import { adapter } from '../../src/opencode/index.js';
 import { createPlugin } from '../../src/opencode/plugin.js';
+import { endCall } from '../../src/opencode/results.js';
 import { transcript } from '../../src/opencode/transcript.js';
 
 const FOLDER = '/home/dev/project';
@@ -233,4 +234,17 @@ it('the entry for version 2 does nothing in OpenCode 1, which calls it too', () 
   const { setup } = createPlugin(testHost(SessionCalls));
   expect(setup({} as never)).toBeUndefined();
   expect(setup({ app: { version: '1.19.5' } } as never)).toBeUndefined();
+});
+
+it.each([
+  [{ timeout: true }, 'PostToolUseFailure'],
+  [{ signal: 'SIGKILL' }, 'PostToolUseFailure'],
+  [{ exit: 0 }, 'PostToolUse'],
+])('a command that OpenCode completes with %j ends in %s', (metadata, hook) => {
+  const hooks: unknown[] = [];
+  const calls = new SessionCalls('s', ({ payload }) => void hooks.push(payload.hook_event_name));
+  calls.startTurn('t', 'Test it');
+  calls.startCall('c', 'shell', { command: 'npm test' });
+  endCall(calls, 'c', { isError: false, text: '3 passed', metadata });
+  expect(hooks.at(-1)).toBe(hook);
 });
