@@ -1,5 +1,5 @@
 // Renders a call's input: commands, files, plans and arguments.
-import type { BlockType } from '@aepkit/model/preview';
+import type { Block, BlockType } from '@aepkit/model/preview';
 import type { Line } from '@aepkit/model/preview/lines';
 import type { ComponentType } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
@@ -21,7 +21,8 @@ export function PreviewView({ parts }: { parts: readonly Part[] }) {
   return parts.map((part, index) => <PartView key={index} {...part} />);
 }
 
-function PartView({ block: { type, name }, lines, visibleLines }: Part) {
+function PartView({ block, lines, visibleLines }: Part) {
+  const { type, name } = block;
   const text = visibleLines.map((line) => line.text).join('\n');
   if (type === 'plan') return <Plan text={text} />;
   if (type === 'command') {
@@ -37,12 +38,14 @@ function PartView({ block: { type, name }, lines, visibleLines }: Part) {
       <header>
         <FilePath path={name} />
         {type in FILE_TAGS && <span class="tag">{FILE_TAGS[type]}</span>}
-        <span class="end small">
-          <LineCounts
-            linesAdded={countLines(lines, 'added')}
-            linesRemoved={countLines(lines, 'removed')}
-          />
-        </span>
+        {isCountable(block) && (
+          <span class="end small">
+            <LineCounts
+              linesAdded={countLines(lines, 'added')}
+              linesRemoved={countLines(lines, 'removed')}
+            />
+          </span>
+        )}
       </header>
       <Diff lines={visibleLines} path={name} />
     </div>
@@ -62,6 +65,12 @@ export function Argument({ name, value }: { name: string; value: string }) {
       </dd>
     </dl>
   );
+}
+
+/** Without the file, we can't tell what a write removes, or how often an edit applies. */
+function isCountable({ type, before, excerpts }: Block): boolean {
+  if (type === 'edit') return excerpts !== undefined;
+  return type === 'replace' ? before !== undefined : type !== 'write';
 }
 
 function countLines(lines: readonly Line[], type: Line['type']): number {

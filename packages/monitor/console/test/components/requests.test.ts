@@ -228,6 +228,20 @@ describe('a permission request', () => {
     },
   );
 
+  it.for([
+    [{ type: 'create' }, true],
+    [{ type: 'replace', before: 'old' }, true],
+    [{ type: 'replace' }, false],
+    [{ type: 'write' }, false],
+    [{ type: 'edit', before: 'old', excerpts: [{ line: 1, before: 'old', after: 'new' }] }, true],
+    [{ type: 'edit', before: 'old' }, false],
+  ] as const)('the card of %j counts its lines: %s', async ([block, isCounted], { collector }) => {
+    const blocks = [{ name: 'a.ts', text: 'new', ...block }];
+    collector.respond(PREVIEW, buildPreview('', { blocks }));
+    await ask({ tool: 'Write', command: 'a.ts' });
+    expect(document.querySelector('.file header .added') !== null).toBe(isCounted);
+  });
+
   it('a plan can be approved, or sent back with a comment', async ({ collector }) => {
     collector.respond(
       PREVIEW,
