@@ -30,8 +30,8 @@ interface ChangeOptions extends HookOptions {
 }
 
 export interface UninstallOptions extends ChangeOptions {
-  /** The collector's data folder. The rules that hide it go too, and those for the default one. */
-  readonly data?: string | undefined;
+  /** A data folder. If given, the rules that hide it go too, and those for the default one. */
+  readonly unhide?: string | undefined;
 }
 
 export interface InstallOptions extends ChangeOptions {
@@ -106,8 +106,8 @@ export async function installHooks(name: string, options: InstallOptions): Promi
 }
 
 /**
- * Removes aepkit's hooks, status line and rules from an agent's settings. If nothing else has
- * changed, the file is restored byte for byte.
+ * Removes aepkit's hooks and status line from an agent's settings. If nothing else has changed, the
+ * file is restored byte for byte.
  *
  * @throws {@link HookError} if the settings can't be edited
  */
@@ -115,9 +115,12 @@ export async function uninstallHooks(
   name: string,
   options: UninstallOptions = {},
 ): Promise<HookChange> {
-  const { project, data = dataFolder() } = options;
+  const { project, unhide } = options;
   const agent = await loadAgentSettings(name);
-  const folders = project === undefined ? [data, dataFolder()].flatMap(privateFolders) : [];
+  const folders =
+    project === undefined && unhide !== undefined
+      ? [unhide, dataFolder()].flatMap(privateFolders)
+      : [];
   const stripRules = (text: string): string => editHideRules(agent, folders, text, removeItem);
   const target = { ...hooksTarget(agent, project), stripRules };
   return changeSettings(target, options, (_, original) => original);

@@ -20,7 +20,7 @@ export async function* uninstallAll(data: string): AsyncGenerator<Removal> {
     for (const project of [undefined, ...(await hookedProjects(agent))]) {
       const what = 'the hooks';
       try {
-        const { file, before, after } = await uninstallHooks(agent, { project, data });
+        const { file, before, after } = await uninstallHooks(agent, { project, unhide: data });
         if (before !== after) yield { agent, what, file };
       } catch (error) {
         yield { agent, what, error: error as Error };

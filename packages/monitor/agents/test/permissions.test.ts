@@ -3,7 +3,7 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { privateFolders } from '@aepkit/config/folders';
+import { dataFolder, privateFolders } from '@aepkit/config/folders';
 import { expect, it } from 'vitest';
 
 import {
@@ -100,12 +100,21 @@ it.each(['hooks, rules', 'rules, hooks', 'rules'])(
       else await hideFolders('claude-code', { folders: privateFolders(data) });
     }
 
-    await uninstallHooks('claude-code', { data, project: join(homedir(), 'shop') });
+    await uninstallHooks('claude-code', { unhide: data, project: join(homedir(), 'shop') });
     expect(await areFoldersHidden('claude-code', privateFolders(data))).toBe(true);
-    await uninstallHooks('claude-code', { data });
+    await uninstallHooks('claude-code', { unhide: data });
     expect(await readFile(file, 'utf8')).toBe(before);
   },
 );
+
+it('disconnecting an agent leaves the data folder hidden from it', async () => {
+  await write('.claude/settings.json', {});
+  const folders = privateFolders(dataFolder());
+  await installHooks('claude-code', { program: await write('hook.cjs', '') });
+  await hideFolders('claude-code', { folders });
+  expect((await uninstallHooks('claude-code')).after).not.toContain('"hooks"');
+  expect(await areFoldersHidden('claude-code', folders)).toBe(true);
+});
 
 it('uninstallHooks removes a file that only had our hooks and rules', async () => {
   await rm(join(homedir(), '.claude/settings.json'), { force: true });
@@ -115,6 +124,6 @@ it('uninstallHooks removes a file that only had our hooks and rules', async () =
     data,
   });
   await hideFolders('claude-code', { folders: privateFolders(data) });
-  await uninstallHooks('claude-code', { data });
+  await uninstallHooks('claude-code', { unhide: data });
   expect(existsSync(file)).toBe(false);
 });

@@ -204,11 +204,7 @@ async function disconnectAgent(
 ): Promise<void> {
   const change =
     addOn === undefined
-      ? await uninstallHooks(agent, {
-          project: project && context.cwd(),
-          data: context.settings().data,
-          dryRun,
-        })
+      ? await uninstallHooks(agent, { project: project && context.cwd(), dryRun })
       : await uninstallAddOn(agent, addOn, { dryRun });
   if (dryRun === true) return showDiff(context, change);
   reportBackup(context, change);

@@ -139,7 +139,7 @@ async function changeHooks(
   const { data } = deps;
   assertKnownAgent(agent);
   const { hookCommand, installation } = requireProgram(deps);
-  if (action === 'disconnect') return await uninstallHooks(agent, { data, dryRun });
+  if (action === 'disconnect') return await uninstallHooks(agent, { dryRun });
 
   const holdS = newHoldS === 0 ? undefined : (newHoldS ?? (await hookStatus(agent)).holdS);
   return await installHooks(agent, { program: hookCommand, installation, data, holdS, dryRun });
