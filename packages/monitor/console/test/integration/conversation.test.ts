@@ -276,6 +276,13 @@ it('a link to a call in a tab that no longer exists leads to it, whatever its pa
   expect(problems).toEqual([]);
 });
 
+it('a session says how many of its Events are missing', async ({ collector, open, page }) => {
+  await collector.send('gappy', 'run.started');
+  await collector.send('gappy', 'run.finished', {}, { seq: 4 });
+  await open(`/s/${await collector.idOf('gappy')}`);
+  await page.getByText('This session is missing 3 Events').waitFor();
+});
+
 it('a session without text shows its turns and calls, and leads to the setting', async ({
   collector,
   open,

@@ -45,6 +45,8 @@ export interface SessionActivity extends Tokens, Work {
   agent: string;
   /** The position of the last Event that was added. */
   last: EventOrder | null;
+  /** How many `seq` numbers were skipped within an epoch, if any. */
+  missingEvents?: number;
   startedAt: number;
   lastAt: number;
   /** How far in the future the last Event's time was on arrival, or 0 if within a minute. */

@@ -70,7 +70,7 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
   const time = clampTime(statedTime, arrivedAt ?? Infinity);
   rewindClock(activity, arrivedAt ?? Infinity);
   activity.clockAheadMs = statedTime - time;
-  activity.last = orderOf(event);
+  moveTo(activity, orderOf(event));
   activity.agent = event.agent;
   activity.startedAt = activity.startedAt === 0 ? time : Math.min(activity.startedAt, time);
   activity.lastAt = Math.max(activity.lastAt, time);
@@ -139,6 +139,14 @@ export function buildActivity(
     onChange({ kind: 'turn', row: Object.assign(turn, counts.get(turn.number)) });
   }
   return activity;
+}
+
+/** Nothing records where an epoch ended, so Events that are lost at its end go unnoticed. */
+function moveTo(activity: SessionActivity, order: EventOrder): void {
+  const [epoch, seq] = activity.last ?? order;
+  const skipped = order[0] === epoch ? order[1] - seq - 1 : 0;
+  if (skipped > 0) activity.missingEvents = (activity.missingEvents ?? 0) + skipped;
+  activity.last = order;
 }
 
 /** Only the conversation counts, since even `default` keeps folders, titles and requests. */

@@ -103,6 +103,7 @@ type Identity = Pick<
   | 'startedAt'
   | 'lastAt'
   | 'clockAheadMs'
+  | 'missingEvents'
 >;
 type Totals = Pick<
   SessionActivity,
@@ -148,6 +149,7 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
     startedAt: activity.startedAt,
     lastAt: activity.lastAt,
     clockAheadMs: activity.clockAheadMs,
+    ...(activity.missingEvents !== undefined && { missingEvents: activity.missingEvents }),
 
     ...status,
     outcome: toSessionOutcome(activity, turn && viewTurn(turn, status)),

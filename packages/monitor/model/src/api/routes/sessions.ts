@@ -65,6 +65,7 @@ export const SESSION = Type.Object(
     lastAt: NUMBER,
     lastType: METADATA,
     clockAheadMs: NUMBER,
+    missingEvents: Type.Optional(NUMBER),
     turn: nullable(Type.Object(TURN_PROPERTIES)),
     doing: nullable(
       Type.Object({ tool: METADATA, text: CONTENT, startedAt: NUMBER, usualMs: NUMBER_OR_NULL }),
@@ -114,6 +115,7 @@ export const SESSION = Type.Object(
  *   after a later edit.
  * - `clockAheadMs` is how far in the future its last Event was dated. Such an Event counts as of
  *   its arrival.
+ * - `missingEvents` is set if its `seq` numbers show that some Events never arrived.
  * - `phase` is set while a stop or pause is requested. Only `paused` is confirmed by the agent.
  * - `usualMs` is how long the last call with the same input took.
  *

@@ -1,5 +1,6 @@
 // The Conversation tab, which shows every turn in one list and loads more on scroll.
 import type { Session } from '@aepkit/model/api';
+import { formatCount } from '@aepkit/utils';
 import { useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 
@@ -83,6 +84,7 @@ export function Conversation(props: TabProps) {
             {!isEndLoaded && (
               <Failure what="the conversation" error={error} reload={() => load('changes')} />
             )}
+            {isEndLoaded && <MissingEvents count={session.missingEvents} />}
             {isEndLoaded && <Progress session={session} />}
             {(isEndLoaded || error !== undefined) && (
               <Requests sessionId={sessionId} onViewChange={setRequestInView} />
@@ -182,6 +184,15 @@ function Placeholder({ session, loaded }: { session: Session; loaded: ItemWindow
     return <Empty title="Waiting for the first prompt" />;
   }
   return loaded.textState === 'shown' ? null : <NoTextNote state={loaded.textState} />;
+}
+
+function MissingEvents({ count }: { count: number | undefined }) {
+  if (count === undefined) return null;
+  return (
+    <p class="no-text dim">
+      This session is missing {formatCount(count, 'Event')}, so it may be incomplete.
+    </p>
+  );
 }
 
 function Progress({ session }: { session: Session }) {
