@@ -140,15 +140,6 @@ export function createMemberReader(
   };
 }
 
-/**
- * Sanitizes a value for use in a mapping, such as JSON parsed from a string in the payload.
- *
- * @throws {@link AdapterError} `invalid-payload` if it's nested too deeply
- */
-export function toJsonValue(value: unknown): JsonValue {
-  return createMemberReader({ value }, '$', 'invalid-payload').value('value');
-}
-
 /** Returns a copy without lone surrogates. A `bigint`, NaN and infinities become strings. */
 function toJson(value: unknown, depth: number, reject: (message: string) => never): JsonValue {
   if (depth > MAX_PAYLOAD_DEPTH) return reject(`is nested deeper than ${MAX_PAYLOAD_DEPTH}`);

@@ -18,7 +18,7 @@ export { branchEvent, projectEvent, toRemoteName } from './git-events.js';
 export { defineAdapter } from './define-adapter.js';
 export { diffsEvent } from './diffs.js';
 export { isExpendable, mayBeSilent } from './hook-record.js';
-export { isToken, toJsonValue } from './hook-call.js';
+export { isToken } from './hook-call.js';
 export { parseEmbedded, parsePayload } from './parse-payload.js';
 export { addedPromptEvent, noticeEvent, promptEvent, unannouncedPromptEvent } from './prompts.js';
 export type { Cell, Keystroke, Replies, Screen, TerminalInput } from './replies.js';
