@@ -90,6 +90,24 @@ export const scenarios = [
     },
   },
   {
+    name: 'answer-after-the-window-closed',
+    agents: ['codex-shared'],
+    expects: 'An answer that nobody saw stays in Your turn when the server ends its session.',
+    async run(t) {
+      await steps.firstTurn(t);
+      const session = await t.sessionId();
+      const hold = latch();
+      await t.say('Count the returns', [{ text: 'There are three.', hold }]);
+      await steps.reached(hold);
+      await t.terminal.hangUp();
+      hold.open();
+      await t.agent.waitForRelease(t.home, session);
+      await t.keeps('after the server has ended it', { state: 'ended' });
+      const { sessions } = await t.aep.call('GET /api/sessions', { current: true });
+      t.expectNow('Your turn', sessions.length, 1);
+    },
+  },
+  {
     name: 'reconnect',
     agents: ['codex-shared'],
     expects:

@@ -7,6 +7,7 @@ import type { RunningCommand } from '@aepkit/adapters/kit';
 import { ignoreErrors } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import {
+  hasProcessTerminal,
   listChildProcesses,
   type ProcessStat,
   readBootId,
@@ -104,6 +105,11 @@ export function isRunning(name: string): boolean | undefined {
 export function readArguments(name: string): readonly string[] {
   if (process.platform !== 'linux') return [];
   return readProcessCommand(parseProcess(name).pid).slice(1);
+}
+
+/** Returns whether an identified process is running in a terminal. False except on Linux. */
+export function isInTerminal(name: string): boolean {
+  return isRunning(name) === true && hasProcessTerminal(parseProcess(name).pid);
 }
 
 /** Returns whether a process on this machine predates the last reboot. */

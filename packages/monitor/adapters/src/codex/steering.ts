@@ -12,10 +12,10 @@ export const steering: Steering = {
 const FLAG_WITH_VALUE =
   /^(?:-[acCimps]|--(?:add-dir|ask-for-approval|cd|config|disable|enable|image|local-provider|model|profile|sandbox))$/;
 
-/** Detects `codex exec` from its arguments, since hooks get no other sign of it. */
+/** Detects `codex exec` and `codex review` from the arguments, since hooks get no other sign. */
 export function isScript(args: readonly string[]): boolean {
   const subcommand = args.find(
     (word, index) => !word.startsWith('-') && !FLAG_WITH_VALUE.test(args[index - 1] ?? ''),
   );
-  return subcommand === 'exec' || subcommand === 'e';
+  return ['exec', 'e', 'review'].includes(subcommand ?? '');
 }

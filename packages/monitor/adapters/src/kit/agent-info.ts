@@ -70,6 +70,8 @@ export interface HookSettings {
    * agent reports the same for a script.
    */
   readonly quitTriggers?: readonly string[];
+  /** How long the agent's server keeps a session that's idle and has no terminal. */
+  readonly endDelayMs?: number;
   /** Hooks that are opt-in, because they're noisy or of little use. */
   readonly optionalHooks?: readonly string[];
   /** Extra fields for each hook entry, such as `{ name: 'aepkit' }`. */

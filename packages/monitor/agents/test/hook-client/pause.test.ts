@@ -18,6 +18,7 @@ it.each([
 it.each([
   [['exec', 'Fix it'], true],
   [['--search', '-a', 'never', '--model=gpt-5.5', 'e', 'Fix it'], true],
+  [['review', '--uncommitted'], true],
   [[], false],
   [['exec the plan'], false],
   [['--cd', 'exec'], false],

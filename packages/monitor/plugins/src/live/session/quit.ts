@@ -1,8 +1,8 @@
-// Whoever quits an agent has read its last answer, so the session no longer waits for them. A
-// script's result, which ends in the same way, has yet to be read.
+// Whoever quits an agent has read its last answer, so the session no longer waits for them. Scripts
+// and servers end their sessions in the same way, but their results have yet to be read.
 import type { HookRecord } from '@aepkit/adapters/kit';
 import type { Agent } from '@aepkit/agents';
-import { isRunning, readArguments } from '@aepkit/agents/process';
+import { isInTerminal, readArguments } from '@aepkit/agents/process';
 import type { History } from '@aepkit/history';
 import { ownString } from '@aepkit/utils';
 
@@ -19,24 +19,25 @@ export async function markSeenIfQuit(
   agentProcess: string | undefined,
 ): Promise<void> {
   // This comes first, because the process is about to exit.
-  const isKnownQuit = readQuit(record, hookSettings, agentProcess);
+  const presentAt = findLastPresence(record, hookSettings, agentProcess);
+  if (presentAt === undefined) return;
   const summary = await findOwnSummary(history, record);
-  const idleSince = summary?.activity?.recentTurns.at(-1)?.endedAt ?? Infinity;
-  if (summary !== undefined && (isKnownQuit ?? record.time - idleSince >= MIN_IDLE_MS)) {
-    await markSeen(history, summary, record.time);
-  }
+  if (summary !== undefined) await markSeen(history, summary, presentAt);
 }
 
-/** Returns undefined if neither the agent's reason nor its arguments tell. */
-function readQuit(
-  { events }: HookRecord,
-  { quitTriggers, isScript }: Agent['hookSettings'],
+/** Returns until when a person was at the agent's terminal, or undefined if nothing shows that. */
+function findLastPresence(
+  { events, time }: HookRecord,
+  { quitTriggers, isScript, endDelayMs }: Agent['hookSettings'],
   agentProcess = '',
-): boolean | undefined {
+): number | undefined {
   const trigger = ownString(events.find(({ type }) => type === 'session.ended')?.data, 'trigger');
-  if (quitTriggers !== undefined && trigger !== undefined) return quitTriggers.includes(trigger);
-  if (isScript === undefined || process.platform !== 'linux') return undefined;
+  if (quitTriggers !== undefined) return quitTriggers.includes(trigger ?? '') ? time : undefined;
+  // Read these first, since a process that has exited has no arguments either.
   const args = readArguments(agentProcess);
-  // A process that has exited has no arguments either.
-  return isRunning(agentProcess) === true ? !isScript(args) : undefined;
+  if (!isInTerminal(agentProcess)) {
+    return endDelayMs === undefined ? undefined : time - endDelayMs - MIN_IDLE_MS;
+  }
+  if (isScript === undefined) return time - MIN_IDLE_MS;
+  return isScript(args) ? undefined : time;
 }
