@@ -107,9 +107,11 @@ export function readArguments(name: string): readonly string[] {
   return readProcessCommand(parseProcess(name).pid).slice(1);
 }
 
-/** Returns whether an identified process is running in a terminal. False except on Linux. */
-export function isInTerminal(name: string): boolean {
-  return isRunning(name) === true && hasProcessTerminal(parseProcess(name).pid);
+/** Returns an identified process's arguments if it's running in a terminal. Only works on Linux. */
+export function readTerminalArguments(name: string): readonly string[] | undefined {
+  // Read these first, since a process that has exited has no arguments either.
+  const args = readArguments(name);
+  return isRunning(name) === true && hasProcessTerminal(parseProcess(name).pid) ? args : undefined;
 }
 
 /** Returns whether a process on this machine predates the last reboot. */

@@ -2,7 +2,6 @@
 // and servers end their sessions in the same way, but their results have yet to be read.
 import type { HookRecord } from '@aepkit/adapters/kit';
 import type { Agent } from '@aepkit/agents';
-import { isInTerminal, readArguments } from '@aepkit/agents/process';
 import type { History } from '@aepkit/history';
 import { ownString } from '@aepkit/utils';
 
@@ -11,15 +10,17 @@ import { findOwnSummary, markSeen } from '../shared/summaries.js';
 /** A script exits right after its turn. An agent that stays for this long is awaiting a prompt. */
 const MIN_IDLE_MS = 5000;
 
-/** Marks a session as seen if the hook call that ended it shows that a person quit the agent. */
+/**
+ * Marks a session as seen if the hook call that ended it shows that a person quit the agent.
+ * @param args the agent's arguments, if it's running in a terminal
+ */
 export async function markSeenIfQuit(
   history: Pick<History, 'sessions' | 'mark'>,
   record: HookRecord,
   { hookSettings }: Agent,
-  agentProcess: string | undefined,
+  args: readonly string[] | undefined,
 ): Promise<void> {
-  // This comes first, because the process is about to exit.
-  const presentAt = findLastPresence(record, hookSettings, agentProcess);
+  const presentAt = findLastPresence(record, hookSettings, args);
   if (presentAt === undefined) return;
   const summary = await findOwnSummary(history, record);
   if (summary !== undefined) await markSeen(history, summary, presentAt);
@@ -29,13 +30,11 @@ export async function markSeenIfQuit(
 function findLastPresence(
   { events, time }: HookRecord,
   { quitTriggers, isScript, endDelayMs }: Agent['hookSettings'],
-  agentProcess = '',
+  args: readonly string[] | undefined,
 ): number | undefined {
   const trigger = ownString(events.find(({ type }) => type === 'session.ended')?.data, 'trigger');
   if (quitTriggers !== undefined) return quitTriggers.includes(trigger ?? '') ? time : undefined;
-  // Read these first, since a process that has exited has no arguments either.
-  const args = readArguments(agentProcess);
-  if (!isInTerminal(agentProcess)) {
+  if (args === undefined) {
     return endDelayMs === undefined ? undefined : time - endDelayMs - MIN_IDLE_MS;
   }
   if (isScript === undefined) return time - MIN_IDLE_MS;

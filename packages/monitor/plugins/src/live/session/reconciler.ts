@@ -14,6 +14,7 @@ import type {
 } from '@aepkit/adapters/kit';
 import type { Agent } from '@aepkit/agents';
 import { createObserver } from '@aepkit/agents/observe';
+import { readTerminalArguments } from '@aepkit/agents/process';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { expandPath, isInFolder } from '@aepkit/config/folders';
 import type { WireEvent } from '@aepkit/envelope';
@@ -235,7 +236,8 @@ export class Reconciler {
     const { agents, history, log } = this.#deps;
     const agent = agents.find(({ adapter }) => adapter.agent === record.agent);
     if (agent === undefined) return;
-    markSeenIfQuit(history, record, agent, process).catch((err: unknown) => {
+    const args = readTerminalArguments(process ?? '');
+    markSeenIfQuit(history, record, agent, args).catch((err: unknown) => {
       log.warn({ err }, 'cannot mark a session as seen');
     });
   }

@@ -1,10 +1,7 @@
 import { loadAgent } from '@aepkit/agents';
-import { isInTerminal, readArguments } from '@aepkit/agents/process';
 import { expect, it, vi } from 'vitest';
 
 import { markSeenIfQuit } from '../../../src/live/session/quit.js';
-
-vi.mock('@aepkit/agents/process', { spy: true });
 
 const TURN_END = 1_000_000;
 
@@ -23,8 +20,6 @@ it.each([
 ])(
   '%s ends for the reason %s, in a terminal with the arguments %j, %d ms after its turn. Seen: %s',
   async (...[name, reason, args, idleMs, isSeen]) => {
-    vi.mocked(isInTerminal).mockReturnValue(args !== undefined);
-    vi.mocked(readArguments).mockReturnValue(args ?? []);
     const agent = await loadAgent(name);
     const payload = { session_id: 's', hook_event_name: 'SessionEnd', reason };
     const record = agent.adapter.create({ host: 'box' }).read(payload, { time: TURN_END + idleMs });
@@ -34,7 +29,7 @@ it.each([
       mark: vi.fn().mockImplementation((_id, changed: object) => Object.assign(marks, changed)),
     };
 
-    await markSeenIfQuit(history, record, agent, undefined);
+    await markSeenIfQuit(history, record, agent, args);
     expect(marks.seenAt >= TURN_END).toBe(isSeen);
   },
 );
