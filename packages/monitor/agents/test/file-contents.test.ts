@@ -94,7 +94,7 @@ describe.each<[string, string, (path: string) => JsonObject, JsonValue]>([
 ])('%s %s', (agent, tool, input, result) => {
   // A bare replacement may be part of a line, so it has no counts.
   const count =
-    tool === 'apply_patch' || Object.keys(typeof result === 'object' ? result : {}).length > 0
+    tool === 'apply_patch' || (result instanceof Object && Object.keys(result).length > 0)
       ? 1
       : null;
   const counted = [{ linesAdded: count, linesRemoved: count }];

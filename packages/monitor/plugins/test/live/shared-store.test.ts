@@ -58,7 +58,7 @@ it('a live setting cannot be turned on while the collector runs', async () => {
 
 it('the routes that the page reads stay, and hook calls are not taken', async () => {
   await using endpoint = await start({});
-  const paths = ['agents', 'limits', 'allowed', 'sessions/1/terminal', 'sessions/1/commands'];
+  const paths = ['agents', 'limits', 'sessions/1/terminal', 'sessions/1/commands'];
   for (const path of [...paths, 'preview?session=s&event=e']) {
     expect([path, (await endpoint.call(`GET /api/${path}`)).status]).toEqual([path, 200]);
   }

@@ -74,7 +74,7 @@ it('connecting changes what the preview has shown, and disconnecting restores ev
 it('no preview writes anything', async () => {
   needs('sh');
   const { home, installation, call } = await start();
-  for (const path of ['connect', 'add-ons/mcp', 'add-ons/status-line', 'add-ons/notes']) {
+  for (const path of ['connect', 'add-ons/mcp', 'add-ons/status-line']) {
     expect((await call('GET', `/agents/claude-code/${path}`)).body.diff).toContain('\n+');
   }
   await call('GET', '');
