@@ -68,6 +68,15 @@ it('the keyboard reads a bar of the chart, and opens its day', async ({
   await role(page, 'list', 'Sessions').getByRole('link').first().waitFor();
 });
 
+it('the chart of a cost of two cents repeats no label', async ({ collector, open, page }) => {
+  const usage = createSampleWork().findLast(({ type }) => type === 'x.claude-code.run.usage');
+  const models = [{ model: 'claude-opus-4-5', requests: 1, input: 0, output: 700 }];
+  await collector.import([{ ...usage!, data: { models } }]);
+  await open('/insights');
+  const labels = role(page, 'slider', 'Cost by day').getByText(/^\$/);
+  await expect.poll(() => labels.allTextContents()).toEqual(['$0', '$0.01', '$0.02']);
+});
+
 it('a view-only browser gets cost by model, and learns what pairing would add', async ({
   collector,
   page,

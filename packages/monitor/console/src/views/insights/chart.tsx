@@ -13,6 +13,8 @@ const LABEL = 'Cost by day';
 /** Values below this are floating-point noise, and aren't drawn. */
 const NEGLIGIBLE = 1e-6;
 const TICKS = 4;
+/** Labels show whole cents, so a smaller step would repeat them. */
+const MIN_STEP = 0.01;
 const DATE_LABELS = 5;
 const WEEK_DAYS = 7;
 
@@ -57,7 +59,7 @@ function toBars(days: readonly Period[], series: readonly Series[]) {
 
 /** Returns round numbers from 0 to just above `max`. */
 function computeTicks(max: number): number[] {
-  const roughStep = (max || 1) / TICKS;
+  const roughStep = Math.max((max || 1) / TICKS, MIN_STEP);
   const power = 10 ** Math.floor(Math.log10(roughStep));
   const step = power * ([1, 2, 5].find((factor) => factor * power >= roughStep) ?? 10);
   return Array.from({ length: Math.ceil((max || 1) / step) + 1 }, (_, index) => index * step);
