@@ -1,6 +1,11 @@
 import { describe } from 'vitest';
 
-import { inFolder, testDatabase, testDurableLog, testEveryLog } from '../../../../endpoint/test/plugins/subscriptions/log-cases.js';
+import {
+  inFolder,
+  testDatabase,
+  testDurableLog,
+  testEveryLog,
+} from '../../../../endpoint/test/plugins/subscriptions/log-cases.js';
 import { openHistory } from '../../src/index.js';
 
 const inSqlite = () => inFolder((path) => openHistory({ path: `${path}/history.db` }));
