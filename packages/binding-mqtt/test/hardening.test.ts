@@ -4,6 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { connect as connectTcp } from 'node:net';
 
 import { type CollectorSettings, startCollector } from '@aepkit/collector';
+import type { Host } from '@aepkit/plugin';
 import {
   buildSession,
   buildWire,
@@ -189,7 +190,7 @@ it('MQTT uses TLS if the endpoint has a certificate', async () => {
   const advertised: string[] = [];
   const spy = {
     name: 'spy',
-    setup: (host: Parameters<typeof plugin.setup>[0]) => ({
+    setup: (host: Host) => ({
       ready: () => void advertised.push(host.endpoints('/').mqtt ?? ''),
     }),
   };

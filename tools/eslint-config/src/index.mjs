@@ -164,6 +164,8 @@ export const config = defineConfig(
       // These name models, and some agents are called after a model.
       'packages/monitor/plugins/src/core/history/{model-*,prices}.ts',
       'packages/monitor/console/src/demo/samples/**',
+      // Traces come from programs that have no adapter.
+      'packages/monitor/plugins/src/otlp/**',
     ],
     rules: { 'aepkit/no-agent-names': 'error' },
   },

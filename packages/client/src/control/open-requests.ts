@@ -28,8 +28,8 @@ const MAX_REQUESTS = 10_000;
  *
  * An answer closes its request even if it arrives first, while `session.ended` only closes those
  * already seen. A request also closes at its `expires_at`, or with a `control.accepted` that names
- * it as its subject, as in `@aepkit/model/activity`. Only a request's own source can close it, so that
- * other emitters can't hide it.
+ * it as its subject, as in `@aepkit/model/activity`. Only a request's own source can close it, so
+ * that other emitters can't hide it.
  */
 export class OpenRequests {
   readonly #open = new BoundedMap<WireEvent>(MAX_REQUESTS);

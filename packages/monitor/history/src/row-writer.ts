@@ -13,8 +13,8 @@ export function clearDerived(db: Database, session: number): void {
 }
 
 /**
- * Column names come from `@aepkit/model/activity`, never from an Event, so they're safe to interpolate. A
- * `correction` updates some columns of an earlier call.
+ * Column names come from `@aepkit/model/activity`, never from an Event, so they're safe to
+ * interpolate. A `correction` updates some columns of an earlier call.
  */
 export function writeChange(db: Database, session: number, { kind, row }: Change): void {
   if (kind === 'correction') {

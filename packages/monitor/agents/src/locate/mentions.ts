@@ -1,8 +1,9 @@
 // Finds everything in a tool call that could be a path. We can't know every tool and program, so
 // each word is a candidate to check on disk.
 //
-// This deliberately doesn't use `parseShell` from `@aepkit/model/activity`, which discards redirections,
-// substitutions, here-documents and overlong input. A path could hide in any of those.
+// This deliberately doesn't use `parseShell` from `@aepkit/model/activity`, which discards
+// redirections, substitutions, here-documents and overlong input. A path could hide in any of
+// those.
 import type { Block } from '@aepkit/model/preview';
 import { ignoreErrors } from '@aepkit/utils';
 

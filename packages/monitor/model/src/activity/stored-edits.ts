@@ -1,5 +1,5 @@
-// `@aepkit/model/activity/stored-edits`: the format that adapters report edits in, and what `redacted`
-// keeps of calls that work on files. Agents repeat an edit in several fields, and a bare
+// `@aepkit/model/activity/stored-edits`: the format that adapters report edits in, and what
+// `redacted` keeps of calls that work on files. Agents repeat an edit in several fields, and a bare
 // `old_string` gives no hint that it's a password. So the edit is stored just once, as a diff with
 // context lines in the result.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';

@@ -1,5 +1,5 @@
-// `@aepkit/model/preview/markdown`: parses an agent's Markdown within limits, since some inputs take
-// quadratic time or expand a few lines into millions of cells.
+// `@aepkit/model/preview/markdown`: parses an agent's Markdown within limits, since some inputs
+// take quadratic time or expand a few lines into millions of cells.
 import { Lexer, type MarkedToken, type Token, type Tokens, type TokensList } from 'marked';
 
 export type { MarkedToken, Token, Tokens } from 'marked';

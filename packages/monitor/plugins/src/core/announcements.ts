@@ -11,7 +11,8 @@ export interface Announcement {
 
 /**
  * Sends a notification on every channel, unless the settings suppress it. Never throws.
- * `@aepkit/monitor-plugins/notify` provides it and can be turned off, so ask for it with `optional`.
+ * `@aepkit/monitor-plugins/notify` provides it and can be turned off, so ask for it with
+ * `optional`.
  */
 export const NOTIFY = defineService<(announcement: Announcement) => void>('@aepkit/monitor/notify');
 

@@ -27,8 +27,9 @@ const ORIGIN = { time: NUMBER, turn: NUMBER_OR_NULL, call: NUMBER };
 
 export const EDITED_FILE = Type.Object({ ...FILE, edits: NUMBER }, { title: 'EditedFile' });
 /**
- * A file with the number of its `edits`. Line counts are null unless they're exact. `path` is absolute if the session's folder is known, and
- * `name` is relative to that folder if the file is inside it. `oldName` is set for renames.
+ * A file with the number of its `edits`. Line counts are null unless they're exact. `path` is
+ * absolute if the session's folder is known, and `name` is relative to that folder if the file is
+ * inside it. `oldName` is set for renames.
  */
 export type EditedFile = Data<typeof EDITED_FILE>;
 

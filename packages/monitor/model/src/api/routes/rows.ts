@@ -1,4 +1,5 @@
-// A session's turns, calls and requests. Their properties are documented in `@aepkit/model/activity`.
+// A session's turns, calls and requests. Their properties are documented in
+// `@aepkit/model/activity`.
 import * as Type from 'typebox';
 
 import { OUTCOMES } from '../choices.js';

@@ -1,4 +1,5 @@
-// The `@aepkit/monitor-plugins/live/settings` entry point. CLI commands load it, so keep its imports light.
+// The `@aepkit/monitor-plugins/live/settings` entry point. CLI commands load it, so keep its
+// imports light.
 import { boolean, choice, folder, list } from '@aepkit/config';
 import { spoolFolder } from '@aepkit/config/folders';
 import type { RedactionValues } from '@aepkit/config/redaction';
