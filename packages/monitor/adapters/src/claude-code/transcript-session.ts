@@ -346,7 +346,7 @@ export class TranscriptSession {
     if (line.isSidechain === true) {
       return [...this.#tokens.read(message, time), ...this.#calls.start(blocks, line, time)];
     }
-    if (this.#isCopiedResponse(line, time)) return this.#skipCopy(message);
+    if (this.#isCopiedResponse(line, time)) return this.#skipCopy(raw);
     if (line.isApiErrorMessage === true) {
       this.#assumePrompt(line, time);
       const steps = [
