@@ -95,7 +95,7 @@ export default {
     // Optional peers, each for one entry.
     'packages/binding-{http,sse}': workspace({ ignoreDependencies: ['hono'] }),
     'packages/monitor/model': workspace({ ignoreDependencies: ['hono'] }),
-    'packages/{binding-mqtt,binding-weida,log-nats}': workspace({
+    'packages/binding-{mqtt,weida}': workspace({
       ignoreDependencies: ['@aepkit/config', '@aepkit/plugin'],
     }),
     'packages/emitter': workspace({

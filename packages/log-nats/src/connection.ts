@@ -12,7 +12,7 @@ import {
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 
 import { closedError, hasApiCode, unavailable } from './errors.js';
-import type { Settings } from './options.js';
+import type { Settings } from './settings.js';
 
 /** Poll interval, and the delay after a background task has failed. */
 export const POLL_MS = 1000;

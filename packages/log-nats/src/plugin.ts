@@ -7,7 +7,8 @@ import { readPrivateFile } from '@aepkit/utils/files';
 
 import { SLOTS } from './format.js';
 import { openNatsLog } from './open-log.js';
-import { type NatsLogOptions, resolveOptions } from './options.js';
+import type { NatsLogOptions } from './options.js';
+import { resolveOptions } from './settings.js';
 
 const MB = 1_000_000;
 

@@ -6,7 +6,7 @@ import { PATIENCE_MS, POLL_MS } from './connection.js';
 import { Entries, type Entry } from './entries.js';
 import { closedError, unavailable } from './errors.js';
 import { NO_TAG, readContent, readLabel, SLOTS } from './format.js';
-import type { Settings } from './options.js';
+import type { Settings } from './settings.js';
 import type { Stream } from './stream.js';
 import { NO_SNAPSHOT, type Snapshot, View } from './view.js';
 

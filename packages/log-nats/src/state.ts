@@ -4,7 +4,7 @@ import { JetStreamApiCodes } from '@nats-io/jetstream';
 
 import type { Connection } from './connection.js';
 import { hasApiCode, unavailable } from './errors.js';
-import type { Settings } from './options.js';
+import type { Settings } from './settings.js';
 
 /** Bookmarks and leases. They have a stream of their own, since retention mustn't remove them. */
 export class State {

@@ -10,7 +10,7 @@ import { millis, nanos } from '@nats-io/transport-node';
 
 import type { Connection, StoredMessage } from './connection.js';
 import { unavailable } from './errors.js';
-import type { Settings } from './options.js';
+import type { Settings } from './settings.js';
 
 const DESCRIPTION = /^aepkit log, format 1, id ([\da-f-]{36})$/;
 const RECENT_MESSAGES = 10_000;

@@ -8,7 +8,7 @@ import { BoundedMap, Fifo } from '@aepkit/utils';
 
 import type { Entry } from './entries.js';
 import { type Batch, type Commit, NO_TAG, SLOTS } from './format.js';
-import type { Settings } from './options.js';
+import type { Settings } from './settings.js';
 
 const MAX_OWNERS = 100_000;
 /** A replay by position has to start within this many messages of its subscription. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { resolveOptions } from '../src/options.js';
+import { resolveOptions } from '../src/settings.js';
 
 it.each([
   ['nats://a', 'aepkit', { servers: ['a'], token: 'secret' }],
