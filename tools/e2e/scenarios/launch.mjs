@@ -271,8 +271,15 @@ export const scenarios = [
       await t.runAep('new', '--agent', t.agent.aepName, '1\nCount the refunds');
       const dialog = /Yes, I trust|trust the contents|Trust and continue/i;
       await t.terminal.waitFor(dialog);
-      if (await t.terminal.has(/❯ (\d\. )?No/)) await t.terminal.press('Down');
-      await t.choose('Enter', dialog);
+      // Claude Code starts at No, and goes back there if Enter comes too soon.
+      const leaveNo = async () => {
+        if (await t.terminal.has(/❯ (\d\. )?No/)) await t.terminal.press('Down');
+      };
+      await leaveNo();
+      await t.terminal.pressUntil('Enter', async () => {
+        await leaveNo();
+        return !(await t.terminal.has(dialog));
+      });
       await t.agent.greet?.(t.terminal);
       await t.idle('There are three.');
     },
