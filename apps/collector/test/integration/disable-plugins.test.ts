@@ -43,7 +43,9 @@ it('the setting plugins accepts every optional plugin that has a package', async
   const plugins = optional
     .filter((name) => !partsOfEndpoint.includes(name))
     .map((name) =>
-      resolve(name === 'weida' ? '@aepkit/binding-weida/plugin' : `@aepkit/monitor-plugins/${name}`),
+      resolve(
+        name === 'weida' ? '@aepkit/binding-weida/plugin' : `@aepkit/monitor-plugins/${name}`,
+      ),
     );
   const { statusOf } = await start({ 'disable-plugins': optional, plugins });
   expect(await statusOf('/api/uplink')).toBe(200);

@@ -1,4 +1,5 @@
 interface SampleEvent {
+  readonly type: string;
   readonly session: string;
 }
 
