@@ -204,5 +204,5 @@ function rateLimited({ via }: Ingress): Error {
   const detail = 'this token has exceeded its rate limit';
   return via === 'connection'
     ? new HubError('overloaded', detail)
-    : new RouteError(429, 'rate-limited', detail, { 'retry-after': '1' });
+    : new RouteError(429, 'rate-limited', detail, { headers: { 'retry-after': '1' } });
 }

@@ -71,7 +71,7 @@ async function acquireSlot(tasks: CallerTasks): Promise<void> {
     await new Promise<void>((start) => tasks.queue.push(start));
   } else {
     const detail = 'too many requests from this caller are queued. Send fewer at a time';
-    throw new RouteError(429, 'rate-limited', detail, { 'retry-after': '1' });
+    throw new RouteError(429, 'rate-limited', detail, { headers: { 'retry-after': '1' } });
   }
 
   // Yield first, or a synchronous task would finish before the next request is even read.

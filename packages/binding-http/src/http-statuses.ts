@@ -30,7 +30,7 @@ export function rejection(
   message: string,
   { headers, ...members }: RejectionDetails = {},
 ): RouteError {
-  return new RouteError(STATUSES[code], code, message, headers, members);
+  return new RouteError(STATUSES[code], code, message, { headers, members });
 }
 
 /** A body that middleware has already read is rejected, since its bytes may have been altered. */

@@ -68,7 +68,9 @@ export async function serveSocket(socket: Socket, context: ServerContext): Promi
   // MQTT requires hanging up on a malformed topic, which the broker does before we see the message.
   broker.on('clientError', (_client, { message }) => {
     if (!/PUBLISH|topic/.test(message)) return;
-    const error = new RouteError(400, 'invalid-request', message, {}, { code: 'invalid-topic' });
+    const error = new RouteError(400, 'invalid-request', message, {
+      members: { code: 'invalid-topic' },
+    });
     context.backend.reject('mqtt', error);
   });
   broker.on('ping', () => connection.packetEnded());

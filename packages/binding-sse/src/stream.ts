@@ -93,7 +93,7 @@ export function resolveHeartbeat({ heartbeatMs = DEFAULT_HEARTBEAT_MS }: Heartbe
 export function readParameters({ method, url }: Request): StreamParameters {
   // HEAD is rejected too: the server would discard the body and leak the subscription.
   if (method !== 'GET') {
-    throw new RouteError(405, 'method-not-allowed', 'Use GET.', { Allow: 'GET' });
+    throw new RouteError(405, 'method-not-allowed', 'Use GET.', { headers: { Allow: 'GET' } });
   }
   const queryChars = url.includes('?') ? url.length - url.indexOf('?') - 1 : 0;
   if (queryChars > MAX_QUERY_CHARS) {

@@ -52,20 +52,20 @@ async function readChunks(
 
 function tooLarge(maxBytes: number): RouteError {
   const detail = `the request is larger than ${maxBytes} bytes. Send it in parts`;
-  return new RouteError(413, 'too-large', detail, {}, { code: 'body-too-large' });
+  return new RouteError(413, 'too-large', detail, { members: { code: 'body-too-large' } });
 }
 
 function overloaded(): RouteError {
   const detail = 'too many requests are being read. Try again later';
-  return new RouteError(503, 'overloaded', detail, {}, { code: 'bodies-pending' });
+  return new RouteError(503, 'overloaded', detail, { members: { code: 'bodies-pending' } });
 }
 
 function tooSlow(timeoutMs: number): RouteError {
   const detail = `the request took longer than ${timeoutMs} ms. Send it in parts`;
-  return new RouteError(408, 'timeout', detail, {}, { code: 'body-timeout' });
+  return new RouteError(408, 'timeout', detail, { members: { code: 'body-timeout' } });
 }
 
 function incomplete(): RouteError {
   const detail = 'the request is incomplete. Send it again';
-  return new RouteError(400, 'invalid-event', detail, {}, { code: 'body-aborted' });
+  return new RouteError(400, 'invalid-event', detail, { members: { code: 'body-aborted' } });
 }

@@ -56,7 +56,7 @@ function parseRequest(body: Uint8Array): Interest {
 }
 
 function invalid(detail: string): RouteError {
-  return new RouteError(400, 'invalid-filter', detail, {}, { code: 'invalid-filter' });
+  return new RouteError(400, 'invalid-filter', detail, { members: { code: 'invalid-filter' } });
 }
 
 /** Uses a retryable status, because the request itself is fine. */

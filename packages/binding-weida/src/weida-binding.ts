@@ -70,5 +70,5 @@ function toProvedPeer(peer: PeerIdentity | undefined): ProvedPeer {
   if (peer.uid !== undefined) return { uid: peer.uid };
   if (peer.fingerprint !== undefined) return { fingerprint: peer.fingerprint };
   const detail = 'a client key is required. Connect with an identity';
-  throw new RouteError(401, 'unauthorized', detail, {}, { code: 'missing-token' });
+  throw new RouteError(401, 'unauthorized', detail, { members: { code: 'missing-token' } });
 }

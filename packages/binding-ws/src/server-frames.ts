@@ -163,5 +163,5 @@ const STATUSES: Readonly<Record<string, number>> = { 'too-large': 413, unavailab
 
 /** Describes a rejected message for the backend's log. */
 export function toRouteError(code: string, members?: RouteError['members']): RouteError {
-  return new RouteError(STATUSES[code] ?? 400, code, 'a message was rejected', {}, members);
+  return new RouteError(STATUSES[code] ?? 400, code, 'a message was rejected', { members });
 }

@@ -136,11 +136,13 @@ export class WebSocketBinding {
 
   #checkRoom({ sender }: Caller): void {
     if (this.#isClosed) {
-      throw new RouteError(503, 'unavailable', 'The endpoint is shutting down.', RETRY_AFTER);
+      throw new RouteError(503, 'unavailable', 'The endpoint is shutting down.', {
+        headers: RETRY_AFTER,
+      });
     }
     if (!this.#opening.hasRoom(sender)) {
       const message = 'too many connections are being opened. Try again later';
-      throw new RouteError(503, 'unavailable', message, RETRY_AFTER);
+      throw new RouteError(503, 'unavailable', message, { headers: RETRY_AFTER });
     }
   }
 

@@ -77,7 +77,7 @@ export async function readEvents(
 
 function locate(error: unknown, location: EventLocation): RouteError {
   const { status, code, message, headers, members } = toRejection(error);
-  return new RouteError(status, code, message, headers, { ...location, ...members });
+  return new RouteError(status, code, message, { headers, members: { ...location, ...members } });
 }
 
 async function parseLines(
@@ -150,7 +150,7 @@ function splitLines(bytes: Buffer, limits: Limits): LineSpan[] {
   }
   if (spans.length === 0) {
     const members = { code: 'empty-batch' };
-    throw new RouteError(400, 'invalid-event', 'the batch is empty', {}, members);
+    throw new RouteError(400, 'invalid-event', 'the batch is empty', { members });
   }
   return spans;
 }
@@ -176,5 +176,5 @@ function lineTooLong(location: EventLocation, limits: Limits): RouteError {
 }
 
 function tooLarge(detail: string, members: RouteError['members']): RouteError {
-  return new RouteError(413, 'too-large', detail, {}, members);
+  return new RouteError(413, 'too-large', detail, { members });
 }

@@ -11,7 +11,7 @@ export function toRejection(error: unknown): RouteError {
   if (error instanceof EnvelopeError) {
     const { status, code, message, path } = error;
     const kind = status === 413 ? 'too-large' : 'invalid-event';
-    return new RouteError(status, kind, message, {}, { path, code });
+    return new RouteError(status, kind, message, { members: { path, code } });
   }
   return new RouteError(500, 'internal-error', 'internal error. See the endpoint log for details');
 }
@@ -26,7 +26,7 @@ export function toStreamError(error: unknown): unknown {
   if (!(error instanceof RouteError)) return error;
   const { status, code, message, members, caller } = error;
   const recode = (newCode: string, headers = error.headers): RouteError =>
-    Object.assign(new RouteError(status, newCode, message, headers, members), { caller });
+    new RouteError(status, newCode, message, { headers, members, caller });
   if (ACCESS_STATUSES.includes(status)) {
     const { 'www-authenticate': challenge, ...others } = error.headers;
     return recode('unauthorized', defined({ ...others, 'WWW-Authenticate': challenge }));

@@ -276,7 +276,7 @@ describe('readEvents with its store', () => {
 
   it('readEvents adds the line of the Event that the store blames', async () => {
     const body = new TextEncoder().encode(`${a}\n\n${c}`);
-    const error = new RouteError(403, 'forbidden', 'not yours', {}, { index: 1 });
+    const error = new RouteError(403, 'forbidden', 'not yours', { members: { index: 1 } });
     await expect(
       readEvents(body, 'batch', LIMITS, () => Promise.reject(error)),
     ).rejects.toMatchObject({ status: 403, members: { index: 1, line: 3 } });

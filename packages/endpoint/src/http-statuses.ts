@@ -32,7 +32,7 @@ export function httpError(
   message: string,
   headers?: RouteError['headers'],
 ): RouteError {
-  return new RouteError(STATUSES[code], code, message, headers);
+  return new RouteError(STATUSES[code], code, message, { headers });
 }
 
 /** Returns the error for a request that Node cannot parse. */
@@ -77,20 +77,18 @@ const mapKnownError: ErrorMapper = (error) => {
       error.status,
       error.status === 401 ? 'unauthorized' : error.code,
       error.message,
-      headers,
-      { code: error.code },
+      { headers, members: { code: error.code } },
     );
   }
   if (error instanceof EnvelopeError) {
-    return new RouteError(error.status, error.code, error.message, {}, { path: error.path });
+    return new RouteError(error.status, error.code, error.message, {
+      members: { path: error.path },
+    });
   }
   if (error instanceof HubError) {
-    return new RouteError(
-      error.status,
-      error.code,
-      error.message,
-      error.status === 503 ? { 'retry-after': '1' } : {},
-    );
+    return new RouteError(error.status, error.code, error.message, {
+      headers: error.status === 503 ? { 'retry-after': '1' } : {},
+    });
   }
   return undefined;
 };

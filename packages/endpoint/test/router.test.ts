@@ -79,7 +79,7 @@ describe('the routes of an endpoint', () => {
     [
       'a RouteError',
       () => {
-        throw new RouteError(409, 'taken', 'it is', {}, { by: 'whom' });
+        throw new RouteError(409, 'taken', 'it is', { members: { by: 'whom' } });
       },
       409,
       'taken',

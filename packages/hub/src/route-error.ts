@@ -17,14 +17,14 @@ function fromHub({ status, code, detail, index, refusal }: HubError): RouteError
   if (refusal !== undefined) return new RouteError(status, refusal.code, refusal.detail);
   // The hub sees only accepted tokens, so its `unauthorized` means a missing permission.
   const kind = code === 'unauthorized' ? 'forbidden' : code;
-  return new RouteError(status, kind, detail, {}, defined({ index, code }));
+  return new RouteError(status, kind, detail, { members: defined({ index, code }) });
 }
 
 function fromAccess({ status, code, message, wwwAuthenticate }: AccessError): RouteError {
   if (status === 401) {
     const headers = defined({ 'www-authenticate': wwwAuthenticate });
-    return new RouteError(status, 'unauthorized', message, headers, { code });
+    return new RouteError(status, 'unauthorized', message, { headers, members: { code } });
   }
   const kind = code === 'insufficient-scope' ? 'forbidden' : code;
-  return new RouteError(status, kind, message, {}, { code });
+  return new RouteError(status, kind, message, { members: { code } });
 }

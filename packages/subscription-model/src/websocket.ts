@@ -142,6 +142,6 @@ async function readRejection(response: IncomingMessage): Promise<RouteError> {
     statusCode,
     ownString(body, 'error') ?? 'rejected',
     ownString(body, 'detail') ?? `the server responded with ${statusCode}`,
-    { 'retry-after': headers['retry-after'] ?? '' },
+    { headers: { 'retry-after': headers['retry-after'] ?? '' } },
   );
 }

@@ -20,6 +20,12 @@ export interface RejectedRequest<Code extends string = string> {
   readonly cause?: unknown;
 }
 
+interface RouteErrorOptions {
+  readonly headers?: RouteError['headers'] | undefined;
+  readonly members?: RouteError['members'] | undefined;
+  readonly caller?: string | undefined;
+}
+
 /** Throw this to send an error response. The client sees the message, with the code in `error`. */
 export class RouteError<Code extends string = string> extends CodedError<Code> {
   override readonly name = 'RouteError';
@@ -35,13 +41,13 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
     status: number,
     code: Code,
     message: string,
-    headers: Readonly<Record<string, string>> = {},
-    members: Readonly<Record<string, unknown>> = {},
+    { headers = {}, members = {}, caller }: RouteErrorOptions = {},
   ) {
     super(code, message);
     this.status = status;
     this.headers = headers;
     this.members = members;
+    this.caller = caller;
   }
 
   static override [Symbol.hasInstance](value: unknown): value is RouteError {

@@ -70,7 +70,9 @@ describe.each(Object.entries(CLIENTS))('the %s client', (_, connect) => {
       proxy.refuse = () => RATE_LIMIT;
       endpoint
         .spyOnIngest()
-        .mockRejectedValue(new RouteError(429, 'rate-limited', 'slow down', RATE_LIMIT.headers));
+        .mockRejectedValue(
+          new RouteError(429, 'rate-limited', 'slow down', { headers: RATE_LIMIT.headers }),
+        );
       const retry = Promise.withResolvers<Retry>();
       const abort = new AbortController();
       await using client = connect({ ...FAST, onRetry: retry.resolve }, proxy.url);

@@ -131,7 +131,7 @@ export class SubscriptionServer {
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       const status = error.code === 'unauthorized' ? error.status : 503;
-      throw new RouteError(status, error.code, error.detail, { 'Retry-After': '1' });
+      throw new RouteError(status, error.code, error.detail, { headers: { 'Retry-After': '1' } });
     }
   }
 

@@ -7,10 +7,10 @@ export function mapHistoryError(error: unknown): RouteError | undefined {
   if (error.code !== 'corrupt') {
     const reason = error.advice === undefined ? '' : `: ${error.advice}`;
     return new RouteError(503, 'unavailable', `the history cannot be used${reason}`, {
-      'retry-after': '1',
+      headers: { 'retry-after': '1' },
     });
   }
   const message =
     'the history is damaged. Stop the collector. Then save what is readable with `aep history repair`, or restore a backup with `aep history restore`';
-  return new RouteError(503, 'unavailable', message, {}, { code: error.code });
+  return new RouteError(503, 'unavailable', message, { members: { code: error.code } });
 }

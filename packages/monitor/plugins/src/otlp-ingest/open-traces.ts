@@ -48,7 +48,7 @@ export class OpenTraces {
     if (this.#closing.signal.aborted || performance.now() - this.#failedAt < BACKOFF_MS) {
       const message = 'the collector cannot store spans now. Send them again later';
       throw new RouteError(503, 'unavailable', message, {
-        'retry-after': String(BACKOFF_MS / 1000),
+        headers: { 'retry-after': String(BACKOFF_MS / 1000) },
       });
     }
     await this.#storeAll(this.#buffer.add(spans, caller, Date.now()));

@@ -81,7 +81,9 @@ export class Receiver {
     const encoding = findEncoding(c.req.header('content-type'));
     if (encoding === undefined) {
       const message = `the body must be ${CONTENT_TYPES.protobuf} or ${CONTENT_TYPES.json}. Set OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf`;
-      throw new RouteError(415, 'unsupported-media-type', message, { connection: 'close' });
+      throw new RouteError(415, 'unsupported-media-type', message, {
+        headers: { connection: 'close' },
+      });
     }
 
     const contentType = { 'content-type': CONTENT_TYPES[encoding] };

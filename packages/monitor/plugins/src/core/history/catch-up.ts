@@ -26,7 +26,7 @@ export function afterCatchingUp(
           503,
           'catching-up',
           'the history is still catching up after an import or an upgrade. Try again in a moment',
-          { 'retry-after': '1' },
+          { headers: { 'retry-after': '1' } },
         );
       },
       options,

@@ -46,7 +46,7 @@ export function changeRoutes(
           503,
           'unavailable',
           'too many clients are following changes. Close some aepkit tabs',
-          { 'retry-after': '10' },
+          { headers: { 'retry-after': '10' } },
         );
       }
 

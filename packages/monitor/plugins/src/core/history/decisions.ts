@@ -69,13 +69,9 @@ export async function decideRequest(input: DecisionInput): Promise<CommandOutcom
     dispatcher.respond(request, input.decision),
   );
   if (outcome.type === 'accepted') return outcome;
-  throw new RouteError(
-    409,
-    'not-accepted',
-    explainFailure(outcome),
-    {},
-    { outcome, first: await findFirstDecision(request, input) },
-  );
+  throw new RouteError(409, 'not-accepted', explainFailure(outcome), {
+    members: { outcome, first: await findFirstDecision(request, input) },
+  });
 }
 
 function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepted' }>): string {
@@ -103,8 +99,7 @@ async function requireOpenRequest(input: DecisionInput): Promise<AepEvent> {
     409,
     'settled',
     'this request was already answered in the terminal or elsewhere, or is no longer open',
-    {},
-    { first: await findFirstDecision(request, input) },
+    { members: { first: await findFirstDecision(request, input) } },
   );
 }
 

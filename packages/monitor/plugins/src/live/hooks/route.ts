@@ -88,7 +88,9 @@ export class HookRoute {
     // Any web page can post text and forms cross-origin, but not these two types.
     if (type !== RECORDS_TYPE && type !== 'application/json') {
       const advice = `send a hook payload as application/json, or records as ${RECORDS_TYPE}`;
-      throw new RouteError(415, 'unsupported-media-type', advice, { connection: 'close' });
+      throw new RouteError(415, 'unsupported-media-type', advice, {
+        headers: { connection: 'close' },
+      });
     }
 
     // Wait for the decision afterwards, once the body no longer counts toward the byte budget.
@@ -275,7 +277,7 @@ function toBodyError({ status, code, message, headers, members }: RouteError): R
   const retryHeaders = status === 503 ? { 'retry-after': '1' } : {};
   const newHeaders = { connection: 'close', ...headers, ...retryHeaders };
   const newMembers = members.code === 'body-aborted' ? members : {};
-  return new RouteError(status, newCode, message, newHeaders, newMembers);
+  return new RouteError(status, newCode, message, { headers: newHeaders, members: newMembers });
 }
 
 /** Waits for the decision on a permission prompt, or until the hook command is gone. */

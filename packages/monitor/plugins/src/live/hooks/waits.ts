@@ -41,7 +41,9 @@ export async function respondAfterWait(
     throw new RouteError(403, 'not-proven', "only the owner's hook commands can wait here");
   }
   const detail = 'the body must be a ticket or a session id';
-  const invalid = new RouteError(400, 'invalid-payload', detail, { connection: 'close' });
+  const invalid = new RouteError(400, 'invalid-payload', detail, {
+    headers: { connection: 'close' },
+  });
   if (!(Number(c.req.header('content-length')) <= MAX_BODY_BYTES)) throw invalid;
   const body = await c.req.text();
   const { signal } = c.req.raw;

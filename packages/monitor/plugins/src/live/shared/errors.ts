@@ -7,7 +7,7 @@ import { RouteError } from '@aepkit/plugin';
 /** Maps adapter, hook installation and settings errors to HTTP responses. */
 export function mapHookError(error: unknown): RouteError | undefined {
   if (error instanceof AdapterError) {
-    return new RouteError(400, error.code, error.message, {}, { path: error.path });
+    return new RouteError(400, error.code, error.message, { members: { path: error.path } });
   }
   // Only the owner's routes change settings and hooks, so these errors may include paths.
   if (

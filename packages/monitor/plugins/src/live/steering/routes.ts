@@ -45,7 +45,7 @@ export function commandRoutes(api: AddRoute, deps: RouteDeps): void {
         sender.command(COMMAND_TYPES[command], request),
       );
       if (outcome.type === 'accepted') return { outcome };
-      throw new RouteError(409, 'not-accepted', explainFailure(outcome), {}, { outcome });
+      throw new RouteError(409, 'not-accepted', explainFailure(outcome), { members: { outcome } });
     },
     { obeysSenders: true },
   );
