@@ -58,8 +58,13 @@ export default {
     'Xvfb',
   ],
   workspaces: {
-    // The first gives contributors `npx aep`. tools/scripts/turbo.mjs runs the second by its path.
-    '.': { project: ['*.{js,ts}'], ignoreDependencies: ['@aepkit/cli', 'turbo'] },
+    '.': {
+      entry: ['docs/examples/*.mjs'],
+      project: ['*.{js,ts}'],
+      // The first gives contributors `npx aep`. tools/scripts/turbo.mjs runs the second by its
+      // path.
+      ignoreDependencies: ['@aepkit/cli', 'turbo'],
+    },
     '{apps,packages,tools}/*': workspace(),
     'packages/monitor/*': workspace(),
     conformance: workspace(),

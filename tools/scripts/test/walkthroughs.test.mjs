@@ -9,6 +9,11 @@ import { expect, it, onTestFinished } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const PORT = /(?<=--port |PORT=|serve weida:\/\/127\.0\.0\.1:)\d+/;
+const SYSTEM_PATH = `${dirname(process.execPath)}:/usr/bin:/bin`;
+const READERS = [
+  ['a person', []],
+  ['an agent', ['CODEX_THREAD_ID=t']],
+];
 
 needs('sh');
 
@@ -25,8 +30,6 @@ function findSteps(page) {
     return { command, output: output.join('\n') };
   });
 }
-
-const isCurl = ({ command }) => command.startsWith('curl ');
 
 /** In the output shown, `…` stands for any text, and a clock time for any time. */
 function toPattern(output) {
@@ -50,6 +53,7 @@ async function createWorkspace() {
 /** Runs the steps in order. Servers take a free port, which replaces theirs in later steps. */
 async function follow(steps, { folder, variables }) {
   const ports = new Map();
+  const exports = [];
   let fingerprint;
   const withPorts = (text) =>
     text
@@ -57,14 +61,14 @@ async function follow(steps, { folder, variables }) {
       .replace(/(?<=127\.0\.0\.1:)\d+/g, (port) => ports.get(port) ?? port);
   const run = (command) =>
     launch('env', {
-      args: ['-i', ...variables, 'sh', '-c', `exec ${command} 2>&1`],
+      args: ['-i', ...variables, 'sh', '-c', [...exports, `exec ${command} 2>&1`].join('\n')],
       cwd: folder,
       input: '',
     });
 
   for (const { command, output } of steps) {
     if (command.startsWith('export ')) {
-      variables.push(withPorts(command.slice('export '.length)));
+      exports.push(withPorts(command));
     } else if (command.endsWith(' &')) {
       const port = PORT.exec(command)?.[0];
       const server = run(command.slice(0, -2).replace(PORT, '0'));
@@ -76,38 +80,46 @@ async function follow(steps, { folder, variables }) {
       expect(greeting, command).toMatch(new RegExp(`^${toPattern(withPorts(output))}$`));
     } else {
       const { code, stdout } = await run(withPorts(command)).exit;
-      // On a slow machine, a client says that it's still connecting.
-      const printed = stdout.replace(/^waiting for .*\n/m, '').trimEnd();
+      // On a slow machine, a client says that it's still connecting. An agent is told its scope.
+      const printed = stdout.replace(/^(?:waiting for|Showing only) .*\n/gm, '').trimEnd();
       expect.soft(printed, command).toMatch(new RegExp(`^${toPattern(output)}$`));
       expect(code, command).toBe(0);
     }
   }
 }
 
-it.each([
-  ['README.md', ['calls.mjs']],
-  ['docs/kit/first-steps.md', ['server.mjs', 'agent.mjs', 'watch.mjs']],
-])('the programs in %s print what the page shows', async (path, files) => {
-  const page = await readPage(path);
+it.each(READERS)(
+  'every line of the README works in a clone, if %s runs it',
+  async (_who, marks) => {
+    needsCurl();
+    const [addToPath, ...steps] = findSteps(await readPage('README.md'));
+    const start = { command: 'aep collector --port 8787 &', output: 'collector ready at …' };
+    const { folder } = await createWorkspace();
+    await follow([addToPath, start, ...steps], {
+      folder: ROOT,
+      variables: [`HOME=${folder}`, `PATH=${SYSTEM_PATH}`, ...marks],
+    });
+  },
+);
+
+it('the README shows the program that it runs', async () => {
+  const programs = codeBlocks(await readPage('README.md'), 'js');
+  expect(programs).toEqual([await readPage('docs/examples/failures.mjs')]);
+});
+
+it('the programs of the first steps print what the page shows', async () => {
+  const page = await readPage('docs/kit/first-steps.md');
   const programs = codeBlocks(page, 'js');
   const workspace = await createWorkspace();
   await mkdir(join(workspace.folder, 'node_modules'));
   await symlink(join(ROOT, 'packages'), join(workspace.folder, 'node_modules/@aepkit'));
-  for (const [index, file] of files.entries()) {
+  for (const [index, file] of ['server.mjs', 'agent.mjs', 'watch.mjs'].entries()) {
     await writeFile(join(workspace.folder, file), programs[index]);
   }
 
-  const steps = findSteps(page).filter((step) => !isCurl(step));
+  const steps = findSteps(page);
   expect(steps).not.toEqual([]);
   await follow(steps, workspace);
-});
-
-it('the README sends, filters and resumes Events on a collector with default settings', async () => {
-  needsCurl();
-  const steps = findSteps(await readPage('README.md')).filter(isCurl);
-  expect(steps).toHaveLength(3);
-  const start = { command: 'aep collector --port 8787 &', output: 'collector ready at …' };
-  await follow([start, ...steps], { ...(await createWorkspace()), folder: ROOT });
 });
 
 it("the tour's first lines provide the clone's aep and the sample Events", async () => {
@@ -116,22 +128,22 @@ it("the tour's first lines provide the clone's aep and the sample Events", async
   const { stdout } = await launch('sh', {
     args: ['-ec', `${setup}aep validate events.jsonl 2>&1`],
     cwd: ROOT,
-    env: { PATH: `/usr/bin:/bin:${dirname(process.execPath)}`, TMPDIR: folder },
+    env: { PATH: SYSTEM_PATH, TMPDIR: folder },
   }).exit;
   expect(stdout).toContain('3 Events, 0 errors');
 });
 
-it.each([
-  ['a person', []],
-  ['an agent', ['CODEX_THREAD_ID=t']],
-])('every command in the tour prints what the tour shows, if %s runs it', async (_who, marks) => {
-  const steps = findSteps(await readPage('docs/kit/tour.md')).filter(
-    ({ command }) => hasQuic || !command.includes('weida://'),
-  );
-  expect(steps).not.toEqual([]);
-  const { folder, variables } = await createWorkspace();
-  await follow(steps, { folder, variables: [...variables, ...marks] });
-});
+it.each(READERS)(
+  'every command in the tour prints what the tour shows, if %s runs it',
+  async (_who, marks) => {
+    const steps = findSteps(await readPage('docs/kit/tour.md')).filter(
+      ({ command }) => hasQuic || !command.includes('weida://'),
+    );
+    expect(steps).not.toEqual([]);
+    const { folder, variables } = await createWorkspace();
+    await follow(steps, { folder, variables: [...variables, ...marks] });
+  },
+);
 
 it('the Event that introduces the concepts is valid', async () => {
   const [event] = codeBlocks(await readPage('docs/kit/concepts.md'), 'json');
