@@ -37,11 +37,15 @@ export function openBench(name) {
     say(formatRow(rows.at(-1)));
   }
 
-  /** Records our speed relative to each of `peers`, which maps names to results in `unit`. */
-  function compare(task, { unit, ours, peers, ...details }) {
+  /**
+   * Records our speed relative to each of `peers`, which maps names to results in `unit`. `targets`
+   * maps some of the names to the lowest speed that we accept.
+   */
+  function compare(task, { unit, ours, peers, targets, ...details }) {
     for (const [peer, theirs] of Object.entries(peers)) {
       const comparison = { task, peer, unit, ours, theirs };
-      row(`${task}: speed against ${peer}`, relativeSpeed(comparison), { ...details, comparison });
+      const all = { atLeast: targets?.[peer], ...details, comparison };
+      row(`${task}: speed against ${peer}`, relativeSpeed(comparison), all);
     }
   }
 
