@@ -21,6 +21,7 @@ import { resolveBindingOptions, type WebSocketBindingOptions } from './binding-o
 import { ServerConnection } from './server-connection.js';
 import { type AcceptedSocket, standardWire } from './standard-wire.js';
 
+/** The limit for each connection. */
 const MAX_SUBSCRIPTIONS = 100;
 
 /** A peer that has said `hello`. Nothing that it says about itself is verified. */
@@ -88,9 +89,9 @@ export function acceptSocket(
   let peer: AcceptedPeer | undefined;
 
   function toPeer(hello: Peer): AcceptedPeer {
-    const { role, agent, instance, card, capabilities } = hello;
+    const { role, agent, instance, card } = hello;
     return {
-      ...defined({ role, agent, instance, card, capabilities }),
+      ...defined({ role, agent, instance, card, capabilities: hello.capabilities }),
       send(command) {
         const wire = toWireEvent(command);
         if (hello.canSend?.() === false) return false;
@@ -106,7 +107,10 @@ export function acceptSocket(
   }
 
   const server: ServerConnection = new ServerConnection({
-    wire: standardWire(socket, resolved.maxMessageBytes, () => server),
+    wire: standardWire(socket, {
+      listener: () => server,
+      maxMessageBytes: resolved.maxMessageBytes,
+    }),
     options: resolved,
     describe: () => info,
     connect(hello, sink) {
@@ -152,6 +156,7 @@ function callbackConnection(
     return controller.signal;
   }
 
+  /** Ends the connection if a callback's error is temporary, and returns the error to throw. */
   function fail(thrown: unknown): RouteError {
     const error = callbackFailure(thrown, options);
     // The frame has no `cause` or `id`, which would tell the peer to give up.

@@ -27,6 +27,7 @@ const LIMITS = {
 /** A paused connection resumes reading once its buffers drop to this fraction of their limits. */
 export const RESUME_READING_RATIO = 0.5;
 
+/** Limits that aren't options. */
 const FIXED_LIMITS = {
   helloTimeoutMs: 10_000,
   /** How long a client has to answer the extra ping that `probe` sends. */

@@ -98,29 +98,6 @@ export type Frame =
     }
   | PingFrame;
 
-/** The WebSocket close codes that aepkit uses (RFC 6455 §7.4). AEP-0003 doesn't define any. */
-export const CLOSE_CODES = {
-  normal: 1000,
-  /** The endpoint or client is shutting down. */
-  shutdown: 1001,
-  /** `hello-required` and `version-unsupported`. */
-  protocol: 1002,
-  /** The peer sent a binary message. */
-  binary: 1003,
-  /** Text that is not valid UTF-8. */
-  encoding: 1007,
-  /** Slow consumer, or too many unreadable messages. */
-  policy: 1008,
-  /** A message exceeded the size limit. */
-  tooLarge: 1009,
-  /** Unexpected error on this side. */
-  internal: 1011,
-  /** No Events can be stored, or there are too many connections. Try again later. */
-  overload: 1013,
-} as const;
-
-export type CloseCode = (typeof CLOSE_CODES)[keyof typeof CLOSE_CODES];
-
 /**
  * Returns the JSON text of a frame. Omits members that are `undefined`. Integers in `bigint`s keep
  * all digits.
@@ -134,6 +111,8 @@ export function encodeFrame(frame: Frame): string {
   return exactJson(frame);
 }
 
+const MANY_TRAILING_ZEROS = /(?<!0)0{24,}$/;
+
 /**
  * Returns the JSON text of a value from `parseJson` with `bigints: true`. All numbers keep their
  * value, including large integers and -0. Members that are `undefined` are omitted.
@@ -145,7 +124,7 @@ export function exactJson(value: unknown): string {
   // `parseJson` reads `1e300` as a bigint of 301 digits. Write many trailing zeros as an exponent,
   // so that the text stays short.
   if (typeof value === 'bigint') {
-    return String(value).replace(/(?<!0)0{24,}$/, (zeros) => `e${zeros.length}`);
+    return String(value).replace(MANY_TRAILING_ZEROS, (zeros) => `e${zeros.length}`);
   }
   if (typeof value !== 'object' || value === null) {
     return Object.is(value, -0) ? '-0' : JSON.stringify(value ?? null);

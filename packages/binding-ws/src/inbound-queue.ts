@@ -1,21 +1,18 @@
 import { type Connection, RouteError } from '@aepkit/binding';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, Fifo, jsonWeight } from '@aepkit/utils';
+import { after, backgroundTimers, jsonWeight } from '@aepkit/utils';
 
+import { Backlog, type InboundMessage } from './backlog.js';
 import type { ResolvedBindingOptions } from './binding-options.js';
-import { type DecodedMessage, decodeMessage } from './decode-message.js';
+import { isRefusal } from './errors.js';
 import type { Frame, PingFrame } from './frame.js';
-import { isRefusal } from './server-frames.js';
 import type { Message, Wire } from './wire.js';
 
 /** Limits on one batch. The length is in UTF-16 code units. */
 const MAX_BATCH_EVENTS = 1_000;
 const MAX_BATCH_LENGTH = 256 * 1024;
-const MESSAGE_OVERHEAD_BYTES = 64;
+/** Delay before a batch is offered to an overloaded backend again. */
 const OVERLOAD_RETRY_MS = 20;
-
-/** A decoded {@link Message}. */
-export type InboundMessage = DecodedMessage | { readonly type: 'binary' | 'leaving' };
 
 /** The connection that owns the queue. Its callbacks run in message order. */
 interface InboundHost {
@@ -35,11 +32,13 @@ interface InboundHost {
 
 /** The Events for one `ingest` call, and the pongs to send once they're stored. */
 interface Batch {
-  readonly events: WireEvent[];
+  readonly events: readonly WireEvent[];
   readonly pongs: PingFrame[];
+  readonly createdAt: number;
   /** Estimated from the length of the Events' JSON. */
-  bytes: number;
-  isSettled?: true;
+  readonly bytes: number;
+  /** Whether the backend has stored or refused it. */
+  isSettled: boolean;
 }
 
 /**
@@ -51,16 +50,13 @@ interface Batch {
  * earlier pongs, which keeps responses in order.
  */
 export class InboundQueue {
-  /** Size of queued messages and uncommitted Events in bytes. */
-  pendingBytes = 0;
   readonly #host: InboundHost;
-  readonly #messages = new Fifo<Message>();
-  /** The next messages, already decoded. */
-  #decoded: InboundMessage[] = [];
+  readonly #backlog: Backlog;
   /** Events from a rejected batch, to be retried individually. */
   readonly #isolated = new WeakSet<WireEvent>();
   /** Batches in flight, starting with the oldest uncommitted one. */
   readonly #batches: Batch[] = [];
+  #uncommittedBytes = 0;
   /** The last batch, until the backend has accepted it. */
   #offeredBatch: Batch | undefined;
   /** Whether the host is still handling the last message. */
@@ -71,6 +67,12 @@ export class InboundQueue {
 
   constructor(host: InboundHost) {
     this.#host = host;
+    this.#backlog = new Backlog(host.options);
+  }
+
+  /** Size of queued messages and uncommitted Events in bytes. */
+  get pendingBytes(): number {
+    return this.#backlog.bytes + this.#uncommittedBytes;
   }
 
   get isStopped(): boolean {
@@ -79,8 +81,7 @@ export class InboundQueue {
 
   push(message: Message): void {
     if (this.#isStopped) return;
-    this.#messages.push(message);
-    this.pendingBytes += countBytes(message);
+    this.#backlog.push(message);
     this.wake();
   }
 
@@ -98,21 +99,23 @@ export class InboundQueue {
   stop(): void {
     this.#isStopped = true;
     this.#batches.length = 0;
-    // The socket may linger, and parsed Events take far more memory than their text.
-    this.#decoded = [];
     this.#offeredBatch = undefined;
-    while (this.#messages.length > 0) this.#dequeue();
+    this.#backlog.clear();
     this.#cancelRetry?.();
+  }
+
+  get #isBlocked(): boolean {
+    return this.#isStopped || this.#isHandling || this.#offeredBatch !== undefined;
   }
 
   #run(): void {
     this.#isScheduled = false;
     this.#host.wire.cork();
     try {
-      while (!this.#isStopped && !this.#isHandling && this.#offeredBatch === undefined) {
-        const next = this.#peek();
+      while (!this.#isBlocked) {
+        const next = this.#backlog.decodeFirst();
         if (next === undefined || this.#mustWait(next)) break;
-        this.#decoded.shift();
+        this.#backlog.removeFirst();
         this.#dispatch(next);
       }
     } catch (error) {
@@ -142,28 +145,11 @@ export class InboundQueue {
 
   /** Messages that need a response wait for room in the send buffer, and for earlier pongs. */
   #mustWait(next: InboundMessage): boolean {
-    if (next.type === 'leaving' || (next.type === 'event' && !isCommand(next.wire.event.type))) {
-      return false;
-    }
+    const isPlainEvent = next.type === 'event' && !isCommand(next.wire.event.type);
+    if (isPlainEvent || next.type === 'leaving') return false;
     if (this.#host.wire.buffered >= this.#host.options.maxBufferedBytes) return true;
     const isPing = next.type === 'frame' && next.frame.type === 'ping';
     return !isPing && this.#batches.some(({ pongs }) => pongs.length > 0);
-  }
-
-  #dequeue(): Message | undefined {
-    const message = this.#messages.shift();
-    if (message !== undefined) this.pendingBytes -= countBytes(message);
-    return message;
-  }
-
-  #peek(): InboundMessage | undefined {
-    if (this.#decoded.length > 0) return this.#decoded[0];
-    const message = this.#dequeue();
-    if (message === undefined) return undefined;
-    this.#decoded.push(
-      typeof message === 'string' ? { type: message } : decodeMessage(message, this.#host.options),
-    );
-    return this.#decoded[0];
   }
 
   #sendPong(pong: PingFrame): void {
@@ -173,19 +159,21 @@ export class InboundQueue {
   }
 
   #ingest(first: WireEvent): void {
-    const batch: Batch = { events: [first], bytes: first.json.length, pongs: [] };
+    const events = [first];
+    let bytes = first.json.length;
     const isAlone = isCommand(first.event.type) || this.#isolated.has(first);
     const maxEvents = isAlone ? 1 : MAX_BATCH_EVENTS;
-    while (batch.events.length < maxEvents && batch.bytes < MAX_BATCH_LENGTH) {
-      const next = this.#peek();
+    while (events.length < maxEvents && bytes < MAX_BATCH_LENGTH) {
+      const next = this.#backlog.decodeFirst();
       if (next?.type !== 'event' || isCommand(next.wire.event.type)) break;
-      this.#decoded.shift();
-      batch.events.push(next.wire);
-      batch.bytes += next.wire.json.length;
+      this.#backlog.removeFirst();
+      events.push(next.wire);
+      bytes += next.wire.json.length;
     }
+    const batch = { events, pongs: [], createdAt: performance.now(), bytes, isSettled: false };
     this.#batches.push(batch);
-    this.pendingBytes += batch.bytes;
-    void this.#offer(batch, performance.now());
+    this.#uncommittedBytes += bytes;
+    void this.#offer(batch);
   }
 
   /**
@@ -193,27 +181,26 @@ export class InboundQueue {
    * batch could overtake one that has to be retried. If `ingest` never calls `accepted`, the queue
    * waits for the commit.
    */
-  async #offer(batch: Batch, firstOfferedAt: number): Promise<void> {
+  async #offer(batch: Batch): Promise<void> {
     this.#offeredBatch = batch;
     try {
       await this.#host.connection.ingest(batch.events, () => this.#continueAfter(batch));
       this.#settle(batch);
     } catch (error) {
-      if (!this.#isStopped) this.#handleRejection(batch, firstOfferedAt, error);
+      if (!this.#isStopped) this.#handleRejection(batch, error);
     }
   }
 
-  #handleRejection(batch: Batch, firstOfferedAt: number, error: unknown): void {
+  #handleRejection(batch: Batch, error: unknown): void {
     const isOverloaded = error instanceof RouteError && error.code === 'overloaded';
-    if (isOverloaded && this.#canRetry(batch, firstOfferedAt)) {
-      this.#cancelRetry = after(
-        backgroundTimers,
-        OVERLOAD_RETRY_MS,
-        () => void this.#offer(batch, firstOfferedAt),
-      );
+    if (isOverloaded && this.#canRetry(batch)) {
+      this.#cancelRetry = after(backgroundTimers, OVERLOAD_RETRY_MS, () => void this.#offer(batch));
     } else if (isRefusal(error)) {
-      const rejected = batch.events.length === 1 ? batch.events : this.#requeueIndividually(batch);
-      for (const { event } of rejected) this.#host.refuse(error, event.id);
+      const retried = this.#retriableEvents(batch);
+      if (batch.events.length > 1) this.#requeue(batch, retried);
+      for (const wire of batch.events) {
+        if (!retried.has(wire)) this.#host.refuse(error, wire.event.id);
+      }
       this.#settle(batch);
     } else {
       // No pong may acknowledge these Events.
@@ -226,43 +213,43 @@ export class InboundQueue {
    * Events that expand a lot when parsed aren't retried, since many connections holding them could
    * exhaust the heap.
    */
-  #canRetry({ events }: Batch, firstOfferedAt: number): boolean {
-    if (performance.now() - firstOfferedAt >= this.#host.options.overloadTimeoutMs) return false;
-    const parsedEvents = [
-      ...events,
-      ...this.#decoded.flatMap((next) => (next.type === 'event' ? next.wire : [])),
-    ];
-    return (
-      parsedEvents.reduce((sum, { json }) => sum + jsonWeight(json) - json.length, 0) <
-      MAX_BATCH_LENGTH
-    );
+  #canRetry({ events, createdAt }: Batch): boolean {
+    if (performance.now() - createdAt >= this.#host.options.overloadTimeoutMs) return false;
+    const parsed = [...events, ...this.#backlog.decodedEvents];
+    const expansion = parsed.reduce((sum, { json }) => sum + jsonWeight(json) - json.length, 0);
+    return expansion < MAX_BATCH_LENGTH;
   }
 
   /**
-   * The backend rejects a batch as a whole, but the peer sent separate messages, and one bad Event
-   * shouldn't fail the rest. Requeues each Event, followed by the pending pings. Returns those that
-   * can't be retried, because later Events from their session are already in flight.
+   * The backend refuses a batch as a whole, but the peer sent separate messages, and one bad Event
+   * shouldn't fail the rest. An Event can be retried on its own, unless later ones from its session
+   * are already in flight.
    */
-  #requeueIndividually(batch: Batch): WireEvent[] {
-    const laterBatches = this.#batches.slice(this.#batches.indexOf(batch) + 1);
-    const sessionsInFlight = new Set(
-      laterBatches.flatMap(({ events }) => events.map(({ event }) => event.session)),
-    );
-    const retried = batch.events.filter(({ event }) => !sessionsInFlight.has(event.session));
-    const pings = [batch, ...laterBatches].flatMap(({ pongs }) => pongs.splice(0));
-    for (const wire of retried) this.#isolated.add(wire);
-    this.#decoded = [
-      ...retried.map((wire) => ({ type: 'event', wire }) as const),
-      ...pings.map((pong) => ({ type: 'frame', frame: { ...pong, type: 'ping' } }) as const),
-      ...this.#decoded,
-    ];
-    return batch.events.filter((wire) => !this.#isolated.has(wire));
+  #retriableEvents(batch: Batch): ReadonlySet<WireEvent> {
+    if (batch.events.length === 1) return new Set();
+    const laterEvents = this.#batchesAfter(batch).flatMap(({ events }) => events);
+    const sessionsInFlight = new Set(laterEvents.map(({ event }) => event.session));
+    return new Set(batch.events.filter(({ event }) => !sessionsInFlight.has(event.session)));
+  }
+
+  /** Puts Events back at the front of the queue, followed by the pings that would confirm them. */
+  #requeue(batch: Batch, events: ReadonlySet<WireEvent>): void {
+    const pongs = [batch, ...this.#batchesAfter(batch)].flatMap((next) => next.pongs.splice(0));
+    for (const wire of events) this.#isolated.add(wire);
+    this.#backlog.prepend([
+      ...Array.from(events, (wire) => ({ type: 'event', wire }) as const),
+      ...pongs.map(({ t }) => ({ type: 'frame', frame: { type: 'ping', t } }) as const),
+    ]);
+  }
+
+  #batchesAfter(batch: Batch): Batch[] {
+    return this.#batches.slice(this.#batches.indexOf(batch) + 1);
   }
 
   /** Marks a batch as stored or rejected, and sends any pongs that this unblocks. */
   #settle(batch: Batch): void {
     batch.isSettled = true;
-    this.pendingBytes -= batch.bytes;
+    this.#uncommittedBytes -= batch.bytes;
     while (this.#batches[0]?.isSettled) {
       for (const pong of this.#batches.shift()?.pongs ?? []) this.#host.send(pong);
     }
@@ -273,8 +260,4 @@ export class InboundQueue {
     if (this.#offeredBatch === batch) this.#offeredBatch = undefined;
     this.wake();
   }
-}
-
-function countBytes(message: Message): number {
-  return MESSAGE_OVERHEAD_BYTES + (typeof message === 'string' ? 0 : message.length);
 }

@@ -1,5 +1,6 @@
 export { acceptSocket } from './accept-socket.js';
-export { attachWebSocket, upgradeListener, webSocketBinding } from './web-socket-binding.js';
+export { attachWebSocket, upgradeListener } from './attach.js';
+export { webSocketBinding } from './web-socket-binding.js';
 export { RouteError } from '@aepkit/binding';
 
 export type { AcceptedPeer, AcceptOptions } from './accept-socket.js';

@@ -3,6 +3,8 @@ import { after, backgroundTimers } from '@aepkit/utils';
 import { type ResolvedBindingOptions, RESUME_READING_RATIO } from './binding-options.js';
 import type { Wire } from './wire.js';
 
+type Timeout = 'idle-timeout' | 'message-timeout';
+
 interface LivenessHost {
   readonly wire: Pick<Wire, 'buffered' | 'ping' | 'unfinished'>;
   readonly options: ResolvedBindingOptions;
@@ -10,7 +12,7 @@ interface LivenessHost {
   paused(): boolean;
   /** Sends an AEP `ping` frame. `t` is `performance.now()`, rounded. */
   ping(t: number): void;
-  end(reason: 'idle-timeout' | 'message-timeout'): void;
+  end(reason: Timeout): void;
 }
 
 /**
@@ -21,10 +23,10 @@ interface LivenessHost {
 export class Liveness {
   readonly #host: LivenessHost;
   #lastActivityAt: number;
-  /** Probes compare this counter rather than `#aliveAt`, since two clock readings can be equal. */
+  /** Probes compare this counter rather than a time, since two clock readings can be equal. */
   #arrivals = 0;
   #nextPingAt: number;
-  #stopTimer = (): void => undefined;
+  #stopTimer: (() => void) | undefined;
   #stopProbe: (() => void) | undefined;
   /** Whether the previous check found no sign of life. */
   #failedLastCheck = false;
@@ -43,7 +45,7 @@ export class Liveness {
   }
 
   stop(): void {
-    this.#stopTimer();
+    this.#stopTimer?.();
     this.#stopProbe?.();
   }
 
@@ -70,42 +72,44 @@ export class Liveness {
 
   #check(): void {
     const { wire, options } = this.#host;
-    const { idleTimeoutMs, messageTimeoutMs, pingIntervalMs, maxBufferedBytes } = options;
     // Silence proves nothing while we aren't reading, unless we paused because the peer stopped
     // reading first.
-    const isPeerReading = wire.buffered < maxBufferedBytes * RESUME_READING_RATIO;
+    const isPeerReading = wire.buffered < options.maxBufferedBytes * RESUME_READING_RATIO;
     if (this.#host.paused() && isPeerReading) this.alive();
 
-    const { unfinished } = wire;
-    const isIdle = performance.now() - this.#lastActivityAt >= idleTimeoutMs;
-    const isLate =
-      unfinished !== undefined &&
-      !this.#host.paused() &&
-      performance.now() - unfinished.since >= messageTimeoutMs;
-    if ((isIdle || isLate) && this.#failedLastCheck) {
-      this.#host.end(isIdle ? 'idle-timeout' : 'message-timeout');
+    const timeout = this.#expiredTimeout();
+    if (timeout !== undefined && this.#failedLastCheck) {
+      this.#host.end(timeout);
       return;
     }
 
     // Check twice, because data may be waiting unread after the event loop was blocked.
-    this.#failedLastCheck = isIdle || isLate;
-    if (!this.#failedLastCheck && performance.now() >= this.#nextPingAt) {
-      this.#nextPingAt = performance.now() + pingIntervalMs;
+    this.#failedLastCheck = timeout !== undefined;
+    if (timeout === undefined && performance.now() >= this.#nextPingAt) {
+      this.#nextPingAt = performance.now() + options.pingIntervalMs;
       this.#ping();
     }
     this.#scheduleCheck();
   }
 
-  #scheduleCheck(): void {
-    const { idleTimeoutMs, messageTimeoutMs } = this.#host.options;
-    // A message can't time out while we're paused, and its expired deadline would cause a busy
-    // loop.
+  #expiredTimeout(): Timeout | undefined {
+    const now = performance.now();
+    if (now >= this.#idleDeadline()) return 'idle-timeout';
+    return now >= this.#messageDeadline() ? 'message-timeout' : undefined;
+  }
+
+  #idleDeadline(): number {
+    return this.#lastActivityAt + this.#host.options.idleTimeoutMs;
+  }
+
+  /** When a partly received message must be complete. Its time doesn't run while we're paused. */
+  #messageDeadline(): number {
     const unfinished = this.#host.paused() ? undefined : this.#host.wire.unfinished;
-    const dueAt = Math.min(
-      this.#nextPingAt,
-      this.#lastActivityAt + idleTimeoutMs,
-      (unfinished?.since ?? performance.now()) + messageTimeoutMs,
-    );
+    return (unfinished?.since ?? performance.now()) + this.#host.options.messageTimeoutMs;
+  }
+
+  #scheduleCheck(): void {
+    const dueAt = Math.min(this.#nextPingAt, this.#idleDeadline(), this.#messageDeadline());
     this.#stopTimer = after(backgroundTimers, Math.max(1, dueAt - performance.now()), () =>
       this.#check(),
     );

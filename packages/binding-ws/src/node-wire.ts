@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 
 import type { WebSocket } from 'ws';
 
-import { textFrame, wsEncoder } from './server-frames.js';
+import { textFrame, wsEncoder } from './text-frame.js';
 import type { Wire, WireListener } from './wire.js';
 
 interface NodeWireOptions {
@@ -30,8 +30,9 @@ export function nodeWire(
   { listener, onViolation, onUnfinished }: NodeWireOptions,
 ): Wire {
   let unfinished: Wire['unfinished'];
-  /** How much of the current chunk to exclude from `unfinished`. */
-  let finishedBytes = 0;
+  // What `ws` has found so far in the chunk that is being read.
+  let hasCompletedMessage = false;
+  let controlBytes = 0;
   const sent = (): void => listener().sent();
   const write = (frames: Uint8Array): void => {
     if (ws.readyState === ws.OPEN) socket.write(frames, sent);
@@ -43,27 +44,26 @@ export function nodeWire(
   };
 
   ws.on('message', (data, isBinary) => {
-    // Makes the `data` listener below reset `unfinished`.
-    finishedBytes = Infinity;
+    hasCompletedMessage = true;
     listener().receive(isBinary ? 'binary' : (data as Buffer));
   });
   for (const name of ['ping', 'pong'] as const) {
     ws.on(name, (data) => {
-      finishedBytes += CONTROL_HEADER_BYTES + data.length;
+      controlBytes += CONTROL_HEADER_BYTES + data.length;
     });
   }
   // Runs after `ws` has emitted all the messages in this chunk.
   socket.on('data', (chunk: Uint8Array) => {
-    if (!socket.destroyed) {
-      setUnfinished(Math.max(0, (unfinished?.bytes ?? 0) + chunk.length - finishedBytes));
-    }
-    finishedBytes = 0;
+    const bytes = (unfinished?.bytes ?? 0) + chunk.length - controlBytes;
+    if (!socket.destroyed) setUnfinished(hasCompletedMessage ? 0 : Math.max(0, bytes));
+    hasCompletedMessage = false;
+    controlBytes = 0;
     listener().alive();
     if (ws.readyState !== ws.OPEN) listener().receive('leaving');
   });
-  ws.on('error', ({ code = '' }: NodeJS.ErrnoException) => {
+  ws.on('error', ({ code }: NodeJS.ErrnoException) => {
     if (code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH') onViolation('too-large');
-    else if (code.startsWith('WS_ERR_')) onViolation('invalid-message');
+    else if (code?.startsWith('WS_ERR_') === true) onViolation('invalid-message');
     listener().receive('leaving');
   });
   ws.on('close', () => {

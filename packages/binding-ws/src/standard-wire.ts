@@ -1,13 +1,14 @@
-import { after, backgroundTimers, ignoreErrors } from '@aepkit/utils';
+import { after, backgroundTimers } from '@aepkit/utils';
 
-import { CLOSE_CODES } from './frame.js';
-import { eventText } from './server-frames.js';
+import { CLOSE_CODES, closeWithCode } from './close-codes.js';
+import { eventText } from './text-frame.js';
 import type { Wire, WireListener } from './wire.js';
 
 /** A standard WebSocket doesn't say when its buffer has shrunk, so we poll. */
 const POLL_INTERVAL_MS = 25;
 /** What a socket that can't be paused may receive while we'd like it to be. */
 const MAX_OVERRUN_BYTES = 16_777_216;
+/** `WebSocket.OPEN`, which Node 20 doesn't have. */
 const OPEN = 1;
 
 /** An open server-side WebSocket, such as one from `ws`, Deno or workerd. */
@@ -26,16 +27,23 @@ export interface AcceptedSocket {
   terminate?(): void;
 }
 
+interface StandardWireOptions {
+  /** Returns the listener, which is created after its wire. */
+  readonly listener: () => WireListener;
+  readonly maxMessageBytes: number;
+}
+
 /** Wraps any WebSocket as a {@link Wire}, using only its public interface. */
 export function standardWire(
   socket: AcceptedSocket,
-  maxMessageBytes: number,
-  listener: () => WireListener,
+  { listener, maxMessageBytes }: StandardWireOptions,
 ): Wire {
-  /** Bytes received since `pause`, or undefined while we're reading. */
-  let overrunBytes: number | undefined;
+  let isPaused = false;
+  /** Bytes received since `pause`, if the socket doesn't support it. */
+  let overrunBytes = 0;
   let cancelPoll: (() => void) | undefined;
-  let isLeaving = false;
+  let hasReportedLeaving = false;
+  /** During a shutdown, messages still count until the peer has closed too. */
   let isDraining = false;
   const buffered = (): number => socket.bufferedAmount ?? 0;
 
@@ -49,8 +57,8 @@ export function standardWire(
   }
 
   function leave(): void {
-    if (!isLeaving) listener().receive('leaving');
-    isLeaving = true;
+    if (!hasReportedLeaving) listener().receive('leaving');
+    hasReportedLeaving = true;
   }
 
   function send(text: string): void {
@@ -62,12 +70,7 @@ export function standardWire(
 
   function close(code: number, reason: string): void {
     isDraining = code === CLOSE_CODES.shutdown;
-    try {
-      socket.close(code, reason);
-    } catch {
-      // Some runtimes only allow 1000 and application codes here.
-      ignoreErrors(() => socket.close());
-    }
+    closeWithCode(socket, code, reason);
   }
 
   function hangUp(code: number, reason: string): void {
@@ -76,9 +79,9 @@ export function standardWire(
   }
 
   function receive(bytes: Uint8Array): void {
-    if (overrunBytes !== undefined && socket.pause === undefined) overrunBytes += bytes.length;
+    if (isPaused && socket.pause === undefined) overrunBytes += bytes.length;
     if (bytes.length > maxMessageBytes) hangUp(CLOSE_CODES.tooLarge, 'too-large');
-    else if ((overrunBytes ?? 0) > MAX_OVERRUN_BYTES) hangUp(CLOSE_CODES.overload, 'unavailable');
+    else if (overrunBytes > MAX_OVERRUN_BYTES) hangUp(CLOSE_CODES.overload, 'unavailable');
     else listener().receive(bytes);
   }
 
@@ -111,11 +114,12 @@ export function standardWire(
     uncork: () => undefined,
     ping: () => socket.ping?.(),
     pause() {
-      overrunBytes = 0;
+      isPaused = true;
       socket.pause?.();
     },
     resume() {
-      overrunBytes = undefined;
+      isPaused = false;
+      overrunBytes = 0;
       socket.resume?.();
     },
     close,

@@ -1,4 +1,3 @@
-import type { EventEmitter } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
@@ -13,26 +12,20 @@ import {
 import { Tally, Wakeup } from '@aepkit/utils';
 import { queryParameters } from '@aepkit/utils/http';
 import { rejectUpgrade } from '@aepkit/utils/upgrade';
-import type { ServerOptions, WebSocket, WebSocketServer } from 'ws';
+import type { WebSocket, WebSocketServer } from 'ws';
 
 import {
   resolveBindingOptions,
   type ResolvedBindingOptions,
   type WebSocketBindingOptions,
 } from './binding-options.js';
+import { toRouteError } from './errors.js';
+import { loadWebSocketServer } from './load-ws.js';
 import { nodeWire } from './node-wire.js';
 import { ServerConnection } from './server-connection.js';
 import type { Wire } from './wire.js';
 
 const RETRY_AFTER = { 'Retry-After': '1' };
-const WS_MISSING_MESSAGE =
-  "WebSocket is unavailable, because ws can't be loaded. Mark it as external in the bundler";
-
-/** Each fragment costs an object, so many tiny ones would use far more memory than their size. */
-const MAX_FRAGMENTS = 4_096;
-/** Bounds the chunks that `ws` buffers: a full-size message must average this much per chunk. */
-const MIN_CHUNK_BYTES = 512;
-const MAX_INT32 = 0x7fff_ffff;
 
 /**
  * Creates the WebSocket binding (AEP-0003 §3.5), which receives Events and commands, and serves
@@ -55,7 +48,7 @@ export function webSocketBinding(
   );
 }
 
-interface Peer {
+interface Client {
   readonly connection: ServerConnection;
   readonly wire: Wire;
   readonly sender: string;
@@ -66,7 +59,7 @@ export class WebSocketBinding {
   readonly #backend: Backend;
   readonly #options: ResolvedBindingOptions;
   #server: Promise<WebSocketServer> | undefined;
-  readonly #peers = new Set<Peer>();
+  readonly #clients = new Set<Client>();
   readonly #allClosed = new Wakeup();
   /** Connections that have not sent `hello` yet. */
   readonly #opening: FairBudget;
@@ -91,7 +84,7 @@ export class WebSocketBinding {
 
   /** Number of connections, including those without a `hello`. */
   get connections(): number {
-    return this.#peers.size;
+    return this.#clients.size;
   }
 
   /**
@@ -116,11 +109,7 @@ export class WebSocketBinding {
   }
 
   #loadServer(): Promise<WebSocketServer> {
-    this.#server ??= import('ws')
-      .then((ws) => new ws.WebSocketServer(toServerOptions(this.#options)))
-      .catch(() => {
-        throw new RouteError(501, 'unavailable', WS_MISSING_MESSAGE);
-      });
+    this.#server ??= loadWebSocketServer(this.#options.maxMessageBytes);
     return this.#server;
   }
 
@@ -130,8 +119,8 @@ export class WebSocketBinding {
    */
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const { connection } of this.#peers) connection.end('shutdown');
-    if (this.#peers.size > 0) await this.#allClosed.wait();
+    for (const { connection } of this.#clients) connection.end('shutdown');
+    if (this.#clients.size > 0) await this.#allClosed.wait();
   }
 
   #checkRoom({ sender }: Caller): void {
@@ -161,13 +150,14 @@ export class WebSocketBinding {
 
   #accept(ws: WebSocket, socket: Duplex, caller: Caller): void {
     const { sender } = caller;
+    const report = (error: unknown): void => void this.#backend.reject('websocket', error, caller);
     const closed = (): void => {
-      this.#peers.delete(peer);
-      if (this.#peers.size === 0) this.#allClosed.wake();
+      this.#clients.delete(client);
+      if (this.#clients.size === 0) this.#allClosed.wake();
     };
     const wire: Wire = nodeWire(ws, socket, {
       listener: () => connection,
-      onViolation: (code) => connection.reportRejection(code),
+      onViolation: (code) => report(toRouteError({ code })),
       onUnfinished: (change) => this.#countUnfinished(sender, change),
     });
     const connection = new ServerConnection({
@@ -175,13 +165,13 @@ export class WebSocketBinding {
       options: this.#options,
       describe: () => this.#backend.describe(),
       connect: (hello, sink) => caller.connect(hello, sink),
-      report: (error) => void this.#backend.reject('websocket', error, caller),
+      report,
       opened: () => this.#opening.release(sender),
       closed,
     });
-    const peer = { connection, wire, sender };
+    const client = { connection, wire, sender };
     this.#opening.take(sender);
-    this.#peers.add(peer);
+    this.#clients.add(client);
   }
 
   /**
@@ -193,74 +183,11 @@ export class WebSocketBinding {
     this.#unfinishedBytes.add(sender, change);
     if (this.#unfinishedBytes.total <= this.#options.maxUnfinishedBytes) return;
 
-    const sizeOf = ({ wire }: Peer): number => wire.unfinished?.bytes ?? 0;
-    const largest = [...this.#peers]
-      .filter((peer) => peer.sender === this.#unfinishedBytes.largest)
+    const sizeOf = ({ wire }: Client): number => wire.unfinished?.bytes ?? 0;
+    const largest = [...this.#clients]
+      .filter((client) => client.sender === this.#unfinishedBytes.largest)
       .reduce((a, b) => (sizeOf(b) > sizeOf(a) ? b : a));
     largest.connection.end('limit-exceeded');
     largest.wire.destroy();
   }
-}
-
-function toServerOptions({ maxMessageBytes }: ResolvedBindingOptions): ServerOptions {
-  // `ws` truncates its limits to signed 32-bit integers, so pass 0 (unlimited) for larger ones.
-  const wsLimit = (count: number): number => (count > MAX_INT32 ? 0 : count);
-  const options = {
-    noServer: true,
-    clientTracking: false,
-    perMessageDeflate: false,
-    maxPayload: wsLimit(maxMessageBytes),
-    maxFragments: MAX_FRAGMENTS,
-    maxBufferedChunks: wsLimit(
-      Math.max(MAX_FRAGMENTS, Math.ceil(maxMessageBytes / MIN_CHUNK_BYTES)),
-    ),
-    // AEP defines no subprotocol.
-    handleProtocols: () => false as const,
-  };
-  return options;
-}
-
-/** The part of a Node server that upgrades need. HTTP, HTTPS and HTTP/2 servers all have it. */
-type UpgradeSource = Pick<EventEmitter, 'on' | 'off'>;
-
-/**
- * Returns an `upgrade` listener that serves the binding at `path` (AEP-0003 §3.5). Other paths are
- * left to the server's other listeners, or get a 404 if there are none.
- */
-export function upgradeListener(
-  binding: Pick<WebSocketBinding, 'handleUpgrade'>,
-  path = '/socket',
-): WebSocketBinding['handleUpgrade'] {
-  return function (this: Partial<EventEmitter> | undefined, request, socket, head) {
-    const [pathname] = (request.url ?? '').split(/[?#]/, 1);
-    if (pathname === path) {
-      binding.handleUpgrade(request, socket, head);
-    } else if (this?.listenerCount?.('upgrade') === 1) {
-      socket.on('error', () => socket.destroy());
-      rejectUpgrade(
-        socket,
-        new RouteError(404, 'invalid-request', 'There is no WebSocket at this path.'),
-      );
-    }
-  };
-}
-
-/**
- * Adds an {@link upgradeListener} to a Node server, and returns a function that removes it.
- *
- * @example
- * ```ts
- * const detach = attachWebSocket(server, binding, { path: '/aep/socket' });
- * ```
- */
-export function attachWebSocket(
-  server: UpgradeSource,
-  binding: Pick<WebSocketBinding, 'handleUpgrade'>,
-  { path }: { readonly path?: string } = {},
-): () => void {
-  const listener = upgradeListener(binding, path);
-  server.on('upgrade', listener);
-  return () => {
-    server.off('upgrade', listener);
-  };
 }

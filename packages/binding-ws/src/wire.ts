@@ -1,6 +1,6 @@
 import type { DeliveryBatch } from '@aepkit/binding';
 
-import type { CloseCode } from './frame.js';
+import type { CloseCode } from './close-codes.js';
 
 /**
  * UTF-8 text, or a marker: `binary` stands for any binary message, and `leaving` means that the
@@ -23,20 +23,22 @@ export interface Wire {
   readonly unfinished: { readonly bytes: number; readonly since: number } | undefined;
   /** Sends a WebSocket-level ping. */
   ping(): void;
+  /** Stops reading until {@link Wire.resume}. */
   pause(): void;
   resume(): void;
   /** Starts the close handshake once pending writes have flushed. */
   close(code: CloseCode, reason: string): void;
+  /** Drops the connection at once. */
   destroy(): void;
 }
 
+/** Receives what happens on a {@link Wire}. */
 export interface WireListener {
+  receive(message: Message): void;
   /** Data has arrived, even if it is only part of a message. */
   alive(): void;
   /** Some buffered bytes were sent. */
   sent(): void;
   /** The connection has ended. This is the last call. */
   closed(): void;
-
-  receive(message: Message): void;
 }

@@ -2,7 +2,7 @@ import type { CloseReason, Sink } from '@aepkit/binding';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { closingText } from '../src/server-frames.js';
+import { closingText } from '../src/list-frames.js';
 import { BOTH, CONSUMER, ids, newHub, opened, settle } from './server-support.js';
 
 describe('the end of a connection', () => {

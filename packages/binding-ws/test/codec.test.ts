@@ -4,7 +4,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { exactJson } from '../src/frame.js';
-import { selectVersion, textFrame, wsEncoder } from '../src/server-frames.js';
+import { selectVersion } from '../src/handshake.js';
+import { textFrame, wsEncoder } from '../src/text-frame.js';
 import { textsOf } from './server-support.js';
 
 describe('exactJson', () => {

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { decodeMessage, FRAME_READERS } from '../src/decode-message.js';
+import { decodeMessage } from '../src/decode-message.js';
+import { FRAME_READERS } from '../src/read-frame.js';
 import { encodeFrame, type Frame } from '../src/frame.js';
 
 const BASE = {

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 
 import { openSocket } from '../src/client/index.js';
-import { rosterText } from '../src/server-frames.js';
+import { rosterText } from '../src/list-frames.js';
 import {
   BOTH,
   CONSUMER,

@@ -21,7 +21,7 @@ import { type ClientOptions, WebSocket } from 'ws';
 import { resolveBindingOptions, type ResolvedBindingOptions } from '../src/binding-options.js';
 import { attachWebSocket } from '../src/index.js';
 import { ServerConnection } from '../src/server-connection.js';
-import { textFrame, wsEncoder } from '../src/server-frames.js';
+import { textFrame, wsEncoder } from '../src/text-frame.js';
 import { WebSocketBinding } from '../src/web-socket-binding.js';
 import type { Wire } from '../src/wire.js';
 

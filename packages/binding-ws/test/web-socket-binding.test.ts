@@ -9,7 +9,7 @@ import type { RejectedRequest } from '@aepkit/utils/http';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 
-import { attachWebSocket } from '../src/web-socket-binding.js';
+import { attachWebSocket } from '../src/attach.js';
 import { BOTH, closeAll, CONSUMER, EMITTER, endpoint, ids, TOKEN } from './server-support.js';
 
 afterEach(closeAll);

@@ -7,9 +7,13 @@ export const CURSOR = 'aepkit.cursor';
 /** The parameter with which a consumer that has a cursor asks for resent Events. */
 export const REDELIVERIES = 'aepkit.redeliveries';
 
-/**
- * Whether a value is a well-formed cursor. The empty string is valid, and means "no cursor yet".
- */
+/** From a consumer, this asks for cursors without resuming at one. From a backend, it's a gap. */
+export const NO_CURSOR = '';
+
+/** An opaque token. During a long replay, it ends in `~` and a number. */
+const CURSOR_SYNTAX = /^[\w.:-]{0,200}(?:~\d{1,15})?$/;
+
+/** Whether a value is a well-formed cursor, which includes {@link NO_CURSOR}. */
 export function isCursor(value: unknown): value is string {
-  return typeof value === 'string' && /^[\w.:-]{0,200}(?:~\d{1,15})?$/.test(value);
+  return typeof value === 'string' && CURSOR_SYNTAX.test(value);
 }

@@ -1,19 +1,15 @@
 import type { WireEvent } from '@aepkit/envelope';
 import { isLargerThan } from '@aepkit/envelope/helpers';
-import { after, defined, isNonEmptyString, type Timers } from '@aepkit/utils';
+import { after, isNonEmptyString, type Timers } from '@aepkit/utils';
 
+import { CLOSE_CODES } from '../close-codes.js';
 import { type DecodedMessage, decodeMessage } from '../decode-message.js';
-import {
-  CLOSE_CODES,
-  encodeFrame,
-  type ErrorFrame,
-  type Frame,
-  type HelloFrame,
-} from '../frame.js';
+import { encodeFrame, type ErrorFrame, type Frame, type HelloFrame } from '../frame.js';
 import {
   CLOSE_TIMEOUT_MS,
   closeSocket,
   onSocketEnd,
+  OPEN,
   type SocketEnd,
   type WebSocketLike,
 } from './web-socket.js';
@@ -49,6 +45,7 @@ export type ClientHello = Omit<HelloFrame, 'type' | 'versions'>;
 /** The endpoint's `hello`, with the selected version (AEP-0003 §4). */
 export type EndpointHello = HelloFrame & { readonly version: string };
 
+/** The settings of a {@link ClientSocket}, with all defaults filled in. */
 export interface ClientSocketSettings extends Readonly<typeof SOCKET_LIMITS> {
   /** The protocol versions to offer, newest first. */
   readonly versions: readonly string[];
@@ -77,13 +74,14 @@ export type SocketFailure =
       readonly detail?: string | undefined;
     };
 
-/** These callbacks must not throw. */
+/** What a {@link ClientSocket} reports. These callbacks must not throw. */
 export interface SocketEvents {
   /** Both sides have sent `hello`. */
   opened(endpoint: EndpointHello): void;
   event(wire: WireEvent): void;
   /** A frame other than `closing`, `ping`, and the `pong` for an automatic ping. */
   frame(frame: Frame): void;
+  /** A message couldn't be read. The socket stays open. */
   invalid(code: string, detail: string): void;
   /** The connection has survived a ping interval. */
   stable?(): void;
@@ -91,11 +89,17 @@ export interface SocketEvents {
   failed(failure: SocketFailure): void;
 }
 
+/** What a {@link ClientSocket} needs besides its WebSocket. */
+export interface ClientSocketInit {
+  readonly hello: ClientHello;
+  readonly settings: ClientSocketSettings;
+  readonly events: SocketEvents;
+}
+
 /** Reported when the endpoint sent no close code (RFC 6455 §7.4.1). */
 const MISSING_CLOSE_CODES: ReadonlySet<number> = new Set([1005, 1006]);
 /** Text from the endpoint is truncated to this length. */
 const MAX_DETAIL_LENGTH = 1_000;
-const OPEN = 1;
 /** The `t` of automatic pings. It distinguishes their pongs from those that confirm Events. */
 const KEEPALIVE_PING = 'alive';
 /** Pings are not answered above this number of unsent bytes. */
@@ -110,22 +114,16 @@ export class ClientSocket {
   readonly #events: SocketEvents;
   /** Undefined once it has ended. */
   #socket: WebSocketLike | undefined;
+  #endpoint: EndpointHello | undefined;
   /** The reason in the endpoint's `closing` frame. */
   #closingReason: string | undefined;
   /** Whether a message has arrived since the last ping. */
   #hasReceived = true;
   #isPaused = false;
-  #cancelTimer: () => void = () => undefined;
-  /** The endpoint's `hello`, while the socket is open. */
-  endpoint: EndpointHello | undefined;
+  #cancelTimer: (() => void) | undefined;
 
   /** Takes over the socket's `on…` handlers. The socket may be connecting or open. */
-  constructor(
-    socket: WebSocketLike,
-    hello: ClientHello,
-    settings: ClientSocketSettings,
-    events: SocketEvents,
-  ) {
+  constructor(socket: WebSocketLike, { hello, settings, events }: ClientSocketInit) {
     this.#socket = socket;
     this.#settings = settings;
     this.#events = events;
@@ -139,13 +137,18 @@ export class ClientSocket {
       socket.onmessage = null;
       socket.onclose = null;
       this.#socket = undefined;
-      if (this.endpoint === undefined) this.#fail({ reason: 'not-opened', end });
+      if (this.#endpoint === undefined) this.#fail({ reason: 'not-opened', end });
       else this.#handleEnd(end);
     });
     this.#setTimer(settings.connectTimeoutMs, () =>
       this.#fail({ reason: 'no-response', detail: 'timed out waiting for hello' }),
     );
     if (socket.readyState === OPEN) sayHello();
+  }
+
+  /** The endpoint's `hello`, while the socket is open. */
+  get endpoint(): EndpointHello | undefined {
+    return this.#endpoint;
   }
 
   /** Sends a frame or raw JSON on an open connection. Returns false if the socket is closing. */
@@ -161,12 +164,13 @@ export class ClientSocket {
 
   /** Stops reading. Returns false if the socket does not support that. */
   pause(): boolean {
-    if (this.endpoint === undefined || this.#socket?.pause === undefined) return false;
+    if (this.#endpoint === undefined || this.#socket?.pause === undefined) return false;
     if (!this.#isPaused) this.#socket.pause();
     this.#isPaused = true;
     return true;
   }
 
+  /** Continues reading after {@link ClientSocket.pause}. */
   resume(): void {
     if (!this.#isPaused) return;
     this.#isPaused = false;
@@ -177,7 +181,7 @@ export class ClientSocket {
   /** Says `closing` if the handshake is complete, and resolves when the socket has closed. */
   close(reason: string, code: number = CLOSE_CODES.normal): Promise<void> {
     // This side delivers no Events to subscriptions, so it has no positions (AEP-0003 §3.5).
-    if (this.endpoint !== undefined) this.send({ type: 'closing', reason, delivered: [] });
+    if (this.#endpoint !== undefined) this.send({ type: 'closing', reason, delivered: [] });
     return this.#release(code);
   }
 
@@ -197,7 +201,7 @@ export class ClientSocket {
 
     // Only `maxMessageBytes` applies, since a roster can be larger than any client frame.
     const message = decodeMessage(data, { maxEventBytes: Infinity, maxFrameLength: Infinity });
-    if (this.endpoint === undefined) this.#handleFirstMessage(message);
+    if (this.#endpoint === undefined) this.#handleFirstMessage(message);
     else if (message.type === 'event') this.#events.event(message.wire);
     else if (message.type === 'frame') this.#handleFrame(message.frame);
     else if (message.type === 'invalid') {
@@ -215,37 +219,30 @@ export class ClientSocket {
     } else if (frame?.type === 'error') {
       this.#fail({ reason: 'refused', frame });
     } else if (message.type === 'invalid' && message.frame === 'hello') {
-      this.#rejectOpening(
-        message.code,
-        truncateDetail(`the endpoint sent an invalid hello: ${message.detail}`),
-      );
+      const detail = truncateDetail(`the endpoint sent an invalid hello: ${message.detail}`);
+      this.#rejectOpening({ code: message.code, detail });
     } else {
-      this.#rejectOpening('hello-required', 'the first message from the endpoint must be a hello');
+      const detail = 'the first message from the endpoint must be a hello';
+      this.#rejectOpening({ code: 'hello-required', detail });
     }
   }
 
   #handleHello(hello: HelloFrame): void {
-    const [version, ...extraVersions] = hello.versions;
-    if (
-      version === undefined ||
-      extraVersions.length > 0 ||
-      !this.#settings.versions.includes(version)
-    ) {
-      this.#rejectOpening(
-        'version-unsupported',
-        'the endpoint must select one of the offered versions',
-        this.#settings.versions,
-      );
+    const { versions } = this.#settings;
+    const version = hello.versions.length === 1 ? hello.versions[0] : undefined;
+    if (version === undefined || !versions.includes(version)) {
+      const detail = 'the endpoint must select one of the offered versions';
+      this.#rejectOpening({ code: 'version-unsupported', detail, versions });
       return;
     }
-    this.endpoint = { ...hello, version };
-    this.#schedulePing(0);
-    this.#events.opened(this.endpoint);
+    this.#endpoint = { ...hello, version };
+    this.#schedulePing();
+    this.#events.opened(this.#endpoint);
   }
 
-  #rejectOpening(code: string, detail: string, versions?: readonly string[]): void {
-    this.send(defined({ type: 'error', code, detail, versions }));
-    this.#fail({ reason: 'protocol', detail }, CLOSE_CODES.protocol);
+  #rejectOpening(error: Omit<ErrorFrame, 'type'>): void {
+    this.send({ type: 'error', ...error });
+    this.#fail({ reason: 'protocol', detail: error.detail }, CLOSE_CODES.protocol);
   }
 
   #handleFrame(frame: Frame): void {
@@ -268,7 +265,7 @@ export class ClientSocket {
   }
 
   /** Sends a ping per interval and counts silent intervals, except while reading is paused. */
-  #schedulePing(silentBeforeMs: number): void {
+  #schedulePing(silentBeforeMs = 0): void {
     const { pingIntervalMs, idleTimeoutMs } = this.#settings;
     this.#hasReceived = false;
     this.#setTimer(pingIntervalMs, () => {
@@ -282,7 +279,7 @@ export class ClientSocket {
 
   /** One timer serves each phase in turn: the `hello`, the pings, and the close after `closing`. */
   #setTimer(ms: number, callback: () => void): void {
-    this.#cancelTimer();
+    this.#cancelTimer?.();
     this.#cancelTimer = after(this.#settings.timers, ms, callback);
   }
 
@@ -304,9 +301,9 @@ export class ClientSocket {
 
   async #release(closeCode: number): Promise<void> {
     const socket = this.#socket;
-    this.#cancelTimer();
+    this.#cancelTimer?.();
     this.#socket = undefined;
-    this.endpoint = undefined;
+    this.#endpoint = undefined;
     if (socket !== undefined) await closeSocket(socket, closeCode);
   }
 }

@@ -1,7 +1,12 @@
 // Smooths over the differences between browser WebSockets and the `ws` package.
-import { ignoreErrors, systemTimers, within } from '@aepkit/utils';
+import { systemTimers, within } from '@aepkit/utils';
 import { parseRetryAfter } from '@aepkit/utils/http';
 
+import { closeWithCode } from '../close-codes.js';
+
+/** `WebSocket.OPEN`, which Node 20 doesn't have. */
+export const OPEN = 1;
+/** How long the close handshake may take. */
 export const CLOSE_TIMEOUT_MS = 2_000;
 
 /** What's known about why a socket closed. */
@@ -14,24 +19,6 @@ export interface SocketEnd {
   readonly retryAfterMs?: number | undefined;
   /** The last error, if the platform reveals it. Its message can contain the URL with the token. */
   readonly error?: unknown;
-}
-
-export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) => void): void {
-  let status: number | undefined;
-  let retryAfterMs: number | undefined;
-  let error: unknown;
-  // Browsers do not reveal the status of a rejected upgrade.
-  socket.on?.('unexpected-response', (_request, response) => {
-    status = response.statusCode;
-    retryAfterMs = parseRetryAfter(response.headers?.['retry-after'] ?? null);
-    // With this listener, `ws` no longer ends the handshake itself.
-    socket.terminate?.();
-  });
-  socket.onerror = (event?: { readonly error?: unknown }) => {
-    error = event?.error;
-  };
-  socket.onclose = ({ code, reason }: SocketEnd) =>
-    callback({ status, retryAfterMs, error, code, reason });
 }
 
 /** The subset of WebSocket that the client needs, which browsers, Node and `ws` all provide. */
@@ -77,11 +64,31 @@ export interface WebSocketSettings {
   readonly perMessageDeflate: false;
 }
 
+/** The global `WebSocket`, or the one from `ws`. */
 export type WebSocketConstructor = new (
   url: string,
   protocols: string[],
   settings: WebSocketSettings,
 ) => WebSocketLike;
+
+/** Takes over `onerror` and `onclose`, and calls back when the socket has closed. */
+export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) => void): void {
+  let status: number | undefined;
+  let retryAfterMs: number | undefined;
+  let error: unknown;
+  // Browsers do not reveal the status of a rejected upgrade.
+  socket.on?.('unexpected-response', (_request, response) => {
+    status = response.statusCode;
+    retryAfterMs = parseRetryAfter(response.headers?.['retry-after'] ?? null);
+    // With this listener, `ws` no longer ends the handshake itself.
+    socket.terminate?.();
+  });
+  socket.onerror = (event?: { readonly error?: unknown }) => {
+    error = event?.error;
+  };
+  socket.onclose = ({ code, reason }: SocketEnd) =>
+    callback({ status, retryAfterMs, error, code, reason });
+}
 
 /** Detaches a socket and closes it, forcibly if that takes longer than `CLOSE_TIMEOUT_MS`. */
 export async function closeSocket(socket: WebSocketLike, code: number): Promise<void> {
@@ -94,12 +101,7 @@ export async function closeSocket(socket: WebSocketLike, code: number): Promise<
   socket.onerror = () => undefined;
   // A paused socket would never read the close frame.
   socket.resume?.();
-  try {
-    socket.close(code);
-  } catch {
-    // Browsers only allow 1000 and application codes here.
-    ignoreErrors(() => socket.close());
-  }
+  closeWithCode(socket, code);
   const hasClosed = await within(systemTimers, CLOSE_TIMEOUT_MS, closed);
   if (!hasClosed) socket.terminate?.();
 }

@@ -1,0 +1,53 @@
+import type { EventEmitter } from 'node:events';
+
+import { RouteError } from '@aepkit/binding';
+import { rejectUpgrade } from '@aepkit/utils/upgrade';
+
+import type { WebSocketBinding } from './web-socket-binding.js';
+
+/** The part of a Node server that upgrades need. HTTP, HTTPS and HTTP/2 servers all have it. */
+type UpgradeSource = Pick<EventEmitter, 'on' | 'off'>;
+
+/**
+ * Returns an `upgrade` listener that serves the binding at `path` (AEP-0003 §3.5). Other paths are
+ * left to the server's other listeners, or get a 404 if there are none.
+ */
+export function upgradeListener(
+  binding: Pick<WebSocketBinding, 'handleUpgrade'>,
+  path = '/socket',
+): WebSocketBinding['handleUpgrade'] {
+  return function (this: Partial<EventEmitter> | undefined, request, socket, head) {
+    const [pathname] = (request.url ?? '').split(/[?#]/, 1);
+    const isOnlyListener = this?.listenerCount?.('upgrade') === 1;
+    if (pathname === path) {
+      binding.handleUpgrade(request, socket, head);
+    } else if (isOnlyListener) {
+      // Without a listener, a connection reset would crash the process.
+      socket.on('error', () => socket.destroy());
+      rejectUpgrade(
+        socket,
+        new RouteError(404, 'invalid-request', 'There is no WebSocket at this path.'),
+      );
+    }
+  };
+}
+
+/**
+ * Adds an {@link upgradeListener} to a Node server, and returns a function that removes it.
+ *
+ * @example
+ * ```ts
+ * const detach = attachWebSocket(server, binding, { path: '/aep/socket' });
+ * ```
+ */
+export function attachWebSocket(
+  server: UpgradeSource,
+  binding: Pick<WebSocketBinding, 'handleUpgrade'>,
+  { path }: { readonly path?: string } = {},
+): () => void {
+  const listener = upgradeListener(binding, path);
+  server.on('upgrade', listener);
+  return () => {
+    server.off('upgrade', listener);
+  };
+}
