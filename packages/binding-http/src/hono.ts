@@ -3,10 +3,11 @@ import type { Backend, Caller } from '@aepkit/binding';
 import { defined } from '@aepkit/utils';
 import { type Context, Hono } from 'hono';
 
+import { corsHeaders, preflightHeaders } from './cors.js';
 import { methodNotAllowed } from './http-statuses.js';
 import { receive } from './receive.js';
 import { requestView } from './request.js';
-import { corsHeaders, errorResponse, preflightHeaders, receipt } from './response.js';
+import { errorResponse, receipt } from './response.js';
 
 /**
  * The routes listed in the discovery document (AEP-0003 §3.4). Each must be an absolute path or a
@@ -25,6 +26,7 @@ export interface HttpEndpoints {
   readonly socket?: string;
 }
 
+/** Options of {@link httpBinding}. */
 export interface HttpBindingOptions {
   /**
    * The routes to list in the discovery document. If they change or include other bindings, pass a
@@ -33,18 +35,11 @@ export interface HttpBindingOptions {
   readonly endpoints?: HttpEndpoints | ((requestPath: string) => Readonly<Record<string, string>>);
 }
 
-function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints): HttpEndpoints {
-  for (const [name, reference] of Object.entries({ events, stream, socket })) {
-    if (reference === undefined) continue;
-    const isPath = reference.startsWith('/') && !reference.startsWith('//');
-    const isUrl = URL.canParse(reference) && /^(?:https?|wss?):$/.test(new URL(reference).protocol);
-    if (!isPath && !isUrl) {
-      throw new TypeError(
-        `endpoints.${name} must start with "/" or be a full http, https, ws or wss URL`,
-      );
-    }
-  }
-  return defined({ events, stream, socket });
+interface Route {
+  readonly backend: Backend;
+  readonly endpointsAt: (requestPath: string) => HttpEndpoints;
+  /** Whether the route takes a POST, besides serving the discovery document. */
+  readonly acceptsEvents: boolean;
 }
 
 /**
@@ -62,19 +57,37 @@ function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints)
  * ```
  */
 export function httpBinding(backend: Backend, { endpoints = {} }: HttpBindingOptions = {}): Hono {
-  const routes = typeof endpoints === 'function' ? endpoints : resolveEndpoints(endpoints);
-  const settings = { backend, endpoints: routes };
+  const endpointsAt = typeof endpoints === 'function' ? endpoints : fixedEndpoints(endpoints);
+  const events = { backend, endpointsAt, acceptsEvents: true };
+  const discovery = { backend, endpointsAt, acceptsEvents: false };
   // Hono has a fast path for routes with a single handler.
   const app = new Hono();
-  app.all('/events', (c) => respond(c, 'events', settings));
-  app.all('/.well-known/aep', (c) => respond(c, 'discovery', settings));
+  app.all('/events', (c) => respond(c, events));
+  app.all('/.well-known/aep', (c) => respond(c, discovery));
   return app;
+}
+
+function fixedEndpoints({
+  events = '/events',
+  stream,
+  socket,
+}: HttpEndpoints): () => HttpEndpoints {
+  const endpoints = defined({ events, stream, socket });
+  for (const [name, reference] of Object.entries(endpoints)) {
+    const isPath = reference.startsWith('/') && !reference.startsWith('//');
+    const isUrl = URL.canParse(reference) && /^(?:https?|wss?):$/.test(new URL(reference).protocol);
+    if (!isPath && !isUrl) {
+      throw new TypeError(
+        `endpoints.${name} must start with "/" or be a full http, https, ws or wss URL`,
+      );
+    }
+  }
+  return () => endpoints;
 }
 
 async function respond(
   c: Context,
-  route: 'events' | 'discovery',
-  { backend, endpoints }: Required<HttpBindingOptions> & { readonly backend: Backend },
+  { backend, endpointsAt, acceptsEvents }: Route,
 ): Promise<Response> {
   const request = requestView(c);
   const { method } = c.req;
@@ -84,7 +97,7 @@ async function respond(
 
   let caller: Caller | undefined;
   try {
-    if (method === 'POST' && route === 'events') {
+    if (method === 'POST' && acceptsEvents) {
       caller = await backend.admit(info, 'emit');
       return receipt(await receive(request, caller, backend.limits), cors);
     }
@@ -93,8 +106,8 @@ async function respond(
     if (method === 'GET' || method === 'HEAD') {
       backend.checkDiscovery(info);
       const { versions: aep, role, capabilities } = backend.describe();
-      const routes = typeof endpoints === 'function' ? endpoints(c.req.path) : endpoints;
-      return new Response(JSON.stringify({ aep, role, endpoints: routes, capabilities }), {
+      const endpoints = endpointsAt(c.req.path);
+      return new Response(JSON.stringify({ aep, role, endpoints, capabilities }), {
         headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...cors },
       });
     }
@@ -103,7 +116,7 @@ async function respond(
     if (method === 'OPTIONS' && origin !== undefined) {
       return new Response(null, { status: 204, headers: preflightHeaders(origin) });
     }
-    throw methodNotAllowed(route === 'events' ? 'GET, HEAD, POST' : 'GET, HEAD');
+    throw methodNotAllowed(acceptsEvents ? 'GET, HEAD, POST' : 'GET, HEAD');
   } catch (error) {
     return errorResponse(request, backend.reject('http', error, caller), cors);
   }

@@ -1,4 +1,3 @@
-// To add an error response, add a row to STATUSES and throw `rejection(code, message)`.
 import { RouteError } from '@aepkit/binding';
 
 /** A backend's errors aren't listed: they carry their own status (AEP-0003 §3.2). */
@@ -43,4 +42,14 @@ export function bodyConsumed(): RouteError {
 
 export function methodNotAllowed(allow: string): RouteError {
   return rejection('method-not-allowed', `allowed methods: ${allow}`, { headers: { allow } });
+}
+
+export function bodyTooLarge(maxBytes: number, stage: 'sent' | 'inflated' = 'sent'): RouteError {
+  const suffix = stage === 'inflated' ? ' when inflated' : '';
+  const detail = `the body is larger than ${maxBytes} bytes${suffix}`;
+  return rejection('too-large', detail, { code: 'body-too-large' });
+}
+
+export function overloaded(): RouteError {
+  return rejection('overloaded', 'too many bodies are being read', { code: 'bodies-pending' });
 }

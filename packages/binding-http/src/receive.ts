@@ -2,7 +2,7 @@ import {
   callbackFailure,
   type CallbackOptions,
   type Caller,
-  FairBudget,
+  type FairBudget,
   type Limits,
   OWNER,
   type RouteError,
@@ -13,12 +13,14 @@ import { readEvents } from '@aepkit/binding/node';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import { isSupportedVersion, SUPPORTED_VERSIONS } from '@aepkit/envelope/helpers';
 
+import { type BodyOwner, bodyOwner, createBudget } from './body-budget.js';
+import { parseContentType } from './content-headers.js';
 import { methodNotAllowed, rejection } from './http-statuses.js';
-import { type BodyOwner, readBody } from './read-body.js';
-import { parseContentType, type RequestView, requestView } from './request.js';
+import { readBody } from './read-body.js';
+import { type RequestView, requestView } from './request.js';
 import { errorResponse, receipt } from './response.js';
 
-/** Set a limit to `Infinity` to disable it. */
+/** Options of {@link receiveEvents}. Set a limit to `Infinity` to disable it. */
 export interface ReceiveOptions extends Partial<Limits>, CallbackOptions {
   /** Who is sending, such as a user's id. Each sender then gets a share of `maxPendingBytes`. */
   readonly sender?: string | undefined;
@@ -58,16 +60,11 @@ export async function receiveEvents(
     }
   }
 
-  const { maxPendingBytes, maxBodyBytes } = limits;
-  const budget =
-    budgets.get(maxPendingBytes) ?? new FairBudget(maxPendingBytes, { minShare: 2 * maxBodyBytes });
-  budgets.set(maxPendingBytes, budget);
+  // The prefix keeps a user named like the owner from getting the owner's budget.
   const sender = options.sender === undefined ? OWNER : `user:${options.sender}`;
   const caller: Sender = {
-    sender,
-    ingest: (body, shape = 'batch') => readEvents(body, shape, limits, store),
-    reserve: (bytes) => budget.take(sender, bytes),
-    release: (bytes) => budget.release(sender, bytes),
+    ...bodyOwner(getOrCreateBudget(limits), sender),
+    ingest: (body, shape = 'batch') => readEvents(body, { shape, limits, store }),
   };
 
   try {
@@ -76,6 +73,12 @@ export async function receiveEvents(
   } catch (error) {
     return errorResponse(view, toRejection(error));
   }
+}
+
+function getOrCreateBudget(limits: Limits): FairBudget {
+  const budget = budgets.get(limits.maxPendingBytes) ?? createBudget(limits);
+  budgets.set(limits.maxPendingBytes, budget);
+  return budget;
 }
 
 type Sender = BodyOwner & Pick<Caller, 'ingest'>;
@@ -87,7 +90,8 @@ export function receive(request: RequestView, caller: Sender, limits: Limits): P
   const shape = parseContentType(request.header('content-type'));
   const { maxEventBytes, maxBodyBytes, bodyTimeoutMs: timeoutMs } = limits;
   const maxBytes = shape === 'single' ? Math.min(maxEventBytes, maxBodyBytes) : maxBodyBytes;
-  return readBody(request, caller, { maxBytes, timeoutMs }, (body) => caller.ingest(body, shape));
+  const use = (body: Buffer) => caller.ingest(body, shape);
+  return readBody(request, { owner: caller, maxBytes, timeoutMs, use });
 }
 
 /** Commands need an authenticated duplex connection (AEP-0004 §4.1). */
@@ -98,9 +102,11 @@ function refuseCommands(events: readonly WireEvent[]): void {
   throw rejection('command-refused', detail, { index, code: 'command-refused' });
 }
 
+/**
+ * This 426 has no Upgrade header. HTTP/2 forbids it, so a client behind a proxy would never see the
+ * response.
+ */
 function unsupportedVersion(version: string | undefined): RouteError {
-  // A 426 normally has an Upgrade header, but HTTP/2 forbids it, so a client behind a proxy would
-  // never see the response.
   const versions = SUPPORTED_VERSIONS;
   const detail =
     version === undefined

@@ -6,25 +6,11 @@ import { systemTimers, within } from '@aepkit/utils';
 
 import type { RequestView } from './request.js';
 
-/** Credentials aren't allowed, since pages send their token in a header rather than a cookie. */
-export function corsHeaders(origin: string | undefined): Record<string, string> | undefined {
-  if (origin === undefined) return undefined;
-  return {
-    'access-control-allow-origin': origin,
-    'access-control-expose-headers': 'retry-after',
-    vary: 'origin',
-  };
-}
+/** Limits on draining the body of a rejected request. */
+const LINGER_BYTES = 64 * 1024 ** 2;
+const LINGER_MS = 3_000;
 
-export function preflightHeaders(origin: string): Record<string, string> {
-  return {
-    ...corsHeaders(origin),
-    'access-control-allow-methods': 'GET, HEAD, POST',
-    'access-control-allow-headers': 'authorization, content-type, content-encoding, aep-version',
-    'access-control-max-age': '600',
-  };
-}
-
+/** Acknowledges that all the Events of a request are stored (AEP-0003 §3.2). */
 export function receipt(accepted: number, cors?: Record<string, string>): Response {
   return new Response(`{"accepted":${accepted}}`, {
     status: 202,
@@ -32,17 +18,13 @@ export function receipt(accepted: number, cors?: Record<string, string>): Respon
   });
 }
 
-/** Limits on draining the body of a rejected request. */
-const LINGER_BYTES = 64 * 1024 ** 2;
-const LINGER_MS = 3_000;
-
 /**
  * Builds an error response. If the request body is still arriving, the response goes out
  * immediately, but the connection lingers until the body is drained. Closing with unread data would
  * reset the connection, and the client's OS would discard the response.
  */
 export async function errorResponse(
-  { incoming, header }: RequestView,
+  request: RequestView,
   error: RouteError,
   cors?: Record<string, string>,
 ): Promise<Response> {
@@ -64,20 +46,14 @@ export async function errorResponse(
     ...cors,
   };
 
-  const hasBody =
-    header('transfer-encoding') !== undefined || Number(header('content-length') ?? 0) > 0;
-  // A body that arrived with the headers completes a tick later, and the connection can stay open.
-  if (hasBody && incoming?.complete === false) await setImmediate();
-  // HTTP/2 can end a request without closing the connection.
-  const mustLinger =
-    hasBody && incoming?.complete === false && !incoming.destroyed && incoming.httpVersionMajor < 2;
-  if (!mustLinger) return new Response(text, { status, headers });
+  const upload = await unfinishedUpload(request);
+  if (upload === undefined) return new Response(text, { status, headers });
 
   const bytes = Buffer.from(text);
   const body = new ReadableStream<Uint8Array>({
     async start(controller) {
       controller.enqueue(bytes);
-      await within(systemTimers, LINGER_MS, discardBody(incoming));
+      await within(systemTimers, LINGER_MS, discardBody(upload));
       controller.close();
     },
   });
@@ -85,6 +61,24 @@ export async function errorResponse(
     status,
     headers: { ...headers, 'content-length': String(bytes.length), connection: 'close' },
   });
+}
+
+/** Returns the Node request, if its body is still arriving and would have to be cut off. */
+async function unfinishedUpload({
+  incoming,
+  header,
+}: RequestView): Promise<IncomingMessage | undefined> {
+  const hasBody =
+    header('transfer-encoding') !== undefined || Number(header('content-length') ?? 0) > 0;
+  if (!hasBody || incoming?.complete !== false) return undefined;
+  // A body that arrived with the headers completes a tick later, and the connection can stay open.
+  await setImmediate();
+  return needsDraining(incoming) ? incoming : undefined;
+}
+
+/** HTTP/2 can end a request without closing the connection. */
+function needsDraining({ complete, destroyed, httpVersionMajor }: IncomingMessage): boolean {
+  return !complete && !destroyed && httpVersionMajor < 2;
 }
 
 function discardBody(incoming: IncomingMessage): Promise<unknown> {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { parseContentEncoding } from '../src/request.js';
+import { parseContentEncoding } from '../src/content-headers.js';
 
 describe('parseContentEncoding', () => {
   it.each([

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { parseContentType } from '../src/request.js';
+import { parseContentType } from '../src/content-headers.js';
 
 describe('parseContentType', () => {
   it.each([

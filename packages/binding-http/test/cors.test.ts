@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { corsHeaders, preflightHeaders } from '../src/response.js';
+import { corsHeaders, preflightHeaders } from '../src/cors.js';
 
 describe('corsHeaders', () => {
   it('corsHeaders returns nothing without an allowed origin', () => {

@@ -2,7 +2,7 @@ import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 
 import { describe, expect, it } from 'vitest';
 
-import { inflate as undo } from '../src/read-body.js';
+import { inflate as undo } from '../src/inflate.js';
 import { outcome } from './support.js';
 
 const inflate = (...given: Parameters<typeof undo>): Promise<unknown> =>

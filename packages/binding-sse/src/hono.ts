@@ -2,16 +2,12 @@
 import { type Backend, type Caller, honoRequestInfo, toStreamError } from '@aepkit/binding';
 import { Hono } from 'hono';
 
+import { readParameters } from './parameters.js';
+import { errorResponse, STREAM_HEADERS } from './response.js';
 import type { NodeResponse } from './response-writer.js';
-import {
-  errorResponse,
-  type HeartbeatOptions,
-  readParameters,
-  resolveHeartbeat,
-  STREAM_HEADERS,
-  subscribe,
-} from './stream.js';
+import { type HeartbeatOptions, resolveHeartbeat, subscribe } from './subscribe.js';
 
+/** Options of {@link sseBinding}. */
 export type SseBindingOptions = HeartbeatOptions;
 
 const PREFLIGHT_HEADERS = {

@@ -1,4 +1,4 @@
-export { sseEncoder } from './sse-sink.js';
+export { sseEncoder } from './encoder.js';
 export { streamEvents } from './stream.js';
 export { RouteError } from '@aepkit/binding';
 

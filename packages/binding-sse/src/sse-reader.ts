@@ -11,8 +11,11 @@ interface SseCallbacks {
   onDamage(code: DamageCode): void;
 }
 
-const CR = 13;
-const LF = 10;
+const CR = 0x0d;
+const LF = 0x0a;
+/** `data:` after an optional byte-order mark, with one character per byte. */
+const DATA_PREFIX = /^(?:\u00ef\u00bb\u00bf)?data:/;
+const MAX_DATA_PREFIX_BYTES = 8;
 
 /**
  * Creates an incremental parser for one SSE response (HTML §9.2.6). A `data` line that's too long
@@ -27,15 +30,23 @@ export function sseReader(
   const line = new LineBuffer(maxMessageBytes);
   let lastByte: number | undefined;
 
+  const decode = (bytes: Uint8Array, size = bytes.length): string | undefined =>
+    size > maxMessageBytes ? undefined : ignoreErrors(() => decodeUtf8(bytes));
+
   const readLine = ({ bytes, size }: BufferedLine): void => {
+    const text = decode(bytes, size);
     const isTooLong = size > maxMessageBytes;
-    const text = isTooLong ? undefined : ignoreErrors(() => decodeUtf8(bytes));
-    if (text !== undefined) message.addLine(text);
-    // Only `data` lines contain Events, so damage to another line is not reported.
-    else if (isDataLine(bytes)) message.damage ??= isTooLong ? 'too-large' : 'invalid-utf8';
-    else message.addLine(isTooLong ? ':' : new TextDecoder().decode(bytes));
+    if (text !== undefined) {
+      message.addLine(text);
+    } else if (isDataLine(bytes)) {
+      message.addDamage(isTooLong ? 'too-large' : 'invalid-utf8');
+    } else {
+      // Other lines hold no Events, so read what we can. A long one counts as an empty comment.
+      message.addLine(isTooLong ? ':' : new TextDecoder().decode(bytes));
+    }
   };
 
+  /** The slow path, which handles damaged lines and those that span chunks. */
   const readLines = (chunk: Uint8Array): void => {
     let start = 0;
     for (const [end, byte] of chunk.entries()) {
@@ -53,24 +64,22 @@ export function sseReader(
     // The first line may have begun in an earlier chunk.
     readLines(chunk.subarray(0, start));
     // Fast path: complete lines are usually valid and short, so decode them all at once.
-    const text =
-      end - start > maxMessageBytes
-        ? undefined
-        : ignoreErrors(() => decodeUtf8(chunk.subarray(start, end)));
-    for (const completeLine of text?.split(/\r\n?|\n/).slice(0, -1) ?? []) {
-      message.addLine(completeLine);
+    const text = decode(chunk.subarray(start, end));
+    if (text === undefined) {
+      readLines(chunk.subarray(start));
+      return;
     }
-    readLines(chunk.subarray(text === undefined ? start : end));
+    for (const completeLine of text.split(/\r\n?|\n/).slice(0, -1)) message.addLine(completeLine);
+    readLines(chunk.subarray(end));
   };
 }
 
 /** Assembles lines into messages. `event` and `id` are ignored, since the Event repeats both. */
 class MessageParser {
-  /** Set if a `data` line of the current message is lost. */
-  damage: DamageCode | undefined;
   readonly #maxLength: number;
   readonly #callbacks: SseCallbacks;
   #data: string | undefined;
+  #damage: DamageCode | undefined;
   #isFirstLine = true;
 
   constructor(maxLength: number, callbacks: SseCallbacks) {
@@ -93,6 +102,11 @@ class MessageParser {
     else if (name === 'retry' && /^\d+$/.test(value)) this.#callbacks.onRetry(Number(value));
   }
 
+  /** Records that a `data` line of the current message is lost. */
+  addDamage(code: DamageCode): void {
+    this.#damage ??= code;
+  }
+
   #addData(value: string): void {
     this.#data = this.#data === undefined ? value : `${this.#data}\n${value}`;
     if (this.#data.length > this.#maxLength) {
@@ -103,14 +117,13 @@ class MessageParser {
   }
 
   #endMessage(): void {
-    if (this.damage !== undefined) this.#callbacks.onDamage(this.damage);
+    if (this.#damage !== undefined) this.#callbacks.onDamage(this.#damage);
     else if (this.#data !== undefined) this.#callbacks.onMessage(this.#data);
-    this.damage = undefined;
+    this.#damage = undefined;
     this.#data = undefined;
   }
 }
 
-/** Whether a line starts with `data:`, after an optional byte-order mark. */
 function isDataLine(line: Uint8Array): boolean {
-  return /^(?:\u00ef\u00bb\u00bf)?data:/.test(String.fromCharCode(...line.subarray(0, 8)));
+  return DATA_PREFIX.test(String.fromCharCode(...line.subarray(0, MAX_DATA_PREFIX_BYTES)));
 }

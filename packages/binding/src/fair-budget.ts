@@ -4,6 +4,7 @@ export const OWNER = 'owner';
 /** The fraction of the remaining capacity that one caller can take. */
 const MAX_SHARE = 0.75;
 
+/** Options of a {@link FairBudget}. */
 export interface FairBudgetOptions {
   /**
    * The amount a caller can always take, as long as there's capacity.

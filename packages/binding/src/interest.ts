@@ -1,7 +1,7 @@
 // What a consumer asks for, and the checks that don't depend on a filter dialect (AEP-0003 §6.5).
 import { type Capture, CAPTURES, type Position } from '@aepkit/envelope';
 import { isCapture, lowestPositions, parseJson } from '@aepkit/envelope/helpers';
-import { errorMessage, isCount, isObject, own } from '@aepkit/utils';
+import { errorMessage, isCount, isNonEmptyString, isObject, own } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 /** A filter as text from a URL, or as a JSON value that the caller parsed. */
@@ -50,6 +50,9 @@ export interface Interest {
 export const MAX_POSITIONS = 10_000;
 /** Valid positions nest two levels deep. Allowing more gives a better error message. */
 const MAX_FROM_DEPTH = 8;
+/** The `seq` with which the reference clients ask for a whole epoch. */
+const BEFORE_FIRST_SEQ = -1;
+const INVALID_FROM = 'from: expected "all" or an array of positions';
 
 /**
  * Validates a requested capture ceiling.
@@ -75,7 +78,7 @@ export function parseFrom(
   if (from === undefined) return undefined;
   const value = unwrapFrom(from);
   if (value === 'all') return value;
-  if (!Array.isArray(value)) throw invalidInterest('from: expected "all" or an array of positions');
+  if (!Array.isArray(value)) throw invalidInterest(INVALID_FROM);
   if (value.length > maxPositions) {
     const detail = `from: ${value.length} positions exceed the limit of ${maxPositions}. Split them over several subscriptions`;
     throw new RouteError(400, 'limit-exceeded', detail);
@@ -83,47 +86,48 @@ export function parseFrom(
   return [...lowestPositions(value.map(parsePosition)).values()];
 }
 
+/** Creates the error for an invalid subscription, whichever parameter is to blame. */
 export function invalidInterest(detail: string): RouteError {
   return new RouteError(400, 'invalid-filter', detail);
 }
 
 function unwrapFrom(from: unknown): unknown {
   if (!isObject(from)) return from;
-  if (typeof from.text === 'string') return from.text === 'all' ? 'all' : parseFromText(from.text);
+  if (typeof from.text === 'string') return parseFromText(from.text);
   return Object.hasOwn(from, 'value') ? from.value : from;
 }
 
-/**
- * Parses `from` in a URL, where `all` must be unquoted. The JSON string `"all"` becomes undefined,
- * which `parseFrom` rejects.
- */
+/** Parses `from` in a URL, where `all` must be unquoted. */
 function parseFromText(text: string): unknown {
+  if (text === 'all') return text;
+  let value: unknown;
   try {
-    const value = parseJson(text, { maxDepth: MAX_FROM_DEPTH });
-    return value === 'all' ? undefined : value;
+    value = parseJson(text, { maxDepth: MAX_FROM_DEPTH });
   } catch (error) {
     throw invalidInterest(`from: ${errorMessage(error)}. Send all, or a JSON array of positions`);
   }
+  if (!Array.isArray(value)) throw invalidInterest(INVALID_FROM);
+  return value;
 }
 
 function parsePosition(position: unknown, index: number): Position {
   const path = `from[${index}]`;
   if (!isObject(position)) throw invalidInterest(`${path}: expected an object`);
   const session = own(position, 'session');
-  if (typeof session !== 'string' || session === '') {
+  const epoch = own(position, 'epoch');
+  const seq = own(position, 'seq');
+  if (!isNonEmptyString(session)) {
     throw invalidInterest(`${path}.session: expected a non-empty string`);
   }
   return {
     session,
-    epoch: readCount(position, 'epoch', path),
-    // The reference clients use -1 for the position before seq 0.
-    seq: own(position, 'seq') === -1 ? -1 : readCount(position, 'seq', path),
+    epoch: parseCount(epoch, `${path}.epoch`),
+    seq: seq === BEFORE_FIRST_SEQ ? seq : parseCount(seq, `${path}.seq`),
   };
 }
 
-function readCount(position: Record<string, unknown>, name: 'epoch' | 'seq', path: string): number {
-  const value = own(position, name);
-  if (!isCount(value)) throw invalidInterest(`${path}.${name}: expected an integer of at least 0`);
+function parseCount(value: unknown, path: string): number {
+  if (!isCount(value)) throw invalidInterest(`${path}: expected an integer of at least 0`);
   // Adding 0 turns -0 into 0.
   return value + 0;
 }

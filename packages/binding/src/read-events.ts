@@ -10,32 +10,25 @@ import { RouteError } from '@aepkit/utils/http';
 import type { BodyShape } from './backend.js';
 import type { Limits } from './limits.js';
 import { toRejection } from './rejection.js';
-
-/** Where an Event is in its request. `index` is zero-based, and `line` is one-based. */
-interface EventLocation {
-  readonly index: number;
-  readonly line: number;
-}
-
-interface LineSpan {
-  readonly start: number;
-  readonly end: number;
-  readonly line: number;
-}
+import { type EventLocation, type LineSpan, splitBody, tooLarge } from './split-body.js';
 
 /** Parsing yields to the event loop after this many bytes, so large bodies don't block others. */
 const YIELD_BYTES = 131_072;
 /** A batch stays in memory until its commit, and `{},` takes 20 times its size once parsed. */
 const MAX_BATCH_VALUES = 1_500_000;
 /**
- * Bodies with many small values expand a lot when parsed, and the hub only counts them afterwards.
+ * Bodies with many small values expand a lot when parsed, and a backend only counts them afterwards.
  * Parsing them one at a time keeps concurrent requests from exhausting the heap.
  */
 const denseBodyQueue = serial();
-const LF = 0x0a;
-const CR = 0x0d;
-const SPACE = 0x20;
-const TAB = 0x09;
+
+/** How {@link readEvents} reads a body, and what it does with the Events. */
+export interface ReadEventsOptions {
+  readonly shape: BodyShape;
+  readonly limits: Limits;
+  /** Called once, and only if every Event is valid. */
+  readonly store: (events: WireEvent[]) => Promise<unknown>;
+}
 
 /**
  * Parses a request body, passes its Events to `store`, and resolves with their count (AEP-0003
@@ -46,26 +39,14 @@ const TAB = 0x09;
  */
 export async function readEvents(
   body: Uint8Array,
-  shape: BodyShape,
-  limits: Limits,
-  store: (events: WireEvent[]) => Promise<unknown>,
+  { shape, limits, store }: ReadEventsOptions,
 ): Promise<number> {
   const bytes = Buffer.isBuffer(body)
     ? body
     : Buffer.from(body.buffer, body.byteOffset, body.length);
-  if (bytes.length > limits.maxBodyBytes) {
-    const detail = `the body is larger than ${limits.maxBodyBytes} bytes`;
-    throw tooLarge(detail, { code: 'body-too-large' });
-  }
-  if (shape === 'single' && bytes.length > limits.maxEventBytes) {
-    throw lineTooLong({ index: 0, line: 1 }, limits);
-  }
-  const spans =
-    shape === 'single' ? [{ start: 0, end: bytes.length, line: 1 }] : splitLines(bytes, limits);
-  const read = () => parseLines(bytes, spans, limits);
-  const willYield = (spans.at(-1)?.start ?? 0) >= YIELD_BYTES;
-  const isDense = willYield && jsonWeight(bytes.toString('latin1')) > bytes.length;
-  const events = await (isDense ? denseBodyQueue(read) : read());
+  const spans = splitBody(bytes, shape, limits);
+  const parse = () => parseLines(bytes, spans, limits);
+  const events = await (isDense(bytes, spans) ? denseBodyQueue(parse) : parse());
   try {
     await store(events);
     return spans.length;
@@ -73,6 +54,12 @@ export async function readEvents(
     const index = error instanceof RouteError ? error.members.index : undefined;
     throw isCount(index) ? locate(error, { index, line: spans[index]?.line ?? 1 }) : error;
   }
+}
+
+/** A body that's parsed without yielding can't overlap with another, so it never counts. */
+function isDense(bytes: Buffer, spans: readonly LineSpan[]): boolean {
+  const willYield = (spans.at(-1)?.start ?? 0) >= YIELD_BYTES;
+  return willYield && jsonWeight(bytes.toString('latin1')) > bytes.length;
 }
 
 function locate(error: unknown, location: EventLocation): RouteError {
@@ -106,12 +93,13 @@ async function parseLines(
     events.push(wire);
     if (shouldCountValues) valueCount += countJsonValues(wire.json);
     if (valueCount > MAX_BATCH_VALUES) {
-      throw tooLarge(`the batch has more than ${MAX_BATCH_VALUES} JSON values`, {
-        code: 'too-many-values',
-      });
+      throw tooLarge('too-many-values', `the batch has more than ${MAX_BATCH_VALUES} JSON values`);
     }
     sessions.add(wire.event.session);
-    if (sessions.size > limits.maxBatchSessions) throw tooManySessions(limits);
+    if (sessions.size > limits.maxBatchSessions) {
+      const detail = `the batch spans more than ${limits.maxBatchSessions} sessions. Send it in parts`;
+      throw tooLarge('too-many-sessions', detail);
+    }
   }
   return events;
 }
@@ -128,53 +116,4 @@ function lineParser(bytes: Buffer, { maxEventBytes }: Limits): (line: LineSpan) 
     return ({ start, end }) => parseEvent(bytes.subarray(start, end), options);
   }
   return ({ start, end }) => parseEvent(bytes.toString(encoding, start, end), options);
-}
-
-/** Lines end only at LF. U+2028, U+2029 and U+0085 are content. */
-function splitLines(bytes: Buffer, limits: Limits): LineSpan[] {
-  const spans: LineSpan[] = [];
-  for (let start = 0, line = 1; start < bytes.length; line += 1) {
-    const newline = bytes.indexOf(LF, start);
-    const end = newline < 0 ? bytes.length : newline;
-    if (end - start > limits.maxEventBytes) {
-      throw lineTooLong({ index: spans.length, line }, limits);
-    }
-    if (!isBlank(bytes, start, end)) spans.push({ start, end, line });
-    const blankLines = line - spans.length;
-    if (spans.length > limits.maxBatch || blankLines > limits.maxBatch) {
-      throw tooLarge(`the batch has more than ${limits.maxBatch} lines`, {
-        code: 'too-many-lines',
-      });
-    }
-    start = end + 1;
-  }
-  if (spans.length === 0) {
-    const members = { code: 'empty-batch' };
-    throw new RouteError(400, 'invalid-event', 'the batch is empty', { members });
-  }
-  return spans;
-}
-
-function isBlank(bytes: Uint8Array, start: number, end: number): boolean {
-  for (let offset = start; offset < end; offset += 1) {
-    const byte = bytes[offset];
-    if (byte !== SPACE && byte !== CR && byte !== TAB) return false;
-  }
-  return true;
-}
-
-function tooManySessions({ maxBatchSessions }: Limits): RouteError {
-  const detail = `the batch spans more than ${maxBatchSessions} sessions. Send it in parts`;
-  return tooLarge(detail, { code: 'too-many-sessions' });
-}
-
-function lineTooLong(location: EventLocation, limits: Limits): RouteError {
-  return tooLarge(`the line is longer than ${limits.maxEventBytes} bytes`, {
-    code: 'too-large',
-    ...location,
-  });
-}
-
-function tooLarge(detail: string, members: RouteError['members']): RouteError {
-  return new RouteError(413, 'too-large', detail, { members });
 }

@@ -1,5 +1,5 @@
 import { EnvelopeError } from '@aepkit/envelope';
-import { defined, ignoreErrors } from '@aepkit/utils';
+import { defined } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 /**
@@ -16,6 +16,7 @@ export function toRejection(error: unknown): RouteError {
   return new RouteError(500, 'internal-error', 'internal error. See the endpoint log for details');
 }
 
+/** The statuses with which the access rules refuse a token, an origin or a host name. */
 const ACCESS_STATUSES: readonly number[] = [401, 403, 421];
 
 /**
@@ -32,26 +33,4 @@ export function toStreamError(error: unknown): unknown {
     return recode('unauthorized', defined({ ...others, 'WWW-Authenticate': challenge }));
   }
   return code === 'overloaded' || code === 'closing' ? recode('unavailable') : error;
-}
-
-/** An option of the functions that serve a request with your own callback. */
-export interface CallbackOptions {
-  /**
-   * Receives what your callback throws, unless that's a {@link RouteError} which the peer gets.
-   * Otherwise, the peer is only told to try again.
-   * @defaultValue `console.error`
-   */
-  readonly onError?: ((error: unknown) => void) | undefined;
-}
-
-export function reportFailure(error: unknown, { onError }: CallbackOptions): void {
-  // eslint-disable-next-line no-console -- nobody else would ever see the error
-  ignoreErrors(() => (onError ?? console.error)(error));
-}
-
-/** Returns a callback's own `RouteError`. Any other error is reported, and becomes a 503. */
-export function callbackFailure(error: unknown, options: CallbackOptions): RouteError {
-  if (error instanceof RouteError) return error;
-  reportFailure(error, options);
-  return new RouteError(503, 'unavailable', 'the request could not be handled. Try again later');
 }

@@ -12,15 +12,13 @@ import {
   within,
 } from '@aepkit/utils';
 
+import { callbackFailure, type CallbackOptions, reportFailure } from './callback-errors.js';
 import { type Interest, invalidInterest, parseCapture, parseFrom } from './interest.js';
-import { callbackFailure, type CallbackOptions, reportFailure } from './rejection.js';
 import { batchOf, type CloseReason, type Sink } from './sink.js';
 
 /** A consumer that reads nothing for this long is disconnected (AEP-0003 §8.4). */
 const STALL_MS = 30_000;
-/**
- * Without pauses, a source that never waits would block the process while its consumer keeps up.
- */
+/** Yield to the event loop after this many items, or a source that never waits would block it. */
 const ITEMS_PER_TURN = 256;
 
 /** What a consumer asks a {@link Source} for (AEP-0003 §6.5). */
@@ -56,6 +54,7 @@ type SourceItems = AsyncIterable<SourceItem> | Iterable<SourceItem>;
  */
 export type Source = (query: SourceQuery) => SourceItems | Promise<SourceItems>;
 
+/** Options of the functions that serve a {@link Source}. */
 export interface SourceOptions extends CallbackOptions {
   /**
    * Which of `filter` and `capture` your source applies. A request with any other is refused, since
@@ -107,23 +106,18 @@ export async function subscribeToSource(
 }
 
 function toQuery({ interest, signal }: Subscriber, { applies = [] }: SourceOptions): SourceQuery {
-  const query = {
-    from: parseFrom(interest.from),
-    live: interest.live !== false,
-    filter: parseFilter(interest.filter),
-    capture: parseCapture(interest.capture),
-    signal,
-  };
-  const restricts = {
-    filter: Object.keys(query.filter ?? {}).length > 0,
-    capture: (query.capture ?? 'full') !== 'full',
-  };
-  for (const name of ['filter', 'capture'] as const) {
-    if (restricts[name] && !applies.includes(name)) {
-      throw invalidInterest(`${name}: not supported by this endpoint. Leave it out`);
-    }
-  }
-  return query;
+  const from = parseFrom(interest.from);
+  const filter = parseFilter(interest.filter);
+  const capture = parseCapture(interest.capture);
+  const restrictsEvents = filter !== undefined && Object.keys(filter).length > 0;
+  const restrictsContent = capture !== undefined && capture !== 'full';
+  if (restrictsEvents && !applies.includes('filter')) throw unsupported('filter');
+  if (restrictsContent && !applies.includes('capture')) throw unsupported('capture');
+  return { from, live: interest.live !== false, filter, capture, signal };
+}
+
+function unsupported(parameter: string): Error {
+  return invalidInterest(`${parameter}: not supported by this endpoint. Leave it out`);
 }
 
 function parseFilter(filter: Interest['filter']): EventFilter | undefined {
@@ -142,11 +136,11 @@ async function deliver(items: SourceItems, { id, sink, signal }: Subscriber): Pr
     for (let count = 1; ; count += 1) {
       const next = await abortable(Promise.resolve(iterator.next()), signal);
       if (signal.aborted || next === undefined || next.done === true) return 'replay-complete';
-      if (!write(sink, toStreamItem(next.value), id)) {
-        const drained = sink.drained().then(() => true);
-        const hasRoom = await within(backgroundTimers, STALL_MS, drained, signal);
-        if (hasRoom !== true) return 'slow-consumer';
-      }
+      const item = toStreamItem(next.value);
+      if (item.type === 'exhausted') sink.exhausted(item.earliest, id);
+      // Only `write` says whether the sink is full, so assume that it is after a gap marker.
+      const hasRoom = item.type === 'event' && sink.write(batchOf(item.wire));
+      if (!hasRoom && !(await drainsInTime(sink, signal))) return 'slow-consumer';
       if (count % ITEMS_PER_TURN === 0) await delay(systemTimers, 0, signal);
     }
   } finally {
@@ -154,18 +148,19 @@ async function deliver(items: SourceItems, { id, sink, signal }: Subscriber): Pr
   }
 }
 
-/** Returns false if the sink may be full. */
-function write(sink: Sink, item: StreamItem, id: string): boolean {
-  if (item.type === 'event') return sink.write(batchOf(item.wire));
-  sink.exhausted(item.earliest, id);
-  return false;
+async function drainsInTime(sink: Sink, signal: AbortSignal): Promise<boolean> {
+  const drained = sink.drained().then(() => true);
+  return (await within(backgroundTimers, STALL_MS, drained, signal)) ?? false;
 }
 
 function toStreamItem(item: SourceItem): StreamItem {
-  // The type of an Event always has a dot.
-  const type = own(item, 'type');
-  if (type === 'event' || type === 'exhausted') return item as StreamItem;
+  if (isStreamItem(item)) return item;
   // The size was limited when the Event was accepted.
-  const wire = toWireEvent(item as Exclude<SourceItem, StreamItem>, { maxBytes: Infinity });
-  return { type: 'event', wire };
+  return { type: 'event', wire: toWireEvent(item, { maxBytes: Infinity }) };
+}
+
+/** An Event can't be mistaken for one, because its `type` always has a dot. */
+function isStreamItem(item: SourceItem): item is StreamItem {
+  const type = own(item, 'type');
+  return type === 'event' || type === 'exhausted';
 }

@@ -13,9 +13,13 @@ async function read(
   const bytes = Buffer.concat([body].flat().map((chunk) => Buffer.from(chunk)));
   let stored: string[] | undefined;
   try {
-    await readEvents(bytes, shape, { ...LIMITS, ...limits }, (events) => {
-      stored = events.map(({ json }) => json);
-      return Promise.resolve();
+    await readEvents(bytes, {
+      shape,
+      limits: { ...LIMITS, ...limits },
+      store(events) {
+        stored = events.map(({ json }) => json);
+        return Promise.resolve();
+      },
     });
     return stored;
   } catch (error) {
@@ -278,7 +282,7 @@ describe('readEvents with its store', () => {
     const body = new TextEncoder().encode(`${a}\n\n${c}`);
     const error = new RouteError(403, 'forbidden', 'not yours', { members: { index: 1 } });
     await expect(
-      readEvents(body, 'batch', LIMITS, () => Promise.reject(error)),
+      readEvents(body, { shape: 'batch', limits: LIMITS, store: () => Promise.reject(error) }),
     ).rejects.toMatchObject({ status: 403, members: { index: 1, line: 3 } });
   });
 });
@@ -288,9 +292,11 @@ it('large dense bodies are parsed one after the other, and hold up no others', a
   const plain = buildWire({ data: { text: 'x'.repeat(150_000) } });
   const order: string[] = [];
   async function parse(name: string, line: string, count: number) {
-    await readEvents(Buffer.from(`${line}\n`.repeat(count)), 'batch', LIMITS, () =>
-      Promise.resolve(),
-    );
+    await readEvents(Buffer.from(`${line}\n`.repeat(count)), {
+      shape: 'batch',
+      limits: LIMITS,
+      store: () => Promise.resolve(),
+    });
     order.push(name);
   }
   await Promise.all([

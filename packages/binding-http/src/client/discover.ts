@@ -25,6 +25,9 @@ const LIMITS = {
   maxMessageBytes: 1_048_576,
 };
 
+const HTTP_SCHEMES = /^https?:$/;
+const SOCKET_SCHEMES = /^(?:https?|wss?):$/;
+
 /** URLs of an endpoint's routes. */
 export interface Endpoints {
   readonly events?: string;
@@ -49,7 +52,7 @@ export interface Discovery {
   readonly document: JsonObject;
 }
 
-/** Set a limit to `Infinity` to disable it. */
+/** Options of {@link discover}. Set a limit to `Infinity` to disable it. */
 export interface DiscoverOptions extends RequestOptions, Partial<Readonly<typeof LIMITS>> {}
 
 /**
@@ -94,10 +97,7 @@ function parseDocument(text: string, url: string): Discovery {
   // Many serializers write an absent member as null.
   const role = document.role ?? undefined;
   const capabilities = document.capabilities ?? undefined;
-  if (
-    !Array.isArray(aep) ||
-    !aep.every((version): version is string => typeof version === 'string')
-  ) {
+  if (!Array.isArray(aep) || !aep.every((version) => typeof version === 'string')) {
     throw invalidDocument('the list of AEP versions must be an array of strings');
   }
   if (!isObject(endpoints)) throw invalidDocument('endpoints must be an object');
@@ -108,44 +108,48 @@ function parseDocument(text: string, url: string): Discovery {
     throw invalidDocument('capabilities must be an object');
   }
 
-  const events = resolveEndpoint(endpoints, 'events', url);
-  const stream = resolveEndpoint(endpoints, 'stream', url);
-  const socket = resolveEndpoint(endpoints, 'socket', url)?.replace(/^http/, 'ws');
   return defined({
     url,
     versions: aep,
-    endpoints: defined({ events, stream, socket }),
+    endpoints: resolveEndpoints(endpoints, url),
     role,
     capabilities,
     document,
   });
 }
 
-function resolveEndpoint(
-  endpoints: JsonObject,
-  name: 'events' | 'stream' | 'socket',
-  url: string,
-): string | undefined {
-  const reference = own(endpoints, name);
-  if (reference === undefined || reference === null) return undefined;
-  if (typeof reference !== 'string' || !URL.canParse(reference, url)) {
-    throw invalidDocument(`endpoints.${name} must be a URL reference`);
+function resolveEndpoints(endpoints: JsonObject, url: string): Endpoints {
+  const prefix = omittedPrefix(endpoints, url);
+
+  function resolve(name: keyof Endpoints, schemes: RegExp): string | undefined {
+    const reference = own(endpoints, name);
+    if (reference === undefined || reference === null) return undefined;
+    if (typeof reference !== 'string' || !URL.canParse(reference, url)) {
+      throw invalidDocument(`endpoints.${name} must be a URL reference`);
+    }
+    const isFromRoot = reference.startsWith('/') && !reference.startsWith('//');
+    const { href, protocol } = new URL(isFromRoot ? prefix + reference : reference, url);
+    if (!schemes.test(protocol))
+      throw invalidDocument(`endpoints.${name} has an unsupported scheme`);
+    return href;
   }
-  const { href, protocol } = new URL(withPrefix(reference, endpoints, url), url);
-  const allowed = name === 'socket' ? /^(?:https?|wss?):$/ : /^https?:$/;
-  if (!allowed.test(protocol)) throw invalidDocument(`endpoints.${name} has an unsupported scheme`);
-  return href;
+
+  return defined({
+    events: resolve('events', HTTP_SCHEMES),
+    stream: resolve('stream', HTTP_SCHEMES),
+    socket: resolve('socket', SOCKET_SCHEMES)?.replace(/^http/, 'ws'),
+  });
 }
 
 /**
- * Adds a proxy's path prefix if the endpoint is unaware of it, which shows when it advertises
+ * Returns a proxy's path prefix if the endpoint is unaware of it, which shows when it advertises
  * `/events` in a document that came from a longer path.
  */
-function withPrefix(reference: string, { events }: JsonObject, url: string): string {
+function omittedPrefix({ events }: JsonObject, url: string): string {
+  // A custom `fetch` may accept a URL that isn't absolute.
+  if (events !== '/events' || !URL.canParse(url)) return '';
   const { pathname } = new URL(url);
-  const omitsPrefix = events === '/events' && pathname.endsWith(events);
-  const isFromRoot = /^\/(?!\/)/.test(reference);
-  return omitsPrefix && isFromRoot ? pathname.slice(0, -events.length) + reference : reference;
+  return pathname.endsWith(events) ? pathname.slice(0, -events.length) : '';
 }
 
 function invalidDocument(problem: string): ResponseError {

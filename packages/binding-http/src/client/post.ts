@@ -18,6 +18,7 @@ const LIMITS = {
   requestTimeoutMs: 30_000,
 };
 
+/** Options of {@link postEvents}. */
 export interface PostOptions extends RequestOptions, Partial<Readonly<typeof LIMITS>> {}
 
 /**
@@ -62,7 +63,6 @@ export async function postLines(
 ): Promise<EndpointResponse> {
   const { fetch = globalThis.fetch, signal = null } = options;
   const isSingle = lines.length === 1;
-  // A redirected POST becomes a GET, and its 200 would look like success.
   const response = await fetch(String(url), {
     method: 'POST',
     headers: {
@@ -72,6 +72,7 @@ export async function postLines(
     },
     body: lines.join('\n') + (isSingle ? '' : '\n'),
     signal,
+    // A redirected POST becomes a GET, and its 200 would look like success.
     redirect: 'manual',
     credentials: 'omit',
   });

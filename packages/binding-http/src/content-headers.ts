@@ -1,0 +1,66 @@
+import type { BodyShape, RouteError } from '@aepkit/binding';
+
+import { rejection } from './http-statuses.js';
+
+const SHAPES: ReadonlyMap<string, BodyShape> = new Map([
+  ['application/json', 'single'],
+  ['application/x-ndjson', 'batch'],
+]);
+
+/**
+ * Parses a `Content-Type` header, case-insensitively (AEP-0003 §3.2). Parameters are allowed, but
+ * the charset must be UTF-8.
+ */
+export function parseContentType(header: string | null | undefined): BodyShape {
+  if (header === null || header === undefined) {
+    throw unsupportedMediaType(
+      'Content-Type is missing; use application/json for one Event, application/x-ndjson for a batch',
+    );
+  }
+  const exact = SHAPES.get(header);
+  if (exact !== undefined) return exact;
+  const [type, ...parameters] = splitParameters(header.toLowerCase());
+  const shape = type === undefined ? undefined : SHAPES.get(type);
+  if (shape === undefined) {
+    throw unsupportedMediaType('Content-Type is neither application/json nor application/x-ndjson');
+  }
+  const charsets = parameters.filter((parameter) => parameter.startsWith('charset='));
+  if (!charsets.every(isUtf8Parameter)) {
+    throw unsupportedMediaType('the only supported charset is utf-8');
+  }
+  return shape;
+}
+
+/** Splits a header at the semicolons outside quoted strings. */
+function splitParameters(header: string): string[] {
+  const parts = header.matchAll(/(?:"(?:\\.|[^"\\])*"?|[^;"])*;?/g);
+  return Array.from(parts, ([part]) => part.replace(/;$/, '').trim());
+}
+
+function isUtf8Parameter(parameter: string): boolean {
+  // In a quoted value, a backslash can escape any character (RFC 9110 §5.6.4).
+  return parameter === 'charset=utf-8' || parameter.replace(/\\(.)/g, '$1') === 'charset="utf-8"';
+}
+
+function unsupportedMediaType(detail: string): RouteError {
+  const accept = [...SHAPES.keys()].join(', ');
+  return rejection('unsupported-media-type', detail, { headers: { accept } });
+}
+
+export type Coding = 'gzip' | 'deflate' | 'br';
+
+const CODINGS = 'gzip, deflate, br';
+
+/**
+ * Parses a `Content-Encoding` header. Stacked codings are rejected, because they would multiply the
+ * cost of decompressing a small body.
+ */
+export function parseContentEncoding(header: string | null | undefined): Coding | undefined {
+  const coding = header?.trim().toLowerCase();
+  if (coding === undefined || coding === '' || coding === 'identity') return undefined;
+  if (coding === 'gzip' || coding === 'deflate' || coding === 'br') return coding;
+  if (coding === 'x-gzip') return 'gzip';
+  throw rejection('unsupported-content-encoding', `Content-Encoding is not one of ${CODINGS}`, {
+    headers: { 'accept-encoding': CODINGS },
+  });
+}

@@ -1,0 +1,35 @@
+import type { Encoder } from '@aepkit/binding';
+import type { WireEvent } from '@aepkit/envelope';
+import { headOf } from '@aepkit/envelope/helpers';
+
+import { formatEventId } from './format.js';
+
+/**
+ * Encodes an Event as an SSE message with `event`, `data` and, if it has a position, `id`. The
+ * format is fixed: UTF-8, LF line endings, one space after each colon and a trailing blank line
+ * (AEP-0003 §3.3). `data` is the Event's JSON on a single line.
+ *
+ * A backend runs it once per Event and ceiling, and shares the result across streams.
+ */
+export const sseEncoder: Encoder = Object.assign(
+  (wire: WireEvent): Uint8Array => Buffer.from(sseMessage(wire)),
+  { text: sseMessage },
+);
+
+function sseMessage(wire: WireEvent): string {
+  // `parseEvent` returns a single line, but a hand-built `WireEvent` may be pretty-printed.
+  const json =
+    wire.json.includes('\n') || wire.json.includes('\r')
+      ? wire.json.replace(/[\r\n]+/g, '')
+      : wire.json;
+  const { type, session, epoch, seq } = headOf(wire);
+  const id =
+    session === undefined || seq === undefined ? undefined : formatEventId({ session, epoch, seq });
+  const idLine = id === undefined ? '' : `id: ${id}\n`;
+  return `event: ${oneLine(type)}\ndata: ${json}\n${idLine}\n`;
+}
+
+/** Keeps the unvalidated type of a hand-built Event from splitting the SSE message. */
+function oneLine(type: string): string {
+  return /[\0\r\n]/.test(type) ? type.replace(/[\0\r\n]+/g, ' ') : type;
+}

@@ -1,0 +1,114 @@
+import {
+  ResponseError,
+  type StreamItem,
+  type StreamMessage,
+  type StreamRequest,
+} from '@aepkit/binding';
+import { type EventFilter, parseEvent } from '@aepkit/envelope';
+import { CodedError, resolveLimits, systemTimers, within } from '@aepkit/utils';
+
+import { DEFAULT_MAX_MESSAGE_BYTES, openStream, type OpenStreamOptions } from './open-stream.js';
+
+const LIMITS = { maxMessageBytes: DEFAULT_MAX_MESSAGE_BYTES, idleTimeoutMs: 45_000 };
+
+/** What to ask for (AEP-0003 §3.3), and how. Set a limit to `Infinity` to disable it. */
+export interface ReadStreamOptions
+  extends OpenStreamOptions, Pick<StreamRequest, 'from' | 'capture' | 'live'> {
+  /** An attr-match filter (AEP-0003 §6). */
+  readonly filter?: EventFilter | undefined;
+  /**
+   * How long the endpoint may stay silent, in milliseconds. Heartbeats may be 30 seconds apart
+   * (AEP-0003 §3.3).
+   * @defaultValue 45_000
+   */
+  readonly idleTimeoutMs?: number;
+}
+
+type ReadItem = StreamItem | { readonly type: 'withheld' };
+
+/**
+ * Thrown by {@link readStream} if a stream breaks off. Resume from the last position that you got.
+ *
+ * - `cut`: the connection broke, carried no valid event stream, or ended partway through a replay.
+ * - `silent`: nothing arrived for `idleTimeoutMs`.
+ * - `too-large`, `invalid-utf8`: a message couldn't be read.
+ * - Any other code is the endpoint's reason, such as `shutting-down` or `slow-consumer`.
+ */
+export class StreamError extends CodedError<string> {
+  override readonly name = 'StreamError';
+}
+
+/**
+ * Reads one event stream (AEP-0003 §3.3), as fast as your loop does. It yields Events, gap markers,
+ * and `withheld` if the endpoint removes text because you have no token. It ends with the stream,
+ * or when `signal` aborts. To reconnect and resume, use `@aepkit/client`.
+ *
+ * @param url the full URL of the route, such as `https://example.com/stream`
+ * @throws {@link ResponseError} if the endpoint refuses
+ * @throws {@link StreamError} if the stream breaks off
+ * @throws EnvelopeError if an Event is invalid
+ * @throws the error of `fetch` if there is no response
+ * @example
+ * ```ts
+ * for await (const item of readStream('http://127.0.0.1:8787/stream', { from: 'all' })) {
+ *   if (item.type === 'event') console.log(item.wire.event.type);
+ * }
+ * ```
+ */
+export async function* readStream(
+  url: string | URL,
+  options: ReadStreamOptions = {},
+): AsyncGenerator<ReadItem, void, void> {
+  const { from, capture, live, filter } = options;
+  const { idleTimeoutMs } = resolveLimits(options, LIMITS);
+  const request = { from, capture, live, filter: filter && JSON.stringify(filter) };
+  const done = new AbortController();
+  const signal = options.signal ? AbortSignal.any([done.signal, options.signal]) : done.signal;
+
+  async function inTime<T extends object>(promise: Promise<T>): Promise<T> {
+    const result = await within(systemTimers, idleTimeoutMs, promise);
+    if (result !== undefined) return result;
+    throw new StreamError('silent', `the endpoint sent nothing for ${idleTimeoutMs} ms`);
+  }
+
+  try {
+    const response = await inTime(openStream(String(url), request, { ...options, signal }));
+    if (!('messages' in response)) throw new ResponseError(response);
+    const reads = response.messages[Symbol.asyncIterator]();
+    const next = () => inTime(reads.next().catch(throwCut));
+    for (let read = await next(); !read.done; read = await next()) {
+      for (const message of read.value) {
+        signal.throwIfAborted();
+        if (message.type === 'closing' && message.reason === 'replay-complete') return;
+        const item = toItem(message);
+        if (item !== undefined) yield item;
+      }
+    }
+    if (live === false) throw new StreamError('cut', 'the stream ended before its replay did');
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  } finally {
+    done.abort();
+  }
+}
+
+function throwCut(cause: unknown): never {
+  throw new StreamError('cut', 'the stream broke off', { cause });
+}
+
+function toItem(message: StreamMessage): ReadItem | undefined {
+  switch (message.type) {
+    case 'event':
+      // The reader has already limited the size.
+      return { type: 'event', wire: parseEvent(message.json, { maxBytes: Infinity }) };
+    case 'exhausted':
+    case 'withheld':
+      return message;
+    case 'invalid':
+      throw new StreamError(message.code, message.detail);
+    case 'closing':
+      throw new StreamError(message.reason, `the endpoint ended the stream: ${message.reason}`);
+    default:
+      return undefined;
+  }
+}

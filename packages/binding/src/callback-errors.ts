@@ -1,0 +1,25 @@
+import { ignoreErrors } from '@aepkit/utils';
+import { RouteError } from '@aepkit/utils/http';
+
+/** An option of the functions that serve a request with your own callback. */
+export interface CallbackOptions {
+  /**
+   * Receives what your callback throws, unless that's a {@link RouteError} which the peer gets.
+   * Otherwise, the peer is only told to try again.
+   * @defaultValue `console.error`
+   */
+  readonly onError?: ((error: unknown) => void) | undefined;
+}
+
+/** Passes an error to `onError`, and ignores anything that it throws. */
+export function reportFailure(error: unknown, { onError }: CallbackOptions): void {
+  // eslint-disable-next-line no-console -- nobody else would ever see the error
+  ignoreErrors(() => (onError ?? console.error)(error));
+}
+
+/** Returns a callback's own `RouteError`. Any other error is reported, and becomes a 503. */
+export function callbackFailure(error: unknown, options: CallbackOptions): RouteError {
+  if (error instanceof RouteError) return error;
+  reportFailure(error, options);
+  return new RouteError(503, 'unavailable', 'the request could not be handled. Try again later');
+}

@@ -1,0 +1,26 @@
+import { CodedError, ownString } from '@aepkit/utils';
+
+import type { EndpointResponse } from './transport.js';
+
+/** The endpoint's `error` and `detail` are cut to this length. */
+const MAX_QUOTED_CHARS = 1_000;
+
+/**
+ * Thrown by a binding's client half if the endpoint refuses. `code` is the response's `error`, or
+ * `rejected` if it has none. Treat strings from the endpoint as untrusted.
+ */
+export class ResponseError extends CodedError<string> implements EndpointResponse {
+  override readonly name = 'ResponseError';
+  /** The HTTP status. 408, 425, 429 and 5xx are worth retrying. */
+  readonly status: number;
+  readonly body: Readonly<Record<string, unknown>>;
+  readonly retryAfterMs: number | undefined;
+
+  constructor({ status, body, retryAfterMs }: EndpointResponse) {
+    const quote = (name: string) => ownString(body, name)?.slice(0, MAX_QUOTED_CHARS);
+    super(quote('error') ?? 'rejected', quote('detail') ?? `the endpoint responded with ${status}`);
+    this.status = status;
+    this.body = body;
+    this.retryAfterMs = retryAfterMs;
+  }
+}
