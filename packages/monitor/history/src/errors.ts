@@ -131,12 +131,10 @@ export function replacedError(path: string): HistoryError {
   return new HistoryError('replaced', `${path}: ${ADVICE.replaced}`, { advice: ADVICE.replaced });
 }
 
-/** @param flag the collector flag that selects the history, such as `--data "/srv/aepkit"` */
-export function olderSchemaError(name: string, flag: string): HistoryError {
+export function olderSchemaError(name: string): HistoryError {
   return new HistoryError(
     'older-schema',
-    `${name} is too old for this version, and was left unchanged. To upgrade it, open it once with commit 13f0ce7d. ` +
-      `In a clone of aepkit, run \`git worktree add ../aepkit-old 13f0ce7d\`, then \`npm start --prefix ../aepkit-old -- ${flag}\`, and stop it once it's ready`,
+    `${name} is too old for this version, and was left unchanged. Start a new history with another --data or --store`,
   );
 }
 

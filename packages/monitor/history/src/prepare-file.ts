@@ -144,7 +144,7 @@ export function readSchemaVersion(
 ): number {
   if (db.value('PRAGMA application_id') !== APPLICATION_ID) throw notAHistoryError(path);
   const version = db.value('PRAGMA user_version') ?? 0;
-  if (version < OLDEST_VERSION) throw tooOldError(path);
+  if (version < OLDEST_VERSION) throw olderSchemaError(path);
   if (version > latest) {
     const problem = `${path} was written by a newer version (schema ${version}, this version supports ${latest})`;
     throw new HistoryError(
@@ -172,18 +172,6 @@ function readMagic(path: string): string {
   } finally {
     closeSync(file);
   }
-}
-
-/** A collector only opens a file named `history.sqlite`, so a backup has to be copied first. */
-function tooOldError(path: string): HistoryError {
-  if (basename(path) === 'history.sqlite') {
-    return olderSchemaError(path, `--data "${dirname(resolve(path))}"`);
-  }
-  const { code, message } = olderSchemaError(path, '--data FOLDER');
-  return new HistoryError(
-    code,
-    `${message}. FOLDER is the absolute path of a folder with a copy of this file, named history.sqlite`,
-  );
 }
 
 function notAHistoryError(path: string): HistoryError {

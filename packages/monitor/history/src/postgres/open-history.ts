@@ -30,7 +30,7 @@ import { search } from './search.js';
 import { listSenders, moveSessions } from './senders.js';
 import { scanNotableCalls, scanUsage } from './trends.js';
 
-/** The `aep_version` that commit 13f0ce7d wrote. */
+/** The oldest `aep_version` that can be upgraded. */
 const OLDEST_VERSION = 8;
 
 /** There's no `retentionMs`, since a history keeps its Events until you call `prune`. */
@@ -63,7 +63,7 @@ export async function openPostgresHistory(options: PostgresOptions): Promise<Pos
 }
 
 export async function historyOn(db: Database, options: PostgresOptions): Promise<PostgresHistory> {
-  await moveOldTables(db.log, options.url);
+  await moveOldTables(db.log);
   await migrate(db.log, LOG_SCHEMA);
   await migrate(db.log, HISTORY_SCHEMA);
   const parts = await logOn(db, { ...options, retentionMs: Infinity });
@@ -109,11 +109,11 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
 }
 
 /** Adopts a history from before the tables moved into the `aepkit` schema. */
-async function moveOldTables(query: Query, url: string): Promise<void> {
+async function moveOldTables(query: Query): Promise<void> {
   const oldTables = await query("SELECT WHERE to_regclass('aep_version') IS NOT NULL");
   if (oldTables.length === 0) return;
 
   const tooOld = await query('SELECT FROM aep_version WHERE version < $1', OLDEST_VERSION);
-  if (tooOld.length > 0) throw olderSchemaError('the database', `--store "${url}"`);
+  if (tooOld.length > 0) throw olderSchemaError('the database');
   await alterSchema(query, MOVE_OLD_TABLES);
 }

@@ -1,4 +1,4 @@
--- pg_dump of a database that commit 13f0ce7d wrote, without the bodies of its functions.
+-- pg_dump of a database in version 8, without the bodies of its functions.
 CREATE EXTENSION IF NOT EXISTS pg_trgm WITH SCHEMA public;
 CREATE FUNCTION public.aep_after(revision bigint) RETURNS bigint LANGUAGE sql AS $$SELECT greatest(revision, extract(epoch FROM now()) * 1e6)::bigint + 1$$;
 CREATE FUNCTION public.aep_commit(buffer bigint, arrival bigint, written_keys uuid[], written_senders text[], written_adopts boolean[], id_keys uuid[], source_keys uuid[], name_keys uuid[], sources text[], names text[], agents text[], epochs bigint[], seqs bigint[], times bigint[], types text[], jsons text[], senders text[], OUT taken bigint[], OUT admissions text[], OUT commit_tag uuid, OUT previous_tag uuid) RETURNS record LANGUAGE plpgsql SET enable_seqscan TO 'off' SET enable_bitmapscan TO 'off' SET jit TO 'off' SET plan_cache_mode TO 'force_generic_plan' AS $$ BEGIN END $$;

@@ -32,7 +32,7 @@ describe('upgrading a database (needs an installed server)', { timeout: 120_000 
   afterAll(() => server.remove(), 60_000);
 
   it.each([
-    ['commit 13f0ce7d', []],
+    ['version 8', []],
     ['version 9', [TO_VERSION_9]],
     ['a schema that is already named aepkit', ['ALTER SCHEMA public RENAME TO aepkit']],
   ])('an upgrade from %s keeps everything, and shuts out old collectors', async (_, changes) => {
@@ -86,7 +86,7 @@ describe('upgrading a database (needs an installed server)', { timeout: 120_000 
     const db = await createDatabase(DUMP, 'UPDATE aep_version SET version = 7');
     await expect(openPostgresHistory(db)).rejects.toMatchObject({
       code: 'older-schema',
-      message: expect.stringContaining(`--store "${db.url}"`) as string,
+      message: expect.stringContaining('left unchanged') as string,
     });
     await expect(openPostgresLog(db)).rejects.toThrow('Start a current collector');
     expect(await db.read("SELECT to_regnamespace('aepkit'), version FROM aep_version")).toBe('|7');
