@@ -72,6 +72,7 @@ const HELP_ORDER = {
     SHARED_FLAGS.indexOf(a.name()) - SHARED_FLAGS.indexOf(b.name()),
 };
 const PIPE_HELP_COLUMNS = 80;
+const INVALID_CHOICE = /command-argument value '(.*)' is .* argument '(.*)'\. Allowed choices are/;
 
 /** Recursively configures help and error output. `commandPath` is the full command name. */
 function configure(context: Context, command: CommandUnknownOpts, commandPath = 'aep'): void {
@@ -93,7 +94,8 @@ function configure(context: Context, command: CommandUnknownOpts, commandPath = 
         const unknownFlag = /^error: unknown option '(.*)'/.exec(message)?.[1];
         const isVariadic = command.registeredArguments.some(({ variadic }) => variadic);
         const hint = `If it is an argument, put it last, after --: ${commandPath} -- ${unknownFlag ?? ''}\n`;
-        write(unknownFlag !== undefined && isVariadic ? message + hint : message);
+        const plain = message.replace(INVALID_CHOICE, "unknown $2 '$1'. Choose one of:");
+        write(unknownFlag !== undefined && isVariadic ? message + hint : plain);
       },
     });
   for (const subcommand of command.commands) {

@@ -1,4 +1,4 @@
-import { Command } from '@commander-js/extra-typings';
+import { Argument, Command } from '@commander-js/extra-typings';
 import { expect, it, vi } from 'vitest';
 
 import { addSubcommands, CliError, Context, type LoadCommand, runProgram } from '../src/index.js';
@@ -21,6 +21,14 @@ it('runProgram reports an error in one escaped line, and returns its exit code',
   const fail = () =>
     Promise.resolve(new Command('fail').action(() => Promise.reject(new CliError('no\u001b', 3))));
   expect(await run({ fail }, 'fail')).toEqual({ code: 3, stdout: '', stderr: 'aep: no\\x1b\n' });
+});
+
+it('an argument outside its choices is rejected with a list of them', async () => {
+  const agent = new Argument('<agent>').choices(['codex', 'pi']);
+  const connect = () => Promise.resolve(new Command('connect').addArgument(agent));
+  const { code, stderr } = await run({ connect }, 'connect other');
+  expect(code).toBe(2);
+  expect(stderr).toContain("error: unknown agent 'other'. Choose one of: codex, pi.");
 });
 
 it('a flag that a subcommand shares with its parent works after it, and is rejected before it', async () => {
