@@ -11,22 +11,19 @@ import { LatestEvent } from '../now/session-row.js';
 
 const RELOAD_MS = 500;
 
-/**
- * Confirms that the first Event has arrived. If no agents were found, it offers a way to send one.
- */
+/** Tells someone who came for the kit how to send an Event, and confirms that it has arrived. */
 export function FirstEvent({ hasNoAgents }: { hasNoAgents: boolean }) {
   const refresh = { revision: sessions.value, throttleMs: RELOAD_MS };
   const session = useLoad('GET /api/sessions', { limit: 1 }, refresh).data?.sessions[0];
-  if (!session && !hasNoAgents) return null;
   // With no agent to connect, there's no reason to come back to this screen.
   const leave = (): void => changePreferences({ isWelcomed: hasNoAgents });
   return (
     <div class="arrival card" aria-live="polite">
       <StateMark state={session ? 'done' : 'idle'} isDecorative />
       <p>
-        <b>{session ? 'Event received' : 'No Events yet'}</b>
+        <b>{session ? 'Event received' : 'Here for the protocol?'}</b>
         <span class="dim">
-          {session ? <LatestEvent session={session} /> : 'Any program can send one.'}
+          {session ? <LatestEvent session={session} /> : `POST your own Events to ${ROOT}events`}
         </span>
       </p>
       {session ? (
