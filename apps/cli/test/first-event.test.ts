@@ -5,7 +5,7 @@ import { delimiter, dirname } from 'node:path';
 
 import { launch, tempDir } from '@aepkit/testkit';
 import { cleanEnv } from '@aepkit/testkit/commands';
-import { needs, needsCurl, skipUnless } from '@aepkit/testkit/system';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { isAllowlisted } from '../src/agent-guard/allowlist.js';
@@ -34,8 +34,7 @@ async function start(command: string, variables: Record<string, string> = {}) {
   return { aep: aepIn(home.path), server, greeting, send, read, stop, run };
 }
 
-it('the example reads back whole without a token, and can be sent again', async () => {
-  needsCurl();
+it('the example is short, reads back without a notice, and can be sent again', async () => {
   const { greeting, send, read, run, aep } = await start(START, {
     SSH_CONNECTION: '192.0.2.1 50000 192.0.2.7 22',
     http_proxy: 'http://127.0.0.1:1',
@@ -44,20 +43,20 @@ it('the example reads back whole without a token, and can be sent again', async 
   expect(greeting).not.toContain('#code=');
   expect((await fetch(/Demo +(\S+)/.exec(greeting)?.[1] ?? '')).status).toBe(200);
 
-  // Within the same second, the second one would be a redelivery.
-  for (const line of [send.replaceAll('$(date +%s)', '1'), send]) {
-    expect(await run(line)).toBe('{"accepted":1}');
-  }
-  expect((await run(read)).match(/"data":\{"phase":"hello"\}/g)).toHaveLength(2);
-  expect((await aep.call(['status'])).stdout).toMatch(/^Other programs\n.* curl sent progress/);
+  expect(Math.max(send.length, read.length)).toBeLessThan(60);
+  expect([await run(`${send} 2>&1`), await run(`${send} 2>&1`)]).toEqual(
+    Array(2).fill('1 accepted\n'),
+  );
+  expect(await run(`${read} 2>&1`)).toMatch(/^(?:\S+ hello progress.status\n){2}$/);
+  expect((await aep.call(['status'])).stdout).toMatch(/^Other programs\n.* aep-cli sent progress/);
   const [, advice = ''] = /run: (.+)/.exec((await aep.call(['show', 'hello'])).stdout) ?? [];
-  expect(await run(advice)).toContain('phase=hello');
+  expect(await run(advice)).toContain('hello progress.status');
 });
 
 it('the example also works if reading needs a token, and the data folder is another', async () => {
   const { send, read, run } = await start(`${START} --local-read off --data "$HOME/my data"`);
   await run(send);
-  expect(await run(read)).toContain('example progress.status');
+  expect(await run(read)).toContain('hello progress.status');
 });
 
 it('an agent sees its Event arrive, meets no dead end, and can stop what it started', async () => {
