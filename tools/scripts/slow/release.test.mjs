@@ -15,6 +15,7 @@ const PACK = join(ROOT, 'tools/scripts/pack-release.mjs');
 const PATH = [join(ROOT, 'node_modules/.bin'), process.env.PATH].join(delimiter);
 const REPOSITORY = 'https://github.com/example/aepkit';
 const SUMMARY = 'A change that only this test makes.';
+const OLD_ENTRY = '# @aepkit/cli\n\n## 0.0.1\n\nAn older change.\n';
 const hasPnpm = spawnSync('pnpm', ['--version']).status === 0;
 
 async function run(program, args, cwd, env = {}) {
@@ -75,6 +76,7 @@ describe('a release in a copy of the workspace (needs pnpm in PATH)', () => {
     folder = await tempDir();
     workspace = folder.file('workspace');
     await copyWorkspace(workspace);
+    writeFileSync(join(workspace, 'apps/cli/CHANGELOG.md'), OLD_ENTRY);
 
     // No pending changeset can ask for more than a major version, so the result is always the same.
     initialVersions = await readVersions(workspace);
@@ -96,7 +98,7 @@ describe('a release in a copy of the workspace (needs pnpm in PATH)', () => {
   it('the changelog gets the new entry, and keeps the old ones', () => {
     const changelog = readFileSync(join(workspace, 'apps/cli/CHANGELOG.md'), 'utf8');
     expect(changelog).toContain(SUMMARY);
-    expect(changelog).toContain('First release.');
+    expect(changelog).toContain('An older change.');
   });
 
   it('the release packs nothing without the QUIC module', async () => {
