@@ -15,7 +15,7 @@ import { errorCode } from '@aepkit/utils/files';
  * - `io`: another system error. See `cause`.
  * - `queue-full`: too many bytes are waiting. No Event of this call was written.
  * - `broken-pipe`: the reader of the stream has closed it.
- * - `closed`: the writer was closed before.
+ * - `closed`: the writer or its stream is already closed.
  */
 export type JsonlWriteErrorCode =
   | 'not-one-line'
@@ -31,17 +31,18 @@ export type JsonlWriteErrorCode =
   | 'broken-pipe'
   | 'closed';
 
+interface JsonlErrorOptions {
+  readonly path?: string | undefined;
+  readonly cause?: unknown;
+}
+
 abstract class JsonlError<Code extends string> extends CodedError<Code> {
   /** Path of the file, if the error concerns one. */
   readonly path: string | undefined;
   /** The system error code, such as `ENOSPC`. */
   readonly errno: string | undefined;
 
-  constructor(
-    code: Code,
-    message: string,
-    { path, cause }: { readonly path?: string | undefined; readonly cause?: unknown } = {},
-  ) {
+  constructor(code: Code, message: string, { path, cause }: JsonlErrorOptions = {}) {
     super(code, message, { cause });
     this.path = path;
     this.errno = errorCode(cause);
@@ -54,9 +55,18 @@ export class JsonlWriteError extends JsonlError<JsonlWriteErrorCode> {
   /**
    * Zero-based indexes of the Events that may be missing from the file; all others were written.
    * `undefined` if the whole call was rejected. With `sync-failed`, these Events are in the file
-   * but may not have reached the disk. `append` sets this after creating the error.
+   * but may not have reached the disk.
    */
   readonly failed: readonly number[] | undefined;
+
+  constructor(
+    code: JsonlWriteErrorCode,
+    message: string,
+    options: JsonlErrorOptions & { readonly failed?: readonly number[] } = {},
+  ) {
+    super(code, message, options);
+    this.failed = options.failed;
+  }
 }
 
 /**
@@ -94,8 +104,7 @@ const CODES_BY_ERRNO: ReadonlyMap<string, JsonlWriteErrorCode> = new Map([
 /** Wraps a system error. Omit `path` for stream errors. `code` overrides the errno mapping. */
 export function writeError(
   cause: unknown,
-  path?: string,
-  code?: JsonlWriteErrorCode,
+  { path, code }: { readonly path?: string; readonly code?: JsonlWriteErrorCode } = {},
 ): JsonlWriteError {
   if (cause instanceof JsonlWriteError) return cause;
   const detail = errorCode(cause) ?? errorMessage(cause);

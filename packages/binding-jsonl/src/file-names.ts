@@ -39,6 +39,7 @@ export function logPath(
  * and rotation suffix take 39.
  */
 export const MAX_NAME_LENGTH = 160;
+const UNSAFE = /[^\w.-]|^[.-]|\.$/gu;
 /** Reserved device names on Windows, with any extension. */
 const DEVICE = /^(?:con|prn|aux|nul|com[0-9]|lpt[0-9]|conin\$|conout\$)(?=\.|$)/i;
 /** Neither mark is a valid escape, so no encoded id contains one. */
@@ -67,7 +68,7 @@ export function encodeName(id: string): string {
     throw new JsonlWriteError('invalid-name', 'the id contains a lone surrogate');
   }
   if (id.length > MAX_NAME_LENGTH) return hashName(id);
-  let name = id.replace(/[^\w.-]|^[.-]|\.$/gu, percentEncode);
+  let name = id.replace(UNSAFE, percentEncode);
   if (DEVICE.test(id)) name = name.replace(/^./, percentEncode);
   name += createCaseMark(name);
   return name.length > MAX_NAME_LENGTH ? hashName(id) : name;
@@ -80,15 +81,18 @@ function percentEncode(char: string): string {
 /** Returns the suffix that marks capital letters, or an empty string if there are none. */
 function createCaseMark(name: string): string {
   const letters = name.replace(/%[0-9a-f]{2}/g, '').replace(/[^A-Za-z]/g, '');
-  const toDigit = (group: string): number =>
-    Array.from(group).reduce(
-      (sum, letter, bit) => (/[A-Z]/.test(letter) ? sum + 2 ** bit : sum),
-      0,
-    );
-  const mask = letters
-    .replace(/.{1,4}/g, (group) => toDigit(group).toString(16))
-    .replace(/0+$/, '');
+  const digits = letters.replace(/.{1,4}/g, (group) => capitalBits(group).toString(16));
+  const mask = digits.replace(/0+$/, '');
   return mask === '' ? '' : `${CASE_MARK}${mask}`;
+}
+
+/** Sets a bit for each capital letter, lowest bit first. */
+function capitalBits(letters: string): number {
+  let bits = 0;
+  for (const [index, letter] of Array.from(letters).entries()) {
+    if (/[A-Z]/.test(letter)) bits += 2 ** index;
+  }
+  return bits;
 }
 
 function hashName(id: string): string {

@@ -5,6 +5,11 @@ import { orMissing } from '@aepkit/utils/files';
 
 export const LF = 0x0a;
 
+export interface FileEntry {
+  readonly path: string;
+  readonly stats: BigIntStats;
+}
+
 /** Like `stat`, but returns `undefined` if the path doesn't exist. */
 export function statPath(path: string): Promise<BigIntStats | undefined> {
   return orMissing(stat(path, { bigint: true }));
@@ -16,6 +21,19 @@ export function statPath(path: string): Promise<BigIntStats | undefined> {
  */
 export function fileId({ dev, ino }: BigIntStats): string {
   return `${dev}:${ino}`;
+}
+
+/** Like `fileId`, but stays unique when an inode is reused. */
+export function stableId({ stats }: Pick<FileEntry, 'stats'>): string {
+  return `${fileId(stats)}:${stats.birthtimeNs}`;
+}
+
+/**
+ * Returns a negative number if `a` is older, and 0 if that is unknown. Compares creation times
+ * first, because a late line changes the modification time.
+ */
+export function compareAge(a: FileEntry, b: FileEntry): number {
+  return Number(a.stats.birthtimeNs - b.stats.birthtimeNs || a.stats.mtimeNs - b.stats.mtimeNs);
 }
 
 /**

@@ -3,16 +3,20 @@ import type { BigIntStats } from 'node:fs';
 import { errorCode } from '@aepkit/utils/files';
 
 import { JsonlFollowError } from './errors.js';
-import { fileId, pathOption, statPath } from './file-system.js';
 import {
-  type FollowItem,
-  type FollowOptions,
-  type FollowSettings,
-  type JsonlPosition,
-  resolveFollowOptions,
-} from './follow-options.js';
+  compareAge,
+  type FileEntry,
+  fileId,
+  pathOption,
+  stableId,
+  statPath,
+} from './file-system.js';
+import { type FollowOptions, type FollowSettings, resolveFollowOptions } from './follow-options.js';
+import type { FollowItem } from './items.js';
+import { LateFiles } from './late-files.js';
+import type { JsonlPosition } from './position.js';
 import { type Batches, Tail } from './tail.js';
-import { compareAge, type FileEntry, stableId, Watcher } from './watcher.js';
+import { Watcher } from './watcher.js';
 
 /**
  * Follows a growing JSONL file (AEP-0003 §3.1). It survives rotation, deletion, truncation and
@@ -49,23 +53,20 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   readonly #path: string;
   readonly #settings: FollowSettings;
   readonly #watcher: Watcher;
+  readonly #lateFiles: LateFiles;
   #isStarted = false;
   #isReportedMissing = false;
   #current: Tail | undefined;
   /** Becomes the current file once all earlier files have been read. */
   #next: Tail | undefined;
-  /**
-   * Rotated files, oldest first. A writer that resolved the path just before the rotation may still
-   * append to them.
-   */
-  #lateFiles: Tail[] = [];
   /** File ids from the last two scans, since a single scan can miss a file that's being renamed. */
-  #scans: ReadonlySet<string>[] = [];
+  #recentScans: ReadonlySet<string>[] = [];
 
   constructor(path: string, settings: FollowSettings) {
     this.#path = path;
     this.#settings = settings;
     this.#watcher = new Watcher(path, settings);
+    this.#lateFiles = new LateFiles(settings.lateMs);
   }
 
   /**
@@ -73,7 +74,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    * was found yet.
    */
   position(): JsonlPosition | undefined {
-    const late = this.#lateFiles.map((tail) => tail.position());
+    const late = this.#lateFiles.tails.map((tail) => tail.position());
     // Between two files, continue after the earlier one.
     const position = this.#current?.position() ?? late.pop();
     if (position === undefined || late.length === 0) return position;
@@ -97,14 +98,16 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   }
 
   async *#batches(): Batches {
+    let isFirstRound = true;
     try {
       for await (const reason of this.#watcher.changes()) {
         // This can't run before the loop, because the watcher resolves its paths in the first
         // round.
-        if (this.#scans.length === 0) yield* this.#openFirstFile();
-        yield this.#watcher.failures.splice(0);
+        if (isFirstRound) yield* this.#openFirstFile();
+        isFirstRound = false;
+        yield this.#watcher.takeFailures();
         yield* this.#readCurrent();
-        yield* this.#readLate();
+        yield* this.#lateFiles.read();
         yield* this.#followPath(reason);
         if (this.#settings.once === true) return;
       }
@@ -116,7 +119,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
         cause,
       });
     } finally {
-      await Promise.all(this.#openFiles().map(({ file }) => file.close()));
+      await Promise.all(this.#openFiles().map((tail) => tail.close()));
     }
   }
 
@@ -126,10 +129,10 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    */
   async *#openFirstFile(): Batches {
     const { from } = this.#settings;
-    const rotated = await this.#scan();
+    const rotated = await this.#takeNewRotations();
     if (typeof from === 'object') return yield* this.#resume(from, rotated);
     if (from === 'oldest' && rotated.length > 0) return yield* this.#switchFile(rotated);
-    if ((await this.#stat()) === undefined) return;
+    if ((await this.#statRegularFile()) === undefined) return;
     this.#current = await Tail.open(this.#path, from, this.#settings);
     if (this.#current !== undefined) yield this.#current.opened();
   }
@@ -139,7 +142,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    * written to rotated files since.
    */
   async *#resume(from: JsonlPosition, rotated: readonly FileEntry[]): Batches {
-    const stats = await this.#stat();
+    const stats = await this.#statRegularFile();
     const files = stats === undefined ? rotated : [...rotated, { path: this.#path, stats }];
     for (const position of from.late ?? []) {
       const tail = await this.#openAtPosition(position, files);
@@ -183,19 +186,19 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
 
   /** Switches files until the current one is the file at the path. */
   async *#followPath(reason: 'poll' | 'change'): Batches {
-    for (let stats = await this.#stat(); stats !== undefined; stats = await this.#stat()) {
+    for (;;) {
+      const stats = await this.#statRegularFile();
+      if (stats === undefined) break;
       const id = fileId(stats);
       this.#isReportedMissing = false;
       if (id === this.#current?.id) return;
       // A rotated file can be moved back.
-      this.#next =
-        this.#lateFiles.find((tail) => tail.id === id) ?? (await this.#openNew(this.#path));
-      this.#lateFiles = this.#lateFiles.filter((tail) => tail !== this.#next);
+      this.#next = this.#lateFiles.take(id) ?? (await this.#openNew(this.#path));
       if (this.#next === undefined) {
         // The file has moved since `stat`. Let the caller abort before the next attempt.
         yield [];
       } else {
-        yield* this.#switchFile(await this.#scan());
+        yield* this.#switchFile(await this.#takeNewRotations());
       }
     }
 
@@ -204,7 +207,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       yield [{ type: 'missing', path: this.#path }];
       this.#isReportedMissing = true;
     }
-    const rotated = await this.#scan();
+    const rotated = await this.#takeNewRotations();
     if (rotated.length > 0) yield* this.#switchFile(rotated);
   }
 
@@ -216,7 +219,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     if (this.#current !== undefined) {
       yield* this.#readCurrent();
       yield [{ type: 'rotated', file: this.#current.id, offset: this.#current.offset }];
-      this.#addLate(this.#current);
+      this.#lateFiles.add(this.#current);
       this.#current = undefined;
     }
 
@@ -228,9 +231,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
 
     const next = this.#next;
-    this.#current = next ?? this.#lateFiles.pop();
+    this.#current = next ?? this.#lateFiles.take();
     this.#next = undefined;
-    yield* this.#limitLate(this.#settings.maxLateFiles);
+    yield* this.#lateFiles.trim(this.#settings.maxLateFiles);
     if (next !== undefined) yield next.opened();
     yield* this.#readCurrent();
   }
@@ -244,18 +247,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
   }
 
-  /** Reads late lines from rotated files, and closes the files that have expired. */
-  async *#readLate(): Batches {
-    for (const tail of this.#lateFiles) {
-      const isExpired = performance.now() >= tail.lateUntil;
-      const ending = yield* tail.read();
-      if (ending === 'truncated' || isExpired) yield* this.#closeLate(tail);
-    }
-  }
-
   /** With copy-and-truncate rotation, the copy has the lines written since our last read. */
   async *#readCopy(position: JsonlPosition): Batches {
-    const rotated = await this.#scan();
+    const rotated = await this.#takeNewRotations();
     const longerFiles = rotated.filter(({ stats }) => stats.size > position.offset);
     const copy = await this.#openAtPosition(position, longerFiles);
     if (copy === undefined) return;
@@ -264,46 +258,26 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       yield* copy.read();
       yield copy.rest();
     } finally {
-      await copy.file.close();
+      await copy.close();
     }
   }
 
   async *#readRotated(tail: Tail): Batches {
-    this.#addLate(tail);
+    this.#lateFiles.add(tail);
     yield tail.opened();
     yield* tail.read();
     // Keep one more, because the latest rotated file may become the current one.
-    yield* this.#limitLate(this.#settings.maxLateFiles + 1);
+    yield* this.#lateFiles.trim(this.#settings.maxLateFiles + 1);
   }
 
-  #addLate(tail: Tail): void {
-    tail.lateUntil = performance.now() + this.#settings.lateMs;
-    this.#lateFiles.push(tail);
-  }
-
-  /** Reads and closes the oldest rotated files until `maxFiles` are left. */
-  async *#limitLate(maxFiles: number): Batches {
-    const excess = Math.max(0, this.#lateFiles.length - maxFiles);
-    for (const tail of this.#lateFiles.slice(0, excess)) {
-      yield* tail.read();
-      yield* this.#closeLate(tail);
-    }
-  }
-
-  async *#closeLate(tail: Tail): Batches {
-    this.#lateFiles = this.#lateFiles.filter((other) => other !== tail);
-    await tail.file.close();
-    yield tail.rest();
-  }
-
-  /** Returns the rotated files that appeared since the last scan, oldest first. */
-  async #scan(): Promise<readonly FileEntry[]> {
+  /** Scans for rotated files, and returns those that no earlier scan has found, oldest first. */
+  async #takeNewRotations(): Promise<readonly FileEntry[]> {
     const rotated = await this.#watcher.rotatedFiles();
     const newFiles = rotated.filter(
-      (file) => !this.#isOpen(file) && !this.#scans.some((ids) => ids.has(stableId(file))),
+      (file) => !this.#isOpen(file) && !this.#recentScans.some((ids) => ids.has(stableId(file))),
     );
     const ids = new Set([...rotated, ...this.#openFiles()].map(stableId));
-    this.#scans = [...this.#scans.slice(-1), ids];
+    this.#recentScans = [...this.#recentScans.slice(-1), ids];
     return newFiles;
   }
 
@@ -311,7 +285,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    * Throws unless the path is a regular file. Call it before opening the path, because reading a
    * pipe would consume its data.
    */
-  async #stat(): Promise<BigIntStats | undefined> {
+  async #statRegularFile(): Promise<BigIntStats | undefined> {
     const stats = await statPath(this.#path);
     if (stats?.isFile() === false) {
       throw new JsonlFollowError(
@@ -330,12 +304,13 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   async #openNew(path: string): Promise<Tail | undefined> {
     const tail = await Tail.open(path, 'start', this.#settings);
     if (tail === undefined || !this.#isOpen(tail)) return tail;
-    await tail.file.close();
+    await tail.close();
     return undefined;
   }
 
   #openFiles(): Tail[] {
-    return [this.#current, this.#next, ...this.#lateFiles].filter((tail) => tail !== undefined);
+    const tails = [this.#current, this.#next, ...this.#lateFiles.tails];
+    return tails.filter((tail) => tail !== undefined);
   }
 
   #isOpen({ stats }: FileEntry): boolean {

@@ -1,58 +1,11 @@
-import type { JsonObject } from '@aepkit/envelope';
 import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/helpers';
-import { checkLimit, isCount, isObject, resolveLimits } from '@aepkit/utils';
+import { checkLimit, resolveLimits } from '@aepkit/utils';
 
 import { JsonlFollowError } from './errors.js';
-import type { JsonlItem, JsonlReaderOptions } from './jsonl-reader.js';
+import type { JsonlReaderOptions } from './jsonl-reader.js';
+import { isJsonlPosition, type JsonlPosition } from './position.js';
 
-/** Position in a followed file, as plain JSON. Pass it as `from` to resume there (AEP-0003 §7). */
-export interface JsonlPosition {
-  /** The file's device and inode. */
-  readonly file: string;
-  /** Byte offset after the last complete line that the caller received. */
-  readonly offset: number;
-  /** Number of the line that starts at `offset`. */
-  readonly line: number;
-  /** Digest of the bytes before `offset`. Detects truncated files and reused inodes. */
-  readonly check: string;
-  /** Positions in rotated files that may still receive late lines. */
-  readonly late?: readonly JsonlPosition[];
-}
-
-/** A reader item, tagged with the id of the file it came from. */
-export type FollowedLine = JsonlItem & { readonly file: string };
-
-/**
- * A change in the followed file.
- *
- * - `opened`: reading of `file` starts at `offset`. For a rotated file, `path` differs from the
- *   followed path.
- * - `rotated`: a new file has taken the path, and `file` has been read to its end at `offset`.
- * - `truncated`: `file` was truncated or rewritten after being read up to `offset`, so reading
- *   restarts at 0. Unread lines are lost unless the follower finds a copy made by log rotation.
- * - `missing`: there is no file at the path.
- * - `lost`: the position to resume at no longer exists, so reading starts with the file at the
- *   path. If `offset` is 0, a rotated file disappeared before it could be read.
- * - `polling`: the folder can't be watched, so the follower has fallen back to polling.
- */
-export type FollowNote =
-  | {
-      readonly type: 'opened';
-      readonly file: string;
-      readonly path: string;
-      readonly offset: number;
-      readonly line: number;
-    }
-  | {
-      readonly type: 'rotated' | 'truncated' | 'lost';
-      readonly file: string;
-      readonly offset: number;
-    }
-  | { readonly type: 'missing'; readonly path: string }
-  | { readonly type: 'polling'; readonly directory: string; readonly errno: string | undefined };
-
-export type FollowItem = FollowedLine | FollowNote;
-
+/** Options of `followJsonl`. */
 export interface FollowOptions extends Pick<JsonlReaderOptions, 'maxLineBytes'> {
   /**
    * Where to start: at the beginning of the file (`start`), in the oldest rotated file (`oldest`),
@@ -104,7 +57,7 @@ export interface FollowOptions extends Pick<JsonlReaderOptions, 'maxLineBytes'> 
 export type FollowSettings = FollowOptions &
   Required<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>>;
 
-/** Resolve to `undefined` to have the follower list the folder itself. */
+/** Returns file names in a log's folder, or `undefined` to have the follower list it instead. */
 export type ListSiblings = (path: string) => Promise<readonly string[] | undefined>;
 
 export function resolveFollowOptions(options: FollowOptions): FollowSettings {
@@ -124,29 +77,4 @@ export function resolveFollowOptions(options: FollowOptions): FollowSettings {
     lateMs: checkLimit('lateMs', lateMs, 0),
     maxLateFiles: checkLimit('maxLateFiles', maxLateFiles, 0),
   };
-}
-
-/**
- * Returns whether a value is a {@link JsonlPosition}. Only the outer position can have late ones,
- * so the check does not recurse.
- */
-export function isJsonlPosition(value: unknown): boolean {
-  if (!isFilePosition(value)) return false;
-  const { late = [] } = value;
-  return (
-    Array.isArray(late) &&
-    late.every((position) => isFilePosition(position) && position.late === undefined)
-  );
-}
-
-function isFilePosition(value: unknown): value is JsonObject {
-  if (!isObject(value)) return false;
-  const { file, offset, line, check } = value;
-  return (
-    typeof file === 'string' &&
-    typeof check === 'string' &&
-    isCount(offset) &&
-    isCount(line) &&
-    line > 0
-  );
 }

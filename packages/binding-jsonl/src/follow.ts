@@ -1,15 +1,17 @@
-export { followJsonl } from './follow-jsonl.js';
-export { isJsonlPosition } from './follow-options.js';
+// `@aepkit/binding-jsonl/follow`: reads a file as it grows and is rotated.
 export { JsonlFollowError } from './errors.js';
+export { followJsonl } from './follow-jsonl.js';
+export { isJsonlPosition } from './position.js';
 
+export type { JsonlFollowErrorCode } from './errors.js';
+export type { JsonlFollower } from './follow-jsonl.js';
+export type { FollowOptions, ListSiblings } from './follow-options.js';
 export type {
   FollowedLine,
   FollowItem,
   FollowNote,
-  FollowOptions,
-  JsonlPosition,
-  ListSiblings,
-} from './follow-options.js';
-export type { JsonlBadCode, JsonlItem, JsonlLineRange } from './jsonl-reader.js';
-export type { JsonlFollowErrorCode } from './errors.js';
-export type { JsonlFollower } from './follow-jsonl.js';
+  JsonlBadCode,
+  JsonlItem,
+  JsonlLineRange,
+} from './items.js';
+export type { JsonlPosition } from './position.js';

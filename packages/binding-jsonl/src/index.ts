@@ -11,6 +11,7 @@ export type {
 } from './reader.js';
 export type {
   FsyncPolicy,
+  JsonlAppender,
   JsonlCommonOptions,
   JsonlLogOptions,
   JsonlWriterOptions,

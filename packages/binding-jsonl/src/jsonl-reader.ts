@@ -1,63 +1,11 @@
-import {
-  EnvelopeError,
-  type EnvelopeErrorCode,
-  parseEvent,
-  type WireEvent,
-} from '@aepkit/envelope';
+import { EnvelopeError, parseEvent } from '@aepkit/envelope';
 import { DEFAULT_MAX_BYTES, isSupportedVersion } from '@aepkit/envelope/helpers';
 import { checkInteger, checkLimit, LineBuffer, own, tryParseJson } from '@aepkit/utils';
 
+import type { JsonlItem, JsonlLineRange } from './items.js';
 import { splitLines } from './split-lines.js';
 
-/**
- * Why a line is not an Event: an error code of `@aepkit/envelope`, or `line-too-long` if it exceeds
- * `maxLineBytes`.
- */
-export type JsonlBadCode = EnvelopeErrorCode | 'line-too-long';
-
-/** Line number and byte range of an item. */
-export interface JsonlLineRange {
-  /** One-based line number. */
-  readonly line: number;
-  /** Byte offset of the first byte. */
-  readonly start: number;
-  /** Byte offset after the line feed. Reading can resume here (AEP-0003 §7). */
-  readonly end: number;
-}
-
-/**
- * A parsed line, or a notice about the input. An `event` item has the parsed Event in `event` and
- * its original text in `json`.
- */
-export type JsonlItem = JsonlLineRange &
-  (
-    | ({ readonly type: 'event' } & WireEvent)
-    /**
-     * An invalid line, which the reader skips. `path` is the JSON path of the problem. `message`
-     * contains member names, but never values.
-     */
-    | {
-        readonly type: 'bad';
-        readonly code: JsonlBadCode;
-        readonly path: string;
-        readonly message: string;
-      }
-    /**
-     * The first line of an unsupported version. Later ones are only counted. `version` is
-     * untrusted, and is truncated to 64 characters.
-     */
-    | { readonly type: 'skipped-version'; readonly version: string }
-    /** A line that contains only whitespace. */
-    | { readonly type: 'blank' }
-    /**
-     * The file starts with a byte-order mark, or its lines end in CR LF. The reader accepts both,
-     * and reports each once.
-     */
-    | { readonly type: 'note'; readonly code: 'byte-order-mark' | 'crlf' }
-    /** Bytes after the last line feed: an incomplete line. */
-    | { readonly type: 'tail' }
-  );
-
+/** Options of a {@link JsonlReader}. */
 export interface JsonlReaderOptions {
   /**
    * Maximum size of a line in bytes, without its line feed. `Infinity` disables the limit.
@@ -87,6 +35,7 @@ const BLANK = /^[ \t\r]*$/;
 const CR = 0x0d;
 const BYTE_ORDER_MARK = 0xfeff;
 
+type Emit = (item: JsonlItem) => void;
 type CompleteLine = Exclude<JsonlItem, { type: 'note' | 'tail' }>;
 
 /**
@@ -147,21 +96,15 @@ export class JsonlReader {
     // Offsets are in bytes, and a decoded string has lost its original byte length.
     if (!(chunk instanceof Uint8Array)) throw new TypeError('a chunk must be a Uint8Array');
     const items: JsonlItem[] = [];
-    splitLines(
-      chunk,
-      { pending: this.#pending, maxLineBytes: this.#maxLineBytes },
-      (size, text) => {
-        const range = { line: this.#line, start: this.#offset, end: this.#offset + size + 1 };
-        const item =
-          text === undefined
-            ? this.#undecodableLine(size, range)
-            : this.#parseLine(this.#trim(text, range, items), range);
-        if (item.type === 'skipped-version') this.#skipped += 1;
-        if (item.type !== 'skipped-version' || this.#isNewVersion(item.version)) items.push(item);
-        this.#line += 1;
-        this.#offset = range.end;
-      },
-    );
+    const emit: Emit = (item) => items.push(item);
+    const state = { pending: this.#pending, maxLineBytes: this.#maxLineBytes };
+    splitLines(chunk, state, (size, text) => {
+      const range = { line: this.#line, start: this.#offset, end: this.#offset + size + 1 };
+      if (text === undefined) emit(this.#undecodableLine(size, range));
+      else this.#readLine(text, range, emit);
+      this.#line += 1;
+      this.#offset = range.end;
+    });
     return items;
   }
 
@@ -176,15 +119,22 @@ export class JsonlReader {
     };
   }
 
-  /** Strips a byte-order mark and a trailing CR, adding a note the first time each is seen. */
-  #trim(text: string, range: JsonlLineRange, items: JsonlItem[]): string {
+  #readLine(text: string, range: JsonlLineRange, emit: Emit): void {
     const hasMark = range.start === 0 && text.charCodeAt(0) === BYTE_ORDER_MARK;
     const hasCr = text.charCodeAt(text.length - 1) === CR;
-    if (hasMark) items.push({ type: 'note', code: 'byte-order-mark', ...range });
-    if (hasCr && !this.#hasReportedCrlf) items.push({ type: 'note', code: 'crlf', ...range });
+    if (hasMark) emit({ type: 'note', code: 'byte-order-mark', ...range });
+    if (hasCr && !this.#hasReportedCrlf) emit({ type: 'note', code: 'crlf', ...range });
     this.#hasReportedCrlf ||= hasCr;
+
     const withoutMark = hasMark ? text.slice(1) : text;
-    return hasCr ? withoutMark.slice(0, -1) : withoutMark;
+    const item = this.#parseLine(hasCr ? withoutMark.slice(0, -1) : withoutMark, range);
+    if (item.type === 'skipped-version') {
+      this.#skipped += 1;
+      // Each unsupported version is reported once (AEP-0003 §3.1).
+      if (this.#versions.has(item.version) || this.#versions.size >= MAX_VERSIONS) return;
+      this.#versions.add(item.version);
+    }
+    emit(item);
   }
 
   #parseLine(text: string, range: JsonlLineRange): CompleteLine {
@@ -207,30 +157,13 @@ export class JsonlReader {
     }
   }
 
-  /** Each unsupported version is reported once (AEP-0003 §3.1). */
-  #isNewVersion(version: string): boolean {
-    const isNew = !this.#versions.has(version) && this.#versions.size < MAX_VERSIONS;
-    if (isNew) this.#versions.add(version);
-    return isNew;
-  }
-
   #undecodableLine(size: number, range: JsonlLineRange): CompleteLine {
-    if (size > this.#maxLineBytes) {
-      return {
-        type: 'bad',
-        code: 'line-too-long',
-        path: '$',
-        message: `$: the line is larger than ${this.#maxLineBytes} bytes`,
-        ...range,
-      };
-    }
-    return {
-      type: 'bad',
-      code: 'invalid-utf8',
-      path: '$',
-      message: '$: the bytes are not UTF-8 (AEP-0001 §5)',
-      ...range,
-    };
+    const isTooLong = size > this.#maxLineBytes;
+    const code = isTooLong ? 'line-too-long' : 'invalid-utf8';
+    const message = isTooLong
+      ? `$: the line is larger than ${this.#maxLineBytes} bytes`
+      : '$: the bytes are not UTF-8 (AEP-0001 §5)';
+    return { type: 'bad', code, path: '$', message, ...range };
   }
 }
 
@@ -247,55 +180,4 @@ function unsupportedVersionOf(text: string, code: EnvelopeError['code']): string
   const aep = own(value, 'aep');
   if (typeof aep !== 'string' || isSupportedVersion(aep)) return undefined;
   return aep.length <= MAX_VERSION_LENGTH ? aep : `${aep.slice(0, MAX_VERSION_LENGTH)}…`;
-}
-
-/** A source of bytes: a Node stream, a web stream, or any iterable. */
-export type ByteSource =
-  AsyncIterable<Uint8Array> | Iterable<Uint8Array> | ReadableStream<Uint8Array>;
-
-/**
- * Maximum number of bytes per step, so that a large chunk does not produce a large list of items.
- */
-const STEP_BYTES = 65_536;
-
-/**
- * Reads JSONL from a stream or another source; see {@link JsonlReader}. If the last line has no
- * line feed, the last item is a `tail`.
- *
- * Errors from the source are passed on.
- *
- * @throws RangeError if an option is invalid
- *
- * @example
- * ```ts
- * for await (const item of readJsonl(createReadStream(path))) {
- *   if (item.type === 'event') show(item.json);
- * }
- * ```
- */
-export async function* readJsonl(
-  source: ByteSource,
-  options: JsonlReaderOptions = {},
-): AsyncGenerator<JsonlItem, void, void> {
-  const reader = new JsonlReader(options);
-  const chunks = 'getReader' in source ? readChunks(source) : source;
-  for await (const chunk of chunks) {
-    for (let offset = 0; offset < chunk.length; offset += STEP_BYTES) {
-      for (const item of reader.push(chunk.subarray(offset, offset + STEP_BYTES))) yield item;
-    }
-  }
-  const tail = reader.tail();
-  if (tail !== undefined) yield tail;
-}
-
-/** Some browsers cannot iterate over a web stream. */
-async function* readChunks(
-  stream: ReadableStream<Uint8Array>,
-): AsyncGenerator<Uint8Array, void, void> {
-  const reader: ReadableStreamDefaultReader<Uint8Array> = stream.getReader();
-  try {
-    for (let read = await reader.read(); !read.done; read = await reader.read()) yield read.value;
-  } finally {
-    await reader.cancel().finally(() => reader.releaseLock());
-  }
 }

@@ -1,18 +1,21 @@
 import { randomBytes } from 'node:crypto';
-import { type FileHandle, open as openFile, rename } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { rename } from 'node:fs/promises';
 
-import { makeFolder, orMissing, syncFolder } from '@aepkit/utils/files';
+import { orMissing } from '@aepkit/utils/files';
 
 import { JsonlWriteError, writeError } from './errors.js';
 import { rotatedPath } from './file-names.js';
-import { fileId, LF, readRange, statPath } from './file-system.js';
+import { fileId, LF, statPath } from './file-system.js';
+import { type FileEnd, fileEnd, type OpenFile, openForAppend } from './open-file.js';
+import { totalSize } from './outgoing.js';
 import type { WriterSettings } from './writer-options.js';
 
 /** Maximum size of a write in bytes. A longer line is written alone. */
 const MAX_BATCH_BYTES = 262_144;
-/** How many times to recheck a growing file before treating its last line as torn. */
-const MAX_END_CHECKS = 8;
+/** Every batch starts with a line feed, which is only written after a torn line. */
+const FIRST_LINE_OFFSET = 1;
+/** The random part of a rotated file's name. */
+const SUFFIX_BYTES = 6;
 
 export interface QueuedLine {
   readonly json: string;
@@ -20,23 +23,11 @@ export interface QueuedLine {
   readonly size: number;
   readonly path: string;
   /** Identifies the `append` call that the line belongs to. */
-  readonly call: unknown;
-  /** Set if the line may be missing from the file. */
-  error?: JsonlWriteError;
+  readonly call: object;
 }
 
-interface FileEnd {
-  readonly size: number;
-  /** Whether bytes follow the last line feed. */
-  readonly torn: boolean;
-}
-
-interface OpenFile {
-  readonly file: FileHandle;
-  readonly id: string;
-  /** Where the file ended after our last complete write. Stale if its size has changed since. */
-  end?: FileEnd;
-}
+/** The lines that may be missing from their file, each with the reason. */
+export type Failures = ReadonlyMap<QueuedLine, JsonlWriteError>;
 
 /** Writes to the file at one path, whichever file that currently is. Calls must not overlap. */
 export class LogFile {
@@ -54,26 +45,32 @@ export class LogFile {
     this.#settings = settings;
   }
 
-  /** Writes lines in batches. Instead of rejecting, it sets `error` on the lines that failed. */
-  async write(lines: readonly QueuedLine[]): Promise<void> {
+  /** Writes lines in batches. Never rejects, but resolves with the lines that failed. */
+  async write(lines: readonly QueuedLine[]): Promise<Failures> {
+    const failures = new Map<QueuedLine, JsonlWriteError>();
     let batch: QueuedLine[] = [];
     let size = 0;
-    for (const [index, line] of lines.entries()) {
-      if (size > 0 && size + line.size > MAX_BATCH_BYTES) {
-        await this.#writeBatch(batch, size);
-        batch = [];
-        size = 0;
-      }
-      const previous = lines[index - 1];
-      if (previous?.error !== undefined && previous.call === line.call) {
-        // Do not write the rest of a failed call: its Events would be out of order after a retry.
-        line.error = previous.error;
-      } else {
+    const flush = async (): Promise<void> => {
+      for (const [line, error] of await this.#writeBatch(batch)) failures.set(line, error);
+      batch = [];
+      size = 0;
+    };
+
+    let previous: QueuedLine | undefined;
+    for (const line of lines) {
+      if (size > 0 && size + line.size > MAX_BATCH_BYTES) await flush();
+      const callError = previous?.call === line.call ? failures.get(previous) : undefined;
+      if (callError === undefined) {
         batch.push(line);
         size += line.size;
+      } else {
+        // Do not write the rest of a failed call: its Events would be out of order after a retry.
+        failures.set(line, callError);
       }
+      previous = line;
     }
-    if (size > 0) await this.#writeBatch(batch, size);
+    if (size > 0) await flush();
+    return failures;
   }
 
   /**
@@ -82,14 +79,14 @@ export class LogFile {
    * every writer checks before each write which file is at the path.
    */
   async rotate(): Promise<string | undefined> {
-    const newPath = rotatedPath(this.#path, Date.now(), randomBytes(6).toString('hex'));
+    const newPath = rotatedPath(this.#path, Date.now(), randomBytes(SUFFIX_BYTES).toString('hex'));
     try {
-      const size = (await statPath(this.#path))?.size ?? 0;
-      if (size <= 0) return undefined;
+      const stats = await statPath(this.#path);
+      if (stats === undefined || stats.size === 0n) return undefined;
       const isRenamed = await orMissing(rename(this.#path, newPath).then(() => true));
       if (!isRenamed) return undefined;
     } catch (error) {
-      throw writeError(error, this.#path, 'rotate-failed');
+      throw writeError(error, { path: this.#path, code: 'rotate-failed' });
     }
     this.#rotateAgainAt = 0;
     await this.release();
@@ -101,7 +98,7 @@ export class LogFile {
     try {
       await this.#openFile?.file.datasync();
     } catch (error) {
-      throw writeError(error, this.#path, 'sync-failed');
+      throw writeError(error, { path: this.#path, code: 'sync-failed' });
     }
     this.#isSynced = true;
   }
@@ -119,20 +116,21 @@ export class LogFile {
   /** Closes the file. Errors go to `onError`, since they're unrelated to the queued calls. */
   release(): Promise<void> {
     return this.close().catch((error: unknown) =>
-      this.#settings.onError(writeError(error, this.#path)),
+      this.#settings.onError(writeError(error, { path: this.#path })),
     );
   }
 
-  async #writeBatch(lines: readonly QueuedLine[], size: number): Promise<void> {
+  async #writeBatch(lines: readonly QueuedLine[]): Promise<Failures> {
+    const size = totalSize(lines);
     const bytes = this.#encodeBatch(lines, size);
     let writtenEnd = 0;
     let failure: JsonlWriteError | undefined;
     try {
       const { open, end } = await this.#openWithCapacity(size);
-      // The first byte is a line feed, which terminates an incomplete last line of the file.
-      writtenEnd = await this.#writeFrom(open, bytes, end.torn ? 0 : 1);
+      const start = end.torn ? 0 : FIRST_LINE_OFFSET;
+      writtenEnd = await this.#writeFrom(open, bytes, start);
       if (writtenEnd === bytes.length) {
-        open.end = { size: end.size + size + (end.torn ? 1 : 0), torn: false };
+        open.end = { size: end.size + writtenEnd - start, torn: false };
       } else {
         // After a short write, try once more.
         const retryEnd = await this.#writeFrom(open, bytes, retryStart(bytes, writtenEnd));
@@ -144,21 +142,22 @@ export class LogFile {
         });
       }
     } catch (error) {
-      failure = writeError(error, this.#path);
+      failure = writeError(error, { path: this.#path });
     }
 
     // Sync even after a partial write, because its complete lines count as written.
     if (this.#settings.fsync === 'always' && writtenEnd > 0) {
       await this.sync().catch((error: unknown) => {
-        failure = writeError(error, this.#path);
+        failure = writeError(error, { path: this.#path });
       });
     }
-    if (failure !== undefined) markFailed(lines, failure, writtenEnd);
+    return failure === undefined ? new Map() : findFailures(lines, failure, writtenEnd);
   }
 
   /** Returns a line feed, followed by the lines. */
   #encodeBatch(lines: readonly QueuedLine[], size: number): Buffer {
-    const bytes = size < this.#buffer.length ? this.#buffer : Buffer.allocUnsafe(size + 1);
+    const length = FIRST_LINE_OFFSET + size;
+    const bytes = length <= this.#buffer.length ? this.#buffer : Buffer.allocUnsafe(length);
     if (size <= MAX_BATCH_BYTES) this.#buffer = bytes;
     let offset = bytes.writeUInt8(LF);
     for (const { json } of lines) {
@@ -189,49 +188,33 @@ export class LogFile {
       this.#openFile ??= await openForAppend(this.#path, this.#settings);
       const open = this.#openFile;
 
-      // Another process may have died while writing.
-      const end = open.end?.size === Number(stats?.size) ? open.end : await fileEnd(open.file);
-      if (end.size === 0 || end.size + size <= rotateBytes || end.size < this.#rotateAgainAt) {
-        return { open, end };
-      }
+      // If the size has changed, another process has written, and may have died halfway through.
+      const knownEnd = open.end?.size === Number(stats?.size) ? open.end : undefined;
+      const end = knownEnd ?? (await fileEnd(open.file));
+      const isFull = end.size > 0 && end.size + size > rotateBytes;
+      if (!isFull || end.size < this.#rotateAgainAt) return { open, end };
       await this.rotate().catch((error: unknown) => {
         // Storing Events matters more than the size limit, so continue in the old file.
         this.#rotateAgainAt = end.size + rotateBytes;
-        onError(writeError(error, this.#path));
+        onError(writeError(error, { path: this.#path }));
       });
     }
   }
 }
 
-/**
- * Marks the lines that end after `writtenEnd` as failed, or all of them if the sync failed.
- */
-function markFailed(
+/** Returns the lines that end after `writtenEnd`, or all of them if the sync failed. */
+function findFailures(
   lines: readonly QueuedLine[],
-  failure: JsonlWriteError,
+  error: JsonlWriteError,
   writtenEnd: number,
-): void {
-  // Every batch starts with a line feed.
-  let lineEnd = 1;
+): Failures {
+  const failures = new Map<QueuedLine, JsonlWriteError>();
+  let lineEnd = FIRST_LINE_OFFSET;
   for (const line of lines) {
     lineEnd += line.size;
-    if (lineEnd > writtenEnd || failure.code === 'sync-failed') line.error = failure;
+    if (lineEnd > writtenEnd || error.code === 'sync-failed') failures.set(line, error);
   }
-}
-
-/**
- * Checks whether a file ends in a torn line. Another process may be mid-write, so a missing line
- * feed only counts once the file stops growing. A false positive just costs a blank line, because
- * the OS never interleaves two writes.
- */
-export async function fileEnd(file: FileHandle): Promise<FileEnd> {
-  let previousSize = -1;
-  for (let checks = 1; ; checks += 1) {
-    const { size } = await file.stat();
-    const torn = size > 0 && (await readRange(file, size - 1, size))[0] !== LF;
-    if (!torn || size === previousSize || checks === MAX_END_CHECKS) return { size, torn };
-    previousSize = size;
-  }
+  return failures;
 }
 
 /**
@@ -241,38 +224,4 @@ export async function fileEnd(file: FileHandle): Promise<FileEnd> {
  */
 function retryStart(bytes: Buffer, writtenEnd: number): number {
   return bytes[writtenEnd - 1] === LF ? writtenEnd : bytes.lastIndexOf(LF, writtenEnd);
-}
-
-/** Opens a file, creating it and its parent folders if needed. */
-async function openForAppend(
-  path: string,
-  { fileMode, directoryMode, fsync }: WriterSettings,
-): Promise<OpenFile> {
-  const opened = await orMissing(openFile(path, 'a+', fileMode));
-  const newFolder = opened === undefined ? makeFolder(dirname(path), directoryMode) : undefined;
-  const file = opened ?? (await openFile(path, 'a+', fileMode));
-  try {
-    const stats = await file.stat({ bigint: true });
-    if (!stats.isFile()) {
-      throw new JsonlWriteError('unwritable', 'the path must be a regular file', { path });
-    }
-    if (fsync !== 'never' && (stats.size === 0n || newFolder !== undefined)) {
-      await syncParents(resolve(path), newFolder);
-    }
-    return { file, id: fileId(stats) };
-  } catch (error) {
-    await file.close();
-    throw error;
-  }
-}
-
-/**
- * A new file or folder isn't durable until its parent has been synced.
- *
- * @param topmost the outermost folder that was created for the file
- */
-async function syncParents(file: string, topmost = file): Promise<void> {
-  for (let created = file; created.length >= topmost.length; created = dirname(created)) {
-    await syncFolder(dirname(created));
-  }
 }

@@ -21,22 +21,20 @@ export function splitLines(
   { pending, maxLineBytes }: { readonly pending: LineBuffer; readonly maxLineBytes: number },
   onLine: OnLine,
 ): void {
+  const maxBlockBytes = Math.min(BLOCK_BYTES, maxLineBytes);
   let start = 0;
-  /**
-   * Lines that start before this offset are decoded individually, either because their block isn't
-   * valid UTF-8 or because the first line continues `pending`.
-   */
-  let separateUntil = pending.size > 0 ? 1 : 0;
+  /** The end of the last block that wasn't UTF-8, whose lines are decoded one by one. */
+  let invalidUntil = 0;
   for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
-    const blockEnd =
-      start < separateUntil
-        ? 0
-        : chunk.lastIndexOf(LF, start + Math.min(BLOCK_BYTES, maxLineBytes)) + 1;
-    if (blockEnd > start && splitBlock(chunk.subarray(start, blockEnd), onLine)) {
-      start = blockEnd;
-      continue;
+    const canStartBlock = pending.size === 0 && start >= invalidUntil;
+    if (canStartBlock && end - start <= maxBlockBytes) {
+      const blockEnd = chunk.lastIndexOf(LF, start + maxBlockBytes) + 1;
+      if (splitBlock(chunk.subarray(start, blockEnd), onLine)) {
+        start = blockEnd;
+        continue;
+      }
+      invalidUntil = blockEnd;
     }
-    separateUntil = Math.max(separateUntil, blockEnd);
     const { bytes, size } = pending.finish(chunk.subarray(start, end));
     onLine(size, size > maxLineBytes ? undefined : ignoreErrors(() => decodeUtf8(bytes)));
     start = end + 1;
@@ -48,10 +46,10 @@ export function splitLines(
 function splitBlock(block: Uint8Array, onLine: OnLine): boolean {
   const text = ignoreErrors(() => decodeUtf8(block));
   if (text === undefined) return false;
+  const isAscii = text.length === block.length;
   let start = 0;
   for (const line of text.split('\n').slice(0, -1)) {
-    // Equal lengths mean that the block is ASCII, with one byte per character.
-    const size = text.length === block.length ? line.length : block.indexOf(LF, start) - start;
+    const size = isAscii ? line.length : block.indexOf(LF, start) - start;
     onLine(size, line);
     start += size + 1;
   }

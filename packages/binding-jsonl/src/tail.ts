@@ -4,21 +4,33 @@ import { type FileHandle, open } from 'node:fs/promises';
 
 import { orMissing } from '@aepkit/utils/files';
 
-import { fileId, LF, readRange } from './file-system.js';
-import type { FollowItem, FollowSettings, JsonlPosition } from './follow-options.js';
+import { type FileEntry, fileId, LF, readRange } from './file-system.js';
+import type { FollowSettings } from './follow-options.js';
+import type { FollowItem } from './items.js';
 import { JsonlReader } from './jsonl-reader.js';
-import type { FileEntry } from './watcher.js';
+import type { JsonlPosition } from './position.js';
 
 /**
  * How many bytes before an offset are compared to identify a file. They usually include Event ids,
  * which are unique.
  */
 const WINDOW_BYTES = 4_096;
+/** How much of their SHA-256 a position keeps. */
 const CHECK_HEX_DIGITS = 32;
 const CHUNK_BYTES = 65_536;
 
 /** Items are yielded in batches to amortize the overhead of async generators. */
 export type Batches<Result = void> = AsyncGenerator<Iterable<FollowItem>, Result, void>;
+
+/** The end of the last line that the caller received. */
+interface Delivered {
+  readonly offset: number;
+  readonly line: number;
+  /** The bytes before `offset`. */
+  readonly window: Buffer;
+  /** Memoized, because it takes a hash of `window`. */
+  position?: JsonlPosition;
+}
 
 /**
  * An open file that's read as it grows. Keeping it open stops its inode, and therefore its `id`,
@@ -27,29 +39,18 @@ export type Batches<Result = void> = AsyncGenerator<Iterable<FollowItem>, Result
 export class Tail {
   readonly path: string;
   readonly stats: BigIntStats;
-  readonly file: FileHandle;
-  /** How many bytes have been read. */
-  offset = 0;
-  /** The `performance.now()` time at which a rotated file is no longer checked for late lines. */
-  lateUntil = 0;
+  readonly #file: FileHandle;
   readonly #maxLineBytes: number;
+  #offset = 0;
   #reader = new JsonlReader();
   /** The bytes before `offset`, to compare at the next read. */
   #window: Buffer = Buffer.alloc(0);
-  /**
-   * End of the last line that the caller received, and the bytes before it. `position` caches the
-   * result of `position()`, which hashes those bytes.
-   */
-  #delivered: { offset: number; line: number; window: Buffer; position?: JsonlPosition } = {
-    offset: 0,
-    line: 1,
-    window: this.#window,
-  };
+  #delivered: Delivered = { offset: 0, line: 1, window: this.#window };
 
   private constructor({ path, stats }: FileEntry, file: FileHandle, maxLineBytes: number) {
     this.path = path;
     this.stats = stats;
-    this.file = file;
+    this.#file = file;
     this.#maxLineBytes = maxLineBytes;
   }
 
@@ -80,7 +81,7 @@ export class Tail {
       await this.seek(from.offset, from.line);
       return from.offset <= this.stats.size && from.check === this.position().check;
     }
-    const offset = from === 'end' ? await lastLineStart(this.file, Number(this.stats.size)) : 0;
+    const offset = from === 'end' ? await lastLineStart(this.#file, Number(this.stats.size)) : 0;
     await this.seek(offset);
     return true;
   }
@@ -89,12 +90,17 @@ export class Tail {
     return fileId(this.stats);
   }
 
+  /** How many bytes have been read. */
+  get offset(): number {
+    return this.#offset;
+  }
+
   /** Moves to `offset`, which must be the start of a line, and numbers that line `line`. */
   async seek(offset: number, line = 1): Promise<void> {
-    this.#window = await readRange(this.file, Math.max(0, offset - WINDOW_BYTES), offset);
+    this.#window = await readRange(this.#file, Math.max(0, offset - WINDOW_BYTES), offset);
     this.#reader = new JsonlReader({ maxLineBytes: this.#maxLineBytes, offset, line });
     this.#delivered = { offset, line, window: this.#window };
-    this.offset = offset;
+    this.#offset = offset;
   }
 
   /**
@@ -104,7 +110,7 @@ export class Tail {
   async *read(): Batches<'end' | 'truncated'> {
     for (;;) {
       const overlap = this.#window.length;
-      const bytes = await readRange(this.file, this.offset - overlap, this.offset + CHUNK_BYTES);
+      const bytes = await readRange(this.#file, this.#offset - overlap, this.#offset + CHUNK_BYTES);
       if (!this.#window.equals(bytes.subarray(0, overlap))) return 'truncated';
       if (bytes.length === overlap) return 'end';
       yield this.#deliver(bytes, overlap);
@@ -123,6 +129,7 @@ export class Tail {
     return this.#delivered.position;
   }
 
+  /** Returns the note that announces this file. */
   opened(): FollowItem[] {
     const { offset, line } = this.#delivered;
     return [{ type: 'opened', file: this.id, path: this.path, offset, line }];
@@ -134,13 +141,17 @@ export class Tail {
     return tail === undefined ? [] : [{ ...tail, file: this.id }];
   }
 
+  close(): Promise<void> {
+    return this.#file.close();
+  }
+
   /**
    * Yields the items in `bytes`, advancing the position with each. Skips the first `overlap` bytes,
    * which have already been read.
    */
   *#deliver(bytes: Buffer, overlap: number): Generator<FollowItem> {
     const file = this.id;
-    const start = this.offset - overlap;
+    const start = this.#offset - overlap;
     const moveTo = (offset: number, line: number): void => {
       if (offset <= this.#delivered.offset) return;
       const end = offset - start;
@@ -148,7 +159,7 @@ export class Tail {
       this.#delivered = { offset, line, window };
     };
 
-    this.offset = start + bytes.length;
+    this.#offset = start + bytes.length;
     this.#window = bytes.subarray(-WINDOW_BYTES);
     for (const item of this.#reader.push(bytes.subarray(overlap))) {
       // A note precedes the item for its line, so it must not advance the position past that line.

@@ -1,4 +1,4 @@
-import { type BigIntStats, watch } from 'node:fs';
+import { watch } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
@@ -6,25 +6,20 @@ import { after, systemTimers, Wakeup } from '@aepkit/utils';
 import { errorCode, orMissing } from '@aepkit/utils/files';
 
 import { isRotatedName } from './file-names.js';
-import { fileId, statPath } from './file-system.js';
-import type { FollowNote, FollowSettings } from './follow-options.js';
-
-export interface FileEntry {
-  readonly path: string;
-  readonly stats: BigIntStats;
-}
+import { compareAge, type FileEntry, stableId, statPath } from './file-system.js';
+import type { FollowSettings } from './follow-options.js';
+import type { FollowNote } from './items.js';
 
 /** Detects changes to a log and its rotated files, using `fs.watch` and polling. */
 export class Watcher {
-  /** A `polling` note for each folder that can't be watched. The follower drains this list. */
-  readonly failures: FollowNote[] = [];
   readonly #path: string;
   readonly #settings: FollowSettings;
   readonly #wakeup = new Wakeup();
+  readonly #failures: FollowNote[] = [];
   /** The path and, for a symlink, its target. Rotated files can be next to either. */
   #paths: readonly string[] = [];
   /** The watched paths and their folder ids, used to detect a replaced folder or symlink. */
-  #watchKey = '';
+  #watchKey: string | undefined;
   #unwatch = new AbortController();
 
   constructor(path: string, settings: FollowSettings) {
@@ -61,13 +56,19 @@ export class Watcher {
     }
   }
 
+  /** Returns a `polling` note for each folder that couldn't be watched since the last call. */
+  takeFailures(): FollowNote[] {
+    return this.#failures.splice(0);
+  }
+
   /** Returns the rotated files, oldest first. */
   async rotatedFiles(): Promise<FileEntry[]> {
     const { listSiblings } = this.#settings;
     const files = new Map<string, FileEntry>();
     for (const log of this.#paths) {
       const names = (await listSiblings?.(log)) ?? (await orMissing(readdir(dirname(log)))) ?? [];
-      for (const name of names.filter((sibling) => isRotatedName(sibling, basename(log))).sort()) {
+      const rotatedNames = names.filter((name) => isRotatedName(name, basename(log)));
+      for (const name of rotatedNames.sort()) {
         const path = join(dirname(log), name);
         const stats = await statPath(path);
         if (stats?.isFile() === true) files.set(path, { path, stats });
@@ -95,7 +96,7 @@ export class Watcher {
 
   #watch(directory: string, logName: string): void {
     const fail = (error: unknown): void => {
-      this.failures.push({ type: 'polling', directory, errno: errorCode(error) });
+      this.#failures.push({ type: 'polling', directory, errno: errorCode(error) });
     };
     try {
       watch(directory, { signal: this.#unwatch.signal }, (_event, name) => {
@@ -110,23 +111,11 @@ export class Watcher {
 
 /** Returns the path and, for a symbolic link, its target. */
 async function withLinkTarget(path: string): Promise<string[]> {
-  const [target, folder = ''] = await Promise.all([
+  const [target, folder] = await Promise.all([
     orMissing(realpath(path)),
     orMissing(realpath(dirname(path))),
   ]);
-  const isLink = target !== undefined && target !== join(folder, basename(path));
+  if (target === undefined || folder === undefined) return [path];
+  const isLink = target !== join(folder, basename(path));
   return isLink ? [path, target] : [path];
-}
-
-/** Like `fileId`, but stays unique when an inode is reused. */
-export function stableId({ stats }: Pick<FileEntry, 'stats'>): string {
-  return `${fileId(stats)}:${stats.birthtimeNs}`;
-}
-
-/**
- * Returns a negative number if `a` is older, and 0 if that is unknown. Compares creation times
- * first, because a late line changes the modification time.
- */
-export function compareAge(a: FileEntry, b: FileEntry): number {
-  return Number(a.stats.birthtimeNs - b.stats.birthtimeNs || a.stats.mtimeNs - b.stats.mtimeNs);
 }

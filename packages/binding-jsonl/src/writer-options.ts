@@ -1,7 +1,7 @@
 import { checkInteger, checkLimit, ignoreErrors, MAX_TIMER_MS, resolveLimits } from '@aepkit/utils';
 
 import type { JsonlWriteError } from './errors.js';
-import { OUTPUT_LIMITS } from './jsonl-output.js';
+import { OUTPUT_LIMITS } from './outgoing.js';
 
 /**
  * When lines are flushed to disk.
@@ -42,11 +42,13 @@ export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMIT
   readonly onError?: (error: JsonlWriteError) => void;
 }
 
+/** Options of a {@link JsonlWriter}. */
 export interface JsonlWriterOptions extends JsonlCommonOptions {
   /** Path of the file. Missing folders are created. */
   readonly path: string;
 }
 
+/** Options of a {@link JsonlLog}. */
 export interface JsonlLogOptions extends JsonlCommonOptions {
   /** The folder to write to. Each session goes to `{root}/{agent}/{session}.jsonl`. */
   readonly root: string;
@@ -57,6 +59,9 @@ export interface JsonlLogOptions extends JsonlCommonOptions {
    */
   readonly maxOpenFiles?: number;
 }
+
+/** The permission bits, including setuid, setgid and sticky. */
+const MAX_MODE = 0o7777;
 
 export type WriterSettings = Required<JsonlCommonOptions>;
 
@@ -73,8 +78,8 @@ export function resolveWriterOptions(options: JsonlCommonOptions): WriterSetting
     fsync,
     ...resolveLimits(options, OUTPUT_LIMITS),
     rotateBytes: checkLimit('rotateBytes', rotateBytes),
-    fileMode: checkInteger('fileMode', fileMode, 0, 0o7777),
-    directoryMode: checkInteger('directoryMode', directoryMode, 0, 0o7777),
+    fileMode: checkInteger('fileMode', fileMode, 0, MAX_MODE),
+    directoryMode: checkInteger('directoryMode', directoryMode, 0, MAX_MODE),
     onError: (error) => ignoreErrors(() => onError?.(error)),
   };
 }

@@ -1,13 +1,17 @@
+// `@aepkit/binding-jsonl/writer`: appends Events to files and streams.
 export { AGENT_LOG_NAME, isRotatedName, LOG_EXTENSION, logPath } from './file-names.js';
-export { JsonlLog, JsonlWriter } from './jsonl-writer.js';
+export { JsonlLog } from './jsonl-log.js';
+export { JsonlWriter } from './jsonl-writer.js';
 export { JsonlOutput } from './jsonl-output.js';
 export { JsonlWriteError } from './errors.js';
 
+export type { JsonlAppender } from './appender.js';
 export type {
   FsyncPolicy,
   JsonlCommonOptions,
   JsonlLogOptions,
   JsonlWriterOptions,
 } from './writer-options.js';
-export type { JsonlOutputOptions, Writable } from './jsonl-output.js';
+export type { JsonlOutputOptions } from './jsonl-output.js';
+export type { Writable } from './outgoing.js';
 export type { JsonlWriteErrorCode } from './errors.js';

@@ -1,7 +1,7 @@
 import { buildEvent, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { outgoingLines } from '../src/jsonl-output.js';
+import { outgoingLines } from '../src/outgoing.js';
 
 describe('outgoingLines', () => {
   it('outgoingLines uses the original text of an Event, or creates one, on one line each [B-012]', () => {

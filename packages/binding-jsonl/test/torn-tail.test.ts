@@ -4,7 +4,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { fileEnd } from '../src/log-file.js';
+import { fileEnd } from '../src/open-file.js';
 
 async function withFile<T>(content: string, run: (file: FileHandle) => Promise<T>): Promise<T> {
   await using dir = await tempDir();

@@ -5,8 +5,9 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { needs, replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
+import { compareAge, type FileEntry } from '../src/file-system.js';
 import { resolveFollowOptions } from '../src/follow-options.js';
-import { compareAge, type FileEntry, Watcher } from '../src/watcher.js';
+import { Watcher } from '../src/watcher.js';
 import { systemError } from './support.js';
 
 /** Starts a watcher of `logs/a` with a fake clock, and records its calls of `fs.watch`. */
@@ -54,7 +55,7 @@ it('watcher reports a failed folder once, watches it again if it was replaced, a
   const { dir, watcher, watches } = test;
   watches[0]!.fail(systemError('ENOSPC'));
   expect(await test.poll()).toBe('poll');
-  expect([watches.length, watcher.failures.length]).toEqual([1, 1]);
+  expect([watches.length, watcher.takeFailures().length]).toEqual([1, 1]);
   fs.renameSync(dir.file('logs'), dir.file('old'));
   fs.mkdirSync(dir.file('logs'));
   await test.poll();

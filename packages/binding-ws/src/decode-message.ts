@@ -124,8 +124,9 @@ function classifyInvalid(text: string, problem: Problem, codes: CodesByFrame): D
   const { type, id } = ownMembers(tryParseJson(text, { maxDepth: Infinity }));
   const message = { ...problem, type: 'invalid' } as const;
   if (typeof type !== 'string') return { ...message, code: 'invalid-message' };
-  if (isEventType(type))
+  if (isEventType(type)) {
     return defined({ ...message, code: 'invalid-event', cause: echoableId(id) });
+  }
   if (!isFrameType(type)) return { type: 'unknown' };
   const code = codes[type] ?? 'invalid-request';
   return defined({ ...message, code, frame: type, id: echoableId(id) });

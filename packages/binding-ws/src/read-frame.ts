@@ -99,8 +99,9 @@ function readSubscribe(members: Members): Frame | InvalidMessage {
 function readRoster({ id, entries }: Members): Frame | InvalidMessage {
   if (!isNonEmptyString(id)) return invalid('invalid-request', INVALID_ID);
   if (entries === undefined) return { type: 'roster', id };
-  if (Array.isArray(entries) && entries.every(isRosterEntry))
+  if (Array.isArray(entries) && entries.every(isRosterEntry)) {
     return { type: 'roster', id, entries };
+  }
   const detail = '$.entries: expected a list of objects with a session';
   return { ...invalid('invalid-request', detail), id };
 }

@@ -17,7 +17,7 @@ const YIELD_BYTES = 131_072;
 /** A batch stays in memory until its commit, and `{},` takes 20 times its size once parsed. */
 const MAX_BATCH_VALUES = 1_500_000;
 /**
- * Bodies with many small values expand a lot when parsed, and a backend only counts them afterwards.
+ * Bodies with many small values expand a lot when parsed, and a backend only counts them later.
  * Parsing them one at a time keeps concurrent requests from exhausting the heap.
  */
 const denseBodyQueue = serial();

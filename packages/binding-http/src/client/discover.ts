@@ -129,8 +129,9 @@ function resolveEndpoints(endpoints: JsonObject, url: string): Endpoints {
     }
     const isFromRoot = reference.startsWith('/') && !reference.startsWith('//');
     const { href, protocol } = new URL(isFromRoot ? prefix + reference : reference, url);
-    if (!schemes.test(protocol))
+    if (!schemes.test(protocol)) {
       throw invalidDocument(`endpoints.${name} has an unsupported scheme`);
+    }
     return href;
   }
 

@@ -1,0 +1,56 @@
+import { checkLimit } from '@aepkit/utils';
+
+import { Appender, type JsonlAppender } from './appender.js';
+import { logPath } from './file-names.js';
+import { pathOption } from './file-system.js';
+import type { Writable } from './outgoing.js';
+import { type JsonlLogOptions, resolveWriterOptions } from './writer-options.js';
+
+const DEFAULT_MAX_OPEN_FILES = 64;
+
+/**
+ * Appends each Event to its session's file, `{root}/{agent}/{session}.jsonl` (AEP-0003 §3.1). See
+ * {@link logPath} for the names and {@link JsonlWriter} for the guarantees. Beyond `maxOpenFiles`,
+ * the least recently used file is closed.
+ *
+ * @example
+ * ```ts
+ * const log = new JsonlLog({ root: 'logs', rotateBytes: 64 * 1024 * 1024 });
+ * await log.append(events);
+ * await log.close();
+ * ```
+ */
+export class JsonlLog implements JsonlAppender {
+  readonly root: string;
+  readonly #appender: Appender;
+
+  /** @throws RangeError or TypeError if an option is invalid */
+  constructor({ root, maxOpenFiles = DEFAULT_MAX_OPEN_FILES, ...options }: JsonlLogOptions) {
+    this.#appender = new Appender({
+      ...resolveWriterOptions(options),
+      maxOpenFiles: checkLimit('maxOpenFiles', maxOpenFiles),
+      pathOf: (event) => logPath(this.root, event),
+    });
+    this.root = pathOption('root', root);
+  }
+
+  get queuedBytes(): number {
+    return this.#appender.queuedBytes;
+  }
+
+  append(events: Writable | readonly Writable[]): Promise<void> {
+    return this.#appender.append(events);
+  }
+
+  sync(): Promise<void> {
+    return this.#appender.sync();
+  }
+
+  close(): Promise<void> {
+    return this.#appender.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}

@@ -1,0 +1,55 @@
+import type { Batches, Tail } from './tail.js';
+
+/**
+ * Rotated files that are kept open for a while, because a writer that resolved the path just before
+ * the rotation may still append to them.
+ */
+export class LateFiles {
+  readonly #lateMs: number;
+  /** The `performance.now()` time at which each file expires, oldest file first. */
+  readonly #expiries = new Map<Tail, number>();
+
+  constructor(lateMs: number) {
+    this.#lateMs = lateMs;
+  }
+
+  /** The files, oldest first. */
+  get tails(): Tail[] {
+    return [...this.#expiries.keys()];
+  }
+
+  add(tail: Tail): void {
+    this.#expiries.set(tail, performance.now() + this.#lateMs);
+  }
+
+  /** Removes and returns the latest file, or the one with this id. The caller has to close it. */
+  take(id?: string): Tail | undefined {
+    const tail = id === undefined ? this.tails.at(-1) : this.tails.find((late) => late.id === id);
+    if (tail !== undefined) this.#expiries.delete(tail);
+    return tail;
+  }
+
+  /** Reads late lines, and closes the files that have expired. */
+  async *read(): Batches {
+    for (const [tail, expiresAt] of this.#expiries) {
+      const isExpired = performance.now() >= expiresAt;
+      const ending = yield* tail.read();
+      if (ending === 'truncated' || isExpired) yield* this.#close(tail);
+    }
+  }
+
+  /** Reads and closes the oldest files until `maxFiles` are left. */
+  async *trim(maxFiles: number): Batches {
+    for (const tail of this.#expiries.keys()) {
+      if (this.#expiries.size <= maxFiles) return;
+      yield* tail.read();
+      yield* this.#close(tail);
+    }
+  }
+
+  async *#close(tail: Tail): Batches {
+    this.#expiries.delete(tail);
+    await tail.close();
+    yield tail.rest();
+  }
+}

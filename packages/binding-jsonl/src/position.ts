@@ -1,0 +1,41 @@
+import type { JsonObject } from '@aepkit/envelope';
+import { isCount, isObject } from '@aepkit/utils';
+
+/** Position in a followed file, as plain JSON. Pass it as `from` to resume there (AEP-0003 §7). */
+export interface JsonlPosition {
+  /** The file's device and inode. */
+  readonly file: string;
+  /** Byte offset after the last complete line that the caller received. */
+  readonly offset: number;
+  /** Number of the line that starts at `offset`. */
+  readonly line: number;
+  /** Digest of the bytes before `offset`. Detects truncated files and reused inodes. */
+  readonly check: string;
+  /** Positions in rotated files that may still receive late lines. */
+  readonly late?: readonly JsonlPosition[];
+}
+
+/**
+ * Returns whether a value is a {@link JsonlPosition}. Only the outer position can have late ones,
+ * so the check does not recurse.
+ */
+export function isJsonlPosition(value: unknown): boolean {
+  if (!isFilePosition(value)) return false;
+  const { late = [] } = value;
+  return (
+    Array.isArray(late) &&
+    late.every((position) => isFilePosition(position) && position.late === undefined)
+  );
+}
+
+function isFilePosition(value: unknown): value is JsonObject {
+  if (!isObject(value)) return false;
+  const { file, offset, line, check } = value;
+  return (
+    typeof file === 'string' &&
+    typeof check === 'string' &&
+    isCount(offset) &&
+    isCount(line) &&
+    line > 0
+  );
+}

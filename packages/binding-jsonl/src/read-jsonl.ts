@@ -1,0 +1,51 @@
+import type { JsonlItem } from './items.js';
+import { JsonlReader, type JsonlReaderOptions } from './jsonl-reader.js';
+
+/** A source of bytes: a Node stream, a web stream, or any iterable. */
+export type ByteSource =
+  AsyncIterable<Uint8Array> | Iterable<Uint8Array> | ReadableStream<Uint8Array>;
+
+/** A large chunk is read in steps of this size, so that it doesn't produce a long list of items. */
+const STEP_BYTES = 65_536;
+
+/**
+ * Reads JSONL from a stream or another source; see {@link JsonlReader}. If the last line has no
+ * line feed, the last item is a `tail`.
+ *
+ * Errors from the source are passed on.
+ *
+ * @throws RangeError if an option is invalid
+ *
+ * @example
+ * ```ts
+ * for await (const item of readJsonl(createReadStream(path))) {
+ *   if (item.type === 'event') show(item.json);
+ * }
+ * ```
+ */
+export async function* readJsonl(
+  source: ByteSource,
+  options: JsonlReaderOptions = {},
+): AsyncGenerator<JsonlItem, void, void> {
+  const reader = new JsonlReader(options);
+  const chunks = 'getReader' in source ? readChunks(source) : source;
+  for await (const chunk of chunks) {
+    for (let offset = 0; offset < chunk.length; offset += STEP_BYTES) {
+      for (const item of reader.push(chunk.subarray(offset, offset + STEP_BYTES))) yield item;
+    }
+  }
+  const tail = reader.tail();
+  if (tail !== undefined) yield tail;
+}
+
+/** Some browsers cannot iterate over a web stream. */
+async function* readChunks(
+  stream: ReadableStream<Uint8Array>,
+): AsyncGenerator<Uint8Array, void, void> {
+  const reader: ReadableStreamDefaultReader<Uint8Array> = stream.getReader();
+  try {
+    for (let read = await reader.read(); !read.done; read = await reader.read()) yield read.value;
+  } finally {
+    await reader.cancel().finally(() => reader.releaseLock());
+  }
+}
