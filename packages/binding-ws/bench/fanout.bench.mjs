@@ -53,7 +53,9 @@ const aepkit = {
   serve(server) {
     const hub = createHub({ id: 'bench', queueBytes: 64 * 1024 * 1024 });
     const access = new Access({ host: '127.0.0.1', anonymousCeiling: 'full' });
-    attachWebSocket(server, webSocketBinding(createBackend({ hub, access })));
+    // The consumers don't answer pings.
+    const options = { idleTimeoutMs: Infinity };
+    attachWebSocket(server, webSocketBinding(createBackend({ hub, access }), options));
     return (texts) =>
       hub.ingest(
         texts.map((text) => parseEvent(text)),
