@@ -1,58 +1,66 @@
-// Compares QUIC with a Unix socket, and watches the memory of a slow reader. Both ends run in this
-// process, so its processor time is their cost. Run after a build and `npm run build:quic`:
-// node bench/quic.bench.mjs [--json] [--smoke]
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+// Compares weida over QUIC with HTTP/2 and NATS, both with TLS, and watches the memory of a slow
+// reader. Run after a build and `npm run build:quic`:
+//
+//   node bench/quic.bench.mjs [--json] [--smoke] [words of a case]
 import { setTimeout } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-import { cpuSince, median, openBench, size } from '@aepkit/bench-kit';
+import { openBench, size } from '@aepkit/bench-kit';
 import { isAvailable } from '@aepkit/quic';
 
-import { connect, createIdentity, serve, unixAddress } from '../dist/index.js';
+import { connect, createIdentity, serve } from '../dist/index.js';
+import { compareLibraries, inFlight, KIB, serveIfAsked, SMALL, SUBSCRIBERS } from './compare.mjs';
+import { LIBRARIES } from './peers/network.mjs';
 
 const MIB = 1_048_576;
-const KIB = Buffer.alloc(1024);
+const PIECE = Buffer.alloc(65_536);
+
+const requests = (width) => ({
+  run: (client, count) => inFlight(width, count, () => client.request(KIB)),
+  targets: { 'HTTP/2': 0.8 },
+});
+const pushes = (width) => ({
+  run: (client, count) => inFlight(width, count, () => client.push(SMALL)),
+  bytes: SMALL.length,
+});
+
+async function* pieces(bytes) {
+  for (let sent = 0; sent < bytes; sent += PIECE.length) yield PIECE;
+}
+
+const CASES = [
+  {
+    title: 'QUIC: request of 1 KiB, one at a time',
+    count: size(500, 2),
+    warmUp: 10,
+    ...requests(1),
+  },
+  { title: 'QUIC: request of 1 KiB, 100 in flight', count: size(3000, 2), ...requests(100) },
+  { title: 'QUIC: push of 64 bytes, one at a time', count: size(1000, 2), ...pushes(1) },
+  {
+    title: 'QUIC: push of 64 bytes, 100 in flight',
+    count: size(6000, 2),
+    ...pushes(100),
+    targets: { 'HTTP/2': 1.7 },
+  },
+  {
+    title: 'QUIC: one MiB of a large push',
+    count: size(8, 1),
+    bytes: MIB,
+    run: (client, count) => client.upload(pieces(count * MIB)),
+    without: [],
+    targets: { 'bare UDP': 0.3 },
+  },
+  { title: 'QUIC: copy to 256, in bursts', count: size(32, 2) * SUBSCRIBERS },
+  { title: 'QUIC: copy to 256, one publication', count: SUBSCRIBERS },
+].map((each) => ({ without: ['bare UDP'], ...each }));
+
+await serveIfAsked(LIBRARIES, CASES);
 const bench = openBench('weida/quic');
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc');
-
-async function requestInTurn(peer, count) {
-  for (let i = 0; i < count; i++) await (await peer.request('/echo', KIB)).bytes();
-}
-
-async function pushTogether(peer, count) {
-  for (let sent = 0; sent < count; sent += 100) {
-    await Promise.all(Array.from({ length: 100 }, () => peer.push('/sink', KIB.subarray(0, 64))));
-  }
-}
-
-async function pushLarge(peer, count) {
-  await peer.push('/sink', Buffer.alloc(count * MIB));
-}
-
-/** Returns the median processor time per unit of each peer, in microseconds. */
-async function measure(peers, run, count) {
-  const times = peers.map(() => []);
-  // The first rounds warm up the compiler.
-  for (let round = size(-4, 0); round < size(7, 1); round++) {
-    for (const [index, peer] of peers.entries()) {
-      const before = process.cpuUsage();
-      await run(peer, count);
-      if (round >= 0) times[index].push(cpuSince(before) / count);
-    }
-  }
-  return times.map(median);
-}
-
-async function discardAll(messages) {
-  for await (const message of messages) {
-    for await (const chunk of message) void chunk;
-  }
-}
 
 /** Returns the memory that is in use, in MiB. `external` includes that of WebAssembly. */
 async function usedMemory() {
@@ -65,10 +73,11 @@ async function usedMemory() {
 }
 
 /** Offers 40 endless pushes to a puller that reads one of them slowly. */
-async function watchSlowReader(server, peer) {
-  const piece = Buffer.alloc(65_536);
+async function watchSlowReader() {
+  const server = await serve('weida://127.0.0.1:0', { identity: createIdentity() });
+  const peer = connect(server.addresses[0]);
   async function* endless() {
-    for (;;) yield piece;
+    for (;;) yield PIECE;
   }
   const controller = new AbortController();
   const options = { signal: controller.signal, timeoutMs: Infinity };
@@ -89,36 +98,11 @@ async function watchSlowReader(server, peer) {
   bench.row('slow reader: memory at the end against after a quarter', samples[3] / samples[0], {
     atMost: 1.1,
   });
+  for (const each of [peer, server]) await each.drain(0);
 }
 
-async function compare(folder) {
-  const addresses = [unixAddress(join(folder, 'w.sock'))];
-  if (isAvailable()) addresses.push('weida://127.0.0.1:0');
-  else bench.say('QUIC is not measured. Run npm run build:quic');
-  const identity = createIdentity();
-  const server = await serve(addresses, {
-    identity,
-    clients: [identity.fingerprint],
-    idleTimeoutMs: 600_000,
-  });
-  server.reply('/echo', (request) => request.bytes());
-  void discardAll(server.pull('/sink'));
-  const peers = server.addresses.map((address) => connect(address, { identity }));
-
-  for (const [title, run, count, atMost] of [
-    ['request of 1 KiB', requestInTurn, size(1000, 2), 1.5],
-    ['push of 64 bytes, 100 at a time', pushTogether, size(1000, 1)],
-    ['MiB of a large push', pushLarge, size(4, 1)],
-  ]) {
-    const [unix, quic] = await measure(peers, run, count);
-    bench.row(`${title}: processor time over a Unix socket`, unix, { unit: 'µs' });
-    if (quic === undefined) continue;
-    bench.row(`${title}: QUIC against the Unix socket`, quic / unix, { atMost });
-  }
-  if (isAvailable()) await watchSlowReader(server, peers[1]);
-  for (const each of [...peers, server]) await each.drain(0);
-}
-
-const folder = mkdtempSync(join(tmpdir(), 'weida-'));
-await compare(folder).finally(() => rmSync(folder, { recursive: true }));
+if (isAvailable()) {
+  await compareLibraries(bench, LIBRARIES, CASES);
+  await watchSlowReader();
+} else bench.say("QUIC isn't measured. Run npm run build:quic");
 bench.done();

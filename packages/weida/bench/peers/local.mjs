@@ -1,45 +1,14 @@
-// The same work for each library. `serve` runs in a second process and returns a function that
-// publishes. `connect` returns the calls of a client. `onPush` and `onCopy` count the messages
-// whose payload has arrived.
+// The libraries that talk on one machine. See ../compare.mjs for what each one provides.
 import { once } from 'node:events';
 import { createConnection, createServer } from 'node:net';
 
-import { connect, serve, unixAddress } from '../../dist/index.js';
+import { unixAddress } from '../../dist/index.js';
+import { each, withNats, withWeida } from './shared.mjs';
 
 const zeromq = await import('zeromq').catch(() => undefined);
-const nats = await import('@nats-io/transport-node').catch(() => undefined);
-
-async function each(messages, handle) {
-  for await (const message of messages) await handle(message);
-}
-
-const ours = {
-  async serve({ folder }, onPush) {
-    const server = await serve(unixAddress(`${folder}/weida`));
-    const publisher = server.publisher('/p');
-    server.reply('/echo', (request) => request.bytes());
-    void each(server.pull('/jobs'), (job) => job.bytes().then(onPush));
-    return async (bytes) => {
-      await publisher.ready(Infinity);
-      publisher.publish('t', bytes);
-    };
-  },
-  connect({ folder }) {
-    const peer = connect(unixAddress(`${folder}/weida`));
-    return {
-      request: async (bytes) => (await peer.request('/echo', bytes)).bytes(),
-      push: (bytes) => peer.push('/jobs', bytes),
-      subscribe(onCopy) {
-        const subscription = peer.subscribe('/p');
-        void each(subscription, (copy) => copy.bytes().then(onCopy));
-        return subscription.ready;
-      },
-    };
-  },
-};
 
 const withZeromq = {
-  async serve({ folder }, onPush) {
+  async serve({ folder }, onBytes) {
     const sockets = {
       router: new zeromq.Router(),
       pull: new zeromq.Pull(),
@@ -49,8 +18,8 @@ const withZeromq = {
       await socket.bind(`ipc://${folder}/${name}`);
     }
     void each(sockets.router, (message) => sockets.router.send(message));
-    void each(sockets.pull, onPush);
-    return (bytes) => sockets.publisher.send(['t', bytes]);
+    void each(sockets.pull, ([{ length }]) => onBytes(length));
+    return { publish: (bytes) => sockets.publisher.send(bytes) };
   },
   connect({ folder }) {
     const [requester, pusher] = [new zeromq.Request(), new zeromq.Push()];
@@ -69,34 +38,12 @@ const withZeromq = {
   },
 };
 
-const withNats = {
-  async serve({ port }, onPush) {
-    const connection = await nats.connect({ port });
-    void each(connection.subscribe('echo'), (message) => message.respond(message.data));
-    void each(connection.subscribe('jobs'), onPush);
-    await connection.flush();
-    return (bytes) => connection.publish('t', bytes);
-  },
-  async connect({ port }) {
-    const connection = await nats.connect({ port });
-    return {
-      request: (bytes) => connection.request('echo', bytes, { timeout: 30_000 }),
-      push: (bytes) => connection.publish('jobs', bytes),
-      async subscribe(onCopy) {
-        const own = await nats.connect({ port });
-        void each(own.subscribe('t'), onCopy);
-        await own.flush();
-      },
-    };
-  },
-};
-
 /**
  * Only the work that weida prescribes for Unix sockets: one connection for each message. Unlike
  * ours, it closes each one immediately.
  */
 const bare = {
-  async serve({ folder }, onPush) {
+  async serve({ folder }, onBytes) {
     const parked = [];
     let onParked;
     const listen = (name, onData) => {
@@ -105,15 +52,19 @@ const bare = {
     };
     const send = (socket, bytes) => socket.write(bytes, () => socket.destroy());
     await listen('echo', send);
-    await listen('jobs', (socket) => onPush(socket.destroy()));
+    await listen('jobs', (socket, { length }) => {
+      socket.destroy();
+      onBytes(length);
+    });
     await listen('park', (socket) => {
       parked.push(socket);
       onParked?.();
     });
-    return async (bytes, subscribers) => {
+    const publish = async (bytes, subscribers) => {
       while (parked.length < subscribers) await new Promise((resolve) => (onParked = resolve));
       for (const socket of parked.splice(0, subscribers)) send(socket, bytes);
     };
+    return { publish };
   },
   connect({ folder }) {
     const open = (name, bytes, onWritten, onReply) => {
@@ -137,10 +88,10 @@ const bare = {
   },
 };
 
-/** A library is `undefined` if it is not installed. */
+/** A library is `undefined` if it isn't installed. */
 export const LIBRARIES = {
-  ours,
-  bare,
+  weida: withWeida(({ folder }) => unixAddress(`${folder}/weida`)),
   'zeromq.js': zeromq && withZeromq,
-  'nats.js': nats && withNats,
+  'nats.js': withNats('plain'),
+  'bare sockets': bare,
 };
