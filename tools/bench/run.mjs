@@ -1,16 +1,20 @@
 // Runs all benchmarks, or those whose name contains an argument, and prints a table at the end.
 //
 //   npm run bench -- [NAME…] [--json FILE] [--smoke] [--list]
-//   npm run bench -- --docs
+//   npm run bench -- --docs            runs what the performance page shows, and rewrites it
+//   npm run bench -- --docs NAME…      repeats only these, and keeps the other saved results
+//   npm run bench -- --render          rewrites the page from the saved results
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, type } from 'node:os';
 import { basename, join, relative, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 
 import { formatTarget, formatValue } from '@aepkit/bench-kit';
+import { hasNats } from '@aepkit/testkit/nats';
+import { hasPostgres } from '@aepkit/testkit/postgres';
 import { format, resolveConfig } from 'prettier';
 
 import { listBenchmarks, renderChart, renderPage } from './lib/report.mjs';
@@ -22,17 +26,24 @@ const PATTERNS = [
   'tools/bench/*.bench.mjs',
   '{apps,packages,packages/monitor}/*/bench/*.bench.mjs',
 ];
+/** A benchmark that takes longer for the page counts as failed, so that the others still run. */
+const DOCS_TIMEOUT_MS = 420_000;
 
 const { values: options, positionals: words } = parseArgs({
   args: process.argv.slice(2).filter((arg) => arg !== '--'),
   allowPositionals: true,
   options: {
     docs: { type: 'boolean', default: false },
-    json: { type: 'string', default: join(import.meta.dirname, 'results.json') },
+    json: { type: 'string' },
     list: { type: 'boolean', default: false },
+    render: { type: 'boolean', default: false },
     smoke: { type: 'boolean', default: false },
   },
 });
+// The page's results have their own file, so that no other run overwrites them.
+const isForPage = (options.docs && !options.smoke) || options.render;
+const resultsFile =
+  options.json ?? join(import.meta.dirname, isForPage ? 'results-docs.json' : 'results.json');
 
 /**
  * Describes a benchmark. Its name is `hub/fanout` for `packages/hub/bench/fanout.bench.mjs`, and
@@ -69,10 +80,13 @@ async function run({ file, folder, name, hasRows }) {
   const child = spawn(process.execPath, args, {
     cwd: folder,
     stdio: ['ignore', 'pipe', 'inherit'],
+    timeout: options.docs ? DOCS_TIMEOUT_MS : undefined,
   });
+  const start = performance.now();
   running.add(child);
   const [output] = await Promise.all([text(child.stdout), once(child, 'close')]);
   running.delete(child);
+  process.stderr.write(`${name} took ${Math.round((performance.now() - start) / 1000)} s\n`);
   if (child.exitCode !== 0) return undefined;
   if (hasRows) return JSON.parse(output).rows.map((row) => ({ ...row, bench: name }));
 
@@ -80,19 +94,25 @@ async function run({ file, folder, name, hasRows }) {
   return [];
 }
 
-async function runAll(benchmarks) {
-  const results = new Map();
+/** Replaces the benchmarks' rows in `results`, which are saved after each one. */
+async function runAll(benchmarks, results) {
   const queue = benchmarks.values();
   const work = async () => {
-    for (const benchmark of queue) results.set(benchmark, await run(benchmark));
+    for (const benchmark of queue) {
+      const rows = await run(benchmark).catch((error) => console.error(error));
+      if (rows !== undefined) {
+        results.failed = results.failed.filter((name) => name !== benchmark.name);
+      }
+      results.rows = results.rows
+        .filter(({ bench }) => bench !== benchmark.name)
+        .concat(rows ?? []);
+      writeFileSync(resultsFile, `${JSON.stringify(results, null, 2)}\n`);
+    }
   };
+  // One that hasn't run yet counts as failed, in case this process is interrupted.
+  results.failed = [...new Set([...results.failed, ...benchmarks.map(({ name }) => name)])];
   // Measure one at a time. In a smoke run the results do not matter, so run two.
   await Promise.all(options.smoke ? [work(), work()] : [work()]);
-
-  return {
-    failed: benchmarks.filter((each) => results.get(each) === undefined).map(({ name }) => name),
-    rows: benchmarks.flatMap((each) => results.get(each) ?? []),
-  };
 }
 
 function formatMet({ met }) {
@@ -141,19 +161,57 @@ function findDocumented(benchmarks) {
   });
 }
 
-async function writeDocs(results) {
-  const page = renderPage(readFileSync(PAGE, 'utf8'), results);
-  writeFileSync(PAGE, await format(page, { ...(await resolveConfig(PAGE)), filepath: PAGE }));
-  writeFileSync(CHART, renderChart(results.rows));
+/** Returns how to get what's missing. Without it, the page would silently lose rows. */
+function listMissingPeers() {
+  const has = (path) => existsSync(join(ROOT, path));
+  const steps = {
+    'npm --prefix tools/bench/peers install': has('tools/bench/peers/node_modules/socket.io'),
+    'npm --prefix packages/weida/bench/peers install': has(
+      'packages/weida/bench/peers/node_modules',
+    ),
+    'npm run build:quic': has('packages/quic/wasm/quinn.wasm'),
+    'install nats-server': hasNats,
+    'install PostgreSQL': hasPostgres,
+  };
+  return Object.keys(steps).filter((step) => !steps[step]);
 }
 
-if (options.docs && (options.smoke || words.length > 0)) {
-  console.error('--docs needs one complete run, so it takes no names and no --smoke');
+async function writeDocs(results) {
+  const page = readFileSync(PAGE, 'utf8');
+  const config = { ...(await resolveConfig(PAGE)), filepath: PAGE };
+  writeFileSync(PAGE, await format(renderPage(page, results), config));
+  const rows = listBenchmarks(page).flatMap((name) =>
+    results.rows.filter(({ bench }) => bench === name),
+  );
+  writeFileSync(CHART, renderChart(rows));
+}
+
+function readResults() {
+  if (existsSync(resultsFile)) return JSON.parse(readFileSync(resultsFile, 'utf8'));
+  console.error('there are no saved results yet. Run npm run bench -- --docs');
   process.exit(2);
 }
 
+function createResults() {
+  return {
+    started: new Date().toISOString(),
+    node: process.version,
+    system: type(),
+    processors: cpus().length,
+    model: cpus()[0]?.model,
+    smoke: options.smoke,
+    failed: [],
+    rows: [],
+  };
+}
+
+if (options.render) {
+  await writeDocs(readResults());
+  process.exit(0);
+}
+
 const all = globSync(PATTERNS, { cwd: ROOT }).sort().map(describeBenchmark);
-const wanted = options.docs ? findDocumented(all) : all.filter(isWanted);
+const wanted = (options.docs ? findDocumented(all) : all).filter(isWanted);
 if (wanted.length === 0) {
   console.error(`no benchmark is named like ${words.join(', ')}; there are:`);
   for (const { name } of all) console.error(`  ${name}`);
@@ -163,24 +221,22 @@ if (options.list) {
   for (const { name } of wanted) console.log(name);
   process.exit(0);
 }
+const missing = isForPage ? listMissingPeers() : [];
+if (missing.length > 0) {
+  console.error(['the page compares with all peers. First:', ...missing].join('\n  '));
+  process.exit(2);
+}
 
-const started = new Date().toISOString();
-const { failed, rows } = await runAll(wanted);
-printTable(rows);
-printSummary(rows);
+const results = options.docs && words.length > 0 ? readResults() : createResults();
+await runAll(wanted, results);
+printTable(results.rows);
+printSummary(results.rows);
+console.log(`written to ${relative(process.cwd(), resultsFile)}`);
 
-const machine = {
-  node: process.version,
-  system: type(),
-  processors: cpus().length,
-  model: cpus()[0]?.model,
-};
-const results = { started, ...machine, smoke: options.smoke, failed, rows };
-writeFileSync(options.json, `${JSON.stringify(results, null, 2)}\n`);
-console.log(`written to ${relative(process.cwd(), options.json)}`);
-
-if (failed.length > 0) {
-  console.error(`failed: ${failed.join(', ')}`);
+if (results.failed.length > 0) {
+  const names = results.failed.join(' ');
+  console.error(`failed: ${names}`);
+  if (isForPage) console.error(`to complete the page, run: npm run bench -- --docs ${names}`);
   process.exit(1);
 }
-if (options.docs) await writeDocs(results);
+if (isForPage) await writeDocs(results);

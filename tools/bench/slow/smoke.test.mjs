@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -10,6 +10,9 @@ import { afterAll, describe, expect, it } from 'vitest';
 
 const RUN = join(import.meta.dirname, '../run.mjs');
 const CAN_SCALE = process.platform === 'linux' && hasPostgres && hasNats;
+const HAS_QUIC = existsSync(join(import.meta.dirname, '../../../packages/quic/wasm/quinn.wasm'));
+/** Benchmarks that have no rows on this machine. */
+const IDLE = [...(CAN_SCALE ? [] : ['scale']), ...(HAS_QUIC ? [] : ['weida/quic'])];
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
 /** Ends a run that hangs. */
 const ending = new AbortController();
@@ -33,7 +36,7 @@ describe('npm run bench', { timeout: 300_000 }, () => {
     const { rows, failed, smoke } = JSON.parse(readFileSync(file, 'utf8'));
     expect([failed, smoke]).toEqual([[], true]);
     expect(names.length).toBeGreaterThan(10);
-    for (const name of names.filter((each) => each !== 'scale' || CAN_SCALE)) {
+    for (const name of names.filter((each) => !IDLE.includes(each))) {
       expect(
         rows.filter(({ bench }) => bench === name),
         name,
