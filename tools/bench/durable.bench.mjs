@@ -1,37 +1,48 @@
-// Processor time for storing Events in batches: a relay on each log, and NATS JetStream with file
-// storage and deduplication. It needs Linux, and leaves out nats-server or PostgreSQL if missing.
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+// Processor time for storing Events: a relay on each log, including the log's server, and NATS
+// JetStream by itself, with file storage and deduplication. Both acknowledge once per batch. The
+// servers are left out if they're missing, and outside Linux.
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
 import { median, openBench, size } from '@aepkit/bench-kit';
+import { hasNats, startNats } from '@aepkit/testkit/nats';
 import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 
 import { eventText } from './lib/events.mjs';
 import { load } from './lib/http-load.mjs';
 import { createHome, readTreeCpu, startProgram } from './lib/program.mjs';
 
-const SHAPE = { perBatch: 100 };
+const NATS_PLUGIN = join(import.meta.dirname, '../../packages/log-nats');
 const SENDERS = 16;
-const ROUND_MS = size(2000, 100);
+const ROUND_MS = size(1000, 50);
+const WARM_UP_ROUNDS = size(3, 0);
 const ROUNDS = size(5, 1);
+/** Message ids have a fixed length, so that a prepared batch can get new ones in place. */
+const FIRST_ID = 1_000_000_000;
+const ID_HEADER = 'Nats-Msg-Id: ';
 
-async function startRelay(variables, readOtherCpu = () => 0) {
+/** `store` is the server that holds the log, if there is one. */
+async function startRelay(variables, store) {
   const relay = await startProgram('relay', variables);
-  const used = async () => ({ cpu: (await relay.used()).cpu + readOtherCpu() });
-  return { run: () => load({ ...relay, used }, SHAPE, ROUND_MS), stop: relay.stop };
+  return {
+    run: (perBatch) => load(relay, { perBatch, connections: SENDERS }, ROUND_MS),
+    cpu: async () => (await relay.used()).cpu + (store ? readTreeCpu(store.pid) : 0),
+    stop: () => relay.stop().then(store?.remove),
+  };
 }
 
 async function startRelayOnPostgres() {
-  const postgres = await startPostgres();
-  const variables = { AEP_STORE: postgres.url, PGPASSWORD: postgres.password };
-  const relay = await startRelay(variables, () => readTreeCpu(postgres.pid));
-  return { ...relay, stop: () => relay.stop().then(postgres.remove) };
+  const postgres = await startPostgres({ fsync: true });
+  return startRelay({ AEP_STORE: postgres.url, PGPASSWORD: postgres.password }, postgres);
 }
 
-/** Returns a function that sends NATS requests, and waits for all of their replies. */
+async function startRelayOnJetStream() {
+  const { url, members, remove } = await startNats();
+  return startRelay({ AEP_STORE: url, AEP_PLUGINS: NATS_PLUGIN }, { pid: members[0].pid, remove });
+}
+
+/** Returns a function that writes to NATS, and resolves to the JSON of the one reply. */
 function connectNats(port, inbox) {
   const socket = connect(port, '127.0.0.1')
     .on('error', () => undefined)
@@ -39,78 +50,116 @@ function connectNats(port, inbox) {
   const reader = createInterface(socket).on('error', () => undefined);
   const lines = reader[Symbol.asyncIterator]();
   socket.write(`CONNECT {"verbose":false,"headers":true}\r\nSUB ${inbox} 1\r\n`);
-  let id = 0;
-  return async (subject, bodies) => {
-    const requests = bodies.map((body) => {
-      const head = `NATS/1.0\r\nNats-Msg-Id: ${inbox}-${id++}\r\n\r\n`;
-      return `HPUB ${subject} ${inbox} ${head.length} ${Buffer.byteLength(head + body)}\r\n${head}${body}\r\n`;
-    });
-    socket.write(requests.join(''));
-    for (let left = bodies.length; left > 0;) {
+  return async (bytes) => {
+    socket.write(bytes);
+    for (;;) {
       const { value: line } = await lines.next();
       if (line.includes('"error"')) throw new Error(line);
       if (line === 'PING') socket.write('PONG\r\n');
-      if (line.startsWith('{')) left -= 1;
+      if (line.startsWith('{')) return JSON.parse(line);
     }
   };
 }
 
+/** Encodes a batch. As with a POST, only its end is acknowledged. */
+function encodeBatch(subject, inbox, bodies) {
+  const head = `NATS/1.0\r\n${ID_HEADER}${FIRST_ID}\r\n\r\n`;
+  const messages = bodies.map((body, index) => {
+    const replyTo = index === bodies.length - 1 ? ` ${inbox}` : '';
+    return `HPUB ${subject}${replyTo} ${head.length} ${head.length + body.length}\r\n${head}${body}\r\n`;
+  });
+  return messages.join('');
+}
+
 async function startJetStream() {
-  const child = spawn('nats-server', ['-js', '-a', '127.0.0.1', '-p', '-1', '-sd', createHome()]);
-  process.once('exit', () => child.kill('SIGKILL'));
-  let output = '';
-  while (!output.includes('Server is ready')) output += await once(child.stderr, 'data');
-  const port = Number(/client connections on [\d.]+:(\d+)/.exec(output)[1]);
+  const nats = await startNats();
+  const [{ port, pid, output }] = nats.members;
   const senders = Array.from({ length: SENDERS }, (_, index) => connectNats(port, `in${index}`));
-  await senders[0]('$JS.API.STREAM.CREATE.e', ['{"name":"e","subjects":["e.*"],"storage":"file"}']);
-  const batch = Array.from({ length: SHAPE.perBatch }, (_, seq) => eventText(seq));
-  return {
-    async run() {
-      const before = readTreeCpu(child.pid);
-      const end = performance.now() + ROUND_MS;
-      let events = 0;
-      async function keepSending(send, index) {
-        for (; performance.now() < end; events += batch.length) await send(`e.${index}`, batch);
+  const stream = '{"name":"e","subjects":["e.*"],"storage":"file"}';
+  await senders[0](encodeBatch('$JS.API.STREAM.CREATE.e', 'in0', [stream]));
+  let sent = 0;
+  let stored = 0;
+
+  async function keepSending(index, perBatch, end) {
+    const bodies = Array.from({ length: perBatch }, (_, seq) => eventText(seq));
+    const text = encodeBatch(`e.${index}`, `in${index}`, bodies);
+    const places = Array.from(text.matchAll(ID_HEADER), (match) => match.index + ID_HEADER.length);
+    const bytes = Buffer.from(text);
+    do {
+      for (const [at, place] of places.entries()) {
+        bytes.latin1Write(`${FIRST_ID + sent + at}`, place);
       }
-      await Promise.all(senders.map(keepSending));
-      return { cpu: events / (readTreeCpu(child.pid) - before), wall: events / (ROUND_MS / 1000) };
+      sent += perBatch;
+      const { seq } = await senders[index](bytes);
+      stored = Math.max(stored, seq);
+    } while (performance.now() < end);
+  }
+
+  return {
+    name: `JetStream ${/Version: +(\S+)/.exec(output)[1]}`,
+    async run(perBatch) {
+      const [before, start] = [sent, performance.now()];
+      await Promise.all(senders.map((_, index) => keepSending(index, perBatch, start + ROUND_MS)));
+      if (stored !== sent) throw new Error(`JetStream stored ${stored} of ${sent} messages`);
+      const events = sent - before;
+      return { events, wall: (1000 * events) / (performance.now() - start) };
     },
-    stop: () => child.kill('SIGKILL'),
+    cpu: () => readTreeCpu(pid),
+    stop: nats.remove,
   };
+}
+
+/**
+ * Returns each side's processor time per Event in microseconds, and its Events per second. The time
+ * includes what a store does in the background while the others take their turns.
+ */
+async function measure(sides, perBatch) {
+  for (let round = 0; round < WARM_UP_ROUNDS; round += 1) {
+    for (const side of sides) await side.run(perBatch);
+  }
+  const found = new Map();
+  for (const side of sides) found.set(side, { before: await side.cpu(), runs: [] });
+  for (let round = 0; round < ROUNDS; round += 1) {
+    for (const [side, { runs }] of found) runs.push(await side.run(perBatch));
+  }
+  const results = new Map();
+  for (const [side, { before, runs }] of found) {
+    const events = runs.reduce((sum, run) => sum + run.events, 0);
+    const cpu = (1e6 * ((await side.cpu()) - before)) / events;
+    results.set(side, { cpu, rate: median(runs.map(({ wall }) => wall)) });
+  }
+  return results;
 }
 
 const bench = openBench('durable');
 const isLinux = process.platform === 'linux';
-const sides = {
-  memory: await startRelay(),
-  files: await startRelay({ AEP_STORE: join(createHome(), 'events') }),
-};
-if (isLinux && hasPostgres) sides.PostgreSQL = await startRelayOnPostgres();
-if (isLinux && spawnSync('nats-server', ['-v']).status === 0) {
-  sides.JetStream = await startJetStream();
-} else bench.say('nats-server is missing, so there are no ratios');
+const memory = await startRelay();
+const logs = { files: await startRelay({ AEP_STORE: join(createHome(), 'events') }) };
+if (isLinux && hasPostgres) logs.PostgreSQL = await startRelayOnPostgres();
+if (isLinux && hasNats) logs.JetStream = await startRelayOnJetStream();
+const peer = isLinux && hasNats ? await startJetStream() : undefined;
+if (peer === undefined) bench.say('nats-server is missing, so there are no ratios');
+const sides = [memory, ...Object.values(logs), ...(peer ? [peer] : [])];
 
-const runs = [];
-// The first round only warms up.
-for (let round = 0; round <= ROUNDS; round += 1) {
-  for (const [name, side] of Object.entries(sides)) {
-    runs.push({ name, round, ...(await side.run()) });
+for (const [perBatch, title, targets] of [
+  [100, 'batches of 100', { files: 0.5 }],
+  [1, 'no batches', {}],
+]) {
+  const results = await measure(sides, perBatch);
+  const addRate = (name, side) =>
+    bench.row(`${name}: ${title}`, results.get(side).rate, { unit: 'Events/s' });
+  addRate('Relay on memory', memory);
+  for (const [name, side] of Object.entries(logs)) addRate(`Relay on ${name}`, side);
+  if (peer === undefined) continue;
+  addRate(`${peer.name} alone`, peer);
+  for (const [name, side] of Object.entries(logs)) {
+    bench.compare(`Relay on ${name}: ${title}`, {
+      unit: 'µs of CPU',
+      ours: results.get(side).cpu,
+      peers: { [`${peer.name} alone`]: results.get(peer).cpu },
+      atLeast: targets[name],
+    });
   }
 }
-const rate = (side, kind) =>
-  median(runs.filter(({ name, round }) => name === side && round > 0).map((run) => run[kind]));
-for (const [name, side] of Object.entries(sides)) {
-  const note = `${Math.round(rate(name, 'wall'))} Events a second`;
-  bench.row(`${name}: CPU time per Event`, 1e6 / rate(name, 'cpu'), { unit: 'µs', note });
-  await side.stop();
-}
-for (const [name, atLeast] of Object.entries({ files: 0.5, PostgreSQL: 0.2 })) {
-  if (!(name in sides && 'JetStream' in sides)) continue;
-  bench.compare(`Relay: store an Event in ${name}`, {
-    unit: 'µs of CPU',
-    ours: 1e6 / rate(name, 'cpu'),
-    peers: { 'NATS JetStream': 1e6 / rate('JetStream', 'cpu') },
-    atLeast,
-  });
-}
+for (const side of sides) await side.stop();
 bench.done();

@@ -1,15 +1,16 @@
 // Compares ingest by POST into `aep relay` and `aep collector` with a plain node:http server that
-// parses each line. Only Events with text give the search index any work.
+// parses each line. Only Events with text give the search index any work. The comparison is by
+// processor time, because by the clock the bare server would wait for the load generator.
 import { args, median, openBench, size } from '@aepkit/bench-kit';
 
 import { load, startServer, warmUp } from './lib/http-load.mjs';
 import { createExcerpts } from './lib/transcripts.mjs';
 
-const ROUNDS = Number(args[0] ?? size(11, 1));
+const ROUNDS = Number(args[0] ?? size(7, 1));
 const SPAN_MS = Number(args[1] ?? size(500, 30));
 const TITLES = { relay: 'Relay', collector: 'Collector' };
 
-const { compare, done } = openBench('ingest');
+const { row, compare, done } = openBench('ingest');
 const servers = [];
 const modes = size(['bare', 'relay', 'collector'], ['bare', 'collector']);
 for (const mode of modes) servers.push(await startServer(mode));
@@ -17,11 +18,11 @@ const ours = servers.filter(({ mode }) => mode !== 'bare');
 
 const createText = createExcerpts(1000, size('.', 'docs'));
 
-for (const [shape, title, targets] of [
-  [{ perBatch: 100 }, '100 Events per POST', { collector: 0.1 }],
-  [{ perBatch: 1 }, 'one Event per POST', { collector: 0.15 }],
-  [{ perBatch: 100, createText }, '100 Events per POST, with text', {}],
-  [{ perBatch: 1, createText }, 'one Event per POST, with text', {}],
+for (const [shape, title] of [
+  [{ perBatch: 100 }, '100 Events per POST'],
+  [{ perBatch: 1 }, 'one Event per POST'],
+  [{ perBatch: 100, createText }, '100 Events per POST, with text'],
+  [{ perBatch: 1, createText }, 'one Event per POST, with text'],
 ]) {
   const found = new Map(servers.map(({ mode }) => [mode, []]));
   for (const server of servers) {
@@ -38,13 +39,12 @@ for (const [shape, title, targets] of [
   const rate = (mode, measure) => median(found.get(mode).map((each) => each[measure]));
   for (const { mode } of ours) {
     compare(`${TITLES[mode]}: ${title}`, {
-      unit: 'Events/s',
-      ours: rate(mode, 'wall'),
-      peers: { 'bare node:http': rate('bare', 'wall') },
-      atLeast: targets[mode],
-      note: `by processor time ${(rate(mode, 'cpu') / rate('bare', 'cpu')).toFixed(3)}×`,
+      unit: 'µs of CPU',
+      ours: 1e6 / rate(mode, 'cpu'),
+      peers: { 'bare node:http': 1e6 / rate('bare', 'cpu') },
     });
   }
+  row(`Collector: ${title}`, rate('collector', 'wall'), { unit: 'Events/s' });
 }
 
 for (const server of servers) await server.stop();

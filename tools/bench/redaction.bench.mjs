@@ -1,6 +1,7 @@
 // Compares redaction with secretlint: speed, false matches and secrets found. Checks nothing.
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
 import { inTurns, openBench, size } from '@aepkit/bench-kit';
@@ -9,6 +10,11 @@ import { lintSource } from '@secretlint/core';
 import { creator } from '@secretlint/secretlint-rule-preset-recommend';
 
 import { examplesOf } from '../../packages/redaction/test/examples.ts';
+import { createExcerpts } from './lib/transcripts.mjs';
+
+// secretlint's profiler is on by default, and would take much of the time of a short call.
+const profiler = createRequire(import.meta.resolve('@secretlint/core'))('@secretlint/profiler');
+profiler.secretLintProfiler.setEnabled(false);
 
 const { say, row, compare, done } = openBench('redaction');
 
@@ -35,6 +41,20 @@ function generate(length, withSecrets) {
       (withSecrets && at % 10 === 9 ? SECRETS[((at / 10) % SECRETS.length) | 0] : '');
   }
   return result;
+}
+
+/**
+ * Returns excerpts of our sources with the sizes of real tool calls and messages. In public Claude
+ * Code sessions, their median was 126 bytes and their mean about 1 KB.
+ */
+function generateValues(count) {
+  const excerpt = createExcerpts(2000, size('packages', 'docs'));
+  return Array.from({ length: count }, (_, index) => {
+    const quantile = (index + 0.5) / count;
+    const length = Math.min(30_000, 126 * (quantile / (1 - quantile)) ** 1.25);
+    const excerpts = Array.from({ length: Math.ceil(length / 2000) }, excerpt);
+    return excerpts.join('\n').slice(0, Math.ceil(length));
+  });
 }
 
 /** Returns the top-level modules of Python's standard library, which has no secrets. */
@@ -64,7 +84,7 @@ async function findTheirs(content) {
   return messages.map(({ range: [start, end] }) => ({ start, end }));
 }
 
-async function compareSpeed(name, texts) {
+async function compareSpeed(name, texts, atLeast) {
   let calls = 0;
   const overAll = (run) => async () => {
     for (const text of texts) {
@@ -76,7 +96,7 @@ async function compareSpeed(name, texts) {
   const sides = [overAll(redactor.text), overAll(findTheirs)];
   const times = await inTurns(size(7, 1), texts.join('').length, sides);
   const [ours, theirs] = times.map(({ cpu }) => 1000 / cpu);
-  compare(`Redact ${name}`, { unit: 'MB/s', ours, peers: { secretlint: theirs } });
+  compare(`Redact ${name}`, { unit: 'MB/s', ours, peers: { secretlint: theirs }, atLeast });
 }
 
 /** What AEP-0003 §9.4a removes from any text. */
@@ -119,8 +139,9 @@ async function percentFound(find) {
 
 const repeat = (text) => Array.from({ length: size(10, 1) }, () => text);
 const length = size(100_000, 2000);
-await compareSpeed('generated text', repeat(generate(length, false)));
-await compareSpeed('generated text with secrets', repeat(generate(length, true)));
+await compareSpeed('values of realistic size', generateValues(size(2000, 10)), 0.5);
+await compareSpeed('100 KB of text', repeat(generate(length, false)));
+await compareSpeed('100 KB of text with secrets', repeat(generate(length, true)));
 await compareSpeed('hostile text', repeat('password=('.repeat(length / 50)));
 
 const python = readPythonLibrary();

@@ -11,6 +11,7 @@ import { Type } from 'typebox';
 import { Compile } from 'typebox/compile';
 import { z } from 'zod';
 
+import { checkEnvelope } from '../../packages/envelope/dist/check-envelope.js';
 import { eventText } from './lib/events.mjs';
 
 const EVENTS = size(1000, 20);
@@ -23,14 +24,20 @@ const SEVERITIES = ['debug', 'info', 'notice', 'warning', 'error', 'critical'];
 const CAPTURES = ['none', 'metadata', 'redacted', 'full'];
 
 const { compare, done } = openBench('validate');
+// Neighbors differ, because our check would skip a source that it has just seen.
 const texts = Array.from({ length: EVENTS }, (_, seq) =>
-  eventText(seq, { session: `0f4c9d2e-5b1a-4c55-9d0e-3f7f6a1b2c3${seq % 8}` }),
+  eventText(seq, {
+    session: `0f4c9d2e-5b1a-4c55-9d0e-3f7f6a1b2c3${seq % 8}`,
+    type: seq % 2 === 0 ? 'tool.completed' : 'tool.requested',
+  }),
 );
 const values = texts.map((text) => JSON.parse(text));
 
 async function ajvStandalone() {
   const ajv = new Ajv2020({
-    ownProperties: true,
+    // Don't count code points for `minLength`, and don't warn about that.
+    unicode: false,
+    logger: false,
     code: { source: true, esm: true },
     formats: { 'date-time': DATE_TIME },
   });
@@ -51,9 +58,9 @@ async function ajvStandalone() {
   }
 }
 
-// The other two describe the envelope as most people would: formats, enumerations, and a record for
-// `data`. They check less: neither required attributes per type nor the names of extensions.
-const zodEvent = z.looseObject({
+// The other two describe the envelope as most people would: formats, enumerations, and any object
+// for `data`. They check less: neither required attributes per type nor the names of extensions.
+const zodSchema = z.object({
   aep: z.literal('0.1'),
   id: z.string().min(1),
   type: z.string().regex(TYPE),
@@ -70,8 +77,9 @@ const zodEvent = z.looseObject({
   traceparent: z.string().optional(),
   severity: z.enum(SEVERITIES).optional(),
   capture: z.enum(CAPTURES).optional(),
-  data: z.record(z.string(), z.unknown()).optional(),
+  data: z.object({}).optional(),
 });
+const zodEvent = z.compile(zodSchema, { strict: true });
 const text = () => Type.String({ minLength: 1 });
 const count = () => Type.Optional(Type.Integer({ minimum: 0 }));
 const oneOf = (names) => Type.Optional(Type.Union(names.map((name) => Type.Literal(name))));
@@ -93,36 +101,35 @@ const typebox = Compile(
     traceparent: Type.Optional(Type.String()),
     severity: oneOf(SEVERITIES),
     capture: oneOf(CAPTURES),
-    data: Type.Optional(Type.Record(Type.String(), Type.Unknown())),
+    data: Type.Optional(Type.Object({})),
   }),
 );
 const ajv = await ajvStandalone();
 
-let seen = 0;
-const over = (inputs, check) => () => {
-  for (const input of inputs) if (check(input)) seen += 1;
-};
-const sides = {
-  validateEvent: over(values, (value) => validateEvent(value) === undefined),
-  'ajv standalone': over(values, (value) => ajv(value)),
-  typebox: over(values, (value) => typebox.Check(value)),
-  zod: over(values, (value) => zodEvent.safeParse(value).success),
-};
-const rounds = await inTurns(ROUNDS, EVENTS, Object.values(sides));
-if (seen !== EVENTS * (ROUNDS + 1) * rounds.length) {
-  throw new Error('a library rejects a valid Event');
+/** Returns the time per Event of each check, in nanoseconds. */
+async function measure(inputs, checks) {
+  const sides = Object.entries(checks).map(([name, check]) => () => {
+    for (const input of inputs) if (!check(input)) throw new Error(`${name} rejects an Event`);
+  });
+  await inTurns(ROUNDS, EVENTS, sides);
+  const times = await inTurns(ROUNDS, EVENTS, sides);
+  return Object.fromEntries(Object.keys(checks).map((name, index) => [name, times[index].wall]));
 }
-const [ours, ...others] = Object.keys(sides).map((name, index) => [name, rounds[index].wall]);
-compare('Validate an Event', { unit: 'ns', ours: ours[1], peers: Object.fromEntries(others) });
 
-const [parse, strict, both] = await inTurns(ROUNDS, EVENTS, [
-  over(texts, (json) => JSON.parse(json)),
-  over(texts, (json) => parseEvent(json)),
-  over(texts, (json) => ajv(JSON.parse(json))),
-]);
-compare('Parse and validate an Event', {
-  unit: 'ns',
-  ours: strict.wall,
-  peers: { 'JSON.parse and ajv': both.wall, 'bare JSON.parse': parse.wall },
+const { whole, envelope, ...peers } = await measure(values, {
+  whole: (value) => validateEvent(value) === undefined,
+  envelope: (value) => typeof checkEnvelope(value, 0) === 'number',
+  'Ajv, standalone': (value) => ajv(value),
+  'TypeBox, compiled': (value) => typebox.Check(value),
+  'Zod, compiled': (value) => z.validate(zodEvent, value),
 });
+compare('Validate an Event', { unit: 'ns', ours: whole, peers });
+compare('Check the envelope alone', { unit: 'ns', ours: envelope, peers });
+
+const { ours, ...parsers } = await measure(texts, {
+  ours: (json) => parseEvent(json),
+  'JSON.parse and TypeBox': (json) => typebox.Check(JSON.parse(json)),
+  'bare JSON.parse': (json) => JSON.parse(json),
+});
+compare('Parse and validate an Event', { unit: 'ns', ours, peers: parsers });
 done();

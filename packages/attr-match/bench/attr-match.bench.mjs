@@ -3,7 +3,7 @@ import { openBench, size } from '@aepkit/bench-kit';
 
 import { compileFilter, FilterIndex } from '../dist/index.js';
 
-const { say, row, compare, done } = openBench('attr-match');
+const { say, row, done } = openBench('attr-match');
 
 const AGENTS = 20;
 const SEVERITIES = ['debug', 'info', 'info', 'info', 'notice', 'warning', 'error'];
@@ -123,11 +123,7 @@ for (const count of size([100, 1000, 10_000], [100])) {
     `  ${String(count).padStart(6)}: ${(indexed.found / events.length).toFixed(2)} matches per event, scan ${rate(scanned.ns)}, ` +
       `index ${rate(indexed.ns)}, built in ${built.toFixed(1)} ms`,
   );
-  compare(`Match an Event against ${count.toLocaleString('en')} filters`, {
-    unit: 'ns',
-    ours: indexed.ns,
-    peers: { 'a linear scan': scanned.ns },
-  });
+  row(`match an Event against ${count.toLocaleString('en')} filters`, indexed.ns, { unit: 'ns' });
 }
 
 /**
@@ -177,7 +173,7 @@ for (const [name, make] of Object.entries(silent)) {
     [[20, 40, 2]],
   )) {
     const [ratio, note] = growth(small, large, matching, make);
-    row(`matching, cost at ${large} subscriptions against ${small}: ${name}`, ratio, { note });
+    say(`  ${name}, ${large} filters against ${small}: ${ratio.toFixed(2)}× (${note})`);
   }
 }
 done();

@@ -1,8 +1,10 @@
 // Compares the JSONL reader with common libraries and with the minimum of work.
 // Run: node bench/reader.bench.mjs   (after `tsc -p tsconfig.build.json`)
+import { once } from 'node:events';
 import { Readable } from 'node:stream';
+import { StringDecoder } from 'node:string_decoder';
 
-import { openBench, size } from '@aepkit/bench-kit';
+import { inTurns, openBench, size } from '@aepkit/bench-kit';
 import split2 from 'split2';
 
 import { JsonlReader, readJsonl } from '../dist/reader.js';
@@ -10,7 +12,7 @@ import { JsonlReader, readJsonl } from '../dist/reader.js';
 const { say, compare, done } = openBench('jsonl-reader');
 
 const COUNT = size(20_000, 200);
-const ROUNDS = size(7, 1);
+const ROUNDS = size(11, 1);
 const CHUNK = 65_536;
 
 function chunks(wide) {
@@ -40,16 +42,27 @@ function chunks(wide) {
 }
 
 const ways = {
-  // The minimum: split and parse the whole text, without any checks.
-  'bare split + JSON.parse': async (input) =>
-    Buffer.concat(input)
-      .toString()
-      .split('\n')
-      .filter(Boolean)
-      .map((line) => JSON.parse(line)).length,
-  'split2 + JSON.parse': async (input) => {
+  // The minimum: split and parse each chunk, without any checks.
+  'bare JSON.parse': async (input) => {
+    const decoder = new StringDecoder();
     let events = 0;
-    for await (const event of Readable.from(input).pipe(split2(JSON.parse))) if (event) events += 1;
+    let rest = '';
+    for (const chunk of input) {
+      const lines = decoder.write(chunk).split('\n');
+      lines[0] = rest + lines[0];
+      rest = lines.pop();
+      for (const line of lines) if (JSON.parse(line)) events += 1;
+    }
+    return events;
+  },
+  // A listener is faster than `for await`.
+  split2: async (input) => {
+    let events = 0;
+    const lines = Readable.from(input).pipe(split2(JSON.parse));
+    lines.on('data', () => {
+      events += 1;
+    });
+    await once(lines, 'end');
     return events;
   },
   'JsonlReader.push': async (input) => {
@@ -74,31 +87,17 @@ for (const [name, wide] of [
   ['non-ASCII', '…'],
 ]) {
   const input = chunks(wide);
-  const best = {};
-  for (let round = 0; round < ROUNDS; round++) {
-    for (const [way, run] of Object.entries(ways)) {
-      const from = performance.now();
-      const events = await run(input);
-      const ms = performance.now() - from;
-      if (events !== COUNT) throw new Error(`${way}: ${events}`);
-      best[way] = Math.min(best[way] ?? Infinity, ms);
-    }
-  }
-  say(name);
-  for (const [way, ms] of Object.entries(best)) {
-    const against = (other) => (best[other] / ms).toFixed(2);
-    say(
-      `  ${way.padEnd(26)} ${Math.round(COUNT / ms)} lines/ms, ${against('split2 + JSON.parse')} of split2, ${against('bare split + JSON.parse')} of bare`,
-    );
-  }
-  const rate = (way) => (1000 * COUNT) / best[way];
-  compare(`Read JSON Lines, ${name}`, {
-    unit: 'Events/s',
-    ours: rate('readJsonl'),
-    peers: {
-      split2: rate('split2 + JSON.parse'),
-      'bare JSON.parse': rate('bare split + JSON.parse'),
-    },
+  const sides = Object.entries(ways).map(([way, run]) => async () => {
+    const events = await run(input);
+    if (events !== COUNT) throw new Error(`${way}: ${events}`);
+  });
+  const times = await inTurns(ROUNDS, COUNT, sides);
+  const [bare, split, push, ours] = times.map(({ cpu }) => cpu);
+  say(`JsonlReader.push, ${name}: ${Math.round(push)} ns`);
+  compare(`Read a JSON line, ${name}`, {
+    unit: 'ns',
+    ours,
+    peers: { split2: split, 'bare JSON.parse': bare },
   });
 }
 done();

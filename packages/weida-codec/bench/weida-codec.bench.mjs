@@ -1,4 +1,4 @@
-// Compares decoding and encoding of the golden DATA and SUBSCRIBE headers (14 bytes each) with
+// Compares decoding and encoding of the golden DATA header (14 bytes) with
 // cborg and cbor-x, which check less, and with copying the bytes. Compares filters with splitting
 // both sides at their dots. Prints ratios. Run after a build: node bench/weida-codec.bench.mjs
 // [--json] [--smoke]
@@ -52,29 +52,23 @@ const HEADERS = {
       [5, 'px.eur'],
     ]),
   ],
-  SUBSCRIBE: [
-    octets('a200632f6d64016670782e657572'),
-    { kind: 'SUBSCRIBE', endpoint: '/md', filter: 'px.eur' },
-    new Map([
-      [0, '/md'],
-      [1, 'px.eur'],
-    ]),
-  ],
 };
 
 /** Prints the times for people. */
 function show(title, best) {
   bench.say(title);
   for (const [name, ns] of Object.entries(best)) {
-    bench.say(`  ${name.padEnd(20)} ${ns.toFixed(1).padStart(8)} ns`);
+    bench.say(`  ${name.padEnd(22)} ${ns.toFixed(1).padStart(8)} ns`);
   }
 }
 
 for (const [kind, [header, frame, map]] of Object.entries(HEADERS)) {
+  const buffer = Buffer.from(header);
   const decode = measure({
     ours: () => decodeHeader(kind, header),
     'cbor-x, maps': () => maps.decode(header),
     'cbor-x, objects': () => objects.decode(header),
+    'cbor-x, from a Buffer': () => objects.decode(buffer),
     cborg: () => cborgDecode(header, lenient),
     'cborg, strict': () => cborgDecode(header, strict),
     'bare copy': () => header.slice(),

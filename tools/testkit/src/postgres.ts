@@ -82,11 +82,13 @@ async function retry<T>(attempt: () => Promise<T>): Promise<T> {
 
 /**
  * Starts a PostgreSQL server on loopback, in a new folder. With `hosted`, it has a certificate of
- * its own authority, and admits the user `tls_only` only with TLS.
+ * its own authority, and admits the user `tls_only` only with TLS. Only with `fsync` does it wait
+ * for the disk.
  */
 export async function startPostgres({
   hosted = false,
-}: { hosted?: boolean } = {}): Promise<PostgresServer> {
+  fsync = false,
+}: { hosted?: boolean; fsync?: boolean } = {}): Promise<PostgresServer> {
   if (INITDB === undefined) {
     throw new Error('PostgreSQL is not installed. On Debian: apt-get install postgresql');
   }
@@ -122,7 +124,7 @@ export async function startPostgres({
   const start = async (folder: string, at = port) => {
     const child = spawn(
       join(dirname(INITDB), 'postgres'),
-      ['-D', folder, '-h', '127.0.0.1', '-p', String(at), '-k', '', '-F'],
+      ['-D', folder, '-h', '127.0.0.1', '-p', String(at), '-k', '', `--fsync=${fsync}`],
       { ...options, stdio: 'ignore' },
     );
     const quit = (): void => void child.kill('SIGQUIT');
