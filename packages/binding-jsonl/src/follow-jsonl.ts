@@ -101,8 +101,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     let isFirstRound = true;
     try {
       for await (const reason of this.#watcher.changes()) {
-        // This can't run before the loop, because the watcher resolves its paths in the first
-        // round.
+        // The watcher only knows its paths from the first round on.
         if (isFirstRound) yield* this.#openFirstFile();
         isFirstRound = false;
         yield this.#watcher.takeFailures();
@@ -156,17 +155,14 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     } else if (resumedTail !== undefined) {
       const resumedFile = rotated.find(({ path }) => path === resumedTail.path) ?? resumedTail;
       yield* this.#readRotated(resumedTail);
-      // Continue with the newer files, including those of the same age: duplicates are better than
-      // gaps.
+      // Files of the same age count as newer, since duplicates are better than gaps.
       yield* this.#switchFile(rotated.filter((file) => compareAge(file, resumedFile) >= 0));
     } else if (from.offset > 0) {
       yield [{ type: 'lost', file: from.file, offset: from.offset }];
     }
   }
 
-  /**
-   * Opens the file whose content matches a position, trying its inode first and then the newest.
-   */
+  /** Opens the file whose content matches a position. Tries its inode first, then the newest. */
   async #openAtPosition(
     position: JsonlPosition,
     files: readonly FileEntry[],
@@ -188,12 +184,13 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   async *#followPath(reason: 'poll' | 'change'): Batches {
     for (;;) {
       const stats = await this.#statRegularFile();
-      if (stats === undefined) break;
+      if (stats === undefined) return yield* this.#handleMissing(reason);
       const id = fileId(stats);
       this.#isReportedMissing = false;
       if (id === this.#current?.id) return;
-      // A rotated file can be moved back.
-      this.#next = this.#lateFiles.take(id) ?? (await this.#openNew(this.#path));
+      const movedBack = this.#lateFiles.tails.find((tail) => tail.id === id);
+      this.#lateFiles.remove(movedBack);
+      this.#next = movedBack ?? (await this.#openNew(this.#path));
       if (this.#next === undefined) {
         // The file has moved since `stat`. Let the caller abort before the next attempt.
         yield [];
@@ -201,7 +198,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
         yield* this.#switchFile(await this.#takeNewRotations());
       }
     }
+  }
 
+  async *#handleMissing(reason: 'poll' | 'change'): Batches {
     // During a rotation the file is missing for a moment, so only a poll reports that.
     if (reason === 'poll' && !this.#isReportedMissing) {
       yield [{ type: 'missing', path: this.#path }];
@@ -231,7 +230,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
 
     const next = this.#next;
-    this.#current = next ?? this.#lateFiles.take();
+    this.#current = next ?? this.#lateFiles.tails.at(-1);
+    this.#lateFiles.remove(this.#current);
     this.#next = undefined;
     yield* this.#lateFiles.trim(this.#settings.maxLateFiles);
     if (next !== undefined) yield next.opened();

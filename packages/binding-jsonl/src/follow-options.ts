@@ -11,7 +11,6 @@ export interface FollowOptions extends Pick<JsonlReaderOptions, 'maxLineBytes'> 
    * Where to start: at the beginning of the file (`start`), in the oldest rotated file (`oldest`),
    * after the last complete line (`end`), or at a saved position. With `end`, line numbers don't
    * include the skipped lines.
-   *
    * @defaultValue `'start'`
    */
   readonly from?: 'start' | 'oldest' | 'end' | JsonlPosition;
@@ -19,31 +18,26 @@ export interface FollowOptions extends Pick<JsonlReaderOptions, 'maxLineBytes'> 
   readonly signal?: AbortSignal;
   /**
    * Ends the iteration after the existing lines, instead of waiting for more.
-   *
    * @defaultValue false
    */
   readonly once?: boolean;
   /**
    * Poll interval in milliseconds. `Infinity` disables polling.
-   *
    * @defaultValue 1_000
    */
   readonly pollMs?: number;
   /**
    * How long a rotated file is checked for late lines, in milliseconds.
-   *
    * @defaultValue 10_000
    */
   readonly lateMs?: number;
   /**
    * Maximum number of rotated files that are checked for late lines.
-   *
    * @defaultValue 16
    */
   readonly maxLateFiles?: number;
   /**
    * Whether to use file system notifications. With `false`, the follower only polls.
-   *
    * @defaultValue true
    */
   readonly watch?: boolean;

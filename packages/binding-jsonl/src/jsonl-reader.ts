@@ -9,20 +9,17 @@ import { splitLines } from './split-lines.js';
 export interface JsonlReaderOptions {
   /**
    * Maximum size of a line in bytes, without its line feed. `Infinity` disables the limit.
-   *
    * @defaultValue 1_048_576 (1 MiB)
    */
   readonly maxLineBytes?: number;
   /**
    * Byte offset of the first chunk within its file, which must be the start of a line. It only
    * affects the reported offsets: the reader doesn't skip any input.
-   *
    * @defaultValue 0
    */
   readonly offset?: number;
   /**
    * Number of the line that starts at `offset`.
-   *
    * @defaultValue 1
    */
   readonly line?: number;
@@ -81,9 +78,7 @@ export class JsonlReader {
     return this.#line;
   }
 
-  /**
-   * Number of lines with an unsupported version. Only the first of each version becomes an item.
-   */
+  /** Number of lines with an unsupported version, including those without an item. */
   get skipped(): number {
     return this.#skipped;
   }

@@ -22,11 +22,9 @@ export class LateFiles {
     this.#expiries.set(tail, performance.now() + this.#lateMs);
   }
 
-  /** Removes and returns the latest file, or the one with this id. The caller has to close it. */
-  take(id?: string): Tail | undefined {
-    const tail = id === undefined ? this.tails.at(-1) : this.tails.find((late) => late.id === id);
+  /** Removes a file without closing it. */
+  remove(tail: Tail | undefined): void {
     if (tail !== undefined) this.#expiries.delete(tail);
-    return tail;
   }
 
   /** Reads late lines, and closes the files that have expired. */

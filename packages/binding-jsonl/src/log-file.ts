@@ -12,7 +12,7 @@ import type { WriterSettings } from './writer-options.js';
 
 /** Maximum size of a write in bytes. A longer line is written alone. */
 const MAX_BATCH_BYTES = 262_144;
-/** Every batch starts with a line feed, which is only written after a torn line. */
+/** An encoded batch starts with a line feed, which is only written after a torn line. */
 const FIRST_LINE_OFFSET = 1;
 /** The random part of a rotated file's name. */
 const SUFFIX_BYTES = 6;
@@ -121,6 +121,7 @@ export class LogFile {
   }
 
   async #writeBatch(lines: readonly QueuedLine[]): Promise<Failures> {
+    const path = this.#path;
     const size = totalSize(lines);
     const bytes = this.#encodeBatch(lines, size);
     let writtenEnd = 0;
@@ -137,18 +138,16 @@ export class LogFile {
         writtenEnd = Math.max(writtenEnd, retryEnd);
       }
       if (writtenEnd < bytes.length) {
-        throw new JsonlWriteError('short-write', 'the lines were only partially written', {
-          path: this.#path,
-        });
+        throw new JsonlWriteError('short-write', 'the lines were only partially written', { path });
       }
     } catch (error) {
-      failure = writeError(error, { path: this.#path });
+      failure = writeError(error, { path });
     }
 
     // Sync even after a partial write, because its complete lines count as written.
     if (this.#settings.fsync === 'always' && writtenEnd > 0) {
       await this.sync().catch((error: unknown) => {
-        failure = writeError(error, { path: this.#path });
+        failure = writeError(error, { path });
       });
     }
     return failure === undefined ? new Map() : findFailures(lines, failure, writtenEnd);

@@ -7,13 +7,11 @@ import { JsonlWriteError } from './errors.js';
 export const OUTPUT_LIMITS = {
   /**
    * Maximum size of a line in bytes, without its line feed.
-   *
    * @defaultValue 1_048_576 (1 MiB)
    */
   maxLineBytes: 1_048_576,
   /**
    * Maximum number of bytes queued for writing.
-   *
    * @defaultValue 67_108_864 (64 MiB)
    */
   maxQueuedBytes: 67_108_864,

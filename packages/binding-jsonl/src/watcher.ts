@@ -27,9 +27,7 @@ export class Watcher {
     this.#settings = settings;
   }
 
-  /**
-   * Yields at the start, and whenever the files should be checked again. Ends if the signal aborts.
-   */
+  /** Yields at the start, and whenever the files should be checked, until the signal aborts. */
   async *changes(): AsyncGenerator<'poll' | 'change', void, void> {
     const { signal, pollMs } = this.#settings;
     const wake = (): void => this.#wakeup.wake();

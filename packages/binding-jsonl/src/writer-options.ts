@@ -16,25 +16,21 @@ export type FsyncPolicy = 'never' | 'always' | number;
 export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMITS>> {
   /**
    * Maximum file size in bytes. The file is rotated before a write that would exceed it.
-   *
    * @defaultValue Infinity
    */
   readonly rotateBytes?: number;
   /**
    * When lines are flushed to disk.
-   *
    * @defaultValue `'never'`
    */
   readonly fsync?: FsyncPolicy;
   /**
    * Permissions for new files.
-   *
    * @defaultValue 0o600
    */
   readonly fileMode?: number;
   /**
    * Permissions for new folders.
-   *
    * @defaultValue 0o700
    */
   readonly directoryMode?: number;
@@ -54,7 +50,6 @@ export interface JsonlLogOptions extends JsonlCommonOptions {
   readonly root: string;
   /**
    * Maximum number of open files.
-   *
    * @defaultValue 64
    */
   readonly maxOpenFiles?: number;

@@ -93,7 +93,7 @@ async function* readMessages(
 ): AsyncGenerator<readonly StreamMessage[]> {
   const messages: StreamMessage[] = [];
   // AEP has no end marker, so unless the endpoint promises one, a clean end has to stand in for it.
-  let needsEndMarker = isReplay;
+  let eofCompletesReplay = isReplay;
   const parse = sseReader(maxMessageBytes, {
     onMessage: (json) => messages.push({ type: 'event', json }),
     onDamage: (code) =>
@@ -102,7 +102,7 @@ async function* readMessages(
     onComment(text) {
       const message = readComment(text);
       if (message !== undefined) messages.push(message);
-      if (text === END_MARKER_COMMENT || message?.type === 'closing') needsEndMarker = false;
+      if (text === END_MARKER_COMMENT || message?.type === 'closing') eofCompletesReplay = false;
     },
   });
   try {
@@ -114,7 +114,7 @@ async function* readMessages(
         yield messages.splice(0);
       }
     }
-    if (needsEndMarker) yield [{ type: 'closing', reason: 'replay-complete' }];
+    if (eofCompletesReplay) yield [{ type: 'closing', reason: 'replay-complete' }];
   } finally {
     reader.cancel().catch(() => undefined);
   }

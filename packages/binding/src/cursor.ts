@@ -1,8 +1,6 @@
 // The aepkit extension for resuming from a point in the log, specified in spec/aepkit-cursor.md.
 
-/**
- * The extension's name in `capabilities.experimental`, `subscribe` frames and SSE query strings.
- */
+/** The extension's name in `capabilities.experimental`, `subscribe` frames and SSE queries. */
 export const CURSOR = 'aepkit.cursor';
 /** The parameter with which a consumer that has a cursor asks for resent Events. */
 export const REDELIVERIES = 'aepkit.redeliveries';

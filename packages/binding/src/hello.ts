@@ -24,9 +24,7 @@ export interface RosterEntry {
   readonly emits?: unknown;
 }
 
-/**
- * Capabilities that the endpoint announces, both in `hello` and in discovery (AEP-0003 §3.4, §4).
- */
+/** What an endpoint announces, both in `hello` and in discovery (AEP-0003 §3.4, §4). */
 export interface EndpointCapabilities {
   readonly filters: readonly string[];
   /**
@@ -51,9 +49,7 @@ export interface EndpointInfo {
   readonly capabilities: EndpointCapabilities;
 }
 
-/**
- * Default ack deadline in milliseconds, if the target's `hello` doesn't state one (AEP-0004 §3).
- */
+/** The ack deadline in milliseconds, unless the target's `hello` states one (AEP-0004 §3). */
 export const DEFAULT_ACK_WINDOW_MS = 10_000;
 
 /**

@@ -209,9 +209,7 @@ export class ClientSocket {
     }
   }
 
-  /**
-   * Handles the first frame: `hello`, or an `error` that rejects the connection (AEP-0003 §3.5.1).
-   */
+  /** Expects a `hello`, or an `error` that rejects the connection (AEP-0003 §3.5.1). */
   #handleFirstMessage(message: DecodedMessage): void {
     const frame = message.type === 'frame' ? message.frame : undefined;
     if (frame?.type === 'hello') {

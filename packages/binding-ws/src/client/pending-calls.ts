@@ -3,7 +3,7 @@ import { type Resolvers, systemTimers, within, withResolvers } from '@aepkit/uti
 import type { ErrorFrame, Frame } from '../frame.js';
 import { SocketError, toRefusal } from './socket-error.js';
 
-interface Request {
+interface CallRequest {
   /** Returns the messages to send. The answer must repeat `id`. */
   readonly encode: (id: string) => readonly string[];
   /** The ids of the Events that the answer confirms. */
@@ -34,7 +34,7 @@ export class PendingCalls {
   }
 
   /** Sends a request, and resolves once it has been answered. */
-  async call({ encode, eventIds = new Set() }: Request): Promise<void> {
+  async call({ encode, eventIds = new Set() }: CallRequest): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
     this.#lastNumber += 1;
     const id = `call-${this.#lastNumber}`;
