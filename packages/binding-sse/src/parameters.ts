@@ -6,7 +6,15 @@ const MAX_QUERY_CHARS = 65_536;
 const NAMES = ['filter', 'capture', 'from', 'live', 'access_token', CURSOR, REDELIVERIES] as const;
 
 /** The decoded query of `GET /stream` (AEP-0003 §3.3). */
-export type StreamParameters = Readonly<Partial<Record<(typeof NAMES)[number], string>>>;
+export interface StreamParameters {
+  readonly filter?: string;
+  readonly capture?: string;
+  readonly from?: string;
+  readonly live?: string;
+  readonly access_token?: string;
+  readonly 'aepkit.cursor'?: string;
+  readonly 'aepkit.redeliveries'?: string;
+}
 
 /** Checks the method and decodes the query, which has to happen before its token is checked. */
 export function readParameters({ method, url }: Request): StreamParameters {
