@@ -24,6 +24,16 @@ afterEach(() => {
   globalThis.AI_SDK_TELEMETRY_INTEGRATIONS = undefined;
 });
 
+it('a traceparent is on every Event of the turn', async () => {
+  const { session, events } = await openSession();
+  const traceparent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
+  const { settings } = refunding();
+  await generateText({ ...settings, prompt: 'Go', ...observe({ session, traceparent }) });
+  expect(new Set((await events()).map((event) => event.traceparent))).toEqual(
+    new Set([traceparent]),
+  );
+});
+
 describe.each(Object.entries(ENTRIES))('%s', (_, generate) => {
   it('a call is a turn with its tool calls and the tokens of each response', async () => {
     const { session, events } = await openSession();

@@ -25,7 +25,15 @@ export type { Emitter, SessionOptions } from './emitter.js';
 export type { FlushOptions, FlushOutcome } from './flush.js';
 export type { EmitterStats } from './uploader.js';
 export type { EmitterErrorCode, TransportErrorInfo } from './errors.js';
-export type { Run, RunOptions, ToolCall, ToolOptions, ToolQuestion, Usage } from './run-types.js';
+export type {
+  Run,
+  RunOptions,
+  Subagent,
+  ToolCall,
+  ToolOptions,
+  ToolQuestion,
+  Usage,
+} from './run-types.js';
 export type { EmitterOptions, EmitterIssue } from './options.js';
 export type { Loss, LossReason, LostEvent } from './losses.js';
 export type {

@@ -10,6 +10,14 @@ export interface RunOptions {
    * @defaultValue `'user'`
    */
   readonly trigger?: PayloadOf<'run.started'>['trigger'];
+  /**
+   * The W3C trace context of the turn, such as a request's `traceparent` header. The Events of the
+   * turn and its calls carry it unchanged (AEP-0001 §5.1). A malformed one is left out, and
+   * reported to `onIssue`.
+   *
+   * @defaultValue the session's
+   */
+  readonly traceparent?: string | null | undefined;
 }
 
 /** The question to ask before a tool runs. A string is short for `{ prompt }`. */
@@ -76,6 +84,23 @@ export interface Run {
   ): Promise<Awaited<Result>>;
   /** Reports the start of a call that a framework runs for you. Otherwise, use {@link tool}. */
   startTool(name: string, args: unknown, callId?: string): ToolCall;
+  /**
+   * Reports `work` as a subagent called `name`, and gives you what it returned or threw. The page
+   * shows it as one line with its `task`, the calls made through `subagent`, and a string result.
+   *
+   * It's sent as a call of the tool `Agent` with a pair of `delegation.subagent.*` Events
+   * (AEP-0002 §5.3). Their subject is that call's id, and the `subagent` in the data of its calls.
+   *
+   * @example
+   * ```ts
+   * await run.subagent('billing', 'Check order 7', (subagent) => subagent.tool('find', 7, find));
+   * ```
+   */
+  subagent<Result>(
+    name: string,
+    task: string,
+    work: (subagent: Subagent) => Result,
+  ): Promise<Awaited<Result>>;
   /** Waits while the session is paused, and rejects with `signal.reason` if it has been stopped. */
   checkpoint(): Promise<void>;
   /**
@@ -96,6 +121,9 @@ export interface Run {
   cancel(): void;
 }
 
+/** Reports the calls of a subagent. Its tokens count toward the turn. */
+export type Subagent = Pick<Run, 'signal' | 'tool' | 'startTool' | 'usage'>;
+
 /** A tool call in progress. Only the first outcome you report counts. */
 export interface ToolCall {
   /**
@@ -110,5 +138,6 @@ export interface ToolCall {
   deny(): void;
   /** `durationMs` defaults to the time since the call started, or since it was allowed. */
   complete(result?: unknown, durationMs?: number): void;
+  /** Ends the call as failed, with the error's name and message. */
   fail(error: unknown, durationMs?: number): void;
 }

@@ -74,6 +74,72 @@ it('a failure is recorded for the call and the run, and rethrown as it is', asyn
   ]);
 });
 
+const TRACEPARENT = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
+
+it('a traceparent is on the Events of its run and calls, and of no other run [E-025]', async () => {
+  const { session, sent } = await agent();
+  const other = session.startRun();
+  await session.run({ traceparent: TRACEPARENT }, (run) => run.tool('A', {}, () => 1));
+  other.finish();
+  const traced = Array.from({ length: 4 }, () => TRACEPARENT);
+  expect((await sent()).map((event) => event.traceparent)).toEqual([
+    undefined,
+    ...traced,
+    undefined,
+  ]);
+});
+
+it.each([
+  [TRACEPARENT.toUpperCase(), 1],
+  [`${TRACEPARENT}\n`, 1],
+  [[TRACEPARENT], 1],
+  [null, 0],
+])('a run is reported without the traceparent %j', async (traceparent, count) => {
+  const { session, sent, issues } = await agent();
+  await session.run({ traceparent: traceparent as string }, () => 'done');
+  expect((await sent()).map((event) => event.traceparent)).toEqual([undefined, undefined]);
+  expect(issues).toHaveLength(count);
+});
+
+it.each(['metadata', 'full'] as const)("a subagent's calls name it at %s", async (ceiling) => {
+  const { session, sent, issues } = await agent({ ceiling });
+  const run = session.startRun();
+  const report = await run.subagent('billing', 'Check order 7', async (subagent) => {
+    await subagent.tool('find', {}, () => 1);
+    subagent.startTool('read', {}).complete();
+    run.startTool('own', {});
+    return 'It is paid';
+  });
+
+  const events = (await sent()).slice(1);
+  const id = events[1]?.subject;
+  const call = { data: { subagent: id } };
+  const delegation = { subject: id, run: run.id, data: { agent_type: 'billing' } };
+  expect(report).toBe('It is paid');
+  expect(events).toMatchObject([
+    { type: 'tool.requested', data: { tool: { name: 'Agent', call_id: id } } },
+    { type: 'delegation.subagent.started', ...delegation },
+    ...[call, call, call, call],
+    { subject: 'own' },
+    { type: 'delegation.subagent.stopped', ...delegation },
+    { type: 'tool.completed', subject: 'Agent' },
+  ]);
+  expect(events[6]?.data).not.toHaveProperty('subagent');
+  expect(JSON.stringify(events).includes('Check order 7')).toBe(ceiling === 'full');
+  expect([faults(await sent()), issues]).toEqual([[], []]);
+});
+
+it('a subagent that throws is stopped, and its call fails', async () => {
+  const { session, sent } = await agent();
+  const failure = new Error('no budget');
+  const subagent = session.startRun().subagent('billing', 'Check', () => Promise.reject(failure));
+  await expect(subagent).rejects.toBe(failure);
+  expect((await sent()).slice(-2)).toMatchObject([
+    { type: 'delegation.subagent.stopped' },
+    { type: 'tool.failed', data: { error: { message: 'no budget' } } },
+  ]);
+});
+
 it('calls that reuse an id each get their own end', async () => {
   const { session, sent, issues } = await agent();
   const run = session.startRun();

@@ -1,4 +1,5 @@
 // Low-level helpers for packages that implement the protocol, such as logs and bindings.
+export { TRACEPARENT } from './check-envelope.js';
 export { canonicalJson } from './digest.js';
 export { ENVELOPE_ERROR_CODES } from './errors.js';
 export {
