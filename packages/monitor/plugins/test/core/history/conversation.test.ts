@@ -88,6 +88,18 @@ async function readLines(sessionId: number, query = {}): Promise<string[]> {
   );
 }
 
+it("the calls of a subagent that has failed aren't counted for an earlier one", async () => {
+  const { add, read } = await startSession('failed-subagent');
+  await add(
+    ...use('Agent', { description: 'Audit' }),
+    ask('Task', { description: 'Repair' }),
+    ask('Read', { file_path: '/shop/a' }, { subagent: 'Task' }),
+    done('Read'),
+    fail('Task'),
+  );
+  expect(await read()).toContain('calls: Read a');
+});
+
 it('a conversation folds calls between texts, and puts a late message at its time', async () => {
   const { sessionId, add, read } = await startSession('story');
   await add(...use('Read', { file_path: '/shop/a' }), ask('Grep', { pattern: 'x' }));

@@ -28,9 +28,12 @@ export function linkSubagents({ calls, messages }: SessionRows): Subagents {
   const byCall = new Map<number, SubagentWork>();
   const byId = new Map<string, SubagentWork>();
   const unassignedWork: SubagentWork[] = [];
+  // A subagent that's named after a failed call must not be assigned to another call.
+  const callIds = new Set([...calls.values()].map(({ callId }) => callId));
+  const findOwner = (id: string) =>
+    byId.get(id) ?? (callIds.has(id) ? undefined : unassignedWork.pop());
   for (const call of calls.values()) {
-    const owner =
-      call.subagent === null ? undefined : (byId.get(call.subagent) ?? unassignedWork.pop());
+    const owner = call.subagent === null ? undefined : findOwner(call.subagent);
     if (owner !== undefined && call.subagent !== null) byId.set(call.subagent, owner);
     owner?.calls.push(call);
     if (!startsSubagent(call)) continue;
