@@ -13,8 +13,9 @@ const PATIENT = { timeout: 60_000, interval: 200 };
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 
 const page = await readFile(new URL('../../../../docs/kit/own-agent.md', import.meta.url), 'utf8');
-const [asking = '', working = '', aiSdk = '', python = ''] =
-  page.match(/(?<=^```(?:js|python)\n)[^]*?(?=^```$)/gm) ?? [];
+// `tools/packaging` runs the recipes for other frameworks.
+const [asking = '', working = '', aiSdk = ''] = page.match(/(?<=^```js\n)[^]*?(?=^```$)/gm) ?? [];
+const python = /(?<=^```python\n)[^]*?(?=^```$)/m.exec(page)?.[0] ?? '';
 
 const home = await tempDir();
 const aep = aepIn(home.path);
