@@ -1,5 +1,5 @@
 import { type Edit, HOME, mergeEdits, PII } from './edit.js';
-import type { Span } from './rule.js';
+import type { Span } from './text.js';
 
 /** A part of a string that redaction replaces. Offsets count UTF-16 units. */
 export interface Finding extends Span {

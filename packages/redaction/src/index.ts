@@ -1,7 +1,8 @@
 export { createRedactor } from './redactor.js';
-export { SecretMemory, SessionSecrets } from './secret-memory.js';
+export { SecretMemory } from './secret-memory.js';
+export { SessionSecrets } from './session-secrets.js';
 
 export type { Finding } from './findings.js';
-export type { RedactorOptions } from './pipeline.js';
+export type { RedactorOptions } from './options.js';
 export type { Redactor, RememberingRedactor } from './redactor.js';
 export type { Redacted } from './to-json.js';

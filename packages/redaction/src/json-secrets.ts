@@ -1,12 +1,15 @@
 // Decides which JSON values are secret, based on their keys and siblings.
-import { classifyCredentialName, isNestedSecret, isVagueSecret } from './names.js';
-import type { Span } from './rule.js';
+import { type Edit, SECRET } from './edit.js';
+import { classifyCredentialName, isUnambiguousName } from './names.js';
+import { type NestedCheck, nestedCheck } from './nested-secrets.js';
+import type { Span } from './text.js';
+import { isVagueSecret } from './vague-names.js';
 
 /** A value in a JSON text. */
 export interface JsonPart extends Span {
   /** `strings` is a list that contains only strings. */
   readonly kind: 'object' | 'list' | 'strings' | 'string' | 'other';
-  /** The name, if the value is a member. */
+  /** Its key. Only the members of an object have one, and it's empty for other values. */
   readonly name: string;
   /** The decoded string, or the source of a number, boolean or null. */
   readonly text: string;
@@ -29,38 +32,72 @@ const FLAG_OR_HEADER = /^-|^(?:proxy-)?authorization$|^(?:set-)?cookie$|^x-/i;
 /** Flags that Terraform, GitLab and others use to mark a sibling `value` as secret. */
 const SECRET_FLAG = /^(?:is_?)?(?:sensitive|secret|secured?|masked)$/i;
 const ENVIRONMENT = /^env(?:ironment)?$/i;
+/** `DB_PASSWORD`, but not a choice such as `USE_AUTH`. */
+const ENVIRONMENT_VARIABLE = /^[A-Z][A-Z\d_]*(?<!AUTH)$/;
+const VARIABLE_WITH_SPACES = /^(?<name>\w+)=\S+\s/;
+
+/** Objects in which some members are secret because of the others. */
+const SECRET_HOLDERS: readonly {
+  readonly describes: (members: readonly JsonPart[]) => boolean;
+  readonly isSecret: (member: JsonPart) => boolean;
+}[] = [
+  {
+    describes: (members) => members.some(marksAsSecret),
+    isSecret: ({ name }) => PAIR_VALUE.test(name),
+  },
+  {
+    describes: (members) => members.some(namesSecretPair) || isAzureStorageKey(members),
+    isSecret: ({ name, kind }) => kind === 'string' && PAIR_VALUE.test(name),
+  },
+  {
+    describes: (members) => members.some(namesSecretField),
+    isSecret: ({ name, kind }) => kind === 'string' && FIELD_TEXT.test(name),
+  },
+  {
+    describes: (members) => hasString(members, 'kty'),
+    isSecret: ({ name }) => WEB_KEY.test(name),
+  },
+  {
+    describes: (members) => members.some(({ name, text }) => name === 'kind' && text === 'Secret'),
+    isSecret: ({ name }) => KUBERNETES_DATA.test(name),
+  },
+];
+
+/** Returns the edit that replaces a whole value. */
+export function redactPart({ kind, name, start, end }: JsonPart): Edit {
+  if (kind !== 'string') return { start, end, text: `"${SECRET}"` };
+  const confidence = ENVIRONMENT_VARIABLE.test(name) ? 'certain' : undefined;
+  return { start: start + 1, end: end - 1, text: SECRET, confidence };
+}
 
 /** Returns the values in an object that are secret because of their name or of other members. */
 export function secretMembers(members: readonly JsonPart[]): readonly JsonPart[] {
-  const strings = members.filter(({ kind }) => kind === 'string');
-  const has = (name: string): boolean => strings.some((member) => member.name === name);
-  const isWebKey = has('kty');
-  const isKubernetesSecret = strings.some(({ name, text }) => name === 'kind' && text === 'Secret');
-  const isAzureStorageKey = has('keyName') && has('permissions');
-  const isMarked = members.some(
-    ({ name, text }) => (text === 'true' && SECRET_FLAG.test(name)) || text === 'SecureString',
-  );
-  const isPair =
-    isAzureStorageKey ||
-    strings.some(({ name, text }) => PAIR_NAME.test(name) && isUnambiguousName(text));
-  const isField = strings.some(
-    ({ name, text }) =>
-      FIELD_NAME.test(name) && text.length <= MAX_FIELD_LABEL_CHARS && SECRET_FIELD.test(text),
-  );
-
-  const isSecret = (member: JsonPart): boolean => {
-    const { name, kind } = member;
-    if (isMarked && PAIR_VALUE.test(name)) return true;
-    if (isPair && kind === 'string' && PAIR_VALUE.test(name)) return true;
-    if (isField && kind === 'string' && FIELD_TEXT.test(name)) return true;
-    if (isWebKey && WEB_KEY.test(name)) return true;
-    if (isKubernetesSecret && KUBERNETES_DATA.test(name)) return true;
-    return isSecretByName(member);
-  };
+  const holders = SECRET_HOLDERS.filter(({ describes }) => describes(members));
   return members.flatMap((member) => {
     if (isEmpty(member)) return [];
-    return isSecret(member) ? member : secretsInside(member);
+    const isSecret = holders.some((holder) => holder.isSecret(member)) || isSecretByName(member);
+    return isSecret ? member : secretsInside(member);
   });
+}
+
+function marksAsSecret({ name, text }: JsonPart): boolean {
+  return (text === 'true' && SECRET_FLAG.test(name)) || text === 'SecureString';
+}
+
+function namesSecretPair({ name, kind, text }: JsonPart): boolean {
+  return kind === 'string' && PAIR_NAME.test(name) && isUnambiguousName(text);
+}
+
+function namesSecretField({ name, text }: JsonPart): boolean {
+  return FIELD_NAME.test(name) && text.length <= MAX_FIELD_LABEL_CHARS && SECRET_FIELD.test(text);
+}
+
+function isAzureStorageKey(members: readonly JsonPart[]): boolean {
+  return hasString(members, 'keyName') && hasString(members, 'permissions');
+}
+
+function hasString(members: readonly JsonPart[], key: string): boolean {
+  return members.some(({ name, kind }) => name === key && kind === 'string');
 }
 
 /** Returns the values in an object or list that its key marks as secret. */
@@ -72,7 +109,7 @@ function secretsInside(member: JsonPart): readonly JsonPart[] {
   // A list of strings is redacted whole, so a stray number or null must not exempt its strings.
   const isListOfValues = kind === 'list' && isUnambiguousName(name);
   const values = isListOfValues ? parts.filter((part) => part.kind === 'string') : [];
-  return [...values.filter((part) => !isEmpty(part)), ...nestedSecrets(name, '', parts)];
+  return [...values.filter((part) => !isEmpty(part)), ...nestedSecrets(parts, nestedCheck(name))];
 }
 
 /** A name with a slash is a path, such as `node_modules/jsonwebtoken`. */
@@ -80,22 +117,27 @@ function holdsSecrets(name: string): boolean {
   return (isUnambiguousName(name) || /tokens$/i.test(name)) && !name.includes('/');
 }
 
-function nestedSecrets(parent: string, listName: string, parts: readonly JsonPart[]): JsonPart[] {
+/** The items of a list go by the name of that list, which is `listName`. */
+function nestedSecrets(
+  parts: readonly JsonPart[],
+  isSecret: NestedCheck,
+  listName?: string,
+): JsonPart[] {
   return parts.flatMap((part) => {
     const name = part.name === '' ? listName : part.name;
     if (part.parts === undefined) {
       const isString = part.kind === 'string' && !isEmpty(part);
-      return isString && isNestedSecret(parent, name, part.text) ? part : [];
+      return isString && isSecret(part.text, name) ? part : [];
     }
     // A member with a credential name was already searched when its parent was read.
-    return holdsSecrets(part.name) ? [] : nestedSecrets(parent, name, part.parts);
+    return holdsSecrets(part.name) ? [] : nestedSecrets(part.parts, isSecret, name);
   });
 }
 
 /** Returns the whole value of a `NAME=value with spaces` item, if it has a credential name. */
 function variableSecret(item: JsonPart): JsonPart[] {
-  const [, name = ''] = /^(\w+)=\S+\s/.exec(item.text) ?? [];
-  if (!isUnambiguousName(name)) return [];
+  const name = VARIABLE_WITH_SPACES.exec(item.text)?.groups?.name;
+  if (name === undefined || !isUnambiguousName(name)) return [];
   // Escapes make the name's length in the source uncertain.
   const hasEscapes = item.end - item.start - 2 !== item.text.length;
   return [hasEscapes ? item : { ...item, start: item.start + name.length + 1 }];
@@ -120,17 +162,12 @@ function isSecretByName({ name, kind, text }: JsonPart): boolean {
     case 'all':
       return true;
     case 'strings':
-      // A number under `eos_token` is an id.
-      return kind === 'string' || kind === 'strings' || (/^\d{4}/.test(text) && /pass/i.test(name));
+      if (kind === 'string' || kind === 'strings') return true;
+      // A number can be a passcode, but under a name such as `eos_token` it's an id.
+      return /^\d{4}/.test(text) && /pass/i.test(name);
     case 'vague':
-      return text !== '' && isVagueSecret(name, text, { assigned: kind === 'string' });
+      return text !== '' && isVagueSecret({ name, value: text, isAssigned: kind === 'string' });
     case undefined:
       return false;
   }
-}
-
-/** Whether a name always means a credential, such as `password` but not `key`. */
-function isUnambiguousName(name: string): boolean {
-  const nameKind = classifyCredentialName(name);
-  return nameKind === 'all' || nameKind === 'strings';
 }

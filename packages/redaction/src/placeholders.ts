@@ -29,8 +29,8 @@ const PUNCTUATION = /^[ -/:-@[-`{-~]{1,2}$/;
 
 /** Whether a value only stands in for a secret. `after` is the text that follows it. */
 export function isPlaceholder(value: string, after = ''): boolean {
-  const placeholder = PLACEHOLDER.exec(value + after)?.[0] ?? '';
-  return placeholder.length >= value.length || PUNCTUATION.test(value);
+  const placeholderChars = PLACEHOLDER.exec(value + after)?.[0].length ?? 0;
+  return placeholderChars >= value.length || PUNCTUATION.test(value);
 }
 
 const COMMON_WORD =
@@ -48,11 +48,14 @@ export const PROSE: Readonly<RegExp> = new RegExp(
 const NOT_A_VALUE = /^(?:\$[\w{(]|%\w+%$|<|\{\{|\*{3}|\.{3}|…|-)/;
 
 /** Whether an argument is a literal value rather than a variable, a flag or prose. */
-export const isLiteral = (value: string): boolean => !NOT_A_VALUE.test(value) && !PROSE.test(value);
+export function isLiteral(value: string): boolean {
+  return !NOT_A_VALUE.test(value) && !PROSE.test(value);
+}
 
 /** Whether a value is a shell variable or a command substitution. */
-export const isShellVariable = (value: string): boolean =>
-  /^\$(?:\w+|\{[^}]*\}?|\(.*)$/.test(value);
+export function isShellVariable(value: string): boolean {
+  return /^\$(?:\w+|\{[^}]*\}?|\(.*)$/.test(value);
+}
 
 /** Whether a value is a shell or template variable with no default, which could be a secret. */
 export function isBareVariable(value: string): boolean {

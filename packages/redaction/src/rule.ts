@@ -1,7 +1,11 @@
+import type { Span } from './text.js';
+
 /** How to find one kind of secret or personal data, with examples that double as tests. */
 export type Rule = RuleBase & (MatchRule | PrefixRule | BlockRule);
 
 interface RuleBase {
+  /** What the rule finds, in a few words. */
+  readonly finds: string;
   /**
    * Examples that must be redacted. `⟦…⟧` marks the secret. To avoid tripping secret scanners,
    * `{a20}` stands for 20 letters and digits, `{u20}` for uppercase ones, and `{x20}` for hex
@@ -10,8 +14,6 @@ interface RuleBase {
   readonly secret: readonly string[];
   /** Lookalikes that must be left unchanged. */
   readonly harmless: readonly string[];
-  /** A description of what the rule finds. */
-  readonly finds: string;
   /** A prefilter: the rule only runs on strings that match this pattern. */
   readonly needs?: RegExp;
   /**
@@ -57,7 +59,7 @@ interface BlockRule {
 /** The secrets found in a larger structure, such as a table. */
 export interface Block {
   readonly secrets: readonly Span[];
-  /** Where reading stopped. */
+  /** Where reading stopped. The search resumes there, which keeps the work linear. */
   readonly end: number;
 }
 
@@ -71,18 +73,4 @@ export interface Context {
   readonly lead: string;
   /** Whether a quotation mark comes directly before the value. */
   readonly isQuoted: boolean;
-}
-
-/** A range in a string. `end` is exclusive. */
-export interface Span {
-  readonly start: number;
-  readonly end: number;
-}
-
-/**
- * Runs a sticky or global pattern from an offset, leaving its `lastIndex` at the end of the match.
- */
-export function matchAt(pattern: RegExp, text: string, offset: number): RegExpExecArray | null {
-  pattern.lastIndex = offset;
-  return pattern.exec(text);
 }

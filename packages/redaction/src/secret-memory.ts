@@ -2,21 +2,21 @@
 // remembered and redacted wherever else they appear.
 import { BoundedMap, ignoreErrors, isEscaped } from '@aepkit/utils';
 
-import { detach } from './cache.js';
-import { isDistinctive, isOrdinary } from './confidence.js';
 import { decode } from './decode.js';
+import { isDistinctive, isOrdinary } from './distinctive.js';
 import { type Edit, SECRET } from './edit.js';
+import { detach, type Span, textBefore, toJsonSource } from './text.js';
 import { MATCH_WORK, type Spend } from './work.js';
 
 /** Each remembered secret costs a search of every text, so this limit keeps the work linear. */
-const MAX_SECRETS = 200;
+export const MAX_SECRETS = 200;
 /** Longer secrets, such as private keys, have a form that the rules recognize anywhere. */
 export const MAX_SECRET_CHARS = 256;
 /** A shorter secret could be part of an unrelated word or hash, so it must stand alone. */
 const MIN_CHARS_INSIDE_WORD = 8;
-const MAX_SESSIONS = 1000;
-/** Limit for all sessions together. */
-const MAX_TOTAL_SECRETS = 5000;
+/** The start of a JSON escape, at the end of a text. */
+const PARTIAL_ESCAPE = /\\(?:[bfnrt/]|u[\da-f]{0,4})$/i;
+const MAX_ESCAPE_CHARS = String.raw`\u0000`.length;
 
 interface SecretEntry {
   /** The secret's spellings in plain text and in a JSON string. */
@@ -71,63 +71,20 @@ export class SecretMemory {
   find(text: string, kind: 'text' | 'json', spend?: Spend): Edit[] {
     const edits: Edit[] = [];
     for (const secret of this.#secrets.values()) {
-      for (const spelling of secret[kind]) addOccurrences(edits, text, spelling, secret, spend);
+      for (const spelling of secret[kind]) {
+        let start = text.indexOf(spelling);
+        while (start >= 0) {
+          spend?.(MATCH_WORK);
+          const end = start + spelling.length;
+          if (!isCoincidence(text, { start, end }, secret)) {
+            edits.push({ start: startOfEscape(text, start), end, text: SECRET });
+          }
+          start = text.indexOf(spelling, end);
+        }
+      }
     }
     return edits;
   }
-}
-
-/**
- * A {@link SecretMemory} for each session. Beyond 1000 sessions or 5000 secrets, the session that
- * has been idle the longest is forgotten.
- *
- * Pass `sender` for Events from someone else. Each sender has separate memories, so it can't
- * blank out words in someone else's session. Other senders share separate limits, so they can't
- * make it forget your secrets.
- */
-export class SessionSecrets {
-  readonly #localSessions = createSessionMap();
-  readonly #remoteSessions = createSessionMap();
-
-  /** Returns a session's memory, which doesn't count toward the limits until it holds a secret. */
-  of(session: string, sender?: string): SecretMemory {
-    const { sessions, prefix } = this.#select(sender);
-    const existing = sessions.touch(prefix + session);
-    if (existing !== undefined) return existing;
-    const memory = new SecretMemory(() => {
-      sessions.set(prefix + session, memory, Math.min(memory.added, MAX_SECRETS));
-    });
-    return memory;
-  }
-
-  /** Returns a sender's secrets by session, for transfer to another thread. Never persist them. */
-  entries(sender?: string): [session: string, secrets: string[]][] {
-    const { sessions, prefix } = this.#select(sender);
-    return [...sessions.keys()]
-      .filter((key) => key.startsWith(prefix))
-      .map((key) => [key.slice(prefix.length), sessions.get(key)?.values() ?? []]);
-  }
-
-  /** Adds the secrets that another thread has found. */
-  addAll(
-    entries: Iterable<readonly [session: string, secrets: readonly string[]]>,
-    sender?: string,
-  ): void {
-    for (const [session, secrets] of entries) {
-      const memory = this.of(session, sender);
-      for (const secret of secrets) memory.add(secret);
-    }
-  }
-
-  #select(sender: string | undefined) {
-    return sender === undefined
-      ? { sessions: this.#localSessions, prefix: '' }
-      : { sessions: this.#remoteSessions, prefix: JSON.stringify(sender) };
-  }
-}
-
-function createSessionMap(): BoundedMap<SecretMemory> {
-  return new BoundedMap(MAX_SESSIONS, { maxSize: MAX_TOTAL_SECRETS });
 }
 
 /** Remembers the confident matches among the edits of a text. */
@@ -137,53 +94,34 @@ export function remember(memory: SecretMemory, text: string, edits: readonly Edi
     if (end - start > MAX_SECRET_CHARS) continue;
     const match = text.slice(start, end);
     // The secret may have been found in a JSON string or in a URL, and be repeated as plain text.
-    for (const secret of unique(match, decode(match, 'any')?.text)) {
+    for (const secret of unique(match, decode(match)?.text)) {
       if (confidence === 'certain' || isDistinctive(secret)) memory.add(secret);
     }
   }
 }
 
-function addOccurrences(
-  edits: Edit[],
-  text: string,
-  secret: string,
-  { isWordLike }: SecretEntry,
-  spend: Spend | undefined,
-): void {
-  const mustStandAlone = isWordLike || secret.length < MIN_CHARS_INSIDE_WORD;
-  for (
-    let offset = text.indexOf(secret);
-    offset >= 0;
-    offset = text.indexOf(secret, offset + secret.length)
-  ) {
-    spend?.(MATCH_WORK);
-    const end = offset + secret.length;
-    if (mustStandAlone && isInsideWord(text, offset, end)) continue;
-    if (isWordLike && isJsonKey(text, offset, end)) continue;
-    edits.push({ start: startOfEscape(text, offset), end, text: SECRET });
-  }
+/** Whether an occurrence of a secret is more likely to be part of a word, or a JSON key. */
+function isCoincidence(text: string, span: Span, { isWordLike }: SecretEntry): boolean {
+  if (isWordLike) return isInsideWord(text, span) || isJsonKey(text, span);
+  return span.end - span.start < MIN_CHARS_INSIDE_WORD && isInsideWord(text, span);
 }
 
 /** Moves an offset out of an escape such as `\n` or `\u001b`. Cutting one would break JSON. */
 function startOfEscape(text: string, offset: number): number {
-  const escape = /\\(?:[bfnrt/]|u[\da-f]{0,4})$/i.exec(
-    text.slice(Math.max(0, offset - 5), offset + 1),
-  );
-  const start = offset + 1 - (escape?.[0].length ?? 1);
-  return escape !== null && isEscaped(text, start + 1) ? start : offset;
+  const escape = PARTIAL_ESCAPE.exec(textBefore(text, offset + 1, MAX_ESCAPE_CHARS));
+  if (escape === null) return offset;
+  const backslash = offset + 1 - escape[0].length;
+  return isEscaped(text, backslash + 1) ? backslash : offset;
 }
 
-function isInsideWord(text: string, start: number, end: number): boolean {
-  const before = text.slice(Math.max(0, start - 2), start);
-  return /(?<!\\)[A-Za-z\d]$/.test(before) || /[A-Za-z\d]/.test(text.charAt(end));
+function isInsideWord(text: string, { start, end }: Span): boolean {
+  // The `n` of a preceding `\n` isn't part of a word.
+  const followsWord = /(?<!\\)[A-Za-z\d]$/.test(textBefore(text, start, 2));
+  return followsWord || /[A-Za-z\d]/.test(text.charAt(end));
 }
 
-function isJsonKey(text: string, start: number, end: number): boolean {
-  return text.startsWith('":', end) && /[{,]"/.test(text.slice(Math.max(0, start - 2), start));
-}
-
-function toJsonSource(text: string): string {
-  return JSON.stringify(text).slice(1, -1);
+function isJsonKey(text: string, { start, end }: Span): boolean {
+  return text.startsWith('":', end) && /[{,]"/.test(textBefore(text, start, 2));
 }
 
 function unique(...strings: readonly (string | undefined)[]): string[] {

@@ -8,11 +8,11 @@ import { Scanner } from '../src/scanner/scanner.js';
 
 export const ALL_RULES = RULES.flatMap(({ rules }) => rules);
 
-const INNERMOST = { level: Infinity, depth: 0, budget: { chars: Infinity } };
+const INNERMOST = { decodings: Infinity, depth: 0, budget: { chars: Infinity } };
 
 /** Runs one rule without the cache, and without the views, which would only repeat its work. */
 function scanWith(row: Rule): (text: string) => unknown {
-  const rule = TOKENS.includes(row) ? tokenRule([row.match!.source]) : row;
+  const rule = TOKENS.some((token) => token === row) ? tokenRule([row.match!.source]) : row;
   // Dozens of rules share a prefilter, which only has to be counted once.
   const isFirst = ALL_RULES.find(({ needs }) => needs === row.needs) === row;
   const { needs, ...unfiltered } = rule;

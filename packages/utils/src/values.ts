@@ -92,3 +92,18 @@ export function isWorkerd(): boolean {
   const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?: string } };
   return navigator?.userAgent === 'Cloudflare-Workers';
 }
+
+/**
+ * Returns the index of the first item for which `isBefore` is false, by binary search. All items
+ * for which it's true must come first.
+ */
+export function lowerBound<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isBefore(items[middle] as T)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -1,6 +1,6 @@
 import { isUrlPlaceholder } from '../placeholders.js';
 import type { Rule } from '../rule.js';
-import { isStrong, looksSecret } from '../values.js';
+import { isStrong, looksSecret, MIN_LENGTH } from '../values.js';
 
 const CHAT_WEBHOOK =
   /hooks\.slack(?:-gov)?\.com\/(?:services|workflows|triggers)|discord(?:app)?\.com\/api\/webhooks|webhook\.office\.com\/webhookb2|chat\.googleapis\.com\/v1\/spaces/;
@@ -17,7 +17,7 @@ export const ADDRESSES: readonly Rule[] = [
     value: /(?:[^\s"'`<]|<(?!\/)|\b["'`]\b){1,400}(?<!\/)(?=@(?!sha256:)[\w[${%/])/y,
     isCertain: true,
     accepts: (value) => !isUrlPlaceholder(value),
-    // The second example matches because the rules also run on the decoded text (../find-edits.ts).
+    // The second example matches because the rules also run on the decoded text (../views.ts).
     secret: [
       'https://me:⟦pw⟧@h/x',
       'https%3A%2F%2Fme%3A⟦pw⟧%40h',
@@ -98,7 +98,8 @@ export const ADDRESSES: readonly Rule[] = [
     before:
       /[?&;](?:X-Amz-(?:Signature|Security-Token|Credential)|X-Goog-Signature|signature|sig|access_key|auth|key|code|subscription-key)=/gi,
     value: /[\w/.=%+~-]+/y,
-    accepts: (value) => isStrong(value) || (value.length >= 20 && /\d/.test(value)),
+    accepts: (value) =>
+      isStrong(value) || (value.length >= MIN_LENGTH.commonName && /\d/.test(value)),
     secret: ['https://b/x?X-Amz-Signature=⟦{x64}⟧&y=1', "curl 'https://x/y?key=⟦S3cretPa55w0rd⟧'"],
     harmless: ['?key=name', '?code=404'],
   },
@@ -107,7 +108,7 @@ export const ADDRESSES: readonly Rule[] = [
     command: /\b(?:curl|wget)\b/,
     before: /[?&]key=/g,
     value: /[^\s&"'`]+/y,
-    accepts: (value) => looksSecret(value, 6),
+    accepts: (value) => looksSecret(value, MIN_LENGTH.password),
     secret: ["curl 'https://x/y?key=⟦hunter2⟧&n=1'"],
     harmless: ["curl 'https://x/y?key=name'", 'https://x/y?key=user42'],
   },

@@ -1,9 +1,12 @@
 import { isCode } from '../code.js';
-import { isVagueSecret, VAGUE } from '../names.js';
+import { JSON_MASK } from '../masks.js';
+import { VAGUE } from '../names.js';
 import { PROSE } from '../placeholders.js';
-import { readValue } from '../read-value.js';
-import { type Block, type Context, matchAt, type Rule } from '../rule.js';
-import { looksSecret } from '../values.js';
+import { readValue } from '../readers/value.js';
+import type { Block, Context, Rule } from '../rule.js';
+import { matchAt } from '../text.js';
+import { isVagueSecret } from '../vague-names.js';
+import { looksSecret, MIN_LENGTH } from '../values.js';
 import { afterName, ARGUMENT, ASSIGNS, isArgument, MARKS, NAMED } from './syntax.js';
 
 const { raw } = String;
@@ -16,6 +19,7 @@ const REQUIRED_NAMES = raw`${REQUIRED}(?=\s*[=:](?![=>~]+\s)|["']\s*[=:] ?["'])`
 /** Programs that often follow a variable in a command: `TOKEN=x npm test`. */
 const PROGRAM =
   /^\S+ (?:npm|npx|pnpm|yarn|node|bun|deno|python3?|uv|pytest|go|cargo|make|docker|git|gh|gpg|ssh|curl|psql|mysql|aws|terraform|kubectl|bash|sh|sudo|aep)(?: |$)/;
+/** Several words up to the end of the line, none of which looks like shell syntax. */
 const WORDS =
   /[^\s"'`$=;&|<>#][^\s"'`=;&|<>]{0,256}(?: [^\s"'`$=;&|<>#./~\\-][^\s"`=;&|<>]{0,256}){1,30}$/my;
 /** Reads backwards, because a pattern that ends in `$` is tried at every offset. */
@@ -23,8 +27,8 @@ const NAME_START = /(?<=([\w.-]{0,64}))/y;
 
 /** Returns the full name, since the match only covers its last word. */
 function fullName({ match, before }: Context): string {
-  const start = matchAt(NAME_START, before, before.length)?.[1] ?? '';
-  return start + (/^\w+/.exec(match)?.[0] ?? '');
+  const start = matchAt(NAME_START, before, before.length)?.[1];
+  return [start, match.replace(/\W[^]*/, '')].join('');
 }
 
 /** Whether a line `NAME=…` has another such line above or below it. */
@@ -49,11 +53,19 @@ function isTestResult(value: string, { lead }: Context): boolean {
  * other rules.
  */
 function readRequiredValue(text: string, offset: number): Block {
-  const secrets = readValue(text, offset, true).filter(
+  const secrets = readValue(text, offset, { isGreedy: true }).filter(
     ({ start }, index) => index === 0 || !/\s/.test(text.slice(offset, start)),
   );
   // After `if password:`, the value can be the name of the next assignment.
   return { secrets, end: (secrets.at(-1)?.end ?? offset) - 'password'.length };
+}
+
+/** Whether the value of a name such as `passwords` is a secret, or a list of them. */
+function isPluralSecret(value: string, context: Context): boolean {
+  // Anything longer than `[]` or `{}` has content.
+  const isJsonWithContent = value.startsWith(JSON_MASK.repeat('[]'.length + 1));
+  if (isJsonWithContent) return !/^tokens/i.test(context.match);
+  return looksSecret(value, MIN_LENGTH.password) && !/^[[{]/.test(value) && !isCode(value, context);
 }
 
 /** Secrets assigned to a credential name. {@link Rule} explains the notation. */
@@ -101,7 +113,7 @@ export const ASSIGNMENTS: readonly Rule[] = [
   },
   {
     finds: 'values of other credential names, and after other operators, unless they are code',
-    ...afterName('', `${MARKS}${ASSIGNS}`),
+    ...afterName(`${MARKS}${ASSIGNS}`),
     accepts: (value, context) => !isCode(value, context) && !isExplanation(value, context),
     secret: [
       '“password”: “⟦a b⟧”',
@@ -135,12 +147,8 @@ export const ASSIGNMENTS: readonly Rule[] = [
   },
   {
     finds: 'values of plural credential names that look like a secret',
-    ...afterName('', `s${MARKS}${ASSIGNS}`),
-    // U+E000 masks JSON, and anything longer than `[]` or `{}` has content.
-    accepts: (value, context) =>
-      value.startsWith('\uE000'.repeat(3))
-        ? !/^tokens/i.test(context.match)
-        : looksSecret(value, 6) && !/^[[{]/.test(value) && !isCode(value, context),
+    ...afterName(`s${MARKS}${ASSIGNS}`),
+    accepts: isPluralSecret,
     secret: ['passwords: ⟦hunter2⟧', 'passwords = ⟦["a", "b"]⟧'],
     harmless: [
       'secrets: inherit',
@@ -150,7 +158,7 @@ export const ASSIGNMENTS: readonly Rule[] = [
   },
   {
     finds: 'values with spaces in a list of environment variables',
-    ...afterName('', raw`(?<=(?:^|\n)(?:export )?\w{1,128})=`),
+    ...afterName(raw`(?<=(?:^|\n)(?:export )?\w{1,128})=`),
     value: WORDS,
     accepts: (value, context) => isInEnvironment(context) && !PROGRAM.test(value),
     secret: ['LANG=C\nDB_PASSWORD=⟦four words, and more⟧', 'API_TOKEN=⟦a b⟧\r\nLANG=C'],
@@ -158,7 +166,7 @@ export const ASSIGNMENTS: readonly Rule[] = [
   },
   {
     finds: 'values with spaces in the environment of a process',
-    ...afterName('', raw`(?<=(?:^|\0|\^@)\w{1,128})=`),
+    ...afterName(raw`(?<=(?:^|\0|\^@)\w{1,128})=`),
     value: /(?:(?!\^@)[^\0\n]){1,1000}(?=\0|\^@)/y,
     secret: ['LANG=C\0DB_PASSWORD=⟦a b⟧\0TERM=xterm\0', 'API_TOKEN=⟦a b⟧^@LANG=C^@'],
     harmless: ['LANG=C\0TERM=a b\0'],
@@ -177,7 +185,7 @@ export const ASSIGNMENTS: readonly Rule[] = [
     finds: 'values of names such as pass, pin and key that look like a secret',
     before: new RegExp(`${VAGUE}${MARKS}${ASSIGNS}`, 'gi'),
     accepts: (value, context) =>
-      isVagueSecret(fullName(context), value, { assigned: /[='"]/.test(context.match) }) &&
+      isVagueSecret({ name: fullName(context), value, isAssigned: /[='"]/.test(context.match) }) &&
       !isCode(value, context) &&
       !isTestResult(value, context),
     secret: [
@@ -211,13 +219,14 @@ export const ASSIGNMENTS: readonly Rule[] = [
     finds: 'arguments of flags such as --pass and --key that look like a secret',
     before: new RegExp(raw`${VAGUE}(?<=[\s"']--[\w-]{1,64})${ARGUMENT}`, 'g'),
     accepts: (value, context) =>
-      isArgument(value, context) && isVagueSecret(fullName(context), value, { assigned: true }),
+      isArgument(value, context) &&
+      isVagueSecret({ name: fullName(context), value, isAssigned: true }),
     secret: ['kim 412 0.0 sync --db-pass ⟦swordfish⟧ -v', 'x --auth-key ⟦{a24}⟧'],
     harmless: ['x --pass 2', 'x --bypass cache', 'x --key server.pem', 'the --pass flag'],
   },
   {
     finds: 'phrases of words, and passwords in groups of four letters',
-    ...afterName('', `${MARKS}${ASSIGNS}`),
+    ...afterName(`${MARKS}${ASSIGNS}`),
     value: /[a-z]{3,12}(?: [a-z]{3,12}){11,23}(?! ?\w)|[a-z]{4}(?: [a-z]{4}){3}(?! ?\w)/y,
     secret: [
       'mnemonic: ⟦legal winner thank year wave sausage worth useful legal winner thank yellow⟧',

@@ -1,25 +1,25 @@
-import {
-  nestedCheck,
-  readInsert,
-  readKeyEnd,
-  readLiteral,
-  readTable,
-  readYamlBlock,
-} from '../blocks.js';
+import { type NestedCheck, nestedCheck } from '../nested-secrets.js';
+import { readInsert } from '../readers/insert.js';
+import { readLiteral } from '../readers/literal.js';
+import { readKeyEnd } from '../readers/private-key.js';
+import { readTable } from '../readers/table.js';
+import { readYamlBlock } from '../readers/yaml.js';
 import type { Rule } from '../rule.js';
 import { hasBothCases } from '../values.js';
 import { afterName } from './syntax.js';
 
 const { raw } = String;
-const nameOf = (match: string): string => /^[\w-]*/.exec(match)?.[0] ?? '';
+
+/** Returns the check for the values under the name that a match starts with. */
+const checkUnder = (match: string): NestedCheck => nestedCheck(match.replace(/[^\w-][^]*/, ''));
 
 /** Secrets identified by their enclosing block. {@link Rule} explains the notation. */
 export const BLOCKS: readonly Rule[] = [
   {
     finds: 'YAML values under a credential name',
-    ...afterName('', raw`s?["']?:[ \t]*(?=\r?\n)`),
+    ...afterName(raw`s?["']?:[ \t]*(?=\r?\n)`),
     read: (text: string, offset: number, match: string) =>
-      readYamlBlock(text, offset, nestedCheck(nameOf(match))),
+      readYamlBlock(text, offset, checkUnder(match)),
     secret: [
       'passwords:\n  admin: ⟦swordfish⟧\n  # the others\n  guests:\n    - "⟦a b⟧"\nport: x',
       'api_keys:\n- ⟦{a12}⟧\n- ⟦{x12}⟧',
@@ -35,9 +35,9 @@ export const BLOCKS: readonly Rule[] = [
   },
   {
     finds: 'strings in a list or an object under a credential name',
-    ...afterName('', raw`s?["']?\]?[ \t]*(?::|=>?)\s{0,64}(?=[[{])`),
+    ...afterName(raw`s?["']?\]?[ \t]*(?::|=>?)\s{0,64}(?=[[{])`),
     read: (text: string, offset: number, match: string) =>
-      readLiteral(text, offset, nestedCheck(nameOf(match))),
+      readLiteral(text, offset, checkUnder(match)),
     secret: [
       "passwords = {'admin': '⟦swordfish⟧', 'guests': ['⟦a⟧', '⟦b⟧']}; x = 'y'",
       "apiKeys: { type: 'live', maps: '⟦abc⟧' }",
@@ -57,7 +57,7 @@ export const BLOCKS: readonly Rule[] = [
   },
   {
     finds: 'columns with a credential name in SQL and CSV output',
-    ...afterName('', raw`(?="?(?: ?[|│,;\t]|  | ?\r?\n))`),
+    ...afterName(raw`(?="?(?: ?[|│,;\t]|  | ?\r?\n))`),
     read: readTable,
     secret: [
       ' id | password \n----+----------\n  1 | ⟦swordfish⟧\n  2 | NULL\n  3 | ⟦a b⟧\n(3 rows)',

@@ -3,6 +3,7 @@ import { namesCredential } from '../identifiers.js';
 import { isPlaceholder, isShellVariable } from '../placeholders.js';
 import type { Context, Rule } from '../rule.js';
 
+/** Whether the value of an Authorization header is a credential. */
 function isAuthorization(value: string, context: Context): boolean {
   if (isShellVariable(value)) return false;
   if (context.match.includes('Bearer ')) return true;

@@ -6,6 +6,7 @@ import { afterName, ARGUMENT, isArgument, MARKS } from './syntax.js';
 
 const { raw } = String;
 
+/** Four or more words joined by hyphens. */
 const PHRASE = /^[a-z]{2,32}(?:-[a-z]{2,32}){3,11}$/;
 
 /**
@@ -19,7 +20,7 @@ const isMention = (value: string, { match }: Context): boolean =>
 export const PHRASES: readonly Rule[] = [
   {
     finds: 'arguments of flags such as --password and --token',
-    ...afterName('', raw`(?<=(?:^|[\s"'${'`'}(,[|])--?[\w-]{0,80})${ARGUMENT}`),
+    ...afterName(raw`(?<=(?:^|[\s"'${'`'}(,[|])--?[\w-]{0,80})${ARGUMENT}`),
     // `--secret-id` takes the name of a secret, not the secret itself.
     accepts: (value, context) => isArgument(value, context) && !/^secret-id/i.test(context.match),
     secret: ['x --password ⟦hunter2⟧ -v', 'x --token \\\n  ⟦a1⟧', '"--password", "⟦a b⟧", "-v"'],
@@ -50,7 +51,6 @@ export const PHRASES: readonly Rule[] = [
   {
     finds: 'passwords and tokens in sentences',
     ...afterName(
-      '',
       raw`${MARKS}[ \t]+(?:(?:for|of)[ \t]+(?:the[ \t]+)?[^\s:=]{1,64}(?:[ \t]+[^\s:=]{1,64})?[ \t]*[:=]|(?:(?:is|was|are|will be)(?: now)?(?: set to)?|to|from|->|–|—|→)[ \t]*:?)[ \t]+`,
     ),
     accepts: (value, context) =>
@@ -67,7 +67,7 @@ export const PHRASES: readonly Rule[] = [
   },
   {
     finds: 'new passwords in sentences',
-    ...afterName('', raw`${MARKS}[ \t]+from[ \t]+\S{1,128}[ \t]+to[ \t]+`),
+    ...afterName(raw`${MARKS}[ \t]+from[ \t]+\S{1,128}[ \t]+to[ \t]+`),
     accepts: isSecretInProse,
     secret: ['change the password from ⟦Old1!pass⟧ to ⟦New2!pass⟧'],
     harmless: ['move the token from a to b'],
@@ -89,7 +89,7 @@ export const PHRASES: readonly Rule[] = [
   },
   {
     finds: 'strong passwords and tokens directly after a credential name, also in tables',
-    ...afterName('', raw`(?:[ \t]*[|│┃║\t][ \t]*|[ \t]+)(?=\S)`),
+    ...afterName(raw`(?:[ \t]*[|│┃║\t][ \t]*|[ \t]+)(?=\S)`),
     accepts: (value, context) =>
       (isStrong(value) && !isMention(value, context)) || /^[0-9a-f]{32,64}$/.test(value),
     secret: [

@@ -1,8 +1,8 @@
 import { isCode } from '../code.js';
 import { isLiteral } from '../placeholders.js';
 import type { Rule } from '../rule.js';
-import { decodeBase64, looksSecret } from '../values.js';
-import { afterName, QUOTE } from './syntax.js';
+import { decodeBase64, looksSecret, MIN_LENGTH } from '../values.js';
+import { afterName, aroundName, QUOTE } from './syntax.js';
 
 const { raw } = String;
 
@@ -16,10 +16,7 @@ export const SOURCE_CODE: readonly Rule[] = [
   },
   {
     finds: 'values beside a credential name, as in lists of variables',
-    ...afterName(
-      '',
-      raw`${QUOTE}?,?\s{1,64}${QUOTE}?(?:value|val|default|content)${QUOTE}?\s*[:=]\s*`,
-    ),
+    ...afterName(raw`${QUOTE}?,?\s{1,64}${QUOTE}?(?:value|val|default|content)${QUOTE}?\s*[:=]\s*`),
     // Python unpacks a pair with `token, value = …`.
     accepts: (value, context) => !/^\w+, \w+ = $/.test(context.match) && !isCode(value, context),
     secret: ['- name: DB_PASSWORD\n  value: "⟦x y⟧"', '<add key="passwd" value="⟦x⟧" />'],
@@ -27,10 +24,10 @@ export const SOURCE_CODE: readonly Rule[] = [
   },
   {
     finds: 'contents of XML elements with a credential name',
-    ...afterName(
-      raw`(?:<[\w:.-]{0,64}|<(?:string|entry|property|setting|add)\s[^<>]{0,64}["']|<key>\w{0,64})`,
-      raw`(?:["'\s][^<>]{0,200}|</key>\s*<string)?>`,
-    ),
+    ...aroundName({
+      start: raw`(?:<[\w:.-]{0,64}|<(?:string|entry|property|setting|add)\s[^<>]{0,64}["']|<key>\w{0,64})`,
+      end: raw`(?:["'\s][^<>]{0,200}|</key>\s*<string)?>`,
+    }),
     value: /[^<]+(?=<\/)/y,
     secret: [
       '<password>⟦a b⟧</password>',
@@ -42,14 +39,17 @@ export const SOURCE_CODE: readonly Rule[] = [
   },
   {
     finds: 'arguments after a credential name in a call',
-    ...afterName(raw`\(\s*${QUOTE}[\w.-]{0,64}`, raw`${QUOTE}\s*,\s*(?=["'${'`'}])`),
-    accepts: (value) => looksSecret(value, 6),
+    ...aroundName({
+      start: raw`\(\s*${QUOTE}[\w.-]{0,64}`,
+      end: raw`${QUOTE}\s*,\s*(?=["'${'`'}])`,
+    }),
+    accepts: (value) => looksSecret(value, MIN_LENGTH.password),
     secret: ["define('DB_PASSWORD', '⟦Rzx2dPlEa⟧');"],
     harmless: ["t('password', 'Password')"],
   },
   {
     finds: 'fallbacks for variables with a credential name',
-    ...afterName('', raw`(?:${QUOTE}[)\]])?\s{0,40}(?:\|\||\?\?|\?:|\bor\b)\s{0,40}(?=["'${'`'}])`),
+    ...afterName(raw`(?:${QUOTE}[)\]])?\s{0,40}(?:\|\||\?\?|\?:|\bor\b)\s{0,40}(?=["'${'`'}])`),
     // In prose, "or" comes between two quoted names.
     accepts: (value, { match }) => isLiteral(value) && !/^\w+ or $/.test(match),
     secret: [
@@ -62,7 +62,6 @@ export const SOURCE_CODE: readonly Rule[] = [
   {
     finds: 'passwords that a browser test types',
     ...afterName(
-      '',
       raw`[^\n(]{0,40}?(?:["'/]i?(?:\s*\})?\)\s{0,40}\.(?:fill|type|send_?keys|setValue|pressSequentially)\(|(?<=\.(?:fill|type)\(["'][^\n]{1,120})["'],\s*)(?=["'${'`'}])`,
     ),
     accepts: isLiteral,
@@ -76,7 +75,10 @@ export const SOURCE_CODE: readonly Rule[] = [
   },
   {
     finds: 'passwords in the accessibility tree of a page',
-    ...afterName(raw`textbox "[^"\n]{0,40}`, raw`[^"\n]{0,40}"(?: \[[\w=]{1,20}\]){0,4}: `),
+    ...aroundName({
+      start: raw`textbox "[^"\n]{0,40}`,
+      end: raw`[^"\n]{0,40}"(?: \[[\w=]{1,20}\]){0,4}: `,
+    }),
     value: /[^\n]+/y,
     secret: ['- textbox "Your password" [active] [ref=e5]: ⟦a b⟧'],
     harmless: ['- textbox "Name" [ref=e4]: Kim'],
@@ -89,13 +91,19 @@ export const SOURCE_CODE: readonly Rule[] = [
   },
   {
     finds: 'arguments of functions such as setPassword',
-    ...afterName('(?:set|with|use|update|change)[A-Za-z]{0,24}', raw`\(\s*(?=["'${'`'}])`),
+    ...aroundName({
+      start: '(?:set|with|use|update|change)[A-Za-z]{0,24}',
+      end: raw`\(\s*(?=["'${'`'}])`,
+    }),
     secret: ['client.setPassword("⟦pw⟧")'],
     harmless: ['setPassword(event.target.value)', "useState('')"],
   },
   {
     finds: 'defaults of Terraform variables with a credential name',
-    ...afterName(raw`variable\s+"[\w-]{0,64}`, raw`"\s*\{[^{}]{0,500}?\bdefault\s*=\s*`),
+    ...aroundName({
+      start: raw`variable\s+"[\w-]{0,64}`,
+      end: raw`"\s*\{[^{}]{0,500}?\bdefault\s*=\s*`,
+    }),
     needs: /\bvariable\b/,
     secret: ['variable "db_password" {\n  default = "⟦a⟧"\n}'],
     harmless: ['variable "region" {\n  default = "eu"\n}'],

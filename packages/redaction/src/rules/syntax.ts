@@ -19,30 +19,34 @@ export const ASSIGNS: string = raw`\s*(?:[?|+]{0,2}={1,3}[>~]?|!==?(?= ?["'])|:{
 /** The text between a flag and its argument, in shells and in lists of strings. */
 export const ARGUMENT: string = raw`(?:${QUOTE}?(?:,\s*|[ \t]+)(?:\\\r?\n\s*)?|=)`;
 
+/** The prefilter for rules that need a credential name. */
 export const NAMED: Readonly<RegExp> = new RegExp(CREDENTIAL, 'gi');
 
-/**
- * Builds the patterns for a rule that finds values after a credential name. `start` and `end` match
- * the text around the name.
- */
-export function afterName(
-  start: string,
-  end: string,
-): { readonly needs: RegExp; readonly before: RegExp } {
-  // A pattern that starts with the name can be sticky, so it's only tried where `NAMED` matched.
-  return {
-    needs: NAMED,
-    before: new RegExp(`${start}(?:${CREDENTIAL})${SUFFIX}${end}`, start === '' ? 'yi' : 'gi'),
-  };
+interface NamePatterns {
+  readonly needs: RegExp;
+  readonly before: RegExp;
+}
+
+/** Builds the patterns for a rule whose value follows a credential name and then `end`. */
+export function afterName(end: string): NamePatterns {
+  // It starts with the name, so it can be sticky and only be tried where `NAMED` matched.
+  return { needs: NAMED, before: new RegExp(`(?:${CREDENTIAL})${SUFFIX}${end}`, 'yi') };
+}
+
+/** Like {@link afterName}, but the name must also follow `start`. */
+export function aroundName({ start, end }: { start: string; end: string }): NamePatterns {
+  return { needs: NAMED, before: new RegExp(`${start}(?:${CREDENTIAL})${SUFFIX}${end}`, 'gi') };
 }
 
 /** Whether the word after a flag is its argument, rather than prose or source code. */
 export function isArgument(value: string, { match, after, isQuoted }: Context): boolean {
   if (!isLiteral(value)) return false;
   if (isQuoted) return true;
-  // The second column of a help text.
-  if (/\w {3,}$/.test(match) && /^[A-Za-z][a-z]*$/.test(value)) return !/^ [a-z]/.test(after);
-  // "`--token` cannot be …", and `add_argument('--token', metavar=…)`.
+  const isHelpColumn = /\w {3,}$/.test(match) && /^[A-Za-z][a-z]*$/.test(value);
+  if (isHelpColumn) return !/^ [a-z]/.test(after);
+  // Prose, such as "`--token` cannot be empty".
   if (match.endsWith('` ')) return !/^[a-z]+$/.test(value);
-  return !(/["'],\s*$/.test(match) && /^[a-z_]+=[^=]/.test(value));
+  // Python, such as `add_argument('--token', metavar=…)`.
+  const isKeywordArgument = /["'],\s*$/.test(match) && /^[a-z_]+=[^=]/.test(value);
+  return !isKeywordArgument;
 }

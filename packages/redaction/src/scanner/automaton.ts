@@ -13,7 +13,9 @@ interface State {
   readonly ends: { readonly pattern: number; readonly length: number }[];
 }
 
+/** Shared by all patterns without a candidate, to save an allocation for each in every scan. */
 const NO_CANDIDATES: readonly number[] = [];
+/** Built on first use, because that's slow. */
 let sharedAlphabet: Alphabet | undefined;
 
 /** Finds the prefixes of many patterns in one pass over a text (Aho-Corasick). */
@@ -21,7 +23,9 @@ export class Automaton {
   readonly #symbols: Uint8Array;
   /** The next state's row, at `row + symbol`. It's negative if a prefix ends in that state. */
   readonly #table: Int32Array;
+  /** The prefixes that end in each state. */
   readonly #ends: readonly State['ends'][];
+  /** The candidates in an empty text. */
   readonly #initial: Candidates;
 
   constructor(patterns: readonly RegExp[]) {

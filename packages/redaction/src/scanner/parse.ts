@@ -51,13 +51,13 @@ function readGroup(tokens: string[]): Node {
 }
 
 function readQuantifier(node: Node, tokens: string[]): Node {
-  const quantifier = IS_QUANTIFIER.exec(tokens.at(-1) ?? '');
-  if (quantifier === null) return node;
+  const quantifier = tokens.at(-1)?.match(IS_QUANTIFIER);
+  if (!quantifier) return node;
   tokens.pop();
   return { kind: 'repeat', node, ...toRange(quantifier) };
 }
 
-function toRange({ 0: source, groups = {} }: RegExpExecArray): Pick<Repeat, 'min' | 'max'> {
+function toRange({ 0: source, groups = {} }: RegExpMatchArray): Pick<Repeat, 'min' | 'max'> {
   if (source.startsWith('?')) return { min: 0, max: 1 };
   if (source.startsWith('*')) return { min: 0, max: Infinity };
   if (source.startsWith('+')) return { min: 1, max: Infinity };

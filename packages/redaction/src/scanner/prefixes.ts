@@ -26,7 +26,7 @@ export function derivePrefixes(pattern: RegExp, alphabet: Alphabet): string[] | 
       case 'assertion':
         return openPrefixes;
       case 'atom':
-        return append(openPrefixes, alphabet.choices(node.source, pattern.ignoreCase));
+        return append(openPrefixes, alphabet.choices(node.source, pattern));
       case 'group':
         return [...new Set(node.branches.flatMap((branch) => branch.reduce(extend, openPrefixes)))];
       case 'repeat':
@@ -38,7 +38,10 @@ export function derivePrefixes(pattern: RegExp, alphabet: Alphabet): string[] | 
     openPrefixes: readonly string[],
     choices: readonly string[] | undefined,
   ): string[] {
-    if (choices === undefined) return complete(openPrefixes);
+    if (choices === undefined) {
+      complete(openPrefixes);
+      return [];
+    }
     const extended = openPrefixes.flatMap((prefix) => choices.map((symbol) => prefix + symbol));
     const limit = extended.length > MAX_FANOUT ? HIGH_FANOUT_LENGTH : MAX_LENGTH;
     complete(extended.filter(({ length }) => length >= limit));
@@ -47,14 +50,16 @@ export function derivePrefixes(pattern: RegExp, alphabet: Alphabet): string[] | 
 
   function repeat(openPrefixes: readonly string[], loop: Repeat, count: number): readonly string[] {
     if (count === loop.max || openPrefixes.length === 0) return openPrefixes;
-    if (count > MAX_LENGTH) return complete(openPrefixes);
+    if (count > MAX_LENGTH) {
+      complete(openPrefixes);
+      return [];
+    }
     const longer = repeat(extend(openPrefixes, loop.node), loop, count + 1);
     return count < loop.min ? longer : [...openPrefixes, ...longer];
   }
 
-  function complete(prefixes: readonly string[]): [] {
+  function complete(prefixes: readonly string[]): void {
     for (const prefix of prefixes) completePrefixes.push(prefix);
-    return [];
   }
 
   complete(extend([''], root));

@@ -1,4 +1,4 @@
-import { matchAt, type Span } from './rule.js';
+import { lineBefore, matchAt, type Span } from '../text.js';
 
 interface Value extends Span {
   /** The offset after the closing quote, or `end` if there is none. */
@@ -37,14 +37,16 @@ const ENCLOSURES: readonly { readonly opens: RegExp; readonly stop: RegExp }[] =
   { opens: /\^@/, stop: /\^@/y },
 ];
 const ALL_STOPS = ENCLOSURES.map(({ stop }) => stop);
+/** How far back on its line a value's enclosure can open. */
 const MAX_LEAD_CHARS = 200;
 /** An environment variable, or a setting that starts its line. Neither is likely to be code. */
 const SETTING = /(?<=(?:^[\w.-]{1,128} ?[=:] ?|\b[A-Z][A-Z\d_]{1,128}=))/my;
-/** Characters that never end a value. U+E000 stands for JSON that find-edits.ts has masked. */
+/** Characters that never end a value. U+E000 is `JSON_MASK`. */
 const PLAIN = /[\w.+/=~\uE000-]+/y;
+/** Punctuation at the end of a word, which belongs to the surrounding text. */
 const TRAILING = /[,;)}\]>.?:\\\r\n]+$/;
 const MAX_TRAILING_CHARS = 8;
-const CONTINUED = /\\\r?\n/y;
+const LINE_CONTINUATION = /\\\r?\n/y;
 /** A YAML block scalar. */
 const BLOCK = /[|>][+-]?\d?[ \t]*\r?\n([ \t]+)(?=\S)[^\n]*(?:\r?\n\1[^\n]*|\r?\n[ \t]*(?=\r?\n))*/y;
 /**
@@ -55,21 +57,26 @@ const CONCATENATION =
   /[ \t]*(?:(?:\+|\.{1,2}|->|\|\||\?\?|\bor\b|\\\r?\n)[ \t]*(?=["'`])|=[ \t]*(?![=>]))/y;
 const MAX_PARTS = 16;
 
+interface ReadOptions {
+  /**
+   * Reads an unquoted value up to the next space, unless its line shows an enclosure. Settings are
+   * always read that way. Other values may be code, and end at any enclosure's `stop`.
+   */
+  readonly isGreedy?: boolean;
+}
+
 /**
  * Reads the value at `offset` in one pass, following the quoting rules of shells, source code and
  * config files. Returns one span for each concatenated part.
- *
- * @param isRequired an unquoted value runs to the next space, unless its line shows an enclosure.
- *   Settings are always read that way. Other values may be code, and end at any enclosure's `stop`.
  */
-export function readValue(text: string, offset: number, isRequired = false): Span[] {
-  const block = matchAt(BLOCK, text, offset);
-  if (block !== null) {
-    const indent = block[1] ?? '';
+export function readValue(text: string, offset: number, options?: ReadOptions): Span[] {
+  const blockIndent = matchAt(BLOCK, text, offset)?.[1];
+  if (blockIndent !== undefined) {
     const secondLine = text.indexOf('\n', offset) + 1;
-    return [{ start: secondLine + indent.length, end: BLOCK.lastIndex }];
+    return [{ start: secondLine + blockIndent.length, end: BLOCK.lastIndex }];
   }
-  const stops = findStops(text, offset, isRequired);
+  const isGreedy = options?.isGreedy === true || matchAt(SETTING, text, offset) !== null;
+  const stops = isGreedy ? enclosingStops(text, offset) : ALL_STOPS;
   let part = readPart(text, offset, stops);
   const parts = [part];
   while (
@@ -83,16 +90,14 @@ export function readValue(text: string, offset: number, isRequired = false): Spa
   return parts;
 }
 
-function findStops(text: string, offset: number, isRequired: boolean): readonly RegExp[] {
-  if (!isRequired && matchAt(SETTING, text, offset) === null) return ALL_STOPS;
-  const before = text.slice(Math.max(0, offset - MAX_LEAD_CHARS), offset);
-  const lead = before.slice(before.lastIndexOf('\n') + 1);
+function enclosingStops(text: string, offset: number): readonly RegExp[] {
+  const lead = lineBefore(text, offset, MAX_LEAD_CHARS);
   return ENCLOSURES.filter(({ opens }) => opens.test(lead)).map(({ stop }) => stop);
 }
 
 function readPart(text: string, offset: number, stops: readonly RegExp[]): Value {
   let quote = matchAt(OPENING, text, offset)?.[1];
-  if (quote === undefined) return readWord(text, offset, offset, stops);
+  if (quote === undefined) return readWord(text, offset, stops);
   let start = OPENING.lastIndex;
   // Triple quotes start a multi-line string in Python and TOML.
   if (text.startsWith(quote + quote, start)) {
@@ -103,7 +108,7 @@ function readPart(text: string, offset: number, stops: readonly RegExp[]): Value
   const next = end + (text.startsWith(CLOSING[quote] ?? quote, end) ? quote.length : 0);
   // A shell reads `"a b"c` as one word.
   const continues = quote.length === 1 && next > end && /[\w$]/.test(text.charAt(next));
-  return continues ? readWord(text, offset, next, stops) : { start, end, next };
+  return continues ? { ...readWord(text, next, stops), start: offset } : { start, end, next };
 }
 
 /** Finds the closing quote, or the end of the line if there isn't one. */
@@ -118,26 +123,32 @@ function findClosingQuote(text: string, from: number, quote: string): number {
   return text.length;
 }
 
-/** Reads unquoted text at `from`. `start` is earlier if the value began with a quoted part. */
-function readWord(text: string, start: number, from: number, stops: readonly RegExp[]): Value {
-  let offset = from;
+/** Reads unquoted text. */
+function readWord(text: string, start: number, stops: readonly RegExp[]): Value {
+  let offset = start;
   while (offset < text.length && !/[\s\0]/.test(text.charAt(offset))) {
     const character = text.charAt(offset);
-    const skipped = matchAt(PLAIN, text, offset) ?? matchAt(CONTINUED, text, offset);
+    const skipped = matchAt(PLAIN, text, offset) ?? matchAt(LINE_CONTINUATION, text, offset);
     if (skipped !== null) {
       offset += skipped[0].length;
       continue;
     }
-    if ((offset > from || character === '\\') && matchesAny(stops, text, offset)) break;
-    // A quoted part inside the value may contain spaces, as in `str("a b")`.
-    const isOpening = offset > from && /["'`]/.test(character) && text[offset - 1] !== '\\';
-    const closing = isOpening ? findClosingQuote(text, offset + 1, character) : -1;
-    offset = closing > 0 && text[closing] === character ? closing + 1 : offset + 1;
+    const isFirst = offset === start;
+    if ((!isFirst || character === '\\') && matchesAny(stops, text, offset)) break;
+    offset = isFirst ? offset + 1 : skipCharacterOrString(text, offset);
   }
-  // Trailing punctuation belongs to the surrounding text.
-  const tail = text.slice(Math.max(from + 1, offset - MAX_TRAILING_CHARS), offset);
+  const tail = text.slice(Math.max(start + 1, offset - MAX_TRAILING_CHARS), offset);
   const end = offset - (TRAILING.exec(tail)?.[0].length ?? 0);
   return { start, end, next: end };
+}
+
+/** A string inside a word is skipped whole, since it may contain spaces, as in `str("a b")`. */
+function skipCharacterOrString(text: string, offset: number): number {
+  const character = text.charAt(offset);
+  const opensString = /["'`]/.test(character) && text[offset - 1] !== '\\';
+  if (!opensString) return offset + 1;
+  const closing = findClosingQuote(text, offset + 1, character);
+  return text[closing] === character ? closing + 1 : offset + 1;
 }
 
 function matchesAny(patterns: readonly RegExp[], text: string, offset: number): boolean {

@@ -1,0 +1,32 @@
+import { isReference } from './placeholders.js';
+import { isSettingValue, looksSecret, MIN_LENGTH } from './values.js';
+
+/** Tests whether a nested string is a secret. `name` is its key, which a list item lacks. */
+export type NestedCheck = (value: string, name?: string) => boolean;
+
+/** Keys that hold metadata about a credential rather than the credential itself. */
+const METADATA_KEY =
+  /(?:name|type|kind|description|title|label|format|pattern|version|path|file|ur[il]|ref|region|provider|source|mode|scopes?|status|message|user|environment|required|enum|[-_]at)$|^(?:id|in)$|^expir/i;
+/** A key such as `createdAt`. */
+const TIMESTAMP_KEY = /[a-z]At$/;
+/** An escape, or a model's special token such as `<|endoftext|>`. */
+const MODEL_TOKEN = /\\|\|.*\|/;
+const SEVERAL_WORDS = /\s\S+\s/;
+
+/** Returns the check for the strings nested under a credential name, such as `passwords`. */
+export function nestedCheck(parent: string): NestedCheck {
+  return (value, name) => {
+    const hasName = name !== undefined && name !== '';
+    if (hasName && (METADATA_KEY.test(name) || TIMESTAMP_KEY.test(name))) return false;
+    if (isSettingValue(value) || isReference(value)) return false;
+    // Parsers and models have tokens too.
+    if (/tokens$/i.test(parent)) {
+      return looksSecret(value, MIN_LENGTH.listItem) && !MODEL_TOKEN.test(value);
+    }
+    if (hasName) return true;
+    // A `secrets` list usually holds only names.
+    if (/^secrets$/i.test(parent)) return looksSecret(value, MIN_LENGTH.listItem);
+    // A list item with several words is probably prose.
+    return !SEVERAL_WORDS.test(value);
+  };
+}

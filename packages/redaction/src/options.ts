@@ -1,0 +1,49 @@
+/** Options for `createRedactor`. */
+export interface RedactorOptions {
+  /**
+   * The secrets themselves, such as the values of environment variables, not their names (AEP-0003
+   * §9.4b). Values shorter than 4 characters are ignored.
+   */
+  readonly secretValues?: readonly string[];
+  /**
+   * Prefixes of your own tokens, such as `acme_`. A token has 16 or more letters, digits, `_` or
+   * `-` after its prefix.
+   */
+  readonly tokenPrefixes?: readonly string[];
+  /** Home folders besides `/home/…`, `/Users/…` and `X:\Users\…`. */
+  readonly homes?: readonly string[];
+  /**
+   * Whether to remove email addresses and phone numbers.
+   *
+   * @defaultValue true
+   */
+  readonly pii?: boolean;
+}
+
+const TOKEN_PREFIX = /^[A-Za-z0-9][\w-]{2,63}$/;
+
+/** @throws TypeError or RangeError if an option is invalid */
+export function resolveOptions(options: RedactorOptions): Required<RedactorOptions> {
+  const {
+    secretValues = [],
+    tokenPrefixes = [],
+    homes = [],
+    pii = true,
+    ...unknownOptions
+  } = options;
+  const [unknownName] = Object.keys(unknownOptions);
+  if (unknownName !== undefined) throw new TypeError(`unknown option: ${unknownName}`);
+  if (![secretValues, tokenPrefixes, homes].every(isStringList)) {
+    throw new TypeError('secretValues, tokenPrefixes and homes must be lists of strings');
+  }
+  if (!tokenPrefixes.every((prefix) => TOKEN_PREFIX.test(prefix))) {
+    throw new RangeError(
+      'a token prefix must have 3 to 64 letters, digits, hyphens and underscores',
+    );
+  }
+  return { secretValues, tokenPrefixes, homes, pii };
+}
+
+function isStringList(value: unknown): boolean {
+  return Array.isArray(value) && value.every((item) => typeof item === 'string');
+}

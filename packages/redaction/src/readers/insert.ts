@@ -1,0 +1,38 @@
+import type { Block } from '../rule.js';
+import { matchAt, type Span } from '../text.js';
+import { type ColumnCheck, columnCheck } from './columns.js';
+
+/** The list of columns, up to the first row. */
+const COLUMNS = /(?<names>[\w\s,"`]{1,2000})\)\s*values\s*/iy;
+/** A string, a parenthesis or comma, or any other word. */
+const ROW_PART = /\s*(?:'(?<string>(?:''|\\.|[^'\\]){0,4000})'|(?<mark>[(),])|[^\s'(),;]+)/y;
+
+/** Reads the columns and rows of an INSERT statement. `offset` is the start of its first column. */
+export function readInsert(text: string, offset: number): Block {
+  const checks = matchAt(COLUMNS, text, offset)?.groups?.names?.split(',').map(columnCheck);
+  return checks === undefined
+    ? { secrets: [], end: offset }
+    : readRows(text, COLUMNS.lastIndex, checks);
+}
+
+function readRows(text: string, offset: number, checks: readonly ColumnCheck[]): Block {
+  const secrets: Span[] = [];
+  let end = offset;
+  // A row is at depth 1, and the arguments of a call such as `crypt('…')` are deeper.
+  let depth = 0;
+  let column = 0;
+  for (let part = matchAt(ROW_PART, text, end); part !== null; part = ROW_PART.exec(text)) {
+    const { string, mark } = part.groups ?? {};
+    if (depth === 0 && mark === undefined) break;
+    end = ROW_PART.lastIndex;
+    if (depth === 0) column = 0;
+    if (mark === '(') depth += 1;
+    else if (mark === ')') depth -= 1;
+    else if (mark === ',' && depth === 1) column += 1;
+    else if (string !== undefined && checks[column]?.(string) === true) {
+      const closingQuote = end - 1;
+      secrets.push({ start: closingQuote - string.length, end: closingQuote });
+    }
+  }
+  return { secrets, end };
+}
