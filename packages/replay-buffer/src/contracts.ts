@@ -1,65 +1,4 @@
 import type { Position, SeqPosition, WireEvent } from '@aepkit/envelope';
-import { checkLimit, CodedError, resolveLimits } from '@aepkit/utils';
-
-const DEFAULT_LIMITS = {
-  perSession: 10_000,
-  sessions: 1_000,
-  bytes: 256 * 1024 * 1024,
-  chunk: 256,
-};
-
-/** Limits for a {@link ReplayBuffer}. `Infinity` disables a limit. */
-export interface ReplayBufferOptions {
-  /**
-   * Maximum number of Events per `(source, session)`. The same limit applies separately to commands
-   * addressed to the session. Advertise it as `replay.buffer`.
-   *
-   * @defaultValue 10_000
-   */
-  readonly perSession?: number;
-  /**
-   * Maximum number of sessions, counted per `(source, session)`.
-   *
-   * @defaultValue 1_000
-   */
-  readonly sessions?: number;
-  /**
-   * Maximum memory for the Events and everything stored with them, in bytes.
-   *
-   * @defaultValue 268_435_456 (256 MiB)
-   */
-  readonly bytes?: number;
-  /**
-   * Maximum number of {@link Replayed} steps per chunk.
-   *
-   * @defaultValue 256
-   */
-  readonly chunk?: number;
-  /**
-   * How many fully evicted sessions to remember the last position of. With 0, an evicted session is
-   * treated as unknown: see `after` in {@link Replayed}.
-   *
-   * @defaultValue 10_000
-   */
-  readonly evictedSessions?: number;
-  /**
-   * Whether `admit` copies each Event's text. Without a copy, a substring keeps the whole original
-   * string in memory. `false` is faster, and is safe if each text was decoded separately.
-   *
-   * @defaultValue true
-   */
-  readonly copy?: boolean;
-}
-
-export type ResolvedOptions = Required<ReplayBufferOptions>;
-
-export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
-  return {
-    ...resolveLimits(options, DEFAULT_LIMITS),
-    evictedSessions: checkLimit('evictedSessions', options.evictedSessions ?? 10_000, 0),
-    copy: options.copy ?? true,
-  };
-}
 
 /**
  * The outcome of storing an Event. Live consumers receive the Event regardless (AEP-0003 §5).
@@ -122,15 +61,3 @@ export type Replayed =
       readonly gap?: true;
       readonly after?: SeqPosition;
     };
-
-/**
- * Thrown when eviction overtakes a running replay, or a follower falls too far behind (AEP-0003
- * §5). Disconnect the consumer as too slow. If Events are gone, it gets a gap marker on resume.
- */
-export class ReplayEvictedError extends CodedError<'replay-evicted'> {
-  override readonly name: string = 'ReplayEvictedError';
-
-  constructor(reason = 'the next Event of this replay has been evicted') {
-    super('replay-evicted', `${reason}. Resume from the last position that you received`);
-  }
-}

@@ -1,10 +1,17 @@
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
-import { detachString, EVICTED_OVERHEAD_BYTES } from './memory.js';
+import { EVICTED_OVERHEAD_BYTES, nameBytes } from './memory.js';
+import { detachString } from './stored-text.js';
+
+/** A session and its source, which is unknown for a loss that an upstream reported. */
+interface SessionId {
+  readonly session: string;
+  readonly source?: string | undefined;
+}
 
 interface EvictedSession {
-  readonly bySource: Map<string, SeqPosition>;
+  readonly bySource: Map<SessionId['source'], SeqPosition>;
   /** Highest offset of its Events. */
   offset: number;
 }
@@ -23,18 +30,19 @@ export class EvictedSessions {
   readonly #sessions = new BoundedMap<EvictedSession>(Infinity);
   /** Number of positions, one for each `(source, session)`. */
   #positionCount = 0;
+  /** Estimated memory use. */
   bytes = 0;
   /** Highest offset among the sessions that were dropped from this list. */
   #forgottenOffset = 0;
   #hasForgotten = false;
 
-  constructor(maxSessions: number, maxBytes: number) {
+  constructor({ maxSessions, maxBytes }: { maxSessions: number; maxBytes: number }) {
     this.#maxSessions = maxSessions;
     this.#maxBytes = maxBytes;
   }
 
   /** Returns the highest evicted position of one `(source, session)`. */
-  get(session: string, source: string): SeqPosition | undefined {
+  get({ session, source }: SessionId): SeqPosition | undefined {
     return this.#sessions.get(session)?.bySource.get(source);
   }
 
@@ -56,51 +64,55 @@ export class EvictedSessions {
     return this.#sessions.has(session) || this.#hasForgotten;
   }
 
-  /** Remembers a position, unless a higher one is known. */
-  remember(session: string, source: string, position: SeqPosition, offset = 0): void {
-    const previous = this.get(session, source);
+  /** Remembers a position, unless a higher one is known. `offset` is that of its last Event. */
+  remember(id: SessionId, position: SeqPosition, offset = 0): void {
+    const { session, source } = id;
+    const previous = this.get(id);
     if (previous !== undefined && comparePositions(previous, position) >= 0) return;
-    const entry = this.#sessions.get(session) ?? {
-      bySource: new Map<string, SeqPosition>(),
-      offset: 0,
-    };
+    const entry: EvictedSession = this.#sessions.get(session) ?? { bySource: new Map(), offset: 0 };
     if (previous === undefined) {
       this.#positionCount += 1;
-      this.bytes += positionBytes(session, source);
+      this.bytes += positionBytes(id);
     }
-    entry.bySource.set(detachString(source), { epoch: position.epoch, seq: position.seq });
+    entry.bySource.set(source && detachString(source), {
+      epoch: position.epoch,
+      seq: position.seq,
+    });
     entry.offset = Math.max(entry.offset, offset);
     this.#sessions.set(detachString(session), entry);
-    // The last position is kept even if it alone exceeds the byte limit.
-    while (
-      this.#positionCount > this.#maxSessions ||
-      (this.bytes > this.#maxBytes && this.#positionCount > 1)
-    ) {
-      this.#forgetOldest();
-    }
+    while (this.#isOverLimit()) this.#forgetOldest();
   }
 
   /** Removes and returns a position, to hand it over to a session's new buffer. */
-  take(session: string, source: string): SeqPosition | undefined {
+  take(id: SessionId): SeqPosition | undefined {
+    const { session, source } = id;
     const entry = this.#sessions.get(session);
     const position = entry?.bySource.get(source);
     if (entry === undefined || position === undefined) return undefined;
     entry.bySource.delete(source);
     this.#positionCount -= 1;
-    this.bytes -= positionBytes(session, source);
+    this.bytes -= positionBytes(id);
     if (entry.bySource.size === 0) this.#sessions.delete(session);
     return position;
   }
 
+  /** The last position is kept even if it alone exceeds the byte limit. */
+  #isOverLimit(): boolean {
+    if (this.#positionCount > this.#maxSessions) return true;
+    return this.bytes > this.#maxBytes && this.#positionCount > 1;
+  }
+
   #forgetOldest(): void {
-    const [session = ''] = this.#sessions.keys();
-    const [source = ''] = this.#sessions.get(session)?.bySource.keys() ?? [];
+    const [session] = this.#sessions.keys();
+    if (session === undefined) return;
+    const [source] = this.#sessions.get(session)?.bySource.keys() ?? [];
     this.#forgottenOffset = this.offset(session);
     this.#hasForgotten = true;
-    this.take(session, source);
+    this.take({ session, source });
   }
 }
 
-function positionBytes(session: string, source: string): number {
-  return EVICTED_OVERHEAD_BYTES + 2 * (session.length + source.length);
+function positionBytes({ session, source }: SessionId): number {
+  const sourceBytes = source === undefined ? 0 : nameBytes(source);
+  return EVICTED_OVERHEAD_BYTES + nameBytes(session) + sourceBytes;
 }

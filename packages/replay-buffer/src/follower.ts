@@ -7,8 +7,9 @@ import {
 } from '@aepkit/envelope';
 import { Fifo, resolveLimits, Wakeup } from '@aepkit/utils';
 
-import { type Replayed, ReplayEvictedError } from './contracts.js';
-import { hasGapBefore } from './session-buffer.js';
+import type { Replayed } from './contracts.js';
+import { ReplayEvictedError } from './errors.js';
+import { hasGapBefore } from './positions.js';
 
 const DEFAULT_LIMITS = { maxQueuedBytes: 16 * 1024 * 1024 };
 

@@ -1,13 +1,8 @@
-export { ReplayEvictedError } from './contracts.js';
+export { ReplayEvictedError } from './errors.js';
+export { hasGapBefore } from './positions.js';
 export { ReplayBuffer } from './replay-buffer.js';
-export { hasGapBefore } from './session-buffer.js';
 
-export type {
-  Admission,
-  ReplayBufferOptions,
-  Replayed,
-  ReplayFrom,
-  ReplayHint,
-} from './contracts.js';
+export type { Admission, Replayed, ReplayFrom, ReplayHint } from './contracts.js';
 export type { FollowItem, FollowOptions } from './follower.js';
+export type { ReplayBufferOptions } from './options.js';
 export type { ReplayBufferStats } from './replay-buffer.js';

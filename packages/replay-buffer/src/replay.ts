@@ -1,33 +1,15 @@
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
-import { compareStored } from '@aepkit/envelope/helpers';
 
-import type { AdmissionLog } from './admission-log.js';
-import { type Replayed, ReplayEvictedError, type ReplayHint } from './contracts.js';
-import type { EvictedSessions } from './evicted-sessions.js';
-import type { SessionGroup } from './session-buffer.js';
-import type { SortedList } from './sorted-list.js';
+import type { Contents } from './contents.js';
+import type { Replayed, ReplayFrom, ReplayHint } from './contracts.js';
+import { ReplayEvictedError } from './errors.js';
+import { lowestRun, nextReplayable, resumeRun, type SortedRun, startRun } from './sorted-run.js';
 import type { StoredEvent } from './stored-event.js';
 
 /** A chunk ends after this much text, in UTF-16 units. */
 const CHUNK_TEXT_LENGTH = 256 * 1024;
 
-/** The parts of a `ReplayBuffer` that a replay reads. */
-interface Contents {
-  readonly groups: ReadonlyMap<string, SessionGroup>;
-  readonly evicted: EvictedSessions;
-  readonly log: AdmissionLog<StoredEvent>;
-  /**
-   * Maximum number of steps in a chunk. A step is an Event, a gap marker or the end of a session.
-   */
-  readonly chunk: number;
-}
-
-/** One sorted list that a replay merges with others. */
-interface SortedRun {
-  readonly list: Pick<SortedList<StoredEvent>, 'from'>;
-  items: Iterator<StoredEvent, undefined>;
-  next: StoredEvent | undefined;
-}
+type OffsetStart = Extract<ReplayFrom, { type: 'offset' }>;
 
 /**
  * Reads stored Events in chunks, up to an offset. Events can be admitted and evicted between two
@@ -49,10 +31,14 @@ export class Replay {
   /**
    * Yields Events in arrival order. Offsets are consecutive, so a missing one means an eviction.
    */
-  *byArrival(after: number, skipEvicted = false): Generator<readonly Replayed[], void, void> {
+  *byArrival({
+    offset: after,
+    skipEvicted = false,
+  }: OffsetStart): Generator<readonly Replayed[], void, void> {
     const { log } = this.#contents;
     let last = after;
     let maySkip = skipEvicted;
+    // Only what was gone before the replay may be skipped.
     const onEvict = ({ offset, owner }: StoredEvent): void => {
       const isAhead = offset > last && offset <= this.#upTo;
       if (isAhead && this.#isWanted(owner.session)) maySkip = false;
@@ -61,7 +47,8 @@ export class Replay {
     try {
       while (last < this.#upTo) {
         const event = log.after(last, this.#upTo);
-        if (event?.offset !== last + 1 && !maySkip && this.#mayHaveLost(last)) break;
+        const hasHole = event?.offset !== last + 1;
+        if (hasHole && !maySkip && this.#mayHaveLost(last)) break;
         last = event?.offset ?? this.#upTo;
         if (event !== undefined && this.#isWanted(event.owner.session)) {
           this.#pushEvent(event, event.offset);
@@ -125,14 +112,13 @@ export class Replay {
     yield* this.#merge([...eventRuns(this.#upTo), ...foreignRuns]);
 
     const isGapUnreported = hasGap && first === undefined;
-    this.#steps.push(this.#sessionEnd(session, after, isGapUnreported));
+    if (isGapUnreported) this.#steps.push({ type: 'session-end', session, gap: true });
+    else this.#steps.push(this.#sessionEnd(session, after));
   }
 
   /** Returns the last step of a session. {@link Replayed} explains its `gap` and `after`. */
-  #sessionEnd(session: string, after: SeqPosition | undefined, isGapUnreported: boolean): Replayed {
+  #sessionEnd(session: string, after: SeqPosition | undefined): Replayed {
     const end = { type: 'session-end', session } as const;
-    if (isGapUnreported) return { ...end, gap: true };
-
     // Read again, since the buffer may have changed between the chunks.
     const { groups, evicted } = this.#contents;
     const isKnown = groups.has(session) || evicted.positions(session).length > 0;
@@ -151,11 +137,7 @@ export class Replay {
       // Events are not part of this replay.
       if (runs.some(({ next }) => next?.isStored === false)) throw new ReplayEvictedError();
       // The lists may have changed during the yield, so recreate the iterators.
-      runs = runs.flatMap(({ list, next }) =>
-        next === undefined
-          ? []
-          : { list, next, items: list.from((item) => compareStored(item, next) <= 0) },
-      );
+      runs = runs.flatMap((each) => resumeRun(each) ?? []);
     }
   }
 
@@ -180,35 +162,12 @@ export class Replay {
   }
 
   #isChunkFull(): boolean {
-    return this.#steps.length >= this.#contents.chunk || this.#textLength >= CHUNK_TEXT_LENGTH;
+    const { chunk } = this.#contents.options;
+    return this.#steps.length >= chunk || this.#textLength >= CHUNK_TEXT_LENGTH;
   }
 
   #takeChunk(): readonly Replayed[] {
     this.#textLength = 0;
     return this.#steps.splice(0);
   }
-}
-
-function startRun(
-  list: SortedRun['list'],
-  isBefore: (item: SeqPosition) => boolean,
-  upTo: number,
-): SortedRun {
-  const items = list.from(isBefore);
-  return { list, items, next: nextReplayable(items, upTo) };
-}
-
-function nextReplayable(items: SortedRun['items'], upTo: number): SortedRun['next'] {
-  let item = items.next().value;
-  while (item !== undefined && item.offset > upTo) item = items.next().value;
-  return item;
-}
-
-function lowestRun(runs: readonly SortedRun[]): SortedRun | undefined {
-  let lowest: SortedRun | undefined;
-  for (const run of runs) {
-    if (run.next === undefined) continue;
-    if (lowest?.next === undefined || compareStored(run.next, lowest.next) < 0) lowest = run;
-  }
-  return lowest;
 }

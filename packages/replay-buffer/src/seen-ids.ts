@@ -1,5 +1,6 @@
-import { detachString, SOURCE_OVERHEAD_BYTES } from './memory.js';
+import { nameBytes, SOURCE_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';
+import { detachString } from './stored-text.js';
 
 /**
  * Indexes stored Events by `(source, id)` to detect duplicates (AEP-0003 §5). The id strings are
@@ -10,7 +11,7 @@ export class SeenIds {
   /** Memory for the sources, in bytes. */
   bytes = 0;
   // Caches the last lookup: consecutive Events usually share a source, and comparing beats hashing.
-  #cachedSource = '';
+  #cachedSource: string | undefined;
   #cachedIds: SourceIds | undefined;
 
   has(source: string, id: string): boolean {
@@ -44,7 +45,7 @@ export class SeenIds {
 }
 
 function sourceBytes(source: string): number {
-  return SOURCE_OVERHEAD_BYTES + 2 * source.length;
+  return SOURCE_OVERHEAD_BYTES + nameBytes(source);
 }
 
 /**

@@ -3,6 +3,9 @@ import { BoundedMap, Tally } from '@aepkit/utils';
 import type { ForeignEvent, SessionBuffer, Share } from './session-buffer.js';
 import { SortedList } from './sorted-list.js';
 
+/** What can be evicted as a whole. */
+export type Evictable = SessionBuffer | ForeignEvent;
+
 const byOffset = (a: ForeignEvent, b: ForeignEvent): number => a.offset - b.offset;
 
 /** Tracks each sender's sessions and bytes, so that eviction can hit whoever has the most. */
@@ -11,8 +14,8 @@ export class Senders {
   readonly sessions: Tally<Share> = new Tally<Share>();
   readonly #shares = new Map<string, Share>();
 
-  /** Returns a sender's share. Call {@link release} after taking something out of it. */
-  open(sender: string): Share {
+  /** Returns a sender's share, creating it if needed. It's kept until `release` empties it. */
+  ensureShare(sender: string): Share {
     const share = this.#shares.get(sender) ?? {
       sender,
       sessions: new BoundedMap<SessionBuffer>(Infinity),
@@ -27,11 +30,11 @@ export class Senders {
    * Returns what the sender with the most bytes should lose: its idlest session, or else its oldest
    * Event without a position.
    */
-  findVictim(
-    isSpared: (item: SessionBuffer | ForeignEvent) => boolean,
-  ): SessionBuffer | ForeignEvent | undefined {
+  findVictim(isSpared: (item: Evictable) => boolean): Evictable | undefined {
     const share = this.bytes.largest;
-    for (const buffer of share?.sessions.values() ?? []) if (!isSpared(buffer)) return buffer;
+    for (const buffer of share?.sessions.values() ?? []) {
+      if (!isSpared(buffer)) return buffer;
+    }
     const oldest = share?.foreign.first;
     return oldest === undefined || isSpared(oldest) ? undefined : oldest;
   }

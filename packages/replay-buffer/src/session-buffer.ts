@@ -1,8 +1,6 @@
 import {
-  type AepEvent,
   comparePositions,
   dedupeKey,
-  positionOf,
   type SeqPosition,
   sessionKey,
   type WireEvent,
@@ -10,9 +8,11 @@ import {
 import { compareStored, isNextPosition } from '@aepkit/envelope/helpers';
 import type { BoundedMap } from '@aepkit/utils';
 
-import { detachString, foreignBytes, SESSION_OVERHEAD_BYTES } from './memory.js';
+import { FOREIGN_OVERHEAD_BYTES, nameBytes, SESSION_OVERHEAD_BYTES } from './memory.js';
+import { isBelow } from './positions.js';
 import { SortedList } from './sorted-list.js';
 import { type Owner, StoredEvent, type StoreOptions } from './stored-event.js';
+import { detachString } from './stored-text.js';
 
 /**
  * All buffers of one session name. Sources that use the same name own different sessions (AEP-0001
@@ -36,8 +36,10 @@ export interface Share {
   readonly unanchored: SortedList<ForeignEvent>;
 }
 
-/** What's known about a session's earlier Events when its buffer is created. */
-interface History {
+interface BufferOptions {
+  readonly group: SessionGroup;
+  readonly owner: Owner;
+  readonly share: Share;
   /** The highest evicted position. */
   readonly evictedTo: SeqPosition | undefined;
   /** Whether the first stored Event is the start of the session. */
@@ -62,12 +64,7 @@ export class SessionBuffer {
   evictedTo: SeqPosition | undefined;
   readonly #isStartKnown: boolean;
 
-  constructor(
-    group: SessionGroup,
-    owner: Owner,
-    share: Share,
-    { evictedTo, isStartKnown }: History,
-  ) {
+  constructor({ group, owner, share, evictedTo, isStartKnown }: BufferOptions) {
     this.group = group;
     this.key = sessionKey(owner);
     this.owner = owner;
@@ -76,11 +73,12 @@ export class SessionBuffer {
     this.#isStartKnown = isStartKnown;
   }
 
-  /** Returns an author's list in {@link foreign}. */
-  foreignOf(share: Share): SortedList<ForeignEvent> {
+  /** Anchors an Event here, and returns its author's list. */
+  addForeign(event: ForeignEvent): SortedList<ForeignEvent> {
     this.foreign ??= new Map();
-    const list = this.foreign.get(share) ?? new SortedList<ForeignEvent>(compareStored);
-    this.foreign.set(share, list);
+    const list = this.foreign.get(event.share) ?? new SortedList<ForeignEvent>(compareStored);
+    this.foreign.set(event.share, list);
+    list.add(event);
     return list;
   }
 
@@ -126,50 +124,29 @@ export class ForeignEvent extends StoredEvent {
   /** Its author's share, which it counts against. */
   readonly share: Share;
 
-  constructor(wire: WireEvent, { buffer, share, ...options }: ForeignOptions) {
-    const { session = '', source } = wire.event;
+  constructor(wire: WireEvent, { session, buffer, share, ...options }: ForeignOptions) {
     const owner = {
       session: buffer?.group.name ?? detachString(session),
-      source: detachString(source),
+      source: detachString(wire.event.source),
     };
     super(wire, { ...options, owner, position: buffer?.events.last ?? { epoch: 0, seq: 0 } });
     this.key = dedupeKey({ source: owner.source, id: this.id });
     this.buffer = buffer;
     this.share = share;
-    this.bytes += foreignBytes(wire.event);
+    this.bytes +=
+      FOREIGN_OVERHEAD_BYTES + nameBytes(this.id) + nameBytes(owner.source) + nameBytes(session);
   }
 }
 
 interface ForeignOptions extends Pick<StoreOptions, 'offset' | 'copy'> {
+  readonly session: string;
   readonly buffer: SessionBuffer | undefined;
   readonly share: Share;
 }
 
-/** Whether no Event can precede this one: `session.started`, or position (0, 0) (AEP-0003 §5). */
-export function isSessionStart({ type }: AepEvent, { epoch, seq }: SeqPosition): boolean {
-  return type === 'session.started' || (epoch === 0 && seq === 0);
-}
-
-/**
- * Whether Events are missing between the position that a consumer resumed `after` and the first
- * Event seen of that session (AEP-0003 §5). There is no gap if the Event starts the session,
- * directly follows `after`, is no later than `after`, or has no position.
- */
-export function hasGapBefore(event: AepEvent, after: SeqPosition): boolean {
-  const position = positionOf(event);
-  if (position === undefined || isSessionStart(event, position)) return false;
-  return comparePositions(position, after) > 0 && !isNextPosition(position, after);
-}
-
 /** The memory overhead of one `(source, session)`. */
 export function sessionBytes({ session, source }: Owner): number {
-  return SESSION_OVERHEAD_BYTES + 2 * (session.length + source.length);
-}
-
-/** Returns the highest position before another one, or `undefined` if there is none. */
-export function previousPosition({ epoch, seq }: SeqPosition): SeqPosition | undefined {
-  if (seq > 0) return { epoch, seq: seq - 1 };
-  return epoch > 0 ? { epoch: epoch - 1, seq: Number.MAX_SAFE_INTEGER } : undefined;
+  return SESSION_OVERHEAD_BYTES + nameBytes(session) + nameBytes(source);
 }
 
 /** Returns the buffer with a session's highest position. Among equals, it's the oldest. */
@@ -179,11 +156,4 @@ export function findHighest(group: SessionGroup | undefined): SessionBuffer | un
     if (highest === undefined || isBelow(highest.events.last, buffer.events.last)) highest = buffer;
   }
   return highest;
-}
-
-export function isBelow(
-  position: SeqPosition | undefined,
-  other: SeqPosition | undefined,
-): boolean {
-  return position !== undefined && other !== undefined && comparePositions(position, other) < 0;
 }

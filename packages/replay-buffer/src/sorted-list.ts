@@ -1,3 +1,6 @@
+import { lowerBound } from '@aepkit/utils';
+
+/** Small enough that a splice is cheap, and large enough that there are few chunks. */
 const CHUNK_ITEMS = 512;
 
 /**
@@ -60,12 +63,9 @@ export class SortedList<T> {
    */
   *from(isBefore: (item: T) => boolean): Generator<T, undefined> {
     let { chunkIndex, index } = this.#locate(isBefore);
-    for (
-      let chunk = this.#chunks[chunkIndex];
-      chunk !== undefined;
-      chunk = this.#chunks[++chunkIndex]
-    ) {
-      while (index < chunk.length) yield chunk[index++] as T;
+    for (; chunkIndex < this.#chunks.length; chunkIndex += 1) {
+      const chunk = this.#chunks[chunkIndex] ?? [];
+      for (; index < chunk.length; index += 1) yield chunk[index] as T;
       index = 0;
     }
   }
@@ -94,16 +94,4 @@ export class SortedList<T> {
   *[Symbol.iterator](): Generator<T, void, void> {
     for (const chunk of this.#chunks) yield* chunk;
   }
-}
-
-/** Returns the index of the first item for which `isBefore` is false. */
-function lowerBound<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isBefore(items[middle] as T)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

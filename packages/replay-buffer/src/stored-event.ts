@@ -1,19 +1,8 @@
-import {
-  type AepEvent,
-  type EventHead,
-  type SeqPosition,
-  type StoredPosition,
-  type WireEvent,
-} from '@aepkit/envelope';
+import type { AepEvent, EventHead, SeqPosition, StoredPosition, WireEvent } from '@aepkit/envelope';
 import { parseStored } from '@aepkit/envelope/helpers';
 
-import {
-  detachString,
-  EVENT_OVERHEAD_BYTES,
-  restoreText,
-  type StoredText,
-  storeText,
-} from './memory.js';
+import { EVENT_OVERHEAD_BYTES, nameBytes } from './memory.js';
+import { detachString, restoreText, type StoredText, storeText } from './stored-text.js';
 
 /** Longer ids are copied, because searching the text for them takes too long. */
 const MAX_SLICED_ID_CHARS = 64;
@@ -52,19 +41,15 @@ export class StoredEvent implements StoredPosition {
   readonly #type: string | undefined;
 
   constructor(wire: WireEvent, { owner, position, offset, copy, type }: StoreOptions) {
-    const { text, bytes } = storeText(wire.json, copy);
+    const { text, bytes } = storeText(wire.json, { copy });
     this.owner = owner;
     this.epoch = position.epoch;
     this.seq = position.seq;
     this.offset = offset;
-    // Slice the id out of the stored text so that the two share memory. Any occurrence will do,
-    // even outside the `id` member.
     const { id } = wire.event;
-    const idIndex =
-      copy && typeof text === 'string' && id.length <= MAX_SLICED_ID_CHARS ? text.indexOf(id) : -1;
-    if (idIndex >= 0) this.id = restoreText(text).slice(idIndex, idIndex + id.length);
-    else this.id = copy ? detachString(id) : id;
-    this.bytes = bytes + EVENT_OVERHEAD_BYTES + (copy && idIndex < 0 ? 2 * id.length : 0);
+    const sharedId = copy ? sliceId(text, id) : id;
+    this.id = sharedId ?? detachString(id);
+    this.bytes = bytes + EVENT_OVERHEAD_BYTES + (sharedId === undefined ? nameBytes(id) : 0);
     this.#text = text;
     this.#type = type;
   }
@@ -88,6 +73,16 @@ export class StoredEvent implements StoredPosition {
     this.isStored = false;
     this.#text = '';
   }
+}
+
+/**
+ * Slices an id out of the stored text, so that the two share memory. Any occurrence will do, even
+ * outside the `id` member.
+ */
+function sliceId(text: StoredText, id: string): string | undefined {
+  if (typeof text !== 'string' || id.length > MAX_SLICED_ID_CHARS) return undefined;
+  const index = text.indexOf(id);
+  return index < 0 ? undefined : text.slice(index, index + id.length);
 }
 
 /** Parses `event` lazily, since a consumer without a filter only needs the text and the head. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { detachString, restoreText, storeText } from '../src/memory.js';
+import { detachString, restoreText, storeText } from '../src/stored-text.js';
 
 it('storeText and detached keep every string as it is', () => {
   const text = fc.oneof(
@@ -12,7 +12,7 @@ it('storeText and detached keep every string as it is', () => {
   );
   fc.assert(
     fc.property(text, fc.boolean(), (json, copy) => {
-      expect(restoreText(storeText(json, copy).text)).toBe(json);
+      expect(restoreText(storeText(json, { copy }).text)).toBe(json);
       expect(detachString(json)).toBe(json);
     }),
     { numRuns: 2000, seed: 8 },
@@ -21,6 +21,6 @@ it('storeText and detached keep every string as it is', () => {
 
 it('storeText stores wide characters as UTF-8', () => {
   const ascii = `{"a":"${'x'.repeat(600)}"}`;
-  expect(storeText(ascii, true)).toEqual({ text: ascii, bytes: ascii.length });
-  expect(storeText(`${ascii}…`, true).text).toHaveLength(ascii.length + 3);
+  expect(storeText(ascii, { copy: true })).toEqual({ text: ascii, bytes: ascii.length });
+  expect(storeText(`${ascii}…`, { copy: true }).text).toHaveLength(ascii.length + 3);
 });

@@ -4,11 +4,14 @@ import type { Admission, ReplayBufferOptions } from '../src/index.js';
 import {
   EVENT_OVERHEAD_BYTES,
   EVICTED_OVERHEAD_BYTES,
-  foreignBytes,
+  FOREIGN_OVERHEAD_BYTES,
   SESSION_OVERHEAD_BYTES,
   SOURCE_OVERHEAD_BYTES,
 } from '../src/memory.js';
 import { word } from './events.js';
+
+const foreignBytes = ({ id, source, session = '' }: WireEvent['event']): number =>
+  FOREIGN_OVERHEAD_BYTES + 2 * (id.length + source.length + session.length);
 
 interface Held {
   readonly wire: WireEvent;

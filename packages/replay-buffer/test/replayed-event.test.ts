@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { ReplayBuffer } from '../src/index.js';
-import { TypeNames } from '../src/memory.js';
+import { TypeNames } from '../src/type-names.js';
 import { ALL, command, wire } from './events.js';
 
 it('replayed Events have the head that their text says, parsed or not', () => {

@@ -1,0 +1,122 @@
+import {
+  comparePositions,
+  isCommand,
+  type Position,
+  positionOf,
+  type WireEvent,
+} from '@aepkit/envelope';
+
+import type { Contents } from './contents.js';
+import type { Admission } from './contracts.js';
+import { makeRoomForEvent, makeRoomForForeign, makeRoomForSession } from './make-room.js';
+import { isBelow, isSessionStart } from './positions.js';
+import { findHighest, ForeignEvent, type SessionBuffer, sessionBytes } from './session-buffer.js';
+import { type Owner, StoredEvent } from './stored-event.js';
+import { detachString } from './stored-text.js';
+
+/** Stores an Event, unless a rule of AEP-0003 §5 or a limit prevents that. */
+export function admitEvent(contents: Contents, wire: WireEvent, sender: string): Admission {
+  const { event } = wire;
+  const { session } = event;
+  if (session === undefined) return 'unbuffered';
+  if (contents.ids.has(event.source, event.id)) return 'duplicate';
+  const position = positionOf(event);
+  return position === undefined
+    ? admitForeign(contents, wire, { session, sender })
+    : admitNumbered(contents, wire, { position, sender });
+}
+
+function admitNumbered(
+  contents: Contents,
+  wire: WireEvent,
+  { position, sender }: { position: Position; sender: string },
+): Admission {
+  const { session } = position;
+  const { source, type } = wire.event;
+  let buffer = contents.getBuffer(session, source);
+  const evictedTo =
+    buffer === undefined ? contents.evicted.get({ session, source }) : buffer.evictedTo;
+  // Events up to `evictedTo` are gone. If this one were stored, a replay would return it and skip
+  // the others silently.
+  if (evictedTo !== undefined && comparePositions(position, evictedTo) <= 0) return 'late';
+  if (buffer !== undefined && wouldEvictFirst(contents, buffer, position)) {
+    // The Event counts as evicted, so a resume from before it gets a gap marker.
+    buffer.raiseEvicted(position);
+    return 'late';
+  }
+
+  const owner = buffer?.owner ?? createOwner(contents, { session, source });
+  const event = new StoredEvent(wire, {
+    owner,
+    position,
+    offset: contents.offset + 1,
+    copy: contents.options.copy,
+    type: contents.types.intern(type),
+  });
+  if (event.bytes + sessionBytes(owner) > contents.maxEventBytes) {
+    // An Event that is too large counts as evicted, with all before it. Otherwise a replay would
+    // return those and skip it silently.
+    if (buffer === undefined) contents.evicted.remember(owner, position);
+    else contents.evictBefore(buffer, { position, evictedTo: position });
+    return 'unbuffered';
+  }
+
+  if (buffer === undefined) {
+    makeRoomForSession(contents, sender);
+    const isStartKnown = isSessionStart(wire.event, position);
+    buffer = contents.addBuffer(owner, { sender, isStartKnown });
+  }
+  contents.addEvent(buffer, event);
+  makeRoomForEvent(contents, buffer);
+  // Making room may have evicted the new Event itself.
+  if (!event.isStored) return 'late';
+  contents.commit(event);
+  return 'admitted';
+}
+
+/** Whether a session is full, and an Event at this position would be the first to be evicted. */
+function wouldEvictFirst(
+  { options }: Contents,
+  { events }: SessionBuffer,
+  position: Position,
+): boolean {
+  return events.size >= options.perSession && isBelow(position, events.first);
+}
+
+/** Copies the names, which may be slices that keep a whole batch alive. */
+function createOwner({ groups }: Contents, { session, source }: Owner): Owner {
+  return {
+    session: groups.get(session)?.name ?? detachString(session),
+    source: detachString(source),
+  };
+}
+
+/**
+ * Stores an Event without a position after the session's highest Event. An agent outlives the
+ * eviction of its session, so a command for it is stored anyway, for a replay from an offset.
+ */
+function admitForeign(
+  contents: Contents,
+  wire: WireEvent,
+  { session, sender }: { session: string; sender: string },
+): Admission {
+  const { type } = wire.event;
+  const buffer = findHighest(contents.groups.get(session));
+  const mayBeEvicted = isCommand(type) && contents.evicted.mayInclude(session);
+  if (buffer === undefined && !mayBeEvicted) return 'unbuffered';
+
+  const event = new ForeignEvent(wire, {
+    session,
+    buffer,
+    share: contents.senders.ensureShare(sender),
+    offset: contents.offset + 1,
+    copy: contents.options.copy,
+  });
+  const list = contents.addForeign(event);
+  if (event.bytes > contents.maxEventBytes) contents.evictForeign(event);
+  else if (list.size > contents.options.perSession) contents.evictForeign(list.first ?? event);
+  makeRoomForForeign(contents, event, type);
+  if (!event.isStored) return 'unbuffered';
+  contents.commit(event);
+  return 'admitted';
+}

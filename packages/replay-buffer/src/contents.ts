@@ -1,0 +1,179 @@
+import type { SeqPosition } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
+
+import { AdmissionLog } from './admission-log.js';
+import { EvictedSessions } from './evicted-sessions.js';
+import type { ResolvedOptions } from './options.js';
+import { isBelow } from './positions.js';
+import { SeenIds } from './seen-ids.js';
+import { Senders } from './senders.js';
+import {
+  type ForeignEvent,
+  SessionBuffer,
+  sessionBytes,
+  type SessionGroup,
+  type Share,
+} from './session-buffer.js';
+import type { SortedList } from './sorted-list.js';
+import type { Owner, StoredEvent } from './stored-event.js';
+import { TypeNames } from './type-names.js';
+
+/** The share of `bytes` reserved for the positions of evicted sessions. */
+const EVICTED_SHARE = 1 / 8;
+
+/**
+ * Everything that a `ReplayBuffer` stores. Its methods keep the indexes and the counts consistent,
+ * but don't decide what to admit (admit.ts) or what to evict (make-room.ts).
+ */
+export class Contents {
+  readonly options: ResolvedOptions;
+  /** The part of `options.bytes` that Events may take. */
+  readonly maxEventBytes: number;
+  /** Buffers by session name. Sources can share a name, so a group has one buffer per source. */
+  readonly groups: Map<string, SessionGroup> = new Map<string, SessionGroup>();
+  /** All buffers, least recently written first. */
+  readonly recency: BoundedMap<SessionBuffer> = new BoundedMap<SessionBuffer>(Infinity);
+  /** Events without a position, by source and id. */
+  readonly foreign: Map<string, ForeignEvent> = new Map<string, ForeignEvent>();
+  readonly log: AdmissionLog<StoredEvent> = new AdmissionLog<StoredEvent>();
+  readonly senders: Senders = new Senders();
+  readonly ids: SeenIds = new SeenIds();
+  readonly types: TypeNames = new TypeNames();
+  readonly evicted: EvictedSessions;
+  /** The offset of the last admitted Event. */
+  offset = 0;
+  /** Caches the last lookup, since consecutive Events usually share a session. */
+  #cachedBuffer: SessionBuffer | undefined;
+
+  constructor(options: ResolvedOptions) {
+    this.options = options;
+    this.maxEventBytes = options.bytes * (1 - EVICTED_SHARE);
+    this.evicted = new EvictedSessions({
+      maxSessions: options.evictedSessions,
+      maxBytes: options.bytes * EVICTED_SHARE,
+    });
+  }
+
+  /** Estimated memory use. */
+  get bytes(): number {
+    return this.senders.bytes.total + this.ids.bytes + this.evicted.bytes;
+  }
+
+  getBuffer(session: string, source: string): SessionBuffer | undefined {
+    const latest = this.#cachedBuffer;
+    if (latest?.owner.source === source && latest.owner.session === session) return latest;
+    this.#cachedBuffer = this.groups.get(session)?.buffers.get(source);
+    return this.#cachedBuffer;
+  }
+
+  addBuffer(
+    owner: Owner,
+    { sender, isStartKnown }: { sender: string; isStartKnown: boolean },
+  ): SessionBuffer {
+    const share = this.senders.ensureShare(sender);
+    const group = this.groups.get(owner.session) ?? {
+      name: owner.session,
+      buffers: new Map<string, SessionBuffer>(),
+      evictedOffset: this.evicted.offset(owner.session),
+    };
+    const evictedTo = this.evicted.take(owner);
+    const buffer = new SessionBuffer({ group, owner, share, evictedTo, isStartKnown });
+    this.groups.set(group.name, group);
+    group.buffers.set(owner.source, buffer);
+    this.recency.set(buffer.key, buffer);
+    share.sessions.set(buffer.key, buffer);
+    this.senders.sessions.add(share, 1);
+    this.senders.bytes.add(share, sessionBytes(owner));
+    return buffer;
+  }
+
+  addEvent(buffer: SessionBuffer, event: StoredEvent): void {
+    this.recency.touch(buffer.key);
+    buffer.share.sessions.touch(buffer.key);
+    // Adding nothing still counts as activity, which breaks ties between senders.
+    this.senders.sessions.add(buffer.share, 0);
+    this.senders.bytes.add(buffer.share, event.bytes);
+    buffer.events.add(event);
+    this.ids.add(event.owner.source, event.id);
+  }
+
+  /** Adds an Event without a position, and returns the list that `perSession` applies to. */
+  addForeign(event: ForeignEvent): SortedList<ForeignEvent> {
+    const { buffer, share } = event;
+    share.foreign.add(event);
+    this.foreign.set(event.key, event);
+    this.ids.add(event.owner.source, event.id);
+    this.senders.bytes.add(share, event.bytes);
+    if (buffer !== undefined) return buffer.addForeign(event);
+    share.unanchored.add(event);
+    return share.unanchored;
+  }
+
+  /** Uses up the offset of an Event that is still stored after making room for it. */
+  commit(event: StoredEvent): void {
+    this.offset = event.offset;
+    this.log.add(event);
+  }
+
+  /** Evicts the Events before `position`, and marks all positions up to `evictedTo` as evicted. */
+  evictBefore(
+    buffer: SessionBuffer,
+    { position, evictedTo }: { position: SeqPosition; evictedTo: SeqPosition },
+  ): void {
+    while (isBelow(buffer.events.first, position)) this.evictLowest(buffer);
+    buffer.raiseEvicted(evictedTo);
+    if (buffer.events.size === 0) this.evictSession(buffer);
+  }
+
+  evictLowest(buffer: SessionBuffer): void {
+    const event = buffer.events.shift();
+    if (event === undefined) return;
+    buffer.raiseEvicted(event);
+    this.#release(event, buffer.share);
+    // A foreign Event goes with its anchor, unless another stored Event has the same position.
+    for (const list of buffer.foreign?.values() ?? []) {
+      while (list.first !== undefined && isBelow(list.first, buffer.events.first)) {
+        this.evictForeign(list.first);
+      }
+    }
+  }
+
+  evictForeign(event: ForeignEvent): void {
+    if (event.buffer === undefined) event.share.unanchored.remove(event);
+    else event.buffer.removeForeign(event);
+    this.foreign.delete(event.key);
+    event.share.foreign.remove(event);
+    this.#release(event, event.share);
+  }
+
+  evictSession(buffer: SessionBuffer): void {
+    const { group, owner, share } = buffer;
+    const { last } = buffer.events;
+    if (last !== undefined) buffer.raiseEvicted(last);
+    for (const event of buffer.events) this.#release(event, share);
+    for (const list of buffer.foreign?.values() ?? []) {
+      while (list.first !== undefined) this.evictForeign(list.first);
+    }
+    this.recency.delete(buffer.key);
+    if (this.#cachedBuffer === buffer) this.#cachedBuffer = undefined;
+    share.sessions.delete(buffer.key);
+    this.senders.sessions.add(share, -1);
+    this.senders.release(share, sessionBytes(owner));
+    group.buffers.delete(owner.source);
+    if (group.buffers.size === 0) this.groups.delete(group.name);
+    if (buffer.evictedTo !== undefined) {
+      this.evicted.remember(owner, buffer.evictedTo, group.evictedOffset);
+    }
+  }
+
+  #release(event: StoredEvent, share: Share): void {
+    this.senders.release(share, event.bytes);
+    this.ids.delete(event.owner.source, event.id);
+    event.release();
+    // An Event that is evicted by its own admission was never committed.
+    if (event.offset > this.offset) return;
+    this.log.remove(event);
+    const group = this.groups.get(event.owner.session);
+    if (group !== undefined) group.evictedOffset = Math.max(group.evictedOffset, event.offset);
+  }
+}

@@ -1,0 +1,62 @@
+// Decides what to evict. The sender that has the most always loses first, so that one sender can't
+// push out the others.
+import { isCommand } from '@aepkit/envelope';
+
+import type { Contents } from './contents.js';
+import type { Evictable } from './senders.js';
+import { ForeignEvent, type SessionBuffer } from './session-buffer.js';
+
+/** Evicts a session if there's no room for another one. */
+export function makeRoomForSession(contents: Contents, sender: string): void {
+  if (contents.recency.size < contents.options.sessions) return;
+  const { sessions } = contents.senders;
+  const share = contents.senders.ensureShare(sender);
+  // Count the new session too, so that a sender can't displace one that would then have fewer.
+  sessions.add(share, 1);
+  const [idlest] = sessions.largest?.sessions.values() ?? [];
+  sessions.add(share, -1);
+  if (idlest !== undefined) contents.evictSession(idlest);
+}
+
+/**
+ * Restores the limits after an Event was added to a session. For bytes, that session only loses
+ * Events if the largest sender has nothing else.
+ */
+export function makeRoomForEvent(contents: Contents, active: SessionBuffer): void {
+  if (active.events.size > contents.options.perSession) contents.evictLowest(active);
+  const isSpared = (item: Evictable): boolean =>
+    item instanceof ForeignEvent
+      ? item.buffer === active && item.share === active.share
+      : item === active;
+  while (contents.bytes > contents.options.bytes && active.events.size > 0) {
+    const victim = contents.senders.findVictim(isSpared);
+    if (victim === undefined) contents.evictLowest(active);
+    else evict(contents, victim);
+    if (active.events.size === 0) contents.evictSession(active);
+  }
+}
+
+/**
+ * Restores the byte limit after an Event without a position was added. Its author's older Events go
+ * before it does. Its session's own Events only make way for a command, because a command isn't
+ * delivered unless it's stored.
+ */
+export function makeRoomForForeign(contents: Contents, event: ForeignEvent, type: string): void {
+  const { buffer, share } = event;
+  const isSpared = (item: Evictable): boolean =>
+    item instanceof ForeignEvent ? item === event : item.group === buffer?.group;
+  while (contents.bytes > contents.options.bytes && event.isStored) {
+    const victim = contents.senders.findVictim(isSpared) ?? share.foreign.first ?? event;
+    const wouldLoseCommand = victim === event && isCommand(type);
+    if (wouldLoseCommand && buffer !== undefined && buffer.events.size > 1) {
+      contents.evictLowest(buffer);
+    } else {
+      evict(contents, victim);
+    }
+  }
+}
+
+function evict(contents: Contents, victim: Evictable): void {
+  if (victim instanceof ForeignEvent) contents.evictForeign(victim);
+  else contents.evictSession(victim);
+}

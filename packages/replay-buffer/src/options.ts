@@ -1,0 +1,64 @@
+import { checkLimit, resolveLimits } from '@aepkit/utils';
+
+const DEFAULT_LIMITS = {
+  perSession: 10_000,
+  sessions: 1_000,
+  bytes: 256 * 1024 * 1024,
+  chunk: 256,
+};
+const DEFAULT_EVICTED_SESSIONS = 10_000;
+
+/** Limits for a {@link ReplayBuffer}. `Infinity` disables a limit. */
+export interface ReplayBufferOptions {
+  /**
+   * Maximum number of Events per `(source, session)`. The same limit applies separately to commands
+   * addressed to the session. Advertise it as `replay.buffer`.
+   *
+   * @defaultValue 10_000
+   */
+  readonly perSession?: number;
+  /**
+   * Maximum number of sessions, counted per `(source, session)`.
+   *
+   * @defaultValue 1_000
+   */
+  readonly sessions?: number;
+  /**
+   * Maximum memory for the Events and everything stored with them, in bytes.
+   *
+   * @defaultValue 268_435_456 (256 MiB)
+   */
+  readonly bytes?: number;
+  /**
+   * Maximum number of {@link Replayed} steps per chunk.
+   *
+   * @defaultValue 256
+   */
+  readonly chunk?: number;
+  /**
+   * How many fully evicted sessions to remember the last position of. With 0, an evicted session is
+   * treated as unknown: see `after` in {@link Replayed}.
+   *
+   * @defaultValue 10_000
+   */
+  readonly evictedSessions?: number;
+  /**
+   * Whether `admit` copies each Event's text. Without a copy, a substring keeps the whole original
+   * string in memory. `false` is faster, and is safe if each text was decoded separately.
+   *
+   * @defaultValue true
+   */
+  readonly copy?: boolean;
+}
+
+export type ResolvedOptions = Required<ReplayBufferOptions>;
+
+/** Applies the defaults. Throws a `RangeError` if a limit is invalid. */
+export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
+  const evictedSessions = options.evictedSessions ?? DEFAULT_EVICTED_SESSIONS;
+  return {
+    ...resolveLimits(options, DEFAULT_LIMITS),
+    evictedSessions: checkLimit('evictedSessions', evictedSessions, 0),
+    copy: options.copy ?? true,
+  };
+}

@@ -1,0 +1,32 @@
+import { type AepEvent, comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
+import { isNextPosition } from '@aepkit/envelope/helpers';
+
+/** Whether no Event can precede this one: `session.started`, or position (0, 0) (AEP-0003 §5). */
+export function isSessionStart({ type }: AepEvent, { epoch, seq }: SeqPosition): boolean {
+  return type === 'session.started' || (epoch === 0 && seq === 0);
+}
+
+/**
+ * Whether Events are missing between the position that a consumer resumed `after` and the first
+ * Event seen of that session (AEP-0003 §5). There is no gap if the Event starts the session,
+ * directly follows `after`, is no later than `after`, or has no position.
+ */
+export function hasGapBefore(event: AepEvent, after: SeqPosition): boolean {
+  const position = positionOf(event);
+  if (position === undefined || isSessionStart(event, position)) return false;
+  return comparePositions(position, after) > 0 && !isNextPosition(position, after);
+}
+
+/** Returns the highest position before another one, or `undefined` if there is none. */
+export function previousPosition({ epoch, seq }: SeqPosition): SeqPosition | undefined {
+  if (seq > 0) return { epoch, seq: seq - 1 };
+  return epoch > 0 ? { epoch: epoch - 1, seq: Number.MAX_SAFE_INTEGER } : undefined;
+}
+
+/** Whether both positions exist, and the first is lower. */
+export function isBelow(
+  position: SeqPosition | undefined,
+  other: SeqPosition | undefined,
+): boolean {
+  return position !== undefined && other !== undefined && comparePositions(position, other) < 0;
+}
