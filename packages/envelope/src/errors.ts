@@ -47,6 +47,7 @@ const CODES = [
   'invalid-extension',
 ] as const;
 
+/** Every {@link EnvelopeErrorCode}. */
 export const ENVELOPE_ERROR_CODES: readonly EnvelopeErrorCode[] = Object.freeze(CODES);
 
 /** A reason why an Event is invalid. */
@@ -91,11 +92,23 @@ export class EnvelopeError extends CodedError<EnvelopeErrorCode> {
   }
 }
 
-export function issueAt(
-  code: EnvelopeErrorCode,
-  path: string,
-  section: string,
-  detail: string,
-): EnvelopeIssue {
+interface Problem extends Pick<EnvelopeIssue, 'code' | 'section'> {
+  /** The message, without its path and section. */
+  readonly detail: string;
+}
+
+/** A problem that strings can have anywhere outside `data`. */
+export const LONE_SURROGATE: Problem = {
+  code: 'lone-surrogate',
+  section: 'AEP-0001 §5',
+  detail: 'the string contains a lone surrogate',
+};
+
+/** Throws for a problem with a JSON text (AEP-0001 §5). */
+export function rejectText(code: EnvelopeErrorCode, detail: string, path = '$'): never {
+  throw new EnvelopeError(issueAt(path, { code, section: 'AEP-0001 §5', detail }));
+}
+
+export function issueAt(path: string, { code, section, detail }: Problem): EnvelopeIssue {
   return { code, path, section, message: `${path}: ${detail} (${section})` };
 }

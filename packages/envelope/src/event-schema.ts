@@ -1,7 +1,7 @@
 import { deepFreeze, type JsonObject } from '@aepkit/utils';
 
 import { TRACEPARENT } from './check-envelope.js';
-import { CORE_TYPE, VENDOR_TYPE } from './event.js';
+import { CORE_TYPE, VENDOR_TYPE } from './event-type.js';
 import { CAPTURES, SEVERITIES } from './levels.js';
 import { DATE_TIME } from './time.js';
 

@@ -1,6 +1,7 @@
 import { isObject, memberPath } from '@aepkit/utils';
 
-import { type EnvelopeIssue, issueAt } from './errors.js';
+import { type EnvelopeIssue, issueAt, LONE_SURROGATE } from './errors.js';
+import type { ExtensionValue } from './event.js';
 
 /**
  * The sixteen context attributes and `data`, in the order of AEP-0001 §5.1. Extension attributes
@@ -26,6 +27,7 @@ export const CORE_ATTRIBUTES: readonly string[] = Object.freeze([
   'data',
 ]);
 
+const SECTION = 'AEP-0001 §5.4';
 const NAME = /^[a-z0-9]{1,20}$/;
 
 /**
@@ -54,26 +56,24 @@ export function isExtensionName(name: string): boolean {
  */
 export function checkExtensions(extensions: unknown): EnvelopeIssue | undefined {
   if (!isObject(extensions)) {
-    return issueAt('not-an-object', '$', 'AEP-0001 §5.4', 'extension attributes must be an object');
+    return issueAt('$', {
+      code: 'not-an-object',
+      section: SECTION,
+      detail: 'extension attributes must be an object',
+    });
   }
   for (const [name, value] of Object.entries(extensions)) {
     if (CORE_ATTRIBUTES.includes(name)) {
-      return issueAt(
-        'reserved-name',
-        memberPath(name),
-        'AEP-0001 §5.4',
-        'the name is reserved for a core attribute',
-      );
+      return issueAt(memberPath(name), {
+        code: 'reserved-name',
+        section: SECTION,
+        detail: 'the name is reserved for a core attribute',
+      });
     }
     const issue = extensionIssue(name, value);
     if (issue !== undefined) return issue;
     if (typeof value === 'string' && !value.isWellFormed()) {
-      return issueAt(
-        'lone-surrogate',
-        memberPath(name),
-        'AEP-0001 §5',
-        'the string contains a lone surrogate',
-      );
+      return issueAt(memberPath(name), LONE_SURROGATE);
     }
   }
   return undefined;
@@ -82,25 +82,25 @@ export function checkExtensions(extensions: unknown): EnvelopeIssue | undefined 
 /** Validates one extension attribute. Checking for lone surrogates is up to the caller. */
 export function extensionIssue(name: string, value: unknown): EnvelopeIssue | undefined {
   if (!NAME.test(name)) {
-    return issueAt(
-      'invalid-name',
-      memberPath(name),
-      'AEP-0001 §5.4',
-      'an extension name must be 1 to 20 lowercase letters or digits',
-    );
+    return issueAt(memberPath(name), {
+      code: 'invalid-name',
+      section: SECTION,
+      detail: 'an extension name must be 1 to 20 lowercase letters or digits',
+    });
   }
-  if (
+  if (isExtensionValue(value)) return undefined;
+  return issueAt(memberPath(name), {
+    code: 'invalid-extension',
+    section: SECTION,
+    detail: 'an extension attribute must be a string, an integer or a boolean',
+  });
+}
+
+function isExtensionValue(value: unknown): value is ExtensionValue {
+  return (
     typeof value === 'string' ||
     typeof value === 'boolean' ||
     typeof value === 'bigint' ||
     Number.isInteger(value)
-  ) {
-    return undefined;
-  }
-  return issueAt(
-    'invalid-extension',
-    memberPath(name),
-    'AEP-0001 §5.4',
-    'an extension attribute must be a string, an integer or a boolean',
   );
 }

@@ -2,18 +2,11 @@
 export { TRACEPARENT } from './check-envelope.js';
 export { canonicalJson } from './digest.js';
 export { ENVELOPE_ERROR_CODES } from './errors.js';
-export {
-  CATEGORIES,
-  isAck,
-  isAgentScoped,
-  isForeignEmitter,
-  isSupportedVersion,
-  isVendorType,
-  isWireEvent,
-  SUPPORTED_VERSIONS,
-} from './event.js';
+export { CATEGORIES, isAck, isAgentScoped, isForeignEmitter, isVendorType } from './event-type.js';
+export { isSupportedVersion, isWireEvent, SUPPORTED_VERSIONS } from './event.js';
 export { checkExtensions, CORE_ATTRIBUTES, isExtensionName } from './extensions.js';
 export { createIdFactory } from './id.js';
+export { decodeUtf8, isLargerThan } from './input.js';
 export {
   captureRank,
   DEFAULT_CAPTURE,
@@ -22,14 +15,8 @@ export {
   isSeverity,
   severityRank,
 } from './levels.js';
-export { parseStored, toWireEvent, wireOwnEvent } from './parse-event.js';
-export {
-  decodeUtf8,
-  DEFAULT_MAX_BYTES,
-  DEFAULT_MAX_DEPTH,
-  isLargerThan,
-  parseJson,
-} from './parse-json.js';
+export { parseStored } from './parse-event.js';
+export { DEFAULT_MAX_BYTES, DEFAULT_MAX_DEPTH, parseJson } from './parse-json.js';
 export {
   compareStored,
   DEFAULT_EPOCH,
@@ -39,3 +26,4 @@ export {
   lowestPositions,
 } from './position.js';
 export { isRfc3339 } from './time.js';
+export { toWireEvent, wireOwnEvent } from './wire-event.js';

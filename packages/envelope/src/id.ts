@@ -4,13 +4,14 @@ import { checkInteger } from '@aepkit/utils';
 const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const TIME_DIGITS = 10;
 const RANDOM_DIGITS = 16;
+/** A ULID has 48 bits for the time in milliseconds. */
 const MAX_TIME = 2 ** 48 - 1;
 
 /**
  * Creates a generator of ULIDs with its own monotonic sequence, independent of {@link createId}.
  */
 export function createIdFactory(): (now?: number) => string {
-  let lastTime = -1;
+  let lastTime = -Infinity;
   const random = new Uint8Array(RANDOM_DIGITS);
   return (now = Date.now()) => {
     const time = checkInteger('the time of an id', Math.floor(now), 0, MAX_TIME);

@@ -1,19 +1,23 @@
 export { digest } from './digest.js';
 export { EnvelopeError } from './errors.js';
 export { eventSchema } from './event-schema.js';
-export { AEP_VERSION, isCommand } from './event.js';
+export { isCommand } from './event-type.js';
+export { AEP_VERSION } from './event.js';
 export { createId } from './id.js';
-export { dedupeKey, sessionKey, sourceUri } from './keys.js';
+export { dedupeKey, sessionKey } from './keys.js';
 export { captureOf, CAPTURES, SEVERITIES, severityOf } from './levels.js';
-export { isEvent, parseEvent, validateEvent, wireEvent } from './parse-event.js';
+export { parseEvent } from './parse-event.js';
 export { comparePositions, positionOf } from './position.js';
 export { sessionView } from './session-view.js';
+export { sourceUri } from './source.js';
 export { timeMs } from './time.js';
+export { isEvent, validateEvent } from './validate-event.js';
+export { wireEvent } from './wire-event.js';
 
 export type { EnvelopeErrorCode, EnvelopeIssue } from './errors.js';
 export type { AepEvent, EventHead, ExtensionValue, WireEvent } from './event.js';
 export type { ExactJsonObject, ExactJsonValue, JsonObject, JsonValue } from '@aepkit/utils';
-export type { SourceParts } from './keys.js';
+export type { SourceParts } from './source.js';
 export type { Capture, Severity } from './levels.js';
 export type { ParseOptions } from './parse-json.js';
 export type { EventFilter } from './event-filter.js';

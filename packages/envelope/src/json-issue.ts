@@ -3,43 +3,54 @@ import { formatPath, type PathSegment } from '@aepkit/utils';
 import { type EnvelopeErrorCode, type EnvelopeIssue, issueAt } from './errors.js';
 
 /**
- * Returns the first reason why a value isn't acceptable JSON, such as excessive nesting.
- *
- * @param origin pass `built` for a value created in code, to also reject things like `NaN`
- * @param rootPath the path prefix to report
+ * Maximum depth of a recursive walk, far below the limit of the call stack. Deeper values are
+ * checked without recursion.
  */
-export function jsonIssue(
-  value: unknown,
-  maxDepth: number,
-  origin: 'parsed' | 'built',
-  rootPath: readonly PathSegment[] = [],
-): EnvelopeIssue | undefined {
-  const isBuilt = origin === 'built';
-  if (isValidJson(value, walkDepth(maxDepth), isBuilt)) return undefined;
-  return new IssueFinder(maxDepth, isBuilt, rootPath).find(value);
+const WALK_DEPTH = 256;
+
+/** Returns how many levels a recursive fast path may descend. */
+export function walkDepth(maxDepth: number): number {
+  return Math.min(maxDepth, WALK_DEPTH);
+}
+
+/** A value that was `built` in code can also hold things that JSON can't, such as `NaN`. */
+type Origin = 'parsed' | 'built';
+
+interface JsonCheck {
+  readonly maxDepth: number;
+  readonly origin: Origin;
+  /** Where the value is, if it's part of a larger one. */
+  readonly rootPath?: readonly PathSegment[];
+}
+
+/** Returns the first reason why a value isn't acceptable JSON, such as excessive nesting. */
+export function jsonIssue(value: unknown, check: JsonCheck): EnvelopeIssue | undefined {
+  if (isValidJson(value, walkDepth(check.maxDepth), check.origin)) return undefined;
+  return new IssueFinder(check).find(value);
 }
 
 /** The fast path, which doesn't track locations. If it fails, `IssueFinder` has the final say. */
-function isValidJson(value: unknown, levelsLeft: number, isBuilt: boolean): boolean {
+function isValidJson(value: unknown, levelsLeft: number, origin: Origin): boolean {
+  const isBuilt = origin === 'built';
   if (typeof value !== 'object' || value === null) return !isBuilt || isJsonScalar(value);
   if (levelsLeft <= 0 || (isBuilt && !isJsonContainer(value))) return false;
   return Array.isArray(value)
-    ? areValidItems(value, levelsLeft - 1, isBuilt)
-    : areValidMembers(value, levelsLeft - 1, isBuilt);
+    ? areValidItems(value, levelsLeft - 1, origin)
+    : areValidMembers(value, levelsLeft - 1, origin);
 }
 
-function areValidItems(items: readonly unknown[], levelsLeft: number, isBuilt: boolean): boolean {
+function areValidItems(items: readonly unknown[], levelsLeft: number, origin: Origin): boolean {
   for (const item of items) {
-    if (!isValidJson(item, levelsLeft, isBuilt)) return false;
+    if (!isValidJson(item, levelsLeft, origin)) return false;
   }
   return true;
 }
 
-function areValidMembers(object: object, levelsLeft: number, isBuilt: boolean): boolean {
+function areValidMembers(object: object, levelsLeft: number, origin: Origin): boolean {
   for (const name in object) {
     if (!Object.prototype.hasOwnProperty.call(object, name)) continue;
     const item = (object as Readonly<Record<string, unknown>>)[name];
-    if (item !== undefined && !isValidJson(item, levelsLeft, isBuilt)) return false;
+    if (item !== undefined && !isValidJson(item, levelsLeft, origin)) return false;
   }
   return true;
 }
@@ -59,9 +70,9 @@ class IssueFinder {
   readonly #levels: StackFrame[] = [];
   readonly #ancestors = new Set<object>();
 
-  constructor(maxDepth: number, isBuilt: boolean, rootPath: readonly PathSegment[]) {
+  constructor({ maxDepth, origin, rootPath = [] }: JsonCheck) {
     this.#maxDepth = maxDepth;
-    this.#isBuilt = isBuilt;
+    this.#isBuilt = origin === 'built';
     this.#rootLength = rootPath.length;
     this.#path = [...rootPath];
   }
@@ -119,7 +130,7 @@ class IssueFinder {
   }
 
   #issue(code: EnvelopeErrorCode, detail: string): EnvelopeIssue {
-    return issueAt(code, formatPath(this.#path), 'AEP-0001 §5', detail);
+    return issueAt(formatPath(this.#path), { code, section: 'AEP-0001 §5', detail });
   }
 }
 
@@ -141,14 +152,4 @@ function isJsonContainer(value: object): boolean {
     !('toJSON' in value) &&
     (Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]')
   );
-}
-
-/**
- * Maximum depth of a recursive walk, far below the limit of the call stack. Deeper values are
- * checked without recursion.
- */
-const WALK_DEPTH = 256;
-
-export function walkDepth(maxDepth: number): number {
-  return Math.min(maxDepth, WALK_DEPTH);
 }

@@ -9,10 +9,12 @@ export const CAPTURES: readonly Capture[] = Object.freeze([
   'full',
 ] as const);
 
+/** Whether a value is one of the {@link CAPTURES}. */
 export function isCapture(value: unknown): value is Capture {
   return value === 'metadata' || value === 'redacted' || value === 'full' || value === 'none';
 }
 
+/** The capture level of an Event without a `capture` attribute. */
 export const DEFAULT_CAPTURE: Capture = 'metadata';
 
 /** Returns an Event's capture level, or `metadata` if it has none (AEP-0001 §5.1). */
@@ -20,7 +22,7 @@ export function captureOf(event: { readonly capture?: Capture }): Capture {
   return event.capture ?? DEFAULT_CAPTURE;
 }
 
-/** Returns the rank of a level, from 0 (`none`) to 3 (`full`), or −1 for an unknown one. */
+/** Returns the rank of a level, from 0 (`none`) to 3 (`full`). */
 export function captureRank(capture: Capture): number {
   return CAPTURES.indexOf(capture);
 }
@@ -38,6 +40,7 @@ export const SEVERITIES: readonly Severity[] = Object.freeze([
   'critical',
 ] as const);
 
+/** Whether a value is one of the {@link SEVERITIES}. */
 export function isSeverity(value: unknown): value is Severity {
   return (
     value === 'info' ||
@@ -49,6 +52,7 @@ export function isSeverity(value: unknown): value is Severity {
   );
 }
 
+/** The severity of an Event without a `severity` attribute. */
 export const DEFAULT_SEVERITY: Severity = 'info';
 
 /** Returns an Event's severity, or `info` if it has none (AEP-0001 §5.1). */
@@ -56,7 +60,7 @@ export function severityOf(event: { readonly severity?: Severity }): Severity {
   return event.severity ?? DEFAULT_SEVERITY;
 }
 
-/** Returns the rank of a severity, from 0 (`debug`) to 5 (`critical`), or −1 for an unknown one. */
+/** Returns the rank of a severity, from 0 (`debug`) to 5 (`critical`). */
 export function severityRank(severity: Severity): number {
   return SEVERITIES.indexOf(severity);
 }

@@ -6,16 +6,19 @@ import {
   type JsonValue,
   MAX_JSON_VALUES,
   resolveLimits,
-  utf8Length,
 } from '@aepkit/utils';
 
-import { EnvelopeError, type EnvelopeErrorCode, issueAt } from './errors.js';
-import { inspectText, nestsDeeperThan, type TextFinding, unsafeIntegers } from './inspect-text.js';
+import { LONE_SURROGATE, rejectText } from './errors.js';
+import { decodeInput } from './input.js';
+import { inspectText, nestsDeeperThan, type TextFinding } from './inspect-text.js';
 import { walkDepth } from './json-issue.js';
 import { compactLength, isCompact, isProvenByCount } from './proof.js';
+import { unsafeIntegers } from './unsafe-integers.js';
 
+/** The default of {@link ParseOptions.maxBytes}. */
 export const DEFAULT_MAX_BYTES: number = 1024 * 1024;
 
+/** The default of {@link ParseOptions.maxDepth}. */
 export const DEFAULT_MAX_DEPTH = 64;
 
 /** Parsing limits. `Infinity` disables a limit. */
@@ -40,6 +43,7 @@ type Limits = Required<ParseOptions>;
 
 const DEFAULTS: Limits = { maxBytes: DEFAULT_MAX_BYTES, maxDepth: DEFAULT_MAX_DEPTH };
 
+/** Applies the defaults. Throws a `RangeError` if a limit is invalid. */
 export function resolveParseLimits(options: ParseOptions | undefined): Limits {
   return options === undefined ? DEFAULTS : resolveLimits(options, DEFAULTS);
 }
@@ -87,7 +91,7 @@ export function parseJson(input: string | Uint8Array, options?: ParseJsonOptions
   const value = parseNatively(text, limits.maxDepth);
   // Fast path: a value's shortest text has no room for a duplicate member.
   if (!isCompact(text, compactLength(value, walkDepth(limits.maxDepth)))) {
-    rejectHiddenProblems(text, value, limits.maxDepth, options?.payload);
+    rejectHiddenProblems(text, value, { maxDepth: limits.maxDepth, payload: options?.payload });
   }
   return options?.bigints === true && MAYBE_UNSAFE.test(text)
     ? withExactIntegers(value, text, options.payload)
@@ -96,32 +100,18 @@ export function parseJson(input: string | Uint8Array, options?: ParseJsonOptions
 
 /** Replaces the rounded integers in a parsed value by the exact ones from its text. */
 function withExactIntegers(value: JsonValue, text: string, payload?: string): ExactJsonValue {
-  // The value itself may be such an integer, so it needs a container too.
-  const root = { value };
   for (const { path, integer } of unsafeIntegers(text, payload)) {
     // A fraction such as 9007199254740993.5 can't be a bigint, so it stays rounded.
     if (integer === undefined) continue;
-    const steps = ['value', ...path];
-    const name = steps.pop() ?? 'value';
-    let container: object = root;
-    for (const step of steps) container = Reflect.get(container, step) as object;
+    const name = path.at(-1);
+    // The whole value is that integer.
+    if (name === undefined) return integer;
+    let container = value as object;
+    for (const step of path.slice(0, -1)) container = Reflect.get(container, step) as object;
     // Don't assign, because the name could be `__proto__`.
     Object.defineProperty(container, name, { value: integer });
   }
-  return root.value;
-}
-
-/** Returns the input as a string. Throws `too-large` or `invalid-utf8`. */
-export function decodeInput(input: string | Uint8Array, maxBytes: number): string {
-  if (isLargerThan(input, maxBytes)) reject('too-large', `more than ${maxBytes} bytes`);
-  return typeof input === 'string' ? input : decodeUtf8(input);
-}
-
-/** Whether the input exceeds `maxBytes` as UTF-8, without encoding it. */
-export function isLargerThan(input: string | Uint8Array, maxBytes: number): boolean {
-  if (typeof input !== 'string') return input.byteLength > maxBytes;
-  // A UTF-16 unit needs one to three bytes, so the length alone decides for most strings.
-  return input.length > maxBytes || (input.length * 3 > maxBytes && utf8Length(input) > maxBytes);
+  return value;
 }
 
 const BYTE_ORDER_MARK = 0xfeff;
@@ -129,21 +119,21 @@ const BYTE_ORDER_MARK = 0xfeff;
 const MESSAGES: Readonly<Record<TextFinding['code'], string>> = {
   'duplicate-member': 'the member occurs twice',
   'too-deep': 'too many levels of arrays and objects',
-  'lone-surrogate': 'the string contains a lone surrogate',
+  'lone-surrogate': LONE_SURROGATE.detail,
 };
 
 /** Calls `JSON.parse`. Throws `byte-order-mark`, `too-large`, `too-deep` or `invalid-json`. */
 export function parseNatively(text: string, maxDepth: number): JsonValue {
   if (text.charCodeAt(0) === BYTE_ORDER_MARK) {
-    reject('byte-order-mark', 'the text starts with a byte-order mark');
+    rejectText('byte-order-mark', 'the text starts with a byte-order mark');
   }
-  if (hasTooManyValues(text)) reject('too-large', `more than ${MAX_JSON_VALUES} values`);
+  if (hasTooManyValues(text)) rejectText('too-large', `more than ${MAX_JSON_VALUES} values`);
   try {
     return JSON.parse(text) as JsonValue;
   } catch {
     // Some engines fail on deeply nested JSON. Report the same error code on all of them.
-    if (nestsDeeperThan(text, maxDepth)) reject('too-deep', MESSAGES['too-deep']);
-    reject('invalid-json', 'the text is not one JSON value');
+    if (nestsDeeperThan(text, maxDepth)) rejectText('too-deep', MESSAGES['too-deep']);
+    rejectText('invalid-json', 'the text is not one JSON value');
   }
 }
 
@@ -159,34 +149,12 @@ function hasTooManyValues(text: string): boolean {
 export function rejectHiddenProblems(
   text: string,
   value: JsonValue,
-  maxDepth: number,
-  payload?: string,
+  { maxDepth, payload }: { readonly maxDepth: number; readonly payload: string | undefined },
 ): void {
   // Fast path: if the text and the value have the same number of members, there are no duplicates.
   // `isProvenByCount` also checks depth and surrogates.
-  const finding = isProvenByCount(text, value, maxDepth)
-    ? undefined
-    : inspectText(text, maxDepth, { payload });
-  if (finding !== undefined) reject(finding.code, MESSAGES[finding.code], formatPath(finding.path));
-}
-
-function reject(code: EnvelopeErrorCode, detail: string, path = '$'): never {
-  throw new EnvelopeError(issueAt(code, path, 'AEP-0001 §5', detail));
-}
-
-let decoder: { decode(bytes: Uint8Array): string } | undefined;
-
-/**
- * Decodes UTF-8 strictly, keeping a byte-order mark as U+FEFF.
- *
- * @throws {@link EnvelopeError} `invalid-utf8` if the bytes are malformed
- */
-export function decodeUtf8(bytes: Uint8Array): string {
-  // Despite its name, `ignoreBOM` keeps the mark, so that parsing can reject it.
-  decoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-  try {
-    return decoder.decode(bytes);
-  } catch {
-    reject('invalid-utf8', 'the bytes are not UTF-8');
-  }
+  if (isProvenByCount(text, value, maxDepth)) return;
+  const finding = inspectText(text, maxDepth, { payload });
+  if (finding === undefined) return;
+  rejectText(finding.code, MESSAGES[finding.code], formatPath(finding.path));
 }

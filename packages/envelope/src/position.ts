@@ -16,6 +16,7 @@ export interface StoredPosition extends SeqPosition {
   readonly offset: number;
 }
 
+/** The epoch of an Event without an `epoch` attribute. */
 export const DEFAULT_EPOCH = 0;
 
 /** Returns an Event's epoch, or 0 if it has none (AEP-0001 §5.1). */

@@ -28,7 +28,7 @@ export function isCompact(text: string, expectedLength: number): boolean {
   for (let index = text.indexOf('\\'); index !== -1; index = text.indexOf('\\', index + 2)) {
     const isUnicodeEscape = text.charCodeAt(index + 1) === LOWER_U;
     if (isUnicodeEscape && isSurrogateEscape(text, index)) return false;
-    length -= isUnicodeEscape ? 5 : 1;
+    length -= (isUnicodeEscape ? '\\uXXXX'.length : '\\n'.length) - 1;
   }
   return length === expectedLength && text.isWellFormed();
 }

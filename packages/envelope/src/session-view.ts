@@ -23,9 +23,9 @@ export function sessionView(events: Iterable<AepEvent>): AepEvent[] {
   for (const event of events) {
     if (!unique.has(dedupeKey(event))) unique.set(dedupeKey(event), event);
   }
-  const numbered: AepEvent[] = [];
-  const unnumbered: AepEvent[] = [];
-  for (const event of unique.values()) (positionOf(event) ? numbered : unnumbered).push(event);
+  const all = [...unique.values()];
+  const numbered = all.filter((event) => positionOf(event) !== undefined);
+  const unnumbered = all.filter((event) => positionOf(event) === undefined);
   numbered.sort((a, b) => epochOf(a) - epochOf(b) || Number(a.seq) - Number(b.seq));
   return unnumbered.length === 0 ? numbered : interleave(numbered, unnumbered);
 }

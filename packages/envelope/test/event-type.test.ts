@@ -6,7 +6,7 @@ import {
   isEventType,
   isForeignEmitter,
   isVendorType,
-} from '../src/event.js';
+} from '../src/event-type.js';
 import { isCommand } from '../src/index.js';
 
 const COMMANDS = [

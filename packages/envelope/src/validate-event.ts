@@ -1,0 +1,52 @@
+import { formatPath, isObject } from '@aepkit/utils';
+
+import { checkEnvelope } from './check-envelope.js';
+import { type EnvelopeIssue, issueAt, LONE_SURROGATE } from './errors.js';
+import type { AepEvent } from './event.js';
+import { jsonIssue } from './json-issue.js';
+import { resolveParseLimits } from './parse-json.js';
+
+/**
+ * Checks a parsed value against the envelope rules (AEP-0001 §5, §6). Returns the first problem, or
+ * `undefined` for a valid Event.
+ *
+ * `parseEvent` gives the same result for the text of the value. Only own properties count, and a
+ * core attribute that is `undefined` counts as missing. Does not check whether the type is
+ * registered or what `data` contains.
+ *
+ * Codes: `not-an-object`, `missing-attribute`, `forbidden-attribute`, `unsupported-version`,
+ * `invalid-type`, `invalid-attribute`, `unsafe-integer`, `invalid-name`, `invalid-extension`,
+ * `too-deep` and `lone-surrogate`.
+ *
+ * @example
+ * ```ts
+ * const issue = validateEvent(value);
+ * if (issue !== undefined) report(issue.code, issue.path);
+ * ```
+ */
+export function validateEvent(
+  value: unknown,
+  options?: { readonly maxDepth?: number },
+): EnvelopeIssue | undefined {
+  const { maxDepth } = resolveParseLimits(options);
+  return jsonIssue(value, { maxDepth, origin: 'parsed' }) ?? envelopeIssue(value);
+}
+
+/** Whether a value is a valid Event. `validateEvent` returns the reason if it is not. */
+export function isEvent(value: unknown): value is AepEvent {
+  return validateEvent(value) === undefined;
+}
+
+/** Checks the envelope rules alone, without reading `data`. */
+export function envelopeIssue(value: unknown): EnvelopeIssue | undefined {
+  // The length isn't needed here, and a depth of 0 skips measuring `data`.
+  const lengthOrIssue = checkEnvelope(value, 0);
+  return surrogateIssue(value) ?? (typeof lengthOrIssue === 'number' ? undefined : lengthOrIssue);
+}
+
+function surrogateIssue(value: unknown): EnvelopeIssue | undefined {
+  if (!isObject(value)) return undefined;
+  const isBroken = (text: unknown): boolean => typeof text === 'string' && !text.isWellFormed();
+  const name = Object.keys(value).find((each) => isBroken(each) || isBroken(value[each]));
+  return name === undefined ? undefined : issueAt(formatPath([name]), LONE_SURROGATE);
+}

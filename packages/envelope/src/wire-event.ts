@@ -1,0 +1,72 @@
+import { EnvelopeError, type EnvelopeIssue } from './errors.js';
+import { type AepEvent, isWireEvent, type WireEvent } from './event.js';
+import { decodeInput } from './input.js';
+import { jsonIssue } from './json-issue.js';
+import { parseEvent } from './parse-event.js';
+import { type ParseOptions, resolveParseLimits } from './parse-json.js';
+import { envelopeIssue } from './validate-event.js';
+
+/**
+ * Validates and serializes an Event that was built in code (AEP-0001 §10).
+ *
+ * The result holds a copy of the Event as a receiver would see it, so later changes to the argument
+ * have no effect. `undefined` members are omitted, and defaults aren't filled in.
+ *
+ * @throws {@link EnvelopeError} if the Event is invalid, too large, or contains a non-JSON value
+ * @throws RangeError if a limit is invalid
+ *
+ * @example
+ * ```ts
+ * const id = createId();
+ * const time = new Date().toISOString();
+ * const { json } = wireEvent({ aep: '0.1', id, type: 'agent.started', time, source, agent });
+ * ```
+ */
+export function wireEvent(event: AepEvent, options?: ParseOptions): WireEvent {
+  const { maxDepth } = resolveParseLimits(options);
+  const issue = envelopeIssue(event) ?? dataIssue(event, maxDepth);
+  if (issue !== undefined) throw new EnvelopeError(issue);
+  return parseEvent(serialize(event), options);
+}
+
+/**
+ * Returns a `WireEvent` as it is, and validates an Event or its JSON.
+ *
+ * @throws {@link EnvelopeError} if it's invalid
+ */
+export function toWireEvent(
+  event: string | AepEvent | WireEvent,
+  options?: ParseOptions,
+): WireEvent {
+  if (typeof event === 'string') return parseEvent(event, options);
+  return isWireEvent(event) ? event : wireEvent(event, options);
+}
+
+/**
+ * Like {@link wireEvent} with the default limits, but twice as fast because it doesn't copy. Don't
+ * modify the Event or its data afterwards.
+ */
+export function wireOwnEvent(event: AepEvent): WireEvent {
+  const { maxDepth, maxBytes } = resolveParseLimits(undefined);
+  const issue = envelopeIssue(event) ?? jsonIssue(event, { maxDepth, origin: 'built' });
+  // Fall back to `wireEvent` to report an issue or to serialize a `bigint`.
+  if (issue !== undefined) return wireEvent(event);
+  return { event, json: decodeInput(JSON.stringify(event), maxBytes) };
+}
+
+/** In a valid envelope, only `data` can contain values that JSON.stringify changes or rejects. */
+function dataIssue({ data }: AepEvent, maxDepth: number): EnvelopeIssue | undefined {
+  if (data === undefined) return undefined;
+  return jsonIssue(data, { maxDepth: maxDepth - 1, origin: 'built', rootPath: ['data'] });
+}
+
+/** Like `JSON.stringify`, but writes a `bigint` attribute with its exact digits. */
+function serialize(event: AepEvent): string {
+  const members: string[] = [];
+  for (const [name, value] of Object.entries(event)) {
+    if (value === undefined) continue;
+    const json = typeof value === 'bigint' ? String(value) : JSON.stringify(value);
+    members.push(`${JSON.stringify(name)}:${json}`);
+  }
+  return `{${members.join(',')}}`;
+}
