@@ -72,12 +72,24 @@ export interface Clause {
 
 export type EventTest = (event: object) => boolean;
 
-/** Builds the test for one clause, with a fast path for the common case of a single string. */
-export function createClauseTest(
-  key: string,
-  values: ReadonlySet<FilterScalar>,
-  prefixes: readonly string[],
-): EventTest {
+/** A type's tokens (AEP-0001 §6), then `.*`. Vendor tokens may contain a hyphen. */
+const PATTERN = /^([a-z0-9_-]+(?:\.[a-z0-9_-]+)*)\.\*$/;
+
+/**
+ * Returns the `p` of a type pattern `p.*` (AEP-0003 §6.2.3), or `undefined` for anything else,
+ * including a bare `*`.
+ */
+export function patternPrefix(text: string): string | undefined {
+  return PATTERN.exec(text)?.[1];
+}
+
+/** Completes a clause with its test. */
+export function createClause(parts: Omit<Clause, 'test'>): Clause {
+  return { ...parts, test: createTest(parts) };
+}
+
+/** Has a fast path for the common case of a single string. */
+function createTest({ key, values, prefixes }: Omit<Clause, 'test'>): EventTest {
   if (prefixes.length > 0) return createTypeTest(values, prefixes);
   const [firstValue] = values;
   if (values.size === 1 && typeof firstValue === 'string' && !ATTRIBUTE_DEFAULTS.has(key)) {

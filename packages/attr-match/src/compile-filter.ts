@@ -1,48 +1,26 @@
-import { EnvelopeError, type EventFilter, SEVERITIES, type Severity } from '@aepkit/envelope';
+import { type EventFilter, SEVERITIES, type Severity } from '@aepkit/envelope';
 import {
   CORE_ATTRIBUTES,
   isExtensionName,
   isSeverity,
-  parseJson,
   severityRank,
 } from '@aepkit/envelope/helpers';
-import { defined, isPlainObject, memberPath, resolveLimits, utf8Length } from '@aepkit/utils';
+import { defined, isPlainObject, memberPath } from '@aepkit/utils';
 
 import {
   canonicalScalar,
   type Clause,
-  createClauseTest,
+  createClause,
   type FilterScalar,
+  patternPrefix,
   scalarKind,
   type SeverityRange,
 } from './clause.js';
 import { FilterError, type FilterErrorCode } from './errors.js';
 import { createFilter, type Filter } from './filter.js';
-
-/** Size limits for a filter. `Infinity` disables a limit. */
-export interface FilterLimits {
-  /**
-   * Maximum size of the filter text in UTF-8 bytes; `compileFilter` counts keys, strings and
-   * bigints. A larger filter is rejected as `too-large`.
-   *
-   * @defaultValue 65_536 (64 KiB)
-   */
-  readonly maxTextBytes?: number;
-  /**
-   * Maximum total number of values and patterns. A filter with more is rejected as
-   * `too-many-values`.
-   *
-   * @defaultValue 1_000
-   */
-  readonly maxValues?: number;
-}
+import { Budget, type FilterLimits } from './limits.js';
 
 const MAX_KEYS = 64;
-
-const DEFAULT_LIMITS: Required<FilterLimits> = {
-  maxTextBytes: 65_536,
-  maxValues: 1_000,
-};
 
 /**
  * Core attributes that a filter cannot use (AEP-0003 §6.2.1). `seq` is for resuming, `traceparent`
@@ -75,7 +53,7 @@ export function compileFilter<Extension extends string = never>(
 
 /** {@link compileFilter} without the static type check. */
 export function compileValue(value: unknown, limits: FilterLimits = {}): Filter {
-  const budget = { ...resolveLimits(limits, DEFAULT_LIMITS), bytes: 0, values: 0 };
+  const budget = new Budget(limits);
   // Inherited properties would be dropped silently, and the filter would match more than it should.
   if (!isPlainObject(value)) reject('not-an-object', '$', 'a filter must be a plain JSON object');
   const keys = Reflect.ownKeys(value);
@@ -83,6 +61,13 @@ export function compileValue(value: unknown, limits: FilterLimits = {}): Filter 
     reject('too-many-keys', '$', `more than ${MAX_KEYS} keys`);
   }
   return createFilter(keys.map((key) => compileMember(key, value, budget)));
+}
+
+/** Where in a filter a value is being compiled. */
+interface Place {
+  readonly key: string;
+  readonly path: string;
+  readonly budget: Budget;
 }
 
 function compileMember(
@@ -94,23 +79,23 @@ function compileMember(
     reject('invalid-key', '$', 'a symbol cannot be the name of an attribute');
   }
   const path = memberPath(key);
-  countBytes(budget, key, path);
+  budget.spendBytes(key, path);
   if (NOT_FILTERABLE.has(key)) {
     reject('not-filterable', path, 'this core attribute is not filterable');
   }
   if (!CORE_ATTRIBUTES.includes(key) && !isExtensionName(key)) {
     reject('invalid-key', path, 'neither a filterable core attribute nor a valid extension name');
   }
-  return compilePredicate(key, filter[key], path, budget);
+  return compilePredicate(filter[key], { key, path, budget });
 }
 
-function compilePredicate(key: string, predicate: unknown, path: string, budget: Budget): Clause {
+function compilePredicate(predicate: unknown, place: Place): Clause {
+  const { key, path, budget } = place;
   if (Array.isArray(predicate)) {
-    const length = predicate.length;
-    if (length === 0) reject('empty-inclusion', path, 'the array must not be empty');
-    countValues(budget, length, path);
+    if (predicate.length === 0) reject('empty-inclusion', path, 'the array must not be empty');
+    budget.spendValues(predicate.length, path);
     const scalars = Array.from(predicate, (element: unknown, index) =>
-      readScalar(key, element, `${path}[${index}]`, budget),
+      readScalar(element, { ...place, path: `${path}[${index}]` }),
     );
     return compileList(key, scalars);
   }
@@ -120,11 +105,12 @@ function compilePredicate(key: string, predicate: unknown, path: string, budget:
     }
     return compileRange(predicate, path);
   }
-  countValues(budget, 1, path);
-  return compileList(key, [readScalar(key, predicate, path, budget)]);
+  budget.spendValues(1, path);
+  return compileList(key, [readScalar(predicate, place)]);
 }
 
-function readScalar(key: string, value: unknown, path: string, budget: Budget): FilterScalar {
+function readScalar(value: unknown, place: Place): FilterScalar {
+  const { path, budget } = place;
   if (isPlainObject(value)) {
     reject(misplacedObjectCode(value), path, 'an object is not allowed inside an array');
   }
@@ -141,18 +127,19 @@ function readScalar(key: string, value: unknown, path: string, budget: Budget): 
       'pass an integer beyond ±(2^53−1) as a bigint, or use parseFilter',
     );
   }
-  if (typeof scalar === 'bigint') countBytes(budget, scalar.toString(), path);
-  if (typeof scalar === 'string') {
-    countBytes(budget, scalar, path);
-    if (!scalar.isWellFormed()) reject('invalid-predicate', path, 'contains a lone surrogate');
-    if (scalar.includes('*') && key !== 'type') {
-      reject('pattern-not-allowed', path, 'only type can have a pattern');
-    }
-    if (scalar.includes('*') && patternPrefix(scalar) === undefined) {
-      reject('invalid-pattern', path, 'a pattern must be a type prefix followed by .*');
-    }
-  }
+  if (typeof scalar === 'bigint') budget.spendBytes(scalar.toString(), path);
+  if (typeof scalar === 'string') checkString(scalar, place);
   return scalar;
+}
+
+function checkString(text: string, { key, path, budget }: Place): void {
+  budget.spendBytes(text, path);
+  if (!text.isWellFormed()) reject('invalid-predicate', path, 'contains a lone surrogate');
+  if (!text.includes('*')) return;
+  if (key !== 'type') reject('pattern-not-allowed', path, 'only type can have a pattern');
+  if (patternPrefix(text) === undefined) {
+    reject('invalid-pattern', path, 'a pattern must be a type prefix followed by .*');
+  }
 }
 
 function compileList(key: string, elements: readonly FilterScalar[]): Clause {
@@ -167,7 +154,7 @@ function compileList(key: string, elements: readonly FilterScalar[]): Clause {
 
   const [first, ...others] = scalars;
   const predicate = first !== undefined && others.length === 0 ? first : Object.freeze(scalars);
-  return { key, predicate, values, prefixes, test: createClauseTest(key, values, prefixes) };
+  return createClause({ key, predicate, values, prefixes });
 }
 
 function readBounds(range: Record<string, unknown>, path: string): SeverityRange {
@@ -197,34 +184,12 @@ function compileRange(range: Record<string, unknown>, path: string): Clause {
   const minRank = severityRank(gte ?? 'debug');
   const maxRank = severityRank(lte ?? 'critical');
   const values = new Set(SEVERITIES.slice(minRank, maxRank + 1));
-  return {
+  return createClause({
     key: 'severity',
     predicate: Object.freeze(predicate),
     values,
     prefixes: [],
-    test: createClauseTest('severity', values, []),
-  };
-}
-
-/** The limits of one filter, and how much of them it has used so far. */
-interface Budget extends Required<FilterLimits> {
-  bytes: number;
-  values: number;
-}
-
-function countBytes(budget: Budget, text: string, path: string): void {
-  // Each UTF-16 unit takes at least one byte, so an overlong string doesn't need to be scanned.
-  budget.bytes += text.length > budget.maxTextBytes ? text.length : utf8Length(text);
-  if (budget.bytes > budget.maxTextBytes) {
-    reject('too-large', path, `more than ${budget.maxTextBytes} bytes`);
-  }
-}
-
-function countValues(budget: Budget, count: number, path: string): void {
-  budget.values += count;
-  if (budget.values > budget.maxValues) {
-    reject('too-many-values', path, `more than ${budget.maxValues} values`);
-  }
+  });
 }
 
 /** Sorts different scalars by their JSON type, then by value. */
@@ -241,49 +206,4 @@ function misplacedObjectCode(value: object): FilterErrorCode {
 
 function reject(code: FilterErrorCode, path: string, detail: string): never {
   throw new FilterError(code, path, detail);
-}
-
-/**
- * Compiles an `attr-match` filter from JSON text, such as the decoded `filter` parameter of an SSE
- * request. The text is parsed as strictly as an Event: duplicate members are rejected, and integers
- * stay exact.
- *
- * @throws {@link FilterError} if the text isn't strict JSON, or the filter is invalid
- */
-export function parseFilter(text: string, limits: FilterLimits = {}): Filter {
-  const { maxTextBytes } = resolveLimits(limits, DEFAULT_LIMITS);
-  return compileValue(readJson(text, maxTextBytes), limits);
-}
-
-function readJson(text: string, maxBytes: number): unknown {
-  try {
-    return parseJson(text, { maxBytes, maxDepth: MAX_FILTER_DEPTH, bigints: true });
-  } catch (error) {
-    if (!(error instanceof EnvelopeError)) throw error;
-    if (error.code === 'too-large') {
-      throw new FilterError('too-large', '$', `more than ${maxBytes} bytes`, { cause: error });
-    }
-    if (error.code === 'duplicate-member') {
-      throw new FilterError('duplicate-key', error.path, 'the member occurs twice', {
-        cause: error,
-      });
-    }
-    throw new FilterError('invalid-json', error.path, `not strict JSON (${error.code})`, {
-      cause: error,
-    });
-  }
-}
-
-// Valid filters are only two levels deep, but allowing more gives more specific errors.
-const MAX_FILTER_DEPTH = 16;
-
-// Tokens of a type, separated by dots (AEP-0001 §6), then `.*`. Vendor tokens may contain a hyphen.
-const PATTERN = /^([a-z0-9_-]+(?:\.[a-z0-9_-]+)*)\.\*$/;
-
-/**
- * Returns the `p` of a type pattern `p.*` (AEP-0003 §6.2.3), or `undefined` for anything else,
- * including a bare `*`.
- */
-export function patternPrefix(text: string): string | undefined {
-  return PATTERN.exec(text)?.[1];
 }

@@ -1,14 +1,5 @@
-import {
-  ATTRIBUTE_DEFAULTS,
-  attributeValue,
-  type Clause,
-  everyClause,
-  type FilterPredicate,
-  type FilterScalar,
-  type FilterSource,
-  readMember,
-  scalarKind,
-} from './clause.js';
+import { type Clause, everyClause, type FilterPredicate, type FilterSource } from './clause.js';
+import { explainClause, type Explanation } from './explain.js';
 
 /**
  * An immutable, compiled filter (AEP-0003 §6), as returned by `compileFilter` and `parseFilter`.
@@ -41,6 +32,7 @@ export interface Filter {
 /** Keeps each filter's clauses out of its public shape, but available to `FilterIndex`. */
 const clausesByFilter = new WeakMap<Filter, readonly Clause[]>();
 
+/** Creates the filter that matches if all of the clauses do. */
 export function createFilter(unsortedClauses: readonly Clause[]): Filter {
   const clauses = unsortedClauses.toSorted((a, b) => (a.key < b.key ? -1 : 1));
   const source = Object.create(null) as Record<string, FilterPredicate>;
@@ -89,72 +81,4 @@ function stringifyFilter(source: FilterSource): string {
 function stringifyPredicate(predicate: FilterPredicate): string {
   if (Array.isArray(predicate)) return `[${predicate.map(stringifyPredicate).join(',')}]`;
   return typeof predicate === 'bigint' ? predicate.toString() : JSON.stringify(predicate);
-}
-
-/**
- * Why one member did or didn't match.
- *
- * - `equal`: the value is one of those in the filter.
- * - `pattern`: the type matches a pattern.
- * - `in-range`, `out-of-range`: the severity is within the bounds, or not.
- * - `absent`: the Event does not have the attribute, and there is no default.
- * - `different-type`: the value has another JSON type than all values in the filter.
- * - `different-value`: the value has the right type, but differs.
- */
-export type ClauseReason =
-  | 'equal'
-  | 'pattern'
-  | 'in-range'
-  | 'absent'
-  | 'different-type'
-  | 'different-value'
-  | 'out-of-range';
-
-/** How one member of a filter fared against an Event. */
-export interface ClauseExplanation {
-  readonly key: string;
-  readonly matches: boolean;
-  readonly reason: ClauseReason;
-  /** The filter's normalized value. */
-  readonly expected: FilterPredicate;
-  /** The Event's value, or `undefined` if it has none. */
-  readonly actual: FilterScalar | undefined;
-  /** Whether `actual` is a default (AEP-0003 §6.2.5). */
-  readonly defaulted: boolean;
-}
-
-/** Why a filter did or didn't match an Event, with one entry per member, sorted by key. */
-export interface Explanation {
-  readonly matches: boolean;
-  readonly clauses: readonly ClauseExplanation[];
-}
-
-function explainClause(clause: Clause, event: object): ClauseExplanation {
-  const { key, predicate: expected } = clause;
-  const actual = attributeValue(event, key);
-  const matches = clause.test(event);
-  const defaulted =
-    ATTRIBUTE_DEFAULTS.has(key) &&
-    (!Object.hasOwn(event, key) || readMember(event, key) === undefined);
-  return {
-    key,
-    matches,
-    reason: clauseReason(clause, matches, actual),
-    expected,
-    actual,
-    defaulted,
-  };
-}
-
-function clauseReason(
-  clause: Clause,
-  matches: boolean,
-  actual: FilterScalar | undefined,
-): ClauseReason {
-  const isRange = typeof clause.predicate === 'object' && !Array.isArray(clause.predicate);
-  if (actual === undefined) return 'absent';
-  if (isRange) return matches ? 'in-range' : 'out-of-range';
-  if (matches) return clause.values.has(actual) ? 'equal' : 'pattern';
-  const kinds = new Set([...clause.values, ...clause.prefixes].map(scalarKind));
-  return kinds.has(scalarKind(actual)) ? 'different-value' : 'different-type';
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { patternPrefix } from '../src/compile-filter.js';
+import { patternPrefix } from '../src/clause.js';
 
 describe('patternPrefix', () => {
   it.each([
