@@ -2,10 +2,10 @@
 // (high three bits) and the additional info (low five bits). The head encodes one argument: an
 // integer's value, or the length of anything else. An info below 24 is the argument itself, while
 // 24 to 27 mean that it follows in 1, 2, 4 or 8 bytes.
-import { invalidUtf8At, readText } from './bytes.js';
-import { WeidaDecodeError, type WeidaDecodeErrorCode } from './errors.js';
+import { type Violation, WeidaDecodeError, type WeidaDecodeErrorCode } from './errors.js';
 import { joinUint, type Uint } from './integers.js';
-import { MAX_LIST_ITEMS } from './limits.js';
+import { LIST_LIMIT, type ListLimit } from './limits.js';
+import { invalidUtf8At, readText } from './utf8.js';
 
 /** Maximum nesting of non-empty containers in a skipped value (weida §5 D3). */
 const MAX_DEPTH = 8;
@@ -40,6 +40,27 @@ const INDEFINITE_CLAUSES: Readonly<Partial<Record<number, string>>> = {
 };
 const EMPTY = new Uint8Array(0);
 
+/** A header in `bytes[start..end)`. */
+export interface HeaderBytes {
+  readonly bytes: Uint8Array;
+  readonly start: number;
+  readonly end: number;
+  /** The header's position in its stream, for errors. */
+  readonly offset: number;
+}
+
+/** A field whose values are the numbers from 0 to `max`. */
+export interface Choice {
+  readonly name: string;
+  readonly max: number;
+  /** The rule that defines its values. */
+  readonly clause: string;
+}
+
+interface Failure extends Violation {
+  readonly code: WeidaDecodeErrorCode;
+}
+
 /** Reads a header item by item, accepting only the CBOR subset that weida §5 allows. */
 export class CborReader {
   #bytes: Uint8Array = EMPTY;
@@ -48,8 +69,8 @@ export class CborReader {
   /** Position in the stream of the byte at index 0. */
   #base = 0;
 
-  /** Starts reading `bytes[start..end)`, which begins at `offset` in the stream. */
-  open(bytes: Uint8Array, start: number, end: number, offset: number): void {
+  /** Starts reading a header. */
+  open({ bytes, start, end, offset }: HeaderBytes): void {
     this.#bytes = bytes;
     this.#position = start;
     this.#end = end;
@@ -66,8 +87,9 @@ export class CborReader {
     return this.#position;
   }
 
-  failAt(at: number, code: WeidaDecodeErrorCode, clause: string, detail: string): never {
-    throw new WeidaDecodeError(code, this.#base + at, clause, detail);
+  /** Throws a {@link WeidaDecodeError} for the item at an index. */
+  failAt(at: number, { code, clause, detail }: Failure): never {
+    throw new WeidaDecodeError(code, { offset: this.#base + at, clause, detail });
   }
 
   /** Reads the head of the outermost map, and returns its number of entries. */
@@ -77,9 +99,17 @@ export class CborReader {
       return info < INLINE_LIMIT ? this.#readShortHead(info) : this.map();
     }
     if (info === INDEFINITE) {
-      this.failAt(this.#position, 'indefinite-length', 'W-149', 'a map has indefinite length');
+      this.failAt(this.#position, {
+        code: 'indefinite-length',
+        clause: 'W-149',
+        detail: 'a map has indefinite length',
+      });
     }
-    return this.failAt(this.#position, 'not-a-map', 'W-121', 'the header is not a map');
+    return this.failAt(this.#position, {
+      code: 'not-a-map',
+      clause: 'W-121',
+      detail: 'the header is not a map',
+    });
   }
 
   /** Reads a map's head and returns its entry count. */
@@ -92,32 +122,45 @@ export class CborReader {
     return entries;
   }
 
-  /** Reads the next key. `previous` is the key before it, or -1. */
-  key(previous: Uint): Uint {
+  /** Reads the next key. `previous` is the key before it, if there is one. */
+  key(previous: Uint | undefined): Uint {
     const at = this.#position;
     // The major type of an unsigned integer is 0, so its first byte equals its info.
     const info = this.#peek();
     if (info > MAX_INFO) {
-      this.#failUnexpected('key-type', 'W-124', 'a key is not an unsigned integer');
+      this.#failUnexpected({
+        code: 'key-type',
+        clause: 'W-124',
+        detail: 'a key is not an unsigned integer',
+      });
     }
     const key = info < INLINE_LIMIT ? this.#readShortHead(info) : this.#readArgument(info);
-    if (key > previous) return key;
+    if (previous === undefined || key > previous) return key;
     // Keys must ascend, so comparing with the previous key finds all duplicates (weida §5 D5).
-    if (key === previous) this.failAt(at, 'duplicate-key', 'W-123', `key ${key} twice`);
-    return this.failAt(at, 'key-order', 'W-161', `key ${key} after key ${previous}`);
+    if (key === previous) {
+      this.failAt(at, { code: 'duplicate-key', clause: 'W-123', detail: `key ${key} twice` });
+    }
+    return this.failAt(at, {
+      code: 'key-order',
+      clause: 'W-161',
+      detail: `key ${key} after key ${previous}`,
+    });
   }
 
   uint(): Uint {
     return this.#readHead(MAJOR.uint, 'an unsigned integer');
   }
 
-  /** Reads a number from 0 to `max`. `name` and `clause` are for the error. */
-  choice(name: string, max: number, clause: string): Uint {
+  choice({ name, max, clause }: Choice): Uint {
     const at = this.#position;
     const value = this.uint();
     return value <= max
       ? value
-      : this.failAt(at, 'undefined-value', clause, `${name} ${value} is not defined`);
+      : this.failAt(at, {
+          code: 'undefined-value',
+          clause,
+          detail: `${name} ${value} is not defined`,
+        });
   }
 
   /** Reads a string of at most `maxBytes` bytes. */
@@ -125,12 +168,11 @@ export class CborReader {
     const at = this.#position;
     const length = this.#readHead(MAJOR.text, 'a text string');
     if (length > maxBytes) {
-      return this.failAt(
-        at,
-        'too-long',
-        'W-126',
-        `a string has ${length} bytes, but at most ${maxBytes} are allowed`,
-      );
+      return this.failAt(at, {
+        code: 'too-long',
+        clause: 'W-126',
+        detail: `a string has ${length} bytes, but at most ${maxBytes} are allowed`,
+      });
     }
     const from = this.#advance(at, length);
     return (
@@ -145,29 +187,27 @@ export class CborReader {
     const at = this.#position;
     const actualLength = this.#readHead(MAJOR.bytes, 'a byte string');
     if (actualLength !== length) {
-      return this.failAt(
-        at,
-        'producer-length',
-        'W-201',
-        `the value has ${actualLength} bytes instead of ${length}`,
-      );
+      return this.failAt(at, {
+        code: 'producer-length',
+        clause: 'W-201',
+        detail: `the value has ${actualLength} bytes instead of ${length}`,
+      });
     }
     const from = this.#advance(at, length);
     // `slice` of a Node Buffer would return a view instead of a copy.
     return Uint8Array.from(this.#bytes.subarray(from, this.#position));
   }
 
-  uints(max: number = MAX_LIST_ITEMS, clause = 'W-173'): readonly Uint[] {
+  uints({ maxItems, clause }: ListLimit = LIST_LIMIT): readonly Uint[] {
     const at = this.#position;
     const count = this.#readHead(MAJOR.array, 'an array');
     // Check the length before allocating memory (weida §5 D10).
-    if (count > max) {
-      return this.failAt(
-        at,
-        'too-many-items',
+    if (count > maxItems) {
+      return this.failAt(at, {
+        code: 'too-many-items',
         clause,
-        `a list has ${count} items, but at most ${max} are allowed`,
-      );
+        detail: `a list has ${count} items, but at most ${maxItems} are allowed`,
+      });
     }
     return Array.from({ length: Number(count) }, () => this.uint());
   }
@@ -181,12 +221,11 @@ export class CborReader {
       const at = this.#position;
       const childCount = this.#skipHead();
       if (childCount > 0 && levels.length === MAX_DEPTH) {
-        this.failAt(
-          at,
-          'too-deep',
-          'W-158',
-          `containers are nested more than ${MAX_DEPTH} levels deep`,
-        );
+        this.failAt(at, {
+          code: 'too-deep',
+          clause: 'W-158',
+          detail: `containers are nested more than ${MAX_DEPTH} levels deep`,
+        });
       }
       levels.push(remaining - 1, childCount);
     }
@@ -195,7 +234,11 @@ export class CborReader {
   /** Throws if anything follows the map. */
   finish(): void {
     if (this.#position < this.#end) {
-      this.failAt(this.#position, 'trailing-bytes', 'W-172', 'there are bytes after the map');
+      this.failAt(this.#position, {
+        code: 'trailing-bytes',
+        clause: 'W-172',
+        detail: 'there are bytes after the map',
+      });
     }
   }
 
@@ -231,7 +274,11 @@ export class CborReader {
     if (info >= 0 && info < INLINE_LIMIT) return this.#readShortHead(info);
     return info >= 0 && info <= MAX_INFO
       ? this.#readArgument(info)
-      : this.#failUnexpected('wrong-type', 'W-125', `the value must be ${expected}`);
+      : this.#failUnexpected({
+          code: 'wrong-type',
+          clause: 'W-125',
+          detail: `the value must be ${expected}`,
+        });
   }
 
   /** Fast path for one-byte heads, which are by far the most common. */
@@ -243,10 +290,10 @@ export class CborReader {
   /** Moves past `length` bytes of the item at `at`, and returns the index of the first one. */
   #advance(at: number, length: Uint): number {
     const from = this.#position;
-    // A length that needs a `bigint` exceeds any header. Adding `#end` instead also moves past the
-    // end, so the next line throws.
-    this.#position += typeof length === 'number' ? length : this.#end;
-    return this.#position > this.#end ? this.#failTruncated(at) : from;
+    // A length that needs a `bigint` exceeds any header.
+    if (typeof length !== 'number' || from + length > this.#end) return this.#failTruncated(at);
+    this.#position += length;
+    return from;
   }
 
   /** Throws if the announced items can't fit in the rest of the header, at one byte each. */
@@ -275,9 +322,9 @@ export class CborReader {
    * Throws because the next item has the wrong type. If the item is forbidden everywhere, such as a
    * tag, the error names that rule instead.
    */
-  #failUnexpected(code: WeidaDecodeErrorCode, clause: string, detail: string): never {
+  #failUnexpected(failure: Failure): never {
     this.#rejectForbidden();
-    return this.failAt(this.#position, code, clause, detail);
+    return this.failAt(this.#position, failure);
   }
 
   /** Throws if no header may contain the next item (weida §5 D7, D8). */
@@ -287,30 +334,53 @@ export class CborReader {
     const info = this.#peek() & INFO_BITS;
     const clause = info === INDEFINITE ? INDEFINITE_CLAUSES[major] : undefined;
     if (clause !== undefined) {
-      this.failAt(at, 'indefinite-length', clause, 'an item has indefinite length');
+      this.failAt(at, {
+        code: 'indefinite-length',
+        clause,
+        detail: 'an item has indefinite length',
+      });
     }
-    if (major === MAJOR.tag) this.failAt(at, 'tag', 'W-168', 'tags are not allowed');
-    if (info > MAX_INFO) this.failAt(at, 'malformed', 'W-121', 'a byte does not start an item');
+    if (major === MAJOR.tag) {
+      this.failAt(at, { code: 'tag', clause: 'W-168', detail: 'tags are not allowed' });
+    }
+    if (info > MAX_INFO) {
+      this.failAt(at, {
+        code: 'malformed',
+        clause: 'W-121',
+        detail: 'a byte does not start an item',
+      });
+    }
     // For `simple`, the allowed infos are 20 to 23 (false, true, null, undefined), and 26 and 27
     // (floats of 32 and 64 bits).
     if (major === MAJOR.simple && info === SIMPLE.halfFloat) {
-      this.failAt(at, 'half-float', 'W-169', 'half-precision floats are not allowed');
+      this.failAt(at, {
+        code: 'half-float',
+        clause: 'W-169',
+        detail: 'half-precision floats are not allowed',
+      });
     }
     if (major === MAJOR.simple && (info < SIMPLE.false || info === SIMPLE.extended)) {
-      this.failAt(at, 'simple-value', 'W-170', 'a simple value is not allowed here');
+      this.failAt(at, {
+        code: 'simple-value',
+        clause: 'W-170',
+        detail: 'a simple value is not allowed here',
+      });
     }
   }
 
   #failInvalidUtf8(from: number, to: number): never {
-    return this.failAt(
-      from + invalidUtf8At(this.#bytes.subarray(from, to)),
-      'invalid-utf8',
-      'NOTE-1',
-      'a string is not valid UTF-8',
-    );
+    return this.failAt(from + invalidUtf8At(this.#bytes.subarray(from, to)), {
+      code: 'invalid-utf8',
+      clause: 'NOTE-1',
+      detail: 'a string is not valid UTF-8',
+    });
   }
 
   #failTruncated(at: number): never {
-    return this.failAt(at, 'malformed', 'W-121', 'the header ends inside an item');
+    return this.failAt(at, {
+      code: 'malformed',
+      clause: 'W-121',
+      detail: 'the header ends inside an item',
+    });
   }
 }

@@ -2,7 +2,7 @@
 import { invalidField, WeidaEncodeError } from './errors.js';
 import { MAGIC } from './frames.js';
 import { isUint, type Uint } from './integers.js';
-import { MAX_LIST_ITEMS, MAX_TEXT_BYTES } from './limits.js';
+import { LIST_LIMIT, type ListLimit, MAX_TEXT_BYTES } from './limits.js';
 
 /**
  * Fits any header, because every string and list is bounded: the largest HELLO and the strings of
@@ -11,6 +11,10 @@ import { MAX_LIST_ITEMS, MAX_TEXT_BYTES } from './limits.js';
 const BUFFER_BYTES = 4096;
 /** Leaves room for the preamble: `MAGIC`, the frame kind and a length of up to two bytes. */
 const HEADER_START = 4;
+/** A shorter length fits in a one-byte varint. */
+const ONE_BYTE_VARINT_LIMIT = 64;
+/** The top bits of a two-byte varint. */
+const TWO_BYTE_VARINT = 0x4000;
 /** Arguments below this fit in a head's first byte. */
 const INLINE_LIMIT = 24;
 /** Duplicates the reader's table of major types, because an imported one is slower. */
@@ -47,16 +51,19 @@ export class CborWriter {
     return this.#position - HEADER_START;
   }
 
-  /**
-   * Returns a copy of the header. If a frame kind is given, the preamble comes first (weida §3).
-   */
-  finish(kind?: number): Uint8Array {
-    if (kind === undefined) return this.#bytes.slice(HEADER_START, this.#position);
-    // Write the length as a two-byte varint (0x4000). If it fits in one byte, the preamble starts a
-    // byte later, so that the kind overwrites the varint's high byte.
-    const start = this.length < 64 ? 1 : 0;
-    this.#view.setUint16(2, 0x4000 | this.length);
-    this.#view.setUint16(start, (MAGIC << 8) | kind);
+  /** Returns a copy of the header. */
+  toHeader(): Uint8Array {
+    return this.#bytes.slice(HEADER_START, this.#position);
+  }
+
+  /** Returns a copy of the header, preceded by the preamble for a frame kind (weida §3). */
+  toFrame(kind: number): Uint8Array {
+    const isShort = this.length < ONE_BYTE_VARINT_LIMIT;
+    if (isShort) this.#view.setUint8(HEADER_START - 1, this.length);
+    else this.#view.setUint16(HEADER_START - 2, TWO_BYTE_VARINT | this.length);
+    const start = isShort ? 1 : 0;
+    this.#bytes[start] = MAGIC;
+    this.#bytes[start + 1] = kind;
     return this.#bytes.slice(start, this.#position);
   }
 
@@ -65,16 +72,15 @@ export class CborWriter {
   }
 
   /** Writes a list of unsigned integers and returns them. */
-  uints(
-    key: number,
-    field: string,
-    values: unknown,
-    max: number = MAX_LIST_ITEMS,
-    clause = 'W-173',
-  ): Uint[] {
+  uints(key: number, field: string, values: unknown, limit: ListLimit = LIST_LIMIT): Uint[] {
+    const { maxItems, clause } = limit;
     if (!Array.isArray(values)) throw invalidField(field, 'W-125', 'the value must be an array');
-    if (values.length > max) {
-      throw new WeidaEncodeError('too-long', field, clause, `at most ${max} items are allowed`);
+    if (values.length > maxItems) {
+      throw new WeidaEncodeError('too-long', {
+        field,
+        clause,
+        detail: `at most ${maxItems} items are allowed`,
+      });
     }
     const items = Array.from({ length: values.length }, (_, i) =>
       checkUint(`${field}[${i}]`, values[i]),
@@ -85,16 +91,17 @@ export class CborWriter {
   }
 
   /** Writes a nested map of unsigned integers, unless it is empty. */
-  map(key: number, entries: readonly (readonly [key: number, value: Uint])[]): void {
-    if (entries.length > 0) this.#writeEntry(key, MAJOR.map, entries.length);
-    for (const value of entries.flat()) this.#writeHead(MAJOR.uint, value);
+  map(key: number, entries: ReadonlyMap<number, Uint>): void {
+    if (entries.size === 0) return;
+    this.#writeEntry(key, MAJOR.map, entries.size);
+    for (const [entryKey, value] of entries) {
+      this.#writeHead(MAJOR.uint, entryKey);
+      this.#writeHead(MAJOR.uint, value);
+    }
   }
 
-  /** Writes a byte string, or an encoded string if `major` says so. */
-  bytes(key: number, value: Uint8Array, major: number = MAJOR.bytes): void {
-    this.#writeEntry(key, major, value.length);
-    this.#bytes.set(value, this.#position);
-    this.#position += value.length;
+  bytes(key: number, value: Uint8Array): void {
+    this.#writeString(key, MAJOR.bytes, value);
   }
 
   text(key: number, field: keyof typeof MAX_TEXT_BYTES, value: unknown): void {
@@ -112,14 +119,19 @@ export class CborWriter {
     }
     const encoded = new TextEncoder().encode(value);
     if (encoded.length > maxBytes) {
-      throw new WeidaEncodeError(
-        'too-long',
+      throw new WeidaEncodeError('too-long', {
         field,
-        TEXT_CLAUSE[field],
-        `at most ${maxBytes} bytes are allowed`,
-      );
+        clause: TEXT_CLAUSE[field],
+        detail: `at most ${maxBytes} bytes are allowed`,
+      });
     }
-    this.bytes(key, encoded, MAJOR.text);
+    this.#writeString(key, MAJOR.text, encoded);
+  }
+
+  #writeString(key: number, major: number, content: Uint8Array): void {
+    this.#writeEntry(key, major, content.length);
+    this.#bytes.set(content, this.#position);
+    this.#position += content.length;
   }
 
   /**
@@ -157,12 +169,10 @@ export class CborWriter {
     }
     const size = argumentBytes(argument);
     this.#bytes[this.#position++] = major | (INLINE_LIMIT + Math.log2(size));
-    if (size === 8) this.#view.setBigUint64(this.#position, BigInt(argument));
-    else {
-      for (let i = 0; i < size; i++) {
-        this.#bytes[this.#position + i] = Number(argument) >>> (8 * (size - 1 - i));
-      }
-    }
+    if (size === 1) this.#view.setUint8(this.#position, Number(argument));
+    else if (size === 2) this.#view.setUint16(this.#position, Number(argument));
+    else if (size === 4) this.#view.setUint32(this.#position, Number(argument));
+    else this.#view.setBigUint64(this.#position, BigInt(argument));
     this.#position += size;
   }
 }

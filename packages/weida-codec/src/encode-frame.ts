@@ -21,11 +21,12 @@ import {
   withoutDefaults,
 } from './guarantees.js';
 import { normalizeUint, type Uint } from './integers.js';
-import { DEFAULT_MAX_HEADER_BYTES, MAX_REPORT_LEVELS, PRODUCER_BYTES } from './limits.js';
+import { DEFAULT_MAX_HEADER_BYTES, PRODUCER_BYTES, REPORT_LIMIT } from './limits.js';
 import type { Agreed } from './negotiation.js';
 import { isLevel, LEVEL } from './reports.js';
 import { filterIssue } from './topic-filter.js';
 
+/** Options for {@link encodeFrame}. */
 export interface EncodeOptions {
   /**
    * The result of {@link negotiate}, used to enforce the peer's header limit and the negotiated
@@ -51,30 +52,30 @@ const writer = new CborWriter();
  * ```
  */
 export function encodeFrame(frame: Frame, options?: EncodeOptions): Uint8Array {
-  return encode(frame, options, FRAME_KINDS.indexOf(frame.kind));
+  writeHeader(frame, options);
+  return writer.toFrame(FRAME_KINDS.indexOf(frame.kind));
 }
 
 /** Encodes only the header, for {@link decodeHeader}. */
 export function encodeHeader(frame: Frame, options?: EncodeOptions): Uint8Array {
-  return encode(frame, options);
+  writeHeader(frame, options);
+  return writer.toHeader();
 }
 
-function encode(frame: Frame, options: EncodeOptions | undefined, kind?: number): Uint8Array {
+function writeHeader(frame: Frame, options: EncodeOptions | undefined): void {
   writer.open();
   writeFields(frame);
   if (options?.stream !== undefined) checkStream(options.stream, frame);
   const agreed = options?.agreed;
   const max = agreed?.sendMaxHeaderBytes ?? DEFAULT_MAX_HEADER_BYTES;
   if (writer.length > max) {
-    throw new WeidaEncodeError(
-      'too-long',
-      'header',
-      'W-090',
-      `the header has ${writer.length} bytes, but the peer accepts at most ${max}`,
-    );
+    throw new WeidaEncodeError('too-long', {
+      field: 'header',
+      clause: 'W-090',
+      detail: `the header has ${writer.length} bytes, but the peer accepts at most ${max}`,
+    });
   }
   if (agreed !== undefined && frame.kind === 'DATA') checkAgreed(agreed.guarantees, frame);
-  return writer.finish(kind);
 }
 
 function writeFields(frame: Frame): void {
@@ -136,18 +137,17 @@ function writeHello(frame: HelloFrame): void {
 function writeGuarantees(key: number, field: string, set: GuaranteeSet = {}): GuaranteeSet {
   const issue = guaranteeIssue(set);
   if (issue !== undefined) {
-    throw new WeidaEncodeError(
-      issue.isCombination ? 'forbidden-combination' : 'invalid-field',
-      `${field}.${issue.dimension}`,
-      issue.clause,
-      issue.detail,
-    );
+    throw new WeidaEncodeError(issue.isCombination ? 'forbidden-combination' : 'invalid-field', {
+      field: `${field}.${issue.dimension}`,
+      clause: issue.clause,
+      detail: issue.detail,
+    });
   }
   const nonDefaults = withoutDefaults(set);
-  const entries = DIMENSIONS.flatMap(({ name }, index) => {
-    const value = nonDefaults[name];
-    return value === undefined ? [] : [[index, value] as const];
-  });
+  const entries = new Map<number, Uint>();
+  for (const [index, { name }] of DIMENSIONS.entries()) {
+    if (nonDefaults[name] !== undefined) entries.set(index, nonDefaults[name]);
+  }
   writer.map(key, entries);
   return nonDefaults;
 }
@@ -206,13 +206,14 @@ function writeReport({ reportId, report }: DataFrame): void {
     throw forbiddenCombination('report', 'W-233', 'must be used together with reportId');
   }
   writeReportId(9, reportId);
-  const levels = writer.uints(10, 'report', report, MAX_REPORT_LEVELS, 'W-236');
+  const levels = writer.uints(10, 'report', report, REPORT_LIMIT);
   if (levels.length === 0) throw invalidField('report', 'NOTE-4', 'at least one level is required');
   for (const [i, level] of levels.entries()) {
     if (!isLevel(level)) {
       throw invalidField(`report[${i}]`, 'W-237', 'levels from 6 to 15 are not defined');
     }
-    if (level <= (levels[i - 1] ?? -1)) {
+    const previous = levels[i - 1];
+    if (previous !== undefined && level <= previous) {
       throw invalidField(`report[${i}]`, 'W-235', 'the levels must ascend');
     }
   }
@@ -225,11 +226,9 @@ function writeReportId(key: number, id: Uint): void {
 
 /** Rejects members that were not negotiated (weida §6.2). */
 function checkAgreed({ ordering, acknowledgement }: GuaranteeSet, frame: DataFrame): void {
-  if (
-    frame.sequence !== undefined &&
-    ordering !== ORDERING.perProducerDetect &&
-    ordering !== ORDERING.perProducerReassemble
-  ) {
+  const isPerProducer =
+    ordering === ORDERING.perProducerDetect || ordering === ORDERING.perProducerReassemble;
+  if (frame.sequence !== undefined && !isPerProducer) {
     throw forbiddenCombination(
       'sequence',
       'W-220',
@@ -238,10 +237,8 @@ function checkAgreed({ ordering, acknowledgement }: GuaranteeSet, frame: DataFra
   }
   // Unlike a missing value, `none` states that no level was reached. The default acknowledgement
   // does not allow that statement.
-  if (
-    frame.achieved === LEVEL.none &&
-    (acknowledgement ?? LEVEL.transportReceipt) === LEVEL.transportReceipt
-  ) {
+  const isDefault = acknowledgement === undefined || acknowledgement === LEVEL.transportReceipt;
+  if (frame.achieved === LEVEL.none && isDefault) {
     throw forbiddenCombination(
       'achieved',
       'W-231',

@@ -74,6 +74,12 @@ export type WeidaDecodeErrorCode =
   | 'local-preamble'
   | 'pipe-chunk';
 
+/** A rule of the protocol, and how it was broken. */
+export interface Violation {
+  readonly clause: string;
+  readonly detail: string;
+}
+
 /** Thrown for invalid data from a peer, and for invalid topic filters. */
 export class WeidaDecodeError extends Error {
   override readonly name = 'WeidaDecodeError';
@@ -90,7 +96,10 @@ export class WeidaDecodeError extends Error {
   /** Whether to close the connection with `PROTOCOL_VIOLATION`, or only the stream. */
   readonly scope: 'connection' | 'stream';
 
-  constructor(code: WeidaDecodeErrorCode, offset: number, clause: string, detail: string) {
+  constructor(
+    code: WeidaDecodeErrorCode,
+    { offset, clause, detail }: Violation & { offset: number },
+  ) {
     super(`byte ${offset}: ${detail} [${clause}]`);
     this.code = code;
     this.offset = offset;
@@ -118,7 +127,10 @@ export class WeidaEncodeError extends Error {
   /** The violated rule in `spec/clauses/weida.tsv`. */
   readonly clause: string;
 
-  constructor(code: WeidaEncodeErrorCode, field: string, clause: string, detail: string) {
+  constructor(
+    code: WeidaEncodeErrorCode,
+    { field, clause, detail }: Violation & { field: string },
+  ) {
     super(`${field}: ${detail} [${clause}]`);
     this.code = code;
     this.field = field;
@@ -127,7 +139,7 @@ export class WeidaEncodeError extends Error {
 }
 
 export function invalidField(field: string, clause: string, detail: string): WeidaEncodeError {
-  return new WeidaEncodeError('invalid-field', field, clause, detail);
+  return new WeidaEncodeError('invalid-field', { field, clause, detail });
 }
 
 export function forbiddenCombination(
@@ -135,37 +147,5 @@ export function forbiddenCombination(
   clause: string,
   detail: string,
 ): WeidaEncodeError {
-  return new WeidaEncodeError('forbidden-combination', field, clause, detail);
+  return new WeidaEncodeError('forbidden-combination', { field, clause, detail });
 }
-
-const APPLICATION_CODES = {
-  noError: 0,
-  internal: 1,
-  protocolViolation: 2,
-  canceled: 3,
-  negotiationFailed: 4,
-  limitExceeded: 5,
-  shutdown: 6,
-  rejected: 7,
-  unknownEndpoint: 8,
-  unsupported: 9,
-  restarting: 10,
-} as const;
-
-/**
- * QUIC application error codes, sent when closing a connection or resetting or stopping a stream
- * (weida §7). They're numbered differently from {@link ERROR_CODE}.
- */
-export const APPLICATION_CODE: typeof APPLICATION_CODES = Object.freeze(APPLICATION_CODES);
-
-/** One of {@link APPLICATION_CODE}. */
-export type ApplicationCode = (typeof APPLICATION_CODE)[keyof typeof APPLICATION_CODE];
-
-/** Codes of ERROR frames (weida §6.3). Not the same as {@link APPLICATION_CODE}. */
-export const ERROR_CODE: {
-  readonly unknownEndpoint: 1;
-  readonly rejected: 2;
-  readonly unsupported: 3;
-  readonly internal: 4;
-  readonly noReply: 5;
-} = Object.freeze({ unknownEndpoint: 1, rejected: 2, unsupported: 3, internal: 4, noReply: 5 });

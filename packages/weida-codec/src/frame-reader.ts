@@ -2,7 +2,7 @@
 // varint) followed by the header. DATA continues with its payload, and CURSOR with records of two
 // varints each.
 import { checkBytes } from './bytes.js';
-import { readHeader } from './decode-header.js';
+import { decodeHeader, readHeader } from './decode-header.js';
 import { WeidaDecodeError } from './errors.js';
 import {
   allowedFrames,
@@ -13,9 +13,13 @@ import {
   MAGIC,
   type StreamRole,
 } from './frames.js';
-import { type Uint, VarintReader } from './integers.js';
 import { DEFAULT_MAX_HEADER_BYTES } from './limits.js';
-import { type CursorRecord, isLevel } from './reports.js';
+import { type CursorRecord, RecordReader } from './reports.js';
+import { VarintReader } from './varint.js';
+
+/** Offsets in the preamble. */
+const KIND_AT = 1;
+const LENGTH_AT = 2;
 
 /** A decoded part of a stream. `at` is its byte offset. */
 export type FrameEvent =
@@ -26,6 +30,7 @@ export type FrameEvent =
   /** A CURSOR record. */
   | { readonly type: 'record'; readonly record: CursorRecord; readonly at: number };
 
+/** Options for a {@link FrameReader}. */
 export interface FrameReaderOptions {
   /**
    * The kind of stream being read, which determines the allowed frames and whether DATA needs an
@@ -38,6 +43,13 @@ export interface FrameReaderOptions {
    * @defaultValue 16_384
    */
   readonly maxHeaderBytes?: number | undefined;
+}
+
+interface Preamble {
+  readonly kind: FrameKind;
+  /** The header's position in the stream, and its size in bytes. */
+  readonly at: number;
+  readonly length: number;
 }
 
 /**
@@ -57,20 +69,16 @@ export interface FrameReaderOptions {
 export class FrameReader {
   readonly #role: StreamRole | undefined;
   readonly #maxHeaderBytes: number;
-  readonly #varint = new VarintReader();
+  readonly #headerLength = new VarintReader();
   #kind: FrameKind | undefined;
   /** Number of bytes before the current chunk. */
   #position = 0;
-  /** Position of the header. 0 until the preamble is complete. */
-  #headerAt = 0;
-  #headerLength = 0;
+  /** Set once the preamble is complete. */
+  #preamble: Preamble | undefined;
   /** Collects a header that arrives in several chunks. */
-  #header: Uint8Array | undefined;
+  #partialHeader: Uint8Array | undefined;
   #hasFrame = false;
-  /** Position of the current record. */
-  #recordAt = 0;
-  /** The level of a record whose offset is still missing. */
-  #level: Uint | undefined;
+  #records: RecordReader | undefined;
   #failure: Error | undefined;
 
   /**
@@ -125,29 +133,26 @@ export class FrameReader {
 
   #truncationError(): WeidaDecodeError | undefined {
     const at = this.#position;
-    if (this.#headerAt === 0) {
-      return new WeidaDecodeError(
-        'truncated-preamble',
-        at,
-        'NOTE-14',
-        'the stream ends inside its preamble',
-      );
+    if (this.#preamble === undefined) {
+      return new WeidaDecodeError('truncated-preamble', {
+        offset: at,
+        clause: 'NOTE-14',
+        detail: 'the stream ends inside its preamble',
+      });
     }
     if (!this.#hasFrame) {
-      return new WeidaDecodeError(
-        'truncated-header',
-        at,
-        'NOTE-14',
-        'the stream ends inside its header',
-      );
+      return new WeidaDecodeError('truncated-header', {
+        offset: at,
+        clause: 'NOTE-14',
+        detail: 'the stream ends inside its header',
+      });
     }
-    if (this.#level !== undefined || this.#varint.partial) {
-      return new WeidaDecodeError(
-        'truncated-record',
-        at,
-        'W-341',
-        'the stream ends inside a record',
-      );
+    if (this.#records?.partial === true) {
+      return new WeidaDecodeError('truncated-record', {
+        offset: at,
+        clause: 'W-341',
+        detail: 'the stream ends inside a record',
+      });
     }
     return undefined;
   }
@@ -156,11 +161,14 @@ export class FrameReader {
     const events: FrameEvent[] = [];
     // Each stage consumes bytes from `i` and leaves the rest to the next one.
     let i = 0;
-    for (; i < chunk.length && this.#headerAt === 0; i++) {
-      this.#readPreamble(chunk[i] ?? 0, this.#position + i);
+    for (; i < chunk.length && this.#preamble === undefined; i++) {
+      this.#preamble = this.#readPreamble(chunk[i] ?? 0, this.#position + i);
     }
-    if (i < chunk.length && this.#kind !== undefined && !this.#hasFrame) {
-      i = this.#readHeader(this.#kind, chunk, i, events);
+    if (i < chunk.length && this.#preamble !== undefined && !this.#hasFrame) {
+      const { at, length } = this.#preamble;
+      const frame = this.#readHeader(this.#preamble, chunk, i);
+      if (frame !== undefined) events.push({ type: 'frame', frame, at, length });
+      i = at + length - this.#position;
     }
     if (i < chunk.length && this.#kind === 'DATA') {
       events.push({
@@ -170,89 +178,76 @@ export class FrameReader {
       });
     }
     for (; i < chunk.length && this.#kind === 'CURSOR'; i++) {
-      this.#readRecord(chunk[i] ?? 0, this.#position + i, events);
+      const event = this.#readRecord(chunk[i] ?? 0, this.#position + i);
+      if (event !== undefined) events.push(event);
     }
     this.#position += chunk.length;
     return events;
   }
 
-  #readPreamble(byte: number, at: number): void {
+  /** Consumes one byte of a record, and returns the record after its last one. */
+  #readRecord(byte: number, at: number): FrameEvent | undefined {
+    this.#records ??= new RecordReader();
+    const read = this.#records.push(byte, at);
+    return read && { type: 'record', ...read };
+  }
+
+  /** Consumes one byte of the preamble, and returns the preamble after its last one. */
+  #readPreamble(byte: number, at: number): Preamble | undefined {
     if (at === 0 && byte !== MAGIC) {
-      throw new WeidaDecodeError('bad-magic', 0, 'W-119', 'the first byte is not 0x57');
+      throw new WeidaDecodeError('bad-magic', {
+        offset: 0,
+        clause: 'W-119',
+        detail: 'the first byte is not 0x57',
+      });
     }
-    if (at === 1) this.#kind = readKind(byte, this.#role);
-    const length = at > 1 ? this.#varint.push(byte) : undefined;
-    if (length === undefined) return;
+    if (at === KIND_AT) this.#kind = readKind(byte, this.#role);
+    const length = at >= LENGTH_AT ? this.#headerLength.push(byte) : undefined;
+    if (length === undefined || this.#kind === undefined) return undefined;
     // Check the length first, so that a peer cannot make us allocate memory (weida §3.1).
     if (length > this.#maxHeaderBytes) {
-      throw new WeidaDecodeError(
-        'header-too-long',
-        2,
-        'W-115',
-        `the header has ${length} bytes, but at most ${this.#maxHeaderBytes} are allowed`,
-      );
+      throw new WeidaDecodeError('header-too-long', {
+        offset: LENGTH_AT,
+        clause: 'W-115',
+        detail: `the header has ${length} bytes, but at most ${this.#maxHeaderBytes} are allowed`,
+      });
     }
-    this.#headerAt = at + 1;
-    this.#headerLength = Number(length);
     // A header must be a map, so it cannot be empty. Check here, because `#readHeader` runs only if
     // another byte arrives.
     if (length === 0) {
-      throw new WeidaDecodeError('malformed', this.#headerAt, 'W-121', 'the header is empty');
+      throw new WeidaDecodeError('malformed', {
+        offset: at + 1,
+        clause: 'W-121',
+        detail: 'the header is empty',
+      });
     }
+    return { kind: this.#kind, at: at + 1, length: Number(length) };
   }
 
-  /**
-   * Reads the header, or a part of it. Returns the index after the header, which can be beyond the
-   * chunk.
-   */
-  #readHeader(kind: FrameKind, chunk: Uint8Array, start: number, events: FrameEvent[]): number {
-    const at = this.#headerAt;
-    const length = this.#headerLength;
+  /** Consumes the header's bytes from `start` on, and returns the frame once it's complete. */
+  #readHeader({ kind, at, length }: Preamble, chunk: Uint8Array, start: number): Frame | undefined {
     const end = at + length - this.#position;
+    const isComplete = end <= chunk.length;
     // Copy only a header that spans several chunks. A complete one is decoded in place.
-    if (end > chunk.length) this.#header ??= new Uint8Array(length);
-    this.#header?.set(chunk.subarray(start, end), this.#position + start - at);
-    if (end > chunk.length) return end;
+    if (!isComplete) this.#partialHeader ??= new Uint8Array(length);
+    this.#partialHeader?.set(chunk.subarray(start, end), this.#position + start - at);
+    if (!isComplete) return undefined;
     const frame =
-      this.#header === undefined
-        ? readHeader(kind, chunk, start, end, at)
-        : readHeader(kind, this.#header, 0, length, at);
-    if (
-      frame.kind === 'DATA' &&
-      frame.endpoint === undefined &&
-      this.#role !== undefined &&
-      this.#role !== 'reply'
-    ) {
-      throw new WeidaDecodeError(
-        'missing-endpoint',
-        at,
-        this.#role === 'initiating' ? 'W-208' : 'W-207',
-        'DATA has no endpoint',
-      );
+      this.#partialHeader === undefined
+        ? readHeader(kind, { bytes: chunk, start, end, offset: at })
+        : decodeHeader(kind, this.#partialHeader, at);
+    const needsEndpoint = this.#role !== undefined && this.#role !== 'reply';
+    if (needsEndpoint && frame.kind === 'DATA' && frame.endpoint === undefined) {
+      const clause = this.#role === 'initiating' ? 'W-208' : 'W-207';
+      throw new WeidaDecodeError('missing-endpoint', {
+        offset: at,
+        clause,
+        detail: 'DATA has no endpoint',
+      });
     }
-    this.#header = undefined;
+    this.#partialHeader = undefined;
     this.#hasFrame = true;
-    events.push({ type: 'frame', frame, at, length });
-    return end;
-  }
-
-  /** A record is two varints: the level, then the offset. */
-  #readRecord(byte: number, at: number, events: FrameEvent[]): void {
-    const level = this.#level;
-    if (level === undefined && !this.#varint.partial) this.#recordAt = at;
-    const value = this.#varint.push(byte);
-    if (value === undefined) return;
-    if (level !== undefined) {
-      events.push({ type: 'record', record: { level, offset: value }, at: this.#recordAt });
-    } else if (!isLevel(value)) {
-      throw new WeidaDecodeError(
-        'undefined-value',
-        this.#recordAt,
-        'W-343',
-        `undefined record level ${value}`,
-      );
-    }
-    this.#level = level === undefined ? value : undefined;
+    return frame;
   }
 }
 
@@ -260,56 +255,16 @@ export class FrameReader {
 function readKind(byte: number, role: StreamRole | undefined): FrameKind {
   const kind = FRAME_KINDS[byte];
   if (kind === undefined) {
-    throw new WeidaDecodeError('unknown-kind', 1, 'W-120', `unknown frame kind ${byte}`);
+    throw new WeidaDecodeError('unknown-kind', {
+      offset: KIND_AT,
+      clause: 'W-120',
+      detail: `unknown frame kind ${byte}`,
+    });
   }
   if (role === undefined || allowedFrames(role).kinds.includes(kind)) return kind;
-  throw new WeidaDecodeError(
-    'frame-not-allowed',
-    1,
-    allowedFrames(role).clause,
-    `${kind} is not allowed on a stream of kind ${role}`,
-  );
-}
-
-/** A decoded stream. */
-export interface DecodedFrame {
-  readonly frame: Frame;
-  /** A view of the DATA payload. Empty for other kinds. */
-  readonly payload: Uint8Array;
-  /** The CURSOR records. Empty for other kinds. */
-  readonly records: readonly CursorRecord[];
-}
-
-/**
- * Decodes a complete stream.
- *
- * @throws {@link WeidaDecodeError} if the data is invalid or truncated
- * @throws TypeError if `stream` is not a `Uint8Array`
- */
-export function decodeFrame(stream: Uint8Array, options?: FrameReaderOptions): DecodedFrame {
-  const reader = new FrameReader(options);
-  const events = reader.push(stream);
-  // This throws unless the first event is the frame.
-  reader.end();
-  const { frame } = events[0] as Extract<FrameEvent, { type: 'frame' }>;
-  const payload = events.find((event) => event.type === 'payload')?.bytes ?? stream.subarray(0, 0);
-  const records = events.filter((event) => event.type === 'record').map(({ record }) => record);
-  return { frame, payload, records };
-}
-
-/**
- * The async iterator form of {@link FrameReader}. Breaking out of the loop closes the source.
- *
- * @throws {@link WeidaDecodeError} if the data is invalid or truncated
- */
-export async function* readFrame(
-  source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  options?: FrameReaderOptions,
-): AsyncGenerator<FrameEvent, void, undefined> {
-  const reader = new FrameReader(options);
-  for await (const chunk of source) {
-    yield* reader.push(chunk);
-    if (reader.finished) return;
-  }
-  reader.end();
+  throw new WeidaDecodeError('frame-not-allowed', {
+    offset: KIND_AT,
+    clause: allowedFrames(role).clause,
+    detail: `${kind} is not allowed on a stream of kind ${role}`,
+  });
 }

@@ -161,10 +161,13 @@ export type StreamRole = 'uni' | 'initiating' | 'reply' | 'control' | 'transfer'
 /** All kinds except ERROR, which only replaces a reply. */
 const UNI: readonly FrameKind[] = ['HELLO', 'DATA', 'SUBSCRIBE', 'UNSUBSCRIBE', 'CREDIT', 'CURSOR'];
 
-/** Frame kinds that can start each stream, with the rule in spec/clauses/weida.tsv. */
-const ALLOWED_FRAMES: Readonly<
-  Record<StreamRole, { readonly kinds: readonly FrameKind[]; readonly clause: string }>
-> = {
+/** The frame kinds that can start a stream, and the rule in spec/clauses/weida.tsv that says so. */
+interface AllowedFrames {
+  readonly kinds: readonly FrameKind[];
+  readonly clause: string;
+}
+
+const ALLOWED_FRAMES: Readonly<Record<StreamRole, AllowedFrames>> = {
   uni: { kinds: UNI, clause: 'W-143' },
   initiating: { kinds: ['DATA'], clause: 'W-144' },
   reply: { kinds: ['DATA', 'ERROR'], clause: 'W-145' },
@@ -177,10 +180,7 @@ const ALLOWED_FRAMES: Readonly<
  * Returns the frame kinds that can start a stream of this role. Throws `TypeError` for an unknown
  * role.
  */
-export function allowedFrames(role: StreamRole): {
-  readonly kinds: readonly FrameKind[];
-  readonly clause: string;
-} {
+export function allowedFrames(role: StreamRole): AllowedFrames {
   if (!Object.hasOwn(ALLOWED_FRAMES, role)) {
     throw new TypeError(
       `unknown stream role: ${role}. Use one of ${Object.keys(ALLOWED_FRAMES).join(', ')}`,

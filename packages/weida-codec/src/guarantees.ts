@@ -118,6 +118,7 @@ export const DIMENSIONS: readonly Dimension[] = [
   { name: 'controlIsolated', max: 1, core: 0, clause: 'W-295' },
 ];
 
+/** Why a set of guarantees is invalid. */
 export interface GuaranteeIssue {
   readonly dimension: GuaranteeDimension;
   readonly clause: string;
@@ -141,10 +142,14 @@ export function guaranteeIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
   );
 }
 
+/** Whether messages are stored before they're acknowledged, so that `durability` applies. */
+export function isStored({ acknowledgement }: GuaranteeSet): boolean {
+  return acknowledgement === LEVEL.stored || acknowledgement === LEVEL.replicated;
+}
+
 function storageIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
   const { acknowledgement, durability, replicas } = set;
-  const isStored = acknowledgement === LEVEL.stored || acknowledgement === LEVEL.replicated;
-  if (durability !== undefined && !isStored) {
+  if (durability !== undefined && !isStored(set)) {
     return combinationIssue('durability', 'W-300', 'requires acknowledgement 3 or 4');
   }
   if (replicas !== undefined && acknowledgement !== LEVEL.replicated) {
@@ -204,14 +209,16 @@ export function firstUnmet(
 ): GuaranteeDimension | undefined {
   return DIMENSIONS.find(({ name, core }) => {
     const requiredLevel = required[name] ?? core;
+    const effectiveLevel = effective[name] ?? core;
+    if (requiredLevel === undefined) return false;
     // Durable deduplication has no window, so it satisfies any. Every other missing value satisfies
     // nothing.
-    const effectiveLevel = effective[name] ?? core ?? (name === 'dedupWindowMs' ? Infinity : -1);
+    if (effectiveLevel === undefined) return name !== 'dedupWindowMs';
     // These two have no order, so they must match exactly. `durability` and `replicas` must only
     // match between two offers: a higher value satisfies a lower requirement (NOTE-10).
     if (name === 'backpressure' || name === 'producerNaming') {
       return effectiveLevel !== requiredLevel;
     }
-    return requiredLevel !== undefined && effectiveLevel < requiredLevel;
+    return effectiveLevel < requiredLevel;
   })?.name;
 }

@@ -40,6 +40,7 @@ export async function* inspectStreams(
   }
 }
 
+/** Runs a {@link FrameReader} for each stream of the input, and makes their offsets absolute. */
 class Inspector {
   /** Offset of the current stream in the input. */
   streamAt = 0;
@@ -82,7 +83,9 @@ class Inspector {
     for (const event of this.#reader.push(byte)) {
       if (event.type === 'payload') {
         this.#trailing = { type: 'payload', at: this.streamAt + event.at };
-      } else yield this.#toPart(event);
+      } else {
+        yield this.#toPart(event);
+      }
     }
   }
 

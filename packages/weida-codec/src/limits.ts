@@ -1,8 +1,17 @@
 /** Default limit for a received header (weida §10). */
 export const DEFAULT_MAX_HEADER_BYTES = 16_384;
 
-/** Maximum number of items in a list (weida §5 D10). */
-export const MAX_LIST_ITEMS = 64;
+/** The maximum length of a list, and the rule that sets it. */
+export interface ListLimit {
+  readonly maxItems: number;
+  readonly clause: string;
+}
+
+/** The limit for most lists (weida §5 D10). */
+export const LIST_LIMIT: ListLimit = { maxItems: 64, clause: 'W-173' };
+
+/** The limit for the levels in `report` (weida §6.2 R3). */
+export const REPORT_LIMIT: ListLimit = { maxItems: 16, clause: 'W-236' };
 
 /** Maximum length of strings in bytes (weida §6). */
 export const MAX_TEXT_BYTES = {
@@ -14,9 +23,6 @@ export const MAX_TEXT_BYTES = {
   filter: 256,
   message: 1024,
 } as const;
-
-/** Maximum number of levels in `report` (weida §6.2 R3). */
-export const MAX_REPORT_LEVELS = 16;
 
 /** Size of `producer` in bytes (weida §6.2). */
 export const PRODUCER_BYTES = 32;

@@ -1,6 +1,6 @@
 // A connection starts with a HELLO from each side, listing its versions, protocol extensions
 // ("capabilities") and guarantees.
-import { APPLICATION_CODE } from './errors.js';
+import { APPLICATION_CODE } from './codes.js';
 import type { HelloFrame } from './frames.js';
 import {
   DEDUPLICATION,
@@ -8,6 +8,7 @@ import {
   firstUnmet,
   type GuaranteeDimension,
   type GuaranteeSet,
+  isStored,
   withoutDefaults,
 } from './guarantees.js';
 import { ascending, normalizeUint, type Uint } from './integers.js';
@@ -20,6 +21,7 @@ const DEFAULT_MAX_TRANSFERS = 1024;
 /** The ALPN token for weida over QUIC. */
 export const ALPN = 'weida/0';
 
+/** Options for {@link hello}. */
 export interface HelloOptions {
   /**
    * Largest header that this side accepts, in bytes.
@@ -126,15 +128,16 @@ export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
     withoutDefaults(ours.guaranteesOffered ?? {}),
     withoutDefaults(theirs.guaranteesOffered ?? {}),
   );
-  if (typeof combined === 'string') {
-    return { ...FAILED, reason: 'incomparable', dimension: combined };
+  if ('incomparable' in combined) {
+    return { ...FAILED, reason: 'incomparable', dimension: combined.incomparable };
   }
 
-  const unmet = firstUnmet(combined, withoutDefaults(theirs.guaranteesRequired ?? {}));
+  const { guarantees } = combined;
+  const unmet = firstUnmet(guarantees, withoutDefaults(theirs.guaranteesRequired ?? {}));
   if (unmet !== undefined) {
     return { ...FAILED, reason: 'requirement-not-reached', dimension: unmet };
   }
-  return { ok: true, version, sendMaxHeaderBytes: theirs.maxHeaderBytes, guarantees: combined };
+  return { ok: true, version, sendMaxHeaderBytes: theirs.maxHeaderBytes, guarantees };
 }
 
 /**
@@ -144,7 +147,7 @@ export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
 function intersectOffers(
   ours: GuaranteeSet,
   theirs: GuaranteeSet,
-): GuaranteeSet | GuaranteeDimension {
+): { guarantees: GuaranteeSet } | { incomparable: GuaranteeDimension } {
   const effective: Record<string, Uint> = {};
   for (const { name, core } of DIMENSIONS) {
     if (!applies(name, effective)) continue;
@@ -155,9 +158,9 @@ function intersectOffers(
       .sort(ascending);
     if (weaker === undefined) continue;
     if (!UNORDERED.includes(name) || weaker === stronger) effective[name] = weaker;
-    else if (stronger !== undefined) return name;
+    else if (stronger !== undefined) return { incomparable: name };
   }
-  return effective;
+  return { guarantees: effective };
 }
 
 /**
@@ -175,13 +178,9 @@ const UNORDERED: readonly GuaranteeDimension[] = [
  * Returns whether a dimension matters with the levels agreed so far. For example, `replicas` only
  * matters if messages are replicated.
  */
-function applies(
-  name: GuaranteeDimension,
-  { acknowledgement, deduplication }: GuaranteeSet,
-): boolean {
-  if (name === 'durability') {
-    return acknowledgement === LEVEL.stored || acknowledgement === LEVEL.replicated;
-  }
-  if (name === 'replicas') return acknowledgement === LEVEL.replicated;
-  return name !== 'dedupWindowMs' || deduplication === DEDUPLICATION.bounded;
+function applies(name: GuaranteeDimension, agreed: GuaranteeSet): boolean {
+  if (name === 'durability') return isStored(agreed);
+  if (name === 'replicas') return agreed.acknowledgement === LEVEL.replicated;
+  if (name === 'dedupWindowMs') return agreed.deduplication === DEDUPLICATION.bounded;
+  return true;
 }

@@ -1,7 +1,8 @@
 // A sender can request a progress report for a message. The receiver then opens a CURSOR stream and
 // writes records such as "the first 4096 bytes are stored". Each stage is called a "level".
-import { invalidField } from './errors.js';
-import { encodeVarint, isUint, MAX_VARINT, type Uint } from './integers.js';
+import { invalidField, WeidaDecodeError } from './errors.js';
+import { isUint, type Uint } from './integers.js';
+import { encodeVarint, MAX_VARINT, VarintReader } from './varint.js';
 
 /**
  * The levels that weida defines (weida §6.2). `transportReceipt` only means that the bytes arrived.
@@ -61,4 +62,39 @@ export function encodeRecord({ level, offset }: CursorRecord): Uint8Array {
     throw invalidField('offset', 'W-333', 'the offset must be an integer up to 2^62-1');
   }
   return Uint8Array.of(...encodeVarint(level), ...encodeVarint(offset));
+}
+
+/** Reads records byte by byte. Each is two varints: the level, then the offset. */
+export class RecordReader {
+  readonly #varint = new VarintReader();
+  /** Position of the current record in the stream. */
+  #start = 0;
+  /** The level of a record whose offset is still missing. */
+  #level: Uint | undefined;
+
+  /** Whether a record has started but is not complete. */
+  get partial(): boolean {
+    return this.#level !== undefined || this.#varint.partial;
+  }
+
+  /** Reads the byte at position `at`. Returns a record and its position after its last byte. */
+  push(byte: number, at: number): { record: CursorRecord; at: number } | undefined {
+    if (!this.partial) this.#start = at;
+    const value = this.#varint.push(byte);
+    if (value === undefined) return undefined;
+    const level = this.#level;
+    if (level !== undefined) {
+      this.#level = undefined;
+      return { record: { level, offset: value }, at: this.#start };
+    }
+    if (!isLevel(value)) {
+      throw new WeidaDecodeError('undefined-value', {
+        offset: this.#start,
+        clause: 'W-343',
+        detail: `undefined record level ${value}`,
+      });
+    }
+    this.#level = value;
+    return undefined;
+  }
 }

@@ -1,6 +1,6 @@
-import { utf8Length } from './bytes.js';
 import { WeidaDecodeError, type WeidaDecodeErrorCode } from './errors.js';
 import { MAX_TEXT_BYTES } from './limits.js';
+import { utf8Length } from './utf8.js';
 
 const DOT = 0x2e;
 const STAR = 0x2a;
@@ -76,30 +76,27 @@ export class TopicFilter {
    */
   static parse(text: string): TopicFilter {
     if (!text.isWellFormed()) {
-      throw new WeidaDecodeError(
-        'invalid-utf8',
-        0,
-        'NOTE-1',
-        'the filter contains a lone surrogate',
-      );
+      throw new WeidaDecodeError('invalid-utf8', {
+        offset: 0,
+        clause: 'NOTE-1',
+        detail: 'the filter contains a lone surrogate',
+      });
     }
     const size = utf8Length(text);
     if (size > MAX_TEXT_BYTES.filter) {
-      throw new WeidaDecodeError(
-        'too-long',
-        MAX_TEXT_BYTES.filter,
-        'W-258',
-        `the filter has ${size} bytes, but at most ${MAX_TEXT_BYTES.filter} are allowed`,
-      );
+      throw new WeidaDecodeError('too-long', {
+        offset: MAX_TEXT_BYTES.filter,
+        clause: 'W-258',
+        detail: `the filter has ${size} bytes, but at most ${MAX_TEXT_BYTES.filter} are allowed`,
+      });
     }
     const issue = filterIssue(text);
     if (issue !== undefined) {
-      throw new WeidaDecodeError(
-        issue.code,
-        utf8Length(text.slice(0, issue.index)),
-        issue.clause,
-        issue.detail,
-      );
+      throw new WeidaDecodeError(issue.code, {
+        offset: utf8Length(text.slice(0, issue.index)),
+        clause: issue.clause,
+        detail: issue.detail,
+      });
     }
     return new TopicFilter(text);
   }
@@ -123,8 +120,12 @@ export class TopicFilter {
     let at = 0;
     for (let i = 0; i < stem.length; i++) {
       const unit = stem.charCodeAt(i);
-      if (unit === STAR) while (!isSegmentEnd(topic, at)) at++;
-      else if (at === topic.length || topic.charCodeAt(at++) !== unit) return false;
+      if (unit === STAR) {
+        while (!isSegmentEnd(topic, at)) at++;
+      } else {
+        if (at === topic.length || topic.charCodeAt(at) !== unit) return false;
+        at++;
+      }
     }
     return stem.length < this.text.length ? isSegmentEnd(topic, at) : at === topic.length;
   }
@@ -132,104 +133,3 @@ export class TopicFilter {
 
 const isSegmentEnd = (topic: string, at: number): boolean =>
   at === topic.length || topic.charCodeAt(at) === DOT;
-
-/** A trie node. The path to it spells out a filter's segments, including `*` and `#`. */
-interface Node<T> {
-  readonly parent: Node<T> | undefined;
-  readonly segment: string;
-  readonly children: Map<string, Node<T>>;
-  readonly entries: Set<TopicFilterEntry<T>>;
-}
-
-/** An entry, to pass to {@link TopicFilterIndex.delete}. */
-export interface TopicFilterEntry<T> {
-  readonly filter: TopicFilter;
-  readonly value: T;
-}
-
-/**
- * A trie of topic filters, for matching a topic against thousands of them. A lookup visits each
- * node at most once, so it's never worse than checking every filter.
- */
-export class TopicFilterIndex<T> {
-  readonly #root: Node<T> = {
-    parent: undefined,
-    segment: '',
-    children: new Map(),
-    entries: new Set(),
-  };
-  readonly #nodes = new Map<TopicFilterEntry<T>, Node<T>>();
-
-  /** Number of entries. */
-  get size(): number {
-    return this.#nodes.size;
-  }
-
-  /** Adds a filter with a value. The same pair can be added several times. */
-  add(filter: TopicFilter, value: T): TopicFilterEntry<T> {
-    const entry: TopicFilterEntry<T> = { filter, value };
-    // The empty filter matches every topic, as `#` does.
-    const segments = filter.text === '' ? ['#'] : filter.text.split('.');
-    const node = segments.reduce(ensureChild, this.#root);
-    node.entries.add(entry);
-    this.#nodes.set(entry, node);
-    return entry;
-  }
-
-  /** Removes an entry. Returns false if it was already removed. */
-  delete(entry: TopicFilterEntry<T>): boolean {
-    let node = this.#nodes.get(entry);
-    node?.entries.delete(entry);
-    // Prune empty nodes on the way up.
-    for (; node?.entries.size === 0 && node.children.size === 0; node = node.parent) {
-      node.parent?.children.delete(node.segment);
-    }
-    return this.#nodes.delete(entry);
-  }
-
-  /** Returns the values of all entries whose filter matches the topic, in no particular order. */
-  match(topic: string): T[] {
-    const matches: T[] = [];
-    collectMatches(this.#root, topic, 0, matches);
-    return matches;
-  }
-}
-
-function ensureChild<T>(parent: Node<T>, segment: string): Node<T> {
-  const child: Node<T> = parent.children.get(segment) ?? {
-    parent,
-    segment,
-    children: new Map(),
-    entries: new Set(),
-  };
-  parent.children.set(segment, child);
-  return child;
-}
-
-/**
- * Collects the values under `node` that match the topic from index `start`. The maximum filter
- * length bounds the recursion.
- */
-function collectMatches<T>(
-  node: Node<T> | undefined,
-  topic: string,
-  start: number,
-  matches: T[],
-): void {
-  if (node === undefined) return;
-  // `start` is past the end once every segment has matched. `#` consumes the rest, so it jumps
-  // there.
-  if (start > topic.length) for (const { value } of node.entries) matches.push(value);
-  if (node.children.size === 0) return;
-  collectMatches(node.children.get('#'), topic, topic.length + 1, matches);
-  if (start > topic.length) return;
-  const dot = topic.indexOf('.', start);
-  const end = dot < 0 ? topic.length : dot;
-  const segment = topic.slice(start, end);
-  // In a topic, `*` and `#` are ordinary segments. Looking them up by name would visit the node of
-  // a wildcard a second time.
-  if (segment !== '*' && segment !== '#') {
-    collectMatches(node.children.get(segment), topic, end + 1, matches);
-  }
-  collectMatches(node.children.get('*'), topic, end + 1, matches);
-}
