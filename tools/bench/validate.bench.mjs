@@ -20,6 +20,7 @@ const TYPE =
   /^(?:(?:agent|session|run|progress|tool|delegation|attention|resource|error|state|assessment|message|control)(?:\.[a-z0-9_]+)+|x\.[a-z0-9_-]+(?:\.[a-z0-9_]+){2,})$/;
 const DATE_TIME = /^\d{4}-\d{2}-\d{2}[Tt]\d{2}:\d{2}:\d{2}(?:\.\d+)?(?:[Zz]|[+-]\d{2}:\d{2})$/;
 const URI = /^[A-Za-z][A-Za-z0-9+.-]*:[^\s]*$/;
+const TYPEBOX = 'TypeBox, compiled';
 const SEVERITIES = ['debug', 'info', 'notice', 'warning', 'error', 'critical'];
 const CAPTURES = ['none', 'metadata', 'redacted', 'full'];
 
@@ -120,11 +121,15 @@ const { whole, envelope, ...peers } = await measure(values, {
   whole: (value) => validateEvent(value) === undefined,
   envelope: (value) => typeof checkEnvelope(value, 0) === 'number',
   'Ajv, standalone': (value) => ajv(value),
-  'TypeBox, compiled': (value) => typebox.Check(value),
+  [TYPEBOX]: (value) => typebox.Check(value),
   'Zod, compiled': (value) => z.validate(zodEvent, value),
 });
 compare('Validate an Event', { unit: 'ns', ours: whole, peers });
-compare('Check the envelope alone', { unit: 'ns', ours: envelope, peers });
+compare('Check the envelope alone', {
+  unit: 'ns',
+  ours: envelope,
+  peers: { [TYPEBOX]: peers[TYPEBOX] },
+});
 
 const { ours, ...parsers } = await measure(texts, {
   ours: (json) => parseEvent(json),

@@ -77,7 +77,8 @@ function formatRow(row) {
 /** Returns the value of a row with its unit. */
 export function formatValue({ value, unit }) {
   if (unit === '×') return `${value.toFixed(2)}×`;
-  return `${value >= 100 || Number.isInteger(value) ? Math.round(value) : value.toFixed(2)} ${unit}`;
+  const isWhole = value >= 100 || Number.isInteger(value);
+  return `${isWhole ? Math.round(value).toLocaleString('en') : value.toFixed(2)} ${unit}`;
 }
 
 /** Returns the target of a row, or an empty string without a target. */
