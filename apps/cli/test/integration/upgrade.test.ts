@@ -88,6 +88,7 @@ it.for([
 it('a removed agent can be disconnected, but not connected', { timeout: 60_000 }, async () => {
   const { aep, read, connect } = await createOldHome();
   expect(await aep.call(['agents', 'connect', 'cursor'])).toMatchObject({ code: 2 });
+  expect((await aep.call(['agents', 'disconnect', '--help'])).stdout).not.toContain('cursor');
   await aep.call(['agents', 'disconnect', 'cursor', '--add-on', 'mcp']);
   expect(JSON.parse(await read(CURSOR_MCP))).toEqual({ mcpServers: { mine: MINE } });
   await connect();

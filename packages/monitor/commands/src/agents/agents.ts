@@ -21,8 +21,16 @@ import { addAddOn } from './add-ons.js';
 import { findAgents, renderDiff } from './agent-hooks.js';
 import { showStatus } from './list.js';
 
-const agentArgument = (others: Iterable<string> = []) =>
-  new Argument('[agent]', 'Name of the agent').choices([...AGENTS.keys(), ...others]);
+const agentArgument = () =>
+  new Argument('[agent]', 'Name of the agent').choices([...AGENTS.keys()]);
+
+/** Accepts a removed agent too, since its hooks may still be installed, but doesn't list it. */
+function connectedAgentArgument() {
+  const parse = agentArgument().parseArg;
+  return agentArgument().argParser((name) =>
+    REMOVED_AGENTS.has(name) ? name : parse?.(name, name),
+  );
+}
 
 const changeCommand = (name: string, argument = agentArgument()) =>
   new Command(name)
@@ -70,7 +78,7 @@ export function agentsCommand(context: MonitorContext) {
   );
 
   command.addCommand(
-    changeCommand('disconnect', agentArgument(REMOVED_AGENTS.keys()))
+    changeCommand('disconnect', connectedAgentArgument())
       .description(
         "Remove aepkit's hooks from an agent's settings. Nothing else in the file changes.",
       )
