@@ -1,11 +1,9 @@
 // Sent notifications are kept in plugin state, so that restarts and replicas neither repeat nor
 // lose them, and their buttons keep working. They aren't stored as Events, because anyone who can
 // send Events could then forge a button.
-import { standardSchema } from '@aepkit/model/api/server';
+import { type Data, standardSchema } from '@aepkit/model/api/server';
 import type { Host, Log, State, StateDefinition } from '@aepkit/plugin';
 import * as Type from 'typebox';
-
-import type { Channel } from './channel.js';
 
 const MAX_REQUESTS = 2000;
 const MAX_BUTTONS = 1000;
@@ -15,67 +13,45 @@ const LEASE_MS = 120_000;
 /** A hook call can start the first collector, so its request may predate the log by this much. */
 const BEFORE_START_MS = 10_000;
 
-/** What a button does. Without a `decision`, it only shows that buttons work. */
-export interface ButtonAction {
-  /** Where the result is reported. */
-  readonly channel: Channel['name'];
-  readonly decision?:
-    | {
-        readonly sessionId: number;
-        readonly event: string;
-        readonly option: string;
-      }
-    | undefined;
-}
-
-/** A button that has not been pressed. */
-export interface SentButton extends ButtonAction {
-  /** The token's hash, so that reading the state isn't enough to press the button. */
-  readonly hash: string;
-  /** In Unix milliseconds. */
-  readonly expiresAt: number;
-}
-
-interface SentState {
-  readonly since: number;
-  /** Trigger ids of the announced requests. Saved state already uses this name. */
-  readonly questions: readonly string[];
-  readonly buttons: readonly SentButton[];
-}
-
 const BUTTON = Type.Object({
-  channel: Type.Unsafe<Channel['name']>(Type.String()),
+  /** The name of the channel where the result is reported. */
+  channel: Type.String(),
   decision: Type.Optional(
     Type.Object({ sessionId: Type.Number(), event: Type.String(), option: Type.String() }),
   ),
+  /** The token's hash, so that reading the state isn't enough to press the button. */
   hash: Type.String(),
+  /** In Unix milliseconds. */
   expiresAt: Type.Number(),
 });
+/** A button that has not been pressed. */
+type SentButton = Readonly<Data<typeof BUTTON>>;
+
+/** What a button does. Without a `decision`, it only shows that buttons work. */
+export type ButtonAction = Pick<SentButton, 'channel' | 'decision'>;
+
+const SENT = Type.Object({
+  since: Type.Number(),
+  /** Trigger ids of the announced requests. Saved state already uses this name. */
+  questions: Type.Array(Type.String()),
+  buttons: Type.Array(BUTTON),
+});
+type SentState = Readonly<Data<typeof SENT>>;
 
 const SENT_STATE: StateDefinition<SentState> = {
   name: 'notifications',
-  schema: standardSchema(
-    Type.Object({
-      since: Type.Number(),
-      questions: Type.Array(Type.String()),
-      buttons: Type.Array(BUTTON),
-    }),
-  ),
+  schema: standardSchema(SENT),
   shared: true,
   ifLost: 'The buttons of earlier notifications no longer work, so answer those on the page.',
 };
 
+const LEASE = Type.Object({ id: Type.String(), until: Type.Union([Type.Number(), Type.Null()]) });
 /** The right to send one notification. `until` is null once it has been sent. */
-interface Lease {
-  readonly id: string;
-  readonly until: number | null;
-}
+type Lease = Readonly<Data<typeof LEASE>>;
 
 const LEASES: StateDefinition<readonly Lease[]> = {
   name: 'notification-leases',
-  schema: standardSchema(
-    Type.Array(Type.Object({ id: Type.String(), until: Type.Union([Type.Number(), Type.Null()]) })),
-  ),
+  schema: standardSchema(Type.Array(LEASE)),
   shared: true,
   ephemeral: true,
   ifLost: 'A notification may arrive twice.',

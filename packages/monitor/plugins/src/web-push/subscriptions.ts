@@ -1,26 +1,22 @@
-import { standardSchema } from '@aepkit/model/api/server';
+import { type Data, standardSchema } from '@aepkit/model/api/server';
 import type { State, StateDefinition } from '@aepkit/plugin';
 import * as Type from 'typebox';
 import type { PushSubscription, VapidKeys } from 'web-push';
-
-interface PushState {
-  readonly vapid: VapidKeys;
-  readonly subscriptions: Readonly<Record<string, PushSubscription>>;
-}
 
 const SUBSCRIPTION = Type.Object({
   endpoint: Type.String(),
   keys: Type.Object({ p256dh: Type.String(), auth: Type.String() }),
 });
 
+const PUSH = Type.Object({
+  vapid: Type.Object({ publicKey: Type.String(), privateKey: Type.String() }),
+  subscriptions: Type.Record(Type.String(), SUBSCRIPTION),
+});
+type PushState = Readonly<Data<typeof PUSH>>;
+
 export const PUSH_STATE: StateDefinition<PushState> = {
   name: 'web-push',
-  schema: standardSchema(
-    Type.Object({
-      vapid: Type.Object({ publicKey: Type.String(), privateKey: Type.String() }),
-      subscriptions: Type.Record(Type.String(), SUBSCRIPTION),
-    }),
-  ),
+  schema: standardSchema(PUSH),
   shared: true,
   ifLost: 'Open the page on your phone to get notifications again.',
 };

@@ -3,7 +3,7 @@
 import { createPublicKey, verify } from 'node:crypto';
 
 import { createId } from '@aepkit/envelope';
-import { standardSchema } from '@aepkit/model/api/server';
+import { type Data, standardSchema } from '@aepkit/model/api/server';
 import type { Host, State, StateDefinition } from '@aepkit/plugin';
 import { ignoreErrors } from '@aepkit/utils';
 import * as Type from 'typebox';
@@ -20,36 +20,25 @@ const SHARED_TOKEN_TTL_MS = 3_600_000;
 const TOUCH_INTERVAL_MS = 3_600_000;
 const MAX_KEYS = 100;
 
-/** The key that a browser signs in with. The private half never leaves the browser. */
-export interface BrowserKey {
-  readonly id: string;
+const BROWSER_KEY = Type.Object({
+  id: Type.String(),
   /** Browser and system, such as `Firefox on Linux`. */
-  readonly name: string;
+  name: Type.String(),
   /** The origin that created the key, and the only one where it's valid. */
-  readonly origin: string;
+  origin: Type.String(),
   /** An ECDSA P-256 key, as base64-encoded SPKI. */
-  readonly publicKey: string;
+  publicKey: Type.String(),
   /** The `tokenId` of whoever paired the browser, whose rights it inherits. Null for the owner. */
-  readonly token: string | null;
-  readonly createdAt: number;
-  readonly usedAt: number;
-}
+  token: Type.Union([Type.String(), Type.Null()]),
+  createdAt: Type.Number(),
+  usedAt: Type.Number(),
+});
+/** The key that a browser signs in with. The private half never leaves the browser. */
+export type BrowserKey = Readonly<Data<typeof BROWSER_KEY>>;
 
 const BROWSER_KEYS: StateDefinition<readonly BrowserKey[]> = {
   name: 'browser-keys',
-  schema: standardSchema(
-    Type.Array(
-      Type.Object({
-        id: Type.String(),
-        name: Type.String(),
-        origin: Type.String(),
-        publicKey: Type.String(),
-        token: Type.Union([Type.String(), Type.Null()]),
-        createdAt: Type.Number(),
-        usedAt: Type.Number(),
-      }),
-    ),
-  ),
+  schema: standardSchema(Type.Array(BROWSER_KEY)),
   shared: true,
   ifLost: 'To pair your browsers and phones again, run: aep access pair',
 };

@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 
 import { createSecret } from '@aepkit/access';
-import { standardSchema } from '@aepkit/model/api/server';
+import { type Data, standardSchema } from '@aepkit/model/api/server';
 import type { State, StateStore } from '@aepkit/plugin';
 import * as Type from 'typebox';
 
@@ -17,28 +17,20 @@ const EPHEMERAL = {
   ifLost: 'If a pairing link fails, get a new one with: aep access pair',
 };
 
-/** Rights and limits of a code or a sign-in token. */
-export interface Grant {
-  /** The `tokenId` whose rights it gives, or null for the owner's. */
-  readonly token: string | null;
-  /** The only origin at which a phone can use the code. */
-  readonly origin?: string | undefined;
-  /** The id of the browser key that created the secret. Revoking that key revokes it too. */
-  readonly creator?: string | undefined;
-}
-
-interface StoredSecret extends Grant {
-  readonly digest: string;
-  readonly expiresAt: number;
-}
-
 const STORED_SECRET = Type.Object({
+  /** The `tokenId` whose rights it gives, or null for the owner's. */
   token: Type.Union([Type.String(), Type.Null()]),
+  /** The only origin at which a phone can use the code. */
   origin: Type.Optional(Type.String()),
+  /** The id of the browser key that created the secret. Revoking that key revokes it too. */
   creator: Type.Optional(Type.String()),
   digest: Type.String(),
   expiresAt: Type.Number(),
 });
+type StoredSecret = Readonly<Data<typeof STORED_SECRET>>;
+
+/** Rights and limits of a code or a sign-in token. */
+export type Grant = Omit<StoredSecret, 'digest' | 'expiresAt'>;
 
 /** Random strings that each stand for a grant. Only their hashes are kept. */
 export class Secrets {
@@ -108,12 +100,7 @@ const ROUND = Type.Object({
   expiresAt: Type.Number(),
   used: Type.Array(Type.String()),
 });
-
-interface Round {
-  readonly prefix: string;
-  readonly expiresAt: number;
-  readonly used: readonly string[];
-}
+type Round = Readonly<Data<typeof ROUND>>;
 
 /**
  * Single-use nonces, valid for 30 to 60 seconds. Anyone can request one, so issuing must not cost a

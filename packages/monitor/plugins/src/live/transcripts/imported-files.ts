@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import type { Transcript } from '@aepkit/agents/transcripts';
 import { type Capture, CAPTURES } from '@aepkit/envelope';
 import { IMPORTS_STATE } from '@aepkit/history/storage/data-folder';
-import { standardSchema } from '@aepkit/model/api/server';
+import { type Data, standardSchema } from '@aepkit/model/api/server';
 import type { State, StateDefinition, StateStore } from '@aepkit/plugin';
 import { defined } from '@aepkit/utils';
 import * as Type from 'typebox';
@@ -15,19 +15,18 @@ import { type Checkpoint, READER_VERSION } from './checkpoint.js';
 const MAX_QUERIES = 20;
 const DIGEST_CHARS = 22;
 
-/** Selects the sessions to import. An omitted filter matches everything. */
-export interface ImportQuery {
+const QUERY = Type.Object({
   /** Agent names. */
-  readonly from?: readonly string[] | undefined;
+  from: Type.Optional(Type.Array(Type.String())),
   /** Only transcripts modified since this time, in milliseconds since 1970. */
-  readonly since?: number | undefined;
+  since: Type.Optional(Type.Number()),
   /** Only sessions in or below this folder. */
-  readonly project?: string | undefined;
-  /**
-   * Overrides the `capture` setting, and backfills text into sessions imported at a lower level.
-   */
-  readonly capture?: Capture | undefined;
-}
+  project: Type.Optional(Type.String()),
+  /** Overrides the `capture` setting, and adds text to sessions imported at a lower level. */
+  capture: Type.Optional(Type.Enum(CAPTURES)),
+});
+/** Selects the sessions to import. An omitted filter matches everything. */
+export type ImportQuery = Readonly<Data<typeof QUERY>>;
 
 /**
  * The outcome of reading a file: one of `FileImport.result`, or
@@ -57,49 +56,30 @@ export interface Reading extends FileResult {
 
 type Timing = Pick<Reading, 'endedAt' | 'ms'>;
 
-interface Entry extends FileResult {
-  /** A digest of the file's size and modification time. */
-  readonly stamp: string;
-  readonly capture?: Capture | undefined;
-}
-
-/** Other versions may have saved states that this one doesn't know. Such files are read again. */
-type SavedEntry = Omit<Entry, 'state'> & { readonly state: string };
-
-interface Saved {
-  /** `files` is only valid if the history has reached this offset. */
-  readonly offset: number;
-  readonly queries: readonly ImportQuery[];
-  readonly unfinished?: ImportQuery | undefined;
-  readonly files: readonly (readonly [key: string, entry: SavedEntry])[];
-  readonly sessions: readonly string[];
-}
-
-const QUERY = Type.Object({
-  from: Type.Optional(Type.Array(Type.String())),
-  since: Type.Optional(Type.Number()),
-  project: Type.Optional(Type.String()),
-  capture: Type.Optional(Type.Enum(CAPTURES)),
-});
-
 const ENTRY = Type.Object({
+  /** Other versions may have saved states that this one doesn't know. Such files are read again. */
   state: Type.String(),
+  /** A digest of the file's size and modification time. */
   stamp: Type.String(),
   checkpoint: Type.Optional(Type.Object({ lines: Type.Number(), checksum: Type.Number() })),
   capture: Type.Optional(Type.Enum(CAPTURES)),
 });
+type SavedEntry = Readonly<Data<typeof ENTRY>>;
+type Entry = SavedEntry & FileResult;
+
+const IMPORTS = Type.Object({
+  /** `files` is only valid if the history has reached this offset. */
+  offset: Type.Number(),
+  queries: Type.Array(QUERY),
+  unfinished: Type.Optional(QUERY),
+  files: Type.Array(Type.Tuple([Type.String(), ENTRY])),
+  sessions: Type.Array(Type.String()),
+});
+type Saved = Readonly<Data<typeof IMPORTS>>;
 
 const SAVED: StateDefinition<Saved> = {
   name: IMPORTS_STATE,
-  schema: standardSchema(
-    Type.Object({
-      offset: Type.Number(),
-      queries: Type.Array(QUERY),
-      unfinished: Type.Optional(QUERY),
-      files: Type.Array(Type.Tuple([Type.String(), ENTRY])),
-      sessions: Type.Array(Type.String()),
-    }),
-  ),
+  schema: standardSchema(IMPORTS),
   ifLost: 'New transcripts are no longer imported. To resume, run: aep history import',
 };
 
