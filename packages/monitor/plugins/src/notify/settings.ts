@@ -4,6 +4,9 @@ import type { PluginValues } from '@aepkit/plugin';
 
 const REASONS = ['asks-you', 'your-turn', 'failed', 'limit'];
 
+const LIVE = { flag: false, live: true } as const;
+const EDITABLE = { ...LIVE, editable: true } as const;
+
 /** All of these take effect without a restart. */
 export const settings = {
   'notify-desktop': boolean({
@@ -13,98 +16,74 @@ export const settings = {
     help: 'Whether to show desktop notifications on this machine.',
   }),
   'notify-ntfy': string({
+    ...EDITABLE,
     secret: true,
-    flag: false,
-    live: true,
-    editable: true,
     help: 'The ntfy topic URL to send notifications to, such as `https://ntfy.sh/TOPIC`.',
   }),
   'notify-ntfy-token': string({
+    ...EDITABLE,
     secret: true,
     sentTo: 'notify-ntfy',
-    flag: false,
-    live: true,
-    editable: true,
     help: 'Access token for the ntfy server, if it needs one.',
   }),
   'notify-slack': string({
+    ...EDITABLE,
     secret: true,
-    flag: false,
-    live: true,
-    editable: true,
     help: 'The Slack incoming webhook URL to send notifications to.',
   }),
   'notify-discord': string({
+    ...EDITABLE,
     secret: true,
-    flag: false,
-    live: true,
-    editable: true,
     help: 'The Discord webhook URL to send notifications to.',
   }),
   'notify-telegram-token': string({
+    ...EDITABLE,
     secret: true,
-    flag: false,
-    live: true,
-    editable: true,
     help: 'The token of the Telegram bot that sends notifications.',
   }),
   'notify-telegram-chat': string({
-    flag: false,
-    live: true,
-    editable: true,
+    ...EDITABLE,
     help: 'The id of the Telegram chat to send notifications to.',
   }),
   'notify-webhook': string({
+    ...LIVE,
     secret: true,
-    flag: false,
-    live: true,
     help: 'A URL to post each notification to, as JSON.',
   }),
   'notify-webhook-secret': string({
+    ...LIVE,
     secret: true,
-    flag: false,
-    live: true,
     help: 'The secret used to sign webhook requests.',
   }),
   'notify-command': list({
-    flag: false,
-    live: true,
+    ...LIVE,
     help: 'A program and its arguments to run for each notification, which it reads as JSON from standard input.',
   }),
   'notify-on': list({
+    ...EDITABLE,
     default: REASONS,
-    flag: false,
-    live: true,
-    editable: true,
     help: 'Which session states send a notification, plus `limit` for reaching 80% and 100% of a usage limit.',
   }),
   'notify-delay-ms': integer({
+    ...EDITABLE,
     default: 10_000,
     max: 3_600_000,
     unit: 'ms',
-    flag: false,
-    live: true,
-    editable: true,
     help: 'How long to wait before notifying you. Nothing is sent if you respond in the meantime.',
   }),
   'notify-quiet': string({
-    flag: false,
-    live: true,
-    editable: true,
+    ...EDITABLE,
     help: 'Quiet hours in local time, such as `22:00-07:00`.',
   }),
   'notify-text': boolean({
+    ...EDITABLE,
     default: false,
-    flag: false,
-    live: true,
-    editable: true,
     help: 'Whether a notification includes the command, message or error, and a title taken from a prompt.',
   }),
   'notify-buttons': choice({
+    ...LIVE,
     values: ['off', 'ntfy', 'public-url'],
     default: 'off',
-    flag: false,
-    live: true,
     help: 'Adds Allow and Deny buttons. They answer through a second topic on your ntfy server, or at the first `public-url`.',
   }),
 };
