@@ -1,23 +1,21 @@
 // The collector API's contracts and data types. Timestamps are in Unix milliseconds.
 export type { SessionSort } from './choices.js';
-export { type AuditEntry } from './routes/audit.js';
-export { type BrowserKeyInfo } from './routes/browser-keys.js';
-export { type Conversation, type ConversationItem, type Todo } from './routes/conversation.js';
-export {
-  type ChangedFile,
-  type ChangedFiles,
-  type Diff,
-  type Edit,
-  type EditedFile,
-} from './routes/edits.js';
-export { type AgentLimits, type Limits, type SessionGauges } from './routes/limits.js';
-export { type Seen } from './routes/marks.js';
-export { type SessionFilter } from './routes/parameters.js';
+export type { AuditEntry } from './routes/audit.js';
+export type { BrowserKeyInfo } from './routes/browser-keys.js';
+export type { Abilities } from './routes/commands.js';
+export type { Conversation, ConversationItem, Todo } from './routes/conversation.js';
+export type { ChangedFile, ChangedFiles, Diff, Edit, EditedFile } from './routes/edits.js';
+export type { CostFinding, FailureFinding, Insights } from './routes/insights.js';
+export type { AgentLimits, Limits, SessionGauges } from './routes/limits.js';
+export type { Seen } from './routes/marks.js';
+export type { OtlpExportState } from './routes/otlp.js';
+export type { SessionFilter } from './routes/parameters.js';
+export type { Project } from './routes/projects.js';
 export type { Reply, ReplyObstacle, ReplyState } from './routes/replies.js';
 export { FIRST_DECISION, type FirstDecision, type SessionRequest } from './routes/requests.js';
-export { type Call, type CallDetails, type Cost, type Request, type Turn } from './routes/rows.js';
-export { type SearchResult, type SessionSearch } from './routes/search.js';
-export { type SenderInfo } from './routes/senders.js';
+export type { Call, CallDetails, Cost, Request, Turn } from './routes/rows.js';
+export type { SearchResult, SessionSearch } from './routes/search.js';
+export type { SenderInfo } from './routes/senders.js';
 export {
   type Changes,
   type Facets,
@@ -26,33 +24,18 @@ export {
   type SessionDetails,
   type SessionList,
   type SessionListQuery,
-  type StoredEvent,
 } from './routes/sessions.js';
-export { type SettingState } from './routes/settings.js';
-export {
-  type AgentSetup,
-  type CommandSetup,
-  type HookState,
-  type KnownAgent,
-} from './routes/setup.js';
-export { type Deleted } from './routes/storage.js';
+export type { SettingState } from './routes/settings.js';
+export type { AgentSetup, CommandSetup, HookState, KnownAgent } from './routes/setup.js';
+export type { Deleted } from './routes/storage.js';
 export { ROUTES, type Routes } from './routes/table.js';
-export { type Abilities } from './routes/commands.js';
-export { type Terminal } from './routes/terminal.js';
-export {
-  type FoundTranscripts,
-  type ImportProgress,
-  type LeftOutReason,
-  type Transcripts,
-  type TranscriptSelection,
+export type { Terminal } from './routes/terminal.js';
+export type {
+  FoundTranscripts,
+  ImportProgress,
+  LeftOutReason,
+  Transcripts,
+  TranscriptSelection,
 } from './routes/transcripts.js';
-export {
-  type PeriodParameters,
-  type UsageReport,
-  type UsageRow,
-  type UsageSums,
-} from './routes/trends.js';
-export type { Project } from './routes/projects.js';
-export type { CostFinding, FailureFinding, Insights } from './routes/insights.js';
-export type { OtlpExportState } from './routes/otlp.js';
-export { type UplinkState } from './routes/uplink.js';
+export type { PeriodParameters, UsageReport, UsageRow, UsageSums } from './routes/trends.js';
+export type { UplinkState } from './routes/uplink.js';

@@ -1,26 +1,24 @@
-export { ALTERNATIVES, NOTIFY } from './announcements.js';
-export { API, API_CALLS, apiPlugin } from './api/index.js';
+export {
+  type Alternative,
+  ALTERNATIVES,
+  type Announcement,
+  type FindAlternative,
+  NOTIFY,
+} from './announcements.js';
+export { API, API_CALLS, type ApiCall, apiPlugin } from './api/index.js';
 export { auditPlugin } from './audit/index.js';
 export { pageAddress } from './browser-keys/page-address.js';
-export { browserKeysPlugin, OWNER_BROWSERS } from './browser-keys/plugin.js';
+export { browserKeysPlugin, OWNER_BROWSERS, type OwnerBrowsers } from './browser-keys/plugin.js';
 export { askData } from './history/ask-data.js';
-export { readRecap } from './history/conversation/recap.js';
+export { readRecap, type Recap } from './history/conversation/recap.js';
 export { sendCommand } from './history/decisions.js';
 export { KEYLESS_HEADER, LEFT_OUT_HEADER, UPLINK_HEADER } from './history/import-routes.js';
 export { PRICE_SETTINGS } from './history/own-prices.js';
-export { DECISIONS, historyApiPlugin, PRICES } from './history/plugin.js';
-export { createPrices } from './history/prices.js';
+export { type Decide, DECISIONS, historyApiPlugin, PRICES } from './history/plugin.js';
+export { createPrices, type EstimateCost, type Prices } from './history/prices.js';
 export { findCost } from './history/usage-table.js';
 export { ignoredPlugin } from './ignored/index.js';
 export { noticesPlugin } from './notices/index.js';
 export { COMMAND_NAME, createPagePlugin, DEMO_PATHS, serveDemo } from './page/index.js';
-export { RETENTION, retentionPlugin } from './retention/index.js';
+export { RETENTION, type Retention, retentionPlugin } from './retention/index.js';
 export { settingsPlugin } from './settings/index.js';
-
-export type { Alternative, Announcement, FindAlternative } from './announcements.js';
-export type { ApiCall } from './api/index.js';
-export type { OwnerBrowsers } from './browser-keys/plugin.js';
-export type { Recap } from './history/conversation/recap.js';
-export type { Decide } from './history/plugin.js';
-export type { EstimateCost, Prices } from './history/prices.js';
-export type { Retention } from './retention/index.js';

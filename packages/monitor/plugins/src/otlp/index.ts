@@ -1,7 +1,7 @@
-export { type DecodedTraces, decodeTraces } from './decode-traces.js';
+export { decodeTraces } from './decode-traces.js';
 export { encodeLogs, encodeTraces } from './encode.js';
 export { OtlpError } from './errors.js';
-export { type LogRecord, type LogRecordOptions, toLogRecord } from './log-record.js';
+export { type LogRecord, toLogRecord } from './log-record.js';
 export { CONTENT_TYPES, type Encoding, findEncoding } from './messages.js';
 export {
   decodeResponse,
@@ -10,4 +10,4 @@ export {
   isAcknowledgement,
   type Rejection,
 } from './responses.js';
-export { OWN_SCOPE, type Span, type SpanEvent, type SpanLink } from './span.js';
+export { OWN_SCOPE, type Span } from './span.js';

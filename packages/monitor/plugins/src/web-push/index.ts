@@ -110,7 +110,6 @@ export const webPushPlugin = definePlugin({
     });
 
     api(ROUTES['GET /api/push/browsers'], () => ({ ids: subscriptions.list().map(([id]) => id) }));
-    return undefined;
   },
 });
 

@@ -155,8 +155,6 @@ export type SessionDetails = Data<typeof SESSION_DETAILS>;
 const STORED_EVENT = prefiltered(
   Type.Object({ data: Type.Optional(ANY_OBJECT) }, { additionalProperties: true }),
 );
-/** An Event. Only its payload is described here: `@aepkit/envelope` has the rest. */
-export type StoredEvent = Data<typeof STORED_EVENT>;
 
 const LIST_CONDITIONS = {
   ...SESSION_FILTER,

@@ -8,11 +8,6 @@ import type { AddRoute } from '@aepkit/model/api/server';
 import { findEvent, findSummary, statusOf, unknownCall, viewEvent, viewRequest } from './views.js';
 
 export function rowRoutes(api: AddRoute, history: HistoryReader): void {
-  tableRoutes(api, history);
-  callRoute(api, history);
-}
-
-function tableRoutes(api: AddRoute, history: HistoryReader): void {
   api(ROUTES['GET /api/sessions/{sessionId}/turns'], async (input) => {
     const { sessionId, turn, ...page } = input;
     const status = statusOf(await findSummary(history, sessionId));
@@ -36,9 +31,7 @@ function tableRoutes(api: AddRoute, history: HistoryReader): void {
     const rows = await history.rows('requests', query);
     return { rows: rows.map(viewRequest) };
   });
-}
 
-function callRoute(api: AddRoute, history: HistoryReader): void {
   api(ROUTES['GET /api/sessions/{sessionId}/calls/{call}'], async (parameters, caller) => {
     const { sessionId, call: number } = parameters;
     const [call] = await history.rows('calls', { sessionId, after: number - 1, limit: 1 });

@@ -24,6 +24,5 @@ export const noticesPlugin = definePlugin({
       await notices.remove(id);
       return {};
     });
-    return undefined;
   },
 });

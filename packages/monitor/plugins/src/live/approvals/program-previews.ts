@@ -103,7 +103,7 @@ export function serveProgramPreviews(
   return {
     findPreview(session, id) {
       const preview = entries.get(requestKey({ session, id }))?.preview;
-      return preview && { preview, sender: LOCAL_PROGRAMS, senderOf };
+      return preview && { preview, sender: LOCAL_PROGRAMS };
     },
     close() {
       for (const { release } of entries.values()) release();

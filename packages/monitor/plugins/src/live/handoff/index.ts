@@ -33,7 +33,6 @@ export const handoffPlugin = definePlugin({
       });
       return { text, hasConversation: hasConversation(recap) };
     });
-    return undefined;
   },
 });
 

@@ -42,7 +42,6 @@ export const loginServicePlugin = definePlugin({
     api(ROUTES['DELETE /api/setup/service'], () =>
       service.unregister().then(status, rethrowAsRouteError),
     );
-    return undefined;
   },
 });
 
