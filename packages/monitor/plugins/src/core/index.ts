@@ -17,6 +17,7 @@ export { PRICE_SETTINGS } from './history/own-prices.js';
 export { type Decide, DECISIONS, historyApiPlugin, PRICES } from './history/plugin.js';
 export { createPrices, type EstimateCost, type Prices } from './history/prices.js';
 export { findCost } from './history/usage-table.js';
+export { findAskingSessions } from './history/views.js';
 export { ignoredPlugin } from './ignored/index.js';
 export { noticesPlugin } from './notices/index.js';
 export { COMMAND_NAME, createPagePlugin, DEMO_PATHS, serveDemo } from './page/index.js';

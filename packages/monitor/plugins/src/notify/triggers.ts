@@ -10,6 +10,8 @@ import {
 } from '@aepkit/model/activity';
 import { backgroundTimers, BoundedMap, delay } from '@aepkit/utils';
 
+import { findAskingSessions } from '../core/index.js';
+
 /** A reason to notify the user: an open request, or the end of a turn. */
 export type Trigger = {
   readonly id: string;
@@ -139,19 +141,5 @@ export function watchTriggers(
   });
   signal.addEventListener('abort', unsubscribe);
   if (revision < history.revision()) readChanges().catch(onError);
-  findAskingSessions(history).then(reportNew).catch(onError);
-}
-
-/** Returns the sessions with open requests, most recent first. */
-async function findAskingSessions(history: History): Promise<SessionSummary[]> {
-  const rows = await history.rows('requests', {
-    outcomes: ['open'],
-    order: 'descending',
-    limit: MAX_EARLIER_REQUESTS,
-  });
-  const sessionIds = new Set(rows.map(({ sessionId }) => sessionId));
-  const summaries = await Promise.all(
-    Array.from(sessionIds, (sessionId) => history.sessions({ sessionId })),
-  );
-  return summaries.flat();
+  findAskingSessions(history, MAX_EARLIER_REQUESTS).then(reportNew).catch(onError);
 }

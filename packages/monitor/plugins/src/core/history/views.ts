@@ -118,6 +118,19 @@ export async function findEvent(
   return stored?.event.session === summary.session ? stored : undefined;
 }
 
+/** Returns the sessions of the latest `limit` open requests, most recent first. */
+export async function findAskingSessions(
+  history: HistoryReader,
+  limit: number,
+): Promise<SessionSummary[]> {
+  const rows = await history.rows('requests', { outcomes: ['open'], order: 'descending', limit });
+  const sessionIds = new Set(rows.map(({ sessionId }) => sessionId));
+  const summaries = await Promise.all(
+    Array.from(sessionIds, (sessionId) => history.sessions({ sessionId })),
+  );
+  return summaries.flat();
+}
+
 export function unknownSession(): RouteError {
   return new RouteError(404, 'unknown-session', 'there is no such session');
 }

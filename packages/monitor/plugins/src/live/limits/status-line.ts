@@ -8,6 +8,7 @@ import { computeStatus } from '@aepkit/model/activity';
 import { RouteError, type RouteHandler } from '@aepkit/plugin';
 import { ignoreErrors } from '@aepkit/utils';
 
+import { findAskingSessions } from '../../core/index.js';
 import { tryLoadAgent } from '../shared/agents.js';
 import type { SessionName } from '../shared/session-name.js';
 import type { Pauses } from '../steering/index.js';
@@ -47,12 +48,8 @@ export function statusLineRoute(
 }
 
 async function countOthersAsking(history: HistoryReader, current: SessionName): Promise<number> {
-  const query = { outcomes: ['open'], order: 'descending', limit: MAX_REQUESTS } as const;
-  const sessionIds = new Set((await history.rows('requests', query)).map((row) => row.sessionId));
-  const summaries = await Promise.all(
-    Array.from(sessionIds, (sessionId) => history.sessions({ sessionId })),
-  );
-  const asking = summaries.flat().filter(({ agent, session, sender, activity }) => {
+  const summaries = await findAskingSessions(history, MAX_REQUESTS);
+  const asking = summaries.filter(({ agent, session, sender, activity }) => {
     const isOwn = agent === current.agent && session === current.session;
     if (isOwn || activity === undefined || !isTrusted(sender)) return false;
     return computeStatus(activity, Date.now()).state === 'asks-you';
