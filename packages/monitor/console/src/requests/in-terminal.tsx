@@ -1,12 +1,10 @@
 import { ownString } from '@aepkit/utils';
 
 import { aep } from '../data/aep-command.js';
-import { agents, offlineReason, type SessionRequest, sessions } from '../data/live.js';
+import { agents, type SessionRequest, sessions } from '../data/live.js';
 import { visible } from '../lib/format.js';
-import { useTerminal } from '../steering/terminal.js';
-import { Button } from '../ui/button.js';
+import { TerminalButton, useTerminal } from '../steering/terminal.js';
 import { CopyCommand } from '../ui/copy-command.js';
-import * as icons from '../ui/icons.js';
 
 /** Says how to get to the terminal of a request that can't be answered or allowed here. */
 export function TerminalDirections({ request }: { request: SessionRequest }) {
@@ -32,16 +30,7 @@ export function TerminalDirections({ request }: { request: SessionRequest }) {
       <p class="dim">To get there, run this on the agent’s computer:</p>
       <div class="terminal-command inline">
         <CopyCommand command={command} />
-        {open && (
-          <Button
-            class="not-phone"
-            icon={icons.terminal}
-            disabledReason={offlineReason()}
-            onClick={open}
-          >
-            Open terminal
-          </Button>
-        )}
+        {open && <TerminalButton class="not-phone" onClick={open} />}
       </div>
       {feedback}
     </div>

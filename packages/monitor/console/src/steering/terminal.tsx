@@ -54,16 +54,20 @@ export function useTerminal(sessionId: number | undefined, revision?: unknown) {
   };
 }
 
+export function TerminalButton(props: { class?: string; onClick: () => void }) {
+  return (
+    <Button {...props} icon={icons.terminal} disabledReason={offlineReason()}>
+      Open terminal
+    </Button>
+  );
+}
+
 /** Renders nothing if the terminal is unknown. */
 export function OpenTerminal({ sessionId }: { sessionId: number }) {
   const { open, feedback } = useTerminal(sessionId);
   return (
     <>
-      {open && (
-        <Button icon={icons.terminal} disabledReason={offlineReason()} onClick={open}>
-          Open terminal
-        </Button>
-      )}
+      {open && <TerminalButton onClick={open} />}
       {feedback}
     </>
   );

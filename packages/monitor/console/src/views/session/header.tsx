@@ -10,7 +10,7 @@ import { isNarrow, isPhone } from '../../lib/hooks.js';
 import { goBack, withQuery } from '../../lib/route.js';
 import { usePageTitle } from '../../shell/page.js';
 import { StopDialog } from '../../steering/stop-dialog.js';
-import { useTerminal } from '../../steering/terminal.js';
+import { TerminalButton, useTerminal } from '../../steering/terminal.js';
 import {
   isOverdue,
   type Steering,
@@ -54,16 +54,7 @@ export function Header({ onChange, ...tab }: TabProps & { onChange: () => unknow
       {canStop && (
         <StopButton session={session} steering={steering} onConfirm={() => setDialog('stop')} />
       )}
-      {!canStop && terminal.open && (
-        <Button
-          class="not-phone"
-          icon={icons.terminal}
-          disabledReason={offlineReason()}
-          onClick={terminal.open}
-        >
-          Open terminal
-        </Button>
-      )}
+      {!canStop && terminal.open && <TerminalButton class="not-phone" onClick={terminal.open} />}
       <SessionMenu {...{ session, steering, terminal, actions, onChange }} onDialog={setDialog} />
 
       {dialog === 'stop' && <StopDialog session={session} onClose={onClose} />}
