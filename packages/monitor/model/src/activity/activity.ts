@@ -99,8 +99,6 @@ export interface SessionActivity extends Tokens, Work {
   phase?: Phase;
   /** The call count when the latest pause was requested. Only later calls are held. */
   callsBeforePause?: number;
-  /** The session of the agent that started this one. */
-  parent: string | null;
   /** The session that handed off to this one. */
   continues?: string;
   turns: number;
@@ -210,7 +208,6 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     busyAt: 0,
     readyAt: 0,
     notice: null,
-    parent: null,
     turns: 0,
     calls: 0,
     failedCalls: 0,

@@ -319,5 +319,4 @@ function startSession(step: Step): void {
   setFolder(step);
   setLabel(step, stringAt(data, 'label'));
   setModel(step, stringAt(data, 'gen_ai.request.model'));
-  activity.parent = stringAt(data, 'parent', 'session') ?? activity.parent;
 }
