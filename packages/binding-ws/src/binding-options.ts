@@ -41,6 +41,8 @@ const FIXED_LIMITS = {
   maxUncommittedBytes: 4_194_304,
   /** The backend stops sending to a connection with this many unsent bytes. */
   highWaterMarkBytes: 65_536,
+  /** It resumes once they have dropped to this many. */
+  lowWaterMarkBytes: 32_768,
   /**
    * The binding stops reading from a connection with this many unsent bytes, and sends it no
    * commands.

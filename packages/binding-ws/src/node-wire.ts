@@ -1,11 +1,15 @@
 import type { Duplex } from 'node:stream';
 
+import type { DeliveryBatch } from '@aepkit/binding';
 import type { WebSocket } from 'ws';
 
+import type { CloseCode } from './close-codes.js';
 import { textFrame, wsEncoder } from './text-frame.js';
 import type { Wire, WireListener } from './wire.js';
 
 interface NodeWireOptions {
+  /** The listener isn't told about writes that leave at most this many bytes unsent. */
+  readonly lowWaterMarkBytes: number;
   /** Returns the listener, which is created after its wire. */
   readonly listener: () => WireListener;
   /** Called if the peer breaks the WebSocket protocol or the size limit. `ws` then closes. */
@@ -24,75 +28,116 @@ const CONTROL_HEADER_BYTES = 6;
  * `unfinished` counts the bytes received since the last complete message, excluding control frames
  * and the remainder of the chunk that completed it.
  */
-export function nodeWire(
-  ws: WebSocket,
-  socket: Duplex,
-  { listener, onViolation, onUnfinished }: NodeWireOptions,
-): Wire {
-  let unfinished: Wire['unfinished'];
-  // What `ws` has found so far in the chunk that is being read.
-  let hasCompletedMessage = false;
-  let controlBytes = 0;
-  const sent = (): void => listener().sent();
-  const write = (frames: Uint8Array): void => {
-    if (ws.readyState === ws.OPEN) socket.write(frames, sent);
-  };
-  const setUnfinished = (bytes: number): void => {
-    const change = bytes - (unfinished?.bytes ?? 0);
-    unfinished = bytes === 0 ? undefined : { bytes, since: unfinished?.since ?? performance.now() };
-    onUnfinished(change);
-  };
+export class NodeWire implements Wire {
+  unfinished: Wire['unfinished'];
+  readonly #ws: WebSocket;
+  readonly #socket: Duplex;
+  readonly #lowWaterMarkBytes: number;
+  readonly #onUnfinished: NodeWireOptions['onUnfinished'];
+  readonly #onSent: () => void;
 
-  ws.on('message', (data, isBinary) => {
-    hasCompletedMessage = true;
-    listener().receive(isBinary ? 'binary' : (data as Buffer));
-  });
-  for (const name of ['ping', 'pong'] as const) {
-    ws.on(name, (data) => {
-      controlBytes += CONTROL_HEADER_BYTES + data.length;
+  constructor(ws: WebSocket, socket: Duplex, options: NodeWireOptions) {
+    this.#ws = ws;
+    this.#socket = socket;
+    this.#lowWaterMarkBytes = options.lowWaterMarkBytes;
+    this.#onUnfinished = options.onUnfinished;
+    this.#onSent = () => options.listener().sent();
+    // The pongs that `ws` writes fill the buffer too, and have no callback.
+    socket.on('drain', this.#onSent);
+    this.#listen(options);
+  }
+
+  get buffered(): number {
+    return this.#socket.writableLength;
+  }
+
+  send(text: string): void {
+    this.#write(textFrame(text));
+  }
+
+  deliver(batch: DeliveryBatch): void {
+    this.#write(batch.encoded(wsEncoder));
+  }
+
+  cork(): void {
+    this.#socket.cork();
+  }
+
+  uncork(): void {
+    this.#socket.uncork();
+  }
+
+  ping(): void {
+    this.#ws.ping();
+  }
+
+  pause(): void {
+    this.#ws.pause();
+  }
+
+  resume(): void {
+    this.#ws.resume();
+    // Time spent paused doesn't count toward the message timeout.
+    this.unfinished &&= { ...this.unfinished, since: performance.now() };
+  }
+
+  close(code: CloseCode, reason: string): void {
+    this.#ws.close(code, reason);
+  }
+
+  destroy(): void {
+    this.#ws.terminate();
+    this.#setUnfinished(0);
+  }
+
+  #write(frames: Uint8Array): void {
+    if (this.#ws.readyState !== this.#ws.OPEN) return;
+    // A callback costs a tick per write, and nobody waits for a buffer that is nearly empty.
+    const isFilling = this.buffered + frames.length > this.#lowWaterMarkBytes;
+    this.#socket.write(frames, isFilling ? this.#onSent : undefined);
+  }
+
+  #listen({ listener, onViolation }: NodeWireOptions): void {
+    const ws = this.#ws;
+    // What `ws` has found so far in the chunk that is being read.
+    let hasCompletedMessage = false;
+    let controlBytes = 0;
+
+    ws.on('message', (data, isBinary) => {
+      hasCompletedMessage = true;
+      listener().receive(isBinary ? 'binary' : (data as Buffer));
+    });
+    for (const name of ['ping', 'pong'] as const) {
+      ws.on(name, (data) => {
+        controlBytes += CONTROL_HEADER_BYTES + data.length;
+      });
+    }
+    // Runs after `ws` has emitted all the messages in this chunk.
+    this.#socket.on('data', (chunk: Uint8Array) => {
+      const bytes = (this.unfinished?.bytes ?? 0) + chunk.length - controlBytes;
+      if (!this.#socket.destroyed) {
+        this.#setUnfinished(hasCompletedMessage ? 0 : Math.max(0, bytes));
+      }
+      hasCompletedMessage = false;
+      controlBytes = 0;
+      listener().alive();
+      if (ws.readyState !== ws.OPEN) listener().receive('leaving');
+    });
+    ws.on('error', ({ code }: NodeJS.ErrnoException) => {
+      if (code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH') onViolation('too-large');
+      else if (code?.startsWith('WS_ERR_') === true) onViolation('invalid-message');
+      listener().receive('leaving');
+    });
+    ws.on('close', () => {
+      this.#setUnfinished(0);
+      listener().closed();
     });
   }
-  // Runs after `ws` has emitted all the messages in this chunk.
-  socket.on('data', (chunk: Uint8Array) => {
-    const bytes = (unfinished?.bytes ?? 0) + chunk.length - controlBytes;
-    if (!socket.destroyed) setUnfinished(hasCompletedMessage ? 0 : Math.max(0, bytes));
-    hasCompletedMessage = false;
-    controlBytes = 0;
-    listener().alive();
-    if (ws.readyState !== ws.OPEN) listener().receive('leaving');
-  });
-  ws.on('error', ({ code }: NodeJS.ErrnoException) => {
-    if (code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH') onViolation('too-large');
-    else if (code?.startsWith('WS_ERR_') === true) onViolation('invalid-message');
-    listener().receive('leaving');
-  });
-  ws.on('close', () => {
-    setUnfinished(0);
-    listener().closed();
-  });
 
-  return {
-    get buffered() {
-      return socket.writableLength;
-    },
-    get unfinished() {
-      return unfinished;
-    },
-    send: (text) => write(textFrame(text)),
-    deliver: (batch) => write(batch.encoded(wsEncoder)),
-    cork: () => socket.cork(),
-    uncork: () => socket.uncork(),
-    ping: () => ws.ping(),
-    pause: () => ws.pause(),
-    resume() {
-      ws.resume();
-      // Time spent paused doesn't count toward the message timeout.
-      if (unfinished !== undefined) unfinished = { ...unfinished, since: performance.now() };
-    },
-    close: (code, reason) => ws.close(code, reason),
-    destroy() {
-      ws.terminate();
-      setUnfinished(0);
-    },
-  };
+  #setUnfinished(bytes: number): void {
+    const before = this.unfinished;
+    this.unfinished =
+      bytes === 0 ? undefined : { bytes, since: before?.since ?? performance.now() };
+    this.#onUnfinished(bytes - (before?.bytes ?? 0));
+  }
 }

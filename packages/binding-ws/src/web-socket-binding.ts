@@ -21,7 +21,7 @@ import {
 } from './binding-options.js';
 import { toRouteError } from './errors.js';
 import { loadWebSocketServer } from './load-ws.js';
-import { nodeWire } from './node-wire.js';
+import { NodeWire } from './node-wire.js';
 import { ServerConnection } from './server-connection.js';
 import type { Wire } from './wire.js';
 
@@ -155,7 +155,8 @@ export class WebSocketBinding {
       this.#clients.delete(client);
       if (this.#clients.size === 0) this.#allClosed.wake();
     };
-    const wire: Wire = nodeWire(ws, socket, {
+    const wire: Wire = new NodeWire(ws, socket, {
+      lowWaterMarkBytes: this.#options.lowWaterMarkBytes,
       listener: () => connection,
       onViolation: (code) => report(toRouteError({ code })),
       onUnfinished: (change) => this.#countUnfinished(sender, change),

@@ -37,7 +37,7 @@ export interface WireListener {
   receive(message: Message): void;
   /** Data has arrived, even if it is only part of a message. */
   alive(): void;
-  /** Some buffered bytes were sent. */
+  /** Some buffered bytes were sent. May be skipped while the buffer stays nearly empty. */
   sent(): void;
   /** The connection has ended. This is the last call. */
   closed(): void;

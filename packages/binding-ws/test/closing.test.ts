@@ -269,8 +269,9 @@ describe('a slow consumer', () => {
     expect(settled).toBe(2);
   });
 
-  it('server sends again when half of highWaterMarkBytes was transmitted', async () => {
-    const peer = await opened({ hello: CONSUMER, binding: { highWaterMarkBytes: 1_000 } });
+  it('server sends again when its buffer has dropped to lowWaterMarkBytes', async () => {
+    const binding = { highWaterMarkBytes: 1_000, lowWaterMarkBytes: 500 };
+    const peer = await opened({ hello: CONSUMER, binding });
     await peer.say({ type: 'subscribe', id: 's' });
     peer.heard();
     peer.wire.buffered = 1_000;

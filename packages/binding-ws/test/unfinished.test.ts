@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { nodeWire } from '../src/node-wire.js';
+import { NodeWire } from '../src/node-wire.js';
 
 describe('incomplete messages', () => {
   const make = () => {
@@ -16,7 +16,8 @@ describe('incomplete messages', () => {
     const events = { receive: vi.fn(), alive: vi.fn(), sent: vi.fn(), closed: vi.fn() };
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
     onTestFinished(() => clock.mockRestore());
-    const wire = nodeWire(ws as never, socket as never, {
+    const wire = new NodeWire(ws as never, socket as never, {
+      lowWaterMarkBytes: 0,
       listener: () => events,
       onViolation: vi.fn(),
       onUnfinished: (change) => (sum += change),
@@ -29,7 +30,7 @@ describe('incomplete messages', () => {
     return { wire, peer, sum: () => sum, tick: () => void (now += 10) };
   };
 
-  it('nodeWire counts the bytes since the last complete message, and their start time', () => {
+  it('counts the bytes since the last complete message, and their start time', () => {
     const { wire, peer, sum, tick } = make();
     expect(wire.unfinished).toBeUndefined();
     peer.received(50);
@@ -46,7 +47,7 @@ describe('incomplete messages', () => {
     expect(wire.unfinished).toEqual({ bytes: 5, since: 120 });
   });
 
-  it('nodeWire does not count control frames, even in two parts', () => {
+  it('does not count control frames, even in two parts', () => {
     const { wire, peer } = make();
     peer.received(3);
     peer.control(6);
@@ -58,7 +59,7 @@ describe('incomplete messages', () => {
     expect(wire.unfinished?.bytes).toBe(100);
   });
 
-  it('nodeWire can restart its time and be stopped', () => {
+  it('can restart its time and be stopped', () => {
     const { wire, peer, sum, tick } = make();
     peer.received(7);
     tick();
