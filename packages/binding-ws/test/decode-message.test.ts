@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { decodeMessage } from '../src/decode-message.js';
-import { FRAME_READERS } from '../src/read-frame.js';
 import { encodeFrame, type Frame } from '../src/frame.js';
+import { FRAME_READERS } from '../src/read-frame.js';
 
 const BASE = {
   aep: '0.1',
