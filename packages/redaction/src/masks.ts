@@ -12,6 +12,7 @@ const REDACTED = /\[REDACTED:(?:secret|pii)\]/g;
 export const JSON_MASK = '\uE000';
 export const REDACTED_MASK = '\uE001';
 const UNMASKED = /[^\uE000\uE001\s]/;
+/** What follows the target of an assignment. */
 const ASSIGNED = /\s*=/y;
 /** How far before a syntax error the search for JSON resumes. */
 const JSON_BACKTRACK_CHARS = 8;

@@ -25,7 +25,6 @@ const MAX_BASE64_CHARS = 400;
 const MIN_LETTERS_ONLY_LENGTH = 24;
 /** The symbols that people add to a password. */
 const SYMBOL = /[!@#$%^&*+=?~]/;
-const DIGIT_OR_SYMBOL = /[\d!@#$%^&*+=?~]/;
 
 /**
  * Decodes base64, if the result is printable text. Only the first 300 characters are returned,
@@ -42,7 +41,7 @@ export function hasBothCases(value: string): boolean {
 }
 
 export function hasDigitOrSymbol(value: string): boolean {
-  return DIGIT_OR_SYMBOL.test(value);
+  return /\d/.test(value) || SYMBOL.test(value);
 }
 
 /** Ordinary values of settings, test results, types and object identifiers. */

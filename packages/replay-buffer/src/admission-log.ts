@@ -6,6 +6,7 @@ export class AdmissionLog<T extends { readonly offset: number }> {
   readonly #chunks = new Map<number, { readonly items: (T | undefined)[]; count: number }>();
   /** Called for each item that's removed. */
   readonly listeners: Set<(item: T) => void> = new Set<(item: T) => void>();
+  /** Number of items. */
   size = 0;
 
   add(item: T): void {

@@ -66,6 +66,13 @@ export class Contents {
     return this.#cachedBuffer;
   }
 
+  /** Whether any source of a session is missing Events after a position. */
+  hasGapAfter(session: string, after: SeqPosition): boolean {
+    const buffers = [...(this.groups.get(session)?.buffers.values() ?? [])];
+    if (buffers.some((buffer) => buffer.hasGapAfter(after))) return true;
+    return this.evicted.positions(session).some((position) => isBelow(after, position));
+  }
+
   addBuffer(
     owner: Owner,
     { sender, isStartKnown }: { sender: string; isStartKnown: boolean },

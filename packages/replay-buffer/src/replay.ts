@@ -3,6 +3,7 @@ import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import type { Contents } from './contents.js';
 import type { Replayed, ReplayFrom, ReplayHint } from './contracts.js';
 import { ReplayEvictedError } from './errors.js';
+import { isBelow } from './positions.js';
 import { lowestRun, nextReplayable, resumeRun, type SortedRun, startRun } from './sorted-run.js';
 import type { StoredEvent } from './stored-event.js';
 
@@ -10,6 +11,7 @@ import type { StoredEvent } from './stored-event.js';
 const CHUNK_TEXT_LENGTH = 256 * 1024;
 
 type OffsetStart = Extract<ReplayFrom, { type: 'offset' }>;
+type Chunks = Generator<readonly Replayed[], void, void>;
 
 /**
  * Reads stored Events in chunks, up to an offset. Events can be admitted and evicted between two
@@ -31,13 +33,10 @@ export class Replay {
   /**
    * Yields Events in arrival order. Offsets are consecutive, so a missing one means an eviction.
    */
-  *byArrival({
-    offset: after,
-    skipEvicted = false,
-  }: OffsetStart): Generator<readonly Replayed[], void, void> {
+  *byArrival(from: OffsetStart): Chunks {
     const { log } = this.#contents;
-    let last = after;
-    let maySkip = skipEvicted;
+    let last = from.offset;
+    let maySkip = from.skipEvicted ?? false;
     // Only what was gone before the replay may be skipped.
     const onEvict = ({ offset, owner }: StoredEvent): void => {
       const isAhead = offset > last && offset <= this.#upTo;
@@ -68,9 +67,7 @@ export class Replay {
    *
    * @param starts the position to resume after in each session, or `undefined` to replay all of it
    */
-  *bySession(
-    starts: ReadonlyMap<string, SeqPosition | undefined>,
-  ): Generator<readonly Replayed[], void, void> {
+  *bySession(starts: ReadonlyMap<string, SeqPosition | undefined>): Chunks {
     for (const [session, after] of starts) {
       if (this.#isWanted(session)) yield* this.#replaySession(session, after);
       else this.#steps.push({ type: 'session-end', session });
@@ -79,36 +76,26 @@ export class Replay {
     if (this.#steps.length > 0) yield this.#takeChunk();
   }
 
-  *#replaySession(
-    session: string,
-    after: SeqPosition | undefined,
-  ): Generator<readonly Replayed[], void, void> {
+  *#replaySession(session: string, after: SeqPosition | undefined): Chunks {
     const buffers = [...(this.#contents.groups.get(session)?.buffers.values() ?? [])];
-    const compareToStart = (item: SeqPosition): number =>
-      after === undefined ? 1 : comparePositions(item, after);
+    const isDelivered = (event: SeqPosition): boolean =>
+      after !== undefined && comparePositions(event, after) <= 0;
     const eventRuns = (upTo: number): SortedRun[] =>
-      buffers.map((buffer) => startRun(buffer.events, (event) => compareToStart(event) <= 0, upTo));
+      buffers.map((buffer) => startRun(buffer.events, isDelivered, upTo));
 
-    const evicted = this.#contents.evicted.positions(session);
-    const hasGap =
-      after !== undefined &&
-      (buffers.some((buffer) => buffer.hasGapAfter(after)) ||
-        evicted.some((position) => compareToStart(position) > 0));
-    // The gap marker names the first Event after the gap. If there is none up to the offset
-    // `#upTo`, it names one that arrived later.
-    const firstRun = hasGap
-      ? (lowestRun(eventRuns(this.#upTo)) ?? lowestRun(eventRuns(Infinity)))
+    const hasGap = after !== undefined && this.#contents.hasGapAfter(session, after);
+    // The gap marker names the first Event after the gap, even if that arrived after `#upTo`.
+    const first = hasGap
+      ? (lowestRun(eventRuns(this.#upTo)) ?? lowestRun(eventRuns(Infinity)))?.next
       : undefined;
-    const first = firstRun?.next;
     if (first !== undefined) {
       this.#steps.push({ type: 'exhausted', session, epoch: first.epoch, seq: first.seq });
     }
 
-    // Skip Events up to and including `after`, but foreign ones only below it, since they come
-    // after their anchor.
+    // A foreign Event comes after its anchor, so one that's anchored at `after` is still due.
     const foreignRuns = buffers
       .flatMap(({ foreign }) => [...(foreign?.values() ?? [])])
-      .map((list) => startRun(list, (event) => compareToStart(event) < 0, this.#upTo));
+      .map((list) => startRun(list, (event) => isBelow(event, after), this.#upTo));
     yield* this.#merge([...eventRuns(this.#upTo), ...foreignRuns]);
 
     const isGapUnreported = hasGap && first === undefined;
@@ -127,7 +114,7 @@ export class Replay {
   }
 
   /** Merges the Events from each source's buffer by position (AEP-0003 §5). */
-  *#merge(runs: SortedRun[]): Generator<readonly Replayed[], void, void> {
+  *#merge(runs: SortedRun[]): Chunks {
     for (let run = lowestRun(runs); run?.next !== undefined; run = lowestRun(runs)) {
       this.#pushEvent(run.next);
       run.next = nextReplayable(run.items, this.#upTo);

@@ -3,12 +3,12 @@ import { lineStart, textBefore, trimSpan } from '../text.js';
 import { hasBothCases } from '../values.js';
 
 const BASE64_LINE = /^[ \t]*[A-Za-z0-9+/]+={0,2}\r?\n$/;
+/** A key in YAML is indented. */
 const MAX_INDENT_CHARS = 64;
 
 /** Reads the base64 lines before a private key's END marker, which ends at `end`. */
 export function readKeyEnd(text: string, end: number): Block {
   const marker = text.lastIndexOf('-----END', end - 1);
-  // A key in YAML is indented.
   const before = textBefore(text, marker, MAX_INDENT_CHARS);
   const indentChars = before.length - before.search(/[ \t]*$/);
   let start = marker - indentChars;

@@ -23,12 +23,12 @@ const PROGRAM =
 const WORDS =
   /[^\s"'`$=;&|<>#][^\s"'`=;&|<>]{0,256}(?: [^\s"'`$=;&|<>#./~\\-][^\s"`=;&|<>]{0,256}){1,30}$/my;
 /** Reads backwards, because a pattern that ends in `$` is tried at every offset. */
-const NAME_START = /(?<=([\w.-]{0,64}))/y;
+const NAME_START = /(?<=(?<start>[\w.-]{0,64}))/y;
 
 /** Returns the full name, since the match only covers its last word. */
 function fullName({ match, before }: Context): string {
-  const start = matchAt(NAME_START, before, before.length)?.[1];
-  return [start, match.replace(/\W[^]*/, '')].join('');
+  const { start } = matchAt(NAME_START, before, before.length)?.groups as { start: string };
+  return start + match.replace(/\W[^]*/, '');
 }
 
 /** Whether a line `NAME=…` has another such line above or below it. */

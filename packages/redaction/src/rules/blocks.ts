@@ -11,7 +11,10 @@ import { afterName } from './syntax.js';
 const { raw } = String;
 
 /** Returns the check for the values under the name that a match starts with. */
-const checkUnder = (match: string): NestedCheck => nestedCheck(match.replace(/[^\w-][^]*/, ''));
+function checkUnder(match: string): NestedCheck {
+  const name = match.replace(/[^\w-][^]*/, '');
+  return nestedCheck(name);
+}
 
 /** Secrets identified by their enclosing block. {@link Rule} explains the notation. */
 export const BLOCKS: readonly Rule[] = [

@@ -20,7 +20,7 @@ const isMention = (value: string, { match }: Context): boolean =>
 export const PHRASES: readonly Rule[] = [
   {
     finds: 'arguments of flags such as --password and --token',
-    ...afterName(raw`(?<=(?:^|[\s"'${'`'}(,[|])--?[\w-]{0,80})${ARGUMENT}`),
+    ...afterName(raw`(?<=(?:^|[\s"'\x60(,[|])--?[\w-]{0,80})${ARGUMENT}`),
     // `--secret-id` takes the name of a secret, not the secret itself.
     accepts: (value, context) => isArgument(value, context) && !/^secret-id/i.test(context.match),
     secret: ['x --password ⟦hunter2⟧ -v', 'x --token \\\n  ⟦a1⟧', '"--password", "⟦a b⟧", "-v"'],

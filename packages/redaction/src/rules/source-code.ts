@@ -2,7 +2,7 @@ import { isCode } from '../code.js';
 import { isLiteral } from '../placeholders.js';
 import type { Rule } from '../rule.js';
 import { decodeBase64, looksSecret, MIN_LENGTH } from '../values.js';
-import { afterName, aroundName, QUOTE } from './syntax.js';
+import { afterName, aroundName, AT_STRING, QUOTE } from './syntax.js';
 
 const { raw } = String;
 
@@ -41,7 +41,7 @@ export const SOURCE_CODE: readonly Rule[] = [
     finds: 'arguments after a credential name in a call',
     ...aroundName({
       start: raw`\(\s*${QUOTE}[\w.-]{0,64}`,
-      end: raw`${QUOTE}\s*,\s*(?=["'${'`'}])`,
+      end: raw`${QUOTE}\s*,\s*${AT_STRING}`,
     }),
     accepts: (value) => looksSecret(value, MIN_LENGTH.password),
     secret: ["define('DB_PASSWORD', '⟦Rzx2dPlEa⟧');"],
@@ -49,7 +49,7 @@ export const SOURCE_CODE: readonly Rule[] = [
   },
   {
     finds: 'fallbacks for variables with a credential name',
-    ...afterName(raw`(?:${QUOTE}[)\]])?\s{0,40}(?:\|\||\?\?|\?:|\bor\b)\s{0,40}(?=["'${'`'}])`),
+    ...afterName(raw`(?:${QUOTE}[)\]])?\s{0,40}(?:\|\||\?\?|\?:|\bor\b)\s{0,40}${AT_STRING}`),
     // In prose, "or" comes between two quoted names.
     accepts: (value, { match }) => isLiteral(value) && !/^\w+ or $/.test(match),
     secret: [
@@ -62,7 +62,7 @@ export const SOURCE_CODE: readonly Rule[] = [
   {
     finds: 'passwords that a browser test types',
     ...afterName(
-      raw`[^\n(]{0,40}?(?:["'/]i?(?:\s*\})?\)\s{0,40}\.(?:fill|type|send_?keys|setValue|pressSequentially)\(|(?<=\.(?:fill|type)\(["'][^\n]{1,120})["'],\s*)(?=["'${'`'}])`,
+      raw`[^\n(]{0,40}?(?:["'/]i?(?:\s*\})?\)\s{0,40}\.(?:fill|type|send_?keys|setValue|pressSequentially)\(|(?<=\.(?:fill|type)\(["'][^\n]{1,120})["'],\s*)${AT_STRING}`,
     ),
     accepts: isLiteral,
     secret: [
@@ -93,7 +93,7 @@ export const SOURCE_CODE: readonly Rule[] = [
     finds: 'arguments of functions such as setPassword',
     ...aroundName({
       start: '(?:set|with|use|update|change)[A-Za-z]{0,24}',
-      end: raw`\(\s*(?=["'${'`'}])`,
+      end: raw`\(\s*${AT_STRING}`,
     }),
     secret: ['client.setPassword("⟦pw⟧")'],
     harmless: ['setPassword(event.target.value)', "useState('')"],

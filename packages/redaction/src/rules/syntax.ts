@@ -5,7 +5,11 @@ import type { Context } from '../rule.js';
 
 const { raw } = String;
 
+/** Anything that can close a quoted name. */
 export const QUOTE = '["\'`“”’»]';
+
+/** Asserts that a string literal follows. */
+export const AT_STRING = '(?=["\'`])';
 
 /** What can close a name: quotes, a bracket, or emphasis markup. */
 export const MARKS: string = raw`(?:${QUOTE}\]?|\*{1,2}|</\w{1,6}>){0,3}`;
