@@ -200,7 +200,6 @@ function Browser({ browser, hasPush, onChange }: BrowserProps) {
       {visible(origin)} · paired {formatDate(createdAt, minute.value)} · signed in{' '}
       {formatAgo(usedAt, minute.value)}
       {hasPush && ' · notifications on'}
-      {!LOOPBACK.test(origin) && '. Removing it ends the sessions that it started.'}
     </Row>
   );
 }
