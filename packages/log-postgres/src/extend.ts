@@ -3,7 +3,7 @@ export { POLL_MS, waitFor } from './background.js';
 export { connect, type Database, type Query } from './database.js';
 export { NEEDS_ADMINISTRATOR } from './errors.js';
 export { FUNCTION } from './functions.js';
-export { alterSchema, migrate, type Schema } from './migrations.js';
+export { migrate, type Schema } from './migrations.js';
 export { logOn, type LogParts } from './open-log.js';
 export { deletedPosition } from './replay.js';
 export { tidy } from './retention.js';

@@ -179,7 +179,7 @@ describe('a full log in PostgreSQL (needs an installed server)', { timeout: 240_
   });
 
   it('an upgrade keeps the replays and duplicates of old sessions', async () => {
-    await migrate(db.log, { ...LOG_SCHEMA, migrations: LOG_SCHEMA.migrations.slice(0, 2) });
+    await migrate(db.log, { ...LOG_SCHEMA, migrations: LOG_SCHEMA.migrations.slice(0, 1) });
     await db.read(readFileSync(new URL('../version-2.sql', import.meta.url), 'utf8'));
     const rows = await db.read<{ json: string }>('SELECT json FROM aepkit.events ORDER BY pos');
     const log = await open();

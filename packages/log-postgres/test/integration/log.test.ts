@@ -293,13 +293,13 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
   });
 
   it('an upgrade keeps the offset of a follower', async () => {
-    await migrate(db.log, { ...LOG_SCHEMA, migrations: LOG_SCHEMA.migrations.slice(0, 2) });
+    await migrate(db.log, { ...LOG_SCHEMA, migrations: LOG_SCHEMA.migrations.slice(0, 1) });
     await db.log("INSERT INTO aepkit.followers VALUES ('café', 7, gen_random_uuid(), now())");
     expect(await (await open()).bookmark('follow:café')).toBe('7');
   });
 
   it('during a rolling upgrade, an older follower keeps its lease, and a newer one continues after it', async () => {
-    await migrate(db.log, { ...LOG_SCHEMA, migrations: LOG_SCHEMA.migrations.slice(0, 2) });
+    await migrate(db.log, { ...LOG_SCHEMA, migrations: LOG_SCHEMA.migrations.slice(0, 1) });
     const log = await open();
     // The older version's statements, in short.
     await db.log("INSERT INTO aepkit.followers SELECT 'mail', 0, gen_random_uuid(), 'infinity'");

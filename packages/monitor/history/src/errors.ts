@@ -131,13 +131,6 @@ export function replacedError(path: string): HistoryError {
   return new HistoryError('replaced', `${path}: ${ADVICE.replaced}`, { advice: ADVICE.replaced });
 }
 
-export function olderSchemaError(name: string): HistoryError {
-  return new HistoryError(
-    'older-schema',
-    `${name} is too old for this version, and was left unchanged. Start a new history with another --data or --store`,
-  );
-}
-
 export function closedError(path: string): HistoryError {
   return new HistoryError('closed', `${path} is closed. Open it again`);
 }

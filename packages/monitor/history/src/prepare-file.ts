@@ -22,7 +22,6 @@ import {
   classifyError,
   damagedError,
   HistoryError,
-  olderSchemaError,
   toHistoryError,
   withFileErrors,
 } from './errors.js';
@@ -144,7 +143,12 @@ export function readSchemaVersion(
 ): number {
   if (db.value('PRAGMA application_id') !== APPLICATION_ID) throw notAHistoryError(path);
   const version = db.value('PRAGMA user_version') ?? 0;
-  if (version < OLDEST_VERSION) throw olderSchemaError(path);
+  if (version < OLDEST_VERSION) {
+    throw new HistoryError(
+      'older-schema',
+      `${path} is too old to be upgraded (schema ${version}), and was left unchanged. Export its Events with the version that wrote it, or move it away to start a new history`,
+    );
+  }
   if (version > latest) {
     const problem = `${path} was written by a newer version (schema ${version}, this version supports ${latest})`;
     throw new HistoryError(

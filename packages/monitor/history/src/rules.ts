@@ -2,7 +2,6 @@
 // `@aepkit/history/postgres`.
 export { findApprover, reportsAnswer, type SentJson } from './approver.js';
 export type { ArrivedEvent } from './derive.js';
-export { olderSchemaError } from './errors.js';
 export { SentEvent } from './event-queries.js';
 export { fold } from './fold.js';
 export { chooseExpired, type Unit } from './retention.js';

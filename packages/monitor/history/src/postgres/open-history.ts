@@ -1,17 +1,14 @@
 import type { PostgresLog, PostgresLogOptions } from '@aepkit/log-postgres';
 import {
-  alterSchema,
   connect,
   type Database,
   deletedPosition,
   LOG_SCHEMA,
   logOn,
   migrate,
-  type Query,
 } from '@aepkit/log-postgres/extend';
 
 import type { History } from '../index.js';
-import { olderSchemaError } from '../rules.js';
 import { Deriver } from './deriver.js';
 import { deleteSessions, prune, setCheckpoint, setMarks } from './edits.js';
 import { type PluginStates, pluginStates } from './plugin-state.js';
@@ -25,13 +22,10 @@ import {
   readSizes,
   scanEvents,
 } from './queries.js';
-import { HISTORY_SCHEMA, MOVE_OLD_TABLES } from './schema.js';
+import { HISTORY_SCHEMA } from './schema.js';
 import { search } from './search.js';
 import { listSenders, moveSessions } from './senders.js';
 import { scanNotableCalls, scanUsage } from './trends.js';
-
-/** The oldest `aep_version` that can be upgraded. */
-const OLDEST_VERSION = 8;
 
 /** There's no `retentionMs`, since a history keeps its Events until you call `prune`. */
 export type PostgresOptions = Omit<PostgresLogOptions, 'retentionMs'>;
@@ -63,7 +57,6 @@ export async function openPostgresHistory(options: PostgresOptions): Promise<Pos
 }
 
 export async function historyOn(db: Database, options: PostgresOptions): Promise<PostgresHistory> {
-  await moveOldTables(db.log);
   await migrate(db.log, LOG_SCHEMA);
   await migrate(db.log, HISTORY_SCHEMA);
   const parts = await logOn(db, { ...options, retentionMs: Infinity });
@@ -106,14 +99,4 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     // `part` doesn't matter here, since rows and the search index are derived together.
     caughtUp: () => deriver.caughtUp(),
   };
-}
-
-/** Adopts a history from before the tables moved into the `aepkit` schema. */
-async function moveOldTables(query: Query): Promise<void> {
-  const oldTables = await query("SELECT WHERE to_regclass('aep_version') IS NOT NULL");
-  if (oldTables.length === 0) return;
-
-  const tooOld = await query('SELECT FROM aep_version WHERE version < $1', OLDEST_VERSION);
-  if (tooOld.length > 0) throw olderSchemaError('the database');
-  await alterSchema(query, MOVE_OLD_TABLES);
 }

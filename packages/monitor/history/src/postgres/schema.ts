@@ -163,45 +163,7 @@ const LOG_RULES = `
 export const HISTORY_SCHEMA: Schema = {
   versionTable: 'aepkit.history_version',
   migrations: [
-    { from: 0, to: 2, sql: TABLES },
-    { from: 2, to: 3, sql: DELETE + MOVE + LOG_RULES },
-    { from: 3, to: 4, sql: PLUGIN_STATE },
-    ...[4, 5, 6].map((from) => ({ from, to: RULES, sql: REBUILD, isBreaking: true as const })),
+    { from: 0, to: 6, sql: TABLES + DELETE + MOVE + LOG_RULES + PLUGIN_STATE },
+    { from: 6, to: RULES, sql: REBUILD, isBreaking: true },
   ],
 };
-
-/**
- * Moves a version 8 or 9 history from the search path into the `aepkit` schema, without copying
- * rows. Old collectors that are still running lose their functions and respond with 503.
- * `aep_version` stays behind to keep them from restarting, and is also copied to the new schema,
- * where a user named aepkit looks first.
- */
-export const MOVE_OLD_TABLES = `
-  DECLARE name text;
-  BEGIN
-    IF (SELECT version FROM aep_version) > 9 THEN RETURN; END IF;
-    -- Running collectors take these locks in any order. Give way to them instead of deadlocking.
-    SET LOCAL lock_timeout = 100;
-    LOOP
-      BEGIN
-        LOCK head, state, commits, events, repeats, sessions, deleted, checkpoints, search, partitions, replicas, claims, messages, activities, facts;
-        EXIT;
-      EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
-        -- Autovacuum only gives way after a second.
-        PERFORM set_config('lock_timeout', (100 + random() * 1500)::int::text, true);
-      END;
-    END LOOP;
-    DROP FUNCTION aep_commit, aep_after, aep_delete, aep_erase, aep_tidy, aep_move;
-    DROP TABLE claims, replicas, messages;
-    ALTER TABLE state DROP holder, DROP lease;
-    ALTER TABLE sessions DROP IF EXISTS calls_pending;
-    FOREACH name IN ARRAY ARRAY(SELECT partitions.name FROM partitions)
-      || '{head,commits,events,partitions,repeats,sessions,deleted,checkpoints,state,search,activities,facts}'::text[]
-    LOOP
-      EXECUTE format('ALTER TABLE %I SET SCHEMA aepkit', name);
-    END LOOP;
-    CREATE TABLE aepkit.log_version AS SELECT 1 AS version, 0 AS oldest;
-    CREATE TABLE aepkit.history_version AS SELECT 2 AS version, 0 AS oldest;
-    UPDATE aep_version SET version = 10, oldest = 10;
-    CREATE TABLE IF NOT EXISTS aepkit.aep_version AS TABLE aep_version;
-  END;`;

@@ -23,7 +23,7 @@ import { at } from '../support.js';
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 
 /** Sessions and rows that the oldest supported version returned for its fixture. */
-const OLD_CONTENT = JSON.parse(read('../fixtures/schema-10.json')) as object;
+const OLD_CONTENT = JSON.parse(read('../fixtures/schema-14.json')) as object;
 
 const NEXT: Migration = {
   from: SCHEMA_VERSION,
@@ -35,7 +35,7 @@ const NEXT: Migration = {
 function createOldStore(path: string): void {
   mkdirSync(dirname(path), { recursive: true });
   const db = new DatabaseSync(path);
-  db.exec(`${read('../fixtures/schema-10.sql')}; PRAGMA journal_mode = WAL`);
+  db.exec(`${read('../fixtures/schema-14.sql')}; PRAGMA journal_mode = WAL`);
   db.close();
 }
 
@@ -76,7 +76,7 @@ it('an old store can be read, backed up and rescued without a collector', async 
   const [path, copy] = [folder.file('history.db'), folder.file('copy.db')];
   createOldStore(path);
   await backupHistory(path, copy);
-  expect(inFile(path, 'PRAGMA user_version')).toEqual([{ user_version: 10 }]);
+  expect(inFile(path, 'PRAGMA user_version')).toEqual([{ user_version: 14 }]);
   expect(rescueHistory(copy)).toMatchObject({ events: 9 });
   for (const file of [path, copy]) {
     const stored = readHistory(file);
@@ -111,7 +111,7 @@ it('an upgrade rebuilds recent sessions first, and any session as soon as it get
   stored.close();
 });
 
-it('an upgrade from version 12 replaces what the old rules had derived', async () => {
+it('an upgrade from version 14 replaces what the old rules had derived', async () => {
   await using folder = await tempDir();
   const path = folder.file('history.db');
   const old = await openHistory({ path });
@@ -119,7 +119,7 @@ it('an upgrade from version 12 replaces what the old rules had derived', async (
   const right = (await old.sessions())[0]?.activity;
   await old.close();
   withDatabase(path, (db) =>
-    db.exec("UPDATE activities SET json = '{}'; PRAGMA user_version = 12"),
+    db.exec("UPDATE activities SET json = '{}'; PRAGMA user_version = 14"),
   );
 
   const history = await openHistory({ path });
@@ -192,7 +192,7 @@ it('a store is complete, old or upgraded, after any statement of an upgrade at w
   const files = [...states.values()];
   expect(files.map(content)).toEqual([...files.slice(1).map(() => old), upgraded]);
   for (const file of files) {
-    expect(inFile(`${file}.v10.bak`, 'SELECT count(*) AS events FROM events')).toEqual([
+    expect(inFile(`${file}.v14.bak`, 'SELECT count(*) AS events FROM events')).toEqual([
       { events: 9 },
     ]);
   }

@@ -11,7 +11,7 @@ import { DATA_LAYOUT, historyFile } from '../../src/storage/data-folder.js';
 import { historyStore } from '../../src/storage/index.js';
 import { backupData, openData, rescueData, restoreData } from '../../src/storage/maintenance.js';
 
-/** Creates a history that's too old to upgrade, whose collector was killed. */
+/** Creates a history that's too old to upgrade, and whose collector was killed. */
 async function createOldHistory(path: string): Promise<void> {
   await using live = await tempDir();
   const file = historyFile(live.path);
@@ -28,14 +28,14 @@ it.for<[string, (data: string) => unknown]>([
   ['a backup', (data) => backupData(data, join(data, 'copy'))],
   ['a repair', rescueData],
   ['a restore', (data) => restoreData(join(data, 'other'), historyFile(data))],
-])("%s leaves a history that's too old untouched, and says what to do", async ([, use]) => {
+])("%s leaves a history that's too old untouched, and says so", async ([, use]) => {
   await using dir = await tempDir();
   const path = historyFile(dir.path);
   await createOldHistory(path);
   const readBytes = () => Promise.all([readFile(path, 'hex'), readFile(`${path}-wal`, 'hex')]);
   const before = await readBytes();
 
-  await expect(Promise.resolve(dir.path).then(use)).rejects.toThrow(/too old.* another --data/);
+  await expect(Promise.resolve(dir.path).then(use)).rejects.toThrow('too old to be upgraded');
   expect(await readBytes()).toEqual(before);
 });
 

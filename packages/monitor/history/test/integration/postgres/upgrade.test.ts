@@ -9,8 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 
 import { openPostgresHistory } from '../../../src/postgres/index.js';
 
-const DUMP = readFileSync(new URL('../../postgres/version-8.sql', import.meta.url), 'utf8');
-const TO_VERSION_9 = 'UPDATE aep_version SET version = 9; ALTER TABLE sessions DROP calls_pending';
+const DUMP = readFileSync(new URL('../../postgres/version-6.sql', import.meta.url), 'utf8');
 
 let server: PostgresServer;
 
@@ -31,16 +30,12 @@ describe('upgrading a database (needs an installed server)', { timeout: 120_000 
   }, 120_000);
   afterAll(() => server.remove(), 60_000);
 
-  it.each([
-    ['version 8', []],
-    ['version 9', [TO_VERSION_9]],
-    ['a schema that is already named aepkit', ['ALTER SCHEMA public RENAME TO aepkit']],
-  ])('an upgrade from %s keeps everything, and shuts out old collectors', async (_, changes) => {
-    const db = await createDatabase(DUMP, ...changes);
-    const id = await db.read('SELECT id FROM head');
-    const old = parseEvent(await db.read('SELECT json FROM events LIMIT 1'));
+  it('an upgrade from the oldest supported version keeps everything', async () => {
+    const db = await createDatabase(DUMP);
+    const id = await db.read('SELECT id FROM aepkit.head');
+    const old = parseEvent(await db.read('SELECT json FROM aepkit.events LIMIT 1'));
     const sender = {
-      name: await db.read('SELECT sender FROM sessions'),
+      name: await db.read('SELECT sender FROM aepkit.sessions'),
       mayAdopt: false,
       isExempt: () => false,
     };
@@ -68,11 +63,10 @@ describe('upgrading a database (needs an installed server)', { timeout: 120_000 
     ]);
     expect([history.id, await history.checkpoint('sent to team')]).toEqual([id, 7]);
     expect(await history.delete([1])).toEqual({ sessions: 1, events: 3 });
-    expect(await db.read("SELECT oldest, to_regproc('aep_commit') FROM aep_version")).toBe('10|');
   });
 
   it('an upgrade corrects old sessions in the background, and takes none from old collectors', async () => {
-    const db = await createDatabase(DUMP, "UPDATE activities SET json = '{}'");
+    const db = await createDatabase(DUMP, "UPDATE aepkit.activities SET json = '{}'");
     const history = await openPostgresHistory(db);
     onTestFinished(history.close);
     await history.caughtUp();
@@ -82,13 +76,10 @@ describe('upgrading a database (needs an installed server)', { timeout: 120_000 
     await expect(db.read(oldSave)).rejects.toThrow('check constraint');
   });
 
-  it("a database is left alone if it's too old, or if a relay opens it before a collector", async () => {
-    const db = await createDatabase(DUMP, 'UPDATE aep_version SET version = 7');
-    await expect(openPostgresHistory(db)).rejects.toMatchObject({
-      code: 'older-schema',
-      message: expect.stringContaining('left unchanged') as string,
-    });
-    await expect(openPostgresLog(db)).rejects.toThrow('Start a current collector');
+  it("a database is left alone if it's too old", async () => {
+    const db = await createDatabase('CREATE TABLE aep_version AS SELECT 7 AS version');
+    await expect(openPostgresHistory(db)).rejects.toThrow('too old to be upgraded');
+    await expect(openPostgresLog(db)).rejects.toThrow('too old to be upgraded');
     expect(await db.read("SELECT to_regnamespace('aepkit'), version FROM aep_version")).toBe('|7');
   });
 
