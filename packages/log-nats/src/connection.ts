@@ -1,4 +1,4 @@
-import { LogError } from '@aepkit/hub/durable';
+import { LogError, repeat } from '@aepkit/hub/durable';
 import { delay, errorMessage, ignoreErrors, succeeds, systemTimers, within } from '@aepkit/utils';
 import {
   type ApiError,
@@ -14,7 +14,6 @@ import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { closedError, hasApiCode, unavailable } from './errors.js';
 import type { Settings } from './settings.js';
 
-/** Poll interval, and the delay after a background task has failed. */
 export const POLL_MS = 1000;
 /** How long an operation is retried. An election takes up to nine seconds. */
 export const PATIENCE_MS = 12_000;
@@ -104,19 +103,9 @@ export class Connection {
     throw closedError();
   }
 
-  /** Runs `step` in a loop until the signal aborts. Consecutive failures are reported only once. */
-  async repeat(step: () => Promise<unknown>, signal: AbortSignal = this.signal): Promise<void> {
-    let hasFailed = false;
-    while (!signal.aborted) {
-      try {
-        await step();
-        hasFailed = false;
-      } catch (error) {
-        if (!hasFailed) this.report(error);
-        hasFailed = true;
-        await delay(systemTimers, POLL_MS, signal);
-      }
-    }
+  /** Runs `step` in a loop until the signal aborts. */
+  repeat(step: () => Promise<unknown>, signal: AbortSignal = this.signal): Promise<void> {
+    return repeat(step, signal, (error) => this.report(error));
   }
 
   chooseReplicas(replicas: number | undefined): number {

@@ -1,12 +1,13 @@
 import { dedupeKey, type WireEvent } from '@aepkit/envelope';
 import type { CommittedBatch, EventLog, Follower, Original } from '@aepkit/hub';
+import { holdLease } from '@aepkit/hub/durable';
 import { addListener } from '@aepkit/utils';
 
 import { Connection } from './connection.js';
 import type { Entry } from './entries.js';
 import { closedError } from './errors.js';
 import { SLOTS, toRows } from './format.js';
-import { lead } from './lead.js';
+import { createLease } from './lease.js';
 import type { NatsLogOptions } from './options.js';
 import { Reader } from './reader.js';
 import { replay } from './replay.js';
@@ -123,7 +124,8 @@ function createLog(reader: Reader, state: State, settings: Settings): NatsLog {
     },
     lead(name, task, graceMs = 0) {
       if (closed !== undefined) throw closedError();
-      const leader = lead(state, name, task, graceMs);
+      const lease = createLease(state, name);
+      const leader = holdLease(lease, task, graceMs, (error) => connection.report(error));
       leaders.add(leader);
       return { close: () => leader.close().finally(() => leaders.delete(leader)) };
     },

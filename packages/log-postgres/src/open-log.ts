@@ -1,10 +1,10 @@
 import { setMaxListeners } from 'node:events';
 
 import type { Commands, EventLog, RouterOptions } from '@aepkit/hub';
-import { REPLAY_LIMITS } from '@aepkit/hub/durable';
+import { repeat, REPLAY_LIMITS } from '@aepkit/hub/durable';
 import { checkLimit, delay, resolveLimits, systemTimers } from '@aepkit/utils';
 
-import { POLL_MS, repeat } from './background.js';
+import { POLL_MS } from './background.js';
 import { checkDurability, connect, type Database } from './database.js';
 import { Leases } from './leases.js';
 import { migrate } from './migrations.js';
