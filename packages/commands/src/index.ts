@@ -45,6 +45,5 @@ export {
   formatTime,
   oneLine,
   paint,
-  shortId,
   stringWidth,
 } from './terminal.js';

@@ -81,12 +81,3 @@ export function oneLine(text: string): string {
 export function formatTime(ms: number): string {
   return new Date(ms).toLocaleString('sv-SE');
 }
-
-/**
- * Abbreviates a session id to 8 characters, or 13 if it starts with a timestamp (UUIDv7, ULID) or a
- * prefix such as `ses_`.
- */
-export function shortId(id: string): string {
-  const hasLongPrefix = /^(?:[\da-f]{8}-[\da-f]{4}-7|[a-z]+_|\d{13}|0[\dA-Z]{25}$)/.test(id);
-  return escapeText(id.slice(0, hasLongPrefix ? 13 : 8));
-}

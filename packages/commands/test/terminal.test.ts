@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { clip, escapeText, shortId } from '../src/terminal.js';
+import { clip, escapeText } from '../src/terminal.js';
 
 describe('escapeText', () => {
   it.each([
@@ -32,12 +32,4 @@ describe('clip', () => {
     expect(clip('ab👩', 4)).toBe('ab👩');
     expect(clip('abc', 0)).toBe('…');
   });
-});
-
-it.each([
-  ['74bc3e15-9f2a-4c1d-8b7e-0a1b2c3d4e5f', '74bc3e15'],
-  ['019b76da-a800-7c1d-8b7e-0a1b2c3d4e5f', '019b76da-a800'],
-  ['01KE6S3M00ZJE3VQ7SSS22M5VY', '01KE6S3M00ZJE'],
-])('shortId keeps enough of %s to tell sessions of one second apart', (id, short) => {
-  expect(shortId(id)).toBe(short);
 });
