@@ -45,12 +45,6 @@ export function connect(
   });
 }
 
-interface RequestOptions extends ConnectOptions {
-  readonly method?: string;
-  /** Body, sent as JSON. */
-  readonly json?: object;
-}
-
 /**
  * Calls a route outside the API, such as `healthz`, and returns its JSON body, if any.
  *
@@ -60,18 +54,15 @@ export async function request(
   context: MonitorContext,
   { url, token }: Endpoint,
   path: string,
-  { method = 'GET', json, missing, timeoutMs }: RequestOptions = {},
+  { method = 'GET', timeoutMs }: { readonly method?: string; readonly timeoutMs: number },
 ): Promise<unknown> {
-  const headers = bearer(token);
-  if (json !== undefined) headers['content-type'] = 'application/json';
-
-  const init = { method, headers, body: JSON.stringify(json), timeoutMs };
+  const init = { method, headers: bearer(token), timeoutMs };
   const response = await nodeFetch(new URL(path, url).href, init).catch((cause: unknown) => {
     throw new RequestError(context, url, new ApiError('unreachable', 'no response', { cause }));
   });
   const body = await response.json().catch(() => undefined);
   if (response.status < 300) return body;
-  throw new RequestError(context, url, toApiError(response.status, body), missing);
+  throw new RequestError(context, url, toApiError(response.status, body));
 }
 
 function describeFailure(

@@ -11,14 +11,19 @@ import {
 import type { Deleted, Session } from '@aepkit/model/api';
 import { defined, formatCount } from '@aepkit/utils';
 
-import { connect } from '../client/api.js';
+import { connect, type ConnectOptions } from '../client/api.js';
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
 import { confirm } from '../prompts.js';
 import { toSessionFilter } from '../sessions/filter.js';
 import { SESSION_HELP } from '../sessions/pick-session.js';
 import { sessionTable } from '../sessions/session-text.js';
-import { DELETE_OPTIONS, printDeleted } from './deletion.js';
+
+/** The timeout is generous: deleting takes about a second per gigabyte. */
+const DELETE_OPTIONS: ConnectOptions = {
+  timeoutMs: 30 * 60_000,
+  missing: 'cannot delete sessions',
+};
 
 export function deleteCommand(context: MonitorContext) {
   const command = clientCommand('delete')
@@ -43,6 +48,19 @@ export function deleteCommand(context: MonitorContext) {
     .addHelpText('after', '\nExample: aep history delete --folder ~/code/shop --before 30d');
   command.action((ids, flags) => deleteSessions(context, ids, flags));
   return command;
+}
+
+export function pruneCommand(context: MonitorContext) {
+  return clientCommand('prune')
+    .description(
+      'Delete old sessions now, according to the keep-days and keep-mb settings. The collector also does this every hour.',
+    )
+    .option('--trust-clock', 'Confirm that the system date is right after a jump')
+    .action(async (flags) => {
+      const api = connect(context, await findEndpoint(context, flags), DELETE_OPTIONS);
+      const deleted = await api.call('POST /api/prune', { trustClock: flags.trustClock });
+      await printDeleted(context, deleted, flags);
+    });
 }
 
 type DeleteFlags = FlagsOf<typeof deleteCommand>;
@@ -138,4 +156,16 @@ async function sendDeletions(
     deleted.events += events;
   }
   return deleted;
+}
+
+async function printDeleted(
+  context: MonitorContext,
+  deleted: Deleted,
+  { json }: { readonly json?: boolean },
+): Promise<void> {
+  await context.print(
+    json === true
+      ? JSON.stringify(deleted)
+      : `Deleted ${formatCount(deleted.sessions, 'session')} with ${formatCount(deleted.events, 'Event')}.`,
+  );
 }

@@ -1,13 +1,10 @@
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
-import { backupCommand } from './backup.js';
-import { deleteCommand } from './delete.js';
+import { deleteCommand, pruneCommand } from './delete.js';
 import { exportCommand } from './export.js';
 import { importCommand } from './import.js';
-import { pruneCommand } from './prune.js';
-import { repairCommand } from './repair.js';
-import { restoreCommand } from './restore.js';
+import { backupCommand, repairCommand, restoreCommand } from './maintenance.js';
 
 export function historyCommand(context: MonitorContext) {
   return new Command('history')

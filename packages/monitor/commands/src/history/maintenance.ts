@@ -1,0 +1,78 @@
+// `aep history backup`, `restore` and `repair`, which work on the file and need no collector.
+import { CliError, DATA_FLAG, EXIT } from '@aepkit/commands';
+import { formatCount } from '@aepkit/utils';
+import { Command } from '@commander-js/extra-typings';
+
+import type { MonitorContext } from '../context.js';
+
+const dataCommand = (name: string) =>
+  new Command(name).option(...DATA_FLAG).option('--json', 'Print the result as a JSON object');
+
+/** Imported lazily, because it's slow and neither `aep help all` nor completion needs it. */
+const loadHistory = () => import('@aepkit/history/storage/maintenance');
+
+export function backupCommand(context: MonitorContext) {
+  return dataCommand('backup')
+    .description('Copy the history to a file. Safe to use while the collector is running.')
+    .argument('<file>', 'The file to create')
+    .addHelpText('after', '\nExample: aep history backup ~/aepkit-backup.sqlite')
+    .action(async (file, { data = getDataFolder(context), json }) => {
+      const { backupData } = await loadHistory();
+      await backupData(data, file);
+      if (json === true) await context.print(JSON.stringify({ file }));
+      const readers =
+        process.platform === 'win32'
+          ? 'Anyone who can read its folder can read that file'
+          : 'Only you can read that file';
+      context.say(`Copied the history to ${file}. ${readers}.`);
+    });
+}
+
+export function restoreCommand(context: MonitorContext) {
+  return dataCommand('restore')
+    .description('Replace the history with a backup. Run aep collector stop first.')
+    .argument('<file>', 'A file written by aep history backup')
+    .action(async (file, { data = getDataFolder(context), json }) => {
+      const { restoreData } = await loadHistory();
+      const replaced = restoreData(data, file);
+      if (json === true) await context.print(JSON.stringify({ file, replaced: replaced ?? null }));
+      context.say(`Restored the history from ${file}.`);
+      if (replaced !== undefined) reportOldFile(context, 'replaced', replaced);
+    });
+}
+
+export function repairCommand(context: MonitorContext) {
+  return dataCommand('repair')
+    .description("Recover what's readable from a damaged history. Run aep collector stop first.")
+    .action(async ({ data = getDataFolder(context), json }) => {
+      const { rescueData } = await loadHistory();
+      const { events, lost, damaged } = rescueData(data);
+      if (json === true) {
+        await context.print(JSON.stringify({ events, lost, damaged: damaged ?? null }));
+      }
+      context.say(`${formatCount(events, 'Event')} saved, ${formatCount(lost, 'Event')} lost.`);
+      if (damaged !== undefined) reportOldFile(context, 'damaged', damaged);
+      context.say("When you're ready, start the collector again.");
+    });
+}
+
+/** Warns that `aep history delete` removes the old file, which would retain deleted text. */
+function reportOldFile(context: MonitorContext, kind: 'replaced' | 'damaged', path: string): void {
+  context.say(`The ${kind} history is in ${path}.`);
+  context.say('To keep it, move it to another folder now, with its -wal file if it has one.');
+  context.say(
+    'Otherwise it is removed when you delete a session, or on the next start if a deletion was interrupted.',
+  );
+}
+
+/** Returns the user's data folder. Throws with PostgreSQL, since its history would be stale. */
+function getDataFolder(context: MonitorContext): string {
+  const { data, store } = context.settings();
+  if (store !== undefined) {
+    throw new CliError(
+      'the history is in PostgreSQL. Use pg_dump and pg_restore, or name a folder with --data',
+      EXIT.usage,
+    );
+  }
+  return data;
+}
