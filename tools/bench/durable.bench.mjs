@@ -71,38 +71,41 @@ function encodeBatch(subject, inbox, bodies) {
   return messages.join('');
 }
 
-async function startJetStream() {
+/** With `isPacked`, a batch is stored as one message, as the relay's log does it. */
+async function startJetStream({ isPacked }) {
   const nats = await startNats();
   const [{ port, pid, output }] = nats.members;
   const senders = Array.from({ length: SENDERS }, (_, index) => connectNats(port, `in${index}`));
   const stream = '{"name":"e","subjects":["e.*"],"storage":"file"}';
   await senders[0](encodeBatch('$JS.API.STREAM.CREATE.e', 'in0', [stream]));
+  let events = 0;
   let sent = 0;
   let stored = 0;
 
   async function keepSending(index, perBatch, end) {
     const bodies = Array.from({ length: perBatch }, (_, seq) => eventText(seq));
-    const text = encodeBatch(`e.${index}`, `in${index}`, bodies);
+    const text = encodeBatch(`e.${index}`, `in${index}`, isPacked ? [bodies.join('\n')] : bodies);
     const places = Array.from(text.matchAll(ID_HEADER), (match) => match.index + ID_HEADER.length);
     const bytes = Buffer.from(text);
     do {
       for (const [at, place] of places.entries()) {
         bytes.latin1Write(`${FIRST_ID + sent + at}`, place);
       }
-      sent += perBatch;
+      events += perBatch;
+      sent += places.length;
       const { seq } = await senders[index](bytes);
       stored = Math.max(stored, seq);
     } while (performance.now() < end);
   }
 
   return {
-    name: `JetStream ${/Version: +(\S+)/.exec(output)[1]}`,
+    name: `JetStream ${/Version: +(\S+)/.exec(output)[1]} alone${isPacked ? ', packed' : ''}`,
     async run(perBatch) {
-      const [before, start] = [sent, performance.now()];
+      const [before, start] = [events, performance.now()];
       await Promise.all(senders.map((_, index) => keepSending(index, perBatch, start + ROUND_MS)));
       if (stored !== sent) throw new Error(`JetStream stored ${stored} of ${sent} messages`);
-      const events = sent - before;
-      return { events, wall: (1000 * events) / (performance.now() - start) };
+      const count = events - before;
+      return { events: count, wall: (1000 * count) / (performance.now() - start) };
     },
     cpu: () => readTreeCpu(pid),
     stop: nats.remove,
@@ -137,29 +140,33 @@ const memory = await startRelay();
 const logs = { files: await startRelay({ AEP_STORE: join(createHome(), 'events') }) };
 if (isLinux && hasPostgres) logs.PostgreSQL = await startRelayOnPostgres();
 if (isLinux && hasNats) logs.JetStream = await startRelayOnJetStream();
-const peer = isLinux && hasNats ? await startJetStream() : undefined;
-if (peer === undefined) bench.say('nats-server is missing, so there are no ratios');
-const sides = [memory, ...Object.values(logs), ...(peer ? [peer] : [])];
+const peers = [];
+if (isLinux && hasNats) {
+  peers.push(await startJetStream({ isPacked: false }), await startJetStream({ isPacked: true }));
+} else {
+  bench.say('nats-server is missing, so there are no ratios');
+}
+const relays = [memory, ...Object.values(logs)];
+const [unpacked] = peers;
 
-for (const [perBatch, title, targets] of [
-  [100, 'batches of 100', { files: 0.5 }],
-  [1, 'no batches', {}],
+for (const { perBatch, title, rivals, targets } of [
+  { perBatch: 100, title: 'batches of 100', rivals: peers, targets: { files: 0.5 } },
+  { perBatch: 1, title: 'no batches', rivals: peers.slice(0, 1), targets: {} },
 ]) {
-  const results = await measure(sides, perBatch);
+  const results = await measure([...relays, ...rivals], perBatch);
   const addRate = (name, side) =>
     bench.row(`${name}: ${title}`, results.get(side).rate, { unit: 'Events/s' });
   addRate('Relay on memory', memory);
   for (const [name, side] of Object.entries(logs)) addRate(`Relay on ${name}`, side);
-  if (peer === undefined) continue;
-  addRate(`${peer.name} alone`, peer);
+  for (const rival of rivals) addRate(rival.name, rival);
   for (const [name, side] of Object.entries(logs)) {
     bench.compare(`Relay on ${name}: ${title}`, {
       unit: 'µs of CPU',
       ours: results.get(side).cpu,
-      peers: { [`${peer.name} alone`]: results.get(peer).cpu },
-      atLeast: targets[name],
+      peers: Object.fromEntries(rivals.map((rival) => [rival.name, results.get(rival).cpu])),
+      targets: unpacked && { [unpacked.name]: targets[name] },
     });
   }
 }
-for (const side of sides) await side.stop();
+for (const side of [...relays, ...peers]) await side.stop();
 bench.done();

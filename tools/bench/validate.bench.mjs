@@ -83,7 +83,7 @@ const zodSchema = z.object({
 const zodEvent = z.compile(zodSchema, { strict: true });
 const text = () => Type.String({ minLength: 1 });
 const count = () => Type.Optional(Type.Integer({ minimum: 0 }));
-const oneOf = (names) => Type.Optional(Type.Union(names.map((name) => Type.Literal(name))));
+const oneOf = (names) => Type.Optional(Type.Enum(names));
 const typebox = Compile(
   Type.Object({
     aep: Type.Literal('0.1'),

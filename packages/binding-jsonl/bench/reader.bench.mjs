@@ -22,7 +22,8 @@ function chunks(wide) {
       id: `01J9ZK3V5M${String(seq).padStart(16, '0')}`,
       type: 'tool.completed',
       time: '2026-05-04T10:11:12.345Z',
-      source: 'aep://host/agent/claude/session/s',
+      // The validator remembers the last source, so it has to vary.
+      source: `aep://host${seq % 8}/agent/claude/session/s`,
       agent: 'claude',
       session: 's',
       run: 'run-1',

@@ -1,4 +1,4 @@
-// Compares live delivery by hub and binding with a `ws` loop, and with socket.io if it's installed
+// Compares live delivery by hub and binding with `ws`, and with socket.io if it's installed
 // in tools/bench/peers. All of them write once per batch and consumer.
 //
 //   node bench/fanout.bench.mjs [words of a case, such as "no batches" or tenth]
@@ -8,12 +8,13 @@ import { Access } from '@aepkit/access';
 import { compareFanOut, untilText } from '@aepkit/bench-kit/fanout';
 import { parseEvent } from '@aepkit/envelope';
 import { createBackend, createHub } from '@aepkit/hub';
-import { WebSocketServer } from 'ws';
+import { Sender, WebSocketServer } from 'ws';
 
 import { attachWebSocket, webSocketBinding } from '../dist/index.js';
 
 const LOOP = 'a corked ws loop';
 const AS_TEXT = { binary: false };
+const TEXT_FRAME = { fin: true, opcode: 1, mask: false, readOnly: true, rsv1: false };
 /** The subject of every Event when consumers have no filter. */
 const ONLY_SUBJECT = 't0';
 const FROM = {
@@ -64,8 +65,8 @@ const aepkit = {
   },
 };
 
-/** Encodes each Event once, and looks up who wants it. */
-const loop = {
+/** A `ws` server that looks up who wants each Event, and has `broadcast` send it to them. */
+const wsServer = (broadcast) => ({
   subscribe,
   serve(server) {
     const rooms = new Map();
@@ -80,15 +81,25 @@ const loop = {
     return (texts) => {
       for (const [subject, some] of Map.groupBy(texts, (text) => JSON.parse(text).subject)) {
         const messages = some.map((text) => Buffer.from(text));
-        for (const { client, socket } of rooms.get(subject)) {
-          socket.cork();
-          for (const message of messages) client.send(message, AS_TEXT);
-          socket.uncork();
-        }
+        broadcast(rooms.get(subject), messages);
       }
     };
   },
-};
+});
+
+const loop = wsServer((room, messages) => {
+  for (const { client, socket } of room) {
+    socket.cork();
+    for (const message of messages) client.send(message, AS_TEXT);
+    socket.uncork();
+  }
+});
+
+/** The fastest use of `ws` that we know: all consumers get the same bytes, as ours do. */
+const framedOnce = wsServer((room, messages) => {
+  const frames = Buffer.concat(messages.flatMap((message) => Sender.frame(message, TEXT_FRAME)));
+  for (const { socket } of room) socket.write(frames);
+});
 
 /** Broadcasts a batch to a room as one message. Without compression, it's framed only once. */
 const socketIo = {
@@ -116,6 +127,11 @@ const socketIo = {
 
 await compareFanOut(
   'WebSocket',
-  { aepkit, [LOOP]: loop, ...(findSocketIo() && { 'socket.io': socketIo }) },
+  {
+    aepkit,
+    [LOOP]: loop,
+    'ws, framed once': framedOnce,
+    ...(findSocketIo() && { 'socket.io': socketIo }),
+  },
   { all: [{ [LOOP]: 0.9 }, { [LOOP]: 1 }], tenth: [{ [LOOP]: 0.9 }, {}] },
 );

@@ -4,6 +4,9 @@ import { formatValue } from '@aepkit/bench-kit';
 /** A generated block names its kind and its benchmarks: `<!-- comparisons: ingest replay -->`. */
 const BLOCK = /(<!-- (comparisons|figures|machine):(.*?) -->)[^]*?(<!-- end -->)/g;
 
+/** Separate runs of the same code differ by about this factor. */
+const NOISE = 1.3;
+
 const CHART_WIDTH = 860;
 const ROW_HEIGHT = 22;
 const HEADER_HEIGHT = 40;
@@ -14,12 +17,15 @@ const CHART_STYLE = `
   text { font: 12px system-ui, sans-serif; fill: #1f2328; dominant-baseline: central }
   .muted { fill: #59636e }
   .faster { fill: #0969da }
+  .tie { fill: #8c959f }
   .slower { fill: #bc4c00 }
   line { stroke: #d1d9e0 }`;
 
 const splitNames = (text) => text.match(/\S+/g) ?? [];
 const round = (value, digits) => value.toLocaleString('en', { maximumSignificantDigits: digits });
-const formatFactor = (speed) => `${round(Math.max(speed, 1 / speed), 2)}×`;
+const toFactor = (speed) => Math.max(speed, 1 / speed);
+const formatFactor = (speed) => `${round(toFactor(speed), 2)}×`;
+const isTie = (speed) => toFactor(speed) < NOISE;
 const escapeXml = (text) => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
 const capitalize = (text) => text.replace(/^(?!aep)./, (letter) => letter.toUpperCase());
 const isComparison = (row) => row.comparison !== undefined;
@@ -51,8 +57,9 @@ function describeRun({ started, processors, model, system, node }) {
 
 function describeSpeed(speed) {
   const factor = formatFactor(speed);
-  if (factor === '1×') return 'about the same';
-  return `${factor} ${speed > 1 ? 'faster' : 'slower'}`;
+  if (factor === '1×') return 'a tie';
+  const verdict = `${factor} ${speed > 1 ? 'faster' : 'slower'}`;
+  return isTie(speed) ? `a tie (${verdict})` : verdict;
 }
 
 function renderComparisons(rows) {
@@ -112,7 +119,7 @@ function renderBar({ value, bench, comparison: { task, peer } }, previous, scale
     bench === previous?.bench ? '' : divider,
     task === previous?.comparison.task ? '' : `<text x="16">${escapeXml(task)}</text>`,
     `<text x="${PEER_COLUMN_X}" class="muted">${escapeXml(peer)}</text>`,
-    `<rect x="${side.barX}" y="-6" width="${length}" height="12" class="${side.name}"/>`,
+    `<rect x="${side.barX}" y="-6" width="${length}" height="12" class="${isTie(value) ? 'tie' : side.name}"/>`,
     `<text x="${side.labelX}" text-anchor="${side.anchor}">${formatFactor(value)}</text>`,
   ].join('');
 }

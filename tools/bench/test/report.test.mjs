@@ -13,7 +13,8 @@ function toRow(figures) {
 it.each([
   [{ unit: 'Events/s', ours: 400, theirs: 100 }, '4× faster'],
   [{ unit: 'ns', ours: 400, theirs: 100 }, '4× slower'],
-  [{ unit: 'ns', ours: 101, theirs: 100 }, 'about the same'],
+  [{ unit: 'ns', ours: 101, theirs: 100 }, 'a tie'],
+  [{ unit: 'ns', ours: 100, theirs: 120 }, 'a tie (1.2× faster)'],
 ])('the page describes %j as %s', (figures, verdict) => {
   expect(renderPage(PAGE, { rows: [toRow(figures)] })).toContain(`| ${verdict} |`);
 });
