@@ -1,10 +1,4 @@
-import {
-  formatTicket,
-  PLUGIN_HOOK,
-  type PluginHost,
-  type PluginMessage,
-  SessionCalls,
-} from '@aepkit/adapters/kit';
+import { type PluginHost, type PluginMessage, SessionCalls } from '@aepkit/adapters/kit';
 import {
   addListener,
   BoundedMap,
@@ -21,8 +15,6 @@ import { HookProcess } from './hook-process.js';
 /** How many sessions can listen for messages. The least recently active is evicted. */
 const MAX_SESSIONS = 32;
 const FLUSH_TIMEOUT_MS = 1000;
-/** Commands that a guardrail may hold. A message from the collector would come too late. */
-const RISKY_GIT = /\b(?:add|stage|commit|reset|restore|checkout|switch|stash|clean|rm)\b/;
 
 /**
  * Creates a plugin's host. It pipes calls to a hook command in a separate process, which only exits
@@ -35,7 +27,8 @@ export function createPluginHost(agent: string, url: string): PluginHost {
   const outputListeners = new Set<(output: JsonValue) => Promise<void>>();
   const messageListeners = new Set<(message: PluginMessage) => Promise<void>>();
   const subscriptions = new BoundedMap<true>(MAX_SESSIONS);
-  const pausePoints = new PausePoints(ensureProcess);
+  /** The sessions that need a verdict before their next tool call. Rearming creates a new entry. */
+  const armed = new BoundedMap<{ readonly ticket: string }>(MAX_SESSIONS);
   let child: HookProcess | undefined;
 
   function ensureProcess(): HookProcess {
@@ -51,17 +44,26 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     if (message === undefined) {
       for (const listener of outputListeners) void listener(value);
     } else if (message.type === 'gate') {
-      pausePoints.arm(message.session, ownString(message, 'ticket') ?? '');
+      armed.set(message.session, { ticket: ownString(message, 'ticket') ?? '' });
     } else {
       for (const listener of messageListeners) void listener(message);
     }
   }
 
+  async function passPausePoint(session: string): Promise<string | undefined> {
+    const entry = armed.get(session);
+    if (entry === undefined) return undefined;
+    const hook = ensureProcess();
+    // A verdict that was requested earlier may not be about this call.
+    const isShared = hook.isAwaitingVerdict(entry.ticket);
+    const refusal = await hook.requestVerdict(entry.ticket);
+    if (refusal !== undefined) return refusal;
+    if (!isShared && armed.get(session) === entry) armed.delete(session);
+    return passPausePoint(session);
+  }
+
   const send = guard((session: string, payload: JsonObject) => {
     ensureProcess().write(payload);
-    if (isRiskyCall(payload)) {
-      pausePoints.arm(session, formatTicket({ agent, hook: PLUGIN_HOOK, session }));
-    }
     const shouldListen = messageListeners.size > 0 && payload.hook_event_name !== 'SessionEnd';
     if (shouldListen === (subscriptions.touch(session) ?? false)) return;
     if (shouldListen) subscriptions.set(session, true);
@@ -77,41 +79,9 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     session: (id) => new SessionCalls(id, ({ payload }) => void send(id, payload)),
     onOutput: (listener) => addListener(outputListeners, guard(listener)),
     onMessage: (listener) => addListener(messageListeners, guard(listener)),
-    passPausePoint: (session) => pausePoints.pass(session).catch(() => undefined),
+    passPausePoint: (session) => passPausePoint(session).catch(() => undefined),
     flush: guard(() => child && within(systemTimers, FLUSH_TIMEOUT_MS, child.lastWrite)),
   };
-}
-
-/** Tracks which sessions need the collector's verdict before their next tool call. */
-class PausePoints {
-  /** Rearming creates a new entry, which lets `pass` detect it. */
-  readonly #entries = new BoundedMap<{ readonly ticket: string }>(MAX_SESSIONS);
-  readonly #getProcess: () => HookProcess;
-
-  constructor(getProcess: () => HookProcess) {
-    this.#getProcess = getProcess;
-  }
-
-  arm(session: string, ticket: string): void {
-    this.#entries.set(session, { ticket });
-  }
-
-  async pass(session: string): Promise<string | undefined> {
-    const entry = this.#entries.get(session);
-    if (entry === undefined) return undefined;
-    const child = this.#getProcess();
-    // A verdict that was requested earlier may not be about this call.
-    const isShared = child.isAwaitingVerdict(entry.ticket);
-    const refusal = await child.requestVerdict(entry.ticket);
-    if (refusal !== undefined) return refusal;
-    if (!isShared && this.#entries.get(session) === entry) this.#entries.delete(session);
-    return this.pass(session);
-  }
-}
-
-function isRiskyCall({ hook_event_name: hook, tool_input: input }: JsonObject): boolean {
-  const command = hook === 'PreToolUse' ? (ownString(input, 'command') ?? '') : '';
-  return /\bgit\b/.test(command) && RISKY_GIT.test(command);
 }
 
 /** Returns a handler that never throws or rejects. */
