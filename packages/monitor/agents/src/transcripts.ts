@@ -145,7 +145,7 @@ async function leadsOutside(link: string, store: Store): Promise<boolean> {
 /**
  * Streams any kind of transcript in batches of lines.
  *
- * @throws Error with `code` and `errno` if the file is unreadable
+ * @throws Error if the file is unreadable
  */
 export async function* transcriptLines({
   agent,
@@ -161,10 +161,7 @@ export async function* transcriptLines({
       yield { lines: [shortenLine(String(line))], end: bytes };
     }
   } else if (documentsToLines !== undefined) {
-    const documents = await readSiblingDocuments(path).catch((cause: unknown) =>
-      throwUnreadable(path, cause),
-    );
-    for (const line of documentsToLines(documents)) {
+    for (const line of documentsToLines(await readSiblingDocuments(path))) {
       yield { lines: [JSON.stringify(line)], end: bytes };
     }
   } else {
@@ -184,17 +181,6 @@ export async function readCwd({ agent, path }: Transcript): Promise<string | und
   const text = await readFile(file.path, 'utf8').catch(() => '');
   const cwd = text.trim();
   return cwd === '' ? undefined : cwd;
-}
-
-/**
- * Imports detect unreadable files by `errno`. SQLite and JSON errors have none, so use EIO (-5).
- */
-function throwUnreadable(path: string, cause: unknown): never {
-  throw Object.assign(new Error(`cannot read ${path}`, { cause }), {
-    code: errorCode(cause) ?? 'EIO',
-    errno: -5,
-    path,
-  });
 }
 
 /**
@@ -364,14 +350,11 @@ async function* queryRows(
   ...values: readonly string[]
 ): AsyncGenerator<Readonly<Record<string, unknown>>> {
   const { DatabaseSync } = await import('node:sqlite');
-  let database;
+  const database = new DatabaseSync(path, { readOnly: true });
   try {
-    database = new DatabaseSync(path, { readOnly: true });
     yield* database.prepare(query).iterate(...values);
-  } catch (cause) {
-    throwUnreadable(path, cause);
   } finally {
-    database?.close();
+    database.close();
   }
 }
 

@@ -118,7 +118,7 @@ it('a broken database or JSON file is rejected like a file that cannot be read, 
   for (const agent of ['opencode', 'cline']) {
     await expect(
       transcriptLines({ agent, path: file, bytes: 1, modifiedAt: 0 }).next(),
-    ).rejects.toHaveProperty('errno');
+    ).rejects.toThrow(/JSON|not a database/);
   }
 });
 

@@ -91,17 +91,17 @@ it('a compressed transcript is unpacked, and a damaged one is an error', async (
   await expect(linesOf(path)).rejects.toHaveProperty('errno');
 });
 
-it.each(['cline', 'opencode'])(
-  'a damaged transcript of %s counts as an unreadable file',
-  async (agent) => {
-    await using dir = await tempDir();
-    const path = dir.file('a.json');
-    writeFileSync(path, 'something else');
-    await expect(
-      transcriptLines({ agent, path, bytes: 14, modifiedAt: 0 }).next(),
-    ).rejects.toMatchObject({ errno: -5, path });
-  },
-);
+it.each([
+  ['cline', { name: 'SyntaxError' }],
+  ['opencode', { code: 'ERR_SQLITE_ERROR' }],
+])('a damaged transcript of %s counts as an unreadable file', async (agent, error) => {
+  await using dir = await tempDir();
+  const path = dir.file('a.json');
+  writeFileSync(path, 'something else');
+  await expect(
+    transcriptLines({ agent, path, bytes: 14, modifiedAt: 0 }).next(),
+  ).rejects.toMatchObject(error);
+});
 
 it('a session that is in two schemas of a database is found once, where it changed last', async () => {
   await using dir = await tempDir();
@@ -128,7 +128,7 @@ it('a session of JSON files with millions of values counts as unreadable, and is
   writeFileSync(path, `[${'{},'.repeat(4_100_000)}{}]`);
   await expect(
     transcriptLines({ agent: 'cline', path, bytes: 2, modifiedAt: 0 }).next(),
-  ).rejects.toMatchObject({ errno: -5, cause: { code: 'too-many-values' } });
+  ).rejects.toMatchObject({ code: 'too-many-values' });
 });
 
 it('long rows of a database are cut as long lines are', async () => {
