@@ -13,6 +13,12 @@ import { appendChild, parseJson, removeAt } from './edit-json.js';
 import { HookError } from './errors.js';
 import { parseHookCommand } from './hook-command.js';
 
+/** Earlier versions could add a hook that waited for notes. It's removed with the others. */
+const NOTE_HOOK =
+  /^test -x .+ && test -s .+ && exec .+ hook [\w-]+ --notes; .*cat'? >\/dev\/null$/s;
+
+type CommandMatcher = (command: string) => boolean;
+
 export interface HookDefinition extends Pick<InstalledHook, 'event' | 'command' | 'timeout'> {
   /** Extra fields for its entry. */
   readonly members?: Readonly<Record<string, string>>;
@@ -58,17 +64,15 @@ export function readSettingsText(text: string): Readonly<Record<string, unknown>
 
 /** Returns aepkit's hooks in file order. */
 export function findHooks(text: string, agent: string): readonly InstalledHook[] {
-  return findEntries(text, hookMatcher(agent));
+  return findEntries(text, (command) => parseHookCommand(command, agent) !== undefined);
 }
 
-type CommandMatcher = (command: string) => boolean;
-
-function hookMatcher(agent: string): CommandMatcher {
-  return (command) => parseHookCommand(command, agent) !== undefined;
+export function hasNoteHook(text: string): boolean {
+  return findEntries(text, (command) => NOTE_HOOK.test(command)).length > 0;
 }
 
 /** Returns the hooks whose command matches, in file order. */
-export function findEntries(text: string, matches: CommandMatcher): readonly InstalledHook[] {
+function findEntries(text: string, matches: CommandMatcher): readonly InstalledHook[] {
   const entries: InstalledHook[] = [];
   for (const [event, groups] of Object.entries(asObject(readSettingsText(text).hooks))) {
     for (const [group, entry] of elementsOf(groups).entries()) {
@@ -126,11 +130,8 @@ export function addHooks(
  * file.
  */
 export function removeHooks(text: string, agent: string, original = ''): string {
-  return removeEntries(text, hookMatcher(agent), original);
-}
-
-/** Like {@link removeHooks}, for any hooks whose command matches. */
-export function removeEntries(text: string, matches: CommandMatcher, original = ''): string {
+  const matches: CommandMatcher = (command) =>
+    parseHookCommand(command, agent) !== undefined || NOTE_HOOK.test(command);
   const originalRoot = parseSettingsTree(original);
   // Start at the end, so that the indexes of the other hooks stay valid.
   return findEntries(text, matches).reduceRight((edited, hook) => {

@@ -6,13 +6,12 @@ import { changeSettings, type HookChange, type SettingsTarget } from './change-s
 import { removeItem } from './edit-json.js';
 import { HookError } from './errors.js';
 import { hookCommand, type HookCommandOptions, windowsMembers } from './hook-command.js';
-import type { HookDefinition } from './hook-entries.js';
+import { hasNoteHook, type HookDefinition } from './hook-entries.js';
 import { writeHookFolder } from './hook-folder.js';
 import { getHookFormat, hasTomlHooks } from './hook-format.js';
 import type { Installation } from './installation/index.js';
 import { acceptsHook, agentVersion, loadsPlugin, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
-import { hasNoteHook, removeNoteHook } from './note-entries.js';
 import { editHideRules } from './permissions.js';
 import { isOurPlugin, pluginText } from './plugin-file.js';
 import { type AgentSettings, loadAgentSettings } from './removed-agents.js';
@@ -253,7 +252,6 @@ export function hooksTarget(
   return {
     ...location,
     hasEntries: (text) => hasHooks(text) || hasStatusLine(text) || hasNoteHook(text),
-    stripEntries: (text, original) =>
-      removeStatusLine(removeHooks(removeNoteHook(text, original), original)),
+    stripEntries: (text, original) => removeStatusLine(removeHooks(text, original)),
   };
 }
