@@ -15,11 +15,6 @@ import { loadAgent } from './list.js';
 import type { AgentSettings } from './removed-agents.js';
 import { readSettings, replaceSettings } from './settings-file.js';
 
-interface EditOptions {
-  /** Computes the change without writing it. */
-  readonly dryRun?: boolean | undefined;
-}
-
 /** A rule that lets an agent run shell commands without asking. */
 export interface AllowRule {
   readonly file: string;
@@ -62,8 +57,10 @@ async function listFiles(pattern: string): Promise<string[]> {
     .map((name) => join(dirname(pattern), name));
 }
 
-export interface HideOptions extends EditOptions {
+export interface HideOptions {
   readonly folders: readonly string[];
+  /** Computes the change without writing it. */
+  readonly dryRun?: boolean | undefined;
 }
 
 /**
@@ -97,9 +94,10 @@ export function unhideFolders(name: string, options: HideOptions): Promise<HookC
   return changeHideRules(name, options, removeItem);
 }
 
+/** Unlike `changeSettings`, this keeps no record for undoing the change. */
 async function changeHideRules(
   name: string,
-  options: HideOptions,
+  { folders, dryRun }: HideOptions,
   edit: typeof addItem,
 ): Promise<HookChange> {
   const agent = await loadAgent(name);
@@ -108,11 +106,17 @@ async function changeHideRules(
     throw new HookError('unsupported', `aepkit cannot hide folders from ${hookSettings.title}`);
   }
 
-  return await editFile(
-    { agent: name, file: settingsFile(hookSettings, undefined) },
-    options,
-    (text) => editHideRules(agent, options.folders, text, edit),
-  );
+  const file = settingsFile(hookSettings, undefined);
+  try {
+    const before = await readSettings(file);
+    const after = editHideRules(agent, folders, before ?? '', edit);
+    if (dryRun === true || after === (before ?? '')) return { file, before, after };
+    const backup = await backUp(recordFolder(name, file), file, before);
+    await replaceSettings(file, { before, after });
+    return { file, before, after, backup };
+  } catch (error) {
+    throw withFilePath(error, file);
+  }
 }
 
 /** Adds or removes the rules that hide folders, if the agent has such rules. */
@@ -125,23 +129,4 @@ export function editHideRules(
   return folders
     .flatMap((folder) => Object.entries(hookSettings.permissions?.hide?.(resolve(folder)) ?? {}))
     .reduce((edited, [list, item]) => edit(edited, list.split('.'), item), text);
-}
-
-/** Backs up and edits a file. Unlike `changeSettings`, it keeps no record for undoing that. */
-async function editFile(
-  { agent: name, file }: { readonly agent: string; readonly file: string },
-  options: EditOptions,
-  edit: (text: string) => string,
-): Promise<HookChange> {
-  try {
-    const before = await readSettings(file);
-    const after = edit(before ?? '');
-    if (options.dryRun === true || after === (before ?? '')) return { file, before, after };
-
-    const backup = await backUp(recordFolder(name, file), file, before);
-    await replaceSettings(file, { before, after });
-    return { file, before, after, backup };
-  } catch (error) {
-    throw withFilePath(error, file);
-  }
 }
