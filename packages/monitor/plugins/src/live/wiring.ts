@@ -1,6 +1,5 @@
 // Builds the objects behind the hooks plugin in dependency order, and starts and stops them.
 import { AGENTS } from '@aepkit/agents';
-import { ARMED_FILE } from '@aepkit/agents/hook-client/protocol';
 import type { AddRoute } from '@aepkit/model/api/server';
 import { backgroundTimers, within } from '@aepkit/utils';
 
@@ -17,10 +16,9 @@ import { approvalTimes } from './ingest/setting-values.js';
 import type { HookValues } from './ingest/settings.js';
 import { lowerCommand } from './ingest/stored-commands.js';
 import { Reconciler } from './session/reconciler.js';
-import { Sessions } from './session/sessions.js';
+import { Sessions, type SessionsDeps } from './session/sessions.js';
 import { agentsRoute } from './setup/agents-route.js';
 import type { Program } from './setup/program.js';
-import { hookFolders, MarkerFile } from './shared/hook-folders.js';
 
 /** How long startup waits for sessions to recover. Slower ones finish in the background. */
 const RECOVERY_TIMEOUT_MS = 5000;
@@ -33,14 +31,13 @@ interface WiringDeps extends IngestDeps {
 export async function wireHooks(deps: WiringDeps, values: HookValues) {
   const { host, api, history, data, program } = deps;
   const ingest = createIngest(deps, values);
-  const marker = new MarkerFile(ARMED_FILE);
-  const live = wireSessions(deps, ingest, marker);
+  const live = wireSessions(deps, ingest, (isArmed) => server.markArmed(isArmed));
   const { sessions, reconciler } = live;
   const { approvals, serverPrompts } = wireApprovals(deps, ingest, live);
   const { limits } = host.backend;
   const route = new HookRoute({ ...ingest, ...live, limits, approvals, serverPrompts });
   const startCommand = program?.startCommand;
-  const server = new HookServer({ host, data, ingest, route, startCommand });
+  const server: HookServer = new HookServer({ host, data, ingest, route, startCommand });
   await reconciler.load();
 
   host.hub.storeCommandsAs((command) => lowerCommand(command, ingest.adapters.config.options));
@@ -50,9 +47,8 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   server.addRoutes();
 
   async function start(url: string): Promise<void> {
-    marker.folders = hookFolders(data, url);
-    marker.set(false);
     server.watchSpools(url);
+    server.markArmed(false);
     void reconciler.watch();
     await server.listen(url);
     await within(backgroundTimers, RECOVERY_TIMEOUT_MS, sessions.recover());
@@ -77,10 +73,13 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   return { ingest, sessions, reconciler, server, start, reload, stop };
 }
 
-function wireSessions({ host, agents, history }: WiringDeps, ingest: Ingest, marker: MarkerFile) {
+function wireSessions(
+  { host, agents, history }: WiringDeps,
+  ingest: Ingest,
+  markArmed: SessionsDeps['markArmed'],
+) {
   const { id: instance, hub, state, log } = host;
   const { adapters, hookIngest, largeCalls, spools } = ingest;
-  const markArmed = (isArmed: boolean): void => marker.set(isArmed);
   const sessions = new Sessions({ hub, hookIngest, history, instance, markArmed, log });
   const reconciler = new Reconciler({
     sessions,

@@ -1,7 +1,9 @@
+import { rmSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 
 import {
+  ARMED_FILE,
   type CommandSettings,
   pickStartVariables,
   PROOF_HEADER,
@@ -10,7 +12,7 @@ import {
 import { prepareLostCalls } from '@aepkit/agents/lost-calls';
 import { hookFolder } from '@aepkit/config/folders';
 import { type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
-import { defined } from '@aepkit/utils';
+import { defined, ignoreErrors } from '@aepkit/utils';
 import type { Context } from 'hono';
 
 import { HOOKS } from '../ingest/hook-principal.js';
@@ -95,6 +97,14 @@ export class HookServer {
     const startEnv = start && pickStartVariables(process.env);
     const settings = defined({ env: captureVariables(values), start, startEnv });
     await Promise.all(this.#folders.map((folder) => writeCommandSettings(folder, settings)));
+  }
+
+  /** Best effort: without the file, a call only slips through while the collector is busy. */
+  markArmed(isArmed: boolean): void {
+    for (const folder of this.#folders) {
+      const file = join(folder, ARMED_FILE);
+      ignoreErrors(() => (isArmed ? writeFileSync(file, '') : rmSync(file, { force: true })));
+    }
   }
 
   /** Stops accepting connections at once, and resolves when the calls in flight are done. */
