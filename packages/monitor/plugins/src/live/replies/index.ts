@@ -12,7 +12,7 @@ import { checkSharedStore } from '../shared/shared-store.js';
 import { FIND_TERMINAL } from '../terminal/index.js';
 import { findChannel } from './channels.js';
 import { ReplyQueue } from './queue.js';
-import { fromSaved, SAVED_REPLIES, toSaved } from './saved-replies.js';
+import { SAVED_REPLIES } from './saved-replies.js';
 import { readSession } from './sessions.js';
 import { Typist } from './typing.js';
 
@@ -39,13 +39,14 @@ export const repliesPlugin = definePlugin({
     const file = await state.open(SAVED_REPLIES);
     const save = coalesced((): Promise<void> => {
       const running = sessions.all().filter((session) => session.running !== undefined);
-      return file.save(toSaved(running.flatMap((session) => session.part(queues).saved ?? [])));
+      const entries = running.flatMap((session) => session.part(queues).saved ?? []);
+      return file.save(entries.length === 0 ? undefined : { sessions: entries });
     });
     const createQueue = (session?: LiveSession): ReplyQueue => {
       const typist = new Typist(async () => session && (await findTerminal(session.name)));
       return new ReplyQueue({
         isOn: () => isOn,
-        mayReply: (author) => mayReply(access, author),
+        mayReply: (author) => mayReply(access, defined(author)),
         readSession: (sessionId) => readSession(history, sessionId),
         findChannel: async (recipient) =>
           session === undefined
@@ -57,7 +58,7 @@ export const repliesPlugin = definePlugin({
       });
     };
     const queues = sessions.addPart({ create: createQueue });
-    for (const entry of fromSaved(file.value)) sessions.open(entry.name).part(queues).load(entry);
+    for (const entry of file.value?.sessions ?? []) sessions.open(entry).part(queues).load(entry);
     file.onForget((name) => sessions.forget(name));
 
     /** A session that isn't live gets an empty queue, which only explains why it's read-only. */

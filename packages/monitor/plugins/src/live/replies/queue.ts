@@ -4,14 +4,13 @@
 // sending and withdrawing, exactly one of them wins.
 import { isDeepStrictEqual } from 'node:util';
 
-import type { CallerId } from '@aepkit/access';
 import { CONFIRM_WITHIN_MS } from '@aepkit/model/activity';
 import type { Reply, ReplyState } from '@aepkit/model/api';
 import { type Log, RouteError } from '@aepkit/plugin';
 import { backgroundTimers, delay } from '@aepkit/utils';
 
 import type { SessionPart } from '../session/part.js';
-import type { SessionName } from '../shared/session-name.js';
+import { type SessionName, toSessionKey } from '../shared/session-name.js';
 import type { Channel } from './channels.js';
 import { describeObstacle, type ObstacleCode } from './obstacles.js';
 import type { SessionState } from './sessions.js';
@@ -21,11 +20,16 @@ const POLL_INTERVAL_MS = 250;
 /** How long a terminal or plugin gets to become ready after a turn or a restart. */
 const READY_TIMEOUT_MS = 10_000;
 
-export interface Entry extends Omit<Reply, 'obstacle'> {
+/** The caller who wrote a reply. */
+interface Author {
+  readonly name: string;
+  readonly tokenId?: string | undefined;
+}
+
+export interface Entry extends SessionName, Omit<Reply, 'obstacle'> {
   readonly sessionId: number;
-  readonly name: SessionName;
   /** Everyone who wrote part of the text. */
-  readonly authors: readonly CallerId[];
+  readonly authors: readonly Author[];
   /** The number of the turn that it follows. */
   readonly turn: number;
   /** Whether that turn was still open when the reply was written. */
@@ -40,7 +44,7 @@ export interface Entry extends Omit<Reply, 'obstacle'> {
 /** A new reply, along with the state of the session that its author saw. */
 export interface NewReply extends Pick<Entry, 'id' | 'turn'> {
   readonly text: string;
-  readonly author: CallerId;
+  readonly author: Author;
   /** The id of the previous reply. */
   readonly after: string | null;
 }
@@ -48,7 +52,7 @@ export interface NewReply extends Pick<Entry, 'id' | 'turn'> {
 export interface QueueDeps {
   readonly isOn: () => boolean;
   /** Returns whether an earlier caller still has the right to reply. */
-  readonly mayReply: (author: CallerId) => boolean;
+  readonly mayReply: (author: Author) => boolean;
   readonly readSession: (sessionId: number) => Promise<SessionState | undefined>;
   readonly findChannel: (session: SessionState) => Promise<Channel | ObstacleCode>;
   /** Returns a prompt as the history would store it, or undefined if no text is stored. */
@@ -123,7 +127,7 @@ export class ReplyQueue implements SessionPart {
     const queued = latest?.state === 'queued' ? latest : undefined;
     const entry: Entry = {
       sessionId: session.sessionId,
-      name: session.name,
+      ...session.name,
       authors: addAuthor(queued, reply.author),
       id: reply.id,
       text: checkText(reply.text, { queued: queued?.text, commands: channel.commands }),
@@ -193,7 +197,7 @@ export class ReplyQueue implements SessionPart {
     if (entry === undefined || entry !== this.#entry || this.#closing.signal.aborted) return;
 
     // After the history is restored from a backup, the id may belong to a different session.
-    if (session === undefined || !isDeepStrictEqual(session.name, entry.name)) {
+    if (session === undefined || toSessionKey(session.name) !== toSessionKey(entry)) {
       this.#entry = undefined;
     } else if (entry.state === 'queued') await this.#sendIfDue(entry, session);
     else this.#confirm(session);
@@ -273,7 +277,7 @@ function findTurnObstacle(entry: Entry, session: SessionState): ObstacleCode | u
   return entry.awaitsTurn && isBroken ? 'turn-ended' : undefined;
 }
 
-function addAuthor(queued: Entry | undefined, author: CallerId): readonly CallerId[] {
+function addAuthor(queued: Entry | undefined, author: Author): readonly Author[] {
   const others = queued?.authors.filter((other) => !isDeepStrictEqual(other, author)) ?? [];
   return [...others, author];
 }

@@ -1,18 +1,13 @@
-import { type Data, standardSchema } from '@aepkit/model/api/server';
+import { standardSchema } from '@aepkit/model/api/server';
 import type { StateDefinition } from '@aepkit/plugin';
-import { defined } from '@aepkit/utils';
 import * as Type from 'typebox';
 
-import type { SessionName } from '../shared/session-name.js';
 import { OBSTACLE_CODES } from './obstacles.js';
 import type { Entry } from './queue.js';
 
-type SavedEntry = Omit<Entry, 'name' | 'authors'> &
-  SessionName & { readonly authors: readonly Data<typeof AUTHOR>[] };
-
 /** The latest reply of each session. */
 export interface SavedReplies {
-  readonly sessions: readonly SavedEntry[];
+  readonly sessions: readonly Entry[];
 }
 
 const AUTHOR = Type.Object({ name: Type.String(), tokenId: Type.Optional(Type.String()) });
@@ -39,17 +34,3 @@ export const SAVED_REPLIES: StateDefinition<SavedReplies> = {
   schema: standardSchema(Type.Object({ sessions: Type.Array(ENTRY) })),
   ifLost: 'If a reply was still waiting for its agent, send it again.',
 };
-
-export function toSaved(entries: readonly Entry[]): SavedReplies | undefined {
-  if (entries.length === 0) return undefined;
-  return { sessions: entries.map(({ name, ...entry }) => ({ ...entry, ...name })) };
-}
-
-export function fromSaved(saved: SavedReplies | undefined): Entry[] {
-  const sessions = saved?.sessions ?? [];
-  return sessions.map(({ agent, session, authors, ...entry }) => ({
-    ...entry,
-    name: { agent, session },
-    authors: authors.map((author) => defined(author)),
-  }));
-}

@@ -48,8 +48,8 @@ export function checkText(
 }
 
 /**
- * Returns whether a turn's prompt is this reply, allowing for agents that change whitespace or add
- * a prefix to notes. If the history stores no text, any turn matches.
+ * Returns whether a turn's prompt is this reply, allowing for agents that change whitespace. If the
+ * history stores no text, any turn matches.
  * @param reply as the history would store it
  */
 export function isSamePrompt(prompt: string | null, reply: string | undefined): boolean {
