@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ignoreErrors } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
-import { cleanPath } from '../../installation/programs/index.js';
+import { cleanPath, type Environment } from '../../installation/programs/index.js';
 
 /**
  * The settings that the hook command follows while the collector is down. Parsing the real settings
@@ -16,7 +16,7 @@ export interface CommandSettings {
   /** The command that starts the collector. Absent unless `autostart` is on. */
   readonly start?: readonly [string, ...string[]];
   /** The environment for `start`, from {@link pickStartVariables}. */
-  readonly startEnv?: Readonly<Record<string, string | undefined>>;
+  readonly startEnv?: Environment;
 }
 
 /**
@@ -33,9 +33,7 @@ const START_VARIABLE =
  * Returns the variables that a collector saves for its next start. The agent's can't be trusted,
  * because a project could set `XDG_DATA_HOME` to move the tokens into itself.
  */
-export function pickStartVariables(
-  env: Readonly<Record<string, string | undefined>>,
-): NonNullable<CommandSettings['startEnv']> {
+export function pickStartVariables(env: Environment): Environment {
   const entries = Object.entries(env).filter(([name]) => START_VARIABLE.test(name));
   return { ...Object.fromEntries(entries), PATH: cleanPath(env) };
 }

@@ -2,4 +2,4 @@
 export { ProgramError } from '../errors.js';
 export { findIgnoredProgram, findProgram } from './find.js';
 export { runProgram, startProgram } from './start.js';
-export { checkPath, cleanPath } from './trust.js';
+export { checkPath, cleanPath, type Environment } from './trust.js';

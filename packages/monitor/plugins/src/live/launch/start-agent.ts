@@ -1,11 +1,9 @@
 import type { Startup } from '@aepkit/adapters/kit';
 import { type Agent, isPlainId } from '@aepkit/agents';
-import { findProgram } from '@aepkit/agents/installation/programs';
+import { type Environment, findProgram } from '@aepkit/agents/installation/programs';
 
 import { loadAgents } from '../shared/agents.js';
 import { openPrivateTerminal, type TerminalPurpose } from '../terminal/private-terminal.js';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** These describe the outer terminal, where an agent would then send its keys and images. */
 const TERMINAL_VARIABLE = /^(?:TMUX_PANE|ZELLIJ.*|KITTY_.*|WEZTERM_.*)$/;

@@ -9,6 +9,7 @@ import { connect } from 'node:net';
 import { join, resolve } from 'node:path';
 
 import {
+  type Environment,
   findProgram,
   ProgramError,
   runProgram,
@@ -22,8 +23,6 @@ import { queryPs, run } from './agent-terminal.js';
 import type { Pane } from './pane.js';
 import { createLink, isStaleLink, removeSocket } from './socket-link.js';
 import { createPane, tmux } from './tmux.js';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 const NAME = /^[\da-f]{8}$/;
 /** The first version with extended keys. */
