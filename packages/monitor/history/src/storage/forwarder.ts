@@ -25,7 +25,7 @@ export interface Destination {
   readonly url: string;
   /** A batch ends at this number of Events, or once its Events have this many characters. */
   readonly batch: { readonly maxEvents: number; readonly maxChars: number };
-  /** Returns the stored offset after which to continue. See {@link SentOffset}. */
+  /** Returns the stored offset after which to continue. See {@link sentCheckpoint}. */
   readOffset(): Promise<number>;
   /**
    * Reconciles our offset with the receiver's, and returns the one to resume from. Called at
@@ -35,7 +35,7 @@ export interface Destination {
   /** Returns an Event as the receiver may see it, or undefined to leave it out. */
   select(stored: StoredEvent): WireEvent | undefined;
   /**
-   * Sends a batch, which may be empty, and then saves its progress with {@link SentOffset}. If it
+   * Sends a batch, which may be empty, and then saves its progress in {@link sentCheckpoint}. If it
    * rejects, the forwarder retries with backoff, plus the error's `retryAfterMs`.
    *
    * @param through the last offset that the batch covers, including skipped Events
@@ -51,25 +51,12 @@ export interface ForwarderDeps {
   readonly signal: AbortSignal;
 }
 
-/** The offset up to which a receiver has acknowledged a history. Each URL has its own. */
-export class SentOffset {
-  readonly #history: Pick<History, 'checkpoint' | 'setCheckpoint'>;
-  readonly #name: string;
-
-  constructor(history: Pick<History, 'checkpoint' | 'setCheckpoint'>, url: string) {
-    this.#history = history;
-    // This prefix tells a repair to give new Events higher offsets, so they aren't skipped.
-    this.#name = `sent to ${url}`;
-  }
-
-  /** Resolves with undefined if nothing was ever saved. */
-  read(): Promise<number | undefined> {
-    return this.#history.checkpoint(this.#name);
-  }
-
-  save(offset: number): Promise<void> {
-    return this.#history.setCheckpoint(this.#name, offset);
-  }
+/**
+ * Names the checkpoint with the offset up to which a receiver has acknowledged a history. The
+ * prefix tells a repair to give new Events higher offsets, so they aren't skipped.
+ */
+export function sentCheckpoint(url: string): string {
+  return `sent to ${url}`;
 }
 
 /**

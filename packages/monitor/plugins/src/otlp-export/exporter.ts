@@ -1,7 +1,7 @@
 import { isFromTraces } from '@aepkit/adapters/kit';
 import { captureOf, timeMs, type WireEvent } from '@aepkit/envelope';
 import type { History, StoredEvent } from '@aepkit/history';
-import { Forwarder, type Outgoing, SentOffset } from '@aepkit/history/storage/forwarder';
+import { Forwarder, type Outgoing, sentCheckpoint } from '@aepkit/history/storage/forwarder';
 import type { OtlpExportState } from '@aepkit/model/api';
 import type { Log } from '@aepkit/plugin';
 import { gate } from '@aepkit/taxonomy';
@@ -29,7 +29,7 @@ export class Exporter {
   readonly #closing = new AbortController();
   readonly #client: OtlpClient;
   readonly #spans: SpanFinder;
-  readonly #sentOffset: SentOffset;
+  readonly #checkpoint: string;
   /** The end of the log when this collector started. */
   readonly #firstOffset: number;
   /** When the export to this URL was turned on, in milliseconds since 1970. */
@@ -42,7 +42,7 @@ export class Exporter {
     this.#deps = deps;
     this.#client = new OtlpClient(settings, log, this.#closing.signal);
     this.#spans = new SpanFinder(history, settings.capture);
-    this.#sentOffset = new SentOffset(history, settings.url);
+    this.#checkpoint = sentCheckpoint(settings.url);
     this.#firstOffset = history.offset();
   }
 
@@ -55,7 +55,7 @@ export class Exporter {
 
   /** Returns the offset through which everything has been exported or skipped. */
   async readOffset(): Promise<number> {
-    return (await this.#sentOffset.read()) ?? this.#firstOffset;
+    return (await this.#deps.history.checkpoint(this.#checkpoint)) ?? this.#firstOffset;
   }
 
   /** Loads the export's starting point, or saves it on the first run. */
@@ -67,7 +67,7 @@ export class Exporter {
       this.#since = since;
       return;
     }
-    await this.#sentOffset.save(this.#firstOffset);
+    await history.setCheckpoint(this.#checkpoint, this.#firstOffset);
     await history.setCheckpoint(name, this.#since);
   }
 
@@ -116,7 +116,7 @@ export class Exporter {
       const records = batch.map(({ wire }) => toLogRecord(wire.event, { maxCapture }));
       await this.#client.send(records, encodeLogs);
     }
-    await this.#sentOffset.save(through);
+    await this.#deps.history.setCheckpoint(this.#checkpoint, through);
   }
 
   #warnAboutFullCapture(): void {

@@ -7,7 +7,7 @@ import {
   describeSendError,
   Forwarder,
   type Outgoing,
-  SentOffset,
+  sentCheckpoint,
 } from '@aepkit/history/storage/forwarder';
 import { type UplinkState } from '@aepkit/model/api';
 import type { Log } from '@aepkit/plugin';
@@ -37,10 +37,10 @@ export interface UploaderDeps {
 
 /** Returns the offset up to which the central collector has acknowledged the history. */
 export async function readSentOffset(
-  history: Pick<History, 'checkpoint' | 'setCheckpoint'>,
+  history: Pick<History, 'checkpoint'>,
   { url }: UplinkSettings,
 ): Promise<number> {
-  return (await new SentOffset(history, url).read()) ?? 0;
+  return (await history.checkpoint(sentCheckpoint(url))) ?? 0;
 }
 
 /** Names the checkpoint that counts skipped Events. */
@@ -57,7 +57,6 @@ export class UplinkUploader {
   readonly #deps: UploaderDeps;
   readonly #closing = new AbortController();
   readonly #central: ReturnType<typeof createCentralClient>;
-  readonly #sentOffset: SentOffset;
   readonly #forwarder: Forwarder;
   /** Offset of the last Event that the central collector has acknowledged. */
   #ackedOffset = 0;
@@ -69,7 +68,6 @@ export class UplinkUploader {
     const { signal } = this.#closing;
     this.#deps = deps;
     this.#central = createCentralClient(settings, id, signal);
-    this.#sentOffset = new SentOffset(history, settings.url);
     this.#forwarder = new Forwarder({
       history,
       log,
@@ -192,7 +190,7 @@ export class UplinkUploader {
   }
 
   async #saveOffset(offset: number): Promise<void> {
-    await this.#sentOffset.save(offset);
+    await this.#deps.history.setCheckpoint(sentCheckpoint(this.#deps.settings.url), offset);
     this.#ackedOffset = offset;
   }
 
