@@ -137,17 +137,9 @@ function toEventRows(events: readonly WireEvent[]): EventRow[] {
   return events.map(({ event, json }) => {
     const { session, seq } = event;
     // No need to compare `agent`, since the writer only stores it for a session's first Event.
-    if (origin === undefined || !isSameOrigin(origin, event.source, session)) {
+    if (origin?.[0] !== event.source || origin[1] !== session) {
       origin = [event.source, session, event.agent];
     }
     return [event.id, event.type, timeMs(event.time), json, origin, epochOf(event), seq];
   });
-}
-
-function isSameOrigin(
-  [originSource, originSession]: Origin,
-  source: string,
-  session: string | undefined,
-): boolean {
-  return originSource === source && originSession === session;
 }

@@ -1,6 +1,5 @@
 // A history without a file or a writer thread. The demo runs it in the browser, on SQLite's
 // WebAssembly build.
-import { REPLAY_LIMITS } from '@aepkit/hub/durable';
 import { addListener } from '@aepkit/utils';
 
 import { Database } from './database.js';
@@ -27,12 +26,7 @@ export type MemoryHistory = HistoryReader &
 export function openMemoryHistory(): MemoryHistory {
   const db = new Database(PATH);
   migrate(db, 0);
-  const writer = new Writer(db, {
-    ...REPLAY_LIMITS,
-    path: PATH,
-    synchronous: 'NORMAL',
-    maxBytes: Infinity,
-  });
+  const writer = new Writer(db, { path: PATH });
   const reader = new Reader(PATH, db);
   const listeners = new Set<() => void>();
 

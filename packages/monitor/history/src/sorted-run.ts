@@ -2,7 +2,7 @@
 // `kind`, and reading the session merges them.
 import type { StoredPosition } from '@aepkit/envelope';
 import { compareStored } from '@aepkit/envelope/helpers';
-import { MIN_POSITION } from '@aepkit/hub/durable';
+import { lowerBound } from '@aepkit/utils';
 
 import { STEP_CHARS, STEP_ITEMS } from './reader.js';
 
@@ -75,16 +75,12 @@ export class Merge {
   add(run: Iterator<SortedRow>, source?: string): void {
     const next = run.next();
     if (next.done === true) return;
-    let low = 0;
-    let high = this.#heads.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const order =
-        this.#direction * compareStored(next.value, this.#heads[middle]?.row ?? MIN_POSITION);
-      if (order < 0) low = middle + 1;
-      else high = middle;
-    }
-    this.#heads.splice(low, 0, { row: next.value, rest: run, source });
+    const row = next.value;
+    const index = lowerBound(
+      this.#heads,
+      (head) => this.#direction * compareStored(row, head.row) < 0,
+    );
+    this.#heads.splice(index, 0, { row, rest: run, source });
   }
 
   /** Removes and returns the first row. */

@@ -9,7 +9,7 @@ import { MAX_CLOCK_SKEW_MS, vendorName } from '@aepkit/model/activity';
 import type { Database } from './database.js';
 import { deriveCommit, type SessionEvent } from './derive.js';
 import { type Failure, toFailure } from './errors.js';
-import type { ResolvedOptions } from './options.js';
+import type { HistoryOptions } from './options.js';
 import { NO_SOURCE, readState } from './schema.js';
 import { type Session, SessionCache } from './session-cache.js';
 
@@ -90,7 +90,7 @@ export class Writer {
   /** The highest offset assigned so far. */
   offset: LogOffset;
   readonly #db: Database;
-  readonly #options: ResolvedOptions;
+  readonly #path: string;
   readonly #deltas = new Map<Session, SummaryDelta>();
   /** This transaction's sequenced Events, the only kind that changes an activity. */
   #sequenced: SessionEvent[] = [];
@@ -100,9 +100,9 @@ export class Writer {
     arrivedAt: 0,
   };
 
-  constructor(db: Database, options: ResolvedOptions) {
+  constructor(db: Database, { path }: HistoryOptions) {
     this.#db = db;
-    this.#options = options;
+    this.#path = path;
     this.#sessions = new SessionCache(db);
     this.offset = readState(db).offset;
   }
@@ -122,7 +122,7 @@ export class Writer {
       this.clearCache();
       const batches =
         group.length === 1
-          ? [toFailure(error, this.#options.path)]
+          ? [toFailure(error, this.#path)]
           : group.flatMap((batch) => this.commit([batch]).batches);
       return { batches, offset: this.offset };
     }

@@ -1,3 +1,4 @@
+import type { StateTable } from '@aepkit/endpoint';
 import type { PostgresLog, PostgresLogOptions } from '@aepkit/log-postgres';
 import {
   connect,
@@ -11,7 +12,7 @@ import {
 import type { History } from '../index.js';
 import { Deriver } from './deriver.js';
 import { deleteSessions, prune, setCheckpoint, setMarks } from './edits.js';
-import { type PluginStates, pluginStates } from './plugin-state.js';
+import { pluginStates } from './plugin-state.js';
 import {
   findEvent,
   findStoredIds,
@@ -31,7 +32,7 @@ import { scanNotableCalls, scanUsage } from './trends.js';
 export type PostgresOptions = Omit<PostgresLogOptions, 'retentionMs'>;
 
 /** A history that several processes share. `path` is its URL. */
-export type PostgresHistory = History & PostgresLog & { readonly states: PluginStates };
+export type PostgresHistory = History & PostgresLog & { readonly states: StateTable };
 
 /**
  * Opens a history in PostgreSQL 15 or later, creating or upgrading its tables. Any number of

@@ -1,3 +1,4 @@
+import type { StateTable } from '@aepkit/endpoint';
 import type { Query } from '@aepkit/log-postgres/extend';
 
 /** Versions are random, because a counter would repeat after a restore or failover. */
@@ -10,15 +11,7 @@ const INSERT = 'INSERT INTO aepkit.plugin_state VALUES ($1, $2) ON CONFLICT DO N
 const UPDATE =
   'UPDATE aepkit.plugin_state SET json = $2, version = DEFAULT WHERE name = $1 AND version = $3 RETURNING 1';
 
-/** The state that collectors share. `StateTable` in `@aepkit/endpoint` has the contract. */
-export interface PluginStates {
-  read(
-    knownVersions: readonly string[],
-  ): Promise<{ name: string; version: string; json: string | null }[]>;
-  write(name: string, json: string, version: string | undefined): Promise<boolean>;
-}
-
-export function pluginStates(query: Query): PluginStates {
+export function pluginStates(query: Query): StateTable {
   return {
     read: (knownVersions) => query(READ, knownVersions),
     async write(name, json, version) {

@@ -50,11 +50,6 @@ interface Candidate {
   readonly sender: string;
 }
 
-interface ParsedQuery {
-  readonly wanted: SearchQuery;
-  readonly words: SearchPlan['words'];
-}
-
 export async function search(query: Query, criteria: SearchQuery): Promise<SearchPage> {
   const { words, limit, floor, top } = planSearch(criteria);
   const endSql = `SELECT recency FROM aepkit.search WHERE recency < $1 AND recency >= $2 ORDER BY recency DESC OFFSET ${PAGE_ENTRIES} LIMIT 1`;
@@ -64,12 +59,12 @@ export async function search(query: Query, criteria: SearchQuery): Promise<Searc
   const hits: SearchHit[] = [];
   let before = top;
   for (let step = 0; step < PAGE_STEPS; step += 1) {
-    const candidates = await readCandidates(query, { wanted: criteria, words }, { before, end });
+    const candidates = await readCandidates(query, criteria, words, { before, end });
     // `limitBytes` can cut a step short, so only an empty step shows that the range has ended.
     const last = candidates.at(-1);
     if (last === undefined) return { hits, next: end === floor ? undefined : end };
 
-    for (const { hit, recency } of await findHits(query, { wanted: criteria, words }, candidates)) {
+    for (const { hit, recency } of await findHits(query, criteria, words, candidates)) {
       hits.push(hit);
       if (hits.length === limit) return { hits, next: recency };
     }
@@ -81,7 +76,8 @@ export async function search(query: Query, criteria: SearchQuery): Promise<Searc
 /** Returns the newest candidates with `end <= recency < before`. */
 function readCandidates(
   query: Query,
-  { wanted: criteria, words }: ParsedQuery,
+  criteria: SearchQuery,
+  words: SearchPlan['words'],
   { before, end }: { readonly before: number; readonly end: number },
 ): Promise<Candidate[]> {
   const parts = toPathParts(criteria)?.map((part) => part.replaceAll('\0', '\ufffd'));
@@ -106,7 +102,8 @@ function readCandidates(
 /** Returns the candidates that match, each with its turn and call. */
 async function findHits(
   query: Query,
-  { wanted: criteria, words }: ParsedQuery,
+  criteria: SearchQuery,
+  words: SearchPlan['words'],
   candidates: readonly Candidate[],
 ): Promise<{ hit: SearchHit; recency: number }[]> {
   const matches = candidates.flatMap((candidate) => {
