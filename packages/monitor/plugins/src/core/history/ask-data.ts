@@ -55,7 +55,7 @@ export async function askData(
   addLimitedRoutes(
     afterCatchingUp(api, history, CATCH_UP_MS),
     { history, readPeople },
-    (add, scopedHistory) => readingRoutes(add, scopedHistory, { prices, readPeople }),
+    (add, scopedHistory) => readingRoutes(add, scopedHistory, prices, readPeople),
   );
   sendersRoute(api, history, readPeople);
   try {

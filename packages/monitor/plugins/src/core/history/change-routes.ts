@@ -18,12 +18,6 @@ const HEARTBEAT_MS = 15_000;
 const MAX_SESSIONS = 500;
 const MAX_CLIENTS = 100;
 
-interface Subscription {
-  /** Revision to continue from. */
-  readonly after: number;
-  readonly caller: Principal;
-}
-
 /**
  * Each message's `id` is the revision to resume from, so a slow or sleeping client gets a single
  * update, however much has happened.
@@ -33,7 +27,7 @@ export function changeRoutes(
   history: History & CatalogReader,
   readPeople: () => People,
 ): { stop(): void } {
-  const clients = new Set<AbortController>();
+  const stopping = new AbortController();
   const budget = new FairBudget(MAX_CLIENTS);
 
   api(
@@ -55,14 +49,11 @@ export function changeRoutes(
       const lastId = c.req.header('last-event-id') ?? '';
       const revision = /^\d{1,16}$/.test(lastId) ? Number(lastId) : (after ?? history.revision());
 
-      const client = new AbortController();
-      clients.add(client);
       return async function* (disconnectSignal) {
-        disconnectSignal.addEventListener('abort', () => client.abort());
+        const signal = AbortSignal.any([disconnectSignal, stopping.signal]);
         try {
-          yield* streamUpdates(scopedHistory, { after: revision, caller }, client.signal);
+          yield* streamUpdates(scopedHistory, revision, caller, signal);
         } finally {
-          clients.delete(client);
           budget.release(senderOf(caller));
         }
       };
@@ -70,19 +61,16 @@ export function changeRoutes(
     { obeysSenders: true },
   );
 
-  return {
-    stop() {
-      for (const client of clients) client.abort();
-    },
-  };
+  return { stop: () => stopping.abort() };
 }
 
 async function* streamUpdates(
   history: History & CatalogReader,
-  subscription: Subscription,
+  after: number,
+  caller: Principal,
   signal: AbortSignal,
 ): AsyncGenerator<StreamMessage<Changes>> {
-  let revision = subscription.after;
+  let revision = after;
   yield { comment: 'open' };
 
   while (!signal.aborted) {
@@ -92,9 +80,11 @@ async function* streamUpdates(
       continue;
     }
 
-    const changes = await readChanges(history, { ...subscription, after: revision });
+    const now = Date.now();
+    const changes = await history.changes(revision, MAX_SESSIONS);
+    const sessions = await viewSessions(history, changes.sessions, caller);
     revision = changes.revision;
-    yield { id: revision, data: changes };
+    yield { id: revision, data: { now, revision, sessions, deleted: changes.deleted } };
     await delay(systemTimers, UPDATE_MS, signal);
   }
 }
@@ -108,14 +98,4 @@ async function waitForChange(history: History, signal: AbortSignal): Promise<boo
   } finally {
     removeListener();
   }
-}
-
-async function readChanges(
-  history: CatalogReader,
-  { after, caller }: Subscription,
-): Promise<Changes> {
-  const now = Date.now();
-  const changes = await history.changes(after, MAX_SESSIONS);
-  const sessions = await viewSessions(history, changes.sessions, caller);
-  return { now, revision: changes.revision, sessions, deleted: changes.deleted };
 }

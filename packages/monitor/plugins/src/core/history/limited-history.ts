@@ -28,8 +28,8 @@ export function selectSenders(
 
 /** Returns a view of the history that only contains these senders' sessions. */
 export function limitHistory<H extends CatalogReader>(history: H, senders: readonly string[]): H {
-  const isVisible = async (query: { session: string } | { sessionId: number }): Promise<boolean> =>
-    (await history.sessions({ ...query, senders, limit: 1 })).length > 0;
+  const isVisible = async (session: string): Promise<boolean> =>
+    (await history.sessions({ session, senders, limit: 1 })).length > 0;
 
   // Every method is listed, so a new one won't compile until it's restricted too.
   const reader: CatalogReader = {
@@ -64,7 +64,7 @@ export function limitHistory<H extends CatalogReader>(history: H, senders: reado
     async event(source, id) {
       const stored = await history.event(source, id);
       const session = stored?.event.session;
-      return session !== undefined && (await isVisible({ session })) ? stored : undefined;
+      return session !== undefined && (await isVisible(session)) ? stored : undefined;
     },
   };
   return { ...history, ...reader };

@@ -58,7 +58,7 @@ export const historyApiPlugin = definePlugin({
     const readPeople = (): People => host.access.people();
     const getColors = await openColors(host.state, history.catalog);
     addLimitedRoutes(caughtUpApi, { history, readPeople }, (add, scopedHistory) => {
-      readingRoutes(add, scopedHistory, { prices, readPeople });
+      readingRoutes(add, scopedHistory, prices, readPeople);
       requestsRoute(add, scopedHistory);
       decisionRoute(add, scopedHistory, hub);
       projectRoute(add, scopedHistory, getColors);

@@ -1,6 +1,7 @@
 import { BoundedMap } from '@aepkit/utils';
 import type { calcPrice, ModelInfo, ModelPrice, PriceCalculation } from '@pydantic/genai-prices';
 
+import { getOrCreate } from './aggregate.js';
 import { DAY_MS } from './days.js';
 import { findRelative, findTierInName, listSpellings, VENDORS } from './model-names.js';
 import { findCustomPrice, parseCustomPrice } from './own-prices.js';
@@ -105,7 +106,7 @@ class PriceList {
   readonly #calcPrice: typeof calcPrice;
   readonly #prices = new BoundedMap<PriceCalculation | null>(MAX_CACHED);
   readonly #factors = new BoundedMap<number>(MAX_CACHED);
-  readonly #relatives = new BoundedMap<string | undefined>(MAX_CACHED);
+  readonly #relatives = new BoundedMap<string | null>(MAX_CACHED);
   readonly #names: readonly string[];
 
   constructor(calculate: typeof calcPrice, models: readonly ModelInfo[]) {
@@ -116,8 +117,8 @@ class PriceList {
   /** Returns the listed model that stands in for one without a price. */
   findRelative(model: string): string | undefined {
     if (model.length > MAX_NAME_CHARS) return undefined;
-    if (!this.#relatives.has(model)) this.#relatives.set(model, findRelative(model, this.#names));
-    return this.#relatives.get(model);
+    const find = () => findRelative(model, this.#names) ?? null;
+    return getOrCreate(this.#relatives, model, find) ?? undefined;
   }
 
   findPrices(model: string, time: number): ModelPrice | undefined {
@@ -128,10 +129,7 @@ class PriceList {
 
   /** Returns a tier's price multiplier, or 1 for an unknown tier. */
   findFactor(model: string, tier: string): number {
-    const key = `${tier} ${model}`;
-    const factor = this.#factors.get(key) ?? this.#computeFactor(model, tier);
-    this.#factors.set(key, factor);
-    return factor;
+    return getOrCreate(this.#factors, `${tier} ${model}`, () => this.#computeFactor(model, tier));
   }
 
   #computeFactor(model: string, tier: string): number {
@@ -148,12 +146,7 @@ class PriceList {
   #findInPeriod(model: string, time: number, periodMs: number): PriceCalculation | null {
     const period = Math.floor(time / periodMs);
     const key = `${periodMs} ${period} ${model}`;
-    let price = this.#prices.get(key);
-    if (price === undefined) {
-      price = this.#lookUp(model, period * periodMs);
-      this.#prices.set(key, price);
-    }
-    return price;
+    return getOrCreate(this.#prices, key, () => this.#lookUp(model, period * periodMs));
   }
 
   /** Returns the prices of a model, and the cost of a short request. */

@@ -13,19 +13,15 @@ import { listRoute } from './sessions/list-route.js';
 import { searchRoute } from './sessions/search-route.js';
 import { usageRoute } from './usage-route.js';
 
-interface ReadingOptions {
-  readonly prices: Prices;
-  readonly readPeople: () => People;
-}
-
 /** Adds the routes that also work on a data folder without a collector. */
 export function readingRoutes(
   api: AddRoute,
   history: CatalogReader,
-  { prices, readPeople }: ReadingOptions,
+  prices: Prices,
+  readPeople: () => People,
 ): void {
   listRoute(api, history, prices);
-  facetRoute(api, history, { prices, readPeople });
+  facetRoute(api, history, prices, readPeople);
   searchRoute(api, history);
   sessionRoutes(api, history);
   rowRoutes(api, history);

@@ -27,7 +27,7 @@ export async function addHistoryRoutes(api: AddRoute, store: MemoryHistory): Pro
   // These routes only use methods that the in-memory history has.
   const history = { ...(store as History), catalog: new SessionCatalog(store, prices) };
   const readPeople = (): People => new Map();
-  readingRoutes(api, history, { prices, readPeople });
+  readingRoutes(api, history, prices, readPeople);
   requestsRoute(api, history);
   projectRoute(api, history, await openColors(NO_STATE, history.catalog));
   exportRoute(api, history);

@@ -46,13 +46,12 @@ export async function buildUsageTable(
   const guessed = new Map<string | null, string>();
   for await (const usage of usages) {
     const key = groupKey(usage);
-    const row: UsageGroup = rows.get(key) ?? {
+    const row = getOrCreate(rows, key, (): UsageGroup => ({
       key,
       all: new UsageAccumulator(),
       models: new Map(),
       example: usage,
-    };
-    rows.set(key, row);
+    }));
 
     const cost = findCost(usage, estimateCost);
     total.add(usage, cost);

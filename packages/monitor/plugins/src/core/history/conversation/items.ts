@@ -115,7 +115,7 @@ class ItemReader {
 
   async #readEnd({ number }: TurnRow): Promise<ItemBody> {
     const row = (await this.#session.readRows('turns', [number])).get(number);
-    if (row === undefined) return this.#toNotice(undefined);
+    if (row === undefined) return this.#toNotice();
     const turn = viewTurn(row, this.#session.status);
     const data = await this.#session.readData(turn.endEvent);
     return {
@@ -149,9 +149,7 @@ class ItemReader {
   }
 
   async #readMessage({ kind, event }: StoredRow<'messages'>): Promise<ItemBody> {
-    if (kind === 'compaction') {
-      return this.#toNotice(COMPACTED);
-    }
+    if (kind === 'compaction') return this.#toNotice(COMPACTED);
     const text = this.#truncate(findMessageText(await this.#session.readData(event)));
     if (kind === 'prompt') return { kind, ...text, startsTurn: false };
     if (kind === 'plan') return { kind, ...text, call: null, request: null };
@@ -180,7 +178,7 @@ class ItemReader {
     const { number } = entry.calls.at(-1) ?? entry.calls[0];
     const row = (await this.#session.readRows('calls', [number])).get(number);
     // The session is being rebuilt, or was deleted.
-    if (row === undefined) return this.#toNotice(undefined);
+    if (row === undefined) return this.#toNotice();
 
     const call = viewSessionCall(this.#session, row);
     const request = entry.request === undefined ? null : viewRequest(entry.request);
@@ -224,7 +222,7 @@ class ItemReader {
     };
   }
 
-  #toNotice(text: string | undefined): ItemBody {
+  #toNotice(text?: string): ItemBody {
     return { kind: 'notice', ...this.#truncate(text), startsTurn: false };
   }
 

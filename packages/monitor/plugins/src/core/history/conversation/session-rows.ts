@@ -61,7 +61,6 @@ export async function readSessionRows(
     readIncrementally(history, 'messages', {
       query: { sessionId },
       cached: previous?.messages,
-      openNumbers: [],
       last: activity.messages,
     }),
     readIncrementally(history, 'edits', {
@@ -73,7 +72,6 @@ export async function readSessionRows(
     readIncrementally(history, 'commits', {
       query: { sessionId },
       cached: previous?.commits,
-      openNumbers: [],
       last: activity.commits,
     }),
   ]);
@@ -91,7 +89,7 @@ interface IncrementalQuery<Table extends GrowingTable, Column extends keyof Stor
   readonly query: { readonly sessionId: number; readonly columns?: readonly (Column | 'number')[] };
   readonly cached: ReadonlyMap<number, Row<Table, Column>> | undefined;
   /** Numbers of cached rows that may have changed. */
-  readonly openNumbers: readonly number[];
+  readonly openNumbers?: readonly number[];
   /** The last row number to return. The activity can't tell whether later rows are still open. */
   readonly last: number;
 }
@@ -99,7 +97,7 @@ interface IncrementalQuery<Table extends GrowingTable, Column extends keyof Stor
 async function readIncrementally<Table extends GrowingTable, Column extends keyof StoredRow<Table>>(
   history: HistoryReader,
   table: Table,
-  { query, cached, openNumbers, last }: IncrementalQuery<Table, Column>,
+  { query, cached, openNumbers = [], last }: IncrementalQuery<Table, Column>,
 ): Promise<ReadonlyMap<number, Row<Table, Column>>> {
   const rows = new Map(cached);
   let probe = rows.size;

@@ -34,13 +34,7 @@ interface Scan {
 
 export function insightsRoute(api: AddRoute, history: CatalogReader, prices: Prices): void {
   api(ROUTES['GET /api/insights'], async ({ limit, ...parameters }, caller) => {
-    const { period, zone, basics: baseReport } = await prepareReport(history, parameters, caller);
-    const report: Report = {
-      ...baseReport,
-      limit,
-      link: (section, [key = ''], { size }) => ({ finding: toId(section, key), sessions: size }),
-      isTarget: () => false,
-    };
+    const { period, zone, report } = await prepareReport(history, parameters, caller, limit);
     const scan = { history, prices, period, report, branches: parameters.branch };
     const { since, until } = period;
     return {
@@ -67,13 +61,12 @@ export async function findingPredicate(
   if (finding === undefined) return () => true;
   // `sessionId` filters the resulting list, so it must not affect how the finding is computed.
   const parameters = { ...filter, since: filter.since ?? 0, sessionId: undefined };
-  const { period, basics: baseReport } = await prepareReport(history, parameters, caller);
+  const { period, report: baseReport } = await prepareReport(history, parameters, caller, Infinity);
   let matchedIds: ReadonlySet<number> = new Set();
   const isTarget: Report['isTarget'] = (section, key) => toId(section, key) === finding;
   const report: Report = {
     ...baseReport,
     isTarget,
-    limit: Infinity,
     days: [],
     previous: null,
     link(section, keys, sessionIds) {
@@ -95,6 +88,7 @@ async function prepareReport(
   history: CatalogReader,
   parameters: PeriodParameters,
   caller: Principal,
+  limit: number,
 ) {
   const resolved = await resolvePeriod(history, parameters, caller, DEFAULT_DAYS);
   const { calendar } = resolved;
@@ -106,14 +100,17 @@ async function prepareReport(
 
   const entriesById = new Map<number, Entry>(entries.map((entry) => [entry.sessionId, entry]));
   const names = buildProjectNames(entries);
-  const baseReport: Omit<Report, 'limit' | 'link' | 'isTarget'> = {
+  const report: Report = {
+    limit,
     mayRead: mayReadContent(caller),
     days: calendar.listDays(Math.max(since, until - MAX_LISTED_MS), until),
     previous: previousPeriod(since, until, firstAt),
+    link: (section, [key = ''], { size }) => ({ finding: toId(section, key), sessions: size }),
+    isTarget: () => false,
     session: (sessionId) => entriesById.get(sessionId) ?? UNKNOWN_SESSION,
     nameProject: (project) => ({ project, projectName: names.get(project ?? '') ?? null }),
   };
-  return { period: { ...resolved.period, since }, zone: calendar.zone, basics: baseReport };
+  return { period: { ...resolved.period, since }, zone: calendar.zone, report };
 }
 
 /** Returns the preceding period if the history covers it, allowing for a slightly late start. */
@@ -167,9 +164,7 @@ async function scanTokens(scan: Scan): Promise<Insights['cost']> {
   const { history, period, report, branches } = scan;
   const read = (query: PeriodQuery) => filterByBranch(history.usage(query), branches);
   const costs = new Costs(report, await scan.prices());
-  for await (const usage of read(period)) {
-    costs.add(usage);
-  }
+  for await (const usage of read(period)) costs.add(usage);
   if (report.previous !== null) {
     for await (const usage of read({ ...period, ...report.previous })) {
       costs.addPrevious(usage);

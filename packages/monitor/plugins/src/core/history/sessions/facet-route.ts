@@ -17,7 +17,8 @@ type ValueGetter = (entry: Entry) => readonly string[] | string | null;
 export function facetRoute(
   api: AddRoute,
   history: CatalogReader,
-  { prices, readPeople }: { readonly prices: Prices; readonly readPeople: () => People },
+  prices: Prices,
+  readPeople: () => People,
 ): void {
   api(ROUTES['GET /api/facets'], async ({ zone, ...filter }, caller) => {
     const predicates = {

@@ -6,6 +6,7 @@ import { isInScope, isProjectNamed } from '@aepkit/model/activity';
 import type { SessionFilter } from '@aepkit/model/api';
 import { NO_PROJECT } from '@aepkit/model/api/client';
 
+import { getOrCreate } from '../aggregate.js';
 import { requireContentAccess } from '../views.js';
 import type { CatalogReader, Entry } from './catalog.js';
 
@@ -96,8 +97,6 @@ function pathPredicate(
   const results = new Map<string, boolean>();
   return (path) => {
     if (path === null) return false;
-    const result = results.get(path) ?? normalized.some((each) => matches(path, each));
-    results.set(path, result);
-    return result;
+    return getOrCreate(results, path, () => normalized.some((each) => matches(path, each)));
   };
 }

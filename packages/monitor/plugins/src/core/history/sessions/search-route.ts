@@ -1,7 +1,6 @@
 // Search, grouped by session. A common word has more hits than one request can read, so sessions
 // are searched in windows, from the latest to the oldest. Results are ranked within their window,
 // and a session belongs to exactly one. Nearly all searches fit into the first.
-import type { Principal } from '@aepkit/access';
 import type { SearchQuery, SearchWords } from '@aepkit/history';
 import { shortenPaths } from '@aepkit/model/activity';
 import { ROUTES, type SearchResult, type Session, type SessionSearch } from '@aepkit/model/api';
@@ -48,7 +47,9 @@ export function searchRoute(api: AddRoute, history: CatalogReader): void {
     const query = toQuery(input);
     const [start = [], end = [], lastKey = []] = parseCursor(sort, input.before);
 
-    const entries = await findEntries(history, input, caller);
+    const entries = (await selectSessions(history, input, caller)).filter(
+      ({ sessionId }) => input.sessionId?.includes(sessionId) !== false,
+    );
     const titleHits = new Set(entries.filter(titlePredicate(input, words)));
     const sessions = sortBy(entries, ({ lastAt, sessionId }) => [-lastAt, -sessionId]);
     const window = await searchWindow(history, itemsAfter(sessions, start), query, end);
@@ -99,15 +100,6 @@ function toQuery({ text, changed, place, tool, since, until }: SessionSearch): S
   const query = { text, places, tool, since, until };
   if (changed === undefined) return query;
   return { ...query, changed: toChangedPaths(changed), outcomes: ['completed'] };
-}
-
-async function findEntries(
-  history: CatalogReader,
-  search: SessionSearch,
-  caller: Principal,
-): Promise<readonly Entry[]> {
-  const entries = await selectSessions(history, search, caller);
-  return entries.filter(({ sessionId }) => search.sessionId?.includes(sessionId) !== false);
 }
 
 /** Titles can't match a search for a tool or a changed file. */
