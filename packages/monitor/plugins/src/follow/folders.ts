@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 
-import type { Finding } from '@aepkit/plugin';
+import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 
 /** The world-writable permission bit. */
 const OTHERS_WRITE = 0o002;
@@ -24,19 +24,17 @@ export async function* checkFolders(folders: readonly string[]): AsyncGenerator<
   for (const folder of folders) {
     const stats = await stat(folder).catch(() => undefined);
     if (stats?.isDirectory() !== true) {
-      yield {
-        level: 'warning',
-        text: `the collector cannot follow ${folder}, because that is not a folder`,
-        remedy: 'Create the folder, or correct the follow setting.',
-      };
+      yield warning(
+        `the collector cannot follow ${folder}, because that is not a folder`,
+        'Create the folder, or correct the follow setting.',
+      );
     } else if (process.platform !== 'win32' && (stats.mode & OTHERS_WRITE) !== 0) {
-      yield {
-        level: 'warning',
-        text: `all users can write in ${folder}, and so add Events to your history`,
-        remedy: `Run: chmod o-w ${folder}`,
-      };
+      yield warning(
+        `all users can write in ${folder}, and so add Events to your history`,
+        `Run: chmod o-w ${folder}`,
+      );
     } else {
-      yield { level: 'ok', text: `the collector follows ${folder}` };
+      yield ok(`the collector follows ${folder}`);
     }
   }
 }

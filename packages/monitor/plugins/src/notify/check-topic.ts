@@ -1,4 +1,4 @@
-import type { Finding } from '@aepkit/plugin';
+import { type Finding, warning } from '@aepkit/plugin/doctor';
 import { bearer } from '@aepkit/utils/http';
 
 import type { NotifyValues } from './settings.js';
@@ -20,10 +20,8 @@ export async function* checkTopicReaders(values: NotifyValues): AsyncGenerator<F
   }).catch(() => undefined);
   await response?.body?.cancel();
   if (response?.ok !== true) return;
-  yield {
-    level: 'warning',
-    text: 'an agent that can read your settings and reach ntfy could press the buttons for its own requests',
-    remedy:
-      'Let only your phone read the topic, or turn notify-buttons off. docs/monitor/notifications.md shows the steps.',
-  };
+  yield warning(
+    'an agent that can read your settings and reach ntfy could press the buttons for its own requests',
+    'Let only your phone read the topic, or turn notify-buttons off. docs/monitor/notifications.md shows the steps.',
+  );
 }

@@ -2,7 +2,8 @@ import { HISTORY } from '@aepkit/history/storage';
 import { type OtlpExportState, ROUTES } from '@aepkit/model/api';
 import { createClient, ignoreNotFound } from '@aepkit/model/api/client';
 import { nodeFetch } from '@aepkit/model/api/node';
-import { definePlugin, type Finding, type Host, optional } from '@aepkit/plugin';
+import { definePlugin, type Host, optional } from '@aepkit/plugin';
+import { type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';
 import { formatCount } from '@aepkit/utils';
 
 import { API, RETENTION } from '../core/index.js';
@@ -77,22 +78,19 @@ function* diagnose(state: OtlpExportState): Generator<Finding> {
   const item = signal === 'traces' ? 'span' : 'log record';
   const backlog = `${formatCount(waiting, 'Event')} to export`;
   if (rejected > 0) {
-    yield {
-      level: 'warning',
-      text: `${url} has rejected ${formatCount(rejected, item)} since startup`,
-      remedy: 'See the collector log for the reasons. Rejected items are not retried.',
-    };
+    yield warning(
+      `${url} has rejected ${formatCount(rejected, item)} since startup`,
+      'See the collector log for the reasons. Rejected items are not retried.',
+    );
   }
   if (error !== null) {
-    yield {
-      level: 'problem',
-      text: `cannot export to ${url}: ${error} (${backlog})`,
-      remedy:
-        'Make sure the receiver is running, and check otlp-export and otlp-headers-file. Events are queued in the meantime.',
-    };
+    yield problem(
+      `cannot export to ${url}: ${error} (${backlog})`,
+      'Make sure the receiver is running, and check otlp-export and otlp-headers-file. Events are queued in the meantime.',
+    );
   } else if (sent === 0) {
-    yield { level: 'ok', text: `nothing was exported to ${url} since startup, ${backlog}` };
+    yield ok(`nothing was exported to ${url} since startup, ${backlog}`);
   } else {
-    yield { level: 'ok', text: `${url} has accepted ${formatCount(sent, item)}, ${backlog}` };
+    yield ok(`${url} has accepted ${formatCount(sent, item)}, ${backlog}`);
   }
 }

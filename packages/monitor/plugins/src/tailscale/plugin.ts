@@ -1,7 +1,8 @@
 import { localUrl } from '@aepkit/access/owner-token';
 import { ConfigError } from '@aepkit/config';
 import { ROUTES } from '@aepkit/model/api';
-import { definePlugin, type Finding, RouteError, SETTINGS } from '@aepkit/plugin';
+import { definePlugin, RouteError, SETTINGS } from '@aepkit/plugin';
+import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 import { readState } from '@aepkit/plugin/state-files';
 import { serial } from '@aepkit/utils';
 
@@ -85,12 +86,11 @@ async function* checkTunnel(data?: string, collectorUrl?: string): AsyncGenerato
   if (tunnel === undefined || collectorUrl === undefined) return;
   const target = new URL(collectorUrl).origin;
   if (await isServed({ url: tunnel.url, target }).catch(() => false)) {
-    yield { level: 'ok', text: `Tailscale serves aepkit at ${tunnel.url}` };
+    yield ok(`Tailscale serves aepkit at ${tunnel.url}`);
     return;
   }
-  yield {
-    level: 'warning',
-    text: `${tunnel.url} no longer leads to this collector, so your phone cannot reach it`,
-    remedy: 'Run: aep access pair --phone',
-  };
+  yield warning(
+    `${tunnel.url} no longer leads to this collector, so your phone cannot reach it`,
+    'Run: aep access pair --phone',
+  );
 }

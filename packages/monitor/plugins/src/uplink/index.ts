@@ -3,6 +3,7 @@ import { ROUTES } from '@aepkit/model/api';
 import { createClient, ignoreNotFound } from '@aepkit/model/api/client';
 import { nodeFetch } from '@aepkit/model/api/node';
 import { definePlugin, optional } from '@aepkit/plugin';
+import { ok, problem } from '@aepkit/plugin/doctor';
 import { formatCount } from '@aepkit/utils';
 
 import { API, RETENTION } from '../core/index.js';
@@ -64,23 +65,20 @@ export const uplinkPlugin = definePlugin({
     if (!uplink) return;
 
     if (uplink.leftOut > 0) {
-      yield {
-        level: 'problem',
-        text: `${uplink.url} lacks ${formatCount(uplink.leftOut, 'Event')}, because their sessions belong to another token there`,
-        remedy: 'Ask its owner to run: aep access move OLD NEW. The uplink then sends them again.',
-      };
+      yield problem(
+        `${uplink.url} lacks ${formatCount(uplink.leftOut, 'Event')}, because their sessions belong to another token there`,
+        'Ask its owner to run: aep access move OLD NEW. The uplink then sends them again.',
+      );
     }
     const backlog = `${formatCount(uplink.waiting, 'Event')} to send`;
     if (uplink.error === null) {
-      yield { level: 'ok', text: `${uplink.url} answers, ${backlog}` };
+      yield ok(`${uplink.url} answers, ${backlog}`);
       return;
     }
-    yield {
-      level: 'problem',
-      text: `cannot send to ${uplink.url}: ${uplink.error} (${backlog})`,
-      remedy:
-        'Make sure that the central collector is running, and check the uplink and uplink-token-file settings. Events are queued until then.',
-    };
+    yield problem(
+      `cannot send to ${uplink.url}: ${uplink.error} (${backlog})`,
+      'Make sure that the central collector is running, and check the uplink and uplink-token-file settings. Events are queued until then.',
+    );
   },
 });
 

@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { parseTokenFile } from '@aepkit/access';
 import { isInFolder } from '@aepkit/config/folders';
 import { tokenFile } from '@aepkit/history/storage/data-folder';
-import type { Finding } from '@aepkit/plugin';
+import { type Finding, warning } from '@aepkit/plugin/doctor';
 import { ignoreErrors } from '@aepkit/utils';
 
 interface Settings {
@@ -20,11 +20,10 @@ export async function* checkExposedCredentials(values: Settings): AsyncGenerator
   const data = resolve(values.data ?? '');
   const isTemporary = ['/tmp', tmpdir()].some((folder) => isInFolder(data, folder));
   if (isTemporary && !isInFolder(data, homedir())) {
-    yield {
-      level: 'warning',
-      text: `sandboxes can write to ${data}, so an agent could answer its own requests`,
-      remedy: 'Set data to a folder outside of temporary folders and projects.',
-    };
+    yield warning(
+      `sandboxes can write to ${data}, so an agent could answer its own requests`,
+      'Set data to a folder outside of temporary folders and projects.',
+    );
   }
 
   const file = values['token-file'] ?? tokenFile(data);
@@ -34,11 +33,10 @@ export async function* checkExposedCredentials(values: Settings): AsyncGenerator
   const controlTokens = entries.filter(({ scopes }) => scopes.includes('control'));
   // Parsed entries are always hashed. If the hash isn't in the file, the token is in plain text.
   for (const { name } of controlTokens.filter(({ token }) => !text.includes(token))) {
-    yield {
-      level: 'warning',
-      text: `${file} stores the token ${name} in plain text. An agent that reads it could answer its own requests`,
-      remedy: `Run: aep access revoke token ${name}. Then create a new token, which is stored as a hash.`,
-    };
+    yield warning(
+      `${file} stores the token ${name} in plain text. An agent that reads it could answer its own requests`,
+      `Run: aep access revoke token ${name}. Then create a new token, which is stored as a hash.`,
+    );
   }
 
   // Tokens from the settings file are hashed, so a plain one must come from the environment.
@@ -46,10 +44,9 @@ export async function* checkExposedCredentials(values: Settings): AsyncGenerator
   if (plainToken === undefined) return;
   const entry = entries.find(({ token }) => token === `sha256:${hash('sha256', plainToken)}`);
   if (entry === undefined || controlTokens.includes(entry)) {
-    yield {
-      level: 'warning',
-      text: 'agents that you start here inherit AEP_TOKEN. If it has the control scope, they could answer their own requests',
-      remedy: 'Unset AEP_TOKEN, or use a token without that scope.',
-    };
+    yield warning(
+      'agents that you start here inherit AEP_TOKEN. If it has the control scope, they could answer their own requests',
+      'Unset AEP_TOKEN, or use a token without that scope.',
+    );
   }
 }
