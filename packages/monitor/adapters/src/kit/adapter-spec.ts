@@ -1,4 +1,4 @@
-import type { Decision, TerminalPrompt } from './hook-adapter.js';
+import type { Decision, TerminalPrompt } from './adapter-types.js';
 import type { HookCall, PayloadNames } from './hook-call.js';
 import type { EndedCalls, HookEvent } from './hook-event.js';
 

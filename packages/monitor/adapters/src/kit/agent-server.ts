@@ -2,7 +2,7 @@
 // implements the protocol, and `@aepkit/monitor-plugins/live` manages the connection.
 import type { JsonObject } from '@aepkit/envelope';
 
-import type { Decision } from './hook-adapter.js';
+import type { Decision } from './adapter-types.js';
 
 /** A server that speaks JSON-RPC over a WebSocket on a Unix socket. */
 export interface AgentServer {

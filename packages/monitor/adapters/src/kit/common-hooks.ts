@@ -4,7 +4,7 @@ import type { Obstacle, Rule } from '@aepkit/model/preview';
 
 import type { AdapterSpec, HookMapping } from './adapter-spec.js';
 import { exitEvent } from './command-exit.js';
-import type { Decision } from './hook-adapter.js';
+import type { Decision } from './adapter-types.js';
 import type { HookCall } from './hook-call.js';
 import { BY_RULE, type HookEvent, type ToolCall } from './hook-event.js';
 import { mapMessage } from './messages.js';

@@ -4,12 +4,12 @@
 //    state.
 // 2. `place` gives the Events of the record their ids, positions and links. It needs the session.
 import type { AdapterSpec } from './adapter-spec.js';
+import type { AdapterOptions, TerminalPrompt } from './adapter-types.js';
 import { AdapterError } from './errors.js';
-import type { AdapterOptions, HookAdapter, TerminalPrompt } from './hook-adapter.js';
+import { HookAdapter } from './hook-adapter.js';
 import type { HookEvent } from './hook-event.js';
 import { type CallDescription, describeCall } from './read-call.js';
 import { createOutput, findTerminalPrompt } from './request-hooks.js';
-import { TableAdapter } from './table-adapter.js';
 
 /** An agent's adapter, before it has any session state. */
 export interface AdapterDefinition extends Pick<
@@ -69,6 +69,6 @@ export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
     terminalPrompt: (payload) => findTerminalPrompt(spec, payload),
     output: (payload, decision) => createOutput(spec, payload, decision),
     describe: (payload, events) => describeCall(spec, payload, events),
-    create: (options) => new TableAdapter(spec, options),
+    create: (options) => new HookAdapter(spec, options),
   };
 }

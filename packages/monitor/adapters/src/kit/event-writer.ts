@@ -3,7 +3,7 @@ import { type VendorName, vendorType } from '@aepkit/model/activity/vendor-event
 import { ceilingOf, type OpenCall } from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';
 
-import type { PlaceOptions } from './hook-adapter.js';
+import type { PlaceOptions } from './adapter-types.js';
 import type { RecordedEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 import type { HookSession } from './hook-session.js';

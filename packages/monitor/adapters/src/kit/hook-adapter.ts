@@ -1,176 +1,69 @@
-import type { AepEvent, Capture, JsonObject, Position, WireEvent } from '@aepkit/envelope';
-import type { SessionSecrets } from '@aepkit/redaction';
-import type { CeilingOptions, Ceilings, RequestMemory } from '@aepkit/taxonomy/producer';
+import {
+  type AepEvent,
+  captureOf,
+  createId,
+  type JsonObject,
+  type Position,
+  sourceUri,
+  timeMs,
+  type WireEvent,
+} from '@aepkit/envelope';
+import { type VendorName, vendorType } from '@aepkit/model/activity/vendor-events';
+import { createRedactor, SessionSecrets } from '@aepkit/redaction';
+import {
+  ceilingOf,
+  type Ceilings,
+  lowerCeilings,
+  lowerLevel,
+  REQUEST_ENDS,
+  resolveCeilings,
+  UNFINISHED,
+  UNITS,
+} from '@aepkit/taxonomy/producer';
+import { BoundedMap, checkLimit, defined, elementsOf, own, ownString } from '@aepkit/utils';
 
-import type { HookEvent } from './hook-event.js';
-import type { HookRecord } from './hook-record.js';
+import type { AdapterSpec } from './adapter-spec.js';
+import { AdapterError } from './errors.js';
+import type { LinkOptions } from './event-writer.js';
+import type {
+  AdapterOptions,
+  AnswerDraft,
+  Decision,
+  EventDraft,
+  PlaceOptions,
+  ReadOptions,
+  RequestState,
+  TerminalPrompt,
+} from './adapter-types.js';
+import { DEFAULT_SEVERITIES, type LowerOptions, lowerPayload } from './hook-event.js';
+import { type HookRecord, parseRecord } from './hook-record.js';
+import { HookSession } from './hook-session.js';
+import { linkEvents } from './link-events.js';
 import type { Observation } from './observation.js';
-import type { SentAnswer } from './sent-answers.js';
-import type { SessionRedactor } from './session-secrets.js';
+import { type CallReader, readCall } from './read-call.js';
+import { firstString } from './read-json.js';
+import { reconcile } from './reconcile.js';
+import { createOutput, findTerminalPrompt } from './request-hooks.js';
+import { forSession } from './session-secrets.js';
 
-/**
- * When an agent shows its own prompt: while the hook waits for a decision, or after the hook exits.
- * `either` means that the call doesn't say.
- */
-export type TerminalPrompt = 'meanwhile' | 'afterwards' | 'either';
+const DEFAULT_MAX_CONTENT_BYTES = 262_144;
+const DEFAULT_MAX_SESSIONS = 1000;
+/** A session remembers no more than this anyway. */
+const MAX_SENT_SECRETS = 200;
 
-/** A person's response to an agent's request. */
-export interface Decision {
-  readonly behavior: 'allow' | 'deny';
-  /** With `allow`, also saves the rule that the request offered. */
-  readonly keepsRule?: true | undefined;
-  /** Tells the agent why it was denied. */
-  readonly message?: string | undefined;
-  /** Answers to a form, by field id. */
-  readonly values?: JsonObject | undefined;
-}
-
-export interface AdapterOptions extends CeilingOptions {
-  /** The host part of `source`. Must be the same in every process that may continue a session. */
-  readonly host: string;
-  /**
-   * The redactor for the `redacted` level.
-   *
-   * @defaultValue `createRedactor()` from `@aepkit/redaction`
-   */
-  readonly redactor?: SessionRedactor | undefined;
-  /**
-   * Secrets found so far, which are removed from later text in the same session. Share it between
-   * adapters that read the same sessions.
-   *
-   * @defaultValue a new, empty store
-   */
-  readonly secrets?: SessionSecrets | undefined;
-  /**
-   * Returns the {@link ReadOptions.stranger} of a stored session, for text that doesn't come from a
-   * hook call, such as a decision. Without it, every session belongs to the owner.
-   */
-  readonly findStranger?: ((session: string) => string | undefined) | undefined;
-  /**
-   * The limit on one Event's content, in bytes of JSON. Longer strings are truncated.
-   *
-   * @defaultValue 262_144
-   */
-  readonly maxContentBytes?: number | undefined;
-  /**
-   * How many sessions to keep in memory. The least recently active one is evicted, and has to be
-   * restored before its next call.
-   *
-   * @defaultValue 1000
-   */
-  readonly maxSessions?: number | undefined;
-  /**
-   * If true, a call belongs to the run it names, as in a transcript. If false, the open run takes
-   * precedence.
-   *
-   * @defaultValue the spec's `namedRuns`
-   */
-  readonly namedRuns?: boolean | undefined;
-  /**
-   * The clock, in milliseconds since 1970.
-   *
-   * @defaultValue `Date.now`
-   */
-  readonly now?: (() => number) | undefined;
-  /**
-   * Generates Event ids.
-   *
-   * @defaultValue a ULID generator
-   */
-  readonly createId?: (() => string) | undefined;
-}
-
-export interface ReadOptions {
-  /** A ULID from which Event ids are derived, so that a repeated call yields the same ids. */
-  readonly idempotencyKey?: string | undefined;
-  /** Whether the agent is waiting, so that a command can answer its request (AEP-0008). */
-  readonly isWaiting?: boolean | undefined;
-  /**
-   * When the agent stops waiting, in milliseconds since 1970. Becomes the request's `expires_at`,
-   * unless the {@link TerminalPrompt} is `meanwhile`.
-   */
-  readonly expiresAt?: number | undefined;
-  /** Lowers the adapter's capture ceiling for this call. */
-  readonly ceiling?: Capture | undefined;
-  /** Per-category exceptions to `ceiling`. Ignored unless `ceiling` is set. */
-  readonly ceilings?: CeilingOptions['ceilings'];
-  /**
-   * When the call happened, in milliseconds since 1970.
-   *
-   * @defaultValue the time that the agent reports, or else now
-   */
-  readonly time?: number | undefined;
-  /** The agent whose settings contain the hook, if it isn't the caller. */
-  readonly hooksOf?: string | undefined;
-  /**
-   * The sender, unless it's one of the owner's hooks. Each stranger's secrets are kept separately,
-   * so that nobody can blank out words in someone else's session by using its id.
-   */
-  readonly stranger?: string | undefined;
-  /** Overrides the hook's mapping. */
-  readonly events?: readonly HookEvent[] | undefined;
-  /**
-   * Omits the payloads of Events that match `isTurnDetail`, which is faster if you won't store
-   * them. They still advance the session, and their secrets are still removed from later text.
-   *
-   * @defaultValue false
-   */
-  readonly omitsDetails?: boolean | undefined;
-}
-
-/** What other sources know about a session at the time of a hook call. */
-export interface PlaceOptions {
-  /**
-   * Whether {@link HookAdapter.reconcile} will learn when the agent is idle. If so, a hook only
-   * proposes `run.finished`, which can't be undone. See also `AdapterSpec.unmarkedSubagents`.
-   *
-   * @defaultValue false
-   */
-  readonly isObserved?: boolean | undefined;
-  /**
-   * Whether the transcript will show if a prompt typed mid-run joins that run or starts the next.
-   * Otherwise it's assumed to join.
-   *
-   * @defaultValue false
-   */
-  readonly readsQueue?: boolean | undefined;
-  /**
-   * Whether a new process has replaced a dead one, meaning that any open run crashed.
-   *
-   * @defaultValue false
-   */
-  readonly isRestarted?: boolean | undefined;
-  /** The commands that were running during the hook call, if known. */
-  readonly commands?: Observation['commands'];
-}
-
-/** A session Event that doesn't come from a hook. */
-export interface EventDraft {
-  readonly type: string;
-  readonly subject?: string | undefined;
-  /** @defaultValue the open run */
-  readonly run?: string | undefined;
-  readonly cause?: string | undefined;
-  /** For a request, the prompt to use below `redacted`. It must not include content. */
-  readonly prompt?: string | undefined;
-  /** The full payload, before capture levels are applied. */
-  readonly data?: JsonObject | undefined;
-}
-
-/** A command that answers a request. */
-export interface AnswerDraft {
-  /** The request's id. */
-  readonly request: string;
-  /** The command's id. */
-  readonly command: string;
-  /** The `answer` field of `attention.answered`. */
-  readonly answer: JsonObject;
-  /** Who sent the command. */
-  readonly by: string;
-}
-
-/** An open request. `sent` is an answer that the agent hasn't confirmed yet. */
-export type RequestState = RequestMemory & { readonly sent?: SentAnswer };
+/** The vendor types that a session needs to restore its state. */
+const VENDOR_STATE_TYPES: readonly VendorName[] = [
+  UNFINISHED,
+  'tool.status',
+  'run.end_proposed',
+  'run.answer',
+  'run.continued',
+  'run.prompt',
+  'session.busy',
+  'session.idle',
+  'session.named',
+  'session.ended',
+];
 
 /**
  * Turns one agent's hook calls into Events (AEP-0002 Annex A, AEP-0003 §9).
@@ -179,12 +72,56 @@ export type RequestState = RequestMemory & { readonly sent?: SentAnswer };
  * derived from the Events it emitted, so {@link HookAdapter.restore} can rebuild it after a
  * restart.
  */
-export interface HookAdapter {
+export class HookAdapter {
   readonly agent: string;
   /** The Event types that {@link restore} needs, in addition to the session's last Event. */
   readonly stateTypes: readonly string[];
+  readonly #host: string;
+  readonly #reader: CallReader;
+  readonly #createId: () => string;
+  readonly #namedRuns: boolean;
+  readonly #findStranger: AdapterOptions['findStranger'];
+  readonly #sessions: BoundedMap<HookSession>;
+
+  constructor(spec: AdapterSpec, options: AdapterOptions) {
+    const { agent } = spec;
+    if (options.host === '') throw new RangeError('host must not be empty');
+    const lowering = {
+      agent,
+      ceilings: resolveCeilings(options),
+      redactor: options.redactor ?? createRedactor(),
+      maxContentBytes: checkLimit(
+        'maxContentBytes',
+        options.maxContentBytes ?? DEFAULT_MAX_CONTENT_BYTES,
+      ),
+    };
+    const maxSessions = checkLimit('maxSessions', options.maxSessions ?? DEFAULT_MAX_SESSIONS);
+
+    this.agent = agent;
+    this.stateTypes = [
+      ...UNITS.keys(),
+      ...REQUEST_ENDS,
+      'attention.requested',
+      'control.accepted',
+      'progress.status',
+      'session.started',
+      'session.ended',
+      ...VENDOR_STATE_TYPES.map((type) => vendorType(agent, type)),
+    ];
+    this.#host = options.host;
+    const secrets = options.secrets ?? new SessionSecrets();
+    this.#reader = { spec, lowering, secrets, now: options.now ?? Date.now };
+    this.#createId = options.createId ?? (() => createId());
+    this.#namedRuns = options.namedRuns ?? spec.namedRuns ?? false;
+    this.#findStranger = options.findStranger;
+    this.#sessions = new BoundedMap(maxSessions);
+  }
+
   /** Whether a session is in memory. If not, restore it before its next call. */
-  knows(session: string): boolean;
+  knows(session: string): boolean {
+    return this.#sessions.has(session);
+  }
+
   /**
    * Rebuilds a session from stored Events, skipping those of other agents. Await it before the
    * session's next call. If iterating `events` fails, it rejects and changes nothing.
@@ -192,70 +129,176 @@ export interface HookAdapter {
    * @param events one source's Events in order: either all, or the {@link stateTypes} and the last
    * @param deleted the highest position of any deleted Events. Numbering continues after it
    */
-  restore(
-    session: string,
+  async restore(
+    name: string,
     events: Iterable<AepEvent> | AsyncIterable<AepEvent>,
     deleted?: Pick<Position, 'epoch' | 'seq'>,
-  ): Promise<void>;
+  ): Promise<void> {
+    const session = this.#createSession(name, deleted);
+    for await (const event of events) {
+      if (event.session === name && event.agent === this.agent) session.restore(event);
+    }
+    this.#sessions.set(name, session);
+  }
+
   /** Evicts a session. Call this if its Events couldn't be stored. */
-  forget(session: string): void;
+  forget(session: string): void {
+    this.#sessions.delete(session);
+  }
+
   /**
    * Converts a hook call to a record at its capture level, ready to be stored or sent.
    *
    * @throws {@link AdapterError} `invalid-payload` or `invalid-key` if either is malformed
    */
-  read(payload: unknown, options?: ReadOptions): HookRecord;
+  read(payload: unknown, options: ReadOptions = {}): HookRecord {
+    return readCall(payload, options, this.#reader);
+  }
+
   /** Returns a hook call's working folder. Never throws. */
-  findFolder(payload: unknown): string | undefined;
+  findFolder(payload: unknown): string | undefined {
+    const { folder } = this.#reader.spec;
+    return folder === undefined ? firstString(payload, 'cwd') : folder(payload);
+  }
+
   /**
    * Returns whether a record is for an unknown hook in a session with no Events, and so may come
    * from another program. Restore the session first.
    */
-  isStray(record: HookRecord): boolean;
+  isStray({ hook, session, events }: HookRecord): boolean {
+    if (Object.hasOwn(this.#reader.spec.hooks, hook)) return false;
+    const hasEvents = (this.#sessions.get(session)?.lastAt ?? 0) > 0;
+    return !hasEvents && events.every(({ type }) => type.startsWith('x.'));
+  }
+
   /**
    * Validates a record from disk or the network, and lowers it to this adapter's capture levels.
    * Its `secrets` are remembered for the session and stripped from the result.
    *
    * @throws {@link AdapterError} `invalid-record` if the record is malformed
    */
-  parse(record: unknown, options?: Pick<ReadOptions, 'stranger'>): HookRecord;
+  parse(record: unknown, { stranger }: Pick<ReadOptions, 'stranger'> = {}): HookRecord {
+    const { lowering, secrets } = this.#reader;
+    const memory = secrets.of(ownString(record, 'session') ?? '', stranger);
+    for (const secret of elementsOf(own(record, 'secrets')).slice(0, MAX_SENT_SECRETS)) {
+      if (typeof secret === 'string') memory.add(secret);
+    }
+    return parseRecord(record, forSession(lowering, memory));
+  }
+
   /** Scans a JSON value for secrets, so that they're removed from the session's later text. */
-  learn(session: string, content: unknown): void;
+  learn(session: string, content: unknown): void {
+    this.#lowerOptions(session).redactor.learn?.(content);
+  }
+
   /**
    * Turns a record into positioned Events. A duplicate may yield none. If this throws, the session
    * is evicted.
    */
-  place(record: HookRecord, options?: PlaceOptions): readonly WireEvent[];
+  place(record: HookRecord, options: PlaceOptions = {}): readonly WireEvent[] {
+    return this.#update(record.session, (session) =>
+      linkEvents(record, { ...options, ...this.#linkOptions(session) }),
+    );
+  }
+
   /**
    * Emits what an observation shows but hooks haven't reported: the session's name, or the end of a
    * request, a run or the session. Restore the session first. `levels` can lower the adapter's
    * capture levels.
    */
-  reconcile(session: string, observation: Observation, levels?: Ceilings): readonly WireEvent[];
-  /** Returns the id of the open run, if any. */
-  openRun(session: string): string | undefined;
-  /** Returns when the open run started, if there is one, in milliseconds since 1970. */
-  runStartedAt(session: string): number | undefined;
+  reconcile(name: string, observation: Observation, levels?: Ceilings): readonly WireEvent[] {
+    const { now } = this.#reader;
+    const lowering = this.#lowerOptions(name);
+    const ceilings = lowerCeilings(lowering.ceilings, levels ?? lowering.ceilings);
+    return this.#update(name, (session) =>
+      reconcile(observation, {
+        ...this.#linkOptions(session),
+        sessionName: name,
+        lowering: { ...lowering, ceilings },
+        now: now(),
+      }),
+    );
+  }
+
   /** Returns whether a tool call is in flight. */
-  hasOpenCall(session: string): boolean;
+  hasOpenCall(session: string): boolean {
+    return (this.#sessions.get(session)?.openCalls().length ?? 0) > 0;
+  }
+
+  /** Returns the id of the open run, if any. */
+  openRun(session: string): string | undefined {
+    return this.#sessions.get(session)?.run?.id;
+  }
+
+  /** Returns when the open run started, if there is one, in milliseconds since 1970. */
+  runStartedAt(session: string): number | undefined {
+    return this.#sessions.get(session)?.run?.time;
+  }
+
   /** Shorthand for {@link read} followed by {@link place}. */
-  handle(payload: unknown, options?: ReadOptions): readonly WireEvent[];
+  handle(payload: unknown, options?: ReadOptions): readonly WireEvent[] {
+    return this.place(this.read(payload, options));
+  }
+
   /**
    * Returns the source and id of a record's first Event, so that you can check whether the call is
    * already stored. Restore the session first. Undefined without an idempotency key.
    */
-  identify(record: HookRecord): { readonly source: string; readonly id: string } | undefined;
+  identify(record: HookRecord): { readonly source: string; readonly id: string } | undefined {
+    const { key: id, session, events } = record;
+    if (id === undefined) return undefined;
+    // `agent.*` Events use the agent's source rather than the session's.
+    if (events[0]?.type.startsWith('agent.') === true) {
+      return { source: sourceUri({ host: this.#host, agent: this.agent }), id };
+    }
+    return { source: this.#getOrCreateSession(session).source, id };
+  }
+
   /**
    * Backfills Events produced by another instance of this adapter, giving them the session's source
    * and next positions. An open run stays open.
    */
-  append(session: string, events: readonly AepEvent[]): readonly WireEvent[];
+  append(name: string, events: readonly AepEvent[]): readonly WireEvent[] {
+    return this.#update(name, (session) =>
+      events.map((event) => {
+        const { id, time, cause } = event;
+        const run = session.continuedRuns.get(event.run ?? '') ?? event.run;
+        const placement = { id, time: timeMs(time), run, cause };
+        return session.place({ ...event, capture: captureOf(event) }, placement);
+      }),
+    );
+  }
+
   /**
    * Creates an Event, such as an ack, at the session's next position.
    *
    * @throws {@link AdapterError} `unknown-session` if the session isn't in memory
    */
-  createEvent(session: string, draft: EventDraft): WireEvent;
+  createEvent(name: string, { type, subject, run, cause, prompt, data }: EventDraft): WireEvent {
+    const { now } = this.#reader;
+    const lowering = this.#lowerOptions(name);
+    const session = this.#sessions.get(name);
+    if (session === undefined) {
+      throw new AdapterError(
+        'unknown-session',
+        '$.session',
+        'this session is not in memory. Restore it first',
+      );
+    }
+
+    const level = ceilingOf(lowering.ceilings, type);
+    // If the Event answers a form, the fields of that form decide which values are content.
+    const fields = session.request(subject)?.fields as readonly JsonObject[] | undefined;
+    const payload =
+      data === undefined
+        ? { capture: lowerLevel(level, 'metadata') }
+        : lowerPayload({ type, data, subject, prompt, fields }, level, lowering);
+
+    const event = defined({ type, subject, severity: DEFAULT_SEVERITIES[type], ...payload });
+    const placement = { id: this.#createId(), time: now(), run: run ?? session.run?.id, cause };
+    return session.place(event, placement);
+  }
+
   /**
    * Creates the `control.accepted` for a command that answers a request. The request stays open
    * until a hook call shows what the agent did. {@link place} then emits `attention.answered` with
@@ -263,19 +306,95 @@ export interface HookAdapter {
    *
    * @throws {@link AdapterError} `unknown-session` if the session isn't in memory
    */
-  acceptAnswer(session: string, draft: AnswerDraft): WireEvent;
+  acceptAnswer(name: string, { request, command, answer, by }: AnswerDraft): WireEvent {
+    const session = this.#sessions.get(name);
+    const memory = session?.request(request);
+    const ack = this.createEvent(name, {
+      type: 'control.accepted',
+      subject: request,
+      run: memory?.run,
+      cause: command,
+      data: defined({ option: ownString(answer, 'option'), by }),
+    });
+
+    const lowering = this.#lowerOptions(name);
+    const type = 'attention.answered';
+    const fields = memory?.fields as readonly JsonObject[] | undefined;
+    const input = { type, subject: request, fields, data: { answer, by, via: 'control' } };
+    const { capture, data } = lowerPayload(input, ceilingOf(lowering.ceilings, type), lowering);
+    const sent = session?.sentAnswers.get(request);
+    if (sent !== undefined && data !== undefined) {
+      session?.sentAnswers.set(request, { ...sent, whole: { capture, data } });
+    }
+    return ack;
+  }
+
   /** Returns a session's open requests. */
-  requests(session: string): readonly RequestState[];
+  requests(name: string): readonly RequestState[] {
+    const session = this.#sessions.get(name);
+    return (session?.requests() ?? []).map(({ memory }) => ({
+      ...memory,
+      ...defined({ sent: session?.sentAnswers.get(memory.id) }),
+    }));
+  }
+
   /**
    * Returns when the terminal prompts for this call, or undefined if the hook can't answer it.
    *
    * @throws {@link AdapterError} `invalid-payload` if the payload is malformed
    */
-  terminalPrompt(payload: unknown): TerminalPrompt | undefined;
+  terminalPrompt(payload: unknown): TerminalPrompt | undefined {
+    return findTerminalPrompt(this.#reader.spec, payload);
+  }
+
   /**
    * Returns what the hook should print to pass a decision to the agent.
    *
    * @throws {@link AdapterError} `invalid-payload` if the decision doesn't answer the call
    */
-  output(payload: unknown, decision: Decision): string;
+  output(payload: unknown, decision: Decision): string {
+    return createOutput(this.#reader.spec, payload, decision);
+  }
+
+  #lowerOptions(session: string): LowerOptions {
+    const { lowering, secrets } = this.#reader;
+    return forSession(lowering, secrets.of(session, this.#findStranger?.(session)));
+  }
+
+  #linkOptions(session: HookSession): LinkOptions {
+    const { spec } = this.#reader;
+    return {
+      session,
+      createId: this.#createId,
+      namedRuns: this.#namedRuns,
+      unannouncedRuns: spec.unannouncedRuns ?? false,
+      unmarkedSubagents: spec.unmarkedSubagents ?? false,
+      watchedTools: spec.watchedTools ?? [],
+    };
+  }
+
+  #update(
+    name: string,
+    createEvents: (session: HookSession) => readonly WireEvent[],
+  ): readonly WireEvent[] {
+    const session = this.#getOrCreateSession(name);
+    try {
+      const events = createEvents(session);
+      this.#sessions.set(name, session);
+      return events;
+    } catch (error) {
+      // The session may have assigned positions to Events that are now discarded. Evict it, so that
+      // those positions are reused.
+      this.#sessions.delete(name);
+      throw error;
+    }
+  }
+
+  #getOrCreateSession(name: string): HookSession {
+    return this.#sessions.get(name) ?? this.#createSession(name);
+  }
+
+  #createSession(session: string, deleted?: Pick<Position, 'epoch' | 'seq'>): HookSession {
+    return new HookSession({ host: this.#host, agent: this.agent, session }, deleted);
+  }
 }

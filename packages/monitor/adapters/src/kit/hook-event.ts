@@ -206,12 +206,8 @@ export function recordEvent(
     tool: type === 'tool.requested' ? undefined : recordTool(tool, { level, hasDigests }, options),
     ...hints,
     unless: event.unless,
-    endsCalls: trueOrUndefined(event.endsCalls),
-    hasBackgroundWork: trueOrUndefined(event.hasBackgroundWork),
-    isRepeated: trueOrUndefined(event.isRepeated),
-    isImplied: trueOrUndefined(event.isImplied),
     handsOverAt: event.handsOverAt,
-    outsideRun: trueOrUndefined(event.outsideRun),
+    ...pickFlags((name) => event[name] === true),
   });
 }
 
@@ -306,9 +302,18 @@ function withoutDigests(payload: Payload): Payload {
   return { ...payload, data };
 }
 
+export const FLAGS = [
+  'endsCalls',
+  'hasBackgroundWork',
+  'isRepeated',
+  'isImplied',
+  'outsideRun',
+] as const;
+type Flag = (typeof FLAGS)[number];
+
 /** Records omit flags that are false. */
-export function trueOrUndefined(flag: boolean | undefined): true | undefined {
-  return flag === true ? true : undefined;
+export function pickFlags(isSet: (name: Flag) => boolean): Pick<RecordedEvent, Flag> {
+  return Object.fromEntries(FLAGS.filter(isSet).map((name) => [name, true]));
 }
 
 function withoutContent(fields: readonly JsonObject[]): readonly JsonObject[] {

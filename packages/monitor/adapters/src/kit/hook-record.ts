@@ -10,13 +10,14 @@ import { AdapterError } from './errors.js';
 import { MAX_FORM_ITEMS } from './forms.js';
 import { createMemberReader, isRunId, type MemberReader } from './hook-call.js';
 import {
+  FLAGS,
   lowerContent,
   type LowerInput,
   type LowerOptions,
   lowerPayload,
   type Payload,
+  pickFlags,
   type RecordedEvent,
-  trueOrUndefined,
   VENDOR_LOWERING,
 } from './hook-event.js';
 import { isIdempotencyKey } from './idempotency-key.js';
@@ -88,12 +89,8 @@ const EVENT_MEMBERS = [
   'fields',
   'marks',
   'unless',
-  'endsCalls',
-  'hasBackgroundWork',
-  'isRepeated',
-  'isImplied',
   'handsOverAt',
-  'outsideRun',
+  ...FLAGS,
 ];
 
 /**
@@ -187,12 +184,8 @@ function parseEvent(value: unknown, path: string, options: LowerOptions): Record
     fields,
     marks: event.object('marks'),
     unless: filterStrings(event.value('unless')),
-    endsCalls: trueOrUndefined(event.flag('endsCalls')),
-    hasBackgroundWork: trueOrUndefined(event.flag('hasBackgroundWork')),
-    isRepeated: trueOrUndefined(event.flag('isRepeated')),
-    isImplied: trueOrUndefined(event.flag('isImplied')),
     handsOverAt: event.identifier('handsOverAt'),
-    outsideRun: trueOrUndefined(event.flag('outsideRun')),
+    ...pickFlags((name) => event.flag(name)),
   });
 }
 

@@ -77,12 +77,12 @@ export type {
   AnswerDraft,
   Decision,
   EventDraft,
-  HookAdapter,
   PlaceOptions,
   ReadOptions,
   RequestState,
   TerminalPrompt,
-} from './hook-adapter.js';
+} from './adapter-types.js';
+export type { HookAdapter } from './hook-adapter.js';
 export type { AgentMessage } from './messages.js';
 export type { SentAnswer } from './sent-answers.js';
 export type { EndedCalls, HookData, HookEvent, RecordedEvent, ToolCall } from './hook-event.js';

@@ -14,7 +14,7 @@ import type { AdapterSpec } from './adapter-spec.js';
 import { withoutAnswerMarkup } from './answer-markup.js';
 import { AdapterError } from './errors.js';
 import { createIdBudget } from './forms.js';
-import type { ReadOptions, TerminalPrompt } from './hook-adapter.js';
+import type { ReadOptions, TerminalPrompt } from './adapter-types.js';
 import { type HookCall, isRunId, parseHookCall } from './hook-call.js';
 import {
   type EndedCalls,

@@ -2,7 +2,7 @@
 // them without an adapter instance.
 import type { AdapterSpec, RequestHook } from './adapter-spec.js';
 import { AdapterError } from './errors.js';
-import type { Decision, TerminalPrompt } from './hook-adapter.js';
+import type { Decision, TerminalPrompt } from './adapter-types.js';
 import { type HookCall, parseHookCall } from './hook-call.js';
 import { findDamage } from './parse-payload.js';
 
