@@ -16,6 +16,7 @@ import {
   permissionRequest,
   promptEvent,
   type Replies,
+  startEvent,
   type ToolCall,
   type ToolView,
 } from '../kit/index.js';
@@ -153,15 +154,7 @@ function snakeCase(event: string): string {
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
   hooks: {
-    SessionStart: (call) => ({
-      type: 'session.started',
-      data: {
-        client: { name: AGENT },
-        trigger: call.token('source'),
-        'gen_ai.request.model': call.token('model'),
-        cwd: call.text('cwd'),
-      },
-    }),
+    SessionStart: (call) => startEvent(AGENT, call, 'source', call.token('model')),
     ...commonHooks(AGENT, 'SessionEnd'),
     UserPromptSubmit: (call) => {
       const prompt = call.text('prompt');

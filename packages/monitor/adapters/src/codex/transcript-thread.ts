@@ -5,8 +5,10 @@ import { BoundedMap } from '@aepkit/utils';
 import {
   addedPromptEvent,
   type AgentMessage,
+  answerEvent,
   branchEvent,
   errorEvent,
+  failureEvent,
   type Gauges,
   hasText,
   type HookEvent,
@@ -25,7 +27,6 @@ import {
   type TranscriptTurn,
   TurnStarts,
   unannouncedPromptEvent,
-  vendorType,
 } from '../kit/index.js';
 import { AGENT } from './adapter.js';
 import { parseGauges } from './gauges.js';
@@ -392,8 +393,7 @@ export class Thread implements Caller {
     if (this.#lastMessage === undefined) return [];
     const { time, text } = this.#lastMessage;
     this.#lastMessage = undefined;
-    const type = vendorType(AGENT, 'run.answer');
-    const event = { type, data: { summary: text }, isContent: true };
+    const event = answerEvent(AGENT, text);
     return [this.step('Message', { id: `message ${String(this.run)} ${time}`, time, event })];
   }
 
@@ -467,5 +467,5 @@ function hasAutomaticReview(settings: JsonValue | undefined): boolean {
 function createTurnEnd(summary: string | undefined, error?: string): HookEvent {
   return error === undefined
     ? { type: 'run.finished', data: { summary }, endsCalls: true }
-    : { type: 'run.failed', data: { reason: 'error', error: { message: error } }, endsCalls: true };
+    : failureEvent(error);
 }

@@ -10,6 +10,7 @@ import {
   isToken,
   own,
   permissionPrompt,
+  startEvent,
 } from '../kit/index.js';
 import { inProject } from '../shared.js';
 import { permissions } from './permissions.js';
@@ -81,10 +82,7 @@ export const hookSettings: HookSettings = {
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
   hooks: {
-    SessionStart: (call) => ({
-      type: 'session.started',
-      data: { client: { name: AGENT }, trigger: call.token('source'), cwd: call.text('cwd') },
-    }),
+    SessionStart: (call) => startEvent(AGENT, call, 'source'),
     SessionEnd: () => ({ type: 'session.ended', data: { reason: 'normal' } }),
     BeforeAgent: (call) => ({
       type: 'run.started',

@@ -6,6 +6,7 @@ import {
   type AgentMessage,
   countOutput,
   errorEvent,
+  failureEvent,
   hasText,
   type HookEvent,
   messageEvent,
@@ -195,15 +196,10 @@ class Reader implements TranscriptReader {
     }
     const message = API_ERROR.exec(text)?.[1];
     if (message === undefined) return messageSteps;
-    const end: HookEvent = {
-      type: 'run.failed',
-      data: { reason: 'error', error: { message } },
-      endsCalls: true,
-    };
     // Hooks report this turn as finished, so the error also gets a step of its own.
     return [
       ...messageSteps,
-      this.#step('AfterAgent', { id: `end ${this.#run}`, time, event: end }),
+      this.#step('AfterAgent', { id: `end ${this.#run}`, time, event: failureEvent(message) }),
       this.#step('Status', { id: `error ${this.#run}`, time, event: errorEvent(AGENT, message) }),
     ];
   }

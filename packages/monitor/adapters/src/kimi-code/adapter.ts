@@ -22,6 +22,8 @@ import {
   promptEvent,
   questionAnswers,
   questionFields,
+  questionRequest,
+  startEvent,
 } from '../kit/index.js';
 
 export const AGENT = 'kimi-code';
@@ -109,8 +111,7 @@ export const adapter: AdapterDefinition = defineAdapter({
 });
 
 function startSession(call: HookCall): HookEvent {
-  const data = { client: { name: AGENT }, trigger: call.token('source'), cwd: call.text('cwd') };
-  return { type: 'session.started', data };
+  return startEvent(AGENT, call, 'source');
 }
 
 function mapPrompt(call: HookCall): HookEvent {
@@ -162,11 +163,7 @@ function failCall(call: HookCall): HookEvent | undefined {
 
 function mapQuestions(call: HookCall): readonly HookEvent[] {
   const input = readQuestions(call);
-  if (input === undefined) return [];
-  const prompt = ownString(objects(input.questions)[0], 'question');
-  const data = { kind: 'form', prompt, fields: questionFields(input) };
-  const tool = commonTool(call);
-  return [{ type: 'attention.requested', tool, prompt: `${AGENT} asks a question`, data }];
+  return input === undefined ? [] : [questionRequest(AGENT, commonTool(call), input)];
 }
 
 function mapAnswers(call: HookCall): readonly HookEvent[] {

@@ -1,17 +1,19 @@
-import type { JsonValue } from '@aepkit/envelope';
-import { vendorEvent } from '@aepkit/model/activity/vendor-events';
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import type { Obstacle, Rule } from '@aepkit/model/preview';
+import { ownString } from '@aepkit/utils';
 
 import type { AdapterSpec, HookMapping } from './adapter-spec.js';
 import { exitEvent } from './command-exit.js';
 import type { Decision } from './adapter-types.js';
+import { questionFields } from './forms.js';
 import type { HookCall } from './hook-call.js';
 import { BY_RULE, type HookEvent, type ToolCall } from './hook-event.js';
 import { mapMessage } from './messages.js';
 import { proposeInput, type ToolView } from './preview/proposal.js';
 import { noticeEvent, promptEvent } from './prompts.js';
+import { objects } from './read-json.js';
 import { rewindEvent } from './rewinds.js';
-import { stopEvent } from './run-events.js';
+import { answerEvent, failureEvent, stopEvent } from './run-events.js';
 import { usageEvent } from './tokens.js';
 import { nameEvent } from './transcript.js';
 
@@ -54,15 +56,7 @@ export function commonSpec(agent: string): CommonSpec {
   return {
     agent,
     hooks: {
-      SessionStart: (call) => ({
-        type: 'session.started',
-        data: {
-          client: { name: agent },
-          trigger: call.token('trigger'),
-          'gen_ai.request.model': call.token('model'),
-          cwd: call.text('cwd'),
-        },
-      }),
+      SessionStart: (call) => startEvent(agent, call, 'trigger', call.token('model')),
       SessionEnd: (call) => ({
         type: 'session.ended',
         data: { reason: 'normal', trigger: call.token('trigger') },
@@ -74,22 +68,12 @@ export function commonSpec(agent: string): CommonSpec {
       }),
       UserPromptSubmit: (call) => promptEvent(call.text('prompt')),
       Stop: (call) => ({ ...stopEvent(call), endsCalls: true }),
-      StopFailure: (call) => ({
-        type: 'run.failed',
-        data: {
-          reason: 'error',
-          error: { type: call.token('error'), message: call.text('error_details') },
-        },
-        endsCalls: true,
-      }),
+      StopFailure: (call) => failureEvent(call.text('error_details'), call.token('error')),
       Interrupt: () => ({ type: 'run.cancelled', data: {} }),
       Rewind: (call) =>
         rewindEvent(agent, { since: call.count('since') ?? 0, until: call.count('until') ?? 0 }),
       BackgroundNotice: (call) => noticeEvent(call.text('summary')),
-      EarlierAnswer: (call) => ({
-        ...vendorEvent(agent, 'run.answer', { summary: call.text('last_assistant_message') }),
-        isContent: true,
-      }),
+      EarlierAnswer: (call) => answerEvent(agent, call.text('last_assistant_message')),
       Message: (call) => mapMessage(agent, call),
       Usage: (call) => mapUsage(agent, call),
       PreToolUse: (call) => ({ type: 'tool.requested', tool: commonTool(call) }),
@@ -126,6 +110,30 @@ export function commonSpec(agent: string): CommonSpec {
 export function commonHooks(agent: string, ...names: readonly CommonHook[]): AdapterSpec['hooks'] {
   const { hooks } = commonSpec(agent);
   return Object.fromEntries(names.map((name) => [name, hooks[name]]));
+}
+
+/** Returns `session.started`. `triggerField` is the payload's field that says why it started. */
+export function startEvent(
+  agent: string,
+  call: HookCall,
+  triggerField: string,
+  model?: string,
+): HookEvent {
+  const trigger = call.token(triggerField);
+  const data = {
+    client: { name: agent },
+    trigger,
+    'gen_ai.request.model': model,
+    cwd: call.text('cwd'),
+  };
+  return { type: 'session.started', data };
+}
+
+/** Returns the form for a question tool's `input`, with its first question as the prompt. */
+export function questionRequest(agent: string, tool: ToolCall, input?: JsonObject): HookEvent {
+  const prompt = ownString(objects(input?.questions)[0], 'question');
+  const data = { kind: 'form', prompt, fields: questionFields(input) };
+  return { type: 'attention.requested', tool, prompt: `${agent} asks a question`, data };
 }
 
 /** Formats a hook's response to a request, following Claude Code's convention. */

@@ -37,7 +37,7 @@ export { UNKNOWN } from './observation.js';
 export { describeQuestions, describeSchema } from './preview/descriptions.js';
 export { retryEvent, taskEvent } from './progress.js';
 export { findRequestEnd } from './request-end.js';
-export { compactionEvent, stopEvent } from './run-events.js';
+export { answerEvent, compactionEvent, failureEvent, stopEvent } from './run-events.js';
 export { errorEvent, modelEvent, nameEvent, transcriptStep, withExit } from './transcript.js';
 export { withRules } from './transcript-rules.js';
 export {
@@ -59,6 +59,8 @@ export {
   permissionOutput,
   permissionPrompt,
   permissionRequest,
+  questionRequest,
+  startEvent,
 } from './common-hooks.js';
 export { ACCEPT_EDITS } from '@aepkit/model/preview';
 export { own, ownString } from '@aepkit/utils';

@@ -1,4 +1,6 @@
-// Runs that don't simply start with a prompt and end with `Stop`.
+// The Events that end a run, and runs that don't simply start with a prompt.
+import { vendorEvent } from '@aepkit/model/activity/vendor-events';
+
 import type { HookCall } from './hook-call.js';
 import type { HookEvent } from './hook-event.js';
 
@@ -18,6 +20,17 @@ export function stopEvent(call: HookCall): HookEvent {
     data: { summary: call.text('last_assistant_message'), reason: call.token('stop_reason') },
     isRepeated: call.flag('stop_hook_active'),
   };
+}
+
+/** Returns the end of a run that failed, which also ends its calls. */
+export function failureEvent(message: string | undefined, type?: string): HookEvent {
+  const data = { reason: 'error', error: { type, message } };
+  return { type: 'run.failed', data, endsCalls: true };
+}
+
+/** Returns `x.{agent}.run.answer`, for an answer that the run's end doesn't carry. */
+export function answerEvent(agent: string, summary: string | undefined): HookEvent {
+  return { ...vendorEvent(agent, 'run.answer', { summary }), isContent: true };
 }
 
 /**

@@ -15,6 +15,7 @@ import { BoundedMap, ignoreErrors, ownString } from '@aepkit/utils';
 import type { AdapterDefinition } from './define-adapter.js';
 import type { HookEvent } from './hook-event.js';
 import { UNPROMPTED, unpromptedEvent } from './prompts.js';
+import { answerEvent } from './run-events.js';
 import { errorEvent, type TranscriptReader, type TranscriptStep } from './transcript.js';
 
 /** Per file, although there's almost always just one. */
@@ -224,8 +225,7 @@ class SessionRules {
   #keepAnswer({ step, event }: MainStep): readonly TranscriptStep[] {
     const summary = ownString(event.data, 'summary');
     if (summary === undefined) return [];
-    const answer = vendorEvent(this.#adapter.agent, 'run.answer', { summary });
-    return [{ ...step, events: [{ ...answer, isContent: true }] }];
+    return [{ ...step, events: [answerEvent(this.#adapter.agent, summary)] }];
   }
 }
 

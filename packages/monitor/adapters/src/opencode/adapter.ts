@@ -14,7 +14,7 @@ import {
   objects,
   own,
   ownString,
-  questionFields,
+  questionRequest,
   type Replies,
   retryEvent,
   taskEvent,
@@ -88,17 +88,11 @@ export function createAdapter(agent: string): AdapterDefinition {
       TaskPlanned: (call) => taskEvent('planned', call.token('task_id'), call.text('title')),
       TaskCompleted: (call) => taskEvent('completed', call.token('task_id'), call.text('title')),
       PermissionRequest: (call) => mapPermissionRequest(call, { offersRules: agent === AGENT }),
-      Question: (call) => ({
-        type: 'attention.requested',
-        tool: commonTool(call),
-        prompt: `${agent} asks a question`,
-        data: {
-          kind: 'form',
-          prompt: ownString(readQuestions(call)[0], 'question'),
-          fields: questionFields({ questions: readQuestions(call) }),
-        },
-        proposal: describeQuestions({ questions: readQuestions(call) }),
-      }),
+      Question(call) {
+        const input = { questions: readQuestions(call) };
+        const proposal = describeQuestions(input);
+        return { ...questionRequest(agent, commonTool(call), input), proposal };
+      },
     },
     // The terminal prompts at the same time as aepkit, and the first answer wins.
     requestHooks: {

@@ -15,7 +15,7 @@ import {
   permissionOutput,
   permissionRequest,
   promptEvent,
-  questionFields,
+  questionRequest,
   taskEvent,
   type ToolView,
 } from '../kit/index.js';
@@ -145,16 +145,8 @@ function changeTodo(change: 'planned' | 'completed', call: HookCall): HookEvent 
 function mapPermissionRequest(call: HookCall): HookEvent {
   const tool = commonTool(call);
   const input = call.object('tool_input');
-  const fields = tool.name === QUESTION_TOOL ? questionFields(input) : [];
-  if (fields.length > 0) {
-    const prompt = ownString(objects(input?.questions)[0], 'question');
-    return {
-      type: 'attention.requested',
-      tool,
-      prompt: `${AGENT} asks a question`,
-      data: { kind: 'form', prompt, fields },
-    };
-  }
+  const isQuestion = tool.name === QUESTION_TOOL && objects(input?.questions).length > 0;
+  if (isQuestion) return questionRequest(AGENT, tool, input);
   return permissionRequest(tool, {
     what: firstString(input, ...SUMMARY_MEMBERS),
     why: ownString(input, 'description'),
