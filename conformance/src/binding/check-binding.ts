@@ -1,4 +1,4 @@
-import { systemTimers, within } from '@aepkit/utils';
+import { errorMessage, systemTimers, within } from '@aepkit/utils';
 
 import type { CheckResult } from '../endpoint/target.js';
 import { ACCESS_CHECKS } from './access-checks.js';
@@ -37,31 +37,25 @@ export async function* checkBinding(binding: Binding): AsyncGenerator<CheckResul
         yield { ...check, result: 'skipped', detail: reason };
         continue;
       }
-      const detail = await runCheck(run, testbed);
-      yield detail === undefined
-        ? { ...check, result: 'passed' }
-        : { ...check, result: 'failed', detail };
+      yield { ...check, ...(await runCheck(run, testbed)) };
     }
   } finally {
     await testbed.close();
   }
 }
 
-/** Runs a check and returns why it failed, or `undefined` if it passed. */
-async function runCheck(run: BindingCheck['run'], testbed: Testbed): Promise<string | undefined> {
+async function runCheck(
+  run: BindingCheck['run'],
+  testbed: Testbed,
+): Promise<Pick<CheckResult, 'result' | 'detail'>> {
   const { timeoutMs = DEFAULT_TIMEOUT_MS } = testbed.binding;
   const trial = new BindingTrial(testbed);
   try {
-    const hasFinished = await within(
-      systemTimers,
-      timeoutMs,
-      run(trial).then(() => true),
-    );
-    return hasFinished === true
-      ? undefined
-      : `waited ${timeoutMs} ms, last for ${trial.waitingFor}`;
+    const finished = run(trial).then(() => true);
+    if (await within(systemTimers, timeoutMs, finished)) return { result: 'passed' };
+    return { result: 'failed', detail: `waited ${timeoutMs} ms, last for ${trial.waitingFor}` };
   } catch (error) {
-    return (error instanceof Error ? error.message : String(error)).slice(0, MAX_DETAIL_CHARS);
+    return { result: 'failed', detail: errorMessage(error).slice(0, MAX_DETAIL_CHARS) };
   } finally {
     await within(systemTimers, timeoutMs, trial.close());
   }

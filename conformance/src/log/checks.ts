@@ -2,15 +2,9 @@ import { deepStrictEqual, ok, rejects } from 'node:assert';
 
 import { isCursor } from '@aepkit/binding';
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import {
-  type CommittedBatch,
-  createHub,
-  type EventLog,
-  type Hub,
-  type ResolvedCursor,
-} from '@aepkit/hub';
+import { type CommittedBatch, createHub, type EventLog, type ResolvedCursor } from '@aepkit/hub';
 
-import type { LogCheck, LogTrial } from './trial.js';
+import { type LogCheck, type LogTrial, sendAs } from './trial.js';
 
 const ALL = { type: 'all' } as const;
 const SESSION_TAKEN = { code: 'session-taken' };
@@ -18,11 +12,6 @@ const SESSION_TAKEN = { code: 'session-taken' };
 const seqs = (events: readonly WireEvent[]) => events.map(({ event }) => event.seq);
 const committedSeqs = (batches: readonly CommittedBatch[]) =>
   batches.flatMap(({ events }) => seqs(events));
-
-function sendAs(hub: Hub, name: string, events: readonly WireEvent[]): Promise<unknown> {
-  const principal = { name, scopes: new Set(['emit'] as const), authenticated: true };
-  return hub.ingest(events, { principal, via: 'post' });
-}
 
 async function resolve(log: EventLog, cursor: string): Promise<ResolvedCursor> {
   const resolved = await log.resolveCursor?.(cursor);

@@ -11,7 +11,7 @@ import {
   type PeerConnection,
 } from '@aepkit/hub';
 
-import { type LogCheck, type LogTrial, principalOf } from './trial.js';
+import { type LogCheck, type LogTrial, principalOf, sendAs } from './trial.js';
 
 /** A hub and its router, as one process would have them. */
 function startProcess(log: EventLog) {
@@ -111,15 +111,12 @@ export const SHARED_CHECKS: readonly LogCheck[] = [
     needs: ['sync'],
     async run(log, trial) {
       const other = await trial.open();
-      const sendAs = (through: EventLog, name: string, seq: number) =>
-        createHub({ log: through }).ingest(trial.events(seq), {
-          principal: principalOf(name),
-          via: 'post',
-        });
-      await sendAs(log, 'ada', 0);
+      const send = (through: EventLog, name: string, seq: number) =>
+        sendAs(createHub({ log: through }), name, trial.events(seq));
+      await send(log, 'ada', 0);
       deepStrictEqual(await other.findOwner?.(trial.session), 'ada', 'findOwner must know it');
-      await rejects(sendAs(other, 'kim', 1), { code: 'session-taken' });
-      await sendAs(other, 'ada', 1);
+      await rejects(send(other, 'kim', 1), { code: 'session-taken' });
+      await send(other, 'ada', 1);
     },
   },
   {

@@ -1,6 +1,6 @@
 import type { Principal } from '@aepkit/access';
 import { createId, type WireEvent, wireEvent } from '@aepkit/envelope';
-import type { CommittedBatch, EventLog, LogOffset, ReplayFrom } from '@aepkit/hub';
+import type { CommittedBatch, EventLog, Hub, LogOffset, ReplayFrom } from '@aepkit/hub';
 import { delay, systemTimers } from '@aepkit/utils';
 
 const POLL_INTERVAL_MS = 10;
@@ -32,6 +32,11 @@ export interface LogCheck {
 
 export function principalOf(name: string): Principal {
   return { name, scopes: new Set(['emit', 'control'] as const), authenticated: true };
+}
+
+/** Posts Events through a hub, as the sender `name`. */
+export function sendAs(hub: Hub, name: string, events: readonly WireEvent[]): Promise<unknown> {
+  return hub.ingest(events, { principal: principalOf(name), via: 'post' });
 }
 
 /** One check's logs and session. */
