@@ -55,11 +55,7 @@ export class SocketDuplex implements TextDuplex {
     }
   }
 
-  close(): void {
-    this.#close();
-  }
-
-  #close(code?: number, reason?: string): void {
+  close(code?: number, reason?: string): void {
     if (this.#isClosing) return;
     this.#isClosing = true;
     // A paused socket would not receive the answer to its close frame.
@@ -73,7 +69,7 @@ export class SocketDuplex implements TextDuplex {
   #receive(data: Buffer, isBinary: boolean): void {
     if (this.#isClosing) return;
     if (isBinary) {
-      this.#close(CLOSE_UNSUPPORTED_DATA, 'messages must be text');
+      this.close(CLOSE_UNSUPPORTED_DATA, 'messages must be text');
       return;
     }
     this.#received.push(data.toString());
