@@ -7,6 +7,7 @@ import {
   branchEvent,
   exitEvent,
   findTaskExit,
+  findTaskReport,
   firstString,
   hasText,
   messageEvent,
@@ -19,6 +20,7 @@ import {
   ownString,
   rewindEvent,
   type StepParts,
+  thinkingText,
   type TranscriptStep,
   transcriptStep,
   TurnStarts,
@@ -34,7 +36,6 @@ import {
   type Title,
   updateTitle,
 } from './transcript-line.js';
-import { findReport, findThinking } from './transcript-messages.js';
 import {
   BATCH_MS,
   createPrompt,
@@ -181,17 +182,17 @@ export class TranscriptSession {
     return prompt !== undefined && isUnannounced(prompt) ? [this.#reportPrompt(prompt)] : [];
   }
 
+  /** Only background subagents report here. Foreground ones do so through their call's result. */
   #readQueue(line: JsonObject, time: number): readonly TranscriptStep[] {
-    const notice = line.operation === 'enqueue' ? ownString(line, 'content') : undefined;
-    return [
-      ...this.#reportMessage(findReport(line, time), time),
-      ...this.#reportExit(notice, time),
-    ];
+    const notice = ownString(line, 'content');
+    if (line.operation !== 'enqueue' || notice === undefined) return [];
+    const report = findTaskReport(notice, time);
+    return [...this.#reportMessage(report, time), ...this.#reportExit(notice, time)];
   }
 
   /** A notice appears in the queue and then as a prompt, but some versions write only one. */
-  #reportExit(notice: string | undefined, time: number): readonly TranscriptStep[] {
-    const exit = this.#isStarted ? findTaskExit(notice ?? '') : undefined;
+  #reportExit(notice: string, time: number): readonly TranscriptStep[] {
+    const exit = this.#isStarted ? findTaskExit(notice) : undefined;
     if (exit === undefined) return [];
     const id = `exit ${this.#session} ${exit.task}`;
     return [this.#step('CommandExit', { id, time, event: exitEvent(AGENT, exit) })];
@@ -401,8 +402,12 @@ export class TranscriptSession {
   #readMessages(line: JsonObject, message: JsonObject, time: number): readonly TranscriptStep[] {
     const text = messageText(message.content);
     const steps = text === undefined ? [] : [...this.#reportLastMessage()];
-    steps.push(...this.#reportMessage(findThinking(line), time));
-    if (text !== undefined) this.#lastMessage = { id: firstString(line, 'uuid') ?? '', time, text };
+    const id = firstString(line, 'uuid');
+    const thinking = thinkingText(message.content);
+    steps.push(
+      ...this.#reportMessage({ id: `${id}.thinking`, kind: 'reasoning', text: thinking }, time),
+    );
+    if (text !== undefined) this.#lastMessage = { id: id ?? '', time, text };
 
     const usesTool =
       message.stop_reason === 'tool_use' ||

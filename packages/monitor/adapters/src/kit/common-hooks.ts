@@ -3,8 +3,8 @@ import type { Obstacle, Rule } from '@aepkit/model/preview';
 import { ownString } from '@aepkit/utils';
 
 import type { AdapterSpec, HookMapping } from './adapter-spec.js';
-import { exitEvent } from './command-exit.js';
 import type { Decision } from './adapter-types.js';
+import { exitEvent } from './command-exit.js';
 import { questionFields } from './forms.js';
 import type { HookCall } from './hook-call.js';
 import { BY_RULE, type HookEvent, type ToolCall } from './hook-event.js';

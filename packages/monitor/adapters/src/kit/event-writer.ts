@@ -74,17 +74,16 @@ export class EventWriter {
     return tool === undefined ? undefined : this.session.findCall(tool);
   }
 
-  /** Prefers a reliable run id from the hook, then the open run, then an unreliable id. */
   findRun({ type, outsideRun }: RecordedEvent): string | undefined {
-    if (outsideRun === true || type === 'session.started') return undefined;
-    return this.exactRun() ?? this.session.run?.id ?? this.namedRunUnlessEnded();
+    return outsideRun === true || type === 'session.started' ? undefined : this.currentRun();
   }
 
-  /** Returns the hook's run id, if this agent's ids are reliable. */
-  exactRun(): string | undefined {
+  /** Prefers a reliable run id from the hook, then the open run, then an unreliable id. */
+  currentRun(): string | undefined {
     const { run } = this.record;
-    if (!this.#options.namedRuns || run === undefined) return undefined;
-    return this.session.continuedRuns.get(run) ?? run;
+    const isReliable = this.#options.namedRuns && run !== undefined;
+    if (isReliable) return this.session.continuedRuns.get(run) ?? run;
+    return this.session.run?.id ?? this.namedRunUnlessEnded();
   }
 
   namedRunUnlessEnded(): string | undefined {

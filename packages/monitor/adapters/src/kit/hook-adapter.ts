@@ -23,8 +23,6 @@ import {
 import { BoundedMap, checkLimit, defined, elementsOf, own, ownString } from '@aepkit/utils';
 
 import type { AdapterSpec } from './adapter-spec.js';
-import { AdapterError } from './errors.js';
-import type { LinkOptions } from './event-writer.js';
 import type {
   AdapterOptions,
   AnswerDraft,
@@ -35,6 +33,8 @@ import type {
   RequestState,
   TerminalPrompt,
 } from './adapter-types.js';
+import { AdapterError } from './errors.js';
+import type { LinkOptions } from './event-writer.js';
 import { DEFAULT_SEVERITIES, type LowerOptions, lowerPayload } from './hook-event.js';
 import { type HookRecord, parseRecord } from './hook-record.js';
 import { HookSession } from './hook-session.js';

@@ -280,8 +280,7 @@ export class Linker {
 
   #endRun(event: RecordedEvent): void {
     if (this.#mayEndSubagent(event)) return;
-    const run =
-      this.#writer.exactRun() ?? this.#session.run?.id ?? this.#writer.namedRunUnlessEnded();
+    const run = this.#writer.currentRun();
     if (run === undefined || this.#session.hasEnded(run)) {
       const { run: reportedRun, time } = this.#record;
       if (reportedRun === undefined) this.#session.earlyEnd = { event, time };

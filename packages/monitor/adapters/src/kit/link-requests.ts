@@ -107,12 +107,6 @@ export class RequestLinker {
     return unlinked.length === 1 ? unlinked : [];
   }
 
-  /** Closes a request that was handled in the terminal, when the actual answer is unknown. */
-  close(request: OpenRequest, how: 'answered' | 'dismissed'): void {
-    if (how === 'answered') this.settle(request, {});
-    else this.dismiss(request);
-  }
-
   /** Answers or dismisses a form. Hooks don't know request ids, so match by tool or subject. */
   answerForm(event: RecordedEvent): void {
     const { type, subject, tool, marks } = event;

@@ -11,10 +11,10 @@ import {
 import { defined, isNonEmptyString } from '@aepkit/utils';
 
 import type { AdapterSpec } from './adapter-spec.js';
+import type { ReadOptions, TerminalPrompt } from './adapter-types.js';
 import { withoutAnswerMarkup } from './answer-markup.js';
 import { AdapterError } from './errors.js';
 import { createIdBudget } from './forms.js';
-import type { ReadOptions, TerminalPrompt } from './adapter-types.js';
 import { type HookCall, isRunId, parseHookCall } from './hook-call.js';
 import {
   type EndedCalls,

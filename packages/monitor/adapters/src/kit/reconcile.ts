@@ -7,7 +7,6 @@ import type { OpenRequest } from '@aepkit/taxonomy/producer';
 import type { LinkOptions } from './event-writer.js';
 import { type HookEvent, type LowerOptions, recordEvent } from './hook-event.js';
 import { RECORD_VERSION } from './hook-record.js';
-import type { HookSession, OpenRun, ProposedEnd } from './hook-session.js';
 import { Linker } from './link-events.js';
 import type { Observation } from './observation.js';
 import { findRequestEnd, type RequestFacts } from './request-end.js';
@@ -62,7 +61,9 @@ function closeRequests(observation: Observation, options: ReconcileOptions): rea
   const linker = createLinker(now, options);
   for (const request of session.requests().filter(isDialog)) {
     const end = inferRequestEnd(observation, request, options);
-    if (end !== undefined) linker.requests.close(request, end);
+    // The terminal handled it, so we don't know the actual answer.
+    if (end === 'answered') linker.requests.settle(request, {});
+    if (end === 'dismissed') linker.requests.dismiss(request);
   }
   return linker.events;
 }
@@ -125,7 +126,7 @@ function endRun(observation: Observation, options: ReconcileOptions): readonly W
     return linkEvent({ type: 'run.cancelled', data: {} }, Math.max(since, session.lastAt), options);
   }
 
-  if (!isEndConfirmed(observation, { run, proposedEnd, session, now })) return [];
+  if (!isEndConfirmed(observation, options)) return [];
   const linker = createLinker(now, options);
   linker.confirmEnd();
   return linker.events;
@@ -146,17 +147,12 @@ function reportWorkOutsideRun(
   return linkEvent({ type, data: {}, outsideRun: true }, Math.max(since, session.lastAt), options);
 }
 
-interface StoppedRun {
-  readonly run: OpenRun;
-  readonly proposedEnd: ProposedEnd;
-  readonly session: HookSession;
-  readonly now: number;
-}
-
 /** Returns whether the last `Stop` really ended the run. */
-function isEndConfirmed(observation: Observation, stoppedRun: StoppedRun): boolean {
+function isEndConfirmed(observation: Observation, options: ReconcileOptions): boolean {
   const { state, since } = observation;
-  const { run, proposedEnd, session, now } = stoppedRun;
+  const { session, now } = options;
+  const { run, proposedEnd } = session;
+  if (run === undefined || proposedEnd === undefined) return false;
   // The agent is briefly idle before it picks up a queued prompt or a subagent's notice.
   if (state === 'idle' && since >= proposedEnd.time) return hasSettled(observation, now);
   if (proposedEnd.hasBackgroundWork || observation.hasBackgroundWork === true) return false;

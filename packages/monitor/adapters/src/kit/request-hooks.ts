@@ -1,8 +1,8 @@
 // Hooks whose output answers a request. These functions are stateless, so the hook command can use
 // them without an adapter instance.
 import type { AdapterSpec, RequestHook } from './adapter-spec.js';
-import { AdapterError } from './errors.js';
 import type { Decision, TerminalPrompt } from './adapter-types.js';
+import { AdapterError } from './errors.js';
 import { type HookCall, parseHookCall } from './hook-call.js';
 import { findDamage } from './parse-payload.js';
 

@@ -67,15 +67,13 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
         !NON_RETRYABLE_ERROR.test(ownString(message, 'errorMessage') ?? '');
     });
 
-    const stopPrompts = host.onMessage(({ type, session: id, text }) => {
-      if (type !== 'prompt' || id !== session?.id || typeof text !== 'string') return undefined;
+    const stopMessages = host.onMessage(({ type, session: id, text }) => {
+      if (id !== session?.id) return undefined;
+      if (type === 'stop') return latestContext?.abort();
+      if (type !== 'prompt' || typeof text !== 'string') return undefined;
       // If a turn has just started, pi would otherwise reject the prompt.
       return pi.sendUserMessage(text, { deliverAs: 'followUp' });
     });
-
-    const stopSteering = host.onMessage(({ type, session: id }) =>
-      type === 'stop' && id === session?.id ? latestContext?.abort() : undefined,
-    );
 
     // pi also blocks the call if this handler throws, so errors must not escape.
     pi.on('tool_call', async (_event, context) => {
@@ -102,8 +100,7 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
     );
 
     on('session_shutdown', (event) => {
-      stopPrompts();
-      stopSteering();
+      stopMessages();
       cancelFailure?.();
       if (mayRetry) currentCalls()?.endTurn();
       // pi also sends this when it reloads its extensions. The session then continues.
