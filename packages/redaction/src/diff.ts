@@ -4,6 +4,8 @@ import type { Edit } from './edit.js';
 const DIFF = /^@@(?: |$)|^\*\*\* Begin Patch|^-.*\r?\n\+/m;
 const ADDED_LINES_AND_MARKERS = /^(?:\+|@@).*\r?\n?|^[- ]/gm;
 const REMOVED_LINES_AND_MARKERS = /^(?:-|@@).*\r?\n?|^[+ ]/gm;
+/** The mark of a changed line, but not the start of a flag or of `-----BEGIN`. */
+const MARKER = /^[+-](?!-)/;
 
 /** Whether a text contains a unified diff. */
 export function isDiff(text: string): boolean {
@@ -13,7 +15,7 @@ export function isDiff(text: string): boolean {
 
 /**
  * Returns the new and the old side of a diff. In the diff itself, a removed line can separate a
- * name from its new value.
+ * name from its new value. A side that equals the diff is undefined.
  */
 export function diffSides(diff: string): (Decoded | undefined)[] {
   return [REMOVED_LINES_AND_MARKERS, ADDED_LINES_AND_MARKERS].map((pattern) =>
@@ -36,7 +38,6 @@ function withoutMarker(diff: string, edit: Edit): Edit | undefined {
   if (!startsLine) return edit;
   const linePrefix = diff.slice(start, start + 2);
   if (linePrefix === '@@' && end === start + 2) return undefined;
-  const hasMarker = /^[+-](?!-)/.test(linePrefix);
-  if (!hasMarker) return edit;
+  if (!MARKER.test(linePrefix)) return edit;
   return end > start + 1 ? { ...edit, start: start + 1 } : undefined;
 }

@@ -10,8 +10,10 @@ const KINDS = ['secret', 'home', 'pii'] as const;
 
 /** Converts edits to findings. Within each kind, they're sorted and don't overlap. */
 export function toFindings(text: string, edits: readonly Edit[]): Finding[] {
+  // An edit that only inserts, such as the number of a repeated key, found nothing.
+  const replacements = edits.filter(({ start, end }) => start < end);
   return KINDS.flatMap((kind) => {
-    const merged = mergeEdits(edits.filter((edit) => kindOf(edit) === kind));
+    const merged = mergeEdits(replacements.filter((edit) => kindOf(edit) === kind));
     return merged.map((edit) => ({ kind, ...withoutQuotes(text, edit) }));
   });
 }

@@ -1,21 +1,23 @@
 // Decides which JSON values are secret, based on their keys and siblings.
 import { type Edit, SECRET } from './edit.js';
 import { classifyCredentialName, isUnambiguousName } from './names.js';
-import { type NestedCheck, nestedCheck } from './nested-secrets.js';
+import { type NestedCheck, nestedCheck, TOKEN_LIST } from './nested-secrets.js';
 import type { Span } from './text.js';
 import { isVagueSecret } from './vague-names.js';
 
 /** A value in a JSON text. */
-export interface JsonPart extends Span {
+export interface JsonPart<Name = string | undefined> extends Span {
   /** `strings` is a list that contains only strings. */
   readonly kind: 'object' | 'list' | 'strings' | 'string' | 'other';
-  /** Its key. Only the members of an object have one, and it's empty for other values. */
-  readonly name: string;
-  /** The decoded string, or the source of a number, boolean or null. */
+  /** Its key. Only the members of an object have one. */
+  readonly name: Name;
+  /** The decoded string, or the source of a number, boolean or null. Containers have no text. */
   readonly text: string;
   /** The members of an object, or the items of a list. */
   readonly parts?: readonly JsonPart[];
 }
+
+export type JsonMember = JsonPart<string>;
 
 /** Members of a pair such as `{ "name": "DB_PASSWORD", "value": "…" }`. */
 const PAIR_NAME = /^(?:name|key|variable|env|id|field|header|param)$/i;
@@ -35,11 +37,13 @@ const ENVIRONMENT = /^env(?:ironment)?$/i;
 /** `DB_PASSWORD`, but not a choice such as `USE_AUTH`. */
 const ENVIRONMENT_VARIABLE = /^[A-Z][A-Z\d_]*(?<!AUTH)$/;
 const VARIABLE_WITH_SPACES = /^(?<name>\w+)=\S+\s/;
+const PASSCODE_NAME = /pass/i;
+const PASSCODE = /^\d{4}/;
 
 /** Objects in which some members are secret because of the others. */
 const SECRET_HOLDERS: readonly {
-  readonly describes: (members: readonly JsonPart[]) => boolean;
-  readonly isSecret: (member: JsonPart) => boolean;
+  readonly describes: (members: readonly JsonMember[]) => boolean;
+  readonly isSecret: (member: JsonMember) => boolean;
 }[] = [
   {
     describes: (members) => members.some(marksAsSecret),
@@ -66,12 +70,12 @@ const SECRET_HOLDERS: readonly {
 /** Returns the edit that replaces a whole value. */
 export function redactPart({ kind, name, start, end }: JsonPart): Edit {
   if (kind !== 'string') return { start, end, text: `"${SECRET}"` };
-  const confidence = ENVIRONMENT_VARIABLE.test(name) ? 'certain' : undefined;
+  const confidence = name !== undefined && ENVIRONMENT_VARIABLE.test(name) ? 'certain' : undefined;
   return { start: start + 1, end: end - 1, text: SECRET, confidence };
 }
 
 /** Returns the values in an object that are secret because of their name or of other members. */
-export function secretMembers(members: readonly JsonPart[]): readonly JsonPart[] {
+export function secretMembers(members: readonly JsonMember[]): readonly JsonPart[] {
   const holders = SECRET_HOLDERS.filter(({ describes }) => describes(members));
   return members.flatMap((member) => {
     if (isEmpty(member)) return [];
@@ -80,28 +84,28 @@ export function secretMembers(members: readonly JsonPart[]): readonly JsonPart[]
   });
 }
 
-function marksAsSecret({ name, text }: JsonPart): boolean {
+function marksAsSecret({ name, text }: JsonMember): boolean {
   return (text === 'true' && SECRET_FLAG.test(name)) || text === 'SecureString';
 }
 
-function namesSecretPair({ name, kind, text }: JsonPart): boolean {
+function namesSecretPair({ name, kind, text }: JsonMember): boolean {
   return kind === 'string' && PAIR_NAME.test(name) && isUnambiguousName(text);
 }
 
-function namesSecretField({ name, text }: JsonPart): boolean {
+function namesSecretField({ name, text }: JsonMember): boolean {
   return FIELD_NAME.test(name) && text.length <= MAX_FIELD_LABEL_CHARS && SECRET_FIELD.test(text);
 }
 
-function isAzureStorageKey(members: readonly JsonPart[]): boolean {
+function isAzureStorageKey(members: readonly JsonMember[]): boolean {
   return hasString(members, 'keyName') && hasString(members, 'permissions');
 }
 
-function hasString(members: readonly JsonPart[], key: string): boolean {
+function hasString(members: readonly JsonMember[], key: string): boolean {
   return members.some(({ name, kind }) => name === key && kind === 'string');
 }
 
 /** Returns the values in an object or list that its key marks as secret. */
-function secretsInside(member: JsonPart): readonly JsonPart[] {
+function secretsInside(member: JsonMember): readonly JsonPart[] {
   const { name, kind, parts } = member;
   if (parts === undefined) return [];
   if (kind !== 'object' && ENVIRONMENT.test(name)) return parts.flatMap(variableSecret);
@@ -114,7 +118,7 @@ function secretsInside(member: JsonPart): readonly JsonPart[] {
 
 /** A name with a slash is a path, such as `node_modules/jsonwebtoken`. */
 function holdsSecrets(name: string): boolean {
-  return (isUnambiguousName(name) || /tokens$/i.test(name)) && !name.includes('/');
+  return (isUnambiguousName(name) || TOKEN_LIST.test(name)) && !name.includes('/');
 }
 
 /** The items of a list go by the name of that list, which is `listName`. */
@@ -124,13 +128,14 @@ function nestedSecrets(
   listName?: string,
 ): JsonPart[] {
   return parts.flatMap((part) => {
-    const name = part.name === '' ? listName : part.name;
+    const name = part.name ?? listName;
     if (part.parts === undefined) {
       const isString = part.kind === 'string' && !isEmpty(part);
       return isString && isSecret(part.text, name) ? part : [];
     }
     // A member with a credential name was already searched when its parent was read.
-    return holdsSecrets(part.name) ? [] : nestedSecrets(part.parts, isSecret, name);
+    const wasSearched = part.name !== undefined && holdsSecrets(part.name);
+    return wasSearched ? [] : nestedSecrets(part.parts, isSecret, name);
   });
 }
 
@@ -145,26 +150,27 @@ function variableSecret(item: JsonPart): JsonPart[] {
 
 /** Returns the list items that follow a secret flag or header name. */
 export function secretItems(items: readonly JsonPart[]): readonly JsonPart[] {
-  return items.filter(({ kind, text }, index) => {
+  return items.filter((item, index) => {
     const before = items[index - 1];
-    if (kind !== 'string' || before?.kind !== 'string' || text.startsWith('-')) return false;
+    if (item.kind !== 'string' || before?.kind !== 'string') return false;
+    if (isEmpty(item) || item.text.startsWith('-')) return false;
     return FLAG_OR_HEADER.test(before.text) && isUnambiguousName(before.text);
   });
 }
 
 /** Whether a value is `null`, `""`, `[]` or `{}`, which hide nothing. */
-function isEmpty({ kind, text, start, end }: JsonPart): boolean {
-  return kind === 'other' ? text === 'null' : end - start === 2;
+function isEmpty({ kind, text, parts }: JsonPart): boolean {
+  return kind === 'other' ? text === 'null' : (parts ?? text).length === 0;
 }
 
-function isSecretByName({ name, kind, text }: JsonPart): boolean {
+function isSecretByName({ name, kind, text }: JsonMember): boolean {
   switch (classifyCredentialName(name)) {
     case 'all':
       return true;
     case 'strings':
       if (kind === 'string' || kind === 'strings') return true;
       // A number can be a passcode, but under a name such as `eos_token` it's an id.
-      return /^\d{4}/.test(text) && /pass/i.test(name);
+      return PASSCODE.test(text) && PASSCODE_NAME.test(name);
     case 'vague':
       return text !== '' && isVagueSecret({ name, value: text, isAssigned: kind === 'string' });
     case undefined:

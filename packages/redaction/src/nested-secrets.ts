@@ -1,7 +1,7 @@
 import { isReference } from './placeholders.js';
 import { isSettingValue, looksSecret, MIN_LENGTH } from './values.js';
 
-/** Tests whether a nested string is a secret. `name` is its key, which a list item lacks. */
+/** Tests whether a nested string is a secret. `name` is the nearest key, if it has one. */
 export type NestedCheck = (value: string, name?: string) => boolean;
 
 /** Keys that hold metadata about a credential rather than the credential itself. */
@@ -11,21 +11,22 @@ const METADATA_KEY =
 const TIMESTAMP_KEY = /[a-z]At$/;
 /** An escape, or a model's special token such as `<|endoftext|>`. */
 const MODEL_TOKEN = /\\|\|.*\|/;
+/** Parsers and models have tokens too. */
+export const TOKEN_LIST: Readonly<RegExp> = /tokens$/i;
 const SEVERAL_WORDS = /\s\S+\s/;
 
 /** Returns the check for the strings nested under a credential name, such as `passwords`. */
 export function nestedCheck(parent: string): NestedCheck {
   return (value, name) => {
-    const hasName = name !== undefined && name !== '';
+    const hasName = name !== undefined;
     if (hasName && (METADATA_KEY.test(name) || TIMESTAMP_KEY.test(name))) return false;
     if (isSettingValue(value) || isReference(value)) return false;
-    // Parsers and models have tokens too.
-    if (/tokens$/i.test(parent)) {
+    if (TOKEN_LIST.test(parent)) {
       return looksSecret(value, MIN_LENGTH.listItem) && !MODEL_TOKEN.test(value);
     }
     if (hasName) return true;
     // A `secrets` list usually holds only names.
-    if (/^secrets$/i.test(parent)) return looksSecret(value, MIN_LENGTH.listItem);
+    if (parent.toLowerCase() === 'secrets') return looksSecret(value, MIN_LENGTH.listItem);
     // A list item with several words is probably prose.
     return !SEVERAL_WORDS.test(value);
   };

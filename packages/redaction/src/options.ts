@@ -2,7 +2,7 @@
 export interface RedactorOptions {
   /**
    * The secrets themselves, such as the values of environment variables, not their names (AEP-0003
-   * §9.4b). Values shorter than 4 characters are ignored.
+   * §9.4b). Values shorter than 4 characters are ignored, and the limit is 8192.
    */
   readonly secretValues?: readonly string[];
   /**
@@ -36,6 +36,7 @@ export function resolveOptions(options: RedactorOptions): Required<RedactorOptio
   if (![secretValues, tokenPrefixes, homes].every(isStringList)) {
     throw new TypeError('secretValues, tokenPrefixes and homes must be lists of strings');
   }
+  if (typeof pii !== 'boolean') throw new TypeError('pii must be true or false');
   if (!tokenPrefixes.every((prefix) => TOKEN_PREFIX.test(prefix))) {
     throw new RangeError(
       'a token prefix must have 3 to 64 letters, digits, hyphens and underscores',

@@ -30,7 +30,7 @@ interface RuleBase {
 }
 
 interface MatchRule {
-  /** A global pattern for the secret itself. */
+  /** A pattern for the secret itself. It must be global, except in `TOKENS`. */
   readonly match: RegExp;
   readonly before?: undefined;
   readonly read?: undefined;
@@ -63,11 +63,13 @@ export interface Block {
   readonly end: number;
 }
 
-/** The text around a value, up to 400 characters on each side. */
+/** The text around a value. */
 export interface Context {
   /** The text that `match` or `before` matched. */
   readonly match: string;
+  /** Up to 400 characters before `match`. */
   readonly before: string;
+  /** Up to 400 characters after the value. */
   readonly after: string;
   /** Up to 120 characters that precede the value on its line. */
   readonly lead: string;

@@ -5,7 +5,7 @@ import { isPlaceholder } from './placeholders.js';
 import { readValue } from './readers/value.js';
 import type { Context, Rule } from './rule.js';
 import { MAX_SECRET_CHARS } from './secret-memory.js';
-import { lineBefore, matchAt, type Span, textBefore } from './text.js';
+import { lineBefore, matchEnd, type Span, textBefore } from './text.js';
 import { MATCH_WORK, type Spend } from './work.js';
 
 /**
@@ -58,7 +58,8 @@ function candidatesOf(rule: Rule, { 0: match, input: text, index }: RegExpExecAr
   if (rule.match !== undefined) return [{ start: index, end }];
   const pattern = 'value' in rule ? rule.value : undefined;
   if (pattern === undefined) return readValue(text, end);
-  return matchAt(pattern, text, end) === null ? [] : [{ start: end, end: pattern.lastIndex }];
+  const valueEnd = matchEnd(pattern, text, end);
+  return valueEnd === undefined ? [] : [{ start: end, end: valueEnd }];
 }
 
 function confirm(rule: Rule, match: RegExpExecArray, { start, end }: Span): Secret | undefined {

@@ -49,7 +49,7 @@ export class SecretMemory {
     return [...this.#secrets.keys()];
   }
 
-  /** Remembers a secret, unless it is short, a number, a path or a common default. */
+  /** Remembers a secret, unless it is short, very long, a number, a path or a common default. */
   add(secret: string): void {
     if (secret.length > MAX_SECRET_CHARS || this.#secrets.touch(secret) !== undefined) return;
     if (isOrdinary(secret)) return;

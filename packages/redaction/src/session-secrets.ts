@@ -18,7 +18,7 @@ export class SessionSecrets {
   readonly #localSessions = createSessionMap();
   readonly #remoteSessions = createSessionMap();
 
-  /** Returns a session's memory, which doesn't count toward the limits until it holds a secret. */
+  /** Returns a session's memory. It's only stored once it holds a secret, so ask for each use. */
   of(session: string, sender?: string): SecretMemory {
     const { sessions, prefix } = this.#select(sender);
     const existing = sessions.touch(prefix + session);

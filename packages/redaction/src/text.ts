@@ -4,12 +4,16 @@ export interface Span {
   readonly end: number;
 }
 
-/**
- * Runs a sticky or global pattern from an offset, leaving its `lastIndex` at the end of the match.
- */
+/** Runs a sticky or global pattern from an offset. */
 export function matchAt(pattern: RegExp, text: string, offset: number): RegExpExecArray | null {
   pattern.lastIndex = offset;
   return pattern.exec(text);
+}
+
+/** Like {@link matchAt}, but returns only the offset at which the match ends. */
+export function matchEnd(pattern: RegExp, text: string, offset: number): number | undefined {
+  pattern.lastIndex = offset;
+  return pattern.test(text) ? pattern.lastIndex : undefined;
 }
 
 /** Returns up to `maxChars` characters before an offset. */

@@ -20,7 +20,9 @@ const PATH_OR_CMDLET = /^(?:[~.]{0,2}\/|[A-Z][a-zA-Z]+-[A-Z])/;
 const PATH_OR_VARIABLE = /^(?:[~./\\$<{%]|[A-Za-z]:)/;
 /** The seeds of one-time passwords are base32. */
 const BASE32_SEED = /^[A-Z2-7]{16,}=*$/;
-const LAST_WORD = /(?:^|[^a-zA-Z])([a-zA-Z][a-z]*|[A-Z]+)$|[a-z]([A-Z][a-z]*)$/;
+/** The last word of a name, after a separator or in camel case. */
+const LAST_WORD = /(?<![a-zA-Z])(?:[a-zA-Z][a-z]*|[A-Z]+)$|(?<=[a-z])[A-Z][a-z]*$/;
+const KEY_VARIABLE = /[A-Z0-9]_?KEY$/;
 
 interface VagueValue {
   readonly name: string;
@@ -42,14 +44,12 @@ export function isVagueSecret(candidate: VagueValue): boolean {
 
 /** Returns the last word of a name in lower case: `pass` for `DB_PASS`, but not for `compass`. */
 function lastWord(name: string): string | undefined {
-  const [, separatedWord, camelCaseWord] = LAST_WORD.exec(name) ?? [];
-  return (separatedWord ?? camelCaseWord)?.toLowerCase();
+  return LAST_WORD.exec(name)?.[0].toLowerCase();
 }
 
 function isSecretKey({ name, value }: VagueValue): boolean {
   if (HARMLESS_KEY.test(name)) return false;
-  const isVariable = /[A-Z0-9]_?KEY$/.test(name);
-  if (isVariable) return looksSecret(value, MIN_LENGTH.keyVariable);
+  if (KEY_VARIABLE.test(name)) return looksSecret(value, MIN_LENGTH.keyVariable);
   const isLookupKey = /[_./]/.test(value) && isWordyIdentifier(value) && !namesCredential(value);
   return looksSecret(value, MIN_LENGTH.commonName) && !isLookupKey && !value.includes('${');
 }

@@ -4,15 +4,16 @@ import { type ColumnCheck, columnCheck } from './columns.js';
 
 /** The list of columns, up to the first row. */
 const COLUMNS = /(?<names>[\w\s,"`]{1,2000})\)\s*values\s*/iy;
-/** A string, a parenthesis or comma, or any other word. */
-const ROW_PART = /\s*(?:'(?<string>(?:''|\\.|[^'\\]){0,4000})'|(?<mark>[(),])|[^\s'(),;]+)/y;
+/** A string, a parenthesis or comma, any other word, or all the rest after an unclosed quote. */
+const ROW_PART =
+  /\s*(?:'(?<string>[^'\\]*(?:(?:''|\\[^])[^'\\]*){0,100000})'|(?<mark>[(),])|[^\s'(),;]+|'[^]*)/y;
 
 /** Reads the columns and rows of an INSERT statement. `offset` is the start of its first column. */
 export function readInsert(text: string, offset: number): Block {
-  const checks = matchAt(COLUMNS, text, offset)?.groups?.names?.split(',').map(columnCheck);
-  return checks === undefined
-    ? { secrets: [], end: offset }
-    : readRows(text, COLUMNS.lastIndex, checks);
+  const columns = matchAt(COLUMNS, text, offset);
+  const checks = columns?.groups?.names?.split(',').map(columnCheck);
+  if (columns === null || checks === undefined) return { secrets: [], end: offset };
+  return readRows(text, offset + columns[0].length, checks);
 }
 
 function readRows(text: string, offset: number, checks: readonly ColumnCheck[]): Block {
@@ -21,10 +22,10 @@ function readRows(text: string, offset: number, checks: readonly ColumnCheck[]):
   // A row is at depth 1, and the arguments of a call such as `crypt('…')` are deeper.
   let depth = 0;
   let column = 0;
-  for (let part = matchAt(ROW_PART, text, end); part !== null; part = ROW_PART.exec(text)) {
+  for (let part = matchAt(ROW_PART, text, end); part; part = matchAt(ROW_PART, text, end)) {
     const { string, mark } = part.groups ?? {};
-    if (depth === 0 && mark === undefined) break;
-    end = ROW_PART.lastIndex;
+    if (depth === 0 && mark !== '(' && mark !== ',') break;
+    end += part[0].length;
     if (depth === 0) column = 0;
     if (mark === '(') depth += 1;
     else if (mark === ')') depth -= 1;

@@ -4,32 +4,49 @@ import { type Span, trimSpan } from '../text.js';
 
 /** Maximum length of a list or an object in code. */
 const MAX_LITERAL_CHARS = 8000;
-/** A bracket, string, word or masked JSON, plus the `:` or `=` that makes it a key. */
+/**
+ * A bracket or comma, or a string, word or masked JSON plus the `:` or `=` that makes it a key. An
+ * escaped quote opens no string, or each one in an unclosed string would start another search.
+ */
 const LITERAL_PART =
-  /(?<open>[[{(])|(?<close>[\]})])|(?:(?<quote>["'])(?<string>(?:\\.|(?!\k<quote>)[^\\\n]){0,500})\k<quote>|(?<word>[\w$-]+)|(?<json>\uE000+))(?<colon>[ \t]*[:=])?/g;
+  /(?<open>[[{(])|(?<close>[\]})])|,|(?:(?<!\\)(?<quote>["'])(?<string>(?:\\.|(?!\k<quote>)[^\\\n])*)\k<quote>|(?<word>[\w$-]+)|(?<json>\uE000+))(?<colon>[ \t]*[:=])?/g;
+/** The last character of something that's called or indexed. */
+const END_OF_OPERAND = /[\w)\]]/;
+
+interface Bracket {
+  /** Whether it holds data rather than call arguments or an index. */
+  readonly isData: boolean;
+  /** The key of the current item. An item without one goes by the key of its bracket. */
+  name?: string | undefined;
+  readonly outer?: Bracket;
+}
 
 /** Reads an array or object literal in source code. `offset` is its opening bracket. */
 export function readLiteral(text: string, offset: number, isSecret: NestedCheck): Block {
   const secrets: Span[] = [];
-  // For each open bracket, whether it holds data rather than call arguments or an index.
-  const brackets: boolean[] = [];
-  let name: string | undefined;
-  const source = text.slice(offset, offset + MAX_LITERAL_CHARS);
+  let bracket: Bracket = { isData: true };
+  const start = offset + 1;
+  const source = text.slice(start, offset + MAX_LITERAL_CHARS);
   for (const { 0: part, index, groups = {} } of source.matchAll(LITERAL_PART)) {
     const { open, close, string, word, json, colon } = groups;
-    const span = { start: offset + index, end: offset + index + part.length };
+    const span = { start: start + index, end: start + index + part.length };
     const value = string ?? json;
     if (open !== undefined) {
-      const isArgument = open === '(' || /[\w)\]]/.test(source.charAt(index - 1));
-      brackets.push(!isArgument && brackets.at(-1) !== false);
+      bracket = enter(bracket, open === '(' || END_OF_OPERAND.test(source.charAt(index - 1)));
     } else if (close !== undefined) {
-      brackets.pop();
-      if (brackets.length === 0) return { secrets, end: span.end };
+      if (bracket.outer === undefined) return { secrets, end: span.end };
+      bracket = bracket.outer;
+    } else if (part === ',') {
+      bracket.name = bracket.outer?.name;
     } else if (colon !== undefined) {
-      name = string ?? word ?? json;
-    } else if (value !== undefined && brackets.at(-1) === true && isSecret(value, name)) {
+      bracket.name = value ?? word;
+    } else if (value !== undefined && bracket.isData && isSecret(value, bracket.name)) {
       secrets.push(trimSpan(text, span));
     }
   }
-  return { secrets, end: offset + source.length };
+  return { secrets, end: start + source.length };
+}
+
+function enter(outer: Bracket, isArgument: boolean): Bracket {
+  return { isData: outer.isData && !isArgument, name: outer.name, outer };
 }

@@ -1,4 +1,4 @@
-import { lineBefore, matchAt, type Span } from '../text.js';
+import { lineBefore, matchAt, matchEnd, type Span } from '../text.js';
 
 interface Value extends Span {
   /** The offset after the closing quote, or `end` if there is none. */
@@ -6,7 +6,7 @@ interface Value extends Span {
 }
 
 /** An opening quote, with an optional Python or C# string prefix: `rb"`, `$@"`. */
-const OPENING = /(?:[bBrRuUfF@$]{1,2}(?=["'`]))?(["'`“‘«])/y;
+const OPENING = /(?:[bBrRuUfF@$]{1,2}(?=["'`]))?["'`“‘«]/y;
 const CLOSING: Readonly<Record<string, string>> = { '“': '”', '‘': '’', '«': '»' };
 /** The next pair in a list, after its separator. */
 const PAIR = String.raw`\s?["']?[\w.$-]{1,40}["']?\s?[=:]`;
@@ -47,8 +47,11 @@ const PLAIN = /[\w.+/=~\uE000-]+/y;
 const TRAILING = /[,;)}\]>.?:\\\r\n]+$/;
 const MAX_TRAILING_CHARS = 8;
 const LINE_CONTINUATION = /\\\r?\n/y;
-/** A YAML block scalar. */
-const BLOCK = /[|>][+-]?\d?[ \t]*\r?\n([ \t]+)(?=\S)[^\n]*(?:\r?\n\1[^\n]*|\r?\n[ \t]*(?=\r?\n))*/y;
+/** The header of a YAML block scalar, any blank lines, and the indentation of its first line. */
+const BLOCK_HEAD = String.raw`[|>](?:[+-]\d?|\d[+-]?)?(?:[ \t]+#.{0,200}|[ \t]*)\r?\n(?:[ \t]*\r?\n){0,64}(?<indent>[ \t]+)(?=\S)`;
+/** The lines of a block scalar: those that are indented as far as the first, and blank ones. */
+const BLOCK_LINES = String.raw`[^\n]*(?:\r?\n\k<indent>[^\n]*|\r?\n[ \t]*(?=\r?\n))*`;
+const BLOCK = new RegExp(`${BLOCK_HEAD}(?<lines>${BLOCK_LINES})`, 'y');
 /**
  * Joins a value to the next part: `"a" + "b"`. In `password: string = "b"`, the first part is the
  * type, and `=` joins the real value.
@@ -70,21 +73,19 @@ interface ReadOptions {
  * config files. Returns one span for each concatenated part.
  */
 export function readValue(text: string, offset: number, options?: ReadOptions): Span[] {
-  const blockIndent = matchAt(BLOCK, text, offset)?.[1];
-  if (blockIndent !== undefined) {
-    const secondLine = text.indexOf('\n', offset) + 1;
-    return [{ start: secondLine + blockIndent.length, end: BLOCK.lastIndex }];
+  const block = matchAt(BLOCK, text, offset);
+  if (block?.groups?.lines !== undefined) {
+    const end = offset + block[0].length;
+    return [{ start: end - block.groups.lines.length, end }];
   }
   const isGreedy = options?.isGreedy === true || matchAt(SETTING, text, offset) !== null;
   const stops = isGreedy ? enclosingStops(text, offset) : ALL_STOPS;
   let part = readPart(text, offset, stops);
   const parts = [part];
-  while (
-    parts.length < MAX_PARTS &&
-    part.next > part.start &&
-    matchAt(CONCATENATION, text, part.next) !== null
-  ) {
-    part = readPart(text, CONCATENATION.lastIndex, stops);
+  while (parts.length < MAX_PARTS && part.next > part.start) {
+    const start = matchEnd(CONCATENATION, text, part.next);
+    if (start === undefined) break;
+    part = readPart(text, start, stops);
     parts.push(part);
   }
   return parts;
@@ -96,9 +97,9 @@ function enclosingStops(text: string, offset: number): readonly RegExp[] {
 }
 
 function readPart(text: string, offset: number, stops: readonly RegExp[]): Value {
-  let quote = matchAt(OPENING, text, offset)?.[1];
-  if (quote === undefined) return readWord(text, offset, stops);
-  let start = OPENING.lastIndex;
+  let start = matchEnd(OPENING, text, offset);
+  if (start === undefined) return readWord(text, offset, stops);
+  let quote = text.charAt(start - 1);
   // Triple quotes start a multi-line string in Python and TOML.
   if (text.startsWith(quote + quote, start)) {
     start += 2;
@@ -111,7 +112,7 @@ function readPart(text: string, offset: number, stops: readonly RegExp[]): Value
   return continues ? { ...readWord(text, next, stops), start: offset } : { start, end, next };
 }
 
-/** Finds the closing quote, or the end of the line if there isn't one. */
+/** Finds the closing quote, or else the end of the line. Triple quotes can span lines. */
 function findClosingQuote(text: string, from: number, quote: string): number {
   const close = CLOSING[quote] ?? quote;
   for (let offset = from; offset < text.length; offset += 1) {
@@ -128,9 +129,9 @@ function readWord(text: string, start: number, stops: readonly RegExp[]): Value 
   let offset = start;
   while (offset < text.length && !/[\s\0]/.test(text.charAt(offset))) {
     const character = text.charAt(offset);
-    const skipped = matchAt(PLAIN, text, offset) ?? matchAt(LINE_CONTINUATION, text, offset);
-    if (skipped !== null) {
-      offset += skipped[0].length;
+    const runEnd = matchEnd(PLAIN, text, offset) ?? matchEnd(LINE_CONTINUATION, text, offset);
+    if (runEnd !== undefined) {
+      offset = runEnd;
       continue;
     }
     const isFirst = offset === start;

@@ -4,18 +4,16 @@ import { lineEnd, lineStart, matchAt, type Span, trimSpan } from '../text.js';
 import { readValue } from './value.js';
 
 /** A YAML key with no value on its line. */
-const YAML_PARENT = /^(?<indent>[ \t-]*)["']?[\w.-]{1,128}["']?:[ \t]*$/;
-/** The next non-empty YAML line, up to its value. */
-const YAML_LINE =
-  /(?:\r?\n){1,8}(?<indent>[ \t]*)(?<dash>-[ \t]+)?(?:["']?(?<name>[\w.@/-]{1,128})["']?:(?:[ \t]+|(?=\r?\n|$))|(?<comment>#))?/y;
+const YAML_PARENT = /^(?<indent>[ \t-]*)["']?[\w.-]{1,128}["']?:[ \t]*(?:#.*)?$/;
+/** Blank lines, and comments in the first column that an indented line or a comment follows. */
+const GAP = /(?:\r?\n(?:[ \t]*(?=\r?\n)|#.*(?=\r?\n[ \t#]))){0,1000}/;
+/** A line, up to its value. */
+const LINE_HEAD =
+  /\r?\n(?<indent>[ \t]*)(?<dash>-[ \t]+)?(?:["']?(?<name>[\w.@/-]{1,128})["']?:(?:[ \t]+|(?=\r?\n|$))|(?<comment>#))?/;
+const NEXT_LINE = new RegExp(GAP.source + LINE_HEAD.source, 'y');
 
-/** The groups of a `YAML_LINE` match. */
-interface YamlLine {
-  readonly indent: string;
-  readonly dash?: string;
-  readonly name?: string;
-  readonly comment?: string;
-}
+/** The groups of `LINE_HEAD`. */
+type YamlLine = Readonly<Partial<Record<'indent' | 'dash' | 'name' | 'comment', string>>>;
 
 /** Reads the YAML nested under a key. `offset` is the end of the key's line. */
 export function readYamlBlock(text: string, offset: number, isSecret: NestedCheck): Block {
@@ -26,17 +24,19 @@ export function readYamlBlock(text: string, offset: number, isSecret: NestedChec
 
   let end = offset;
   for (;;) {
-    const line = matchAt(YAML_LINE, text, end)?.groups as YamlLine | undefined;
-    if (line === undefined || !isNested(line, keyIndent.length)) return { secrets, end };
+    const match = matchAt(NEXT_LINE, text, end);
+    if (match === null) return { secrets, end };
+    const line = match.groups as YamlLine;
+    if (!isNested(line, keyIndent.length)) return { secrets, end };
 
-    const value = readYamlValue(text, YAML_LINE.lastIndex);
+    const value = readYamlValue(text, end + match[0].length);
     const hasValue = line.comment === undefined && value.end > value.start;
     if (hasValue && isSecret(text.slice(value.start, value.end), line.name)) secrets.push(value);
     end = lineEnd(text, value.end);
   }
 }
 
-function isNested({ indent, dash, name, comment }: YamlLine, keyDepth: number): boolean {
+function isNested({ indent = '', dash, name, comment }: YamlLine, keyDepth: number): boolean {
   // List items may be at the same indentation as their key.
   if (dash !== undefined) return indent.length >= keyDepth;
   return (name ?? comment) !== undefined && indent.length > keyDepth;

@@ -4,6 +4,7 @@ import { isStrong, looksSecret, MIN_LENGTH } from '../values.js';
 
 const CHAT_WEBHOOK =
   /hooks\.slack(?:-gov)?\.com\/(?:services|workflows|triggers)|discord(?:app)?\.com\/api\/webhooks|webhook\.office\.com\/webhookb2|chat\.googleapis\.com\/v1\/spaces/;
+const HEX_KEY = /^[0-9a-f]{32,}$/;
 
 /** Secrets in URLs and connection strings. {@link Rule} explains the notation. */
 export const ADDRESSES: readonly Rule[] = [
@@ -50,7 +51,7 @@ export const ADDRESSES: readonly Rule[] = [
     before:
       /(?<=\/)(?:v\d|api|(?:api[-_]?)?keys?|tokens?|secrets?|(?:web)?hooks?)\/(?<=:\/\/[^\s"'`<>]{1,200})/g,
     value: /[\w-]{20,}(?![\w-]|\.\w)/y,
-    accepts: (value) => /^[0-9a-f]{32,}$/.test(value) || isStrong(value),
+    accepts: (value) => HEX_KEY.test(value) || isStrong(value),
     secret: [
       'https://mainnet.example/v3/⟦{x32}⟧',
       'wss://eth.example/v2/⟦{a32}⟧?x=1',

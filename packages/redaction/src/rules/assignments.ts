@@ -24,28 +24,35 @@ const WORDS =
   /[^\s"'`$=;&|<>#][^\s"'`=;&|<>]{0,256}(?: [^\s"'`$=;&|<>#./~\\-][^\s"`=;&|<>]{0,256}){1,30}$/my;
 /** Reads backwards, because a pattern that ends in `$` is tried at every offset. */
 const NAME_START = /(?<=(?<start>[\w.-]{0,64}))/y;
+const VARIABLE_ABOVE = /(?:^|\n)(?:export )?\w+=.*\r?\n[^\n]*$/;
+const VARIABLE_BELOW = /^\r?\n(?:export )?\w+=/;
+const FIRST_WORD_OF_DOCS = /^(?:The|An?|If|Required|Optional|Input|Output|Immutable)$/;
+const TEST_PASSED = /(?<!\w)PASS: +$/;
+const TEST_NAME = /^(?:tests?[-_/][a-z]|Test[A-Z_][\w/]*$)/;
+/** Signs that the words after `passphrase =` are code. */
+const PASSPHRASE_CODE = /phrase|mnemonic|[(){}]|^(?:await|str)/i;
 
 /** Returns the full name, since the match only covers its last word. */
 function fullName({ match, before }: Context): string {
-  const { start } = matchAt(NAME_START, before, before.length)?.groups as { start: string };
+  const start = matchAt(NAME_START, before, before.length)?.groups?.start ?? '';
   return start + match.replace(/\W[^]*/, '');
 }
 
 /** Whether a line `NAME=…` has another such line above or below it. */
 const isInEnvironment = ({ before, after }: Context): boolean =>
-  /^\r?\n(?:export )?\w+=/.test(after) || /(?:^|\n)(?:export )?\w+=.*\r?\n[^\n]*$/.test(before);
+  VARIABLE_BELOW.test(after) || VARIABLE_ABOVE.test(before);
 
 /** Whether this is documentation, as in "`token`: the …" or "privateKey: Required. The …". */
 function isExplanation(value: string, { match, after, isQuoted }: Context): boolean {
   if (match.endsWith('`: ') && PROSE.test(value)) return true;
   const isSentence = !isQuoted && match.endsWith(': ') && /^\.? [A-Za-z]/.test(after);
-  return isSentence && /^(?:The|An?|If|Required|Optional|Input|Output|Immutable)$/.test(value);
+  return isSentence && FIRST_WORD_OF_DOCS.test(value);
 }
 
 /** Whether a match is test runner output, such as Go's `--- PASS: TestCart`. */
 function isTestResult(value: string, { lead }: Context): boolean {
-  if (!/(?<!\w)PASS: +$/.test(lead)) return false;
-  return lead.includes('--- PASS') || /^(?:tests?[-_/][a-z]|Test[A-Z_][\w/]*$)/.test(value);
+  if (!TEST_PASSED.test(lead)) return false;
+  return lead.includes('--- PASS') || TEST_NAME.test(value);
 }
 
 /**
@@ -176,8 +183,7 @@ export const ASSIGNMENTS: readonly Rule[] = [
     needs: NAMED,
     before: /(?:pass[-_ ]?phrase|mnemonic|(?:seed|recovery)[-_ ]?phrase)[ \t]*[=:][ \t]*/iy,
     value: WORDS,
-    accepts: (value) =>
-      !PROGRAM.test(value) && !/phrase|mnemonic|[(){}]|^(?:await|str)/i.test(value),
+    accepts: (value) => !PROGRAM.test(value) && !PASSPHRASE_CODE.test(value),
     secret: ['GPG_PASSPHRASE=⟦four words are enough⟧', 'passphrase: ⟦tiger lily⟧\nuser: bob'],
     harmless: ['const passphrase = await prompt'],
   },

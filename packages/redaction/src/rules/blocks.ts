@@ -9,6 +9,8 @@ import { hasBothCases } from '../values.js';
 import { afterName } from './syntax.js';
 
 const { raw } = String;
+/** What follows a YAML key whose value is on the next lines: nothing, or a comment. */
+const OPENS_BLOCK = raw`:(?:[ \t]{1,64}#.{0,200}|[ \t]*)(?=\r?\n)`;
 
 /** Returns the check for the values under the name that a match starts with. */
 function checkUnder(match: string): NestedCheck {
@@ -20,7 +22,7 @@ function checkUnder(match: string): NestedCheck {
 export const BLOCKS: readonly Rule[] = [
   {
     finds: 'YAML values under a credential name',
-    ...afterName(raw`s?["']?:[ \t]*(?=\r?\n)`),
+    ...afterName(`s?["']?${OPENS_BLOCK}`),
     read: (text: string, offset: number, match: string) =>
       readYamlBlock(text, offset, checkUnder(match)),
     secret: [
@@ -53,7 +55,7 @@ export const BLOCKS: readonly Rule[] = [
   },
   {
     finds: 'plain entries of Kubernetes secrets',
-    before: /stringData:[ \t]*(?=\r?\n)/g,
+    before: new RegExp(`stringData${OPENS_BLOCK}`, 'g'),
     read: (text: string, offset: number) => readYamlBlock(text, offset, () => true),
     secret: ['stringData:\n  url: ⟦a b⟧\n  app.conf: |\n    ⟦one\n    two⟧\ntype: Opaque'],
     harmless: ['stringData:\ntype: Opaque'],

@@ -33,7 +33,7 @@ export const FORMS: readonly Rule[] = [
   {
     finds: 'PuTTY private keys',
     before: /Private-Lines: \d{1,3}\s{1,2}/g,
-    value: /[\w+/=]{16,}(?:\r?\n[\w+/=]{16,})*/y,
+    value: /[\w+/=]{16,}(?:\r?\n(?:[\w+/=]{16,}|[\w+/=]{1,15}(?=\r?\nPrivate-MAC)))*/y,
     secret: ['Private-Lines: 2\n⟦{a64}\n{a40}⟧'],
     harmless: ['Public-Lines: 2\n{a64}'],
   },

@@ -3,14 +3,19 @@ import { namesCredential } from '../identifiers.js';
 import { isPlaceholder, isShellVariable } from '../placeholders.js';
 import type { Context, Rule } from '../rule.js';
 
+/** An operator that neither a quote nor a scheme follows. */
+const BARE_OPERATOR = /[:=>]\s*$/;
+const MEMBER_OR_CALL = /[.(]/;
+const TOKEN_START = /^[\w+/=.-]{8}/;
+const END_OF_WORD = /[a-zA-Z]$/;
+
 /** Whether the value of an Authorization header is a credential. */
 function isAuthorization(value: string, context: Context): boolean {
   if (isShellVariable(value)) return false;
   if (context.match.includes('Bearer ')) return true;
   if (isPlaceholder(value, context.after)) return false;
-  // After a quote or a scheme, it can't be code.
   const mayBeCode =
-    /[:=>]\s*$/.test(context.match) && (namesCredential(value) || /[.(]/.test(value));
+    BARE_OPERATOR.test(context.match) && (namesCredential(value) || MEMBER_OR_CALL.test(value));
   return !(mayBeCode && isCode(value, context));
 }
 
@@ -44,7 +49,8 @@ export const HEADERS: readonly Rule[] = [
   {
     finds: 'cookies in headers',
     before: /cookie2?["']?\s{0,4}:\s{0,4}["'`]?(?=[\w!#$%&*+.^|-]{1,128}=)/gi,
-    value: /[^"'`\n]+/y,
+    // A quote ends the header, unless it encloses the value of a cookie.
+    value: /[^"'`\n]+(?:(?<==)"\w[^\s";,]{0,4000}"[^"'`\n]*){0,100}/y,
     secret: [
       'Cookie: ⟦sid=a; theme=b⟧',
       'Set-Cookie: ⟦sid=a; Path=/; HttpOnly⟧',
@@ -61,7 +67,7 @@ export const HEADERS: readonly Rule[] = [
     // least eight token characters.
     accepts: (value, { match, before }) =>
       !isShellVariable(value) &&
-      (match.startsWith('Bearer') || (/^[\w+/=.-]{8}/.test(value) && !/[a-zA-Z]$/.test(before))),
+      (match.startsWith('Bearer') || (TOKEN_START.test(value) && !END_OF_WORD.test(before))),
     secret: ['Bearer ⟦x⟧', '-H "authorization: bearer ⟦abcdefgh1⟧"', 'Bearer%20⟦{a20}⟧'],
     harmless: [
       'Authorization: Bearer $TOKEN',

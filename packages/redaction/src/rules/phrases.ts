@@ -8,6 +8,7 @@ const { raw } = String;
 
 /** Four or more words joined by hyphens. */
 const PHRASE = /^[a-z]{2,32}(?:-[a-z]{2,32}){3,11}$/;
+const HEX_TOKEN = /^[0-9a-f]{32,64}$/;
 
 /**
  * Whether the word after "token" is just an identifier. This doesn't apply to passwords, which can
@@ -91,7 +92,7 @@ export const PHRASES: readonly Rule[] = [
     finds: 'strong passwords and tokens directly after a credential name, also in tables',
     ...afterName(raw`(?:[ \t]*[|│┃║\t][ \t]*|[ \t]+)(?=\S)`),
     accepts: (value, context) =>
-      (isStrong(value) && !isMention(value, context)) || /^[0-9a-f]{32,64}$/.test(value),
+      (isStrong(value) && !isMention(value, context)) || HEX_TOKEN.test(value),
     secret: [
       'log in with password ⟦aV0mvaB224⟧',
       'with the token ⟦{x40}⟧',

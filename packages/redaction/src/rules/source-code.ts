@@ -5,6 +5,10 @@ import { decodeBase64, looksSecret, MIN_LENGTH } from '../values.js';
 import { afterName, aroundName, AT_STRING, QUOTE } from './syntax.js';
 
 const { raw } = String;
+/** Python unpacks a pair with `token, value = …`. */
+const UNPACKING = /^\w+, \w+ = $/;
+/** In prose, "or" comes between two quoted names. */
+const OR_IN_PROSE = /^\w+ or $/;
 
 /** Secrets in function calls, markup and manifests. {@link Rule} explains the notation. */
 export const SOURCE_CODE: readonly Rule[] = [
@@ -17,8 +21,7 @@ export const SOURCE_CODE: readonly Rule[] = [
   {
     finds: 'values beside a credential name, as in lists of variables',
     ...afterName(raw`${QUOTE}?,?\s{1,64}${QUOTE}?(?:value|val|default|content)${QUOTE}?\s*[:=]\s*`),
-    // Python unpacks a pair with `token, value = …`.
-    accepts: (value, context) => !/^\w+, \w+ = $/.test(context.match) && !isCode(value, context),
+    accepts: (value, context) => !UNPACKING.test(context.match) && !isCode(value, context),
     secret: ['- name: DB_PASSWORD\n  value: "⟦x y⟧"', '<add key="passwd" value="⟦x⟧" />'],
     harmless: ['- name: PORT\n  value: "80"', 'token, value = split(line)'],
   },
@@ -50,8 +53,7 @@ export const SOURCE_CODE: readonly Rule[] = [
   {
     finds: 'fallbacks for variables with a credential name',
     ...afterName(raw`(?:${QUOTE}[)\]])?\s{0,40}(?:\|\||\?\?|\?:|\bor\b)\s{0,40}${AT_STRING}`),
-    // In prose, "or" comes between two quoted names.
-    accepts: (value, { match }) => isLiteral(value) && !/^\w+ or $/.test(match),
+    accepts: (value, { match }) => isLiteral(value) && !OR_IN_PROSE.test(match),
     secret: [
       "const key = process.env.JWT_SECRET || '⟦dev secret⟧';",
       'sign(env["API_KEY"] ?? "⟦abc⟧")',

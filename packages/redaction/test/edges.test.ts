@@ -1,0 +1,58 @@
+import { expect, it } from 'vitest';
+
+import { createRedactor } from '../src/index.js';
+import { example } from './examples.js';
+
+const SECRET = '[REDACTED:secret]';
+const redactor = createRedactor();
+
+it.each(
+  Object.entries({
+    'a line of spaces in YAML': 'stringData:\n  a: ⟦x⟧\n  \n  url: ⟦tiger⟧',
+    'many blank lines in YAML': `stringData:${'\n'.repeat(12)}  url: ⟦tiger⟧`,
+    'an unindented YAML comment': 'stringData:\n  a: ⟦x⟧\n#  b: y\n  url: ⟦tiger⟧',
+    'a comment after stringData': 'stringData: # plain\n  url: ⟦tiger⟧',
+    'a comment after a YAML key': 'passwords: # staging\n  admin: ⟦tiger⟧',
+    'a heading after a YAML key': 'passwords:\n# Steps\n- install',
+    'a blank first line in a block scalar': 'password: |\n\n  ⟦tiger⟧\nnext: 1',
+    'a comment before a block scalar': 'password: | # rotated\n  ⟦tiger⟧\nnext: 1',
+    'both indicators of a block scalar': 'password: |2-\n  ⟦tiger⟧\nnext: 1',
+    'an item after an object': "passwords = [{ user: 'bob' }, '⟦tiger⟧']",
+    'an item after a pair': "$passwords = ['user' => 'bob', '⟦tiger⟧']",
+    'a list of metadata': "passwords = { scopes: [{ type: 'a' }, 'read'] }",
+    'a name after an object': "secrets = [{ mount: '/a' }, 'certificate']",
+    'a long string in a literal': `passwords = { title: '${'a '.repeat(300)}', admin: '⟦tiger⟧' }`,
+    'a long string in SQL': `INSERT INTO u (bio, password) VALUES ('${'a '.repeat(3000)}', '⟦tiger⟧')`,
+    'an INSERT in parentheses':
+      "(INSERT INTO t (a) VALUES (1))\nINSERT INTO u (name, password) VALUES ('bob', '⟦tiger⟧')",
+    'an indented line in a token file': '  ci all ⟦{a24}⟧',
+    'a short last line in a PuTTY key': 'Private-Lines: 2\n⟦{a64}\nAbc=⟧\nPrivate-MAC: 1',
+    'a quoted cookie': 'Cookie: ⟦theme="dark"; sid=tiger⟧',
+    'an empty cookie in a quoted header': 'curl -H "Cookie: ⟦a=⟧" -H "Accept: text/html"',
+    'a password that ends the user name': 'http -a superadmin:⟦admin⟧ h',
+    'a group that equals the user': 'docker run -unode:node -u="www-data:www-data" app',
+    'a blank first line in a here-document': 'gh secret set KEY <<EOF\n⟦\ntiger⟧\nEOF',
+    'a here-document with CRLF': 'gh secret set KEY <<EOF\r\n⟦tiger⟧\r\nEOF\r\nls',
+    'an empty JSON key': '{"passwords":{"user":{"":"⟦tiger⟧"}}}',
+    'empty JSON containers with spaces': '{"password": [ ], "token": {\n}}',
+    'an empty argument': '["--password",""]',
+  }),
+)('redacts just the secrets around %s', (_, line) => {
+  const { text, redacted } = example(line);
+  expect(redactor.text(text)).toBe(redacted(SECRET));
+  expect(redactor.text(redacted(SECRET))).toBe(redacted(SECRET));
+});
+
+it('does not report the number of a repeated key as a finding', () => {
+  expect(redactor.find('{"a@b.io":1,"c@d.io":2}').map(({ kind }) => kind)).toEqual(['pii', 'pii']);
+});
+
+it('learns a value whose key follows a line with another credential name', () => {
+  const session = redactor.remembering();
+  session.learn('token_ttl: 60\npassword:\n  tiger-42x\n');
+  expect(session.text('Use tiger-42x')).toBe(`Use ${SECRET}`);
+});
+
+it('rejects a `pii` option that would turn redaction off by accident', () => {
+  expect(() => createRedactor({ pii: null } as never)).toThrow(TypeError);
+});
