@@ -3,13 +3,14 @@ import { mkdir, readFile, symlink } from 'node:fs/promises';
 
 import { createTestHost } from '@aepkit/commands/testing';
 import { readAudit } from '@aepkit/monitor-plugins/core/audit-log';
+import { COMMANDS } from '@aepkit/monitor-commands';
 import { tempDir } from '@aepkit/testkit';
 import { borrowEnv, cleanEnv, writeFiles } from '@aepkit/testkit/commands';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import { expect, it } from 'vitest';
 
 import { logChange, rejectAgent } from '../src/agent-guard/index.js';
-import { COMMANDS, createContext } from '../src/program.js';
+import { createContext } from '../src/program.js';
 import { DATA, SETTINGS } from './support.js';
 
 interface Caller {

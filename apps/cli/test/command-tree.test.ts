@@ -2,6 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { createTestHost } from '@aepkit/commands/testing';
+import { COMMANDS } from '@aepkit/monitor-commands';
 import { tempDir } from '@aepkit/testkit';
 import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
@@ -9,7 +10,7 @@ import { expect, it } from 'vitest';
 
 import { ALLOWLIST } from '../src/agent-guard/allowlist.js';
 import { rejectAgent } from '../src/agent-guard/index.js';
-import { COMMANDS, createContext } from '../src/program.js';
+import { createContext } from '../src/program.js';
 
 const ROOT = join(import.meta.dirname, '../../..');
 

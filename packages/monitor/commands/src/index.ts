@@ -4,6 +4,5 @@ export {
   isUserOnlyPath,
   scratchRoot,
 } from './client/agent-scope.js';
-export { findLocalCollector } from './client/local-collector.js';
+export { COMMANDS } from './commands.js';
 export { type App, MonitorContext, type Servers } from './context.js';
-export { monitorCommands } from './monitor-commands.js';

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import { relative, resolve } from 'node:path';
 
 import { type CollectorSettings, defineProgram, startCollector as start } from '@aepkit/collector';
-import { type Host, protocolCommands, runProgram } from '@aepkit/commands';
+import { type Host, runProgram } from '@aepkit/commands';
 import { startInProcess, type TestHostOptions } from '@aepkit/commands/testing';
 import { dataFolder, settingsFile } from '@aepkit/config/folders';
 import { consoleFolder, renderSessionHtml } from '@aepkit/console';
@@ -10,7 +10,7 @@ import { RELAY } from '@aepkit/relay';
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
 import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
 
-import { type App, findLocalCollector, monitorCommands, MonitorContext } from '../src/index.js';
+import { type App, COMMANDS, MonitorContext } from '../src/index.js';
 
 const ANY_USER = { platform: process.platform, env: {}, home: resolve('/home') };
 
@@ -40,9 +40,9 @@ const APP: App = {
   mayRun: () => true,
 };
 
-export const createContext = (host: Host) => new MonitorContext(host, APP, findLocalCollector);
+export const createContext = (host: Host) => new MonitorContext(host, APP);
 
-const PROGRAM = { commands: { 'Commands:': { ...protocolCommands, ...monitorCommands } } };
+const PROGRAM = { commands: COMMANDS };
 
 export type Aep = ReturnType<typeof aepIn>;
 
