@@ -37,6 +37,13 @@ export class CliError extends Error {
   }
 }
 
+/** Invalid flags, arguments or settings. */
+export class UsageError extends CliError {
+  constructor(message: string, options?: ErrorOptions) {
+    super(message, EXIT.usage, options);
+  }
+}
+
 /** The parsed flags of the command that a factory creates. */
 export type FlagsOf<Create extends (...args: never[]) => { opts(): object }> = Readonly<
   ReturnType<ReturnType<Create>['opts']>
@@ -130,7 +137,7 @@ export function addSubcommands(
       (option) => parent.getOptionValueSource(option.attributeName()) === 'cli',
     );
     if (misplaced === undefined) return;
-    throw new CliError(`put --${misplaced.name()} after ${subcommand.name()}`, EXIT.usage);
+    throw new UsageError(`put --${misplaced.name()} after ${subcommand.name()}`);
   });
 }
 
@@ -180,10 +187,7 @@ export function toFilter(flags: FlagsOf<typeof filterCommand>): string | undefin
   const base = jsonObjectFlag('filter', flags.filter ?? '{}');
   for (const name of Object.keys(clauses)) {
     if (Object.hasOwn(base, name)) {
-      throw new CliError(
-        `--filter and --${name} both filter by ${name}. Use one of them`,
-        EXIT.usage,
-      );
+      throw new UsageError(`--filter and --${name} both filter by ${name}. Use one of them`);
     }
   }
   return JSON.stringify({ ...base, ...clauses });
@@ -197,7 +201,7 @@ export function toFilter(flags: FlagsOf<typeof filterCommand>): string | undefin
 export function jsonObjectFlag(flag: string, text: string): JsonObject {
   const value = tryParseJson(text);
   if (!isObject(value)) {
-    throw new CliError(`--${flag} must be a JSON object, such as '{"name":"value"}'`, EXIT.usage);
+    throw new UsageError(`--${flag} must be a JSON object, such as '{"name":"value"}'`);
   }
   return value;
 }

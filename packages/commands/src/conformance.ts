@@ -9,7 +9,7 @@ import {
 import { formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, integerParser, TOKEN_FLAG } from './command.js';
+import { CliError, EXIT, type FlagsOf, integerParser, TOKEN_FLAG, UsageError } from './command.js';
 import { describeCause, describeUnreachable } from './connection-errors.js';
 import type { Context } from './context.js';
 import { findEndpoint, resolveEndpoint } from './endpoint.js';
@@ -110,7 +110,7 @@ async function* runChecks(context: Context, target: Target): AsyncGenerator<Chec
     yield* checkEndpoint(target);
   } catch (error) {
     if (!(error instanceof ConformanceError)) throw error;
-    if (error.code === 'unknown-check') throw new CliError(error.message, EXIT.usage);
+    if (error.code === 'unknown-check') throw new UsageError(error.message);
     if (error.code !== 'unreachable') throw error;
     throw new CliError(describeUnreachable(context, target.url, describeCause(error.cause)));
   }

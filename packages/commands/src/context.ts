@@ -5,7 +5,7 @@ import type { Readable, Writable } from 'node:stream';
 import type { UserEnvironment } from '@aepkit/config/folders';
 import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 
-import { CliError, EXIT } from './command.js';
+import { UsageError } from './command.js';
 import type { LocalCollector } from './local-collector.js';
 import { escapeText } from './terminal.js';
 
@@ -79,7 +79,7 @@ export class Context {
   cwd(): string {
     const folder = this.findCwd();
     if (folder !== undefined) return folder;
-    throw new CliError('the working directory no longer exists. Change to another one', EXIT.usage);
+    throw new UsageError('the working directory no longer exists. Change to another one');
   }
 
   /** Returns the working directory, or undefined if it was removed. */

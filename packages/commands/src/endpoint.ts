@@ -6,7 +6,7 @@ import { readOwnerToken } from '@aepkit/access/owner-token';
 import { isLoopback } from '@aepkit/spool/target-name';
 import { readPrivateFile } from '@aepkit/utils/files';
 
-import { CliError, EXIT } from './command.js';
+import { CliError, UsageError } from './command.js';
 import { describeCause } from './connection-errors.js';
 import type { Context } from './context.js';
 
@@ -40,10 +40,10 @@ export function resolveEndpoint(context: Context, text: string): Endpoint {
     const advice = /^[\w.-]+:\d{1,5}(\/|$)/.test(text)
       ? `Did you mean http://${text}?`
       : 'Use one such as http://127.0.0.1:8787';
-    throw new CliError(`not an http or https URL: ${text}. ${advice}`, EXIT.usage);
+    throw new UsageError(`not an http or https URL: ${text}. ${advice}`);
   }
   if (url.username !== '' || url.password !== '') {
-    throw new CliError('put the token in AEP_TOKEN, not in the URL', EXIT.usage);
+    throw new UsageError('put the token in AEP_TOKEN, not in the URL');
   }
   return {
     url: url.origin + url.pathname.replace(/\/?$/, '/'),
@@ -108,7 +108,7 @@ async function resolveLocalUrl({ local }: Context, tokenFile: string | undefined
   const owner = fromFile ?? (await local?.findOwner());
   if (owner !== undefined) return owner.url;
   if (local === undefined) {
-    throw new CliError('specify an endpoint with --url or AEP_URL', EXIT.usage);
+    throw new UsageError('specify an endpoint with --url or AEP_URL');
   }
   throw new NoCollectorError(`cannot reach your collector. ${local.unreachableAdvice()}`);
 }
@@ -133,7 +133,7 @@ async function readToken(path: string, url: string): Promise<string> {
   if (owner !== undefined) return owner.token;
 
   const text = await readPrivateFile(path).catch((error: unknown) => {
-    throw new CliError(`cannot read the token: ${describeCause(error)}`, EXIT.usage, {
+    throw new UsageError(`cannot read the token: ${describeCause(error)}`, {
       cause: error,
     });
   });
@@ -142,9 +142,8 @@ async function readToken(path: string, url: string): Promise<string> {
     .map((line) => parseTokenLine(line.trim()))
     .find(Boolean);
   if (token === undefined) {
-    throw new CliError(
+    throw new UsageError(
       `${path} has no aepkit token with the control scope for ${url}. Put one from aep access create-token there, or use AEP_TOKEN for any other token`,
-      EXIT.usage,
     );
   }
   return token;

@@ -11,7 +11,7 @@ import { errorMessage } from '@aepkit/utils';
 import { readPrivateFile } from '@aepkit/utils/files';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, positive } from './command.js';
+import { CliError, EXIT, positive, UsageError } from './command.js';
 import type { Context } from './context.js';
 
 const DAY_MS = 86_400_000;
@@ -49,7 +49,7 @@ export function identityCommand(context: Context) {
       '\nExample: aep identity sign acme.key --agent deploy-bot > deploy-bot.card',
     )
     .action(async (file, { days, ...claims }) => {
-      if (days > MAX_DAYS) throw new CliError(`--days must be at most ${MAX_DAYS}`, EXIT.usage);
+      if (days > MAX_DAYS) throw new UsageError(`--days must be at most ${MAX_DAYS}`);
       const validUntil = new Date(Date.now() + days * DAY_MS).toISOString();
       const card = await withErrorPrefix(`cannot sign with ${file}`, async () => {
         const [key] = parseKeys(await readPrivateFile(file));

@@ -23,6 +23,7 @@ export {
   TOKEN_FLAG,
   UNTIL_FLAG,
   URL_FLAG,
+  UsageError,
 } from './command.js';
 export { Context, type Host } from './context.js';
 export {

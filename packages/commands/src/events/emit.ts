@@ -14,7 +14,15 @@ import { checkEmission } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 import { Command, Option } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, jsonObjectFlag, nonNegative, URL_FLAG } from '../command.js';
+import {
+  CliError,
+  EXIT,
+  type FlagsOf,
+  jsonObjectFlag,
+  nonNegative,
+  URL_FLAG,
+  UsageError,
+} from '../command.js';
 import type { Context } from '../context.js';
 import { Destination } from './destination.js';
 import { EventLines } from './event-lines.js';
@@ -63,7 +71,7 @@ type EmitFlags = FlagsOf<typeof emitCommand>;
 
 async function emit(context: Context, file: string | undefined, flags: EmitFlags): Promise<void> {
   if ((file === undefined) === (flags.type === undefined)) {
-    throw new CliError('specify either a file of Events, or --type to send one Event', EXIT.usage);
+    throw new UsageError('specify either a file of Events, or --type to send one Event');
   }
   await (file === undefined
     ? emitOne(context, createEvent(context, flags), flags)
@@ -183,9 +191,8 @@ function toValidEvent(event: AepEvent): WireEvent {
   const toUsageError = ({ path, message }: { path: string; message: string }) => {
     const flag = /\w+/.exec(path)?.[0] ?? 'data';
     const problem = message.replace(/ \(AEP-[^()]*\)/, '').replace(/^\$\./, '');
-    return new CliError(
+    return new UsageError(
       flag in event ? `${problem}. Check --${flag}` : `an Event of this type needs --${flag}`,
-      EXIT.usage,
     );
   };
   try {

@@ -2,7 +2,7 @@
 import { FilterError, parseFilter } from '@aepkit/attr-match';
 import type { WireEvent } from '@aepkit/envelope';
 
-import { CliError, EXIT } from '../command.js';
+import { UsageError } from '../command.js';
 
 /** Maximum length of a line for `import` and `tail`, in bytes. The collector has its own limit. */
 export const MAX_LINE_BYTES = 67_108_864;
@@ -18,9 +18,6 @@ export function createMatcher(text = '{}'): (wire: WireEvent) => boolean {
     return ({ event }) => filter.matches(event);
   } catch (error) {
     if (!(error instanceof FilterError)) throw error;
-    throw new CliError(
-      `invalid filter: ${error.message}. Check your filter flags with --help`,
-      EXIT.usage,
-    );
+    throw new UsageError(`invalid filter: ${error.message}. Check your filter flags with --help`);
   }
 }

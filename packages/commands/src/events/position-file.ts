@@ -8,7 +8,7 @@ import type { CursorStore } from '@aepkit/subscription-model/client';
 import { errorMessage, ignoreErrors, isNonEmptyString, isObject, own } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
-import { CliError, EXIT } from '../command.js';
+import { CliError, EXIT, UsageError } from '../command.js';
 import type { Context } from '../context.js';
 import { isLogPositions, type LogPositionStore } from '../logs/index.js';
 
@@ -88,19 +88,15 @@ async function readField<T>(
   isValid: (value: unknown) => value is T,
 ): Promise<T> {
   const text = await readFile(path, 'utf8').catch((error: unknown) => {
-    throw new CliError(
+    throw new UsageError(
       `cannot read ${path}: ${errorMessage(error)}. Check the path and its permissions`,
-      EXIT.usage,
       { cause: error },
     );
   });
   const content = ignoreErrors((): unknown => JSON.parse(text));
   const positions = own(content, member);
   if (own(content, 'version') === 1 && isValid(positions)) return positions;
-  throw new CliError(
-    `${path} has no valid positions. Delete it to start from the beginning`,
-    EXIT.usage,
-  );
+  throw new UsageError(`${path} has no valid positions. Delete it to start from the beginning`);
 }
 
 async function writePositions(path: string, content: object): Promise<void> {

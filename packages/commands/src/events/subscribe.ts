@@ -5,7 +5,7 @@ import type { Capture } from '@aepkit/envelope';
 import type { DeliveryMode } from '@aepkit/subscription-model';
 import { defined, formatCount } from '@aepkit/utils';
 
-import { CliError, EXIT } from '../command.js';
+import { CliError, UsageError } from '../command.js';
 import type { Endpoint } from '../endpoint.js';
 import { createMatcher } from './log-input.js';
 import { openCursorStore, openSessionStore, type PositionFile } from './position-file.js';
@@ -84,5 +84,5 @@ async function* subscribeByModel(
 
 function notServedError(url: string): CliError {
   const remedy = 'Start it with --subscriptions, or leave out --delivery';
-  return new CliError(`${url} does not serve the subscription model. ${remedy}`, EXIT.usage);
+  return new UsageError(`${url} does not serve the subscription model. ${remedy}`);
 }

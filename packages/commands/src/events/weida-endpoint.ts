@@ -6,7 +6,7 @@ import type { WeidaClientOptions } from '@aepkit/binding-weida/client';
 import type { RequestClient } from '@aepkit/client/resume';
 import { errorMessage } from '@aepkit/utils';
 
-import { CliError, EXIT } from '../command.js';
+import { UsageError } from '../command.js';
 import type { Context } from '../context.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 
@@ -35,13 +35,10 @@ export async function findEventsEndpoint(
 ): Promise<Endpoint> {
   const needsKey = url?.startsWith('weida://') === true;
   if (needsKey && key === undefined) {
-    throw new CliError(
-      'weida:// needs --key. To create a key, run: aep weida key FILE',
-      EXIT.usage,
-    );
+    throw new UsageError('weida:// needs --key. To create a key, run: aep weida key FILE');
   }
   if (!needsKey && key !== undefined) {
-    throw new CliError('--key needs a weida:// address in --url', EXIT.usage);
+    throw new UsageError('--key needs a weida:// address in --url');
   }
   if (url === undefined || !isWeida(url)) return await findEndpoint(context, { url });
   return { url: url.includes('://') ? url : resolve(url), token: undefined };
@@ -58,6 +55,6 @@ export async function connectWeida(
     const identity = keyFile === undefined ? undefined : await loadIdentity(keyFile);
     return connect(address, { ...options, identity });
   } catch (cause) {
-    throw new CliError(errorMessage(cause), EXIT.usage, { cause });
+    throw new UsageError(errorMessage(cause), { cause });
   }
 }

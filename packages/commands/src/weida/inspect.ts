@@ -4,7 +4,7 @@ import { formatCount } from '@aepkit/utils';
 import { type InspectedPart, inspectStreams } from '@aepkit/weida-codec';
 import { Command, Option } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, positive } from '../command.js';
+import { CliError, EXIT, type FlagsOf, positive, UsageError } from '../command.js';
 import type { Context } from '../context.js';
 import { escapeText } from '../terminal.js';
 
@@ -93,10 +93,7 @@ async function* readInput(context: Context, input: string): AsyncGenerator<Buffe
   if (input !== '-' && !existsSync(input)) {
     const digits = input.replaceAll(/[\s:]/g, '');
     if (!/^(?:[0-9a-f]{2})+$/i.test(digits)) {
-      throw new CliError(
-        `${input} does not exist. Pass a file, or pairs of hex digits`,
-        EXIT.usage,
-      );
+      throw new UsageError(`${input} does not exist. Pass a file, or pairs of hex digits`);
     }
     yield Buffer.from(digits, 'hex');
     return;

@@ -23,7 +23,7 @@ import { Broker, consume, type Delivery } from '@aepkit/weida/broker';
 import { LEVEL } from '@aepkit/weida-codec';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, integerParser, positive } from '../command.js';
+import { CliError, EXIT, type FlagsOf, integerParser, positive, UsageError } from '../command.js';
 import type { Context } from '../context.js';
 import { escapeText } from '../terminal.js';
 import { inspectCommand } from './inspect.js';
@@ -165,7 +165,7 @@ function withAddress<Args extends unknown[]>(
 
 function loadKey(file: string, options?: { readonly create: boolean }): Promise<Identity> {
   return loadIdentity(file, options).catch((error: unknown) => {
-    throw new CliError(`${errorMessage(error)}. To create a key: aep weida key FILE`, EXIT.usage, {
+    throw new UsageError(`${errorMessage(error)}. To create a key: aep weida key FILE`, {
       cause: error,
     });
   });
@@ -294,9 +294,8 @@ async function runServer(
 ): Promise<void> {
   const { echo = [], pull = [], queue = [], publish } = flags;
   if (echo.length + pull.length + queue.length === 0 && publish === undefined) {
-    throw new CliError(
+    throw new UsageError(
       'the server needs a path. Add --echo, --pull, --publish or --queue, for example --echo /echo',
-      EXIT.usage,
     );
   }
 

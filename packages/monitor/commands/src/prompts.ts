@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 
-import { CliError, escapeText, EXIT } from '@aepkit/commands';
+import { CliError, escapeText, EXIT, UsageError } from '@aepkit/commands';
 import * as clack from '@clack/prompts';
 
 import { hasTerminal, type MonitorContext } from './context.js';
@@ -15,10 +15,7 @@ const lineReaders = new WeakMap<MonitorContext, AsyncIterator<string, undefined>
  */
 export async function confirm(context: MonitorContext, message: string): Promise<boolean> {
   if (!context.stdin.isTTY) {
-    throw new CliError(
-      "can't ask for confirmation without a terminal. Add --yes to skip it",
-      EXIT.usage,
-    );
+    throw new UsageError("can't ask for confirmation without a terminal. Add --yes to skip it");
   }
   return throwIfCancelled(
     await clack.confirm({

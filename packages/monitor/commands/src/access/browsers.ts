@@ -1,11 +1,10 @@
 import {
-  CliError,
   clipOrPad,
   type EndpointFlags,
   escapeText,
-  EXIT,
   findEndpoint,
   URL_FLAG,
+  UsageError,
 } from '@aepkit/commands';
 import { formatTime } from '@aepkit/model/activity';
 import type { BrowserKeyInfo } from '@aepkit/model/api';
@@ -34,9 +33,8 @@ export function revokeBrowserCommand(context: MonitorContext) {
     .action(async (ids, { all = false, ...flags }) => {
       const hasIds = ids.length > 0;
       if (hasIds === all) {
-        throw new CliError(
+        throw new UsageError(
           'name the browsers to sign out, or use --all. To see their ids, run: aep access list browsers',
-          EXIT.usage,
         );
       }
       const api = connect(context, await findEndpoint(context, flags));

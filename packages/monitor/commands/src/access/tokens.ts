@@ -18,11 +18,11 @@ import {
   clipOrPad,
   DATA_FLAG,
   escapeText,
-  EXIT,
   type FlagsOf,
   futureTime,
   nonNegative,
   positive,
+  UsageError,
 } from '@aepkit/commands';
 import { dataSettings, endpointSettings, loadSomeSettings } from '@aepkit/config';
 import { ownerTokenFile, tokenFile } from '@aepkit/history/storage/data-folder';
@@ -116,23 +116,18 @@ async function issueToken(
 ): Promise<void> {
   const { scope, person, ownSessions, agent, session, expires: expiresAt, rate } = flags;
   if (scope === undefined) {
-    throw new CliError(
+    throw new UsageError(
       'choose what the token can do: pass --scope with one or more of emit, observe, control and metrics',
-      EXIT.usage,
     );
   }
   if (name === 'default') {
-    throw new CliError(
+    throw new UsageError(
       'the name default is reserved for the token in AEP_TOKEN. Choose another name',
-      EXIT.usage,
     );
   }
 
   if (ownSessions === true && person === undefined && !scope.includes('emit')) {
-    throw new CliError(
-      "this token wouldn't have any sessions. Add --person, or the emit scope",
-      EXIT.usage,
-    );
+    throw new UsageError("this token wouldn't have any sessions. Add --person, or the emit scope");
   }
 
   const peerToken = parsePeerToken(flags);
@@ -175,10 +170,10 @@ function parsePeerToken({
       key === undefined
         ? '--user must be a numeric user id, as printed by id -u'
         : '--key must be a fingerprint, as printed by aep weida key FILE';
-    throw new CliError(remedy, EXIT.usage);
+    throw new UsageError(remedy);
   }
   if (scope.some((each) => each !== 'emit' && each !== 'observe')) {
-    throw new CliError('weida only carries Events. Use the emit and observe scopes', EXIT.usage);
+    throw new UsageError('weida only carries Events. Use the emit and observe scopes');
   }
   return token;
 }
@@ -270,9 +265,8 @@ async function changeTokens(
   // belongs to the collector's user.
   const paths = [existsSync(file) ? file : dirname(file), ownerTokenFile(tokenPaths.data)];
   if (paths.some(belongsToOtherUser)) {
-    throw new CliError(
+    throw new UsageError(
       `${file} belongs to another user. Run this command as the collector's user, who has to own the file`,
-      EXIT.usage,
     );
   }
   const count = await change(file);

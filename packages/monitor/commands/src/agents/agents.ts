@@ -13,7 +13,7 @@ import {
   uninstallAddOn,
   uninstallHooks,
 } from '@aepkit/agents/hooks';
-import { CliError, EXIT, type FlagsOf, positive } from '@aepkit/commands';
+import { CliError, EXIT, type FlagsOf, positive, UsageError } from '@aepkit/commands';
 import { Argument, Command, Option } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
@@ -102,7 +102,7 @@ async function forAgents(
   run: (context: MonitorContext, agent: string, flags: HookFlags) => Promise<void>,
 ): Promise<void> {
   if ((name !== undefined) === (flags.all === true)) {
-    throw new CliError('name an agent, or use --all', EXIT.usage);
+    throw new UsageError('name an agent, or use --all');
   }
   if (name !== undefined) return run(context, name, flags);
   const installedAgents = await findAgents();

@@ -11,9 +11,9 @@ import {
   CliError,
   describeUnreachable,
   escapeText,
-  EXIT,
   resolveEndpoint,
   URL_FLAG,
+  UsageError,
 } from '@aepkit/commands';
 import { spoolFolder } from '@aepkit/config/folders';
 import { findCollector } from '@aepkit/history/storage/running-collector';
@@ -99,7 +99,7 @@ async function flushSpool(
     options.url === undefined ? context.env : { ...context.env, AEP_URL: url },
   );
   if (target.spool === undefined) {
-    throw new CliError('the spool is turned off: AEP_SPOOL=off. Unset that variable', EXIT.usage);
+    throw new UsageError('the spool is turned off: AEP_SPOOL=off. Unset that variable');
   }
   if (!hasLines(target.spool)) {
     context.say(`no hook calls are waiting for ${url}`);

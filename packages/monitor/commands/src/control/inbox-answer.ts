@@ -6,6 +6,7 @@ import {
   findEndpoint,
   type FlagsOf,
   jsonObjectFlag,
+  UsageError,
 } from '@aepkit/commands';
 import { type CreateCommand, storedEvents } from '@aepkit/commands/control';
 import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
@@ -68,10 +69,7 @@ async function respond(
   // The request is always the last argument.
   const [requestId = '', sessionId] = targets.toReversed();
   if (targets.length > 2) {
-    throw new CliError(
-      "pass the request's id, optionally preceded by its session's id",
-      EXIT.usage,
-    );
+    throw new UsageError("pass the request's id, optionally preceded by its session's id");
   }
   const answer = readAnswer(flags);
 
@@ -112,7 +110,7 @@ async function respond(
 
 function readAnswer({ option, text, values }: RespondFlags): JsonObject {
   if ((option ?? text ?? values) === undefined) {
-    throw new CliError('add your answer: --option, --text or --values', EXIT.usage);
+    throw new UsageError('add your answer: --option, --text or --values');
   }
   const form = values === undefined ? undefined : jsonObjectFlag('values', values);
   return defined({ option, text, values: form });
@@ -141,7 +139,7 @@ function validateAnswer(request: AepEvent, answer: JsonObject): boolean {
   }
   const optionIds = parseChoices(request.data?.options).map(({ id }) => id);
   const advice = optionIds.length === 0 ? '' : `. Options: ${optionIds.join(', ')}`;
-  throw new CliError(verdict.detail + advice, EXIT.usage);
+  throw new UsageError(verdict.detail + advice);
 }
 
 async function findRequest(

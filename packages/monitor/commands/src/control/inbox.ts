@@ -4,7 +4,6 @@ import {
   clientCommand,
   CliError,
   type Endpoint,
-  EXIT,
   expandSessionIds,
   findEndpoint,
   type FlagsOf,
@@ -12,6 +11,7 @@ import {
   stringWidth,
   toCliError,
   TOKEN_FLAG,
+  UsageError,
 } from '@aepkit/commands';
 import { openLink } from '@aepkit/commands/control';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
@@ -58,7 +58,7 @@ const DISPUTED =
 async function runInbox(context: MonitorContext, flags: InboxFlags): Promise<void> {
   const onlyLists = flags.json ?? flags.list ?? false;
   if (flags.interactive === true && onlyLists) {
-    throw new CliError('use --interactive without --json and --list', EXIT.usage);
+    throw new UsageError('use --interactive without --json and --list');
   }
   const endpoint = await findEndpoint(context, flags);
   const requests = await openRequests(context, endpoint, flags.session);

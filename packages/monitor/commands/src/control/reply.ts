@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { text as readText } from 'node:stream/consumers';
 
-import { CliError, escapeText, EXIT, type FlagsOf, URL_FLAG } from '@aepkit/commands';
+import { CliError, escapeText, EXIT, type FlagsOf, URL_FLAG, UsageError } from '@aepkit/commands';
 import type { Reply, ReplyObstacle } from '@aepkit/model/api';
 import { delay, systemTimers } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
@@ -82,7 +82,7 @@ async function readReply(
   const isWithdrawing = takeBack === true;
   if (!hasText && !isWithdrawing && hasTerminal(context)) return undefined;
   if (hasText === isWithdrawing) {
-    throw new CliError('pass either the text of your reply or --take-back', EXIT.usage);
+    throw new UsageError('pass either the text of your reply or --take-back');
   }
   return words.join(' ') === '-' ? await readText(context.stdin) : words.join(' ');
 }

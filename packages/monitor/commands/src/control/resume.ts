@@ -1,7 +1,7 @@
 import { OWNER } from '@aepkit/access/principal';
 import { AGENTS, isPlainId, resumeCommand as findResumeCommand } from '@aepkit/agents';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
-import { CliError, escapeText, EXIT, type FlagsOf, oneLine } from '@aepkit/commands';
+import { CliError, escapeText, type FlagsOf, oneLine, UsageError } from '@aepkit/commands';
 import { withTilde } from '@aepkit/config/folders';
 import type { Session } from '@aepkit/model/api';
 import {
@@ -100,7 +100,7 @@ async function resume(context: MonitorContext, id: string, flags: ResumeFlags): 
     if (!isPrintOnly && !mayAttach(context, flags)) {
       const problem =
         "--in needs a terminal on the collector's machine. To read the handoff, add --print";
-      throw new CliError(problem, EXIT.usage);
+      throw new UsageError(problem);
     }
     const [session] = await history.find(id);
     return handOff(context, history, { session, to: flags.in, isPrintOnly });

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 
 import { startProgram } from '@aepkit/agents/installation/programs';
 import { accountVariables, findSessionAccount } from '@aepkit/agents/transcripts';
-import { CliError, EXIT, oneLine } from '@aepkit/commands';
+import { CliError, EXIT, oneLine, UsageError } from '@aepkit/commands';
 import {
   checkPrompt,
   checkTmux,
@@ -40,7 +40,7 @@ export async function startAndAttach(context: MonitorContext, start: StartOption
   const { session, continues, args } = start;
   const agent = await findAgent(context, start.agent);
   const prompt = start.prompt === undefined ? undefined : readPrompt(start.prompt, agent);
-  if (!hasTerminal(context)) throw new CliError('starting an agent needs a terminal', EXIT.usage);
+  if (!hasTerminal(context)) throw new UsageError('starting an agent needs a terminal');
   const advice = await checkTmux();
   if (advice !== undefined) throw new CliError(advice);
 
@@ -86,10 +86,7 @@ export async function findAgent(context: MonitorContext, name?: string): Promise
   const agent = agents.find((each) => [each.name, each.startup.program].includes(agentName));
   if (agent === undefined) {
     const names = agents.map((each) => each.name).join(', ');
-    throw new CliError(
-      `aepkit can't start ${oneLine(agentName)}. Choose from ${names}`,
-      EXIT.usage,
-    );
+    throw new UsageError(`aepkit can't start ${oneLine(agentName)}. Choose from ${names}`);
   }
   if (agent.file !== undefined) return agent;
   throw new CliError(`can't find ${agent.startup.program}. Install it, or run: aep doctor`);
@@ -103,7 +100,7 @@ async function pickAgent(context: MonitorContext, agents: readonly StartableAgen
     throw new CliError(`can't find an agent to start. Install one of ${titles}`);
   }
   if (installedAgents.length === 1) return first.name;
-  if (!hasTerminal(context)) throw new CliError('choose an agent with --agent', EXIT.usage);
+  if (!hasTerminal(context)) throw new UsageError('choose an agent with --agent');
   const titles = Object.fromEntries(installedAgents.map(({ name, title }) => [name, title]));
   return await choose(context, 'Which agent?', titles, first.name);
 }
@@ -112,6 +109,6 @@ function readPrompt(prompt: string, { startup }: StartableAgent): string {
   try {
     return checkPrompt(prompt, startup);
   } catch (error) {
-    throw new CliError(errorMessage(error), EXIT.usage, { cause: error });
+    throw new UsageError(errorMessage(error), { cause: error });
   }
 }

@@ -1,4 +1,4 @@
-import { CliError, EXIT } from '@aepkit/commands';
+import { UsageError } from '@aepkit/commands';
 import { flagHelp, variableName } from '@aepkit/config';
 import { collectSettings } from '@aepkit/endpoint';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
@@ -72,9 +72,8 @@ async function printHelp(
   const command = findCommand(program, words);
   command?.outputHelp();
   if (command !== undefined || matches.length > 0) return;
-  throw new CliError(
+  throw new UsageError(
     `there is no help for "${words.join(' ')}". ${await suggestTopics(context, program, topic)}`,
-    EXIT.usage,
   );
 }
 

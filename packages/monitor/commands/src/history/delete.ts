@@ -3,10 +3,10 @@ import {
   clientCommand,
   CliError,
   type Endpoint,
-  EXIT,
   findEndpoint,
   type FlagsOf,
   pastTime,
+  UsageError,
 } from '@aepkit/commands';
 import type { Deleted, Session } from '@aepkit/model/api';
 import { defined, formatCount } from '@aepkit/utils';
@@ -80,14 +80,13 @@ async function deleteSessions(
   const hasIds = ids.length > 0;
   const hasFilter = (project ?? folder ?? agent ?? since ?? before) !== undefined;
   if (hasIds === hasFilter) {
-    throw new CliError(
+    throw new UsageError(
       'name the sessions to delete, or use --project, --folder, --agent, --since or --before, but not both',
-      EXIT.usage,
     );
   }
   // An unset variable in a script would otherwise mean the current folder.
   if (project === '' || folder === '') {
-    throw new CliError(`--${folder === '' ? 'folder' : 'project'} must not be empty`, EXIT.usage);
+    throw new UsageError(`--${folder === '' ? 'folder' : 'project'} must not be empty`);
   }
 
   const endpoint = await findEndpoint(context, flags);

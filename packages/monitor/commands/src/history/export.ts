@@ -11,6 +11,7 @@ import {
   SINCE_FLAG,
   toFilter,
   UNTIL_FLAG,
+  UsageError,
 } from '@aepkit/commands';
 import { createMatcher, inBatches } from '@aepkit/commands/events';
 import { type Leftover, writeLogs } from '@aepkit/commands/logs';
@@ -122,21 +123,19 @@ async function exportEvents(
 
 function checkFlags(target: string, { data, url, force, format }: ExportFlags): void {
   if (data !== undefined && url !== undefined) {
-    throw new CliError('use --url or --data, not both', EXIT.usage);
+    throw new UsageError('use --url or --data, not both');
   }
   if (force === true && target === '-') {
-    throw new CliError('--force needs a folder to replace', EXIT.usage);
+    throw new UsageError('--force needs a folder to replace');
   }
   if (format !== undefined && target !== '-') {
-    throw new CliError(
+    throw new UsageError(
       `--format writes to standard output. Run: aep history export --format ${format} > ${target}`,
-      EXIT.usage,
     );
   }
   if (target.endsWith(LOG_EXTENSION)) {
-    throw new CliError(
+    throw new UsageError(
       `an export is a folder. To write one file, run: aep history export - > ${target}`,
-      EXIT.usage,
     );
   }
 }

@@ -1,6 +1,6 @@
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
-import { clientCommand, CliError, EXIT, type FlagsOf, pastTime } from '@aepkit/commands';
+import { clientCommand, EXIT, type FlagsOf, pastTime, UsageError } from '@aepkit/commands';
 import { MAX_LINE_BYTES } from '@aepkit/commands/events';
 import { findLogs, mergeByTime, readLines } from '@aepkit/commands/logs';
 import { formatCount } from '@aepkit/utils';
@@ -68,9 +68,8 @@ async function importEvents(
   const { from } = flags;
   if (from === undefined) return importLogs(context, paths, flags);
   if (paths.length > 0) {
-    throw new CliError(
+    throw new UsageError(
       `--from doesn't take a path. ${TRANSCRIPT_ADVICE} Run: aep history import --from ${from}`,
-      EXIT.usage,
     );
   }
   if ((await importHistory(context, flags)) === 'stopped') context.exitCode = EXIT.interrupted;
@@ -82,16 +81,15 @@ async function importLogs(
   flags: ImportFlags,
 ): Promise<void> {
   if (paths.length === 0) {
-    throw new CliError('name an agent with --from, or files to import', EXIT.usage);
+    throw new UsageError('name an agent with --from, or files to import');
   }
   if ((flags.dryRun ?? flags.since ?? flags.project ?? flags.capture) !== undefined) {
-    throw new CliError(
+    throw new UsageError(
       '--dry-run, --since, --project and --capture need --from. To check a log, run: aep validate',
-      EXIT.usage,
     );
   }
   if (paths.filter((path) => path === '-').length > 1) {
-    throw new CliError('standard input (-) can only be used once', EXIT.usage);
+    throw new UsageError('standard input (-) can only be used once');
   }
 
   const signal = context.interruptSignal();

@@ -1,5 +1,5 @@
 // `aep history backup`, `restore` and `repair`, which work on the file and need no collector.
-import { CliError, DATA_FLAG, EXIT } from '@aepkit/commands';
+import { DATA_FLAG, UsageError } from '@aepkit/commands';
 import { formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
@@ -69,9 +69,8 @@ function reportOldFile(context: MonitorContext, kind: 'replaced' | 'damaged', pa
 function getDataFolder(context: MonitorContext): string {
   const { data, store } = context.settings();
   if (store !== undefined) {
-    throw new CliError(
+    throw new UsageError(
       'the history is in PostgreSQL. Use pg_dump and pg_restore, or name a folder with --data',
-      EXIT.usage,
     );
   }
   return data;

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { AGENTS } from '@aepkit/agents';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import { findProject } from '@aepkit/agents/installation/repository';
-import { clientCommand, CliError, EXIT, type FlagsOf, oneLine } from '@aepkit/commands';
+import { clientCommand, CliError, type FlagsOf, oneLine, UsageError } from '@aepkit/commands';
 import { folderNames } from '@aepkit/config/folders';
 import { isProjectNamed, LIST_STATE_NAMES, type ListState } from '@aepkit/model/activity';
 import type { Facets, SessionFilter } from '@aepkit/model/api';
@@ -89,7 +89,7 @@ export async function toSessionFilter(
 ): Promise<SessionFilter> {
   const { project, branch, agent, outcome, person, folder, since, until } = flags;
   if (since !== undefined && until !== undefined && since >= until) {
-    throw new CliError('--since must be before --until', EXIT.usage);
+    throw new UsageError('--since must be before --until');
   }
   const facets =
     (project ?? agent ?? person) === undefined
@@ -127,7 +127,7 @@ async function findProjectPaths(
   const names = matches.map(({ name }) => name);
   if (matches.length > 1) {
     const problem = `${matches.length} projects are named ${quoteWord(input)}`;
-    throw new CliError(oneLine(`${problem}. Use one of: ${formatSuggestions(names)}`), EXIT.usage);
+    throw new UsageError(oneLine(`${problem}. Use one of: ${formatSuggestions(names)}`));
   }
   if (matches.length === 0 && existsSync(history.resolvePath(input))) {
     return await findProjectAround(history.resolvePath(input));
@@ -166,7 +166,7 @@ async function checkPerson(
 
 function notFound(kind: string, input: string, values: readonly string[]): CliError {
   const problem = `no session has the ${kind} ${quoteWord(input)}`;
-  return new CliError(oneLine(`${problem}. Use one of: ${formatSuggestions(values)}`), EXIT.usage);
+  return new UsageError(oneLine(`${problem}. Use one of: ${formatSuggestions(values)}`));
 }
 
 function formatSuggestions(values: readonly string[]): string {

@@ -1,5 +1,5 @@
 // Works out which session a command is about when its argument is omitted.
-import { CliError, type EndpointFlags, EXIT } from '@aepkit/commands';
+import { CliError, type EndpointFlags, UsageError } from '@aepkit/commands';
 import type { Session } from '@aepkit/model/api';
 import type { SessionQuery } from '@aepkit/model/api/client';
 
@@ -42,6 +42,6 @@ export async function askForSession(
   const sessions = hasTerminal(context)
     ? await history.sessions({ ...query, limit: MAX_CHOICES }).catch(() => [])
     : [];
-  if (sessions.length === 0) throw new CliError(problem, EXIT.usage);
+  if (sessions.length === 0) throw new UsageError(problem);
   return (await pickSession(context, sessions, problem)).session;
 }

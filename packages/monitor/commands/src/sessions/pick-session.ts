@@ -1,4 +1,4 @@
-import { CliError, clip, EXIT, oneLine } from '@aepkit/commands';
+import { clip, oneLine, UsageError } from '@aepkit/commands';
 import { formatWhen } from '@aepkit/model/activity';
 import type { Session } from '@aepkit/model/api';
 
@@ -23,7 +23,7 @@ export async function pickSession(
       .slice(0, MAX_EXAMPLES)
       .map((each) => `${each.sessionId} (${formatTitle(each)})`);
     const ellipsis = sessions.length > MAX_EXAMPLES ? ', …' : '';
-    throw new CliError(`${problem}. Use a number: ${examples.join(', ')}${ellipsis}`, EXIT.usage);
+    throw new UsageError(`${problem}. Use a number: ${examples.join(', ')}${ellipsis}`);
   }
   // Most commands never prompt, and the menu library is slow to load.
   const { choose } = await import('../prompts.js');
@@ -32,7 +32,7 @@ export async function pickSession(
   const labels = Object.fromEntries(Array.from(byKey, ([key, each]) => [key, toLabel(each)]));
   const [first = ''] = byKey.keys();
   const session = byKey.get(await choose(context, 'Which session?', labels, first));
-  if (session === undefined) throw new CliError(problem, EXIT.usage);
+  if (session === undefined) throw new UsageError(problem);
   return session;
 }
 
