@@ -53,15 +53,7 @@ export function eventIssues(event: AepEvent): PayloadIssue[] {
 }
 
 /** Formats a validation issue, without repeating a path that its message already starts with. */
-export function issueText({
-  code,
-  path,
-  message,
-}: {
-  readonly code: string;
-  readonly path: string;
-  readonly message: string;
-}): string {
+export function issueText({ code, path, message }: Record<'code' | 'path' | 'message', string>) {
   const prefix = `${path}: `;
   return `${code} at ${path}: ${message.startsWith(prefix) ? message.slice(prefix.length) : message}`;
 }

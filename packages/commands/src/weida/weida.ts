@@ -119,16 +119,10 @@ export function weidaCommand(context: Context) {
     .addCommand(
       sendCommand('request')
         .description('Send a request and print its reply.')
-        .action(
-          withAddress((address, path, data, flags) => request(context, address, path, data, flags)),
-        ),
+        .action(withPeer(context, request)),
     )
     .addCommand(
-      sendCommand('push')
-        .description('Send a one-way message.')
-        .action(
-          withAddress((address, path, data, flags) => push(context, address, path, data, flags)),
-        ),
+      sendCommand('push').description('Send a one-way message.').action(withPeer(context, push)),
     )
     .addCommand(
       subCommand().action(
@@ -185,42 +179,39 @@ function parseClients(words: readonly string[] | undefined): ServeOptions['clien
   return keyword === 'any-key' || keyword === 'anyone' ? keyword : words;
 }
 
-/** Connects for one message. */
-async function withPeer(
-  context: Context,
-  address: string,
-  flags: SendFlags,
-  run: (peer: Peer, timeoutMs: number) => Promise<void>,
-): Promise<void> {
-  const timeoutMs = flags.timeout * 1000;
-  // The server can reject a pushed message after `push` has returned.
-  const lateErrors: Error[] = [];
-  await using peer = connect(address, {
-    identity: await loadOptionalKey(flags),
-    reconnect: false,
-    idleTimeoutMs: timeoutMs,
-    onError: (error) => lateErrors.push(error),
-  });
-  await run(peer, timeoutMs).finally(() => context.stdin.destroy());
-  if (lateErrors[0] !== undefined) throw lateErrors[0];
+interface Outgoing {
+  readonly path: string;
+  readonly payload: string | Context['stdin'] | undefined;
+  readonly options: SendFlags & { readonly timeoutMs: number };
 }
 
-function request(
+/** Returns an action that connects for one message. */
+function withPeer(
   context: Context,
-  address: string,
-  path: string,
-  data: string | undefined,
-  flags: SendFlags,
-): Promise<void> {
-  return withPeer(context, address, flags, async (peer, timeoutMs) => {
-    const reply = await peer.request(path, data === '-' ? context.stdin : data, {
-      ...flags,
-      timeoutMs,
+  send: (peer: Peer, message: Outgoing, context: Context) => Promise<void>,
+) {
+  return withAddress(async (address, path: string, data: string | undefined, flags: SendFlags) => {
+    const timeoutMs = flags.timeout * 1000;
+    // The server can reject a pushed message after `push` has returned.
+    const lateErrors: Error[] = [];
+    await using peer = connect(address, {
+      identity: await loadOptionalKey(flags),
+      reconnect: false,
+      idleTimeoutMs: timeoutMs,
+      onError: (error) => lateErrors.push(error),
     });
-    await printOutput(context, reply);
-    // A queue confirms in the reply's header, with an empty payload.
-    if ((reply.header.achieved ?? 0) >= LEVEL.accepted) context.say('accepted');
+    const payload = data === '-' ? context.stdin : data;
+    const message = { path, payload, options: { ...flags, timeoutMs } };
+    await send(peer, message, context).finally(() => context.stdin.destroy());
+    if (lateErrors[0] !== undefined) throw lateErrors[0];
   });
+}
+
+async function request(peer: Peer, { path, payload, options }: Outgoing, context: Context) {
+  const reply = await peer.request(path, payload, options);
+  await printOutput(context, reply);
+  // A queue confirms in the reply's header, with an empty payload.
+  if ((reply.header.achieved ?? 0) >= LEVEL.accepted) context.say('accepted');
 }
 
 async function printOutput(context: Context, reply: AsyncIterable<Uint8Array>): Promise<void> {
@@ -237,22 +228,13 @@ async function printOutput(context: Context, reply: AsyncIterable<Uint8Array>): 
   if (isLineOpen) await context.print('');
 }
 
-function push(
-  context: Context,
-  address: string,
-  path: string,
-  data: string | undefined,
-  flags: SendFlags,
-): Promise<void> {
-  return withPeer(context, address, flags, async (peer, timeoutMs) => {
-    await peer.push(path, data === '-' ? context.stdin : (data ?? ''), { ...flags, timeoutMs });
-    if (!(await peer.drain(timeoutMs))) {
-      throw new CliError(
-        'the server did not accept the message in time. Check that it reads this path',
-        EXIT.timeout,
-      );
-    }
-  });
+async function push(peer: Peer, { path, payload = '', options }: Outgoing): Promise<void> {
+  await peer.push(path, payload, options);
+  if (await peer.drain(options.timeoutMs)) return;
+  throw new CliError(
+    'the server did not accept the message in time. Check that it reads this path',
+    EXIT.timeout,
+  );
 }
 
 async function subscribe(
@@ -301,23 +283,18 @@ async function runServer(
 
   const signal = context.interruptSignal();
   const stopped = once(signal, 'abort');
+  const onError = (error: unknown): void => warn(context, error);
   await using server = await serve(address, {
     identity: (await loadOptionalKey(flags)) ?? createIdentity(),
     clients: parseClients(flags.clients),
-    onError: (error) => warn(context, error),
+    onError,
   });
   for (const path of echo) server.reply(path, (message) => message);
-  for (const path of pull) {
-    printMessages(context, server.pull(path), flags).catch((error: unknown) =>
-      warn(context, error),
-    );
-  }
+  for (const path of pull) printMessages(context, server.pull(path), flags).catch(onError);
   // The broker adds its queues to the server.
   new Broker(server, Object.fromEntries(queue.map((path) => [path, {}])));
   if (publish !== undefined) {
-    publishLines(context, server.publisher(publish), signal).catch((error: unknown) =>
-      warn(context, error),
-    );
+    publishLines(context, server.publisher(publish), signal).catch(onError);
   }
   context.say(`listening at ${server.addresses.join()}`);
   await stopped;

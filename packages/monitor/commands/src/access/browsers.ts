@@ -7,7 +7,6 @@ import {
   UsageError,
 } from '@aepkit/commands';
 import { formatTime } from '@aepkit/model/activity';
-import type { BrowserKeyInfo } from '@aepkit/model/api';
 import { Command } from '@commander-js/extra-typings';
 
 import { connect } from '../client/api.js';
@@ -63,13 +62,8 @@ export async function printBrowsers(
   }
 }
 
-async function loadBrowserKeys(
-  context: MonitorContext,
-  flags: EndpointFlags,
-): Promise<readonly BrowserKeyInfo[]> {
-  const api = connect(context, await findEndpoint(context, flags), {
-    missing: "doesn't support browser keys",
-  });
-  const { browserKeys } = await api.call('GET /api/browser-keys');
-  return browserKeys;
+async function loadBrowserKeys(context: MonitorContext, flags: EndpointFlags) {
+  const endpoint = await findEndpoint(context, flags);
+  const api = connect(context, endpoint, { missing: "doesn't support browser keys" });
+  return (await api.call('GET /api/browser-keys')).browserKeys;
 }

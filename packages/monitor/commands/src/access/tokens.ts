@@ -233,17 +233,11 @@ function formatLimits(entry: TokenEntry): string {
   return limits.join(', ');
 }
 
-function resolveTokenPaths(
-  context: MonitorContext,
-  { data, config, tokenFile: tokenFileFlag }: FileFlags,
-): {
-  readonly file: string;
-  readonly data: string;
-} {
+function resolveTokenPaths(context: MonitorContext, flags: FileFlags) {
   const settings = { data: dataSettings.data, 'token-file': endpointSettings['token-file'] };
   const { values } = loadSomeSettings(settings, {
-    flags: { data, 'token-file': tokenFileFlag },
-    config,
+    flags: { data: flags.data, 'token-file': flags.tokenFile },
+    config: flags.config,
     ...context.sources,
   });
   return { file: values['token-file'] ?? tokenFile(values.data), data: values.data };

@@ -17,13 +17,8 @@ import { ignoreErrors } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
 
 import type { MonitorContext } from '../context.js';
-import {
-  ALL_PROJECTS,
-  readScope,
-  type Scope,
-  type Selection,
-  selectProject,
-} from '../mcp/scope.js';
+import { ALL_PROJECTS, type Selection, selectProject } from '../mcp/project.js';
+import { readScope, type Scope } from '../mcp/scope.js';
 
 const SYSTEM_FOLDER = /^\/(?:proc|sys|dev|run|(?:private\/)?etc)(?:\/|$)/;
 

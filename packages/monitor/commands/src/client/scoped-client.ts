@@ -1,7 +1,7 @@
 import { CliError } from '@aepkit/commands';
 import type { Client } from '@aepkit/model/api/client';
 
-import type { Selection } from '../mcp/scope.js';
+import type { Selection } from '../mcp/project.js';
 
 type Caller = Pick<Client, 'call'>;
 

@@ -14,8 +14,7 @@ export function endCommand(context: MonitorContext) {
     .addHelpText('after', '\nExample: aep end 1281')
     .action(async (name, flags) => {
       const problem = 'name the session that you want to end';
-      const id =
-        name ?? (await askForSession(context, flags, { query: { current: true }, problem }));
+      const id = name ?? (await askForSession(context, flags, problem, { current: true }));
       const history = new HistoryClient(context, flags);
       const [{ sessionId, state }] = await history.find(id);
       if (history.isOffline) {

@@ -1,5 +1,5 @@
 import type { MonitorContext } from '../context.js';
-import { askForSession } from '../sessions/named-session.js';
+import { askForSession, IN_A_TURN } from '../sessions/named-session.js';
 import { findCurrentTurn } from './current-turn.js';
 import { type IsAwaited, sendToSession, sessionCommand } from './send-command.js';
 
@@ -11,12 +11,8 @@ export function pauseCommand(context: MonitorContext) {
     .description('Pause an agent before its next tool call.')
     .addHelpText('after', '\nExample: aep pause 1281')
     .action(async (name, flags) => {
-      const id =
-        name ??
-        (await askForSession(context, flags, {
-          query: { outcome: ['needs-you', 'working'] },
-          problem: 'name the session that you want to pause',
-        }));
+      const problem = 'name the session that you want to pause';
+      const id = name ?? (await askForSession(context, flags, problem, IN_A_TURN));
       const target = await findCurrentTurn(context, id, flags);
       await sendToSession(context, 'control.pause', { ...target, data: {} }, { flags, isAwaited });
     });

@@ -42,7 +42,7 @@ async function sendReply(
   flags: ReplyFlags,
 ): Promise<void> {
   const problem = 'name the session that you want to reply to';
-  const id = name ?? (await askForSession(context, flags, { query: { current: true }, problem }));
+  const id = name ?? (await askForSession(context, flags, problem, { current: true }));
   const providedText = await readReply(context, words, flags);
   const history = new HistoryClient(context, flags);
   const [{ sessionId }] = await history.find(id);

@@ -48,7 +48,7 @@ export function resumeCommand(context: MonitorContext) {
   command.action(async (name, flags) => {
     if ((name ?? flags.in) === undefined && (await offerUnusedTerminals(context, flags))) return;
     const problem = 'name the session that you want to resume';
-    await resume(context, name ?? (await askForSession(context, flags, { problem })), flags);
+    await resume(context, name ?? (await askForSession(context, flags, problem)), flags);
   });
   return command;
 }

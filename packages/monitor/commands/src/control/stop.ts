@@ -2,7 +2,7 @@ import { defined } from '@aepkit/utils';
 
 import { HistoryClient } from '../client/history-client.js';
 import type { MonitorContext } from '../context.js';
-import { askForSession } from '../sessions/named-session.js';
+import { askForSession, IN_A_TURN } from '../sessions/named-session.js';
 import { findCurrentTurn } from './current-turn.js';
 import { type IsAwaited, sendToSession, sessionCommand } from './send-command.js';
 
@@ -13,13 +13,9 @@ export function stopCommand(context: MonitorContext) {
     .option('--reason <text>', 'A reason to give the agent')
     .addHelpText('after', '\nExample: aep stop 1281 --wait 30')
     .action(async (name, { run: requestedRun, reason, ...flags }) => {
-      const id =
-        name ??
-        (await askForSession(context, flags, {
-          query: { outcome: ['needs-you', 'working'] },
-          problem:
-            'name the session whose turn you want to stop. To stop the collector, run `aep collector stop`',
-        }));
+      const problem =
+        'name the session whose turn you want to stop. To stop the collector, run `aep collector stop`';
+      const id = name ?? (await askForSession(context, flags, problem, IN_A_TURN));
       const { session, run } =
         requestedRun === undefined
           ? await findCurrentTurn(context, id, flags)

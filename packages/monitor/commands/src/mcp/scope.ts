@@ -8,8 +8,6 @@ import { join } from 'node:path';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
-export { ALL_PROJECTS, type Selection, selectProject } from './project.js';
-
 /** Whether an agent can search only its own project's sessions, or all of them. */
 export type Scope = 'project' | 'all';
 

@@ -130,10 +130,10 @@ function costLines({ cost }: Insights, width: number): string[] {
       ? 'No model has a known price. To add prices, see: aep usage --explain'
       : `${amount}${formatTrend(total, previous)}.${basis}`;
   const tables = [
-    costTable('PROJECT', cost.byProject, ({ projectName }) => projectName ?? 'No project'),
-    costTable('MODEL', cost.byModel, ({ model }) => model ?? 'Unknown model'),
-    costTable('BRANCH', cost.byBranch, formatBranch),
-  ].map((print) => print(width));
+    costTable('PROJECT', cost.byProject, width, ({ projectName }) => projectName ?? 'No project'),
+    costTable('MODEL', cost.byModel, width, ({ model }) => model ?? 'Unknown model'),
+    costTable('BRANCH', cost.byBranch, width, formatBranch),
+  ];
   return [
     paint.bold('Cost'),
     finding,
@@ -150,15 +150,16 @@ function formatBranch({ projectName, branch }: CostFinding): string {
 function costTable(
   heading: string,
   { rows, others }: Insights['cost']['byModel'],
+  width: number,
   toName: (row: CostFinding) => string,
-): (width: number) => string[] {
+): string[] {
   const namedRows = rows.map((row) => ({ ...row, name: oneLine(toName(row)) }));
   const rest = others && { ...others, name: formatCount(others.groups, 'other') };
   const allRows = rest === null ? namedRows : [...namedRows, rest];
   const maxUsd = Math.max(...allRows.map(({ cost }) => cost.usd ?? 0));
   const columns: Column<(typeof allRows)[number]>[] = [
     { heading, text: ({ name }) => name, maxWidth: 50 },
-    barColumn(({ cost }) => (cost.usd ?? 0) / maxUsd),
+    { heading: '', text: ({ cost }) => formatBar((cost.usd ?? 0) / maxUsd), paint: paint.cyan },
     numberColumn('COST', ({ cost }) => formatCell(cost)),
     numberColumn('PREVIOUS', ({ previous }) => (previous === null ? '' : formatCell(previous))),
     numberColumn('CHANGE', ({ cost, previous }) => formatChange(percentChange(cost, previous))),
@@ -168,7 +169,7 @@ function costTable(
     ['', 0],
     [heading, 12],
   ];
-  return (width) => tableLines(allRows, columns, width, squeezes);
+  return tableLines(allRows, columns, width, squeezes);
 }
 
 function formatChange(percent: number | undefined): string {
@@ -237,9 +238,8 @@ function numberColumn<Row>(heading: string, text: (row: Row) => string): Column<
   return { heading, text, alignRight: true };
 }
 
-function barColumn<Row>(toShare: (row: Row) => number): Column<Row> {
-  const text = (row: Row): string => '━'.repeat(Math.ceil(toShare(row) * BAR_COLUMNS) || 0);
-  return { heading: '', text, paint: paint.cyan };
+function formatBar(share: number): string {
+  return '━'.repeat(Math.ceil(share * BAR_COLUMNS) || 0);
 }
 
 function moreRowsLines(rows: number): string[] {

@@ -6,9 +6,9 @@ import type { SessionQuery } from '@aepkit/model/api/client';
 import { HistoryClient } from '../client/history-client.js';
 import { hasTerminal, type MonitorContext } from '../context.js';
 import { findProjectAround } from './filter.js';
-import { pickSession } from './pick-session.js';
+import { MAX_CHOICES, pickSession } from './pick-session.js';
 
-const MAX_CHOICES = 15;
+export const IN_A_TURN: SessionQuery = { outcome: ['needs-you', 'working'] };
 
 /** Finds the session for a read-only command, defaulting to this project's latest. */
 export async function findSessionOrLatest(
@@ -36,7 +36,8 @@ export async function findSessionOrLatest(
 export async function askForSession(
   context: MonitorContext,
   flags: EndpointFlags,
-  { query, problem }: { readonly query?: SessionQuery; readonly problem: string },
+  problem: string,
+  query?: SessionQuery,
 ): Promise<string> {
   const history = new HistoryClient(context, flags);
   const sessions = hasTerminal(context)

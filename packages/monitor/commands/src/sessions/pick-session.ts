@@ -8,7 +8,7 @@ import { formatStatus } from './session-text.js';
 /** Help for an argument that names a session. */
 export const SESSION_HELP = "The session's number, the start of its id, or words from its title";
 
-const MAX_CHOICES = 15;
+export const MAX_CHOICES = 15;
 const MAX_EXAMPLES = 5;
 const TITLE_COLUMNS = 40;
 
