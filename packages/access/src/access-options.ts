@@ -2,7 +2,7 @@ import { type Capture, CAPTURES } from '@aepkit/envelope';
 import { isCapture } from '@aepkit/envelope/helpers';
 import { isCopyable } from '@aepkit/utils';
 
-import { AccessConfigError } from './errors.js';
+import { AccessConfigError, type AccessConfigErrorCode } from './errors.js';
 import { isLoopback, originKey, parseAddress, type ParsedHost, parseHost } from './host.js';
 import type { Scope } from './principal.js';
 import { isScopeList, singleToken, type TokenEntry } from './tokens.js';
@@ -186,25 +186,18 @@ function parsePublicUrl(
   const url = parseWebUrl(text);
   const host = parseHost(url?.host ?? '');
   const origin = originKey(url?.origin ?? '');
+  const invalid = (code: AccessConfigErrorCode, problem: string): AccessConfigError =>
+    new AccessConfigError(code, `publicUrls[${index}] ${problem}`);
   if (url === undefined || host === undefined || origin === undefined) {
-    throw new AccessConfigError(
-      'invalid-url',
-      `publicUrls[${index}] must be an absolute http or https URL`,
-    );
+    throw invalid('invalid-url', 'must be an absolute http or https URL');
   }
   // A public URL exposes the endpoint regardless of its bind address (AEP-0003 §8.1).
   const isRemote = !isLoopback(host) && !host.name.endsWith('.localhost');
   if (isRemote && !hasTokens) {
-    throw new AccessConfigError(
-      'token-required',
-      `publicUrls[${index}] is not on this machine: configure a token`,
-    );
+    throw invalid('token-required', 'is not on this machine: configure a token');
   }
   if (isRemote && url.protocol !== 'https:') {
-    throw new AccessConfigError(
-      'tls-required',
-      `publicUrls[${index}] is not on this machine: use https`,
-    );
+    throw invalid('tls-required', 'is not on this machine: use https');
   }
   return { host: host.name, origin, isRemote };
 }

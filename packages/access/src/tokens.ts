@@ -3,6 +3,7 @@ import { hash, timingSafeEqual } from 'node:crypto';
 import type { ProvedPeer } from '@aepkit/binding';
 import { isCopyable } from '@aepkit/utils';
 
+import type { AccessOptions } from './access-options.js';
 import { AccessConfigError, type AccessConfigErrorCode, AccessError } from './errors.js';
 import { isPeerToken, toPeerToken } from './peer.js';
 import {
@@ -205,29 +206,20 @@ export function checkUnique(
   const names = new Set<string>();
   const tokens = new Set<string>();
   for (const [index, { name, token }] of entries.entries()) {
+    const duplicate = (code: AccessConfigErrorCode, problem: string): AccessConfigError =>
+      new AccessConfigError(code, `${location(index)}: ${problem}`, lines?.[index]);
     if (names.has(name)) {
-      throw new AccessConfigError(
-        'duplicate-name',
-        `${location(index)}: this name is used above. Choose another one`,
-        lines?.[index],
-      );
+      throw duplicate('duplicate-name', 'this name is used above. Choose another one');
     }
     if (tokens.has(token)) {
-      throw new AccessConfigError(
-        'duplicate-token',
-        `${location(index)}: this token is used above. Remove one of the two`,
-        lines?.[index],
-      );
+      throw duplicate('duplicate-token', 'this token is used above. Remove one of the two');
     }
     names.add(name);
     tokens.add(token);
   }
 }
 
-export interface OwnerTokens {
-  readonly ownerToken?: string | undefined;
-  readonly limitedOwnerToken?: string | undefined;
-}
+type OwnerTokens = Pick<AccessOptions, 'ownerToken' | 'limitedOwnerToken'>;
 
 function storedOwnerTokens({ ownerToken, limitedOwnerToken }: OwnerTokens): StoredToken[] {
   const stored: StoredToken[] = [];
@@ -258,7 +250,7 @@ export class TokenTable {
   readonly #peers = new Map<string, Grant>();
   readonly #bearerTokens: StoredToken[] = [];
 
-  constructor(entries: readonly TokenEntry[], owner: OwnerTokens = {}) {
+  constructor(entries: readonly TokenEntry[], owner: OwnerTokens) {
     const normalized = entries.map((entry, index) => normalizeEntry(entry, `tokens[${index}]`));
     checkUnique(normalized, (index) => `tokens[${index}]`);
     this.hashes = normalized.map(({ token }) => token).filter((token) => !isPeerToken(token));

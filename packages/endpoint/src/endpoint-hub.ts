@@ -56,19 +56,10 @@ export class EndpointHub extends Hub {
   #failedAt = -Infinity;
   #failure: unknown;
 
-  constructor({
-    id,
-    experimental,
-    role,
-    events,
-    access,
-    authenticates,
-    watermarks,
-    values,
-    log,
-  }: EndpointHubOptions) {
+  constructor(options: EndpointHubOptions) {
+    const { id, role, experimental, values } = options;
     super({
-      ...hubOptions({ events, access, authenticates, log }),
+      ...hubOptions(options),
       id,
       role,
       experimental,
@@ -77,7 +68,7 @@ export class EndpointHub extends Hub {
       queueBytes: values['queue-bytes'],
       shutdownMs: values['shutdown-ms'],
     });
-    this.#deps = { values, access, watermarks, log };
+    this.#deps = options;
   }
 
   /** Why the endpoint isn't ready for Events, if it isn't. */

@@ -93,12 +93,7 @@ function rateLimited(retryAfterSeconds: number): RouteError {
   );
 }
 
-export interface WatermarkValues {
-  readonly 'max-memory-mb': number;
-  /** The store's folder, if it's on disk. */
-  readonly data?: string;
-  readonly 'min-free-mb'?: number;
-}
+type WatermarkValues = Pick<EndpointValues, 'max-memory-mb' | 'data' | 'min-free-mb'>;
 
 /**
  * Watches disk and memory, so that the endpoint rejects Events before a write fails or the system

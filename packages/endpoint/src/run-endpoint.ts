@@ -37,11 +37,7 @@ export interface RunOptions extends Omit<EndpointOptions, 'log'> {
 export async function runEndpoint(options: RunOptions): Promise<number> {
   const stopRequest = Promise.withResolvers<undefined>();
   const plugins = [...options.plugins, createStopPlugin(() => stopRequest.resolve(undefined))];
-  const configuration = await loadConfiguration({
-    ...options,
-    sources: options.sources ?? {},
-    plugins,
-  });
+  const configuration = await loadConfiguration({ ...options, plugins });
   const { role, settings, sources } = configuration;
   const isQuiet = process.stderr.isTTY && options.greet !== undefined;
   const chooseLevel = ({ values, origins }: Resolved<Settings>): string =>

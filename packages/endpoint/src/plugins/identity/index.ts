@@ -1,7 +1,9 @@
-import { list, string } from '@aepkit/config';
-import { definePlugin, json } from '@aepkit/plugin';
+import { readFile } from 'node:fs/promises';
 
-import { loadVerifier } from './load-verifier.js';
+import { list, string } from '@aepkit/config';
+import type { Verifier } from '@aepkit/identity';
+import { definePlugin, json } from '@aepkit/plugin';
+import { errorMessage } from '@aepkit/utils';
 
 /**
  * Verifies the identity document in each peer's `hello`, and serves the results at
@@ -43,3 +45,13 @@ export const identityPlugin = definePlugin({
     return { describe: () => 'verifying identity documents' };
   },
 });
+
+/** Creates a verifier from a key file. Errors name the setting. */
+async function loadVerifier(file: string): Promise<Verifier> {
+  const { createVerifier, parseKeys } = await import('@aepkit/identity');
+  try {
+    return await createVerifier(parseKeys(await readFile(file, 'utf8')));
+  } catch (cause) {
+    throw new Error(`cannot use identity-keys ${file}: ${errorMessage(cause)}`, { cause });
+  }
+}

@@ -37,18 +37,9 @@ export const upstreamPlugin = definePlugin({
 
     return {
       ready() {
-        links = upstreams.map(
-          (upstream) =>
-            new Link({
-              upstream,
-              asOwner: values['upstream-as-owner'],
-              chain,
-              hub,
-              log,
-              ignored,
-              events: store.events,
-            }),
-        );
+        const asOwner = values['upstream-as-owner'];
+        const shared = { asOwner, chain, hub, log, ignored, events: store.events };
+        links = upstreams.map((upstream) => new Link({ ...shared, upstream }));
       },
       describe() {
         if (links.length === 0) return undefined;

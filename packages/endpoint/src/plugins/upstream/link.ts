@@ -303,14 +303,11 @@ export class Link {
     this.state = error instanceof EndpointError ? 'rejected' : 'connecting';
     if (this.#stop.signal.aborted || this.#lastProblem === errorMessage(error)) return;
     this.#lastProblem = errorMessage(error);
+    const info = { reason: this.#lastProblem };
     if (this.state === 'rejected') {
-      this.#log('error', 'cannot read from this upstream; trying again', {
-        reason: this.#lastProblem,
-      });
+      this.#log('error', 'cannot read from this upstream; trying again', info);
     } else {
-      this.#log('warn', 'the upstream is not responding; trying again', {
-        reason: this.#lastProblem,
-      });
+      this.#log('warn', 'the upstream is not responding; trying again', info);
     }
   }
 
