@@ -2,8 +2,8 @@
 import { mkdir, readFile, symlink } from 'node:fs/promises';
 
 import { createTestHost } from '@aepkit/commands/testing';
-import { readAudit } from '@aepkit/monitor-plugins/core/audit-log';
 import { COMMANDS } from '@aepkit/monitor-commands';
+import { readAudit } from '@aepkit/monitor-plugins/core/audit-log';
 import { tempDir } from '@aepkit/testkit';
 import { borrowEnv, cleanEnv, writeFiles } from '@aepkit/testkit/commands';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';

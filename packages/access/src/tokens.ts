@@ -3,7 +3,6 @@ import { hash, timingSafeEqual } from 'node:crypto';
 import type { ProvedPeer } from '@aepkit/binding';
 import { isCopyable } from '@aepkit/utils';
 
-import type { AccessOptions } from './access-options.js';
 import { AccessConfigError, type AccessConfigErrorCode, AccessError } from './errors.js';
 import { isPeerToken, toPeerToken } from './peer.js';
 import {
@@ -219,7 +218,10 @@ export function checkUnique(
   }
 }
 
-type OwnerTokens = Pick<AccessOptions, 'ownerToken' | 'limitedOwnerToken'>;
+interface OwnerTokens {
+  readonly ownerToken?: string | undefined;
+  readonly limitedOwnerToken?: string | undefined;
+}
 
 function storedOwnerTokens({ ownerToken, limitedOwnerToken }: OwnerTokens): StoredToken[] {
   const stored: StoredToken[] = [];

@@ -5,7 +5,7 @@ import type { Capture } from '@aepkit/envelope';
 import type { DeliveryMode } from '@aepkit/subscription-model';
 import { defined, formatCount } from '@aepkit/utils';
 
-import { CliError, UsageError } from '../command.js';
+import { type CliError, UsageError } from '../command.js';
 import type { Endpoint } from '../endpoint.js';
 import { createMatcher } from './log-input.js';
 import { openCursorStore, openSessionStore, type PositionFile } from './position-file.js';

@@ -10,7 +10,7 @@ import { RELAY } from '@aepkit/relay';
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
 import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
 
-import { type App, COMMANDS, MonitorContext } from '../src/index.js';
+import { type App, COMMANDS, findLocalCollector, MonitorContext } from '../src/index.js';
 
 const ANY_USER = { platform: process.platform, env: {}, home: resolve('/home') };
 
@@ -40,7 +40,7 @@ const APP: App = {
   mayRun: () => true,
 };
 
-export const createContext = (host: Host) => new MonitorContext(host, APP);
+export const createContext = (host: Host) => new MonitorContext(host, APP, findLocalCollector);
 
 const PROGRAM = { commands: COMMANDS };
 
