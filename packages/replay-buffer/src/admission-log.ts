@@ -35,12 +35,13 @@ export class AdmissionLog<T extends { readonly offset: number }> {
 
   /** Returns the first item in the range `(offset, upTo]`. */
   after(offset: number, upTo: number): T | undefined {
-    for (let next = offset + 1; next <= upTo; next++) {
-      const chunk = this.#chunks.get(Math.floor(next / CHUNK_SIZE));
+    let next = offset + 1;
+    while (next <= upTo) {
+      const chunkIndex = Math.floor(next / CHUNK_SIZE);
+      const chunk = this.#chunks.get(chunkIndex);
       const item = chunk?.items[next % CHUNK_SIZE];
       if (item !== undefined) return item;
-      // Skip the rest of an empty chunk.
-      if (chunk === undefined) next += CHUNK_SIZE - 1 - (next % CHUNK_SIZE);
+      next = chunk === undefined ? (chunkIndex + 1) * CHUNK_SIZE : next + 1;
     }
     return undefined;
   }

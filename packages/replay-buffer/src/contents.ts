@@ -18,8 +18,8 @@ import type { SortedList } from './sorted-list.js';
 import type { Owner, StoredEvent } from './stored-event.js';
 import { TypeNames } from './type-names.js';
 
-/** The share of `bytes` reserved for the positions of evicted sessions. */
-const EVICTED_SHARE = 1 / 8;
+/** The part of `bytes` reserved for the positions of evicted sessions. */
+const EVICTED_FRACTION = 1 / 8;
 
 /**
  * Everything that a `ReplayBuffer` stores. Its methods keep the indexes and the counts consistent,
@@ -47,10 +47,10 @@ export class Contents {
 
   constructor(options: ResolvedOptions) {
     this.options = options;
-    this.maxEventBytes = options.bytes * (1 - EVICTED_SHARE);
+    this.maxEventBytes = options.bytes * (1 - EVICTED_FRACTION);
     this.evicted = new EvictedSessions({
       maxSessions: options.evictedSessions,
-      maxBytes: options.bytes * EVICTED_SHARE,
+      maxBytes: options.bytes * EVICTED_FRACTION,
     });
   }
 
@@ -60,8 +60,8 @@ export class Contents {
   }
 
   getBuffer(session: string, source: string): SessionBuffer | undefined {
-    const latest = this.#cachedBuffer;
-    if (latest?.owner.source === source && latest.owner.session === session) return latest;
+    const cached = this.#cachedBuffer;
+    if (cached?.owner.source === source && cached.owner.session === session) return cached;
     this.#cachedBuffer = this.groups.get(session)?.buffers.get(source);
     return this.#cachedBuffer;
   }
@@ -181,6 +181,7 @@ export class Contents {
     if (event.offset > this.offset) return;
     this.log.remove(event);
     const group = this.groups.get(event.owner.session);
-    if (group !== undefined) group.evictedOffset = Math.max(group.evictedOffset, event.offset);
+    if (group === undefined) this.evicted.raiseOffset(event.owner.session, event.offset);
+    else group.evictedOffset = Math.max(group.evictedOffset, event.offset);
   }
 }

@@ -6,8 +6,8 @@ import type { Position, SeqPosition, WireEvent } from '@aepkit/envelope';
  * - `admitted`: it's stored, and will be included in replays.
  * - `duplicate`: an Event with the same `(source, id)` is already stored.
  * - `late`: it's at or below its session's highest evicted position, or was evicted immediately.
- * - `unbuffered`: it has no session, is a command for an unknown session, or is larger
- *   than the buffer.
+ * - `unbuffered`: it has no session, or is larger than the buffer. An Event without a position,
+ *   such as a command, also gets this if its session is unknown or there's no room for it.
  */
 export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
 

@@ -59,6 +59,13 @@ export class EvictedSessions {
     return Math.max(this.#sessions.get(session)?.offset ?? 0, this.#forgottenOffset);
   }
 
+  /** Records the eviction of a command that arrived after its session had been evicted. */
+  raiseOffset(session: string, offset: number): void {
+    const entry = this.#sessions.get(session);
+    if (entry === undefined) this.#forgottenOffset = Math.max(this.#forgottenOffset, offset);
+    else entry.offset = Math.max(entry.offset, offset);
+  }
+
   /** Whether a session has been evicted, or could be one of those that were forgotten. */
   mayInclude(session: string): boolean {
     return this.#sessions.has(session) || this.#hasForgotten;
@@ -74,10 +81,8 @@ export class EvictedSessions {
       this.#positionCount += 1;
       this.bytes += positionBytes(id);
     }
-    entry.bySource.set(source && detachString(source), {
-      epoch: position.epoch,
-      seq: position.seq,
-    });
+    const key = source === undefined ? undefined : detachString(source);
+    entry.bySource.set(key, { epoch: position.epoch, seq: position.seq });
     entry.offset = Math.max(entry.offset, offset);
     this.#sessions.set(detachString(session), entry);
     while (this.#isOverLimit()) this.#forgetOldest();

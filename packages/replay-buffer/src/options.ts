@@ -11,8 +11,8 @@ const DEFAULT_EVICTED_SESSIONS = 10_000;
 /** Limits for a {@link ReplayBuffer}. `Infinity` disables a limit. */
 export interface ReplayBufferOptions {
   /**
-   * Maximum number of Events per `(source, session)`. The same limit applies separately to commands
-   * addressed to the session. Advertise it as `replay.buffer`.
+   * Maximum number of Events per `(source, session)`. The same limit applies separately to each
+   * sender's commands for the session. Advertise it as `replay.buffer`.
    *
    * @defaultValue 10_000
    */
@@ -30,7 +30,8 @@ export interface ReplayBufferOptions {
    */
   readonly bytes?: number;
   /**
-   * Maximum number of {@link Replayed} steps per chunk.
+   * Maximum number of {@link Replayed} steps per chunk. A gap marker can make it one more, since
+   * it's never separated from the Event that follows it.
    *
    * @defaultValue 256
    */

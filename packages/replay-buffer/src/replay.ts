@@ -137,7 +137,7 @@ export class Replay {
   }
 
   #isWanted(session: string): boolean {
-    return this.#sessions?.has(session) !== false;
+    return this.#sessions?.has(session) ?? true;
   }
 
   #pushEvent(stored: StoredEvent, offset?: number): void {

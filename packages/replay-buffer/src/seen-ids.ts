@@ -19,12 +19,14 @@ export class SeenIds {
   }
 
   add(source: string, id: string): void {
-    if (this.#idsOf(source) === undefined) {
+    let ids = this.#idsOf(source);
+    if (ids === undefined) {
+      ids = new SourceIds();
       // Copy the string, which may be a slice that keeps a whole batch alive.
-      this.#bySource.set(detachString(source), new SourceIds());
+      this.#bySource.set(detachString(source), ids);
       this.bytes += sourceBytes(source);
     }
-    this.#idsOf(source)?.add(id);
+    ids.add(id);
   }
 
   delete(source: string, id: string): void {

@@ -111,6 +111,15 @@ export class SessionBuffer {
   }
 }
 
+interface ForeignOptions extends Pick<StoreOptions, 'offset' | 'copy'> {
+  readonly session: string;
+  readonly buffer: SessionBuffer | undefined;
+  readonly share: Share;
+}
+
+/** Never compared with a real position: only an offset replay yields Events without an anchor. */
+const NO_ANCHOR: SeqPosition = { epoch: 0, seq: 0 };
+
 /**
  * A command or `attention.routed`. It refers to a session, but has its author's source and no
  * position. So it takes the position of its anchor: the session's highest Event when it arrived
@@ -125,23 +134,21 @@ export class ForeignEvent extends StoredEvent {
   readonly share: Share;
 
   constructor(wire: WireEvent, { session, buffer, share, ...options }: ForeignOptions) {
+    const { source, id } = wire.event;
     const owner = {
       session: buffer?.group.name ?? detachString(session),
-      source: detachString(wire.event.source),
+      source: detachString(source),
     };
-    super(wire, { ...options, owner, position: buffer?.events.last ?? { epoch: 0, seq: 0 } });
+    super(wire, {
+      ...options,
+      owner,
+      position: buffer?.events.last ?? NO_ANCHOR,
+      extraBytes: FOREIGN_OVERHEAD_BYTES + nameBytes(id) + nameBytes(source) + nameBytes(session),
+    });
     this.key = dedupeKey({ source: owner.source, id: this.id });
     this.buffer = buffer;
     this.share = share;
-    this.bytes +=
-      FOREIGN_OVERHEAD_BYTES + nameBytes(this.id) + nameBytes(owner.source) + nameBytes(session);
   }
-}
-
-interface ForeignOptions extends Pick<StoreOptions, 'offset' | 'copy'> {
-  readonly session: string;
-  readonly buffer: SessionBuffer | undefined;
-  readonly share: Share;
 }
 
 /** The memory overhead of one `(source, session)`. */

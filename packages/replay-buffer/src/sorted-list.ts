@@ -10,7 +10,7 @@ const CHUNK_ITEMS = 512;
  */
 export class SortedList<T> {
   readonly #compare: (a: T, b: T) => number;
-  #chunks: T[][] = [];
+  readonly #chunks: T[][] = [];
   size = 0;
 
   constructor(compare: (a: T, b: T) => number) {

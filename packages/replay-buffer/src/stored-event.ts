@@ -24,6 +24,8 @@ export interface StoreOptions {
   readonly copy: boolean;
   /** The Event's type. Without it, every replay has to parse the Event. */
   readonly type?: string | undefined;
+  /** Memory that the Event takes besides its text, its id and the usual overhead. */
+  readonly extraBytes?: number;
 }
 
 /** An Event's text, plus the attributes needed to look it up. */
@@ -34,13 +36,14 @@ export class StoredEvent implements StoredPosition {
   readonly seq: number;
   readonly offset: number;
   /** Estimated memory use. */
-  bytes: number;
+  readonly bytes: number;
   /** Becomes `false` on eviction. */
   isStored = true;
   #text: StoredText;
   readonly #type: string | undefined;
 
-  constructor(wire: WireEvent, { owner, position, offset, copy, type }: StoreOptions) {
+  constructor(wire: WireEvent, options: StoreOptions) {
+    const { owner, position, offset, copy, type, extraBytes = 0 } = options;
     const { text, bytes } = storeText(wire.json, { copy });
     this.owner = owner;
     this.epoch = position.epoch;
@@ -49,7 +52,8 @@ export class StoredEvent implements StoredPosition {
     const { id } = wire.event;
     const sharedId = copy ? sliceId(text, id) : id;
     this.id = sharedId ?? detachString(id);
-    this.bytes = bytes + EVENT_OVERHEAD_BYTES + (sharedId === undefined ? nameBytes(id) : 0);
+    const idBytes = sharedId === undefined ? nameBytes(id) : 0;
+    this.bytes = bytes + idBytes + EVENT_OVERHEAD_BYTES + extraBytes;
     this.#text = text;
     this.#type = type;
   }

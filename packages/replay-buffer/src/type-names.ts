@@ -14,9 +14,8 @@ export class TypeNames {
    */
   intern(type: string): string | undefined {
     const interned = this.#names.get(type);
-    if (interned !== undefined || this.#names.size >= MAX_TYPES || type.length > MAX_TYPE_CHARS) {
-      return interned;
-    }
+    if (interned !== undefined) return interned;
+    if (this.#names.size >= MAX_TYPES || type.length > MAX_TYPE_CHARS) return undefined;
     const name = detachString(type);
     this.#names.set(name, name);
     return name;

@@ -132,3 +132,16 @@ describe('many readers', () => {
     }
   });
 });
+
+it.each([
+  ['remembered', 10],
+  ['forgotten', 0],
+])('an offset replay of one %s session throws if its command was evicted', (_, evictedSessions) => {
+  const buffer = new ReplayBuffer({ sessions: 1, perSession: 1, evictedSessions });
+  fill(buffer, [0]);
+  fill(buffer, [0], { session: 'other' });
+  const from = { type: 'offset', offset: buffer.offset } as const;
+  expect([buffer.admit(command()), buffer.admit(command())]).toEqual(['admitted', 'admitted']);
+  const hint = { sessions: new Set(['s']) };
+  expect(() => words(buffer, from, buffer.offset, hint)).toThrow(ReplayEvictedError);
+});
