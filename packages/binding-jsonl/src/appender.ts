@@ -38,6 +38,11 @@ interface AppenderSettings extends WriterSettings {
   readonly pathOf: (event: AepEvent) => string;
 }
 
+interface PendingWrite {
+  readonly lines: QueuedLine[];
+  readonly failures: Promise<Failures>;
+}
+
 /** The queue behind a {@link JsonlAppender}, which writes each line to the file for its Event. */
 export class Appender {
   /** Open files by path, least recently used first. */
@@ -45,9 +50,8 @@ export class Appender {
   /** Runs writes, syncs and rotations one at a time. */
   readonly #enqueue = serial();
   readonly #settings: AppenderSettings;
-  readonly #queuedLines: QueuedLine[] = [];
-  /** The write that the queued lines are waiting for. */
-  #pendingWrite: Promise<Failures> | undefined;
+  /** The write that new lines join, until it starts. */
+  #pendingWrite: PendingWrite | undefined;
   #queuedBytes = 0;
   #cancelSync: (() => void) | undefined;
   #closing: Promise<void> | undefined;
@@ -69,17 +73,18 @@ export class Appender {
     const size = totalSize(lines);
     checkCapacity(size, { queuedBytes: this.#queuedBytes, maxQueuedBytes });
 
-    // The first call schedules a write, and later calls join it until it starts.
-    this.#pendingWrite ??= this.#enqueue(() => this.#writeQueuedLines());
-    for (const line of lines) this.#queuedLines.push(line);
+    this.#pendingWrite ??= this.#scheduleWrite();
+    for (const line of lines) this.#pendingWrite.lines.push(line);
     this.#queuedBytes += size;
-    const failures = await this.#pendingWrite;
+    const failures = await this.#pendingWrite.failures;
     this.#queuedBytes -= size;
     if (failures.size > 0) throwIfFailed(lines, failures);
   }
 
   async rotate(path: string): Promise<string | undefined> {
     this.#checkOpen();
+    // Later lines belong in the new file.
+    this.#pendingWrite = undefined;
     return this.#enqueue(() => this.#acquireFile(path).rotate());
   }
 
@@ -110,13 +115,18 @@ export class Appender {
     return file;
   }
 
-  /**
-   * Writes the waiting lines, to at most `maxOpenFiles` files at a time. All lines for one file
-   * share a write.
-   */
-  async #writeQueuedLines(): Promise<Failures> {
-    this.#pendingWrite = undefined;
-    const byPath = [...groupBy(this.#queuedLines.splice(0), ({ path }) => path)];
+  #scheduleWrite(): PendingWrite {
+    const lines: QueuedLine[] = [];
+    const failures = this.#enqueue(() => {
+      if (this.#pendingWrite?.lines === lines) this.#pendingWrite = undefined;
+      return this.#write(lines);
+    });
+    return { lines, failures };
+  }
+
+  /** Writes to at most `maxOpenFiles` files at a time. */
+  async #write(queuedLines: readonly QueuedLine[]): Promise<Failures> {
+    const byPath = [...groupBy(queuedLines, ({ path }) => path)];
     const results: Failures[] = [];
     while (byPath.length > 0) {
       const writes = byPath

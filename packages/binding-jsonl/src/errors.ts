@@ -4,7 +4,7 @@ import { errorCode } from '@aepkit/utils/files';
 /**
  * Why Events were not written.
  *
- * - `not-one-line`: the JSON text of an Event contains a CR or LF.
+ * - `not-one-line`: the JSON text of an Event is empty, or contains a CR or LF.
  * - `too-large`: an Event exceeds `maxLineBytes`.
  * - `invalid-name`: an agent or session id is empty or contains a lone surrogate.
  * - `no-space`: the disk or quota is full, or the file has its maximum size.
@@ -81,6 +81,13 @@ export type JsonlFollowErrorCode = 'not-a-file' | 'unreadable' | 'invalid-positi
 /** Thrown if a file cannot be followed. */
 export class JsonlFollowError extends JsonlError<JsonlFollowErrorCode> {
   override readonly name = 'JsonlFollowError';
+}
+
+/** Wraps a system error, and returns any other error as it is. */
+export function followError(cause: unknown, path: string): unknown {
+  const errno = errorCode(cause);
+  if (cause instanceof JsonlFollowError || errno === undefined) return cause;
+  return new JsonlFollowError('unreadable', `cannot read ${path}: ${errno}`, { path, cause });
 }
 
 const CODES_BY_ERRNO: ReadonlyMap<string, JsonlWriteErrorCode> = new Map([

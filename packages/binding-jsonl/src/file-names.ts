@@ -42,6 +42,10 @@ export const MAX_NAME_LENGTH = 160;
 const UNSAFE = /[^\w.-]|^[.-]|\.$/gu;
 /** Reserved device names on Windows, with any extension. */
 const DEVICE = /^(?:con|prn|aux|nul|com[0-9]|lpt[0-9]|conin\$|conout\$)(?=\.|$)/i;
+const ESCAPE = /%[0-9a-f]{2}/g;
+const LETTER = /[A-Za-z]/g;
+const LETTERS_PER_DIGIT = 4;
+const TRAILING_ZEROS = /0+$/;
 /** Neither mark is a valid escape, so no encoded id contains one. */
 const CASE_MARK = '%=';
 const HASH_MARK = '%+';
@@ -69,7 +73,7 @@ export function encodeName(id: string): string {
   }
   if (id.length > MAX_NAME_LENGTH) return hashName(id);
   let name = id.replace(UNSAFE, percentEncode);
-  if (DEVICE.test(id)) name = name.replace(/^./, percentEncode);
+  if (DEVICE.test(id)) name = percentEncode(name.charAt(0)) + name.slice(1);
   name += createCaseMark(name);
   return name.length > MAX_NAME_LENGTH ? hashName(id) : name;
 }
@@ -80,17 +84,20 @@ function percentEncode(char: string): string {
 
 /** Returns the suffix that marks capital letters, or an empty string if there are none. */
 function createCaseMark(name: string): string {
-  const letters = name.replace(/%[0-9a-f]{2}/g, '').replace(/[^A-Za-z]/g, '');
-  const digits = letters.replace(/.{1,4}/g, (group) => capitalBits(group).toString(16));
-  const mask = digits.replace(/0+$/, '');
+  const letters = name.replace(ESCAPE, '').match(LETTER) ?? [];
+  let digits = '';
+  for (let start = 0; start < letters.length; start += LETTERS_PER_DIGIT) {
+    digits += capitalBits(letters.slice(start, start + LETTERS_PER_DIGIT)).toString(16);
+  }
+  const mask = digits.replace(TRAILING_ZEROS, '');
   return mask === '' ? '' : `${CASE_MARK}${mask}`;
 }
 
 /** Sets a bit for each capital letter, lowest bit first. */
-function capitalBits(letters: string): number {
+function capitalBits(letters: readonly string[]): number {
   let bits = 0;
-  for (const [index, letter] of Array.from(letters).entries()) {
-    if (/[A-Z]/.test(letter)) bits += 2 ** index;
+  for (const [index, letter] of letters.entries()) {
+    if (letter === letter.toUpperCase()) bits += 2 ** index;
   }
   return bits;
 }
@@ -113,13 +120,13 @@ export function rotatedPath(path: string, nowMs: number, suffix: string): string
 
 /**
  * Whether a name looks like a rotated file of the log `base`: it starts with `base` and a dot or
- * hyphen, and is neither `.jsonl` nor compressed. This covers our own rotation and common
- * rotation tools (`log.1`, `log-20260131`).
+ * hyphen, and isn't compressed. This covers our own rotation and common rotation tools (`log.1`,
+ * `log-20260131`). With `.jsonl` after `base`, it's another log or one of its rotated files.
  */
 export function isRotatedName(name: string, base: string): boolean {
   return (
     (name.startsWith(`${base}.`) || name.startsWith(`${base}-`)) &&
-    !name.endsWith(LOG_EXTENSION) &&
+    !name.includes(LOG_EXTENSION, base.length) &&
     !COMPRESSED.test(name)
   );
 }

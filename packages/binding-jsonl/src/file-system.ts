@@ -3,6 +3,8 @@ import { type FileHandle, stat } from 'node:fs/promises';
 
 import { orMissing } from '@aepkit/utils/files';
 
+import { JsonlFollowError } from './errors.js';
+
 export const LF = 0x0a;
 
 export interface FileEntry {
@@ -13,6 +15,17 @@ export interface FileEntry {
 /** Like `stat`, but returns `undefined` if the path doesn't exist. */
 export function statPath(path: string): Promise<BigIntStats | undefined> {
   return orMissing(stat(path, { bigint: true }));
+}
+
+/**
+ * Like `statPath`, but throws for anything other than a regular file. Call it before opening a path
+ * to follow, because reading a pipe would consume its data.
+ */
+export async function statRegularFile(path: string): Promise<BigIntStats | undefined> {
+  const stats = await statPath(path);
+  if (stats === undefined || stats.isFile()) return stats;
+  const message = `${path} is not a regular file. Read pipes with readJsonl`;
+  throw new JsonlFollowError('not-a-file', message, { path });
 }
 
 /**

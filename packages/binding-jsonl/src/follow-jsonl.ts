@@ -1,22 +1,11 @@
-import type { BigIntStats } from 'node:fs';
-
-import { errorCode } from '@aepkit/utils/files';
-
-import { JsonlFollowError } from './errors.js';
-import {
-  compareAge,
-  type FileEntry,
-  fileId,
-  pathOption,
-  stableId,
-  statPath,
-} from './file-system.js';
+import { followError } from './errors.js';
+import { compareAge, type FileEntry, fileId, pathOption, statRegularFile } from './file-system.js';
 import { type FollowOptions, type FollowSettings, resolveFollowOptions } from './follow-options.js';
 import type { FollowItem } from './items.js';
 import { LateFiles } from './late-files.js';
 import type { JsonlPosition } from './position.js';
 import { type Batches, Tail } from './tail.js';
-import { Watcher } from './watcher.js';
+import { type WakeReason, Watcher } from './watcher.js';
 
 /**
  * Follows a growing JSONL file (AEP-0003 §3.1). It survives rotation, deletion, truncation and
@@ -46,8 +35,9 @@ export function followJsonl(path: string, options: FollowOptions = {}): JsonlFol
 /**
  * The iterable returned by {@link followJsonl}. It can only be iterated once.
  *
- * This class decides which file to read next, while a `Tail` reads each open file and the `Watcher`
- * signals when to check again.
+ * Files pass through three stages. A file that has taken over the path waits as the next file until
+ * all earlier ones have been read. Then it's the current file. Once rotated, it stays open for a
+ * while as a late file.
  */
 export class JsonlFollower implements AsyncIterable<FollowItem> {
   readonly #path: string;
@@ -57,10 +47,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   #isStarted = false;
   #isReportedMissing = false;
   #current: Tail | undefined;
-  /** Becomes the current file once all earlier files have been read. */
   #next: Tail | undefined;
-  /** File ids from the last two scans, since a single scan can miss a file that's being renamed. */
-  #recentScans: ReadonlySet<string>[] = [];
 
   constructor(path: string, settings: FollowSettings) {
     this.#path = path;
@@ -71,11 +58,11 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
 
   /**
    * Returns the position after the last item that the caller received, or `undefined` if no file
-   * was found yet.
+   * was found yet. It doesn't advance through the copy of a truncated file.
    */
   position(): JsonlPosition | undefined {
     const late = this.#lateFiles.tails.map((tail) => tail.position());
-    // Between two files, continue after the earlier one.
+    // While there's no current file, the newest late file takes its place.
     const position = this.#current?.position() ?? late.pop();
     if (position === undefined || late.length === 0) return position;
     return { ...position, late };
@@ -101,7 +88,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     let isFirstRound = true;
     try {
       for await (const reason of this.#watcher.changes()) {
-        // The watcher only knows its paths from the first round on.
+        // The watcher only resolves a symlink once it has started, so this can't precede the loop.
         if (isFirstRound) yield* this.#openFirstFile();
         isFirstRound = false;
         yield this.#watcher.takeFailures();
@@ -111,12 +98,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
         if (this.#settings.once === true) return;
       }
     } catch (cause) {
-      const errno = errorCode(cause);
-      if (cause instanceof JsonlFollowError || errno === undefined) throw cause;
-      throw new JsonlFollowError('unreadable', `cannot read ${this.#path}: ${errno}`, {
-        path: this.#path,
-        cause,
-      });
+      throw followError(cause, this.#path);
     } finally {
       await Promise.all(this.#openFiles().map((tail) => tail.close()));
     }
@@ -131,7 +113,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     const rotated = await this.#takeNewRotations();
     if (typeof from === 'object') return yield* this.#resume(from, rotated);
     if (from === 'oldest' && rotated.length > 0) return yield* this.#switchFile(rotated);
-    if ((await this.#statRegularFile()) === undefined) return;
+    if ((await statRegularFile(this.#path)) === undefined) return;
     this.#current = await Tail.open(this.#path, from, this.#settings);
     if (this.#current !== undefined) yield this.#current.opened();
   }
@@ -141,7 +123,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    * written to rotated files since.
    */
   async *#resume(from: JsonlPosition, rotated: readonly FileEntry[]): Batches {
-    const stats = await this.#statRegularFile();
+    const stats = await statRegularFile(this.#path);
     const files = stats === undefined ? rotated : [...rotated, { path: this.#path, stats }];
     for (const position of from.late ?? []) {
       const tail = await this.#openAtPosition(position, files);
@@ -153,6 +135,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       this.#current = resumedTail;
       yield resumedTail.opened();
     } else if (resumedTail !== undefined) {
+      // Use its stats from the scan, so that all the ages we compare are from the same moment.
       const resumedFile = rotated.find(({ path }) => path === resumedTail.path) ?? resumedTail;
       yield* this.#readRotated(resumedTail);
       // Files of the same age count as newer, since duplicates are better than gaps.
@@ -181,26 +164,22 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   }
 
   /** Switches files until the current one is the file at the path. */
-  async *#followPath(reason: 'poll' | 'change'): Batches {
+  async *#followPath(reason: WakeReason): Batches {
     for (;;) {
-      const stats = await this.#statRegularFile();
+      const stats = await statRegularFile(this.#path);
       if (stats === undefined) return yield* this.#handleMissing(reason);
-      const id = fileId(stats);
       this.#isReportedMissing = false;
+      const id = fileId(stats);
       if (id === this.#current?.id) return;
-      const movedBack = this.#lateFiles.tails.find((tail) => tail.id === id);
-      this.#lateFiles.remove(movedBack);
-      this.#next = movedBack ?? (await this.#openNew(this.#path));
-      if (this.#next === undefined) {
-        // The file has moved since `stat`. Let the caller abort before the next attempt.
-        yield [];
-      } else {
-        yield* this.#switchFile(await this.#takeNewRotations());
-      }
+      // A late file may have been moved back to the path.
+      this.#next = this.#lateFiles.take(id) ?? (await this.#openNew(this.#path));
+      // If the file has moved since `stat`, an empty batch lets the caller abort before we retry.
+      if (this.#next === undefined) yield [];
+      else yield* this.#switchFile(await this.#takeNewRotations());
     }
   }
 
-  async *#handleMissing(reason: 'poll' | 'change'): Batches {
+  async *#handleMissing(reason: WakeReason): Batches {
     // During a rotation the file is missing for a moment, so only a poll reports that.
     if (reason === 'poll' && !this.#isReportedMissing) {
       yield [{ type: 'missing', path: this.#path }];
@@ -230,8 +209,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
 
     const next = this.#next;
-    this.#current = next ?? this.#lateFiles.tails.at(-1);
-    this.#lateFiles.remove(this.#current);
+    this.#current = next ?? this.#lateFiles.takeNewest();
     this.#next = undefined;
     yield* this.#lateFiles.trim(this.#settings.maxLateFiles);
     if (next !== undefined) yield next.opened();
@@ -240,7 +218,10 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
 
   async *#readCurrent(): Batches {
     const tail = this.#current;
-    while (tail !== undefined && (yield* tail.read()) === 'truncated') {
+    if (tail === undefined) return;
+    for (;;) {
+      const ending = yield* tail.read();
+      if (ending === 'end') return;
       yield [{ type: 'truncated', file: tail.id, offset: tail.offset }];
       yield* this.#readCopy(tail.position());
       await tail.seek(0);
@@ -270,31 +251,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     yield* this.#lateFiles.trim(this.#settings.maxLateFiles + 1);
   }
 
-  /** Scans for rotated files, and returns those that no earlier scan has found, oldest first. */
-  async #takeNewRotations(): Promise<readonly FileEntry[]> {
-    const rotated = await this.#watcher.rotatedFiles();
-    const newFiles = rotated.filter(
-      (file) => !this.#isOpen(file) && !this.#recentScans.some((ids) => ids.has(stableId(file))),
-    );
-    const ids = new Set([...rotated, ...this.#openFiles()].map(stableId));
-    this.#recentScans = [...this.#recentScans.slice(-1), ids];
-    return newFiles;
-  }
-
-  /**
-   * Throws unless the path is a regular file. Call it before opening the path, because reading a
-   * pipe would consume its data.
-   */
-  async #statRegularFile(): Promise<BigIntStats | undefined> {
-    const stats = await statPath(this.#path);
-    if (stats?.isFile() === false) {
-      throw new JsonlFollowError(
-        'not-a-file',
-        `${this.#path} is not a regular file. Read pipes with readJsonl`,
-        { path: this.#path },
-      );
-    }
-    return stats;
+  #takeNewRotations(): Promise<FileEntry[]> {
+    return this.#watcher.takeNewRotations(this.#openFiles());
   }
 
   /**

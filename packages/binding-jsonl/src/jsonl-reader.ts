@@ -43,8 +43,6 @@ type CompleteLine = Exclude<JsonlItem, { type: 'note' | 'tail' }>;
  * An unsupported version is reported once, and all its lines are skipped. The reader buffers at
  * most `maxLineBytes` of an incomplete line. A longer line is reported when it ends.
  *
- * Items are in file order.
- *
  * @example
  * ```ts
  * const reader = new JsonlReader();
@@ -86,10 +84,11 @@ export class JsonlReader {
   /**
    * Reads the next bytes and returns an item for each line that they complete. `chunk` can be
    * reused afterwards.
+   *
+   * @throws TypeError if `chunk` isn't a `Uint8Array`
    */
   push(chunk: Uint8Array): JsonlItem[] {
-    // Offsets are in bytes, and a decoded string has lost its original byte length.
-    if (!(chunk instanceof Uint8Array)) throw new TypeError('a chunk must be a Uint8Array');
+    checkChunk(chunk);
     const items: JsonlItem[] = [];
     const emit: Emit = (item) => items.push(item);
     const state = { pending: this.#pending, maxLineBytes: this.#maxLineBytes };
@@ -160,6 +159,11 @@ export class JsonlReader {
       : '$: the bytes are not UTF-8 (AEP-0001 §5)';
     return { type: 'bad', code, path: '$', message, ...range };
   }
+}
+
+/** Offsets are in bytes, and a decoded string has lost its original byte length. */
+export function checkChunk(chunk: unknown): void {
+  if (!(chunk instanceof Uint8Array)) throw new TypeError('a chunk must be a Uint8Array');
 }
 
 /**

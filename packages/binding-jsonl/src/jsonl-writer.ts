@@ -10,6 +10,7 @@ import { type JsonlWriterOptions, resolveWriterOptions } from './writer-options.
  * complete lines. Events are written in call order. Calls that arrive during a write are combined
  * into the next one. The writer looks up the path before each write, so it switches to the new file
  * when another process rotates the log.
+ *
  * @example
  * ```ts
  * const writer = new JsonlWriter({ path: 'events.jsonl' });

@@ -22,9 +22,17 @@ export class LateFiles {
     this.#expiries.set(tail, performance.now() + this.#lateMs);
   }
 
-  /** Removes a file without closing it. */
-  remove(tail: Tail | undefined): void {
+  /** Removes and returns the file with an id, leaving it open. */
+  take(id: string): Tail | undefined {
+    const tail = this.tails.find((each) => each.id === id);
     if (tail !== undefined) this.#expiries.delete(tail);
+    return tail;
+  }
+
+  /** Like `take`, for the file that was added last. */
+  takeNewest(): Tail | undefined {
+    const newest = this.tails.at(-1);
+    return newest && this.take(newest.id);
   }
 
   /** Reads late lines, and closes the files that have expired. */

@@ -37,7 +37,7 @@ export class LogFile {
   #isSynced = true;
   /** Reused across writes to avoid allocations. */
   #buffer = Buffer.alloc(0);
-  /** The file size at which to retry a failed rotation. */
+  /** The size that the open file must reach before a failed rotation is retried. */
   #rotateAgainAt = 0;
 
   constructor(path: string, settings: WriterSettings) {
@@ -88,7 +88,6 @@ export class LogFile {
     } catch (error) {
       throw writeError(error, { path: this.#path, code: 'rotate-failed' });
     }
-    this.#rotateAgainAt = 0;
     await this.release();
     return newPath;
   }
@@ -109,6 +108,7 @@ export class LogFile {
       if (this.#settings.fsync !== 'never') await this.sync();
     } finally {
       this.#openFile = undefined;
+      this.#rotateAgainAt = 0;
       await open?.file.close();
     }
   }
@@ -188,7 +188,8 @@ export class LogFile {
       const open = this.#openFile;
 
       // If the size has changed, another process has written, and may have died halfway through.
-      const knownEnd = open.end?.size === Number(stats?.size) ? open.end : undefined;
+      const isUnchanged = stats !== undefined && Number(stats.size) === open.end?.size;
+      const knownEnd = isUnchanged ? open.end : undefined;
       const end = knownEnd ?? (await fileEnd(open.file));
       const isFull = end.size > 0 && end.size + size > rotateBytes;
       if (!isFull || end.size < this.#rotateAgainAt) return { open, end };

@@ -31,8 +31,12 @@ export function outgoingLines(
   events: Writable | readonly Writable[],
   maxLineBytes: number,
 ): OutgoingLine[] {
-  const list = Array.isArray(events) ? (events as readonly Writable[]) : [events as Writable];
-  return list.map((event) => outgoingLine(event, maxLineBytes));
+  return (isList(events) ? events : [events]).map((event) => outgoingLine(event, maxLineBytes));
+}
+
+/** `Array.isArray` doesn't narrow to a readonly array. */
+function isList(events: Writable | readonly Writable[]): events is readonly Writable[] {
+  return Array.isArray(events);
 }
 
 /** A line contains exactly one Event and ends in its only line feed (AEP-0003 §3.1). */
@@ -59,10 +63,7 @@ export function totalSize(lines: readonly { readonly size: number }[]): number {
 /** Throws `queue-full` unless `size` more bytes fit into a queue. */
 export function checkCapacity(
   size: number,
-  {
-    queuedBytes,
-    maxQueuedBytes,
-  }: { readonly queuedBytes: number; readonly maxQueuedBytes: number },
+  { queuedBytes, maxQueuedBytes }: { queuedBytes: number; maxQueuedBytes: number },
 ): void {
   // An empty queue accepts a call of any size, since its Events are already in memory.
   if (queuedBytes > 0 && queuedBytes + size > maxQueuedBytes) {

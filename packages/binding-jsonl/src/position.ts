@@ -19,7 +19,7 @@ export interface JsonlPosition {
  * Returns whether a value is a {@link JsonlPosition}. Only the outer position can have late ones,
  * so the check does not recurse.
  */
-export function isJsonlPosition(value: unknown): boolean {
+export function isJsonlPosition(value: unknown): value is JsonlPosition {
   if (!isFilePosition(value)) return false;
   const { late = [] } = value;
   return (

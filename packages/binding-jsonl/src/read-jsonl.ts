@@ -1,7 +1,7 @@
 import type { JsonlItem } from './items.js';
-import { JsonlReader, type JsonlReaderOptions } from './jsonl-reader.js';
+import { checkChunk, JsonlReader, type JsonlReaderOptions } from './jsonl-reader.js';
 
-/** A source of bytes: a Node stream, a web stream, or any iterable. */
+/** A source of bytes: a Node stream, a web stream, or any iterable of chunks. */
 export type ByteSource =
   AsyncIterable<Uint8Array> | Iterable<Uint8Array> | ReadableStream<Uint8Array>;
 
@@ -14,7 +14,8 @@ const STEP_BYTES = 65_536;
  *
  * Errors from the source are passed on.
  *
- * @throws RangeError if an option is invalid
+ * @throws while iterating, RangeError if an option is invalid, or TypeError if a chunk isn't a
+ * `Uint8Array`
  *
  * @example
  * ```ts
@@ -30,6 +31,7 @@ export async function* readJsonl(
   const reader = new JsonlReader(options);
   const chunks = 'getReader' in source ? readChunks(source) : source;
   for await (const chunk of chunks) {
+    checkChunk(chunk);
     for (let offset = 0; offset < chunk.length; offset += STEP_BYTES) {
       for (const item of reader.push(chunk.subarray(offset, offset + STEP_BYTES))) yield item;
     }

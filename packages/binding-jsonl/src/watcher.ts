@@ -6,9 +6,11 @@ import { after, systemTimers, Wakeup } from '@aepkit/utils';
 import { errorCode, orMissing } from '@aepkit/utils/files';
 
 import { isRotatedName } from './file-names.js';
-import { compareAge, type FileEntry, stableId, statPath } from './file-system.js';
+import { compareAge, type FileEntry, fileId, stableId, statPath } from './file-system.js';
 import type { FollowSettings } from './follow-options.js';
 import type { FollowNote } from './items.js';
+
+export type WakeReason = 'poll' | 'change';
 
 /** Detects changes to a log and its rotated files, using `fs.watch` and polling. */
 export class Watcher {
@@ -17,18 +19,21 @@ export class Watcher {
   readonly #wakeup = new Wakeup();
   readonly #failures: FollowNote[] = [];
   /** The path and, for a symlink, its target. Rotated files can be next to either. */
-  #paths: readonly string[] = [];
+  #paths: readonly string[];
+  /** File ids from the last two scans, since a single scan can miss a file that's being renamed. */
+  #recentScans: ReadonlySet<string>[] = [];
   /** The watched paths and their folder ids, used to detect a replaced folder or symlink. */
   #watchKey: string | undefined;
   #unwatch = new AbortController();
 
   constructor(path: string, settings: FollowSettings) {
     this.#path = path;
+    this.#paths = [path];
     this.#settings = settings;
   }
 
   /** Yields at the start, and whenever the files should be checked, until the signal aborts. */
-  async *changes(): AsyncGenerator<'poll' | 'change', void, void> {
+  async *changes(): AsyncGenerator<WakeReason, void, void> {
     const { signal, pollMs } = this.#settings;
     const wake = (): void => this.#wakeup.wake();
     let cancelPoll: (() => void) | undefined;
@@ -59,6 +64,18 @@ export class Watcher {
     return this.#failures.splice(0);
   }
 
+  /** Returns the rotated files that aren't open and that no recent scan found, oldest first. */
+  async takeNewRotations(openFiles: readonly FileEntry[]): Promise<FileEntry[]> {
+    const rotated = await this.rotatedFiles();
+    const openIds = new Set(openFiles.map(({ stats }) => fileId(stats)));
+    const isKnown = (file: FileEntry): boolean =>
+      openIds.has(fileId(file.stats)) || this.#recentScans.some((ids) => ids.has(stableId(file)));
+    const newFiles = rotated.filter((file) => !isKnown(file));
+    const scan = new Set([...rotated, ...openFiles].map(stableId));
+    this.#recentScans = [...this.#recentScans.slice(-1), scan];
+    return newFiles;
+  }
+
   /** Returns the rotated files, oldest first. */
   async rotatedFiles(): Promise<FileEntry[]> {
     const { listSiblings } = this.#settings;
@@ -76,7 +93,8 @@ export class Watcher {
   }
 
   async #watchFolders(): Promise<void> {
-    this.#paths = await withLinkTarget(this.#path);
+    // Keep a missing target, or its rotated files would be forgotten, and then read again.
+    this.#paths = (await withLinkTarget(this.#path)) ?? this.#paths;
     if (this.#settings.watch === false) return;
 
     const folders = await Promise.all(this.#paths.map((path) => statPath(dirname(path))));
@@ -107,13 +125,13 @@ export class Watcher {
   }
 }
 
-/** Returns the path and, for a symbolic link, its target. */
-async function withLinkTarget(path: string): Promise<string[]> {
+/** Returns the path and, for a symbolic link, its target, or `undefined` if the file is missing. */
+async function withLinkTarget(path: string): Promise<string[] | undefined> {
   const [target, folder] = await Promise.all([
     orMissing(realpath(path)),
     orMissing(realpath(dirname(path))),
   ]);
-  if (target === undefined || folder === undefined) return [path];
+  if (target === undefined || folder === undefined) return undefined;
   const isLink = target !== join(folder, basename(path));
   return isLink ? [path, target] : [path];
 }

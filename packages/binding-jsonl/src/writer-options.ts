@@ -15,7 +15,8 @@ export type FsyncPolicy = 'never' | 'always' | number;
 /** Options shared by {@link JsonlWriter} and {@link JsonlLog}. */
 export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMITS>> {
   /**
-   * Maximum file size in bytes. The file is rotated before a write that would exceed it.
+   * The file is rotated before a write that would take it past this many bytes. An empty file takes
+   * any write, so a file can still be larger.
    * @defaultValue Infinity
    */
   readonly rotateBytes?: number;
@@ -34,7 +35,10 @@ export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMIT
    * @defaultValue 0o700
    */
   readonly directoryMode?: number;
-  /** Called for errors from rotation and delayed `fsync`. Exceptions are ignored. */
+  /**
+   * Called for errors that no call is waiting for: from automatic rotation, a delayed `fsync`, or
+   * closing a file that's no longer needed. Exceptions are ignored.
+   */
   readonly onError?: (error: JsonlWriteError) => void;
 }
 

@@ -389,6 +389,31 @@ describe('writer and rotation', () => {
     });
   });
 
+  it("writer applies rotateBytes again once a file that it couldn't rotate is gone", async () => {
+    const events = buildSession(6);
+    const size = Buffer.byteLength(events[0]!.json) + 1;
+    await withWriter({ rotateBytes: size * 2 + 5 }, async ({ writer, path, faults }) => {
+      faults.fail.rename = 'EBUSY';
+      for (const event of events.slice(0, 3)) await writer.append(event);
+      delete faults.fail.rename;
+      renameSync(path, `${path}.1`);
+      for (const event of events.slice(3)) await writer.append(event);
+      expect(ids(items(path))).toHaveLength(1);
+    });
+  });
+
+  it('writer rotates between the calls before and after, even if none is awaited', async () => {
+    await withWriter({}, async ({ writer, path }) => {
+      const [, rotated] = await Promise.all([
+        writer.append(buildWire({ id: 'a' })),
+        writer.rotate(),
+        writer.append(buildWire({ id: 'b' })),
+      ]);
+      expect(ids(items(rotated!))).toEqual(['a']);
+      expect(ids(items(path))).toEqual(['b']);
+    });
+  });
+
   it('writer accepts that another process rotates at the same moment', async () => {
     await withWriter({ rotateBytes: 10 }, async ({ writer, path, faults, errors }) => {
       await writer.append(buildWire({ id: 'a' }));

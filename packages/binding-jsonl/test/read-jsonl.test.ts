@@ -74,3 +74,11 @@ describe('readJsonl', () => {
     expect(items).toEqual((await all([text])).slice(1));
   });
 });
+
+it.each<[string, unknown]>([
+  ['strings', [text.toString()]],
+  ['ArrayBuffers', [new Uint8Array(text).buffer]],
+  ['single bytes', text],
+])('readJsonl rejects a source of %s', async (_, source) => {
+  await expect(all(source as ByteSource)).rejects.toThrow('a chunk must be a Uint8Array');
+});

@@ -19,6 +19,8 @@ describe('isRotatedName', () => {
     ['s.jsonl', false],
     // Log of a session with the id `s.jsonl.1`.
     ['s.jsonl.1.jsonl', false],
+    // Its rotated file.
+    ['s.jsonl.1.jsonl.20260102T030405006Z-abcdef012345', false],
     ['s.jsonlx', false],
     ['other.jsonl.1', false],
   ])('isRotatedName(%s) returns %s', (name, expected) => {

@@ -81,6 +81,18 @@ it('watcher lists the rotated files next to a symbolic link and next to its targ
   ]);
 });
 
+it("watcher still lists the rotated files next to a link's missing target", async () => {
+  needs('symbolic links');
+  await using test = await start();
+  const { dir, watcher } = test;
+  fs.writeFileSync(dir.file('target'), '');
+  fs.symlinkSync(dir.file('target'), dir.file('logs/a'));
+  await test.poll();
+  fs.renameSync(dir.file('target'), dir.file('target.1'));
+  await test.poll();
+  expect((await watcher.rotatedFiles()).map(({ path }) => path)).toEqual([dir.file('target.1')]);
+});
+
 it('compareAge compares creation times before modification times, and returns 0 if unknown', () => {
   const file = (birthtimeNs: bigint, mtimeNs: bigint) =>
     ({ stats: { birthtimeNs, mtimeNs } }) as FileEntry;

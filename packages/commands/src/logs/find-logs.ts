@@ -169,7 +169,7 @@ function isRegularFile(folder: string, entry: Dirent): boolean {
 /** Returns the name of the log that a file belongs to. */
 function logNameOf(file: string): string | undefined {
   if (file.endsWith(LOG_EXTENSION)) return file;
-  const name = /^.*?\.jsonl(?=[.-])/s.exec(file)?.[0];
+  const name = /^.*\.jsonl(?=[.-])/s.exec(file)?.[0];
   return name !== undefined && isRotatedName(file, name) ? name : undefined;
 }
 

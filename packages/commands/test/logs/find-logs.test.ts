@@ -44,6 +44,17 @@ describe('findLogs', () => {
     });
   });
 
+  it("findLogs keeps a session whose id contains .jsonl apart from another's log", async () => {
+    await using dir = await tempDir();
+    const paths = ['s.jsonl', 's.jsonl-x.jsonl.1', 's.jsonl-x.jsonl'].map((name) => dir.file(name));
+    for (const path of paths) writeFileSync(path, '');
+    const logs = (await findLogs([dir.path], () => undefined)).flat();
+    expect(logs.toSorted((a, b) => a.length - b.length)).toEqual([
+      paths.slice(0, 1),
+      paths.slice(1),
+    ]);
+  });
+
   it('findLogs skips links to pipes and devices, which never end', async () => {
     needs('sh');
     await using dir = await tempDir();
