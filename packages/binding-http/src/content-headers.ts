@@ -7,12 +7,17 @@ const SHAPES: ReadonlyMap<string, BodyShape> = new Map([
   ['application/x-ndjson', 'batch'],
 ]);
 
+/** Everything up to the next semicolon that's outside a quoted string. */
+const HEADER_PART = /((?:"(?:\\.|[^"\\])*"?|[^;"])*);?/g;
+/** In a quoted value, a backslash can escape any character (RFC 9110 §5.6.4). */
+const QUOTED_PAIR = /\\(.)/g;
+
 /**
  * Parses a `Content-Type` header, case-insensitively (AEP-0003 §3.2). Parameters are allowed, but
  * the charset must be UTF-8.
  */
-export function parseContentType(header: string | null | undefined): BodyShape {
-  if (header === null || header === undefined) {
+export function parseContentType(header: string | undefined): BodyShape {
+  if (header === undefined) {
     throw unsupportedMediaType(
       'Content-Type is missing; use application/json for one Event, application/x-ndjson for a batch',
     );
@@ -31,15 +36,13 @@ export function parseContentType(header: string | null | undefined): BodyShape {
   return shape;
 }
 
-/** Splits a header at the semicolons outside quoted strings. */
 function splitParameters(header: string): string[] {
-  const parts = header.matchAll(/(?:"(?:\\.|[^"\\])*"?|[^;"])*;?/g);
-  return Array.from(parts, ([part]) => part.replace(/;$/, '').trim());
+  return Array.from(header.matchAll(HEADER_PART), ([, part = '']) => part.trim());
 }
 
 function isUtf8Parameter(parameter: string): boolean {
-  // In a quoted value, a backslash can escape any character (RFC 9110 §5.6.4).
-  return parameter === 'charset=utf-8' || parameter.replace(/\\(.)/g, '$1') === 'charset="utf-8"';
+  const unescaped = parameter.replace(QUOTED_PAIR, '$1');
+  return parameter === 'charset=utf-8' || unescaped === 'charset="utf-8"';
 }
 
 function unsupportedMediaType(detail: string): RouteError {
@@ -55,7 +58,7 @@ const CODINGS = 'gzip, deflate, br';
  * Parses a `Content-Encoding` header. Stacked codings are rejected, because they would multiply the
  * cost of decompressing a small body.
  */
-export function parseContentEncoding(header: string | null | undefined): Coding | undefined {
+export function parseContentEncoding(header: string | undefined): Coding | undefined {
   const coding = header?.trim().toLowerCase();
   if (coding === undefined || coding === '' || coding === 'identity') return undefined;
   if (coding === 'gzip' || coding === 'deflate' || coding === 'br') return coding;

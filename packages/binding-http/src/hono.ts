@@ -9,6 +9,8 @@ import { receive } from './receive.js';
 import { requestView } from './request.js';
 import { errorResponse, receipt } from './response.js';
 
+const ENDPOINT_SCHEMES = /^(?:https?|wss?):$/;
+
 /**
  * The routes listed in the discovery document (AEP-0003 §3.4). Each must be an absolute path or a
  * full URL: the document is served at both `/events` and `/.well-known/aep`, where a relative
@@ -75,7 +77,7 @@ function fixedEndpoints({
   const endpoints = defined({ events, stream, socket });
   for (const [name, reference] of Object.entries(endpoints)) {
     const isPath = reference.startsWith('/') && !reference.startsWith('//');
-    const isUrl = URL.canParse(reference) && /^(?:https?|wss?):$/.test(new URL(reference).protocol);
+    const isUrl = URL.canParse(reference) && ENDPOINT_SCHEMES.test(new URL(reference).protocol);
     if (!isPath && !isUrl) {
       throw new TypeError(
         `endpoints.${name} must start with "/" or be a full http, https, ws or wss URL`,

@@ -25,11 +25,11 @@ interface RejectionDetails {
 
 /** Creates an error for the client. All details except `headers` go into the response body. */
 export function rejection(
-  code: keyof typeof STATUSES,
+  error: keyof typeof STATUSES,
   message: string,
   { headers, ...members }: RejectionDetails = {},
 ): RouteError {
-  return new RouteError(STATUSES[code], code, message, { headers, members });
+  return new RouteError(STATUSES[error], error, message, { headers, members });
 }
 
 /** A body that middleware has already read is rejected, since its bytes may have been altered. */

@@ -26,7 +26,10 @@ export interface ReceiveOptions extends Partial<Limits>, CallbackOptions {
   readonly sender?: string | undefined;
 }
 
-/** The bodies that are being read or handled. Calls with the same limit share a budget. */
+/**
+ * The bodies that are being read or handled. Calls with the same `maxPendingBytes` share a budget,
+ * whose minimum share follows from the first call's `maxBodyBytes`.
+ */
 const budgets = new Map<number, FairBudget>();
 
 /**

@@ -39,10 +39,11 @@ export async function errorResponse(
     code,
     versions,
   });
+  const needsRetryAfter = status === 503 && !new Headers(error.headers).has('retry-after');
   const headers = {
     'content-type': 'application/json',
     ...error.headers,
-    ...(status === 503 ? { 'retry-after': '1' } : {}),
+    ...(needsRetryAfter ? { 'retry-after': '1' } : {}),
     ...cors,
   };
 

@@ -63,3 +63,15 @@ it('discover resolves the routes of a document, and throws if there is none', as
   });
   await expect(discover(`${at.url}/nowhere`)).rejects.toMatchObject({ status: 404 });
 });
+
+it.each(['http://test/aep', 'http://test/', 'http://test//other'])(
+  'discover keeps the host and the prefix of %s/events',
+  async (root) => {
+    const endpoints = { events: '/events', stream: '/stream' };
+    const fetch = () => Promise.resolve(Response.json({ aep: ['0.1'], endpoints }));
+    expect((await discover(`${root}/events?a=b`, { fetch })).endpoints).toEqual({
+      events: `${root}/events`,
+      stream: `${root}/stream`,
+    });
+  },
+);

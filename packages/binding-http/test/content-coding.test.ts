@@ -5,7 +5,6 @@ import { parseContentEncoding } from '../src/content-headers.js';
 describe('parseContentEncoding', () => {
   it.each([
     [undefined, undefined],
-    [null, undefined],
     ['', undefined],
     ['identity', undefined],
     ['gzip', 'gzip'],

@@ -21,7 +21,6 @@ describe('parseContentType', () => {
   });
 
   it.each([
-    [null],
     [undefined],
     [''],
     ['text/plain'],

@@ -84,6 +84,14 @@ it("the callback's RouteError becomes the response, and isn't reported", async (
   expect(onError).not.toHaveBeenCalled();
 });
 
+it.each(['retry-after', 'Retry-After'])("a callback's 503 keeps its own %s", async (name) => {
+  const error = new RouteError(503, 'unavailable', 'come back later', {
+    headers: { [name]: '30' },
+  });
+  const response = await receiveEvents(request(one.json), () => Promise.reject(error));
+  expect(response.headers.get('retry-after')).toBe('30');
+});
+
 it('all calls share maxPendingBytes, and a failed one frees its part', async () => {
   const size = one.json.length;
   const options = { maxBodyBytes: size, maxPendingBytes: 2 * size, onError: () => undefined };

@@ -20,7 +20,7 @@ const LIMITS = {
   requestTimeoutMs: 10_000,
   /**
    * Maximum document size in bytes.
-   * @defaultValue 1 MiB
+   * @defaultValue 1_048_576 (1 MiB)
    */
   maxMessageBytes: 1_048_576,
 };
@@ -60,6 +60,7 @@ export interface DiscoverOptions extends RequestOptions, Partial<Readonly<typeof
  * `/.well-known/aep`. Unknown members are ignored.
  *
  * @throws {@link ResponseError} if the status isn't 200, or with the code `invalid-document`
+ * @throws RangeError or TypeError, synchronously, if an option is invalid
  * @throws the error of `fetch` if there is no response in time
  * @example
  * ```ts
@@ -119,7 +120,7 @@ function parseDocument(text: string, url: string): Discovery {
 }
 
 function resolveEndpoints(endpoints: JsonObject, url: string): Endpoints {
-  const prefix = omittedPrefix(endpoints, url);
+  const root = proxyRoot(endpoints, url);
 
   function resolve(name: keyof Endpoints, schemes: RegExp): string | undefined {
     const reference = own(endpoints, name);
@@ -128,7 +129,8 @@ function resolveEndpoints(endpoints: JsonObject, url: string): Endpoints {
       throw invalidDocument(`endpoints.${name} must be a URL reference`);
     }
     const isFromRoot = reference.startsWith('/') && !reference.startsWith('//');
-    const { href, protocol } = new URL(isFromRoot ? prefix + reference : reference, url);
+    const target = isFromRoot && root !== undefined ? root + reference : reference;
+    const { href, protocol } = new URL(target, url);
     if (!schemes.test(protocol)) {
       throw invalidDocument(`endpoints.${name} has an unsupported scheme`);
     }
@@ -143,14 +145,16 @@ function resolveEndpoints(endpoints: JsonObject, url: string): Endpoints {
 }
 
 /**
- * Returns a proxy's path prefix if the endpoint is unaware of it, which shows when it advertises
- * `/events` in a document that came from a longer path.
+ * Returns the URL that a proxy serves the endpoint at, if the endpoint is unaware of it. That shows
+ * when it advertises `/events` in a document that came from a longer path. The path alone won't do:
+ * if it starts with two slashes, it names another host.
  */
-function omittedPrefix({ events }: JsonObject, url: string): string {
+function proxyRoot({ events }: JsonObject, url: string): string | undefined {
   // A custom `fetch` may accept a URL that isn't absolute.
-  if (events !== '/events' || !URL.canParse(url)) return '';
-  const { pathname } = new URL(url);
-  return pathname.endsWith(events) ? pathname.slice(0, -events.length) : '';
+  if (events !== '/events' || !URL.canParse(url)) return undefined;
+  const { protocol, host, pathname } = new URL(url);
+  if (pathname === events || !pathname.endsWith(events)) return undefined;
+  return `${protocol}//${host}${pathname.slice(0, -events.length)}`;
 }
 
 function invalidDocument(problem: string): ResponseError {
