@@ -5,16 +5,18 @@ import { callbackSink, createHub, type EventLog } from '@aepkit/hub';
 
 import type { LogCheck, LogTrial } from './trial.js';
 
+const GAP = Symbol('gap');
+
+/** An Event's `seq`, a cursor or a gap. */
+type Received = number | undefined | string | typeof GAP;
+
 /** Returns the Events and cursors of a replay of the trial's session, through a hub. */
-async function subscribe(
-  log: EventLog,
-  trial: LogTrial,
-  cursor: string,
-): Promise<(string | number | undefined)[]> {
-  const received: (string | number | undefined)[] = [];
+async function subscribe(log: EventLog, trial: LogTrial, cursor: string): Promise<Received[]> {
+  const received: Received[] = [];
   const sink = {
     ...callbackSink(({ seq }) => received.push(seq)),
     cursor: (text: string) => void received.push(text),
+    gap: () => void received.push(GAP),
   };
   const principal = { name: 'ada', scopes: new Set(['observe'] as const), authenticated: true };
   const filter = { value: { session: trial.session } };
@@ -31,9 +33,9 @@ export const CATCH_UP_CHECKS: readonly LogCheck[] = [
     async run(log, trial) {
       await log.append(trial.events(0, 2, 1));
       const [cursor] = await subscribe(log, trial, '');
-      ok(typeof cursor === 'string' && cursor !== '', 'an Event came before the first cursor');
+      ok(typeof cursor === 'string', 'an Event came before the first cursor');
       const resumed = await subscribe(log, trial, cursor);
-      ok(!resumed.includes(''), 'the cursor was refused, or has a gap');
+      ok(!resumed.includes(GAP), 'the cursor was refused, or has a gap');
       deepStrictEqual(
         resumed.filter((each) => typeof each === 'number'),
         [0, 2, 1],

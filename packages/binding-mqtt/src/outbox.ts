@@ -1,4 +1,4 @@
-import type { RouteError, Sink } from '@aepkit/binding';
+import { NO_CURSOR, type RouteError, type Sink } from '@aepkit/binding';
 import { isCount } from '@aepkit/utils';
 import type { Client } from 'aedes';
 
@@ -35,6 +35,7 @@ export class Outbox {
         this.#sendStatus({ type: 'replay-exhausted', session, epoch, seq });
       },
       cursor: (cursor) => this.#sendStatus({ type: 'cursor', cursor }),
+      gap: () => this.#sendStatus({ type: 'cursor', cursor: NO_CURSOR }),
       close: (reason) => {
         this.#sendStatus({ type: 'closing', reason });
         // If the client does not read, the broker ends this wait after a minute.

@@ -1,5 +1,12 @@
 // `/stream` replies with JSON lines, where objects are Events and arrays are notices.
-import type { CloseReason, DeliveryBatch, Encoder, Sink, Subscribed } from '@aepkit/binding';
+import {
+  type CloseReason,
+  type DeliveryBatch,
+  type Encoder,
+  NO_CURSOR,
+  type Sink,
+  type Subscribed,
+} from '@aepkit/binding';
 import type { Position, WireEvent } from '@aepkit/envelope';
 import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
 
@@ -64,7 +71,11 @@ export class StreamSink implements Sink, AsyncIterable<Uint8Array> {
   }
 
   cursor(cursor: string): void {
-    if (this.#bytes < HIGH_WATER_BYTES || cursor === '') this.#push(encodeNotice('cursor', cursor));
+    if (this.#bytes < HIGH_WATER_BYTES) this.#push(encodeNotice('cursor', cursor));
+  }
+
+  gap(): void {
+    this.#push(encodeNotice('cursor', NO_CURSOR));
   }
 
   /** If the client stops reading, weida aborts the reply after its `idleTimeoutMs`. */

@@ -5,7 +5,7 @@ export const CURSOR = 'aepkit.cursor';
 /** The parameter with which a consumer that has a cursor asks for resent Events. */
 export const REDELIVERIES = 'aepkit.redeliveries';
 
-/** From a consumer, this asks for cursors without resuming at one. From a backend, it's a gap. */
+/** On the wire, a consumer sends this to get its first cursor, and an endpoint to report a gap. */
 export const NO_CURSOR = '';
 
 /** An opaque token. During a long replay, it ends in `~` and a number. */

@@ -26,11 +26,11 @@ export interface Interest {
    * @defaultValue Events as stored
    */
   readonly capture?: unknown;
-  /** Where to replay from. If omitted or empty, there's no replay. */
+  /** Where to replay from. Without it, or with no positions, there's no replay. */
   readonly from?: FromRequest | undefined;
   /**
-   * Opts in to `Sink.cursor`. Unless it's empty or stale, the replay starts here instead of at
-   * `from`. Ignored if the log doesn't support cursors.
+   * Opts in to `Sink.cursor` and `Sink.gap`. Unless it's `NO_CURSOR` or is refused, the replay
+   * starts here instead of at `from`. Ignored if the log doesn't support cursors.
    */
   readonly cursor?: string | undefined;
   /**

@@ -2,7 +2,7 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { withResolvers } from '@aepkit/utils';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
 import {
   createHub,
@@ -20,13 +20,23 @@ const emit = (hub: Hub, session: string, more = {}) =>
 
 async function subscribe(hub: Hub, request: Partial<SubscribeRequest>, principal = EVERYTHING) {
   const cursors: string[] = [];
-  const sink = Object.assign(new TestSink(), { cursor: (cursor: string) => cursors.push(cursor) });
+  const sink = Object.assign(new TestSink(), {
+    cursor: (cursor: string) => cursors.push(cursor),
+    gap: () => cursors.push(''),
+  });
   hub.connect({ sink, principal }).subscribe({ id: 's', ...request });
   await settle();
   return { sink, cursors, sessions: () => sink.events.map(({ event }) => event.session) };
 }
 
 const takeCursor = async (hub: Hub) => (await subscribe(hub, { cursor: '' })).cursors[0]!;
+
+it("a sink that can't report a gap gets no cursors", async () => {
+  const sink = Object.assign(new TestSink(), { cursor: vi.fn() });
+  createHub().connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', cursor: '' });
+  await settle();
+  expect(sink.cursor).not.toHaveBeenCalled();
+});
 
 it('a cursor replaces from, and is repeated to say so', async () => {
   const hub = createHub();
