@@ -4,6 +4,9 @@ import { headOf } from '@aepkit/envelope/helpers';
 
 import { formatEventId } from './format.js';
 
+const LINE_BREAKS = /[\r\n]+/g;
+const UNFIT_FOR_FIELD = /[\0\r\n]+/;
+
 /**
  * Encodes an Event as an SSE message with `event`, `data` and, if it has a position, `id`. The
  * format is fixed: UTF-8, LF line endings, one space after each colon and a trailing blank line
@@ -18,18 +21,13 @@ export const sseEncoder: Encoder = Object.assign(
 
 function sseMessage(wire: WireEvent): string {
   // `parseEvent` returns a single line, but a hand-built `WireEvent` may be pretty-printed.
-  const json =
-    wire.json.includes('\n') || wire.json.includes('\r')
-      ? wire.json.replace(/[\r\n]+/g, '')
-      : wire.json;
+  const isMultiline = wire.json.includes('\n') || wire.json.includes('\r');
+  const json = isMultiline ? wire.json.replace(LINE_BREAKS, '') : wire.json;
   const { type, session, epoch, seq } = headOf(wire);
   const id =
     session === undefined || seq === undefined ? undefined : formatEventId({ session, epoch, seq });
   const idLine = id === undefined ? '' : `id: ${id}\n`;
-  return `event: ${oneLine(type)}\ndata: ${json}\n${idLine}\n`;
-}
-
-/** Keeps the unvalidated type of a hand-built Event from splitting the SSE message. */
-function oneLine(type: string): string {
-  return /[\0\r\n]/.test(type) ? type.replace(/[\0\r\n]+/g, ' ') : type;
+  // The type of a hand-built Event isn't validated either, and must not split the message.
+  const name = UNFIT_FOR_FIELD.test(type) ? type.split(UNFIT_FOR_FIELD).join(' ') : type;
+  return `event: ${name}\ndata: ${json}\n${idLine}\n`;
 }

@@ -22,7 +22,7 @@ const PREFLIGHT_HEADERS = {
  *
  * It writes to the raw response on `@hono/node-server`, and to a web stream elsewhere. An invalid
  * request is rejected before the stream starts, with 400 (`invalid-filter` or `limit-exceeded`),
- * 401 or 403 (`unauthorized`), 405, 406 or 503.
+ * 401, 403 or 421 (`unauthorized`), 405, 406 or 503.
  *
  * @throws RangeError if an option is invalid
  * @example
@@ -45,10 +45,13 @@ export function sseBinding(backend: Backend, options: SseBindingOptions = {}): H
     let caller: Caller | undefined;
     try {
       const parameters = readParameters(c.req.raw);
-      caller = await backend.admit({ ...info, queryToken: parameters.access_token }, 'observe');
+      const queryToken = parameters.get('access_token');
+      caller = await backend.admit({ ...info, queryToken }, 'observe');
       const { outgoing } = (c.env ?? {}) as { readonly outgoing?: NodeResponse };
-      const body = await subscribe(caller, { info, parameters, outgoing, heartbeatMs });
-      return c.body(body, 200, { ...STREAM_HEADERS, ...cors });
+      // A raw response reports by itself that the client has left.
+      const signal = outgoing === undefined ? c.req.raw.signal : undefined;
+      const body = await subscribe(caller, { info, parameters, outgoing, heartbeatMs, signal });
+      return c.newResponse(body, 200, { ...STREAM_HEADERS, ...cors });
     } catch (error) {
       return errorResponse(backend.reject('sse', toStreamError(error), caller), cors);
     }

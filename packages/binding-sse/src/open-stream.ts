@@ -64,7 +64,10 @@ export async function openStream(
     return { status, body: await responseObject(response), retryAfterMs };
   }
   const isEventStream = EVENT_STREAM_TYPE.test(headers.get('content-type') ?? '');
-  if (body === null || !isEventStream) return { status, body: NOT_A_STREAM };
+  if (body === null || !isEventStream) {
+    body?.cancel().catch(() => undefined);
+    return { status, body: NOT_A_STREAM };
+  }
   const reader = (body as ReadableStream<Uint8Array>).getReader();
   return { messages: readMessages(reader, { maxMessageBytes, isReplay: request.live === false }) };
 }
@@ -84,7 +87,9 @@ export function streamUrl(url: string, request: StreamRequest): string {
     .map(([name, value]) => `${name}=${encodeURIComponent(value)}`)
     .join('&');
   if (query === '') return url;
-  return url.includes('?') ? `${url}&${query}` : `${url}?${query}`;
+  // After a fragment, the query would never be sent.
+  const [base = url] = url.split('#', 1);
+  return base.includes('?') ? `${base}&${query}` : `${base}?${query}`;
 }
 
 async function* readMessages(

@@ -3,18 +3,12 @@ import { defined } from '@aepkit/utils';
 import { queryParameters } from '@aepkit/utils/http';
 
 const MAX_QUERY_CHARS = 65_536;
-const NAMES = ['filter', 'capture', 'from', 'live', 'access_token', CURSOR, REDELIVERIES] as const;
+const AEP_NAMES = ['filter', 'capture', 'from', 'live', 'access_token'] as const;
+
+type Name = (typeof AEP_NAMES)[number] | typeof CURSOR | typeof REDELIVERIES;
 
 /** The decoded query of `GET /stream` (AEP-0003 §3.3). */
-export interface StreamParameters {
-  readonly filter?: string;
-  readonly capture?: string;
-  readonly from?: string;
-  readonly live?: string;
-  readonly access_token?: string;
-  readonly 'aepkit.cursor'?: string;
-  readonly 'aepkit.redeliveries'?: string;
-}
+export type StreamParameters = ReadonlyMap<Name, string>;
 
 /** Checks the method and decodes the query, which has to happen before its token is checked. */
 export function readParameters({ method, url }: Request): StreamParameters {
@@ -27,19 +21,18 @@ export function readParameters({ method, url }: Request): StreamParameters {
     const detail = `The query string is longer than ${MAX_QUERY_CHARS} characters.`;
     throw new RouteError(400, 'limit-exceeded', detail);
   }
-  return Object.fromEntries(queryParameters(url, NAMES, 'invalid-filter'));
+  return queryParameters(url, [...AEP_NAMES, CURSOR, REDELIVERIES], 'invalid-filter');
 }
 
 /** Converts the query for a backend, which validates it. */
 export function toInterest(parameters: StreamParameters): Interest {
-  const { filter, capture, from, live, [CURSOR]: cursor } = parameters;
   const asJson = (text: string | undefined) => (text === undefined ? undefined : { text });
   return defined({
-    filter: asJson(filter),
-    capture,
-    from: asJson(from),
-    cursor,
-    redeliveries: parameters[REDELIVERIES] === '1' ? true : undefined,
-    live: live !== '0',
+    filter: asJson(parameters.get('filter')),
+    capture: parameters.get('capture'),
+    from: asJson(parameters.get('from')),
+    cursor: parameters.get(CURSOR),
+    redeliveries: parameters.get(REDELIVERIES) === '1' ? true : undefined,
+    live: parameters.get('live') !== '0',
   });
 }

@@ -29,7 +29,7 @@ type ReadItem = StreamItem | { readonly type: 'withheld' };
 /**
  * Thrown by {@link readStream} if a stream breaks off. Resume from the last position that you got.
  *
- * - `cut`: the connection broke, carried no valid event stream, or ended partway through a replay.
+ * - `cut`: the connection broke, or ended partway through a replay.
  * - `silent`: nothing arrived for `idleTimeoutMs`.
  * - `too-large`, `invalid-utf8`: a message couldn't be read.
  * - Any other code is the endpoint's reason, such as `shutting-down` or `slow-consumer`.
@@ -75,7 +75,7 @@ export async function* readStream(
     const response = await inTime(openStream(String(url), request, { ...options, signal }));
     if (!('messages' in response)) throw new ResponseError(response);
     const reads = response.messages[Symbol.asyncIterator]();
-    const next = () => inTime(reads.next().catch(throwCut));
+    const next = () => inTime(reads.next().catch(throwStreamError));
     for (let read = await next(); !read.done; read = await next()) {
       for (const message of read.value) {
         signal.throwIfAborted();
@@ -92,7 +92,8 @@ export async function* readStream(
   }
 }
 
-function throwCut(cause: unknown): never {
+function throwStreamError(cause: unknown): never {
+  if (cause instanceof RangeError) throw new StreamError('too-large', cause.message);
   throw new StreamError('cut', 'the stream broke off', { cause });
 }
 

@@ -36,7 +36,7 @@ export class ResponseWriter {
   #hasPulled = false;
   #state: 'open' | 'ending' | 'closed' = 'open';
 
-  /** Calls `onClose` once, when the peer disconnects or the response is flushed after `end`. */
+  /** Calls `onClose` once: when the peer disconnects, at `destroy`, or when `end` has flushed. */
   constructor(onClose: () => void, outgoing?: NodeResponse) {
     this.#onClose = onClose;
     this.#outgoing = outgoing;
@@ -67,13 +67,13 @@ export class ResponseWriter {
     return this.buffered >= HIGH_WATER_MARK_BYTES;
   }
 
+  get isOpen(): boolean {
+    return this.#state === 'open';
+  }
+
   /** Resolves when there is room again, or the response ends. */
   drained(): Promise<void> {
     return this.isOpen && this.isFull ? this.#drain.wait() : Promise.resolve();
-  }
-
-  get isOpen(): boolean {
-    return this.#state === 'open';
   }
 
   write(bytes: Uint8Array): void {
@@ -85,7 +85,8 @@ export class ResponseWriter {
       outgoing.write(bytes, this.#onSent);
       return;
     }
-    // Disable keep-alive, so that shutdown doesn't wait for an idle connection.
+    // The first write gets here before the headers are sent. Without keep-alive, a shutdown won't
+    // have to wait for the idle connection.
     if (outgoing?.shouldKeepAlive === true) outgoing.shouldKeepAlive = false;
     this.#hasPulled = false;
     this.#controller?.enqueue(bytes);
@@ -96,7 +97,7 @@ export class ResponseWriter {
     this.write(bytes);
     if (this.isOpen) this.#state = 'ending';
     this.#drain.wake();
-    if (this.#hasPulled) this.#pull();
+    this.#finishIfRead();
   }
 
   /** Aborts the response, discarding any buffered bytes. */
@@ -115,8 +116,13 @@ export class ResponseWriter {
   #pull(): void {
     this.#hasPulled = true;
     this.#onSent();
+    this.#finishIfRead();
+  }
+
+  /** After `end`, closes `body` once its reader has taken everything and asked for more. */
+  #finishIfRead(): void {
     const isBodyEmpty = this.#controller?.desiredSize === this.#pullBelowBytes;
-    if (this.#state !== 'ending' || !isBodyEmpty) return;
+    if (this.#state !== 'ending' || !this.#hasPulled || !isBodyEmpty) return;
     this.#controller?.close();
     // A raw response emits `close` by itself once it has flushed.
     if (this.#outgoing === undefined) this.#close();

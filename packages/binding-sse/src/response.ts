@@ -11,7 +11,7 @@ export const STREAM_HEADERS: Readonly<Record<string, string>> = {
 /** Refuses a request with a JSON body (AEP-0003 §6.5). */
 export function errorResponse(error: RouteError, cors?: Record<string, string>): Response {
   const { status, code, message, headers, members } = error;
-  // Include the backend's more specific code, unless it just repeats `error`.
+  // The members explain a more specific code, so leave them out if theirs just repeats `error`.
   const body = { error: code, detail: message, ...(members.code === code ? {} : members) };
   const allHeaders = new Headers({
     'Content-Type': 'application/json',

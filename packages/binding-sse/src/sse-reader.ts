@@ -1,5 +1,5 @@
 import { decodeUtf8 } from '@aepkit/envelope/helpers';
-import { type BufferedLine, ignoreErrors, LineBuffer } from '@aepkit/utils';
+import { type BufferedLine, ignoreErrors, LineBuffer, utf8Length } from '@aepkit/utils';
 
 type DamageCode = 'invalid-utf8' | 'too-large';
 
@@ -16,6 +16,9 @@ const LF = 0x0a;
 /** `data:` after an optional byte-order mark, with one character per byte. */
 const DATA_PREFIX = /^(?:\u00ef\u00bb\u00bf)?data:/;
 const MAX_DATA_PREFIX_BYTES = 8;
+const LINE_END = /\r\n?|\n/;
+const LEADING_BOM = /^\ufeff/;
+const DIGITS = /^\d+$/;
 
 /**
  * Creates an incremental parser for one SSE response (HTML §9.2.6). A `data` line that's too long
@@ -69,26 +72,28 @@ export function sseReader(
       readLines(chunk.subarray(start));
       return;
     }
-    for (const completeLine of text.split(/\r\n?|\n/).slice(0, -1)) message.addLine(completeLine);
+    for (const completeLine of text.split(LINE_END).slice(0, -1)) message.addLine(completeLine);
     readLines(chunk.subarray(end));
   };
 }
 
 /** Assembles lines into messages. `event` and `id` are ignored, since the Event repeats both. */
 class MessageParser {
-  readonly #maxLength: number;
+  readonly #maxBytes: number;
   readonly #callbacks: SseCallbacks;
   #data: string | undefined;
+  /** The size of `#data`. It's only counted from the second line on, which is rare. */
+  #dataBytes: number | undefined;
   #damage: DamageCode | undefined;
   #isFirstLine = true;
 
-  constructor(maxLength: number, callbacks: SseCallbacks) {
-    this.#maxLength = maxLength;
+  constructor(maxBytes: number, callbacks: SseCallbacks) {
+    this.#maxBytes = maxBytes;
     this.#callbacks = callbacks;
   }
 
   addLine(text: string): void {
-    const line = this.#isFirstLine ? text.replace(/^\ufeff/, '') : text;
+    const line = this.#isFirstLine ? text.replace(LEADING_BOM, '') : text;
     this.#isFirstLine = false;
     if (line === '') {
       this.#endMessage();
@@ -99,19 +104,25 @@ class MessageParser {
     const value = line.slice(line[colon + 1] === ' ' ? colon + 2 : colon + 1);
     if (name === 'data') this.#addData(value);
     else if (name === '') this.#callbacks.onComment(value);
-    else if (name === 'retry' && /^\d+$/.test(value)) this.#callbacks.onRetry(Number(value));
+    else if (name === 'retry' && DIGITS.test(value)) this.#callbacks.onRetry(Number(value));
   }
 
   /** Records that a `data` line of the current message is lost. */
   addDamage(code: DamageCode): void {
+    this.#isFirstLine = false;
     this.#damage ??= code;
   }
 
   #addData(value: string): void {
-    this.#data = this.#data === undefined ? value : `${this.#data}\n${value}`;
-    if (this.#data.length > this.#maxLength) {
+    if (this.#data === undefined) {
+      this.#data = value;
+      return;
+    }
+    this.#dataBytes = (this.#dataBytes ?? utf8Length(this.#data)) + utf8Length(`\n${value}`);
+    this.#data += `\n${value}`;
+    if (this.#dataBytes > this.#maxBytes) {
       throw new RangeError(
-        `a message is larger than ${this.#maxLength} bytes. Raise maxMessageBytes`,
+        `a message is larger than ${this.#maxBytes} bytes. Raise maxMessageBytes`,
       );
     }
   }
@@ -121,6 +132,7 @@ class MessageParser {
     else if (this.#data !== undefined) this.#callbacks.onMessage(this.#data);
     this.#damage = undefined;
     this.#data = undefined;
+    this.#dataBytes = undefined;
   }
 }
 

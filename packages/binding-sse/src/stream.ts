@@ -43,9 +43,7 @@ export async function streamEvents(
     const { signal } = request;
     const info = requestInfo(request);
     const body = await subscribe(caller, { info, parameters, heartbeatMs, signal });
-    // A server may never read or cancel the response to a client that has already left.
-    if (signal.aborted) await body.cancel();
-    return new Response(signal.aborted ? null : body, { headers: STREAM_HEADERS });
+    return new Response(body, { headers: STREAM_HEADERS });
   } catch (error) {
     return errorResponse(toRejection(toStreamError(error)));
   }

@@ -31,14 +31,14 @@ interface AdmittedRequest {
   readonly heartbeatMs: number;
   readonly outgoing?: NodeResponse | undefined;
   /** Aborts if the client leaves. Once there's a response, its body reports that instead. */
-  readonly signal?: AbortSignal;
+  readonly signal: AbortSignal | undefined;
 }
 
-/** Subscribes, and returns the response body. Throws to reject the request. */
+/** Subscribes, and returns the response body, or null if the client has left. Throws to refuse. */
 export async function subscribe(
   caller: Pick<Caller, 'subscribe'>,
   { info, parameters, heartbeatMs, outgoing, signal }: AdmittedRequest,
-): Promise<ReadableStream<Uint8Array>> {
+): Promise<ReadableStream<Uint8Array> | null> {
   if (!acceptsEventStream(info.header('accept') ?? undefined)) {
     throw new RouteError(406, 'not-acceptable', 'This resource is a text/event-stream.');
   }
@@ -64,5 +64,8 @@ export async function subscribe(
   } finally {
     signal?.removeEventListener('abort', close);
   }
-  return sink.body;
+  if (signal?.aborted !== true) return sink.body;
+  // A server may never read or cancel the response to a client that has already left.
+  await sink.body.cancel();
+  return null;
 }

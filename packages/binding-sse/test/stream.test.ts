@@ -10,7 +10,7 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { serve } from '@hono/node-server';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { readStream, type ReadStreamOptions } from '../src/client.js';
+import { openStream, readStream, type ReadStreamOptions, streamUrl } from '../src/client.js';
 import { RouteError, type Source, streamEvents, type StreamOptions } from '../src/index.js';
 import { datas, messages } from './support.js';
 
@@ -235,12 +235,24 @@ describe('readStream', () => {
   it.each([
     [': slow-consumer\n\n', {}, { name: 'StreamError', code: 'slow-consumer' }],
     [`data: ${'x'.repeat(2000)}\n\n`, { maxMessageBytes: 1000 }, { code: 'too-large' }],
+    ['data: 日本語日本語\n'.repeat(60), { maxMessageBytes: 1000 }, { code: 'too-large' }],
     [': stream until replay-complete\n\n', { live: false }, { code: 'cut' }],
     ['data: {}\n\n', {}, { name: 'EnvelopeError' }],
   ])('readStream yields what came first, and then throws at %.20s', async (end, options, error) => {
     const items = read(`data: ${buildWire().json}\n\n${end}`, options);
     expect((await items.next()).value).toMatchObject({ type: 'event' });
     await expect(items.next()).rejects.toMatchObject(error);
+  });
+
+  it("a fragment in the URL doesn't swallow the query", () => {
+    expect(streamUrl(`${URL}#a?b`, { capture: 'none' })).toBe(`${URL}?capture=none`);
+  });
+
+  it("openStream cancels a body that isn't an event stream", async () => {
+    const cancel = vi.fn();
+    const fetch = () => Promise.resolve(new Response(new ReadableStream({ cancel })));
+    expect(await openStream(URL, {}, { fetch })).toMatchObject({ status: 200 });
+    expect(cancel).toHaveBeenCalled();
   });
 
   it('readStream says when the connection breaks', async () => {
