@@ -4,6 +4,7 @@ import {
   type Identity,
   type Limits,
   type Peer,
+  reportFailure,
   type Role,
   RouteError,
   type Sink,
@@ -117,7 +118,10 @@ export function acceptSocket(
       peer = toPeer(hello);
       return callbackConnection({ peer, sink, server }, options);
     },
-    report: (error) => void callbackFailure(error, options),
+    report(error) {
+      // A `RouteError` is the peer's business, and it has been told.
+      if (!(error instanceof RouteError)) reportFailure(error, options);
+    },
     opened: () => opened.resolve(peer),
     closed: closed.resolve,
   });

@@ -5,7 +5,7 @@ import { type DecodedMessage, decodeMessage } from './decode-message.js';
 import type { Message } from './wire.js';
 
 /** What a queued message costs beyond its text, so that empty ones count too. */
-const MESSAGE_OVERHEAD_BYTES = 64;
+export const MESSAGE_OVERHEAD_BYTES = 64;
 
 /** A decoded {@link Message}. */
 export type InboundMessage = DecodedMessage | { readonly type: 'binary' | 'leaving' };
@@ -68,6 +68,7 @@ export class Backlog {
   }
 }
 
-function countBytes(message: Message): number {
+/** What a message costs while it's queued. */
+export function countBytes(message: Message): number {
   return MESSAGE_OVERHEAD_BYTES + (typeof message === 'string' ? 0 : message.length);
 }

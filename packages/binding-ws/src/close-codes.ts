@@ -6,19 +6,19 @@ export const CLOSE_CODES = {
   normal: 1000,
   /** The endpoint or client is shutting down. */
   shutdown: 1001,
-  /** `hello-required` and `version-unsupported`. */
+  /** The first message wasn't an acceptable `hello`. */
   protocol: 1002,
   /** The peer sent a binary message. */
   binary: 1003,
   /** Text that is not valid UTF-8. */
   encoding: 1007,
-  /** Slow consumer, or too many unreadable messages. */
+  /** The peer is too slow or silent, has lost its access, or sent too many unreadable messages. */
   policy: 1008,
   /** A message exceeded the size limit. */
   tooLarge: 1009,
   /** Unexpected error on this side. */
   internal: 1011,
-  /** No Events can be stored, or there are too many connections. Try again later. */
+  /** The endpoint is unavailable, or has reached a limit that all peers share. Try again later. */
   overload: 1013,
 } as const;
 

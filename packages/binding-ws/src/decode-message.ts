@@ -72,7 +72,10 @@ export function decodeMessage(
 
   // Only an Event may be this long.
   const result = readEvent(text, maxEventBytes);
-  return result.type === 'event' ? result : classifyInvalid(text, result, TOO_LONG_CODES);
+  if (result.type === 'event') return result;
+  const rejected = classifyInvalid(text, result, TOO_LONG_CODES);
+  const isFrame = rejected.type === 'invalid' && rejected.frame !== undefined;
+  return isFrame ? { ...rejected, ...tooLong(maxFrameLength) } : rejected;
 }
 
 function decodeText(text: string, maxEventBytes: number): DecodedMessage {
@@ -111,7 +114,7 @@ function readEvent(text: string, maxBytes: number): DecodedEvent | InvalidMessag
 function readFrame(type: Frame['type'], members: Members, length: number): DecodedMessage {
   const isLongPing = type === 'ping' && length > MAX_PING_LENGTH;
   const frame = isLongPing
-    ? invalid('invalid-request', `$: more than ${MAX_PING_LENGTH} characters`)
+    ? invalid('invalid-request', tooLong(MAX_PING_LENGTH).detail)
     : FRAME_READERS[type](members);
   return frame.type === 'invalid' ? { ...frame, frame: type } : { type: 'frame', frame };
 }
@@ -130,6 +133,13 @@ function classifyInvalid(text: string, problem: Problem, codes: CodesByFrame): D
   if (!isFrameType(type)) return { type: 'unknown' };
   const code = codes[type] ?? 'invalid-request';
   return defined({ ...message, code, frame: type, id: echoableId(id) });
+}
+
+function tooLong(maxLength: number): Problem {
+  return {
+    detail: `$: more than ${maxLength} characters`,
+    issue: { code: 'too-large', path: '$' },
+  };
 }
 
 function isEventType(type: string): boolean {

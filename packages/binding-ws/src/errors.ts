@@ -15,7 +15,7 @@ import type { InvalidMessage, InvalidMessageCode } from './invalid-message.js';
  *   Event or command (with `cause`).
  * - `limit-exceeded`: `detail` names the limit.
  * - `too-large`: a message exceeded `maxMessageBytes`. It's only logged, since `ws` closes first.
- * - `unavailable`: the endpoint isn't accepting connections. Closes the connection.
+ * - `unavailable`: the endpoint can't serve the peer for now. Closes the connection.
  * - `unsupported`, `ambiguous`, `no-route`: a command was rejected (AEP-0004 §4.2).
  */
 export type WsErrorCode =
@@ -49,7 +49,7 @@ export function toErrorFrame({ code, message: detail }: RouteError): ErrorFrame 
 }
 
 /** The closest HTTP status for an error code, if it isn't 400. */
-const STATUSES: Readonly<Record<string, number>> = { 'too-large': 413, unavailable: 503 };
+const STATUSES: Partial<Record<WsErrorCode, number>> = { 'too-large': 413, unavailable: 503 };
 
 /** Describes a rejected message for the backend's log. */
 export function toRouteError({ code, issue }: Pick<Fault, 'code' | 'issue'>): RouteError {

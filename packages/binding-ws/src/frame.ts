@@ -43,6 +43,8 @@ interface RosterFrame {
   readonly type: 'roster';
   readonly id: string;
   readonly entries?: readonly RosterEntry[];
+  /** Our extension: there are more entries than fit. */
+  readonly truncated?: true;
 }
 
 /** Rejects a message (AEP-0003 §2). */
@@ -93,7 +95,7 @@ export type Frame =
    */
   | {
       readonly type: 'closing';
-      readonly reason: string;
+      readonly reason?: string;
       readonly delivered?: readonly DeliveredPosition[];
     }
   | PingFrame;

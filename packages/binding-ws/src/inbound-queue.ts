@@ -2,10 +2,10 @@ import { type Connection, RouteError } from '@aepkit/binding';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import { after, backgroundTimers, jsonWeight } from '@aepkit/utils';
 
-import { Backlog, type InboundMessage } from './backlog.js';
+import { Backlog, type InboundMessage, MESSAGE_OVERHEAD_BYTES } from './backlog.js';
 import type { ResolvedBindingOptions } from './binding-options.js';
 import { isRefusal } from './errors.js';
-import type { Frame, PingFrame } from './frame.js';
+import { encodeFrame, type Frame, type PingFrame } from './frame.js';
 import type { Message, Wire } from './wire.js';
 
 /** Limits on one batch. The length is in UTF-16 code units. */
@@ -35,8 +35,8 @@ interface Batch {
   readonly events: readonly WireEvent[];
   readonly pongs: PingFrame[];
   readonly createdAt: number;
-  /** Estimated from the length of the Events' JSON. */
-  readonly bytes: number;
+  /** Estimated from the length of the JSON of its Events and pongs. */
+  bytes: number;
   /** Whether the backend has stored or refused it. */
   isSettled: boolean;
 }
@@ -70,7 +70,7 @@ export class InboundQueue {
     this.#backlog = new Backlog(host.options);
   }
 
-  /** Size of queued messages and uncommitted Events in bytes. */
+  /** Size of queued messages, uncommitted Events and waiting pongs in bytes. */
   get pendingBytes(): number {
     return this.#backlog.bytes + this.#uncommittedBytes;
   }
@@ -99,6 +99,7 @@ export class InboundQueue {
   stop(): void {
     this.#isStopped = true;
     this.#batches.length = 0;
+    this.#uncommittedBytes = 0;
     this.#offeredBatch = undefined;
     this.#backlog.clear();
     this.#cancelRetry?.();
@@ -154,8 +155,14 @@ export class InboundQueue {
 
   #sendPong(pong: PingFrame): void {
     const last = this.#batches.at(-1);
-    if (last === undefined) this.#host.send(pong);
-    else last.pongs.push(pong);
+    if (last === undefined) {
+      this.#host.send(pong);
+      return;
+    }
+    last.pongs.push(pong);
+    const bytes = MESSAGE_OVERHEAD_BYTES + encodeFrame(pong).length;
+    last.bytes += bytes;
+    this.#uncommittedBytes += bytes;
   }
 
   #ingest(first: WireEvent): void {
@@ -249,9 +256,10 @@ export class InboundQueue {
   /** Marks a batch as stored or rejected, and sends any pongs that this unblocks. */
   #settle(batch: Batch): void {
     batch.isSettled = true;
-    this.#uncommittedBytes -= batch.bytes;
-    while (this.#batches[0]?.isSettled) {
-      for (const pong of this.#batches.shift()?.pongs ?? []) this.#host.send(pong);
+    for (let first = this.#batches[0]; first?.isSettled; first = this.#batches[0]) {
+      this.#batches.shift();
+      this.#uncommittedBytes -= first.bytes;
+      for (const pong of first.pongs) this.#host.send(pong);
     }
     this.#continueAfter(batch);
   }

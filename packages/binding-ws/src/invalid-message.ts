@@ -1,3 +1,5 @@
+import type { Frame } from './frame.js';
+
 /**
  * Why a message is invalid. This is also the `code` of the `error` frame that answers it.
  *
@@ -26,7 +28,7 @@ export interface InvalidMessage {
   /** Says where the problem is, without quoting any values from the message. */
   readonly detail: string;
   /** The message's `type`, if it's a known frame type. */
-  readonly frame?: string;
+  readonly frame?: Frame['type'];
   /** The frame's `id`, if it's valid. */
   readonly id?: string;
   /** The Event's `id`, if it has one. */

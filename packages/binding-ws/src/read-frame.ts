@@ -15,9 +15,9 @@ export const FRAME_READERS: Readonly<
   hello: readHello,
   subscribe: readSubscribe,
   subscribed: ({ id, withheld }) =>
-    withheld === true && isNonEmptyString(id)
-      ? { type: 'subscribed', id, withheld }
-      : withId('subscribed', id),
+    isNonEmptyString(id)
+      ? defined({ type: 'subscribed', id, withheld: asFlag(withheld) })
+      : invalid('invalid-request', INVALID_ID),
   unsubscribe: ({ id }) => withId('unsubscribe', id),
   unsubscribed: ({ id }) => withId('unsubscribed', id),
   roster: readRoster,
@@ -29,7 +29,7 @@ export const FRAME_READERS: Readonly<
   'replay-exhausted': readExhausted,
   // `closing` is only informational. Its positions are ignored, because a consumer must resume from
   // the ones it tracks itself (AEP-0003 §3.5).
-  closing: ({ reason }) => ({ type: 'closing', reason: asString(reason) ?? '' }),
+  closing: ({ reason }) => defined({ type: 'closing', reason: asString(reason) }),
   ping: ({ t }) => defined({ type: 'ping', t }),
   pong: ({ t }) => defined({ type: 'pong', t }),
 };
@@ -92,15 +92,15 @@ function readSubscribe(members: Members): Frame | InvalidMessage {
     from,
     capture,
     [CURSOR]: asString(members[CURSOR]),
-    [REDELIVERIES]: members[REDELIVERIES] === true ? true : undefined,
+    [REDELIVERIES]: asFlag(members[REDELIVERIES]),
   });
 }
 
-function readRoster({ id, entries }: Members): Frame | InvalidMessage {
+function readRoster({ id, entries, truncated }: Members): Frame | InvalidMessage {
   if (!isNonEmptyString(id)) return invalid('invalid-request', INVALID_ID);
   if (entries === undefined) return { type: 'roster', id };
   if (Array.isArray(entries) && entries.every(isRosterEntry)) {
-    return { type: 'roster', id, entries };
+    return defined({ type: 'roster', id, entries, truncated: asFlag(truncated) });
   }
   const detail = '$.entries: expected a list of objects with a session';
   return { ...invalid('invalid-request', detail), id };
@@ -126,10 +126,7 @@ function readExhausted({ sub, session, earliest }: Members): Frame | InvalidMess
   return invalid('invalid-request', '$: expected sub, session and earliest with epoch and seq');
 }
 
-function withId(
-  type: 'subscribed' | 'unsubscribe' | 'unsubscribed',
-  id: unknown,
-): Frame | InvalidMessage {
+function withId(type: 'unsubscribe' | 'unsubscribed', id: unknown): Frame | InvalidMessage {
   return isNonEmptyString(id) ? { type, id } : invalid('invalid-request', INVALID_ID);
 }
 
@@ -140,6 +137,10 @@ export function ownMembers(value: unknown): Members {
 
 function asString(value: unknown): string | undefined {
   return typeof value === 'string' ? value : undefined;
+}
+
+function asFlag(value: unknown): true | undefined {
+  return value === true ? true : undefined;
 }
 
 function isStringArray(value: unknown): value is string[] {

@@ -1,5 +1,6 @@
 import { after, backgroundTimers } from '@aepkit/utils';
 
+import { countBytes } from './backlog.js';
 import { CLOSE_CODES, closeWithCode } from './close-codes.js';
 import { eventText } from './text-frame.js';
 import type { Wire, WireListener } from './wire.js';
@@ -78,11 +79,12 @@ export function standardWire(
     leave();
   }
 
-  function receive(bytes: Uint8Array): void {
-    if (isPaused && socket.pause === undefined) overrunBytes += bytes.length;
-    if (bytes.length > maxMessageBytes) hangUp(CLOSE_CODES.tooLarge, 'too-large');
+  function receive(message: Uint8Array | 'binary'): void {
+    if (isPaused && socket.pause === undefined) overrunBytes += countBytes(message);
+    const isTooLarge = message !== 'binary' && message.length > maxMessageBytes;
+    if (isTooLarge) hangUp(CLOSE_CODES.tooLarge, 'too-large');
     else if (overrunBytes > MAX_OVERRUN_BYTES) hangUp(CLOSE_CODES.overload, 'unavailable');
-    else listener().receive(bytes);
+    else listener().receive(message);
   }
 
   function closed(): void {
@@ -93,8 +95,7 @@ export function standardWire(
   socket.addEventListener('message', ({ data }) => {
     if (socket.readyState !== OPEN && !isDraining) return;
     listener().alive();
-    if (typeof data === 'string') receive(Buffer.from(data));
-    else listener().receive('binary');
+    receive(typeof data === 'string' ? Buffer.from(data) : 'binary');
   });
   socket.on?.('pong', () => listener().alive());
   socket.addEventListener('error', leave);

@@ -39,6 +39,6 @@ export interface WireListener {
   alive(): void;
   /** Some buffered bytes were sent. May be skipped while the buffer stays nearly empty. */
   sent(): void;
-  /** The connection has ended. This is the last call. */
+  /** The connection has ended. After {@link Wire.destroy}, this may be called twice. */
   closed(): void;
 }

@@ -238,10 +238,23 @@ describe('decodeMessage', () => {
     expect(decodeMessage(ping(20_000))).toMatchObject({ type: 'invalid', code: 'invalid-request' });
   });
 
+  it("a frame that's too long is told the limit for frames", () => {
+    const text = JSON.stringify({ type: 'subscribe', id: 's', pad: 'x'.repeat(100) });
+    expect(decodeMessage(text, { maxFrameLength: 100 })).toMatchObject({
+      code: 'limit-exceeded',
+      detail: '$: more than 100 characters',
+    });
+  });
+
+  it('decodeMessage says if a roster was cut short', () => {
+    const frame = { type: 'roster', id: 'r', entries: [], truncated: true };
+    expect(decodeMessage(JSON.stringify(frame))).toEqual({ type: 'frame', frame });
+  });
+
   it('decodeMessage accepts a closing with invalid members', () => {
     expect(decodeMessage('{"type":"closing","reason":5,"delivered":7}')).toEqual({
       type: 'frame',
-      frame: { type: 'closing', reason: '' },
+      frame: { type: 'closing' },
     });
   });
 

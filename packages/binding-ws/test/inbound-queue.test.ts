@@ -65,6 +65,16 @@ const command = (id: string): string =>
 const PING = (t: unknown): object => ({ type: 'ping', t });
 
 describe('InboundQueue', () => {
+  it('pongs that wait for a commit count toward the limit that pauses reading', async () => {
+    const peer = await slow({ binding: { maxUncommittedBytes: 10_000 } });
+    await peer.say(event('1'));
+    for (let count = 0; count < 10; count += 1) await peer.say(PING('x'.repeat(1000)));
+    expect(peer.wire.paused).toBe(true);
+    peer.batches[0]!.kept();
+    await settle();
+    expect([peer.heard().length, peer.wire.paused]).toEqual([10, false]);
+  });
+
   it('server combines consecutive Events of a tick into one batch, sends a command alone, and keeps the order', async () => {
     const peer = await slow();
     await peer.say(

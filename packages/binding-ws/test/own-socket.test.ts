@@ -99,6 +99,12 @@ describe('the handshake', () => {
     await expect(openSocket(open, CONSUMER)).rejects.toMatchObject({ code: 'not-opened' });
   });
 
+  it('openSocket refuses an idle timeout that would expire before the first ping', async () => {
+    const socket = new WebSocket((await listen({})).url);
+    await once(socket, 'open');
+    await expect(openSocket(socket, CONSUMER, { idleTimeoutMs: 5000 })).rejects.toThrow(RangeError);
+  });
+
   it('an invalid hello rejects the client, and resolves the server without a peer', async () => {
     const { open, peers } = await listen({});
     await expect(open({ role: 'emitter' })).rejects.toMatchObject({ code: 'invalid-hello' });
@@ -260,6 +266,17 @@ describe('Events from the peer', () => {
     await socket.say(...Array.from({ length: 20 }, () => json));
     expect(socket.closedWith).toBe(1013);
   });
+
+  it("empty messages count against a socket that can't be paused", async () => {
+    const socket = await greeted({ onEvents: () => new Promise(() => undefined) });
+    await socket.say(buildWire().json);
+    // One to pause it, and four that nearly reach the limit.
+    const sizes = [4_194_304, 4_194_000, 4_194_000, 4_194_000, 4_194_000];
+    await socket.say(...sizes.map((size) => 'x'.repeat(size)));
+    expect(socket.closedWith).toBeUndefined();
+    await socket.say(...Array.from({ length: 100 }, () => ''));
+    expect(socket.closedWith).toBe(1013);
+  });
 });
 
 describe('Events to the peer', () => {
@@ -369,6 +386,16 @@ describe('Events to the peer', () => {
       expect([socket.closedWith, onError.mock.calls.length]).toEqual([1013, reports]);
     },
   );
+
+  it('the pong for a ping of your own arrives in the loop', async () => {
+    await using client = await (await listen({})).open(EMITTER);
+    client.sendFrame({ type: 'ping', t: 7 });
+    await client.send([]);
+    await client.close();
+    expect(await Array.fromAsync(client)).toEqual([
+      { type: 'frame', frame: { type: 'pong', t: 7 } },
+    ]);
+  });
 
   it('the endpoint can send a command, and say goodbye', async () => {
     const { open, peers } = await listen({});

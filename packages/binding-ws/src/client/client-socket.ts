@@ -28,7 +28,7 @@ export const SOCKET_LIMITS = {
   pingIntervalMs: 30_000,
   /**
    * How long the endpoint may stay silent before its socket is closed, in milliseconds (AEP-0003
-   * §3.5).
+   * §3.5). It's checked at each ping, so it must be at least `pingIntervalMs`.
    * @defaultValue 90_000
    */
   idleTimeoutMs: 90_000,
@@ -115,10 +115,10 @@ export class ClientSocket {
   /** Undefined once it has ended. */
   #socket: WebSocketLike | undefined;
   #endpoint: EndpointHello | undefined;
-  /** The reason in the endpoint's `closing` frame. */
-  #closingReason: string | undefined;
+  /** Set once the endpoint has sent a `closing` frame. */
+  #closing: { readonly reason: string | undefined } | undefined;
   /** Whether a message has arrived since the last ping. */
-  #hasReceived = true;
+  #hasReceived = false;
   #isPaused = false;
   #cancelTimer: (() => void) | undefined;
 
@@ -151,7 +151,7 @@ export class ClientSocket {
     return this.#endpoint;
   }
 
-  /** Sends a frame or raw JSON on an open connection. Returns false if the socket is closing. */
+  /** Sends a frame or raw JSON. Returns false if the socket has ended, or refuses it. */
   send(message: Frame | string): boolean {
     const text = typeof message === 'string' ? message : encodeFrame(message);
     try {
@@ -162,7 +162,7 @@ export class ClientSocket {
     }
   }
 
-  /** Stops reading. Returns false if the socket does not support that. */
+  /** Stops reading. Returns false if the connection isn't open, or the socket can't pause. */
   pause(): boolean {
     if (this.#endpoint === undefined || this.#socket?.pause === undefined) return false;
     if (!this.#isPaused) this.#socket.pause();
@@ -252,11 +252,10 @@ export class ClientSocket {
     } else if (frame.type === 'pong' && frame.t === KEEPALIVE_PING) {
       this.#events.stable?.();
     } else if (frame.type === 'closing') {
-      this.#closingReason = truncateDetail(frame.reason);
+      const detail = readReason(frame.reason);
+      this.#closing = { reason: detail };
       // The endpoint should close the connection now. Otherwise, do it ourselves.
-      this.#setTimer(CLOSE_TIMEOUT_MS, () =>
-        this.#fail({ reason: 'ended', detail: this.#closingReason }),
-      );
+      this.#setTimer(CLOSE_TIMEOUT_MS, () => this.#fail({ reason: 'ended', detail }));
     } else {
       this.#events.frame(frame);
     }
@@ -283,10 +282,9 @@ export class ClientSocket {
 
   /** Handles a socket that closed after the handshake. */
   #handleEnd({ code, reason }: SocketEnd): void {
-    const closeReason = isNonEmptyString(reason) ? truncateDetail(reason) : undefined;
-    const detail = this.#closingReason ?? closeReason;
+    const detail = this.#closing?.reason ?? readReason(reason);
     const hasCloseCode = code !== undefined && !MISSING_CLOSE_CODES.has(code);
-    const isCut = this.#closingReason === undefined && !hasCloseCode;
+    const isCut = this.#closing === undefined && !hasCloseCode;
 
     if (code === CLOSE_CODES.overload) this.#fail({ reason: 'unavailable', code, detail });
     else this.#fail({ reason: isCut ? 'cut' : 'ended', code, detail });
@@ -304,6 +302,10 @@ export class ClientSocket {
     this.#endpoint = undefined;
     if (socket !== undefined) await closeSocket(socket, closeCode);
   }
+}
+
+function readReason(reason: unknown): string | undefined {
+  return isNonEmptyString(reason) ? truncateDetail(reason) : undefined;
 }
 
 function truncateDetail(detail: string): string {

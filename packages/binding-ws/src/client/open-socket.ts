@@ -52,6 +52,9 @@ export async function openSocket(
     throw new SocketError('not-opened', 'the socket is closed');
   }
   const limits = resolveLimits(options, SOCKET_LIMITS);
+  if (limits.pingIntervalMs > limits.idleTimeoutMs) {
+    throw new RangeError('pingIntervalMs must not exceed idleTimeoutMs');
+  }
   const opened = withResolvers<EndpointHello>();
   const calls = new PendingCalls((messages) => {
     // A paused socket would never read the answer.

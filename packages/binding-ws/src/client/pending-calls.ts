@@ -62,8 +62,7 @@ export class PendingCalls {
         return this.#calls.has(frame.id);
       case 'pong':
         this.#calls.get(frame.t)?.resolve();
-        this.#calls.delete(frame.t);
-        return true;
+        return this.#calls.delete(frame.t);
       case 'error': {
         const refused = this.#callsRefusedBy(frame);
         for (const call of refused) call.reject(toRefusal(frame));
