@@ -4,8 +4,8 @@ import { RouteError } from '@aepkit/utils/http';
 /** An option of the functions that serve a request with your own callback. */
 export interface CallbackOptions {
   /**
-   * Receives what your callback throws, unless that's a {@link RouteError} which the peer gets.
-   * Otherwise, the peer is only told to try again.
+   * Receives what your callback throws, while the peer is only told to try again. A
+   * {@link RouteError} that refuses the request goes to the peer instead.
    * @defaultValue `console.error`
    */
   readonly onError?: ((error: unknown) => void) | undefined;

@@ -15,8 +15,8 @@ export interface FairBudgetOptions {
 
 /**
  * Shares out a scarce resource, such as connections or bytes, so that no caller can take all of it.
- * Each caller can use three quarters of what the others leave. The owner has a separate budget of
- * the full limit, so a flood can't lock them out.
+ * Each caller can use three quarters of what the others leave, rounded up. The owner has a separate
+ * budget of the full limit, so a flood can't lock them out.
  * @example
  * ```ts
  * const streams = new FairBudget(100);

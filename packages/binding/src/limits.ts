@@ -50,7 +50,7 @@ export function toLimits(options: Partial<Limits>): Limits {
   // The budget only has to fit one Event, so you can disable `maxBodyBytes` and still bound memory
   // with `maxPendingBytes`.
   if (limits.maxPendingBytes < Math.min(limits.maxBodyBytes, limits.maxEventBytes)) {
-    throw new RangeError('maxPendingBytes must be large enough for one body');
+    throw new RangeError('maxPendingBytes must be large enough for one Event');
   }
   return limits;
 }

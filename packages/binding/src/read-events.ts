@@ -32,7 +32,8 @@ export interface ReadEventsOptions {
 
 /**
  * Parses a request body, passes its Events to `store`, and resolves with their count (AEP-0003
- * §3.2). All sizes are checked before anything is parsed, so 413 takes precedence over 400.
+ * §3.2). The limits on bytes and lines are checked before anything is parsed, so their 413 takes
+ * precedence over a 400.
  *
  * @throws {@link RouteError} if any Event is invalid or a limit is exceeded. If `store` throws one
  * with an `index` in its members, it gains that Event's `line`
@@ -52,11 +53,12 @@ export async function readEvents(
     return spans.length;
   } catch (error) {
     const index = error instanceof RouteError ? error.members.index : undefined;
-    throw isCount(index) ? locate(error, { index, line: spans[index]?.line ?? 1 }) : error;
+    if (!isCount(index) || spans[index] === undefined) throw error;
+    throw locate(error, { index, line: spans[index].line });
   }
 }
 
-/** A body that's parsed without yielding can't overlap with another, so it never counts. */
+/** A body that's parsed without yielding can't overlap with another, so it needs no queue. */
 function isDense(bytes: Buffer, spans: readonly LineSpan[]): boolean {
   const willYield = (spans.at(-1)?.start ?? 0) >= YIELD_BYTES;
   return willYield && jsonWeight(bytes.toString('latin1')) > bytes.length;

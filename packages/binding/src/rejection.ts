@@ -21,7 +21,7 @@ const ACCESS_STATUSES: readonly number[] = [401, 403, 421];
 
 /**
  * Translates an error that prevents a stream or a WebSocket from opening. These have fewer codes
- * than a POST (AEP-0003 §6.5), so the specific one remains only in `members.code`.
+ * than a POST (AEP-0003 §6.5), so `code` may become less specific. `members` stay as they are.
  */
 export function toStreamError(error: unknown): unknown {
   if (!(error instanceof RouteError)) return error;
@@ -29,6 +29,7 @@ export function toStreamError(error: unknown): unknown {
   const recode = (newCode: string, headers = error.headers): RouteError =>
     new RouteError(status, newCode, message, { headers, members, caller });
   if (ACCESS_STATUSES.includes(status)) {
+    // A refused upgrade writes header names as given, so use the usual spelling.
     const { 'www-authenticate': challenge, ...others } = error.headers;
     return recode('unauthorized', defined({ ...others, 'WWW-Authenticate': challenge }));
   }
