@@ -29,7 +29,7 @@ export interface SpanLink {
   readonly spanId: string;
 }
 
-export interface SpanEvent {
+interface SpanEvent {
   readonly name: string;
   readonly attributes: JsonObject;
 }
