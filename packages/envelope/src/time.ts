@@ -30,14 +30,14 @@ function twoDigits(time: string, index: number): number {
 }
 
 /**
- * Returns an RFC 3339 date-time, such as the `time` of an Event, in milliseconds since 1970.
- * Returns 0 if the string is not a date-time. Second 60, a leap second, counts as second 59,
- * because `Date.parse` rejects it.
+ * Returns an RFC 3339 date-time, such as the `time` of an Event, in milliseconds since 1970. Second
+ * 60, a leap second, counts as second 59.
+ *
+ * @throws RangeError if the string is anything else. Check untrusted text with `isRfc3339` first.
  */
 export function timeMs(time: string): number {
-  const isLeapSecond = time.startsWith('60', SECONDS_INDEX);
-  const ms = Date.parse(
-    isLeapSecond ? `${time.slice(0, SECONDS_INDEX)}59${time.slice(SECONDS_INDEX + 2)}` : time,
-  );
-  return Number.isNaN(ms) ? 0 : ms;
+  // `Date.parse` would guess: it reads `1` as a year or month, and February 30 as a day in March.
+  if (!isRfc3339(time)) throw new RangeError('the time must be an RFC 3339 date-time with a zone');
+  if (!time.startsWith('60', SECONDS_INDEX)) return Date.parse(time);
+  return Date.parse(`${time.slice(0, SECONDS_INDEX)}59${time.slice(SECONDS_INDEX + 2)}`);
 }

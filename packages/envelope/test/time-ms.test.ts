@@ -21,6 +21,13 @@ describe('timeMs', () => {
     expect(timeMs(text)).toBe(ms);
   });
 
+  it.each(['', 'soon', '1', '2026-01-02', '2026-01-02T03:04:05', '2026-02-30T00:00:00Z'])(
+    'timeMs rejects %j instead of guessing',
+    (text) => {
+      expect(() => timeMs(text)).toThrow(RangeError);
+    },
+  );
+
   it('timeMs never sorts a leap second after the next second', () => {
     expect(timeMs('2016-12-31T23:59:60.5Z')).toBe(Date.UTC(2016, 11, 31, 23, 59, 59, 500));
     expect(timeMs('2017-01-01T00:59:60+01:00')).toBeLessThan(timeMs('2017-01-01T00:00:00Z'));

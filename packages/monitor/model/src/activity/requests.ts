@@ -1,5 +1,6 @@
 // Tracks an agent's requests and the decisions on them.
 import { type AepEvent, timeMs } from '@aepkit/envelope';
+import { isRfc3339 } from '@aepkit/envelope/helpers';
 import { elementsOf } from '@aepkit/utils';
 
 import { type Step, stringAt } from './activity.js';
@@ -33,7 +34,7 @@ export function startRequest(step: Step): void {
     respondVia: elementsOf(data.respond_via).includes('control') ? 'control' : 'terminal',
     askedAt: time,
     // Ignore an invalid timestamp.
-    expiresAt: expires === null ? null : timeMs(expires) || null,
+    expiresAt: expires !== null && isRfc3339(expires) ? timeMs(expires) : null,
     settledAt: null,
     outcome: 'open',
     answer: null,
