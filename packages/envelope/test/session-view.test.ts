@@ -71,6 +71,17 @@ describe('sessionView', () => {
     ).toBe('a b x y c');
   });
 
+  it('sessionView places an Event before the effects of its effects, whatever its time [E-042]', () => {
+    const chain = [
+      command('x', 9),
+      command('y', 9, { cause: 'x' }),
+      command('z', 0, { cause: 'y' }),
+    ];
+    expect(ids([own('a', 1), own('b', 3, { cause: 'z' }), own('c', 5), ...chain])).toBe(
+      'a x y z b c',
+    );
+  });
+
   it('sessionView loses nothing and puts causes first for any order of arrival [E-042]', () => {
     const events = fc.array(
       fc.record({
