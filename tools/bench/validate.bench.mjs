@@ -119,7 +119,7 @@ async function measure(inputs, checks) {
 
 const { whole, envelope, ...peers } = await measure(values, {
   whole: (value) => validateEvent(value) === undefined,
-  envelope: (value) => typeof checkEnvelope(value, 0) === 'number',
+  envelope: (value) => checkEnvelope(value, 0).issue === undefined,
   'Ajv, standalone': (value) => ajv(value),
   [TYPEBOX]: (value) => typebox.Check(value),
   'Zod, compiled': (value) => z.validate(zodEvent, value),

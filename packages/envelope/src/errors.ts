@@ -92,7 +92,7 @@ export class EnvelopeError extends CodedError<EnvelopeErrorCode> {
   }
 }
 
-interface Problem extends Pick<EnvelopeIssue, 'code' | 'section'> {
+export interface Problem extends Pick<EnvelopeIssue, 'code' | 'section'> {
   /** The message, without its path and section. */
   readonly detail: string;
 }

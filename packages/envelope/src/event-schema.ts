@@ -2,8 +2,14 @@ import { deepFreeze, type JsonObject } from '@aepkit/utils';
 
 import { TRACEPARENT } from './check-envelope.js';
 import { CORE_TYPE, VENDOR_TYPE } from './event-type.js';
+import { ATTRIBUTE_NAME } from './extensions.js';
 import { CAPTURES, SEVERITIES } from './levels.js';
 import { DATE_TIME } from './time.js';
+
+const AGENT_SCOPED_TYPE = '^agent\\.';
+/** Commands and `attention.routed`, which don't come from the session's owner. */
+const FOREIGN_TYPE =
+  '^(control\\.(attention\\.respond|cancel|pause|resume)|x\\.[a-z0-9_-]+\\.control\\..+|attention\\.routed)$';
 
 const nonEmptyString = (description: string): JsonObject => ({
   type: 'string',
@@ -76,16 +82,13 @@ export const eventSchema: JsonObject = deepFreeze({
     capture: { enum: CAPTURES, default: 'metadata' },
     data: { type: 'object', description: 'Payload; its form depends on type.' },
   },
-  propertyNames: { pattern: '^[a-z0-9]{1,20}$' },
+  propertyNames: { pattern: ATTRIBUTE_NAME.source },
   additionalProperties: { anyOf: [{ type: 'string' }, { type: 'integer' }, { type: 'boolean' }] },
   // The type decides whether an Event has a session and a position (AEP-0001 §5.2).
-  if: typeMatches('^agent\\.'),
+  if: typeMatches(AGENT_SCOPED_TYPE),
   then: { properties: absent('session', 'run', 'step', 'seq') },
   else: {
-    // Only a session's owner assigns `seq`, and commands and `attention.routed` come from others.
-    if: typeMatches(
-      '^(control\\.(attention\\.respond|cancel|pause|resume)|x\\.[a-z0-9_-]+\\.control\\..+|attention\\.routed)$',
-    ),
+    if: typeMatches(FOREIGN_TYPE),
     then: { required: ['session'], properties: absent('seq') },
     else: { required: ['session', 'seq'] },
   },

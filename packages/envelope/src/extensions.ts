@@ -28,14 +28,14 @@ export const CORE_ATTRIBUTES: readonly string[] = Object.freeze([
 ]);
 
 const SECTION = 'AEP-0001 §5.4';
-const NAME = /^[a-z0-9]{1,20}$/;
+export const ATTRIBUTE_NAME: Readonly<RegExp> = /^[a-z0-9]{1,20}$/;
 
 /**
  * Whether an extension attribute may have this name: `[a-z0-9]{1,20}` and not a core attribute
  * (AEP-0001 §5.4).
  */
 export function isExtensionName(name: string): boolean {
-  return NAME.test(name) && !CORE_ATTRIBUTES.includes(name);
+  return ATTRIBUTE_NAME.test(name) && !CORE_ATTRIBUTES.includes(name);
 }
 
 /**
@@ -81,7 +81,7 @@ export function checkExtensions(extensions: unknown): EnvelopeIssue | undefined 
 
 /** Validates one extension attribute. Checking for lone surrogates is up to the caller. */
 export function extensionIssue(name: string, value: unknown): EnvelopeIssue | undefined {
-  if (!NAME.test(name)) {
+  if (!ATTRIBUTE_NAME.test(name)) {
     return issueAt(memberPath(name), {
       code: 'invalid-name',
       section: SECTION,

@@ -13,8 +13,6 @@ interface InspectOptions {
   readonly onNumber?: (path: readonly PathSegment[], token: string) => void;
 }
 
-const NUMBER_TOKEN = /[-+.\deE]+/y;
-
 /**
  * Reads a JSON text token by token, and returns the first problem that `JSON.parse` hides: a
  * duplicate member, too many levels, or a lone surrogate.
@@ -53,20 +51,30 @@ export function inspectText(
       // The first index of an array. In an object, the first name replaces it.
       path.push(0);
     } else if (char === '}' || char === ']') {
+      names = undefined;
       containers.pop();
       path.pop();
     } else if (char === ',') {
       names = containers.at(-1);
       // In an array, a comma moves the path to the next index.
       if (names === undefined) path.push(Number(path.pop()) + 1);
-    } else if (onNumber !== undefined && (char === '-' || (char >= '0' && char <= '9'))) {
-      NUMBER_TOKEN.lastIndex = index;
-      const token = NUMBER_TOKEN.exec(text)?.[0] ?? char;
+    } else if (onNumber !== undefined && (char === '-' || isDigit(char))) {
+      const token = numberAt(text, index);
       onNumber(path, token);
       index += token.length - 1;
     }
   }
   return undefined;
+}
+
+const NUMBER_SYMBOLS: ReadonlySet<string> = new Set(['.', 'e', 'E', '+', '-']);
+const isDigit = (char: string): boolean => char >= '0' && char <= '9';
+const isNumberPart = (char: string): boolean => isDigit(char) || NUMBER_SYMBOLS.has(char);
+
+function numberAt(text: string, start: number): string {
+  let end = start + 1;
+  while (isNumberPart(text.charAt(end))) end += 1;
+  return text.slice(start, end);
 }
 
 function isInside(path: readonly PathSegment[], member: string | undefined): boolean {

@@ -41,20 +41,20 @@ export function parseEvent(input: string | Uint8Array, options?: ParseOptions): 
   const limits = resolveParseLimits(options);
   const text = decodeInput(input, limits.maxBytes);
   const value = parseNatively(text, limits.maxDepth);
-  const lengthOrIssue = checkEnvelope(value, walkDepth(limits.maxDepth));
+  const { issue, length } = checkEnvelope(value, walkDepth(limits.maxDepth));
   // Fast path: if the text is as short as this Event can be written, it has no room for a duplicate
   // member or anything else that `JSON.parse` hides (see proof.ts).
-  if (typeof lengthOrIssue === 'number' && isCompact(text, lengthOrIssue)) {
-    return { event: value as unknown as AepEvent, json: text };
+  if (issue === undefined && isCompact(text, length)) {
+    return { event: value as AepEvent, json: text };
   }
 
   // Report duplicate members first: they make the text ambiguous, and any other issue would only
   // apply to one reading of it.
   rejectHiddenProblems(text, value, { maxDepth: limits.maxDepth, payload: 'data' });
-  if (typeof lengthOrIssue !== 'number') throw new EnvelopeError(lengthOrIssue);
-  const event = value as unknown as AepEvent;
-  // The length is always NaN if `JSON.parse` rounded an integer, so most Events skip this search.
-  if (Number.isNaN(lengthOrIssue) && hasRoundedInteger(event)) restoreIntegers(event, text);
+  if (issue !== undefined) throw new EnvelopeError(issue);
+  const event = value as AepEvent;
+  // An Event with a rounded integer can't be measured, so most Events skip this search.
+  if (length === undefined && hasRoundedInteger(event)) restoreIntegers(event, text);
   const json = oneLine(text);
   // A command must reach its target exactly as it was sent (AEP-0004 §4.4).
   if (json !== text && isCommand(event.type)) return { event, json, received: text };
@@ -89,16 +89,17 @@ function restoreIntegers(event: AepEvent, text: string): void {
   }
 }
 
+/** The lookbehind allows one attempt per run of blanks, which keeps the time linear. */
+const WHITESPACE_WITH_LINE_BREAK = /(?<![ \t])[ \t]*[\r\n][ \t\r\n]*/g;
+
 /**
  * Trims valid JSON and removes any whitespace that includes a line break. JSON strings can't
  * contain raw line breaks, so this only affects whitespace between tokens.
  */
 export function oneLine(text: string): string {
   const trimmed = text.trim();
-  // The lookbehind allows one attempt per run of blanks, which keeps the time linear.
-  return trimmed.includes('\n') || trimmed.includes('\r')
-    ? trimmed.replaceAll(/(?<![ \t])[ \t]*[\r\n][ \t\r\n]*/g, '')
-    : trimmed;
+  const hasLineBreak = trimmed.includes('\n') || trimmed.includes('\r');
+  return hasLineBreak ? trimmed.replaceAll(WHITESPACE_WITH_LINE_BREAK, '') : trimmed;
 }
 
 /**

@@ -137,9 +137,10 @@ export function parseNatively(text: string, maxDepth: number): JsonValue {
   }
 }
 
-/** Each value takes at least two characters, so short text doesn't need counting. */
 function hasTooManyValues(text: string): boolean {
+  // Each value takes at least two characters, so short text doesn't need counting.
   if (text.length <= 2 * MAX_JSON_VALUES) return false;
+  // Counting throws as soon as it passes the limit.
   return ignoreErrors(() => countJsonValues(text, { maxDepth: Infinity })) === undefined;
 }
 

@@ -31,8 +31,12 @@ export function epochOf(event: { readonly epoch?: number }): number {
 export function positionOf(event: AepEvent): Position | undefined {
   const { session, seq } = event;
   if (session === undefined || seq === undefined) return undefined;
-  // Adding 0 turns -0, which JSON allows, into 0.
-  return { session, epoch: epochOf(event) + 0, seq: seq + 0 };
+  return { session, epoch: unsigned(epochOf(event)), seq: unsigned(seq) };
+}
+
+/** Turns -0, which JSON allows as a `seq` or `epoch`, into 0. */
+function unsigned(count: number): number {
+  return count === 0 ? 0 : count;
 }
 
 /**
@@ -76,14 +80,7 @@ export function lowestPositions(positions: readonly Position[]): Map<string, Pos
 /** Returns an Event's type, source and position, without parsing it if its store has set `head`. */
 export function headOf(wire: WireEvent): EventHead {
   if (wire.head !== undefined) return wire.head;
-  const { event } = wire;
-  const { session, seq } = event;
-  // Adding 0 turns -0, which JSON allows, into 0.
-  return {
-    type: event.type,
-    source: event.source,
-    session,
-    epoch: epochOf(event) + 0,
-    seq: seq === undefined ? undefined : seq + 0,
-  };
+  const { type, source, session, seq } = wire.event;
+  const epoch = unsigned(epochOf(wire.event));
+  return { type, source, session, epoch, seq: seq === undefined ? undefined : unsigned(seq) };
 }

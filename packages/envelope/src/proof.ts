@@ -11,6 +11,8 @@ const EIGHT = 0x38;
 const LOWER_CASE_BIT = 0x20;
 const LOWER_D = 0x64;
 const LOWER_U = 0x75;
+/** A member takes two quotes, a colon, and a comma or the closing brace. */
+export const MEMBER_PUNCTUATION = 4;
 
 /**
  * Whether a text is provably the shortest JSON for its value, given the value's `compactLength`. If
@@ -21,7 +23,8 @@ const LOWER_U = 0x75;
  * discounted, every string takes exactly its length plus two quotes, so no text for the value can
  * be shorter, and a dropped member would make it longer.
  */
-export function isCompact(text: string, expectedLength: number): boolean {
+export function isCompact(text: string, expectedLength: number | undefined): boolean {
+  if (expectedLength === undefined) return false;
   let length = text.length;
   // Backslashes only occur in strings, so each one found here starts an escape. Advancing by two
   // skips over an escaped backslash.
@@ -52,7 +55,7 @@ function isSurrogateEscape(text: string, index: number): boolean {
  */
 export function isProvenByCount(text: string, value: JsonValue, maxDepth: number): boolean {
   const members = countMembers(value, walkDepth(maxDepth));
-  return countNameEnds(text) === members && text.isWellFormed();
+  return members !== undefined && countNameEnds(text) === members && text.isWellFormed();
 }
 
 /** Counts places where a name may end: an unescaped quote, optional whitespace, a colon. */
@@ -69,73 +72,87 @@ function countNameEnds(text: string): number {
 /**
  * Returns the length of the shortest JSON text for a value, with each escape counted as one
  * character. It has no whitespace, each member once, and each number in its shortest form. Returns
- * NaN if that cannot be determined quickly: for more than `levelsLeft` levels, and for numbers that
- * an exponent might shorten.
+ * `undefined` for more than `levelsLeft` levels, for a number that an exponent might shorten, and
+ * for one beyond ±(2^53−1), which may have been rounded.
  */
-export function compactLength(value: unknown, levelsLeft: number): number {
+export function compactLength(value: unknown, levelsLeft: number): number | undefined {
   if (typeof value === 'string') return value.length + 2;
   if (typeof value === 'number') return numberLength(value);
-  // `null` is as long as `true`.
-  if (typeof value === 'boolean' || value === null) {
-    return value === false ? 'false'.length : 'true'.length;
-  }
-  if (typeof value !== 'object' || levelsLeft <= 0) return Number.NaN;
+  if (typeof value === 'boolean') return value ? 'true'.length : 'false'.length;
+  if (value === null) return 'null'.length;
+  if (typeof value !== 'object' || levelsLeft <= 0) return undefined;
   return Array.isArray(value)
     ? arrayLength(value, levelsLeft - 1)
     : objectLength(value, levelsLeft - 1);
 }
 
-/**
- * Like {@link compactLength}, for a number. Returns NaN for an integer beyond ±(2^53−1).
- * `parseEvent` looks for rounded integers only after a NaN.
- */
-function numberLength(value: number): number {
-  if (value < 0) return 1 + numberLength(-value);
-  if (value > Number.MAX_SAFE_INTEGER) return Number.NaN;
+function numberLength(value: number): number | undefined {
+  const magnitude = Math.abs(value);
+  if (magnitude > Number.MAX_SAFE_INTEGER) return undefined;
   // JavaScript writes a fraction with as few digits as possible. From 0.01 on, an exponent saves
   // nothing.
-  if (!Number.isInteger(value)) return value >= 0.01 ? String(value).length : Number.NaN;
+  if (!Number.isInteger(value)) return magnitude >= 0.01 ? String(value).length : undefined;
   // 1e3 is shorter than 1000, and 12e3 is shorter than 12000. With fewer zeros at the end, an
   // exponent saves nothing.
-  if (value > 0 && value % 1000 === 0) return Number.NaN;
-  let digits = 1;
-  for (let bound = 10; value >= bound; bound *= 10) digits += 1;
-  return digits;
-}
-
-function arrayLength(items: readonly unknown[], levelsLeft: number): number {
-  // The opening bracket, and a comma or the closing bracket after each item.
-  let length = 1 + Math.max(items.length, 1);
-  for (const item of items) length += compactLength(item, levelsLeft);
+  if (magnitude > 0 && magnitude % 1000 === 0) return undefined;
+  let length = value < 0 ? 2 : 1;
+  for (let bound = 10; magnitude >= bound; bound *= 10) length += 1;
   return length;
 }
 
-function objectLength(value: object, levelsLeft: number): number {
-  let length = 1;
-  for (const name in value) {
-    const member = (value as Readonly<Record<string, unknown>>)[name];
-    // Two quotes, a colon, and a comma or the closing brace.
-    length += name.length + 4 + compactLength(member, levelsLeft);
+function arrayLength(items: readonly unknown[], levelsLeft: number): number | undefined {
+  // The opening bracket, and a comma or the closing bracket after each item.
+  let length = 1 + Math.max(items.length, 1);
+  for (const item of items) {
+    const itemLength = compactLength(item, levelsLeft);
+    if (itemLength === undefined) return undefined;
+    length += itemLength;
+  }
+  return length;
+}
+
+function objectLength(object: object, levelsLeft: number): number | undefined {
+  let length = '{'.length;
+  for (const name in object) {
+    // An inherited member could make up for a dropped one.
+    if (!Object.prototype.hasOwnProperty.call(object, name)) continue;
+    const valueLength = compactLength((object as Record<string, unknown>)[name], levelsLeft);
+    if (valueLength === undefined) return undefined;
+    length += name.length + MEMBER_PUNCTUATION + valueLength;
   }
   return Math.max(length, '{}'.length);
 }
 
 /**
- * Returns the number of members in a value and everything in it, or NaN if it has a lone surrogate
- * or more levels than `levelsLeft`.
+ * Returns the number of members in a value and everything in it, or `undefined` if it has a lone
+ * surrogate or more levels than `levelsLeft`.
  */
-function countMembers(value: unknown, levelsLeft: number): number {
-  if (typeof value === 'string') return value.isWellFormed() ? 0 : Number.NaN;
+function countMembers(value: unknown, levelsLeft: number): number | undefined {
+  if (typeof value === 'string') return value.isWellFormed() ? 0 : undefined;
   if (typeof value !== 'object' || value === null) return 0;
-  if (levelsLeft <= 0) return Number.NaN;
-  if (Array.isArray(value)) {
-    return value.reduce<number>((sum, item) => sum + countMembers(item, levelsLeft - 1), 0);
-  }
+  if (levelsLeft <= 0) return undefined;
+  return Array.isArray(value)
+    ? countInArray(value, levelsLeft - 1)
+    : countInObject(value, levelsLeft - 1);
+}
 
+function countInArray(items: readonly unknown[], levelsLeft: number): number | undefined {
   let count = 0;
-  for (const name in value) {
-    if (!name.isWellFormed()) return Number.NaN;
-    count += 1 + countMembers((value as Record<string, unknown>)[name], levelsLeft - 1);
+  for (const item of items) {
+    const nested = countMembers(item, levelsLeft);
+    if (nested === undefined) return undefined;
+    count += nested;
+  }
+  return count;
+}
+
+function countInObject(object: object, levelsLeft: number): number | undefined {
+  let count = 0;
+  for (const name in object) {
+    if (!Object.prototype.hasOwnProperty.call(object, name)) continue;
+    const nested = countMembers((object as Record<string, unknown>)[name], levelsLeft);
+    if (nested === undefined || !name.isWellFormed()) return undefined;
+    count += 1 + nested;
   }
   return count;
 }

@@ -10,7 +10,7 @@ interface UnsafeInteger {
   readonly integer: bigint | undefined;
 }
 
-/** Returns all numbers of a JSON text that are beyond ±(2^53−1), with their exact values. */
+/** Returns the numbers of a JSON text that parse as finite, but beyond ±(2^53−1). */
 export function unsafeIntegers(text: string, payload?: string): UnsafeInteger[] {
   const integers: UnsafeInteger[] = [];
   const onNumber = (path: readonly PathSegment[], token: string): void => {
@@ -22,6 +22,7 @@ export function unsafeIntegers(text: string, payload?: string): UnsafeInteger[] 
   return integers;
 }
 
+const NON_ZERO_DIGIT = /[1-9]/;
 const NUMBER =
   /^(?<sign>-?)(?<integer>[0-9]+)(?:\.(?<fraction>[0-9]+))?(?:[eE](?<exponent>[+-]?[0-9]+))?$/;
 
@@ -34,7 +35,8 @@ function exactInteger(token: string): bigint | undefined {
   const { sign = '', integer = '', fraction = '', exponent = '0' } = parts;
   const digits = integer + fraction;
   const decimalPoint = integer.length + Number(exponent);
-  if (/[1-9]/.test(digits.slice(decimalPoint))) return undefined;
-  const firstNonZero = digits.search(/[1-9]/);
+  const hasFraction = NON_ZERO_DIGIT.test(digits.slice(decimalPoint));
+  if (hasFraction) return undefined;
+  const firstNonZero = digits.search(NON_ZERO_DIGIT);
   return BigInt(sign + digits.padEnd(decimalPoint, '0').slice(firstNonZero, decimalPoint));
 }

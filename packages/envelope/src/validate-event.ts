@@ -40,8 +40,7 @@ export function isEvent(value: unknown): value is AepEvent {
 /** Checks the envelope rules alone, without reading `data`. */
 export function envelopeIssue(value: unknown): EnvelopeIssue | undefined {
   // The length isn't needed here, and a depth of 0 skips measuring `data`.
-  const lengthOrIssue = checkEnvelope(value, 0);
-  return surrogateIssue(value) ?? (typeof lengthOrIssue === 'number' ? undefined : lengthOrIssue);
+  return surrogateIssue(value) ?? checkEnvelope(value, 0).issue;
 }
 
 function surrogateIssue(value: unknown): EnvelopeIssue | undefined {

@@ -242,6 +242,13 @@ describe('the cheap proofs', () => {
     }
   });
 
+  it('the fast checks do not let an inherited member stand in for a duplicate', () => {
+    const text = '{"a":1,"a":2}';
+    const value = Object.assign(Object.create({ b: 3 }) as object, { a: 2 });
+    expect(isCompact(text, compactLength(value, 64))).toBe(false);
+    expect(isProvenByCount(text, value, 64)).toBe(false);
+  });
+
   it('isCompact knows the shortest form of every number', () => {
     const spellings = (value: number): string[] => {
       const [digits = '', exponent = '0'] = value.toExponential().split('e');
@@ -266,7 +273,7 @@ describe('the cheap proofs', () => {
         (value) => {
           const counted = compactLength(value, 1);
           for (const spelling of spellings(value)) {
-            if (JSON.parse(spelling.replace('e+', 'e')) === value && !Number.isNaN(counted)) {
+            if (JSON.parse(spelling.replace('e+', 'e')) === value && counted !== undefined) {
               expect(spelling.length).toBeGreaterThanOrEqual(counted);
             }
           }
