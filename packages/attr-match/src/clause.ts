@@ -93,7 +93,7 @@ function createTest({ key, values, prefixes }: Omit<Clause, 'test'>): EventTest 
   if (prefixes.length > 0) return createTypeTest(values, prefixes);
   const [firstValue] = values;
   if (values.size === 1 && typeof firstValue === 'string' && !ATTRIBUTE_DEFAULTS.has(key)) {
-    return (event) => readMember(event, key) === firstValue;
+    return (event) => readMember(event, key) === firstValue && Object.hasOwn(event, key);
   }
   return (event) => {
     const value = attributeValue(event, key);

@@ -14,7 +14,8 @@ import {
  * - `equal`: the value is one of those in the filter.
  * - `pattern`: the type matches a pattern.
  * - `in-range`, `out-of-range`: the severity is within the bounds, or not.
- * - `absent`: the Event does not have the attribute, and there is no default.
+ * - `absent`: the attribute is missing and has no default, or isn't a string, an integer or a
+ *   boolean.
  * - `different-type`: the value has another JSON type than all values in the filter.
  * - `different-value`: the value has the right type, but differs.
  */
@@ -34,7 +35,7 @@ export interface ClauseExplanation {
   readonly reason: ClauseReason;
   /** The filter's normalized value. */
   readonly expected: FilterPredicate;
-  /** The Event's value, or `undefined` if it has none. */
+  /** The Event's value, or `undefined` if it's `absent`. */
   readonly actual: FilterScalar | undefined;
   /** Whether `actual` is a default (AEP-0003 §6.2.5). */
   readonly defaulted: boolean;

@@ -51,6 +51,15 @@ describe('names of the language as keys', () => {
     }
   });
 
+  it('a filter and an index both ignore inherited attributes', () => {
+    const filter = compileFilter({ agent: 'a' });
+    const index = new FilterIndex<number>();
+    index.add(filter, 1);
+    const heir = Object.create({ agent: 'a' }) as object;
+    expect(filter.matches(heir)).toBe(false);
+    expect(index.match(heir)).toEqual([]);
+  });
+
   it('compileFilter rejects inherited members instead of ignoring them', () => {
     expect(codeOf(() => compileFilter({ __proto__: { agent: 'a' } }))).toBe('not-an-object');
     expect(codeOf(() => compileFilter(Object.create({ agent: 'a' })))).toBe('not-an-object');
