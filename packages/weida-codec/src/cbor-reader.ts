@@ -57,6 +57,13 @@ export interface Choice {
   readonly clause: string;
 }
 
+/** A byte string of exactly `length` bytes, and the error for any other length. */
+export interface FixedLength {
+  readonly length: number;
+  readonly code: WeidaDecodeErrorCode;
+  readonly clause: string;
+}
+
 interface Failure extends Violation {
   readonly code: WeidaDecodeErrorCode;
 }
@@ -180,16 +187,14 @@ export class CborReader {
     );
   }
 
-  /**
-   * Returns a copy of a byte string with exactly `length` bytes. The only such field is `producer`.
-   */
-  bytes(length: number): Uint8Array {
+  /** Returns a copy of a byte string. */
+  bytes({ length, code, clause }: FixedLength): Uint8Array {
     const at = this.#position;
     const actualLength = this.#readHead(MAJOR.bytes, 'a byte string');
     if (actualLength !== length) {
       return this.failAt(at, {
-        code: 'producer-length',
-        clause: 'W-201',
+        code,
+        clause,
         detail: `the value has ${actualLength} bytes instead of ${length}`,
       });
     }

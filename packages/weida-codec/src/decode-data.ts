@@ -1,9 +1,10 @@
-import type { CborReader, Choice } from './cbor-reader.js';
+import type { CborReader, Choice, FixedLength } from './cbor-reader.js';
 import type { DataFrame } from './frames.js';
 import type { Uint } from './integers.js';
 import { MAX_TEXT_BYTES, PRODUCER_BYTES, REPORT_LIMIT } from './limits.js';
 import { type CompletionLevel, isLevel, LEVEL } from './reports.js';
 
+const PRODUCER: FixedLength = { length: PRODUCER_BYTES, code: 'producer-length', clause: 'W-201' };
 const ACHIEVED: Choice = { name: 'achieved', max: LEVEL.processed, clause: 'W-232' };
 const REPORT_MODE: Choice = { name: 'report_mode', max: 1, clause: 'W-205' };
 
@@ -11,7 +12,7 @@ type DataDraft = { -readonly [K in keyof DataFrame]: DataFrame[K] };
 
 /**
  * Reads the header of a DATA frame, whose keys are listed in weida §6.2. Every message has one, so
- * this is a single switch: moving it into its own function makes decoding 8% slower.
+ * the switch stays in the loop: moving it into its own function makes decoding 8% slower.
  */
 export function readData(reader: CborReader): DataFrame {
   const frame: DataDraft = { kind: 'DATA' };
@@ -43,7 +44,7 @@ export function readData(reader: CborReader): DataFrame {
         frame.sequence = reader.uint();
         break;
       case 7:
-        frame.producer = reader.bytes(PRODUCER_BYTES);
+        frame.producer = reader.bytes(PRODUCER);
         break;
       case 8:
         frame.achieved = reader.choice(ACHIEVED) as CompletionLevel;

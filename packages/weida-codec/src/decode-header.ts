@@ -2,8 +2,22 @@
 import { checkBytes } from './bytes.js';
 import { CborReader, type HeaderBytes } from './cbor-reader.js';
 import { readData } from './decode-data.js';
-import { type Frame, FRAME_KINDS, type FrameKind, type HelloFrame } from './frames.js';
-import { DIMENSIONS, firstUnmet, guaranteeIssue, type GuaranteeSet } from './guarantees.js';
+import {
+  type CreditFrame,
+  type CursorFrame,
+  type ErrorFrame,
+  type Frame,
+  FRAME_KINDS,
+  type FrameKind,
+  type HelloFrame,
+} from './frames.js';
+import {
+  DIMENSIONS,
+  firstUnmet,
+  type GuaranteeDimension,
+  guaranteeIssue,
+  type GuaranteeSet,
+} from './guarantees.js';
 import type { Uint } from './integers.js';
 import { MAX_TEXT_BYTES } from './limits.js';
 import { filterIssue } from './topic-filter.js';
@@ -15,40 +29,47 @@ import { utf8Length } from './utf8.js';
  */
 const reader = new CborReader();
 
-/** A field's index in its list is its CBOR key. */
-interface Field {
-  readonly name: string;
-  readonly read: () => unknown;
+/** An entry of a CBOR map, and the member of `T` that it becomes. */
+interface Field<T, Name extends keyof T = keyof T> {
+  readonly key: number;
+  readonly name: Name;
+  readonly read: () => T[Name];
   readonly isOptional?: true;
 }
+
+/** Fields whose `read` returns the type of the member that they name. */
+type Fields<T> = readonly { [Name in keyof T]-?: Field<T, Name> }[keyof T][];
 
 const readUint = (): Uint => reader.uint();
 const readUints = (): readonly Uint[] => reader.uints();
 const readEndpoint = (): string => reader.text(MAX_TEXT_BYTES.endpoint);
 
-const HELLO: readonly Field[] = [
-  { name: 'versions', read: readUints },
-  { name: 'maxHeaderBytes', read: readUint },
-  { name: 'maxTransfers', read: readUint },
-  { name: 'capabilities', read: readUints },
-  { name: 'requiredCapabilities', read: readUints },
-  { name: 'guaranteesOffered', read: readGuarantees, isOptional: true },
-  { name: 'guaranteesRequired', read: readGuarantees, isOptional: true },
+const HELLO: Fields<HelloFrame> = [
+  { key: 0, name: 'versions', read: readUints },
+  { key: 1, name: 'maxHeaderBytes', read: readUint },
+  { key: 2, name: 'maxTransfers', read: readUint },
+  { key: 3, name: 'capabilities', read: readUints },
+  { key: 4, name: 'requiredCapabilities', read: readUints },
+  { key: 5, name: 'guaranteesOffered', read: readGuarantees, isOptional: true },
+  { key: 6, name: 'guaranteesRequired', read: readGuarantees, isOptional: true },
 ];
-const ERROR: readonly Field[] = [
-  { name: 'code', read: readUint },
-  { name: 'message', read: () => reader.text(MAX_TEXT_BYTES.message), isOptional: true },
+const ERROR: Fields<ErrorFrame> = [
+  { key: 0, name: 'code', read: readUint },
+  { key: 1, name: 'message', read: () => reader.text(MAX_TEXT_BYTES.message), isOptional: true },
 ];
-const CREDIT: readonly Field[] = [
-  { name: 'endpoint', read: readEndpoint },
-  { name: 'filter', read: readFilter },
-  { name: 'limit', read: readUint },
+const CREDIT: Fields<CreditFrame> = [
+  { key: 0, name: 'endpoint', read: readEndpoint },
+  { key: 1, name: 'filter', read: readFilter },
+  { key: 2, name: 'limit', read: readUint },
 ];
-const CURSOR: readonly Field[] = [{ name: 'reportId', read: readUint }];
-const GUARANTEES = DIMENSIONS.map((dimension): Field => ({
+const CURSOR: Fields<CursorFrame> = [{ key: 0, name: 'reportId', read: readUint }];
+
+type Levels = Record<GuaranteeDimension, Uint>;
+
+const GUARANTEES = DIMENSIONS.map((dimension): Field<Levels> => ({
+  key: dimension.key,
   name: dimension.name,
   read: () => reader.choice(dimension),
-  isOptional: true,
 }));
 
 /**
@@ -67,33 +88,42 @@ export function decodeHeader(kind: FrameKind, header: Uint8Array, offset = 0): F
 export function readHeader(kind: FrameKind, header: HeaderBytes): Frame {
   reader.open(header);
   try {
-    if (kind === 'DATA') return readData(reader);
-    if (kind === 'SUBSCRIBE' || kind === 'UNSUBSCRIBE') return readSubscription(kind);
-    if (!FRAME_KINDS.includes(kind)) {
-      throw new TypeError(`the frame kind must be one of ${FRAME_KINDS.join(', ')}`);
+    switch (kind) {
+      case 'DATA':
+        return readData(reader);
+      case 'SUBSCRIBE':
+      case 'UNSUBSCRIBE':
+        return readSubscription(kind);
+      case 'HELLO':
+        return readHello();
+      case 'CREDIT':
+        return readFields<CreditFrame>(kind, CREDIT).frame;
+      case 'CURSOR':
+        return readFields<CursorFrame>(kind, CURSOR).frame;
+      case 'ERROR':
+        return readFields<ErrorFrame>(kind, ERROR).frame;
+      default:
+        throw new TypeError(`the frame kind must be one of ${FRAME_KINDS.join(', ')}`);
     }
-    if (kind === 'HELLO') return readHello();
-    return { kind, ...readFields(kind, { CREDIT, CURSOR, ERROR }[kind]).values } as Frame;
   } finally {
     reader.close();
   }
 }
 
-/** The known fields of a map, by name. */
-interface Entries {
-  readonly values: Record<string, unknown>;
-  /** Where each value starts, for errors. */
-  readonly offsets: Record<string, number>;
-}
+/** Where each value starts, for errors. */
+type Offsets<T> = Partial<Record<keyof T, number>>;
 
 /** Reads `count` entries of a map, skipping unknown keys, which later versions may add. */
-function readEntries(count: number, fields: readonly Field[]): Entries {
-  const values: Entries['values'] = {};
-  const offsets: Entries['offsets'] = {};
+function readEntries<T>(
+  count: number,
+  fields: readonly Field<T>[],
+): { values: Partial<T>; offsets: Offsets<T> } {
+  const values: Partial<T> = {};
+  const offsets: Offsets<T> = {};
   let key: Uint | undefined;
   for (let remaining = count; remaining > 0; remaining--) {
     key = reader.key(key);
-    const field = fields[Number(key)];
+    const field = fields.find((each) => each.key === key);
     if (field === undefined) {
       reader.skip();
     } else {
@@ -105,14 +135,16 @@ function readEntries(count: number, fields: readonly Field[]): Entries {
 }
 
 /** Reads a whole header, and throws if a required field is missing. */
-function readFields(kind: FrameKind, fields: readonly Field[]): Entries {
+function readFields<T extends Frame>(
+  kind: T['kind'],
+  fields: readonly Field<T>[],
+): { frame: T; offsets: Offsets<T> } {
   const start = reader.at;
-  const entries = readEntries(reader.headerMap(), fields);
+  const { values, offsets } = readEntries(reader.headerMap(), fields);
   reader.finish();
-  for (const [key, { name, isOptional }] of fields.entries()) {
-    if (!isOptional && !(name in entries.values)) failMissingKey(start, kind, key);
-  }
-  return entries;
+  const missing = fields.find(({ name, isOptional }) => !isOptional && !(name in values));
+  if (missing !== undefined) failMissingKey(start, kind, missing.key);
+  return { frame: { kind, ...values } as T, offsets };
 }
 
 function failMissingKey(at: number, kind: FrameKind, key: number): never {
@@ -125,8 +157,7 @@ function failMissingKey(at: number, kind: FrameKind, key: number): never {
 
 function readHello(): HelloFrame {
   const start = reader.at;
-  const { values, offsets } = readFields('HELLO', HELLO);
-  const frame = { kind: 'HELLO', ...values } as HelloFrame;
+  const { frame, offsets } = readFields<HelloFrame>('HELLO', HELLO);
   // Omitting `guaranteesRequired` requires the defaults, which can still exceed the offer.
   const excess = firstUnmet(frame.guaranteesOffered ?? {}, frame.guaranteesRequired ?? {});
   if (excess === undefined) return frame;
@@ -139,7 +170,9 @@ function readHello(): HelloFrame {
 
 function readGuarantees(): GuaranteeSet {
   const start = reader.at;
-  const { values: set, offsets } = readEntries(reader.map(), GUARANTEES);
+  const { values, offsets } = readEntries(reader.map(), GUARANTEES);
+  // `choice` has checked the range of each level.
+  const set = values as GuaranteeSet;
   const issue = guaranteeIssue(set);
   if (issue === undefined) return set;
   return reader.failAt(offsets[issue.dimension] ?? start, {

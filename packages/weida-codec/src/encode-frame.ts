@@ -145,8 +145,8 @@ function writeGuarantees(key: number, field: string, set: GuaranteeSet = {}): Gu
   }
   const nonDefaults = withoutDefaults(set);
   const entries = new Map<number, Uint>();
-  for (const [index, { name }] of DIMENSIONS.entries()) {
-    if (nonDefaults[name] !== undefined) entries.set(index, nonDefaults[name]);
+  for (const { key: dimensionKey, name } of DIMENSIONS) {
+    if (nonDefaults[name] !== undefined) entries.set(dimensionKey, nonDefaults[name]);
   }
   writer.map(key, entries);
   return nonDefaults;

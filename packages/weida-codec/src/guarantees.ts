@@ -95,6 +95,8 @@ export interface GuaranteeSet {
 export type GuaranteeDimension = keyof GuaranteeSet;
 
 interface Dimension {
+  /** Its key in the header. */
+  readonly key: number;
   readonly name: GuaranteeDimension;
   /** Highest defined value. Unlimited for counts and durations. */
   readonly max: number;
@@ -104,18 +106,18 @@ interface Dimension {
   readonly clause: string;
 }
 
-/** All dimensions. The index of each is its key in the header. */
+/** All dimensions, with ascending keys. */
 export const DIMENSIONS: readonly Dimension[] = [
-  { name: 'delivery', max: 2, core: 0, clause: 'W-288' },
-  { name: 'acknowledgement', max: 5, core: 1, clause: 'W-289' },
-  { name: 'durability', max: 1, core: undefined, clause: 'W-290' },
-  { name: 'replicas', max: Infinity, core: undefined, clause: 'W-302' },
-  { name: 'ordering', max: 4, core: 0, clause: 'W-291' },
-  { name: 'deduplication', max: 2, core: 0, clause: 'W-292' },
-  { name: 'dedupWindowMs', max: Infinity, core: undefined, clause: 'W-304' },
-  { name: 'backpressure', max: 4, core: 0, clause: 'W-293' },
-  { name: 'producerNaming', max: 1, core: 0, clause: 'W-294' },
-  { name: 'controlIsolated', max: 1, core: 0, clause: 'W-295' },
+  { key: 0, name: 'delivery', max: 2, core: 0, clause: 'W-288' },
+  { key: 1, name: 'acknowledgement', max: 5, core: 1, clause: 'W-289' },
+  { key: 2, name: 'durability', max: 1, core: undefined, clause: 'W-290' },
+  { key: 3, name: 'replicas', max: Infinity, core: undefined, clause: 'W-302' },
+  { key: 4, name: 'ordering', max: 4, core: 0, clause: 'W-291' },
+  { key: 5, name: 'deduplication', max: 2, core: 0, clause: 'W-292' },
+  { key: 6, name: 'dedupWindowMs', max: Infinity, core: undefined, clause: 'W-304' },
+  { key: 7, name: 'backpressure', max: 4, core: 0, clause: 'W-293' },
+  { key: 8, name: 'producerNaming', max: 1, core: 0, clause: 'W-294' },
+  { key: 9, name: 'controlIsolated', max: 1, core: 0, clause: 'W-295' },
 ];
 
 /** Why a set of guarantees is invalid. */

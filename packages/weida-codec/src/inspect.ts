@@ -56,12 +56,10 @@ class Inspector {
 
   *push(chunk: Uint8Array): Generator<InspectedPart> {
     // Feed one byte at a time, because an error would discard earlier events from the same chunk.
-    let index = 0;
-    for (; index < chunk.length && this.#trailing === undefined; index += 1) {
+    for (let index = 0; index < chunk.length && this.#trailing === undefined; index += 1) {
       yield* this.#pushByte(chunk.subarray(index, index + 1), this.#bytesRead + index);
     }
     this.#bytesRead += chunk.length;
-    if (this.#trailing?.type === 'payload') this.#reader.push(chunk.subarray(index));
   }
 
   *end(): Generator<InspectedPart> {

@@ -18,24 +18,25 @@ export type LocalPreamble =
   | { readonly role: 'control' }
   | { readonly role: 'transfer' | 'reverse'; readonly token: Uint8Array };
 
-/** Roles by their first byte, from 1. */
-const ROLES = ['control', 'transfer', 'reverse'] as const;
+const FIRST_BYTE = { control: 1, transfer: 2, reverse: 3 } as const;
+const ROLES = Object.keys(FIRST_BYTE) as LocalPreamble['role'][];
 
 /**
  * Encodes a local preamble: `0x01`, or `0x02` or `0x03` followed by the token.
  *
  * @throws RangeError if the token isn't 16 bytes long
- * @throws TypeError if the role is unknown
+ * @throws TypeError if the role is unknown, or the token isn't a `Uint8Array`
  */
 export function encodeLocalPreamble(preamble: LocalPreamble): Uint8Array {
-  if (preamble.role === 'control') return Uint8Array.of(1);
-  if (preamble.token.length !== GROUP_TOKEN_BYTES) {
-    throw new RangeError(`a group token must have ${GROUP_TOKEN_BYTES} bytes`);
-  }
   if (!ROLES.includes(preamble.role)) {
     throw new TypeError('the role must be control, transfer or reverse');
   }
-  return Uint8Array.of(ROLES.indexOf(preamble.role) + 1, ...preamble.token);
+  if (preamble.role === 'control') return Uint8Array.of(FIRST_BYTE.control);
+  checkBytes(preamble.token);
+  if (preamble.token.length !== GROUP_TOKEN_BYTES) {
+    throw new RangeError(`a group token must have ${GROUP_TOKEN_BYTES} bytes`);
+  }
+  return Uint8Array.of(FIRST_BYTE[preamble.role], ...preamble.token);
 }
 
 /**
@@ -50,7 +51,7 @@ export function decodeLocalPreamble(
 ): { readonly preamble: LocalPreamble; readonly rest: Uint8Array } | undefined {
   checkBytes(bytes);
   if (bytes[0] === undefined) return undefined;
-  const role = ROLES[bytes[0] - 1];
+  const role = ROLES.find((each) => FIRST_BYTE[each] === bytes[0]);
   if (role === undefined) {
     throw new WeidaDecodeError('local-preamble', {
       offset: 0,

@@ -53,18 +53,7 @@ export interface HelloOptions {
 /** Creates the HELLO of a peer that supports weida 0 and no capabilities. */
 export function hello(options: HelloOptions = {}): HelloFrame {
   const { offered } = options;
-  const { acknowledgement, backpressure, producerNaming } = offered ?? {};
-  // A HELLO must offer everything it requires, and an omitted requirement means the default. These
-  // are the only dimensions in which an offer can fall short of it.
-  const impliedRequirements = withoutDefaults({
-    acknowledgement: acknowledgement === LEVEL.none ? LEVEL.none : undefined,
-    backpressure,
-    producerNaming,
-  });
-  const required: GuaranteeSet | undefined =
-    options.required === undefined && Object.keys(impliedRequirements).length === 0
-      ? undefined
-      : { ...impliedRequirements, ...options.required };
+  const required = completeRequirements(options);
   return {
     kind: 'HELLO',
     versions: [WIRE_VERSION],
@@ -75,6 +64,20 @@ export function hello(options: HelloOptions = {}): HelloFrame {
     ...(offered === undefined ? {} : { guaranteesOffered: offered }),
     ...(required === undefined ? {} : { guaranteesRequired: required }),
   };
+}
+
+/**
+ * A HELLO must offer everything it requires, and an omitted requirement means the default. This
+ * fills in the three dimensions in which an offer can fail to satisfy the default.
+ */
+function completeRequirements({ offered = {}, required }: HelloOptions): GuaranteeSet | undefined {
+  const lowerAcknowledgement = offered.acknowledgement === LEVEL.none ? LEVEL.none : undefined;
+  const filledIn = withoutDefaults({
+    acknowledgement: required?.acknowledgement ?? lowerAcknowledgement,
+    backpressure: required?.backpressure ?? offered.backpressure,
+    producerNaming: required?.producerNaming ?? offered.producerNaming,
+  });
+  return Object.keys(filledIn).length === 0 ? required : { ...required, ...filledIn };
 }
 
 /** The negotiated properties of a connection. */

@@ -1,6 +1,6 @@
 import { checkBytes } from './bytes.js';
 import { WeidaDecodeError } from './errors.js';
-import { joinUint, MAX_UINT, type Uint } from './integers.js';
+import { isUint, joinUint, type Uint } from './integers.js';
 
 /**
  * A chunk on a socket or named pipe. Streams are chunked so that a clean end can be told apart from
@@ -26,19 +26,16 @@ const IS_LITTLE_ENDIAN = true;
 /**
  * Encodes a complete chunk. FIN and RESET may only be sent between payload chunks.
  *
- * @throws RangeError if the payload is 2^32 bytes or longer, or the code exceeds 2^64−1
- * @throws TypeError if the chunk type is unknown
+ * @throws RangeError if the payload is 2^32 bytes or longer, or the code isn't a {@link Uint}
+ * @throws TypeError if the payload isn't a `Uint8Array`
  */
 export function encodePipeChunk(chunk: PipeEvent): Uint8Array {
   if (chunk.type === 'fin') return Uint8Array.of(CHUNK.fin);
   if (chunk.type === 'reset') {
+    if (!isUint(chunk.code)) throw new RangeError('the code must be an unsigned 64-bit integer');
     const bytes = new Uint8Array(RESET_CHUNK_BYTES);
-    const code = BigInt(chunk.code);
-    if (code < 0n || code > MAX_UINT) {
-      throw new RangeError('the code must be an unsigned 64-bit integer');
-    }
     bytes[0] = CHUNK.reset;
-    new DataView(bytes.buffer).setBigUint64(1, code, IS_LITTLE_ENDIAN);
+    new DataView(bytes.buffer).setBigUint64(1, BigInt(chunk.code), IS_LITTLE_ENDIAN);
     return bytes;
   }
   checkBytes(chunk.bytes);
@@ -68,7 +65,7 @@ export class PipeReader {
    * Decodes the next bytes, ignoring everything after a FIN or RESET.
    *
    * @throws {@link WeidaDecodeError} `pipe-chunk` if a chunk's kind is unknown. Framing is then
-   * lost, so every later call throws too.
+   * lost, so every later call throws too. Earlier events of the same call are lost.
    */
   push(input: Uint8Array): readonly PipeEvent[] {
     if (this.#failure !== undefined) throw this.#failure;

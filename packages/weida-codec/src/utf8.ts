@@ -1,6 +1,7 @@
 /** First byte of the replacement character U+FFFD in UTF-8. */
 const REPLACEMENT_LEAD = 0xef;
 const MAX_ASCII = 0x7f;
+const PRINTABLE_ASCII = /^[ -~]*$/;
 
 /** Returns the index of the first invalid character in bytes that are not valid UTF-8. */
 export function invalidUtf8At(bytes: Uint8Array): number {
@@ -15,8 +16,7 @@ export function invalidUtf8At(bytes: Uint8Array): number {
 
 /** Returns the length of a well-formed string in UTF-8, in bytes. */
 export function utf8Length(text: string): number {
-  // Printable ASCII takes one byte per character.
-  return /^[ -~]*$/.test(text) ? text.length : new TextEncoder().encode(text).length;
+  return PRINTABLE_ASCII.test(text) ? text.length : new TextEncoder().encode(text).length;
 }
 
 /** Up to this length, building the string directly is faster than the decoder. */

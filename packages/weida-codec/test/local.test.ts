@@ -28,6 +28,11 @@ describe('a local preamble', () => {
     }
   });
 
+  it('a token of sixteen characters is rejected instead of being sent as zeros', () => {
+    const token = 'abcdefghijklmnop' as unknown as Uint8Array;
+    expect(() => encodeLocalPreamble({ role: 'transfer', token })).toThrow(TypeError);
+  });
+
   it('data after a local preamble is returned unchanged', () => {
     for (const preamble of [
       { role: 'control' },
@@ -109,7 +114,7 @@ describe('the chunks of a pipe', () => {
         expect(joined(pieces)).toBe(` RESET ${code}`);
       }
     }
-    for (const code of [-1, 2n ** 64n]) {
+    for (const code of [-1, 2 ** 53, 2n ** 64n]) {
       expect(() => encodePipeChunk({ type: 'reset', code })).toThrow(RangeError);
     }
   });

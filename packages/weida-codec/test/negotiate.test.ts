@@ -389,3 +389,13 @@ it('our own limit applies to received headers, whatever the peer announced [W-09
     ),
   ).toThrow(WeidaEncodeError);
 });
+
+it('hello treats an undefined requirement like an omitted one (NOTE-11)', () => {
+  const offered = { acknowledgement: 0, backpressure: 2, producerNaming: 1 } as const;
+  const required = {
+    acknowledgement: undefined,
+    backpressure: undefined,
+    producerNaming: undefined,
+  };
+  expect(hello({ offered, required }).guaranteesRequired).toEqual(offered);
+});
