@@ -13,6 +13,14 @@ it.each(
     'an unindented YAML comment': 'stringData:\n  a: ⟦x⟧\n#  b: y\n  url: ⟦tiger⟧',
     'a comment after stringData': 'stringData: # plain\n  url: ⟦tiger⟧',
     'a comment after a YAML key': 'passwords: # staging\n  admin: ⟦tiger⟧',
+    'a stricter key inside a YAML block':
+      'tokens: # limits\n  passwords:\n    admin: ⟦tiger⟧\n  model: small',
+    'a stricter list inside a YAML block': 'secrets:\n  passwords:\n  - ⟦tiger⟧\n  files:\n  - a',
+    'a computed key': "secrets = { db: '⟦a⟧', [KEY]: '⟦tiger⟧' }",
+    'a truncated INSERT':
+      "INSERT INTO t (a) VALUES ('x\nINSERT INTO u (name, password) VALUES ('bob', '⟦tiger⟧');",
+    'a statement in an SQL string':
+      "INSERT INTO t (query, password) VALUES ('insert into u (a) values (1)', '⟦tiger⟧')",
     'a heading after a YAML key': 'passwords:\n# Steps\n- install',
     'a blank first line in a block scalar': 'password: |\n\n  ⟦tiger⟧\nnext: 1',
     'a comment before a block scalar': 'password: | # rotated\n  ⟦tiger⟧\nnext: 1',

@@ -7,6 +7,8 @@ const COLUMNS = /(?<names>[\w\s,"`]{1,2000})\)\s*values\s*/iy;
 /** A string, a parenthesis or comma, any other word, or all the rest after an unclosed quote. */
 const ROW_PART =
   /\s*(?:'(?<string>[^'\\]*(?:(?:''|\\[^])[^'\\]*){0,100000})'|(?<mark>[(),])|[^\s'(),;]+|'[^]*)/y;
+/** Inside a string, this means that its statement was cut off. */
+const NEXT_STATEMENT = /\n[ \t]{0,64}insert into /i;
 
 /** Reads the columns and rows of an INSERT statement. `offset` is the start of its first column. */
 export function readInsert(text: string, offset: number): Block {
@@ -24,7 +26,7 @@ function readRows(text: string, offset: number, checks: readonly ColumnCheck[]):
   let column = 0;
   for (let part = matchAt(ROW_PART, text, end); part; part = matchAt(ROW_PART, text, end)) {
     const { string, mark } = part.groups ?? {};
-    if (depth === 0 && mark !== '(' && mark !== ',') break;
+    if (endsRows({ string, mark }, depth)) break;
     end += part[0].length;
     if (depth === 0) column = 0;
     if (mark === '(') depth += 1;
@@ -36,4 +38,9 @@ function readRows(text: string, offset: number, checks: readonly ColumnCheck[]):
     }
   }
   return { secrets, end };
+}
+
+function endsRows({ string, mark }: Record<'string' | 'mark', string | undefined>, depth: number): boolean {
+  if (depth === 0) return mark !== '(' && mark !== ',';
+  return string !== undefined && NEXT_STATEMENT.test(string);
 }

@@ -5,13 +5,15 @@ import { type Span, trimSpan } from '../text.js';
 /** Maximum length of a list or an object in code. */
 const MAX_LITERAL_CHARS = 8000;
 /**
- * A bracket or comma, or a string, word or masked JSON plus the `:` or `=` that makes it a key. An
+ * A bracket or comma, or a string, word or masked JSON, plus any `:` or `=` that makes it a key. An
  * escaped quote opens no string, or each one in an unclosed string would start another search.
  */
 const LITERAL_PART =
-  /(?<open>[[{(])|(?<close>[\]})])|,|(?:(?<!\\)(?<quote>["'])(?<string>(?:\\.|(?!\k<quote>)[^\\\n])*)\k<quote>|(?<word>[\w$-]+)|(?<json>\uE000+))(?<colon>[ \t]*[:=])?/g;
+  /(?<open>[[{(])|(?<close>[\]})])(?<computed>(?<=\]):)?|,|(?:(?<!\\)(?<quote>["'])(?<string>(?:\\.|(?!\k<quote>)[^\\\n])*)\k<quote>|(?<word>[\w$-]+)|(?<json>\uE000+))(?<colon>[ \t]*[:=])?/g;
 /** The last character of something that's called or indexed. */
 const END_OF_OPERAND = /[\w)\]]/;
+/** Stands for the unknown name in `{ [name]: 'value' }`. */
+const COMPUTED_KEY = '[]';
 
 interface Bracket {
   /** Whether it holds data rather than call arguments or an index. */
@@ -28,14 +30,15 @@ export function readLiteral(text: string, offset: number, isSecret: NestedCheck)
   const start = offset + 1;
   const source = text.slice(start, offset + MAX_LITERAL_CHARS);
   for (const { 0: part, index, groups = {} } of source.matchAll(LITERAL_PART)) {
-    const { open, close, string, word, json, colon } = groups;
+    const { open, close, computed, string, word, json, colon } = groups;
     const span = { start: start + index, end: start + index + part.length };
     const value = string ?? json;
     if (open !== undefined) {
-      bracket = enter(bracket, open === '(' || END_OF_OPERAND.test(source.charAt(index - 1)));
+      bracket = enter(bracket, open, source.charAt(index - 1));
     } else if (close !== undefined) {
       if (bracket.outer === undefined) return { secrets, end: span.end };
       bracket = bracket.outer;
+      if (computed !== undefined) bracket.name = COMPUTED_KEY;
     } else if (part === ',') {
       bracket.name = bracket.outer?.name;
     } else if (colon !== undefined) {
@@ -47,6 +50,7 @@ export function readLiteral(text: string, offset: number, isSecret: NestedCheck)
   return { secrets, end: start + source.length };
 }
 
-function enter(outer: Bracket, isArgument: boolean): Bracket {
+function enter(outer: Bracket, open: string, previous: string): Bracket {
+  const isArgument = open === '(' || END_OF_OPERAND.test(previous);
   return { isData: outer.isData && !isArgument, name: outer.name, outer };
 }

@@ -1,4 +1,5 @@
-import type { NestedCheck } from '../nested-secrets.js';
+import { CREDENTIAL, SUFFIX } from '../names.js';
+import { type NestedCheck, nestedCheck } from '../nested-secrets.js';
 import type { Block } from '../rule.js';
 import { lineEnd, lineStart, matchAt, type Span, trimSpan } from '../text.js';
 import { readValue } from './value.js';
@@ -11,17 +12,22 @@ const GAP = /(?:\r?\n(?:[ \t]*(?=\r?\n)|#.*(?=\r?\n[ \t#]))){0,1000}/;
 const LINE_HEAD =
   /\r?\n(?<indent>[ \t]*)(?<dash>-[ \t]+)?(?:["']?(?<name>[\w.@/-]{1,128})["']?:(?:[ \t]+|(?=\r?\n|$))|(?<comment>#))?/;
 const NEXT_LINE = new RegExp(GAP.source + LINE_HEAD.source, 'y');
+const CREDENTIAL_KEY = new RegExp(`(?:${CREDENTIAL})${SUFFIX}s?$`, 'i');
 
 /** The groups of `LINE_HEAD`. */
 type YamlLine = Readonly<Partial<Record<'indent' | 'dash' | 'name' | 'comment', string>>>;
 
-/** Reads the YAML nested under a key. `offset` is the end of the key's line. */
+/**
+ * Reads the YAML nested under a key. `offset` is the end of the key's line. The search resumes
+ * after the block, so credential names inside it have to add their own checks here.
+ */
 export function readYamlBlock(text: string, offset: number, isSecret: NestedCheck): Block {
   const secrets: Span[] = [];
   const keyLine = text.slice(lineStart(text, offset), offset);
   const keyIndent = YAML_PARENT.exec(keyLine)?.groups?.indent;
   if (keyIndent === undefined) return { secrets, end: offset };
 
+  let parents = [{ depth: keyIndent.length, isSecret }];
   let end = offset;
   for (;;) {
     const match = matchAt(NEXT_LINE, text, end);
@@ -30,16 +36,25 @@ export function readYamlBlock(text: string, offset: number, isSecret: NestedChec
     if (!isNested(line, keyIndent.length)) return { secrets, end };
 
     const value = readYamlValue(text, end + match[0].length);
-    const hasValue = line.comment === undefined && value.end > value.start;
-    if (hasValue && isSecret(text.slice(value.start, value.end), line.name)) secrets.push(value);
     end = lineEnd(text, value.end);
+    if (line.comment !== undefined) continue;
+
+    parents = parents.filter(({ depth }) => isNested(line, depth));
+    const content = text.slice(value.start, value.end);
+    if (content !== '' && parents.some((parent) => parent.isSecret(content, line.name))) {
+      secrets.push(value);
+    }
+    const name = line.name?.match(CREDENTIAL_KEY)?.[0];
+    if (name !== undefined) parents.push({ depth: keyDepth(line), isSecret: nestedCheck(name) });
   }
 }
 
-function isNested({ indent = '', dash, name, comment }: YamlLine, keyDepth: number): boolean {
+const keyDepth = ({ indent = '', dash = '' }: YamlLine): number => indent.length + dash.length;
+
+function isNested({ indent = '', dash, name, comment }: YamlLine, depth: number): boolean {
   // List items may be at the same indentation as their key.
-  if (dash !== undefined) return indent.length >= keyDepth;
-  return (name ?? comment) !== undefined && indent.length > keyDepth;
+  if (dash !== undefined) return indent.length >= depth;
+  return (name ?? comment) !== undefined && indent.length > depth;
 }
 
 function readYamlValue(text: string, offset: number): Span {
