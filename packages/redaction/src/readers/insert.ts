@@ -40,7 +40,10 @@ function readRows(text: string, offset: number, checks: readonly ColumnCheck[]):
   return { secrets, end };
 }
 
-function endsRows({ string, mark }: Record<'string' | 'mark', string | undefined>, depth: number): boolean {
+function endsRows(
+  { string, mark }: Record<'string' | 'mark', string | undefined>,
+  depth: number,
+): boolean {
   if (depth === 0) return mark !== '(' && mark !== ',';
   return string !== undefined && NEXT_STATEMENT.test(string);
 }

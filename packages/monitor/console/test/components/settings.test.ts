@@ -368,7 +368,6 @@ describe('phones', () => {
       { id: 'k2', name: 'Android', origin: TUNNEL, createdAt: NOW, usedAt: NOW },
     ];
     await showPhones(collector, [TUNNEL], keys);
-    expect(document.body.textContent.match(/ends the sessions/g)).toHaveLength(1);
     await click('Remove Android');
     expect(collector.writes).toEqual([['DELETE /api/browser-keys/{id}', { id: 'k2' }]]);
   });

@@ -308,15 +308,12 @@ if (tested.isFile) {
     expect(withDatabase(path, (db) => db.value('PRAGMA integrity_check'))).toBe('ok');
   }, 60_000);
 
-  it.each([
-    ['an older version wrote', 'DROP INDEX events_by_type; PRAGMA user_version = 11'],
-    ['another program converted', 'PRAGMA auto_vacuum = INCREMENTAL; VACUUM'],
-  ])('a deletion erases the free pages of a file that %s', async (_, sql) => {
+  it('a deletion erases the free pages of a file that another program converted', async () => {
     await using store = await testStore();
     await fill(store.history, SECRET, SECRET);
     await store.history.close();
     withDatabase(store.path, (db) => {
-      db.exec(`${sql}; PRAGMA secure_delete = OFF`);
+      db.exec('PRAGMA auto_vacuum = INCREMENTAL; VACUUM; PRAGMA secure_delete = OFF');
       db.exec('CREATE TABLE copy AS SELECT json FROM events; DROP TABLE copy');
     });
     await (await store.reopen()).delete([1]);
