@@ -10,9 +10,9 @@ const NOISE = 1.3;
 const CHART_WIDTH = 860;
 const ROW_HEIGHT = 22;
 const HEADER_HEIGHT = 40;
-const PEER_COLUMN_X = 340;
-const AXIS_X = 665;
-const LONGEST_BAR = 135;
+const PEER_COLUMN_X = 315;
+const AXIS_X = 675;
+const LONGEST_BAR = 120;
 const CHART_STYLE = `
   text { font: 12px system-ui, sans-serif; fill: #1f2328; dominant-baseline: central }
   .muted { fill: #59636e }
