@@ -1,6 +1,12 @@
+const DATE = '[0-9]{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12][0-9]|3[01])';
+const HOUR_AND_MINUTE = '(?:[01][0-9]|2[0-3]):[0-5][0-9]';
+const SECOND = '(?:[0-5][0-9]|60)(?:\\.[0-9]+)?';
+const ZONE = `(?:[Zz]|[+-]${HOUR_AND_MINUTE})`;
 /** Grammar of RFC 3339 §5.6, with the range of each part. */
-export const DATE_TIME: Readonly<RegExp> =
-  /^[0-9]{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12][0-9]|3[01])[Tt](?:[01][0-9]|2[0-3]):[0-5][0-9]:(?:[0-5][0-9]|60)(?:\.[0-9]+)?(?:[Zz]|[+-](?:[01][0-9]|2[0-3]):[0-5][0-9])$/;
+export const DATE_TIME: Readonly<RegExp> = new RegExp(
+  `^${DATE}[Tt]${HOUR_AND_MINUTE}:${SECOND}${ZONE}$`,
+);
+
 const MONTH_INDEX = 'YYYY-'.length;
 const DAY_INDEX = 'YYYY-MM-'.length;
 const SECONDS_INDEX = 'YYYY-MM-DDTHH:MM:'.length;
@@ -38,6 +44,13 @@ function twoDigits(time: string, index: number): number {
 export function timeMs(time: string): number {
   // `Date.parse` would guess: it reads `1` as a year or month, and February 30 as a day in March.
   if (!isRfc3339(time)) throw new RangeError('the time must be an RFC 3339 date-time with a zone');
-  if (!time.startsWith('60', SECONDS_INDEX)) return Date.parse(time);
-  return Date.parse(`${time.slice(0, SECONDS_INDEX)}59${time.slice(SECONDS_INDEX + 2)}`);
+  const text = truncateToMs(time);
+  if (!text.startsWith('60', SECONDS_INDEX)) return Date.parse(text);
+  return Date.parse(`${text.slice(0, SECONDS_INDEX)}59${text.slice(SECONDS_INDEX + 2)}`);
+}
+
+/** V8 drops the leading zeros of a fraction with over nine digits: `.0123456789` becomes 123 ms. */
+function truncateToMs(time: string): string {
+  if (time.length <= 'YYYY-MM-DDTHH:MM:SS.123456789Z'.length) return time;
+  return time.replace(/(\.[0-9]{3})[0-9]+/, '$1');
 }
