@@ -24,8 +24,9 @@ const absent = (...names: readonly string[]): JsonObject =>
   Object.fromEntries(names.map((name) => [name, false]));
 
 /**
- * The envelope as JSON Schema 2020-12 (AEP-0001 §5, §6). Returns the same result as `validateEvent`
- * if your validator checks `date-time` and reads own properties only.
+ * The envelope as JSON Schema 2020-12 (AEP-0001 §5, §6). It agrees with `validateEvent` if your
+ * validator checks `date-time` and reads own properties only, except that it doesn't limit depth or
+ * reject lone surrogates.
  *
  * `time` has both a pattern and a format. The pattern works in validators that ignore formats. The
  * format also checks the calendar.

@@ -13,6 +13,11 @@ interface InspectOptions {
   readonly onNumber?: (path: readonly PathSegment[], token: string) => void;
 }
 
+/** An open array with the index of its current item, or an open object with its names so far. */
+type Container =
+  | { readonly kind: 'array'; index: number }
+  | { readonly kind: 'object'; readonly names: Set<string> };
+
 /**
  * Reads a JSON text token by token, and returns the first problem that `JSON.parse` hides: a
  * duplicate member, too many levels, or a lone surrogate.
@@ -26,38 +31,48 @@ export function inspectText(
   maxDepth: number,
   { payload, onNumber }: InspectOptions = {},
 ): TextFinding | undefined {
+  const containers: Container[] = [];
+  /** Leads to the value being read. An object's segment is added once its name has been read. */
   const path: PathSegment[] = [];
-  /** For each open container, the member names seen so far, or `undefined` for an array. */
-  const containers: (Set<string> | undefined)[] = [];
-  /** The names of the current object, if the next string is a name. */
-  let names: Set<string> | undefined;
+  let expectsName = false;
   for (let index = 0; index < text.length; index += 1) {
     const char = text.charAt(index);
     if (char === '"') {
       const raw = text.slice(index + 1, endOfString(text, index));
       const value = raw.includes('\\') ? (JSON.parse(`"${raw}"`) as string) : raw;
-      if (names !== undefined) path[path.length - 1] = value;
-      if (names?.has(value) === true) return { code: 'duplicate-member', path };
-      // A raw half has no UTF-8 form, even if an escape completes the pair.
+      const container = containers.at(-1);
+      if (expectsName && container?.kind === 'object') {
+        path.push(value);
+        if (container.names.has(value)) return { code: 'duplicate-member', path };
+        container.names.add(value);
+        expectsName = false;
+      }
+      // An unescaped half of a surrogate pair has no UTF-8 form, even if an escape completes it.
       const isAllowed = raw.isWellFormed() && (value.isWellFormed() || isInside(path, payload));
       if (!isAllowed) return { code: 'lone-surrogate', path };
-      names?.add(value);
-      names = undefined;
       index += raw.length + 1;
-    } else if (char === '{' || char === '[') {
+    } else if (char === '{') {
       if (containers.length >= maxDepth) return { code: 'too-deep', path };
-      names = char === '{' ? new Set() : undefined;
-      containers.push(names);
-      // The first index of an array. In an object, the first name replaces it.
+      containers.push({ kind: 'object', names: new Set() });
+      expectsName = true;
+    } else if (char === '[') {
+      if (containers.length >= maxDepth) return { code: 'too-deep', path };
+      containers.push({ kind: 'array', index: 0 });
       path.push(0);
     } else if (char === '}' || char === ']') {
-      names = undefined;
+      const isEmptyObject = expectsName;
+      if (!isEmptyObject) path.pop();
       containers.pop();
-      path.pop();
+      expectsName = false;
     } else if (char === ',') {
-      names = containers.at(-1);
-      // In an array, a comma moves the path to the next index.
-      if (names === undefined) path.push(Number(path.pop()) + 1);
+      const container = containers.at(-1);
+      path.pop();
+      if (container?.kind === 'array') {
+        container.index += 1;
+        path.push(container.index);
+      } else {
+        expectsName = true;
+      }
     } else if (onNumber !== undefined && (char === '-' || isDigit(char))) {
       const token = numberAt(text, index);
       onNumber(path, token);
@@ -77,6 +92,7 @@ function numberAt(text: string, start: number): string {
   return text.slice(start, end);
 }
 
+/** Whether the first name in a path is `member`. Arrays around it, as in a batch, don't count. */
 function isInside(path: readonly PathSegment[], member: string | undefined): boolean {
   return member !== undefined && path.find((segment) => typeof segment === 'string') === member;
 }

@@ -101,9 +101,9 @@ class IssueFinder {
 
     const [segment, value] = child;
     this.#path.push(segment);
-    if (typeof segment === 'number') return this.#enter(value);
-    // JSON.stringify omits an undefined member, but would turn an undefined element into null.
-    return value === undefined ? undefined : this.#enter(value);
+    // JSON.stringify omits an undefined member, but would turn an undefined item into null.
+    const isOmitted = value === undefined && !Array.isArray(container);
+    return isOmitted ? undefined : this.#enter(value);
   }
 
   #enter(value: unknown): EnvelopeIssue | undefined {

@@ -52,17 +52,18 @@ function interleave(numbered: readonly AepEvent[], unnumbered: readonly AepEvent
   const gapOfUnnumbered = new Map<string, number>();
   const lastGaps = gapsBeforeEffects(numbered, unnumbered);
   const times = numbered.map(({ time }) => timeMs(time));
-  const gaps: AepEvent[][] = Array.from({ length: numbered.length + 1 }, () => []);
+  const eventsByGap: AepEvent[][] = Array.from({ length: numbered.length + 1 }, () => []);
   for (const event of unnumbered) {
     const { id, cause } = event;
     const lastGap = lastGaps.get(id) ?? numbered.length;
     const time = timeMs(event.time);
+    // Start right after the cause, and move past the numbered Events that aren't later.
     let gap = cause === undefined ? 0 : (gapAfter.get(cause) ?? gapOfUnnumbered.get(cause) ?? 0);
     while (gap < lastGap && (times[gap] ?? Infinity) <= time) gap += 1;
     gapOfUnnumbered.set(id, gap);
-    gaps[gap]?.push(event);
+    eventsByGap[gap]?.push(event);
   }
-  return gaps.flatMap((gap, index) => gap.concat(numbered[index] ?? []));
+  return eventsByGap.flatMap((events, gap) => events.concat(numbered[gap] ?? []));
 }
 
 /** Maps an Event's id to the gap before the first numbered Event that it led to. */

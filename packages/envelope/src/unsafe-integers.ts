@@ -10,7 +10,10 @@ interface UnsafeInteger {
   readonly integer: bigint | undefined;
 }
 
-/** Returns the numbers of a JSON text that parse as finite, but beyond ±(2^53−1). */
+/**
+ * Returns the numbers of a JSON text that parse as finite, but beyond ±(2^53−1). The search ends at
+ * a problem, so the text must have passed `rejectHiddenProblems` with the same `payload`.
+ */
 export function unsafeIntegers(text: string, payload?: string): UnsafeInteger[] {
   const integers: UnsafeInteger[] = [];
   const onNumber = (path: readonly PathSegment[], token: string): void => {

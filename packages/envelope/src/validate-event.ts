@@ -16,7 +16,7 @@ import { resolveParseLimits } from './parse-json.js';
  *
  * Codes: `not-an-object`, `missing-attribute`, `forbidden-attribute`, `unsupported-version`,
  * `invalid-type`, `invalid-attribute`, `unsafe-integer`, `invalid-name`, `invalid-extension`,
- * `too-deep` and `lone-surrogate`.
+ * `too-deep`, `lone-surrogate`, and `not-json` for a value that contains itself.
  *
  * @example
  * ```ts

@@ -1,16 +1,22 @@
 import { EnvelopeError, type EnvelopeIssue } from './errors.js';
 import { type AepEvent, isWireEvent, type WireEvent } from './event.js';
-import { decodeInput } from './input.js';
+import { isLargerThan } from './input.js';
 import { jsonIssue } from './json-issue.js';
 import { parseEvent } from './parse-event.js';
-import { type ParseOptions, resolveParseLimits } from './parse-json.js';
+import {
+  DEFAULT_MAX_BYTES,
+  DEFAULT_MAX_DEPTH,
+  type ParseOptions,
+  resolveParseLimits,
+} from './parse-json.js';
 import { envelopeIssue } from './validate-event.js';
 
 /**
  * Validates and serializes an Event that was built in code (AEP-0001 §10).
  *
  * The result holds a copy of the Event as a receiver would see it, so later changes to the argument
- * have no effect. `undefined` members are omitted, and defaults aren't filled in.
+ * have no effect. Defaults aren't filled in. Core attributes and members in `data` are omitted if
+ * they're `undefined`, but an `undefined` extension attribute is invalid.
  *
  * @throws {@link EnvelopeError} if the Event is invalid, too large, or contains a non-JSON value
  * @throws RangeError if a limit is invalid
@@ -47,11 +53,14 @@ export function toWireEvent(
  * modify the Event or its data afterwards.
  */
 export function wireOwnEvent(event: AepEvent): WireEvent {
-  const { maxDepth, maxBytes } = resolveParseLimits(undefined);
-  const issue = envelopeIssue(event) ?? jsonIssue(event, { maxDepth, origin: 'built' });
-  // Fall back to `wireEvent` to report an issue or to serialize a `bigint`.
-  if (issue !== undefined) return wireEvent(event);
-  return { event, json: decodeInput(JSON.stringify(event), maxBytes) };
+  const issue =
+    envelopeIssue(event) ?? jsonIssue(event, { maxDepth: DEFAULT_MAX_DEPTH, origin: 'built' });
+  if (issue === undefined) {
+    const json = JSON.stringify(event);
+    if (!isLargerThan(json, DEFAULT_MAX_BYTES)) return { event, json };
+  }
+  // `wireEvent` throws the right error, or serializes a `bigint`, which `jsonIssue` rejects.
+  return wireEvent(event);
 }
 
 /** In a valid envelope, only `data` can contain values that JSON.stringify changes or rejects. */

@@ -33,6 +33,13 @@ describe('inspectText', () => {
     expect(seen.at(-1)).toEqual(['', '-7']);
   });
 
+  it('inspectText keeps its place after empty containers', () => {
+    expect(inspectText('[{},"a","a",[],{"a":{},"b":[],"c":{"a":1,"a":2}}]', 64)).toEqual({
+      code: 'duplicate-member',
+      path: [4, 'c', 'a'],
+    });
+  });
+
   it('inspectText counts levels', () => {
     expect(inspectText('[[{}]]', 3)).toBeUndefined();
     expect(inspectText('[1,[{}]]', 2)).toEqual({ code: 'too-deep', path: [1, 0] });
