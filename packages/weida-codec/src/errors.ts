@@ -7,7 +7,7 @@
  * - `unknown-kind`: the frame kind is above 6.
  * - `header-too-long`: the header exceeds `maxHeaderBytes`. No memory was allocated for it.
  * - `truncated-preamble`: the stream ended before the length of the header.
- * - `truncated-header`: the stream ended inside its header.
+ * - `truncated-header`: the stream ended inside its header, or a reply is empty.
  * - `truncated-record`: the stream ended inside a record of a progress report.
  * - `malformed`: the header is not valid CBOR.
  * - `not-a-map`: the header is not a CBOR map.
@@ -124,7 +124,7 @@ export class WeidaEncodeError extends Error {
   readonly code: WeidaEncodeErrorCode;
   /** The invalid member, for example `endpoint`, `report[1]` or `guaranteesOffered.replicas`. */
   readonly field: string;
-  /** The violated rule in `spec/clauses/weida.tsv`. */
+  /** The violated rule, as in {@link WeidaDecodeError.clause}. */
   readonly clause: string;
 
   constructor(

@@ -133,6 +133,14 @@ export class FrameReader {
 
   #truncationError(): WeidaDecodeError | undefined {
     const at = this.#position;
+    // A server may end a reply without writing anything, which only fails that request.
+    if (this.#role === 'reply' && at === 0) {
+      return new WeidaDecodeError('truncated-header', {
+        offset: at,
+        clause: 'NOTE-14',
+        detail: 'the reply is empty',
+      });
+    }
     if (this.#preamble === undefined) {
       return new WeidaDecodeError('truncated-preamble', {
         offset: at,
@@ -165,10 +173,9 @@ export class FrameReader {
       this.#preamble = this.#readPreamble(chunk[i] ?? 0, this.#position + i);
     }
     if (i < chunk.length && this.#preamble !== undefined && !this.#hasFrame) {
-      const { at, length } = this.#preamble;
       const frame = this.#readHeader(this.#preamble, chunk, i);
-      if (frame !== undefined) events.push({ type: 'frame', frame, at, length });
-      i = at + length - this.#position;
+      if (frame !== undefined) events.push(this.#acceptFrame(frame, this.#preamble));
+      i = Math.min(this.#headerEnd(this.#preamble), chunk.length);
     }
     if (i < chunk.length && this.#kind === 'DATA') {
       events.push({
@@ -224,18 +231,28 @@ export class FrameReader {
     return { kind: this.#kind, at: at + 1, length: Number(length) };
   }
 
+  /** The index after the header's last byte, counted from the start of the current chunk. */
+  #headerEnd({ at, length }: Preamble): number {
+    return at + length - this.#position;
+  }
+
   /** Consumes the header's bytes from `start` on, and returns the frame once it's complete. */
-  #readHeader({ kind, at, length }: Preamble, chunk: Uint8Array, start: number): Frame | undefined {
-    const end = at + length - this.#position;
+  #readHeader(preamble: Preamble, chunk: Uint8Array, start: number): Frame | undefined {
+    const { kind, at, length } = preamble;
+    const end = this.#headerEnd(preamble);
     const isComplete = end <= chunk.length;
-    // Copy only a header that spans several chunks. A complete one is decoded in place.
-    if (!isComplete) this.#partialHeader ??= new Uint8Array(length);
-    this.#partialHeader?.set(chunk.subarray(start, end), this.#position + start - at);
-    if (!isComplete) return undefined;
-    const frame =
-      this.#partialHeader === undefined
-        ? readHeader(kind, { bytes: chunk, start, end, offset: at })
-        : decodeHeader(kind, this.#partialHeader, at);
+    // A header that arrives in one chunk is decoded in place, without a copy.
+    if (isComplete && this.#partialHeader === undefined) {
+      return readHeader(kind, { bytes: chunk, start, end, offset: at });
+    }
+    const collectedBytes = this.#position + start - at;
+    this.#partialHeader ??= new Uint8Array(length);
+    this.#partialHeader.set(chunk.subarray(start, end), collectedBytes);
+    return isComplete ? decodeHeader(kind, this.#partialHeader, at) : undefined;
+  }
+
+  /** Checks the frame against the stream's role, and moves on to whatever follows the header. */
+  #acceptFrame(frame: Frame, { at, length }: Preamble): FrameEvent {
     const needsEndpoint = this.#role !== undefined && this.#role !== 'reply';
     if (needsEndpoint && frame.kind === 'DATA' && frame.endpoint === undefined) {
       const clause = this.#role === 'initiating' ? 'W-208' : 'W-207';
@@ -247,7 +264,7 @@ export class FrameReader {
     }
     this.#partialHeader = undefined;
     this.#hasFrame = true;
-    return frame;
+    return { type: 'frame', frame, at, length };
   }
 }
 

@@ -1,3 +1,4 @@
+import { checkBytes } from './bytes.js';
 import { WeidaDecodeError } from './errors.js';
 import { type FrameEvent, FrameReader, type FrameReaderOptions } from './frame-reader.js';
 import { type Frame, MAGIC } from './frames.js';
@@ -25,6 +26,8 @@ export type InspectedPart =
 /**
  * Yields the parts of recorded streams with their offsets, stopping at the first error. A new
  * stream may follow any frame except DATA and CURSOR. Meant for debugging, not for speed.
+ *
+ * @throws TypeError if a chunk is not a `Uint8Array`
  */
 export async function* inspectStreams(
   source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
@@ -36,16 +39,16 @@ export async function* inspectStreams(
     yield* inspector.end();
   } catch (error) {
     if (!(error instanceof WeidaDecodeError)) throw error;
-    yield { type: 'error', at: inspector.streamAt + error.offset, error };
+    yield inspector.locate(error);
   }
 }
 
 /** Runs a {@link FrameReader} for each stream of the input, and makes their offsets absolute. */
 class Inspector {
-  /** Offset of the current stream in the input. */
-  streamAt = 0;
   readonly #options: FrameReaderOptions;
   #reader: FrameReader;
+  /** Offset of the current stream in the input. */
+  #streamAt = 0;
   #bytesRead = 0;
   #trailing: TrailingBytes | undefined;
 
@@ -55,6 +58,7 @@ class Inspector {
   }
 
   *push(chunk: Uint8Array): Generator<InspectedPart> {
+    checkBytes(chunk);
     // Feed one byte at a time, because an error would discard earlier events from the same chunk.
     for (let index = 0; index < chunk.length && this.#trailing === undefined; index += 1) {
       yield* this.#pushByte(chunk.subarray(index, index + 1), this.#bytesRead + index);
@@ -69,18 +73,22 @@ class Inspector {
     this.#reader.end();
   }
 
+  locate(error: WeidaDecodeError): InspectedPart {
+    return { type: 'error', at: this.#streamAt + error.offset, error };
+  }
+
   *#pushByte(byte: Uint8Array, at: number): Generator<InspectedPart> {
     if (this.#reader.finished) {
       if (byte[0] !== MAGIC) {
         this.#trailing = { type: 'ignored', at };
         return;
       }
-      this.streamAt = at;
+      this.#streamAt = at;
       this.#reader = new FrameReader(this.#options);
     }
     for (const event of this.#reader.push(byte)) {
       if (event.type === 'payload') {
-        this.#trailing = { type: 'payload', at: this.streamAt + event.at };
+        this.#trailing = { type: 'payload', at: this.#streamAt + event.at };
       } else {
         yield this.#toPart(event);
       }
@@ -88,9 +96,9 @@ class Inspector {
   }
 
   #toPart(event: Exclude<FrameEvent, { readonly type: 'payload' }>): InspectedPart {
-    const at = this.streamAt + event.at;
+    const at = this.#streamAt + event.at;
     if (event.type === 'record') return { type: 'record', at, ...event.record };
     const { frame, length } = event;
-    return { type: 'frame', at: this.streamAt, headerAt: at, headerLength: length, frame };
+    return { type: 'frame', at: this.#streamAt, headerAt: at, headerLength: length, frame };
   }
 }

@@ -254,6 +254,14 @@ describe('the end', () => {
     }
   });
 
+  it('empty reply only affects its stream, unlike a truncated preamble (NOTE-14)', () => {
+    const scopeOf = (octets: string, role: StreamRole): string =>
+      errorOf(() => decodeFrame(hex(octets), { stream: role })).scope;
+    expect(scopeOf('', 'reply')).toBe('stream');
+    expect(scopeOf('57', 'reply')).toBe('connection');
+    expect(scopeOf('', 'uni')).toBe('connection');
+  });
+
   it('stream can end directly after any header', () => {
     for (const { hex: octets, frame } of VECTORS.vectors) {
       if (frame !== 'RECORD') expect(error(octets)).toBeUndefined();

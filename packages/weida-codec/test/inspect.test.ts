@@ -20,3 +20,9 @@ it('inspectStreams yields the parts before an error, with offsets in the whole i
     { type: 'error', at: 15, error: { code: 'undefined-value' } },
   ]);
 });
+
+it('inspectStreams throws TypeError for an ArrayBuffer instead of blaming the recording', async () => {
+  const { buffer } = Uint8Array.of(0x57, 0x01, 0x01, 0xa0);
+  const parts = Array.fromAsync(inspectStreams([buffer as unknown as Uint8Array]));
+  await expect(parts).rejects.toThrow(TypeError);
+});
