@@ -1,7 +1,7 @@
 // Headers are CBOR (RFC 8949). Each item starts with a head, whose first byte holds the major type
 // (high three bits) and the additional info (low five bits). The head encodes one argument: an
-// integer's value, or the length of anything else. An info below 24 is the argument itself, while
-// 24 to 27 mean that it follows in 1, 2, 4 or 8 bytes.
+// integer's value, or the length of a string or container. An info below 24 is the argument itself,
+// while 24 to 27 mean that it follows in 1, 2, 4 or 8 bytes.
 import { type Violation, WeidaDecodeError, type WeidaDecodeErrorCode } from './errors.js';
 import { joinUint, type Uint } from './integers.js';
 import { LIST_LIMIT, type ListLimit } from './limits.js';
@@ -26,7 +26,10 @@ const MAJOR = {
 const INFO_BITS = 0x1f;
 /** Arguments below this are stored in the info itself. */
 const INLINE_LIMIT = 24;
-/** Infos of the major type `simple`. */
+/**
+ * Infos of the major type `simple`. Only 20 to 23 (false, true, null, undefined) and 26 and 27
+ * (floats of 32 and 64 bits) are allowed.
+ */
 const SIMPLE = { false: 20, extended: 24, halfFloat: 25 } as const;
 /** The highest info that stands for an argument. */
 const MAX_INFO = 27;
@@ -101,10 +104,9 @@ export class CborReader {
 
   /** Reads the head of the outermost map, and returns its number of entries. */
   headerMap(): number {
-    const info = this.#peek() - MAJOR.map;
-    if (info >= 0 && info <= MAX_INFO) {
-      return info < INLINE_LIMIT ? this.#readShortHead(info) : this.map();
-    }
+    const info = this.#peekInfo(MAJOR.map);
+    if (info < INLINE_LIMIT) return this.#readShortHead(info);
+    if (info <= MAX_INFO) return this.map();
     if (info === INDEFINITE) {
       this.failAt(this.#position, {
         code: 'indefinite-length',
@@ -132,8 +134,7 @@ export class CborReader {
   /** Reads the next key. `previous` is the key before it, if there is one. */
   key(previous: Uint | undefined): Uint {
     const at = this.#position;
-    // The major type of an unsigned integer is 0, so its first byte equals its info.
-    const info = this.#peek();
+    const info = this.#peekInfo(MAJOR.uint);
     if (info > MAX_INFO) {
       this.#failUnexpected({
         code: 'key-type',
@@ -225,6 +226,7 @@ export class CborReader {
       if (remaining === 0) continue;
       const at = this.#position;
       const childCount = this.#skipHead();
+      // With the current level popped, `levels` has one entry per container around this item.
       if (childCount > 0 && levels.length === MAX_DEPTH) {
         this.failAt(at, {
           code: 'too-deep',
@@ -273,11 +275,16 @@ export class CborReader {
       : this.#failTruncated(this.#position);
   }
 
+  /** Returns the next item's info if it has this major type, and otherwise a number above 31. */
+  #peekInfo(major: number): number {
+    return this.#peek() ^ major;
+  }
+
   /** Reads the head of an item of one major type, and returns its value or length. */
   #readHead(major: number, expected: string): Uint {
-    const info = this.#peek() - major;
-    if (info >= 0 && info < INLINE_LIMIT) return this.#readShortHead(info);
-    return info >= 0 && info <= MAX_INFO
+    const info = this.#peekInfo(major);
+    if (info < INLINE_LIMIT) return this.#readShortHead(info);
+    return info <= MAX_INFO
       ? this.#readArgument(info)
       : this.#failUnexpected({
           code: 'wrong-type',
@@ -355,8 +362,6 @@ export class CborReader {
         detail: 'a byte does not start an item',
       });
     }
-    // For `simple`, the allowed infos are 20 to 23 (false, true, null, undefined), and 26 and 27
-    // (floats of 32 and 64 bits).
     if (major === MAJOR.simple && info === SIMPLE.halfFloat) {
       this.failAt(at, {
         code: 'half-float',

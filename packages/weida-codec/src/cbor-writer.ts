@@ -58,10 +58,12 @@ export class CborWriter {
 
   /** Returns a copy of the header, preceded by the preamble for a frame kind (weida §3). */
   toFrame(kind: number): Uint8Array {
-    const isShort = this.length < ONE_BYTE_VARINT_LIMIT;
-    if (isShort) this.#view.setUint8(HEADER_START - 1, this.length);
-    else this.#view.setUint16(HEADER_START - 2, TWO_BYTE_VARINT | this.length);
-    const start = isShort ? 1 : 0;
+    const lengthBytes = this.length < ONE_BYTE_VARINT_LIMIT ? 1 : 2;
+    const lengthAt = HEADER_START - lengthBytes;
+    if (lengthBytes === 1) this.#view.setUint8(lengthAt, this.length);
+    else this.#view.setUint16(lengthAt, TWO_BYTE_VARINT | this.length);
+    // `MAGIC` and the kind come directly before the length.
+    const start = lengthAt - 2;
     this.#bytes[start] = MAGIC;
     this.#bytes[start + 1] = kind;
     return this.#bytes.slice(start, this.#position);
@@ -192,6 +194,6 @@ function checkUint(field: string, value: unknown): Uint {
   throw invalidField(
     field,
     'W-125',
-    'the value must be an unsigned 64-bit integer, and a bigint above 2^53-1',
+    'the value must be an unsigned 64-bit integer. Above 2^53-1, use a bigint',
   );
 }

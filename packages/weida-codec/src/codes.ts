@@ -21,11 +21,13 @@ export const APPLICATION_CODE: typeof APPLICATION_CODES = Object.freeze(APPLICAT
 /** One of {@link APPLICATION_CODE}. */
 export type ApplicationCode = (typeof APPLICATION_CODE)[keyof typeof APPLICATION_CODE];
 
+const ERROR_CODES = {
+  unknownEndpoint: 1,
+  rejected: 2,
+  unsupported: 3,
+  internal: 4,
+  noReply: 5,
+} as const;
+
 /** Codes of ERROR frames (weida §6.3). Not the same as {@link APPLICATION_CODE}. */
-export const ERROR_CODE: {
-  readonly unknownEndpoint: 1;
-  readonly rejected: 2;
-  readonly unsupported: 3;
-  readonly internal: 4;
-  readonly noReply: 5;
-} = Object.freeze({ unknownEndpoint: 1, rejected: 2, unsupported: 3, internal: 4, noReply: 5 });
+export const ERROR_CODE: typeof ERROR_CODES = Object.freeze(ERROR_CODES);

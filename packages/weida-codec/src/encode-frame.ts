@@ -21,7 +21,7 @@ import {
   withoutDefaults,
 } from './guarantees.js';
 import { normalizeUint, type Uint } from './integers.js';
-import { DEFAULT_MAX_HEADER_BYTES, PRODUCER_BYTES, REPORT_LIMIT } from './limits.js';
+import { PRODUCER_BYTES, REPORT_LIMIT } from './limits.js';
 import type { Agreed } from './negotiation.js';
 import { isLevel, LEVEL } from './reports.js';
 import { filterIssue } from './topic-filter.js';
@@ -30,7 +30,7 @@ import { filterIssue } from './topic-filter.js';
 export interface EncodeOptions {
   /**
    * The result of {@link negotiate}, used to enforce the peer's header limit and the negotiated
-   * guarantees. Without it, only the default limit of 16,384 bytes is enforced.
+   * guarantees. If omitted, neither is checked.
    */
   readonly agreed?: Agreed | undefined;
   /** If set, rejects frames that aren't allowed on this kind of stream. */
@@ -56,7 +56,7 @@ export function encodeFrame(frame: Frame, options?: EncodeOptions): Uint8Array {
   return writer.toFrame(FRAME_KINDS.indexOf(frame.kind));
 }
 
-/** Encodes only the header, for {@link decodeHeader}. */
+/** Encodes only the header, so that it can be compared with other CBOR encoders. */
 export function encodeHeader(frame: Frame, options?: EncodeOptions): Uint8Array {
   writeHeader(frame, options);
   return writer.toHeader();
@@ -66,8 +66,8 @@ function writeHeader(frame: Frame, options: EncodeOptions | undefined): void {
   writer.open();
   writeFields(frame);
   if (options?.stream !== undefined) checkStream(options.stream, frame);
-  const agreed = options?.agreed;
-  const max = agreed?.sendMaxHeaderBytes ?? DEFAULT_MAX_HEADER_BYTES;
+  if (options?.agreed === undefined) return;
+  const { sendMaxHeaderBytes: max, guarantees } = options.agreed;
   if (writer.length > max) {
     throw new WeidaEncodeError('too-long', {
       field: 'header',
@@ -75,7 +75,7 @@ function writeHeader(frame: Frame, options: EncodeOptions | undefined): void {
       detail: `the header has ${writer.length} bytes, but the peer accepts at most ${max}`,
     });
   }
-  if (agreed !== undefined && frame.kind === 'DATA') checkAgreed(agreed.guarantees, frame);
+  if (frame.kind === 'DATA') checkAgreed(guarantees, frame);
 }
 
 function writeFields(frame: Frame): void {

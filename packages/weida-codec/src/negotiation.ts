@@ -17,6 +17,13 @@ import { LEVEL } from './reports.js';
 
 const WIRE_VERSION = 0;
 const DEFAULT_MAX_TRANSFERS = 1024;
+/** Dimensions in which two offers must be equal, because neither counts as the weaker one. */
+const UNORDERED: readonly GuaranteeDimension[] = [
+  'durability',
+  'replicas',
+  'backpressure',
+  'producerNaming',
+];
 
 /** The ALPN token for weida over QUIC. */
 export const ALPN = 'weida/0';
@@ -154,28 +161,20 @@ function intersectOffers(
   const effective: Record<string, Uint> = {};
   for (const { name, core } of DIMENSIONS) {
     if (!applies(name, effective)) continue;
-    // A value that only one side declares ends up in `weaker`. It's adopted for `dedupWindowMs`,
-    // but not for the unordered dimensions.
-    const [weaker, stronger] = [ours[name] ?? core, theirs[name] ?? core]
-      .filter((value) => value !== undefined)
-      .sort(ascending);
-    if (weaker === undefined) continue;
-    if (!UNORDERED.includes(name) || weaker === stronger) effective[name] = weaker;
-    else if (stronger !== undefined) return { incomparable: name };
+    const ourLevel = ours[name] ?? core;
+    const theirLevel = theirs[name] ?? core;
+    if (ourLevel !== undefined && theirLevel !== undefined) {
+      if (UNORDERED.includes(name) && ourLevel !== theirLevel) return { incomparable: name };
+      effective[name] = ourLevel < theirLevel ? ourLevel : theirLevel;
+    } else if (name === 'dedupWindowMs') {
+      // Durable deduplication has no window, so the other side's applies. In any other dimension, a
+      // value that only one side declares is dropped.
+      const windowMs = ourLevel ?? theirLevel;
+      if (windowMs !== undefined) effective[name] = windowMs;
+    }
   }
   return { guarantees: effective };
 }
-
-/**
- * Dimensions that only have a value if both sides offer the same one. `firstUnmet` has a shorter
- * list, because it compares with a requirement.
- */
-const UNORDERED: readonly GuaranteeDimension[] = [
-  'durability',
-  'replicas',
-  'backpressure',
-  'producerNaming',
-];
 
 /**
  * Returns whether a dimension matters with the levels agreed so far. For example, `replicas` only

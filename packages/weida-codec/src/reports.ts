@@ -77,7 +77,7 @@ export class RecordReader {
     return this.#level !== undefined || this.#varint.partial;
   }
 
-  /** Reads the byte at position `at`. Returns a record and its position after its last byte. */
+  /** Reads the byte at position `at`. If it completes a record, returns that and its start. */
   push(byte: number, at: number): { record: CursorRecord; at: number } | undefined {
     if (!this.partial) this.#start = at;
     const value = this.#varint.push(byte);

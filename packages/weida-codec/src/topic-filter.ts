@@ -51,21 +51,20 @@ export function filterIssue(filter: string): FilterIssue | undefined {
 export class TopicFilter {
   /** The filter as it is sent. */
   readonly text: string;
-  /**
-   * Characters before a final `#`, without the dot. Without a `*`, every matching topic starts with
-   * them.
-   */
+  /** Whether a final `#` allows more segments after the stem. */
+  readonly #endsWithHash: boolean;
+  /** The filter without a final `#` and its dot. */
   readonly #stem: string;
   /** The fastest way to compare a topic with this filter. */
   readonly #method: 'all' | 'exact' | 'prefix' | 'segments';
 
   private constructor(text: string) {
     this.text = text;
-    const endsWithHash = text === '#' || text.endsWith('.#');
-    this.#stem = endsWithHash ? text.slice(0, -2) : text;
+    this.#endsWithHash = text === '#' || text.endsWith('.#');
+    this.#stem = this.#endsWithHash ? text.slice(0, -2) : text;
     if (text === '' || text === '#') this.#method = 'all';
     else if (text.includes('*')) this.#method = 'segments';
-    else this.#method = endsWithHash ? 'prefix' : 'exact';
+    else this.#method = this.#endsWithHash ? 'prefix' : 'exact';
   }
 
   /**
@@ -111,10 +110,7 @@ export class TopicFilter {
     );
   }
 
-  /**
-   * Compares a topic with a filter that contains `*`. If the stem is shorter than the filter, a
-   * final `#` allows more segments.
-   */
+  /** Compares a topic with a filter that contains `*`. */
   #matchesSegments(topic: string): boolean {
     const stem = this.#stem;
     let at = 0;
@@ -127,7 +123,7 @@ export class TopicFilter {
         at++;
       }
     }
-    return stem.length < this.text.length ? isSegmentEnd(topic, at) : at === topic.length;
+    return this.#endsWithHash ? isSegmentEnd(topic, at) : at === topic.length;
   }
 }
 
