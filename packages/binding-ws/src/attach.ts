@@ -18,12 +18,14 @@ export function upgradeListener(
 ): WebSocketBinding['handleUpgrade'] {
   return function (this: Partial<EventEmitter> | undefined, request, socket, head) {
     const [pathname] = (request.url ?? '').split(/[?#]/, 1);
-    const isOnlyListener = this?.listenerCount?.('upgrade') === 1;
     if (pathname === path) {
       binding.handleUpgrade(request, socket, head);
-    } else if (isOnlyListener) {
-      // Without a listener, a connection reset would crash the process.
-      socket.on('error', () => socket.destroy());
+      return;
+    }
+    // If no other listener takes the socket either, a connection reset would crash the process.
+    socket.on('error', () => socket.destroy());
+    const isOnlyListener = this?.listenerCount?.('upgrade') === 1;
+    if (isOnlyListener) {
       rejectUpgrade(
         socket,
         new RouteError(404, 'invalid-request', 'There is no WebSocket at this path.'),

@@ -49,8 +49,8 @@ const FIXED_LIMITS = {
    */
   maxBufferedBytes: 1_048_576,
   /**
-   * Combined size of all partially received messages. Beyond it, the sender with the most loses
-   * the connection with its largest one, regardless of `maxMessageBytes`.
+   * Combined size of all partially received messages. Beyond it, the sender that holds the most
+   * bytes loses a connection, even if its message is within `maxMessageBytes`.
    */
   maxUnfinishedBytes: 67_108_864,
   /** A larger roster is cut short, and marked as `truncated`. */

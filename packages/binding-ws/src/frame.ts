@@ -113,6 +113,7 @@ export function encodeFrame(frame: Frame): string {
   return exactJson(frame);
 }
 
+/** The lookbehind tries each run of zeros only once, which keeps the search linear. */
 const MANY_TRAILING_ZEROS = /(?<!0)0{24,}$/;
 
 /**

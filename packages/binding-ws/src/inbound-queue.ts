@@ -13,6 +13,8 @@ const MAX_BATCH_EVENTS = 1_000;
 const MAX_BATCH_LENGTH = 256 * 1024;
 /** Delay before a batch is offered to an overloaded backend again. */
 const OVERLOAD_RETRY_MS = 20;
+/** How much more than their text the parsed Events may weigh while they wait for a retry. */
+const MAX_RETRY_EXPANSION = 256 * 1024;
 
 /** The connection that owns the queue. Its callbacks run in message order. */
 interface InboundHost {
@@ -130,7 +132,7 @@ export class InboundQueue {
     if (message.type === 'event') {
       this.#ingest(message.wire);
     } else if (message.type === 'frame' && message.frame.type === 'ping') {
-      this.#sendPong({ type: 'pong', t: message.frame.t });
+      this.#pongAfterCommit({ type: 'pong', t: message.frame.t });
     } else {
       const handling = this.#host.handle(message);
       if (handling !== undefined) void this.#blockUntil(handling);
@@ -153,7 +155,7 @@ export class InboundQueue {
     return !isPing && this.#batches.some(({ pongs }) => pongs.length > 0);
   }
 
-  #sendPong(pong: PingFrame): void {
+  #pongAfterCommit(pong: PingFrame): void {
     const last = this.#batches.at(-1);
     if (last === undefined) {
       this.#host.send(pong);
@@ -204,7 +206,7 @@ export class InboundQueue {
       this.#cancelRetry = after(backgroundTimers, OVERLOAD_RETRY_MS, () => void this.#offer(batch));
     } else if (isRefusal(error)) {
       const retried = this.#retriableEvents(batch);
-      if (batch.events.length > 1) this.#requeue(batch, retried);
+      if (retried.size > 0) this.#requeue(batch, retried);
       for (const wire of batch.events) {
         if (!retried.has(wire)) this.#host.refuse(error, wire.event.id);
       }
@@ -224,7 +226,7 @@ export class InboundQueue {
     if (performance.now() - createdAt >= this.#host.options.overloadTimeoutMs) return false;
     const parsed = [...events, ...this.#backlog.decodedEvents];
     const expansion = parsed.reduce((sum, { json }) => sum + jsonWeight(json) - json.length, 0);
-    return expansion < MAX_BATCH_LENGTH;
+    return expansion < MAX_RETRY_EXPANSION;
   }
 
   /**

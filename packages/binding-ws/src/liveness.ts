@@ -22,7 +22,8 @@ interface LivenessHost {
  */
 export class Liveness {
   readonly #host: LivenessHost;
-  #lastActivityAt: number;
+  /** When data last arrived, or when we last had a reason not to expect any. */
+  #silentSince: number;
   /** Probes compare this counter rather than a time, since two clock readings can be equal. */
   #arrivals = 0;
   #nextPingAt: number;
@@ -33,15 +34,22 @@ export class Liveness {
 
   constructor(host: LivenessHost) {
     this.#host = host;
-    this.#lastActivityAt = performance.now();
-    this.#nextPingAt = this.#lastActivityAt + host.options.pingIntervalMs;
+    this.#silentSince = performance.now();
+    this.#nextPingAt = this.#silentSince + host.options.pingIntervalMs;
     this.#scheduleCheck();
   }
 
   /** Called when data has arrived. */
   alive(): void {
     this.#arrivals += 1;
-    this.#lastActivityAt = performance.now();
+    this.#silentSince = performance.now();
+  }
+
+  /** Called when we read again. The silence so far proves nothing, so a probe is called off. */
+  resumed(): void {
+    this.#silentSince = performance.now();
+    this.#stopProbe?.();
+    this.#stopProbe = undefined;
   }
 
   stop(): void {
@@ -50,8 +58,8 @@ export class Liveness {
   }
 
   /**
-   * Pings immediately, and ends the connection if the peer stays silent. The router uses this when
-   * two connections claim the same session (AEP-0004 §4.5).
+   * Pings immediately, and ends the connection if the peer stays silent while we're reading. The
+   * router uses this when two connections claim the same session (AEP-0004 §4.5).
    */
   probe(): void {
     if (this.#stopProbe !== undefined) return;
@@ -65,17 +73,23 @@ export class Liveness {
         this.#stopProbe = undefined;
         // No ping is sent while the buffer is full, but a shrinking buffer also proves liveness.
         const isReading = buffered >= highWaterMarkBytes && this.#host.wire.buffered < buffered;
-        if (this.#arrivals === arrivalsBefore && !isReading) this.#host.end('idle-timeout');
+        const isAlive = this.#arrivals > arrivalsBefore || isReading;
+        if (!isAlive && !this.#isPausedByUs()) this.#host.end('idle-timeout');
       });
     });
   }
 
-  #check(): void {
+  /**
+   * Whether we've stopped reading for reasons of our own, so that silence proves nothing. That
+   * excludes a pause that the peer has caused by not reading.
+   */
+  #isPausedByUs(): boolean {
     const { wire, options } = this.#host;
-    // Silence proves nothing while we aren't reading, unless we paused because the peer stopped
-    // reading first.
-    const isPeerReading = wire.buffered < options.maxBufferedBytes * RESUME_READING_RATIO;
-    if (this.#host.paused() && isPeerReading) this.alive();
+    return this.#host.paused() && wire.buffered < options.maxBufferedBytes * RESUME_READING_RATIO;
+  }
+
+  #check(): void {
+    if (this.#isPausedByUs()) this.#silentSince = performance.now();
 
     const timeout = this.#expiredTimeout();
     if (timeout !== undefined && this.#failedLastCheck) {
@@ -86,7 +100,7 @@ export class Liveness {
     // Check twice, because data may be waiting unread after the event loop was blocked.
     this.#failedLastCheck = timeout !== undefined;
     if (timeout === undefined && performance.now() >= this.#nextPingAt) {
-      this.#nextPingAt = performance.now() + options.pingIntervalMs;
+      this.#nextPingAt = performance.now() + this.#host.options.pingIntervalMs;
       this.#ping();
     }
     this.#scheduleCheck();
@@ -99,7 +113,7 @@ export class Liveness {
   }
 
   #idleDeadline(): number {
-    return this.#lastActivityAt + this.#host.options.idleTimeoutMs;
+    return this.#silentSince + this.#host.options.idleTimeoutMs;
   }
 
   /** When a partly received message must be complete. Its time doesn't run while we're paused. */

@@ -38,30 +38,23 @@ export function isFrameType(type: string): type is Frame['type'] {
   return Object.hasOwn(FRAME_READERS, type);
 }
 
-function readHello({
-  versions,
-  role,
-  identity,
-  capabilities = null,
-}: Members): Frame | InvalidMessage {
+/** An `identity` or `capabilities` of `null` counts as absent. */
+function readHello(members: Members): Frame | InvalidMessage {
+  const { versions, role } = members;
   if (!isStringArray(versions) || versions.length === 0) {
     return invalid('version-unsupported', '$.versions: expected a non-empty list of strings');
   }
   if (role !== 'emitter' && role !== 'consumer' && role !== 'both') {
     return invalid('invalid-hello', '$.role: expected emitter, consumer or both');
   }
-  const peer = readIdentity(identity);
-  if (peer !== undefined && 'type' in peer) return peer;
-  if (capabilities !== null && !isObject(capabilities)) {
+  const identity = readIdentity(members.identity);
+  const isInvalid = identity !== undefined && 'code' in identity;
+  if (isInvalid) return identity;
+  const capabilities = members.capabilities ?? undefined;
+  if (capabilities !== undefined && !isObject(capabilities)) {
     return invalid('invalid-hello', '$.capabilities: expected an object');
   }
-  return defined({
-    type: 'hello',
-    versions,
-    role,
-    identity: peer,
-    capabilities: capabilities ?? undefined,
-  });
+  return defined({ type: 'hello', versions, role, identity, capabilities });
 }
 
 function readIdentity(identity: unknown): Identity | InvalidMessage | undefined {

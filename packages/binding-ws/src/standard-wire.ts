@@ -63,7 +63,7 @@ export function standardWire(
   }
 
   function send(text: string): void {
-    // No event announces the peer's close frame, and the peer can put off `close` for long.
+    // No event announces the peer's close frame, and the peer can delay the `close` event.
     if (socket.readyState === OPEN) socket.send(text);
     else leave();
     poll();

@@ -176,9 +176,9 @@ export class WebSocketBinding {
   }
 
   /**
-   * Enforces `maxUnfinishedBytes` by destroying the largest partial message of the sender that has
-   * the most. Its wire calls back here to subtract those bytes, so this repeats until the total
-   * fits.
+   * Enforces `maxUnfinishedBytes` at the expense of the sender that holds the most, by destroying
+   * its connection with the largest partial message. That wire calls back here to subtract its
+   * bytes, so this repeats until the total fits.
    */
   #countUnfinished(sender: string, change: number): void {
     this.#unfinishedBytes.add(sender, change);

@@ -140,6 +140,38 @@ describe('a probe', () => {
     }
   });
 
+  it.each([
+    ['lasts', false],
+    ['ends just before the deadline', true],
+  ])('probe keeps a peer if slow storage causes a pause that %s', async (_, endsInTime) => {
+    const stored = Promise.withResolvers<object>();
+    const hub = Object.assign((await machine()).hub, { ingest: () => stored.promise });
+    const peer = await opened({ hub, binding: { maxUncommittedBytes: 1_000 } });
+    await peer.say(buildWire({ data: { text: 'x'.repeat(2_000) } }).json);
+    peer.probe();
+    await peer.clock.advance(4_999);
+    if (endsInTime) stored.resolve({ admissions: [] });
+    await settle();
+    await peer.clock.advance(2);
+    expect([peer.wire.paused, peer.wire.closed]).toEqual([!endsInTime, undefined]);
+
+    stored.resolve({ admissions: [] });
+    await settle();
+    peer.probe();
+    await peer.clock.advance(5_001);
+    expect(peer.wire.closed?.reason).toBe('idle-timeout');
+  });
+
+  it('probe closes a peer that has caused the pause by not reading', async () => {
+    const peer = await opened();
+    peer.wire.buffered = 2 * 1024 * 1024;
+    await peer.say({ type: 'ping' });
+    expect(peer.wire.paused).toBe(true);
+    peer.probe();
+    await peer.clock.advance(5_001);
+    expect(peer.wire.closed?.reason).toBe('idle-timeout');
+  });
+
   it('probe accepts an answer in the same millisecond, and can be repeated', async () => {
     const peer = await opened({ hello: EMITTER });
     for (let i = 0; i < 2; i++) {

@@ -54,6 +54,14 @@ describe('the upgrade', () => {
     expect(server.listenerCount('upgrade')).toBe(before);
   });
 
+  it('an upgrade that none of several listeners takes can be reset without a crash', async () => {
+    const { server, binding } = await endpoint();
+    attachWebSocket(server, binding, { path: '/second' });
+    const socket = new PassThrough();
+    server.emit('upgrade', { url: '/neither' }, socket, Buffer.alloc(0));
+    expect(() => socket.emit('error', new Error('ECONNRESET'))).not.toThrow();
+  });
+
   it('upgrade needs a token in the header or URL, and is otherwise rejected with 401 [B-171]', async () => {
     const rejections: RejectedRequest[] = [];
     const { url, client } = await endpoint({

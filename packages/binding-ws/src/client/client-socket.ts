@@ -83,7 +83,7 @@ export interface SocketEvents {
   frame(frame: Frame): void;
   /** A message couldn't be read. The socket stays open. */
   invalid(code: string, detail: string): void;
-  /** The connection has survived a ping interval. */
+  /** The endpoint has answered an automatic ping, so the connection has lasted an interval. */
   stable?(): void;
   /** The socket has ended, other than by {@link ClientSocket.close}. This is the last call. */
   failed(failure: SocketFailure): void;
@@ -119,6 +119,7 @@ export class ClientSocket {
   #closing: { readonly reason: string | undefined } | undefined;
   /** Whether a message has arrived since the last ping. */
   #hasReceived = false;
+  #hasPinged = false;
   #isPaused = false;
   #cancelTimer: (() => void) | undefined;
 
@@ -252,13 +253,20 @@ export class ClientSocket {
     } else if (frame.type === 'pong' && frame.t === KEEPALIVE_PING) {
       this.#events.stable?.();
     } else if (frame.type === 'closing') {
-      const detail = readReason(frame.reason);
-      this.#closing = { reason: detail };
-      // The endpoint should close the connection now. Otherwise, do it ourselves.
-      this.#setTimer(CLOSE_TIMEOUT_MS, () => this.#fail({ reason: 'ended', detail }));
+      this.#awaitClose(readReason(frame.reason));
     } else {
       this.#events.frame(frame);
     }
+  }
+
+  /** After `closing`, the endpoint should close the connection. Otherwise, we do it ourselves. */
+  #awaitClose(reason: string | undefined): void {
+    // Repeating it must neither extend the wait nor undo another pause.
+    if (this.#closing !== undefined) return;
+    this.#closing = { reason };
+    this.#setTimer(CLOSE_TIMEOUT_MS, () => this.#fail({ reason: 'ended', detail: reason }));
+    // A paused socket would never read the close frame.
+    this.resume();
   }
 
   /** Sends a ping per interval and counts silent intervals, except while reading is paused. */
@@ -269,8 +277,13 @@ export class ClientSocket {
       const silentMs = this.#hasReceived || this.#isPaused ? 0 : silentBeforeMs + pingIntervalMs;
       // Set the next timer first, so that `#fail` cancels it.
       this.#schedulePing(silentMs);
-      if (silentMs >= idleTimeoutMs) this.#fail({ reason: 'silent' });
-      else this.send({ type: 'ping', t: KEEPALIVE_PING });
+      // Before the first ping, the endpoint has had nothing to answer.
+      if (this.#hasPinged && silentMs >= idleTimeoutMs) {
+        this.#fail({ reason: 'silent' });
+        return;
+      }
+      this.#hasPinged = true;
+      this.send({ type: 'ping', t: KEEPALIVE_PING });
     });
   }
 

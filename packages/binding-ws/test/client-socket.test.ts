@@ -1,0 +1,62 @@
+import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { systemTimers } from '@aepkit/utils';
+import { describe, expect, it, vi } from 'vitest';
+
+import { ClientSocket, SOCKET_LIMITS, type WebSocketLike } from '../src/client/index.js';
+import { BOTH } from './server-support.js';
+
+/** A client that has received the endpoint's `hello`. */
+function opened(limits: Partial<typeof SOCKET_LIMITS> = {}) {
+  const clock = fakeClock();
+  const send = vi.fn();
+  const resume = vi.fn();
+  const failed = vi.fn();
+  const socket: WebSocketLike = {
+    binaryType: 'blob',
+    onopen: null,
+    onmessage: null,
+    onclose: null,
+    onerror: null,
+    send,
+    resume,
+    pause: vi.fn(),
+    close: vi.fn(),
+  };
+  const client = new ClientSocket(socket, {
+    hello: { role: 'consumer' },
+    settings: { ...SOCKET_LIMITS, ...limits, versions: ['0.1'], timers: systemTimers },
+    events: { opened: vi.fn(), event: vi.fn(), frame: vi.fn(), invalid: vi.fn(), failed },
+  });
+  const say = (frame: object) => socket.onmessage?.({ data: JSON.stringify(frame) } as never);
+  say(BOTH);
+  return { client, clock, say, send, resume, failed };
+}
+
+describe('ClientSocket', () => {
+  it('pings before it gives up, even if the idle timeout equals the interval', async () => {
+    const { clock, send, failed } = opened({ pingIntervalMs: 100, idleTimeoutMs: 100 });
+    await clock.advance(100);
+    expect(failed).not.toHaveBeenCalled();
+    expect(send).toHaveBeenLastCalledWith('{"type":"ping","t":"alive"}');
+    await clock.advance(100);
+    expect(failed.mock.calls).toEqual([[{ reason: 'silent' }]]);
+  });
+
+  it('reads on after closing, to receive the close frame', () => {
+    const { client, say, resume } = opened();
+    client.pause();
+    say({ type: 'closing' });
+    expect(resume).toHaveBeenCalledOnce();
+  });
+
+  it("doesn't let a repeated closing extend the wait, or undo a pause", async () => {
+    const { client, clock, say, resume, failed } = opened();
+    say({ type: 'closing', reason: 'first' });
+    await clock.advance(1_999);
+    client.pause();
+    say({ type: 'closing', reason: 'second' });
+    expect(resume).not.toHaveBeenCalled();
+    await clock.advance(1);
+    expect(failed.mock.calls).toEqual([[{ reason: 'ended', detail: 'first' }]]);
+  });
+});
