@@ -32,7 +32,7 @@ const NOT_FILTERABLE: ReadonlySet<string> = new Set(['time', 'seq', 'aep', 'trac
  * Compiles an `attr-match` filter (AEP-0003 §6) from a JSON value or from an object built in code.
  * Use bigints for integers beyond ±(2^53−1). Only own properties count.
  *
- * A misspelt key does not compile. Declare extension attributes with the type argument:
+ * A misspelled key is a type error. Declare extension attributes with the type argument:
  * `compileFilter<'region'>({ region: 'eu' })`.
  *
  * @throws {@link FilterError} if any part of the filter is invalid, whatever its type says

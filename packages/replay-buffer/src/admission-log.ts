@@ -4,10 +4,18 @@ const CHUNK_SIZE = 64;
 /** Stored Events indexed by offset. Offsets are consecutive, so lookups don't need a search. */
 export class AdmissionLog<T extends { readonly offset: number }> {
   readonly #chunks = new Map<number, { readonly items: (T | undefined)[]; count: number }>();
-  /** Called for each item that's removed. */
-  readonly listeners: Set<(item: T) => void> = new Set<(item: T) => void>();
-  /** Number of items. */
-  size = 0;
+  readonly #listeners = new Set<(item: T) => void>();
+  #size = 0;
+
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Calls a listener for each item that's removed, until the returned function is called. */
+  onRemove(listener: (item: T) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
 
   add(item: T): void {
     const chunkIndex = Math.floor(item.offset / CHUNK_SIZE);
@@ -18,18 +26,18 @@ export class AdmissionLog<T extends { readonly offset: number }> {
     }
     chunk.items[item.offset % CHUNK_SIZE] = item;
     chunk.count += 1;
-    this.size += 1;
+    this.#size += 1;
   }
 
   remove(item: T): void {
-    for (const listener of this.listeners) listener(item);
+    for (const listener of this.#listeners) listener(item);
     const { offset } = item;
     const chunkIndex = Math.floor(offset / CHUNK_SIZE);
     const chunk = this.#chunks.get(chunkIndex);
     if (chunk === undefined) return;
     chunk.items[offset % CHUNK_SIZE] = undefined;
     chunk.count -= 1;
-    this.size -= 1;
+    this.#size -= 1;
     if (chunk.count === 0) this.#chunks.delete(chunkIndex);
   }
 

@@ -7,13 +7,7 @@ import type { ResolvedOptions } from './options.js';
 import { isBelow } from './positions.js';
 import { SeenIds } from './seen-ids.js';
 import { Senders } from './senders.js';
-import {
-  type ForeignEvent,
-  SessionBuffer,
-  sessionBytes,
-  type SessionGroup,
-  type Share,
-} from './session-buffer.js';
+import { type ForeignEvent, SessionBuffer, type SessionGroup } from './session-buffer.js';
 import type { SortedList } from './sorted-list.js';
 import type { Owner, StoredEvent } from './stored-event.js';
 import { TypeNames } from './type-names.js';
@@ -40,8 +34,7 @@ export class Contents {
   readonly ids: SeenIds = new SeenIds();
   readonly types: TypeNames = new TypeNames();
   readonly evicted: EvictedSessions;
-  /** The offset of the last admitted Event. */
-  offset = 0;
+  #offset = 0;
   /** Caches the last lookup, since consecutive Events usually share a session. */
   #cachedBuffer: SessionBuffer | undefined;
 
@@ -54,9 +47,14 @@ export class Contents {
     });
   }
 
+  /** The offset of the last admitted Event. */
+  get offset(): number {
+    return this.#offset;
+  }
+
   /** Estimated memory use. */
   get bytes(): number {
-    return this.senders.bytes.total + this.ids.bytes + this.evicted.bytes;
+    return this.senders.bytes + this.ids.bytes + this.evicted.bytes;
   }
 
   getBuffer(session: string, source: string): SessionBuffer | undefined {
@@ -66,10 +64,14 @@ export class Contents {
     return this.#cachedBuffer;
   }
 
+  /** Returns a session's buffers, one for each source. */
+  buffersOf(session: string): SessionBuffer[] {
+    return [...(this.groups.get(session)?.buffers.values() ?? [])];
+  }
+
   /** Whether any source of a session is missing Events after a position. */
   hasGapAfter(session: string, after: SeqPosition): boolean {
-    const buffers = [...(this.groups.get(session)?.buffers.values() ?? [])];
-    if (buffers.some((buffer) => buffer.hasGapAfter(after))) return true;
+    if (this.buffersOf(session).some((buffer) => buffer.hasGapAfter(after))) return true;
     return this.evicted.positions(session).some((position) => isBelow(after, position));
   }
 
@@ -88,38 +90,34 @@ export class Contents {
     this.groups.set(group.name, group);
     group.buffers.set(owner.source, buffer);
     this.recency.set(buffer.key, buffer);
-    share.sessions.set(buffer.key, buffer);
-    this.senders.sessions.add(share, 1);
-    this.senders.bytes.add(share, sessionBytes(owner));
+    this.senders.addSession(buffer);
     return buffer;
   }
 
   addEvent(buffer: SessionBuffer, event: StoredEvent): void {
     this.recency.touch(buffer.key);
-    buffer.share.sessions.touch(buffer.key);
-    // Adding nothing still counts as activity, which breaks ties between senders.
-    this.senders.sessions.add(buffer.share, 0);
-    this.senders.bytes.add(buffer.share, event.bytes);
+    this.senders.addEvent(buffer, event);
     buffer.events.add(event);
     this.ids.add(event.owner.source, event.id);
   }
 
   /** Adds an Event without a position, and returns the list that `perSession` applies to. */
   addForeign(event: ForeignEvent): SortedList<ForeignEvent> {
-    const { buffer, share } = event;
-    share.foreign.add(event);
     this.foreign.set(event.key, event);
     this.ids.add(event.owner.source, event.id);
-    this.senders.bytes.add(share, event.bytes);
-    if (buffer !== undefined) return buffer.addForeign(event);
-    share.unanchored.add(event);
-    return share.unanchored;
+    this.senders.addForeign(event);
+    return event.buffer?.addForeign(event) ?? event.share.unanchored;
   }
 
   /** Uses up the offset of an Event that is still stored after making room for it. */
   commit(event: StoredEvent): void {
-    this.offset = event.offset;
+    this.#offset = event.offset;
     this.log.add(event);
+  }
+
+  /** Uses up all offsets up to this one. */
+  skipTo(offset: number): void {
+    this.#offset = Math.max(this.#offset, offset);
   }
 
   /** Evicts the Events before `position`, and marks all positions up to `evictedTo` as evicted. */
@@ -136,7 +134,8 @@ export class Contents {
     const event = buffer.events.shift();
     if (event === undefined) return;
     buffer.raiseEvicted(event);
-    this.#release(event, buffer.share);
+    this.senders.removeEvent(buffer, event);
+    this.#release(event);
     // A foreign Event goes with its anchor, unless another stored Event has the same position.
     for (const list of buffer.foreign?.values() ?? []) {
       while (list.first !== undefined && isBelow(list.first, buffer.events.first)) {
@@ -146,26 +145,26 @@ export class Contents {
   }
 
   evictForeign(event: ForeignEvent): void {
-    if (event.buffer === undefined) event.share.unanchored.remove(event);
-    else event.buffer.removeForeign(event);
+    event.buffer?.removeForeign(event);
     this.foreign.delete(event.key);
-    event.share.foreign.remove(event);
-    this.#release(event, event.share);
+    this.senders.removeForeign(event);
+    this.#release(event);
   }
 
   evictSession(buffer: SessionBuffer): void {
-    const { group, owner, share } = buffer;
+    const { group, owner } = buffer;
     const { last } = buffer.events;
     if (last !== undefined) buffer.raiseEvicted(last);
-    for (const event of buffer.events) this.#release(event, share);
+    for (const event of buffer.events) {
+      this.senders.removeEvent(buffer, event);
+      this.#release(event);
+    }
     for (const list of buffer.foreign?.values() ?? []) {
       while (list.first !== undefined) this.evictForeign(list.first);
     }
     this.recency.delete(buffer.key);
     if (this.#cachedBuffer === buffer) this.#cachedBuffer = undefined;
-    share.sessions.delete(buffer.key);
-    this.senders.sessions.add(share, -1);
-    this.senders.release(share, sessionBytes(owner));
+    this.senders.removeSession(buffer);
     group.buffers.delete(owner.source);
     if (group.buffers.size === 0) this.groups.delete(group.name);
     if (buffer.evictedTo !== undefined) {
@@ -173,12 +172,11 @@ export class Contents {
     }
   }
 
-  #release(event: StoredEvent, share: Share): void {
-    this.senders.release(share, event.bytes);
+  #release(event: StoredEvent): void {
     this.ids.delete(event.owner.source, event.id);
     event.release();
     // An Event that is evicted by its own admission was never committed.
-    if (event.offset > this.offset) return;
+    if (event.offset > this.#offset) return;
     this.log.remove(event);
     const group = this.groups.get(event.owner.session);
     if (group === undefined) this.evicted.raiseOffset(event.owner.session, event.offset);

@@ -138,11 +138,13 @@ export class Follower implements AsyncIterableIterator<FollowItem> {
     }
   }
 
+  /** Yields the replay and then the queue, with `'idle'` whenever the queue is empty. */
   *#items(first: ReturnType<Chunks['next']>, rest: Chunks): Generator<FollowItem | 'idle', void> {
     for (let chunk = first; chunk.done !== true; chunk = rest.next()) {
       for (const step of chunk.value) yield* this.#replayItems(step);
     }
     while (this.#isLive && this.#state === 'open') {
+      // The credit shrinks with the backlog, so a follower that has caught up has none left.
       this.#creditBytes = Math.min(this.#creditBytes, this.#queuedBytes);
       const entry = this.#queue.shift();
       if (entry === undefined) yield 'idle';

@@ -9,18 +9,14 @@ import { ForeignEvent, type SessionBuffer } from './session-buffer.js';
 /** Evicts a session if there's no room for another one. */
 export function makeRoomForSession(contents: Contents, sender: string): void {
   if (contents.recency.size < contents.options.sessions) return;
-  const { sessions } = contents.senders;
-  const share = contents.senders.ensureShare(sender);
-  // Count the new session too, so that a sender can't displace one that would then have fewer.
-  sessions.add(share, 1);
-  const [idlest] = sessions.largest?.sessions.values() ?? [];
-  sessions.add(share, -1);
+  const idlest = contents.senders.findSessionToReplace(sender);
   if (idlest !== undefined) contents.evictSession(idlest);
 }
 
 /**
  * Restores the limits after an Event was added to a session. For bytes, that session only loses
- * Events if the largest sender has nothing else.
+ * Events if the largest sender has no other session, and its oldest Event without a position, if
+ * any, is anchored in this one.
  */
 export function makeRoomForEvent(contents: Contents, active: SessionBuffer): void {
   if (active.events.size > contents.options.perSession) contents.evictLowest(active);

@@ -4,7 +4,7 @@ import type { Contents } from './contents.js';
 import type { Replayed, ReplayFrom, ReplayHint } from './contracts.js';
 import { ReplayEvictedError } from './errors.js';
 import { isBelow } from './positions.js';
-import { lowestRun, nextReplayable, resumeRun, type SortedRun, startRun } from './sorted-run.js';
+import { lowestRun, SortedRun } from './sorted-run.js';
 import type { StoredEvent } from './stored-event.js';
 
 /** A chunk ends after this much text, in UTF-16 units. */
@@ -42,7 +42,7 @@ export class Replay {
       const isAhead = offset > last && offset <= this.#upTo;
       if (isAhead && this.#isWanted(owner.session)) maySkip = false;
     };
-    if (maySkip) log.listeners.add(onEvict);
+    const stopListening = maySkip ? log.onRemove(onEvict) : undefined;
     try {
       while (last < this.#upTo) {
         const event = log.after(last, this.#upTo);
@@ -55,9 +55,9 @@ export class Replay {
         if (this.#isChunkFull()) yield this.#takeChunk();
       }
     } finally {
-      log.listeners.delete(onEvict);
+      stopListening?.();
     }
-    if (this.#steps.length > 0) yield this.#takeChunk();
+    yield* this.#flush();
     if (last < this.#upTo) throw new ReplayEvictedError();
   }
 
@@ -73,15 +73,15 @@ export class Replay {
       else this.#steps.push({ type: 'session-end', session });
       if (this.#isChunkFull()) yield this.#takeChunk();
     }
-    if (this.#steps.length > 0) yield this.#takeChunk();
+    yield* this.#flush();
   }
 
   *#replaySession(session: string, after: SeqPosition | undefined): Chunks {
-    const buffers = [...(this.#contents.groups.get(session)?.buffers.values() ?? [])];
+    const buffers = this.#contents.buffersOf(session);
     const isDelivered = (event: SeqPosition): boolean =>
       after !== undefined && comparePositions(event, after) <= 0;
     const eventRuns = (upTo: number): SortedRun[] =>
-      buffers.map((buffer) => startRun(buffer.events, isDelivered, upTo));
+      buffers.map((buffer) => new SortedRun(buffer.events, isDelivered, upTo));
 
     const hasGap = after !== undefined && this.#contents.hasGapAfter(session, after);
     // The gap marker names the first Event after the gap, even if that arrived after `#upTo`.
@@ -95,7 +95,7 @@ export class Replay {
     // A foreign Event comes after its anchor, so one that's anchored at `after` is still due.
     const foreignRuns = buffers
       .flatMap(({ foreign }) => [...(foreign?.values() ?? [])])
-      .map((list) => startRun(list, (event) => isBelow(event, after), this.#upTo));
+      .map((list) => new SortedRun(list, (event) => isBelow(event, after), this.#upTo));
     yield* this.#merge([...eventRuns(this.#upTo), ...foreignRuns]);
 
     const isGapUnreported = hasGap && first === undefined;
@@ -117,14 +117,14 @@ export class Replay {
   *#merge(runs: SortedRun[]): Chunks {
     for (let run = lowestRun(runs); run?.next !== undefined; run = lowestRun(runs)) {
       this.#pushEvent(run.next);
-      run.next = nextReplayable(run.items, this.#upTo);
+      run.advance();
       if (!this.#isChunkFull()) continue;
       yield this.#takeChunk();
       // Checking the next item of each run is enough: the lowest position is evicted first, and new
       // Events are not part of this replay.
       if (runs.some(({ next }) => next?.isStored === false)) throw new ReplayEvictedError();
-      // The lists may have changed during the yield, so recreate the iterators.
-      runs = runs.flatMap((each) => resumeRun(each) ?? []);
+      runs = runs.filter(({ next }) => next !== undefined);
+      for (const unfinished of runs) unfinished.resume();
     }
   }
 
@@ -151,6 +151,10 @@ export class Replay {
   #isChunkFull(): boolean {
     const { chunk } = this.#contents.options;
     return this.#steps.length >= chunk || this.#textLength >= CHUNK_TEXT_LENGTH;
+  }
+
+  *#flush(): Chunks {
+    if (this.#steps.length > 0) yield this.#takeChunk();
   }
 
   #takeChunk(): readonly Replayed[] {

@@ -25,14 +25,14 @@ export interface SessionGroup {
   evictedOffset: number;
 }
 
-/** What one sender has in the buffer. */
+/** What one sender has in the buffer. Only `Senders` changes it. */
 export interface Share {
   readonly sender: string;
   /** The sessions that it started, least recently written first. */
   readonly sessions: BoundedMap<SessionBuffer>;
   /** Its Events without a position, in any session, oldest first. */
   readonly foreign: SortedList<ForeignEvent>;
-  /** Those of them whose session has been evicted. */
+  /** Those of them that arrived after their session had been evicted. */
   readonly unanchored: SortedList<ForeignEvent>;
 }
 
@@ -42,7 +42,7 @@ interface BufferOptions {
   readonly share: Share;
   /** The highest evicted position. */
   readonly evictedTo: SeqPosition | undefined;
-  /** Whether the first stored Event is the start of the session. */
+  /** Whether the Event that the buffer is created for starts the session. */
   readonly isStartKnown: boolean;
 }
 
@@ -96,8 +96,9 @@ export class SessionBuffer {
   }
 
   /**
-   * Whether any Events after a position are missing. If we never saw the session start, anything
-   * between the position and the earliest stored Event counts as missing too.
+   * Whether any Events after a position are missing. Once something has been evicted, `evictedTo`
+   * decides. Before that, they are if we never saw the session start, and there's room for an Event
+   * between the position and the earliest stored one.
    */
   hasGapAfter(position: SeqPosition): boolean {
     if (this.evictedTo !== undefined) return comparePositions(position, this.evictedTo) < 0;

@@ -4,35 +4,39 @@ import { compareStored } from '@aepkit/envelope/helpers';
 import type { SortedList } from './sorted-list.js';
 import type { StoredEvent } from './stored-event.js';
 
-/** One sorted list that a replay merges with others. */
-export interface SortedRun {
-  readonly list: Pick<SortedList<StoredEvent>, 'from'>;
-  items: Iterator<StoredEvent, undefined>;
+type Events = Pick<SortedList<StoredEvent>, 'from'>;
+
+/** A replay's place in one of the sorted lists that it merges. */
+export class SortedRun {
+  readonly #list: Events;
+  readonly #upTo: number;
+  #items: Iterator<StoredEvent, undefined>;
+  #next: StoredEvent | undefined;
+
+  /** Starts at the first Event for which `isBefore` is false. Skips offsets above `upTo`. */
+  constructor(list: Events, isBefore: (item: SeqPosition) => boolean, upTo: number) {
+    this.#list = list;
+    this.#upTo = upTo;
+    this.#items = list.from(isBefore);
+    this.advance();
+  }
+
   /** The lowest Event that hasn't been replayed yet. */
-  next: StoredEvent | undefined;
-}
+  get next(): StoredEvent | undefined {
+    return this.#next;
+  }
 
-/** Starts at the first Event for which `isBefore` is false. Offsets above `upTo` are left out. */
-export function startRun(
-  list: SortedRun['list'],
-  isBefore: (item: SeqPosition) => boolean,
-  upTo: number,
-): SortedRun {
-  const items = list.from(isBefore);
-  return { list, items, next: nextReplayable(items, upTo) };
-}
+  advance(): void {
+    let item = this.#items.next().value;
+    while (item !== undefined && item.offset > this.#upTo) item = this.#items.next().value;
+    this.#next = item;
+  }
 
-/** Returns a run that continues after its list has changed, or `undefined` if it has ended. */
-export function resumeRun({ list, next }: SortedRun): SortedRun | undefined {
-  if (next === undefined) return undefined;
-  return { list, next, items: list.from((item) => compareStored(item, next) <= 0) };
-}
-
-/** Advances an iterator to the next Event whose offset is at most `upTo`. */
-export function nextReplayable(items: SortedRun['items'], upTo: number): SortedRun['next'] {
-  let item = items.next().value;
-  while (item !== undefined && item.offset > upTo) item = items.next().value;
-  return item;
+  /** Finds its place again. Call this before `advance` if the list may have changed. */
+  resume(): void {
+    const next = this.#next;
+    if (next !== undefined) this.#items = this.#list.from((item) => compareStored(item, next) <= 0);
+  }
 }
 
 /** Returns the run whose next Event comes first. */

@@ -43,6 +43,11 @@ export class Tally<K> {
     else this.#remove(entry);
   }
 
+  /** Counts as activity for a key, without changing its amount. */
+  touch(key: K): void {
+    this.add(key, 0);
+  }
+
   #create(key: K): Entry<K> {
     const entry = { key, amount: 0, activeAt: 0, index: this.#heap.length };
     this.#entries.set(key, entry);
