@@ -125,19 +125,21 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   async *#resume(from: JsonlPosition, rotated: readonly FileEntry[]): Batches {
     const stats = await statRegularFile(this.#path);
     const files = stats === undefined ? rotated : [...rotated, { path: this.#path, stats }];
+    // Open every file before the first item, or a position saved at that item would omit the rest.
     for (const position of from.late ?? []) {
       const tail = await this.#openAtPosition(position, files);
-      if (tail !== undefined) yield* this.#readRotated(tail);
+      if (tail !== undefined) this.#lateFiles.add(tail);
     }
-
     const resumedTail = await this.#openAtPosition(from, files);
-    if (resumedTail?.path === this.#path) {
-      this.#current = resumedTail;
-      yield resumedTail.opened();
+    if (resumedTail?.path === this.#path) this.#current = resumedTail;
+    else if (resumedTail !== undefined) this.#lateFiles.add(resumedTail);
+
+    yield* this.#readRotated(this.#lateFiles.tails);
+    if (this.#current !== undefined) {
+      yield this.#current.opened();
     } else if (resumedTail !== undefined) {
       // Use its stats from the scan, so that all the ages we compare are from the same moment.
       const resumedFile = rotated.find(({ path }) => path === resumedTail.path) ?? resumedTail;
-      yield* this.#readRotated(resumedTail);
       // Files of the same age count as newer, since duplicates are better than gaps.
       yield* this.#switchFile(rotated.filter((file) => compareAge(file, resumedFile) >= 0));
     } else if (from.offset > 0) {
@@ -205,7 +207,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       if (this.#isOpen(file)) continue;
       const tail = await this.#openNew(file.path);
       if (tail === undefined) yield [{ type: 'lost', file: fileId(file.stats), offset: 0 }];
-      else yield* this.#readRotated(tail);
+      else yield* this.#readRotated([tail]);
     }
 
     const next = this.#next;
@@ -243,10 +245,13 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
   }
 
-  async *#readRotated(tail: Tail): Batches {
-    this.#lateFiles.add(tail);
-    yield tail.opened();
-    yield* tail.read();
+  /** Reads rotated files to their end, and keeps them open for late lines. */
+  async *#readRotated(tails: readonly Tail[]): Batches {
+    for (const tail of tails) {
+      this.#lateFiles.add(tail);
+      yield tail.opened();
+      yield* tail.read();
+    }
     // Keep one more, because the latest rotated file may become the current one.
     yield* this.#lateFiles.trim(this.#settings.maxLateFiles + 1);
   }

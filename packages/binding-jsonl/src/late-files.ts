@@ -18,6 +18,7 @@ export class LateFiles {
     return [...this.#expiries.keys()];
   }
 
+  /** Adds a file. If it's already here, it keeps its place and its time starts again. */
   add(tail: Tail): void {
     this.#expiries.set(tail, performance.now() + this.#lateMs);
   }

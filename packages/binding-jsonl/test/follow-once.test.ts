@@ -50,4 +50,25 @@ describe('followJsonl with once', () => {
     expect(ids(third.items)).toEqual(names.slice(5));
     expect(ids((await look(path, third.position)).items)).toEqual([]);
   });
+
+  it.each([
+    ['still at the path', false],
+    ['rotated too', true],
+  ])('follower that stops at a late line keeps its place in a file that is %s', async (...row) => {
+    const [, isRotated] = row;
+    await using dir = await tempDir();
+    const path = dir.file('a.jsonl');
+    writeFileSync(path, lines(0, 1));
+    const first = await look(path);
+    renameSync(path, `${path}.1`);
+    writeFileSync(path, lines(1, 2));
+    const second = await look(path, first.position);
+    appendFileSync(`${path}.1`, lines(2, 3));
+    appendFileSync(path, lines(3, 4));
+    if (isRotated) renameSync(path, `${path}.2`);
+
+    const follower = followJsonl(path, { from: second.position!, once: true, watch: false });
+    for await (const item of follower) if (item.type === 'event') break;
+    expect(ids((await look(path, follower.position())).items)).toEqual(names.slice(3, 4));
+  });
 });
