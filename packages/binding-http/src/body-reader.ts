@@ -15,6 +15,8 @@ export interface BodyReader {
    * Reads and decompresses the body of a Hono context, then passes it to `use`. The bytes count
    * against the sender's share of `maxPendingBytes` until `use` settles.
    *
+   * @param sender whom to charge. `owner` is reserved for whoever runs the endpoint, and has a
+   * budget of its own, so put a prefix on names that users choose
    * @throws RouteError if the body is rejected. Respond with its status, headers and message
    */
   take<T>(
@@ -32,7 +34,9 @@ export interface BodyReader {
  * @example
  * ```ts
  * const bodies = bodyReader({ maxBodyBytes: 65_536 });
- * app.post('/notes', login, async (c) => c.json(await bodies.take(c, c.get('user'), saveNote)));
+ * app.post('/notes', login, async (c) => {
+ *   return c.json(await bodies.take(c, `user:${c.get('user')}`, saveNote));
+ * });
  * ```
  */
 export function bodyReader(options: BodyReaderOptions = {}): BodyReader {

@@ -7,8 +7,10 @@ const SHAPES: ReadonlyMap<string, BodyShape> = new Map([
   ['application/x-ndjson', 'batch'],
 ]);
 
+/** An unclosed string runs to the end of the header, so a match never has to backtrack. */
+const QUOTED_STRING = /"(?:\\.|[^"\\])*"?/;
 /** Everything up to the next semicolon that's outside a quoted string. */
-const HEADER_PART = /((?:"(?:\\.|[^"\\])*"?|[^;"])*);?/g;
+const HEADER_PART = new RegExp(`((?:${QUOTED_STRING.source}|[^;"])*);?`, 'g');
 /** In a quoted value, a backslash can escape any character (RFC 9110 §5.6.4). */
 const QUOTED_PAIR = /\\(.)/g;
 
@@ -22,6 +24,7 @@ export function parseContentType(header: string | undefined): BodyShape {
       'Content-Type is missing; use application/json for one Event, application/x-ndjson for a batch',
     );
   }
+  // Fast path: most senders use no parameters.
   const exact = SHAPES.get(header);
   if (exact !== undefined) return exact;
   const [type, ...parameters] = splitParameters(header.toLowerCase());

@@ -94,8 +94,9 @@ async function respond(
   const request = requestView(c);
   const { method } = c.req;
   const { info } = request;
-  const origin = request.header('origin') === undefined ? undefined : backend.crossOrigin(info);
-  const cors = corsHeaders(origin);
+  const hasOrigin = request.header('origin') !== undefined;
+  const allowedOrigin = hasOrigin ? backend.crossOrigin(info) : undefined;
+  const cors = corsHeaders(allowedOrigin);
 
   let caller: Caller | undefined;
   try {
@@ -115,8 +116,8 @@ async function respond(
     }
 
     backend.checkOrigin(info);
-    if (method === 'OPTIONS' && origin !== undefined) {
-      return new Response(null, { status: 204, headers: preflightHeaders(origin) });
+    if (method === 'OPTIONS' && allowedOrigin !== undefined) {
+      return new Response(null, { status: 204, headers: preflightHeaders(allowedOrigin) });
     }
     throw methodNotAllowed(acceptsEvents ? 'GET, HEAD, POST' : 'GET, HEAD');
   } catch (error) {

@@ -38,7 +38,8 @@ export async function readBody<T>(
   };
   const limits = { maxBytes, timeoutMs, reserve };
 
-  // A graceful stop then waits for the body, even if none of it has arrived yet.
+  // A graceful stop waits for every reservation, even an empty one. Start ours now, so that a stop
+  // can't cut off a request whose first byte hasn't arrived yet.
   reserve(0);
   try {
     const rawBody = await readRaw(request, limits);

@@ -67,9 +67,14 @@ export class Appender {
   async append(events: Writable | readonly Writable[]): Promise<void> {
     this.#checkOpen();
     const { maxLineBytes, maxQueuedBytes, pathOf } = this.#settings;
-    const call = outgoingLines(events, maxLineBytes);
-    if (call.length === 0) return;
-    const lines = call.map(({ event, json, size }) => ({ json, size, path: pathOf(event), call }));
+    const callId = Symbol();
+    const lines = outgoingLines(events, maxLineBytes).map(({ event, json, size }) => ({
+      json,
+      size,
+      path: pathOf(event),
+      callId,
+    }));
+    if (lines.length === 0) return;
     const size = totalSize(lines);
     checkCapacity(size, { queuedBytes: this.#queuedBytes, maxQueuedBytes });
 

@@ -10,7 +10,7 @@ import { errorCode } from '@aepkit/utils/files';
  * - `no-space`: the disk or quota is full, or the file has its maximum size.
  * - `short-write`: the system wrote only a part, twice, without an error.
  * - `unwritable`: the file or its folder cannot be opened for writing, or is not a regular file.
- * - `sync-failed`: the lines were written, but may not be on disk.
+ * - `sync-failed`: the file could not be flushed, so its latest lines may not be on disk.
  * - `rotate-failed`: the file could not be renamed. Writing continues in it.
  * - `io`: another system error. See `cause`.
  * - `queue-full`: too many bytes are waiting. No Event of this call was written.
@@ -54,8 +54,8 @@ export class JsonlWriteError extends JsonlError<JsonlWriteErrorCode> {
   override readonly name = 'JsonlWriteError';
   /**
    * Zero-based indexes of the Events that may be missing from the file; all others were written.
-   * `undefined` if the whole call was rejected. With `sync-failed`, these Events are in the file
-   * but may not have reached the disk.
+   * `undefined` if the whole call was rejected. Some of these Events can be in the file even so,
+   * especially with `sync-failed`, so a retry may repeat them.
    */
   readonly failed: readonly number[] | undefined;
 
@@ -114,7 +114,8 @@ export function writeError(
   { path, code }: { readonly path?: string; readonly code?: JsonlWriteErrorCode } = {},
 ): JsonlWriteError {
   if (cause instanceof JsonlWriteError) return cause;
-  const detail = errorCode(cause) ?? errorMessage(cause);
-  const message = `${path ?? 'cannot write to the stream'}: ${detail}`;
-  return new JsonlWriteError(code ?? CODES_BY_ERRNO.get(detail) ?? 'io', message, { path, cause });
+  const errno = errorCode(cause);
+  const mappedCode = errno === undefined ? undefined : CODES_BY_ERRNO.get(errno);
+  const message = `${path ?? 'cannot write to the stream'}: ${errno ?? errorMessage(cause)}`;
+  return new JsonlWriteError(code ?? mappedCode ?? 'io', message, { path, cause });
 }

@@ -26,12 +26,12 @@ export class JsonlLog implements JsonlAppender {
 
   /** @throws RangeError or TypeError if an option is invalid */
   constructor({ root, maxOpenFiles = DEFAULT_MAX_OPEN_FILES, ...options }: JsonlLogOptions) {
+    this.root = pathOption('root', root);
     this.#appender = new Appender({
       ...resolveWriterOptions(options),
       maxOpenFiles: checkLimit('maxOpenFiles', maxOpenFiles),
       pathOf: (event) => logPath(this.root, event),
     });
-    this.root = pathOption('root', root);
   }
 
   get queuedBytes(): number {

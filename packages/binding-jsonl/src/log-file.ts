@@ -23,7 +23,7 @@ export interface QueuedLine {
   readonly size: number;
   readonly path: string;
   /** Identifies the `append` call that the line belongs to. */
-  readonly call: object;
+  readonly callId: symbol;
 }
 
 /** The lines that may be missing from their file, each with the reason. */
@@ -48,28 +48,21 @@ export class LogFile {
   /** Writes lines in batches. Never rejects, but resolves with the lines that failed. */
   async write(lines: readonly QueuedLine[]): Promise<Failures> {
     const failures = new Map<QueuedLine, JsonlWriteError>();
-    let batch: QueuedLine[] = [];
-    let size = 0;
-    const flush = async (): Promise<void> => {
-      for (const [line, error] of await this.#writeBatch(batch)) failures.set(line, error);
-      batch = [];
-      size = 0;
-    };
-
-    let previous: QueuedLine | undefined;
-    for (const line of lines) {
-      if (size > 0 && size + line.size > MAX_BATCH_BYTES) await flush();
-      const callError = previous?.call === line.call ? failures.get(previous) : undefined;
-      if (callError === undefined) {
-        batch.push(line);
-        size += line.size;
-      } else {
-        // Do not write the rest of a failed call: its Events would be out of order after a retry.
-        failures.set(line, callError);
+    const failedCalls = new Map<symbol, JsonlWriteError>();
+    for (const batch of splitIntoBatches(lines)) {
+      const linesToWrite: QueuedLine[] = [];
+      for (const line of batch) {
+        // Skip the rest of a failed call, or its Events would be out of order after a retry.
+        const callError = failedCalls.get(line.callId);
+        if (callError === undefined) linesToWrite.push(line);
+        else failures.set(line, callError);
       }
-      previous = line;
+      if (linesToWrite.length === 0) continue;
+      for (const [line, error] of await this.#writeBatch(linesToWrite)) {
+        failures.set(line, error);
+        failedCalls.set(line.callId, error);
+      }
     }
-    if (size > 0) await flush();
     return failures;
   }
 
@@ -124,6 +117,7 @@ export class LogFile {
     const path = this.#path;
     const size = totalSize(lines);
     const bytes = this.#encodeBatch(lines, size);
+    // Every line that ends by this offset in `bytes` is in the file.
     let writtenEnd = 0;
     let failure: JsonlWriteError | undefined;
     try {
@@ -202,6 +196,22 @@ export class LogFile {
   }
 }
 
+/** Groups consecutive lines into writes of up to `MAX_BATCH_BYTES`. */
+function* splitIntoBatches(lines: readonly QueuedLine[]): Generator<QueuedLine[]> {
+  let batch: QueuedLine[] = [];
+  let size = 0;
+  for (const line of lines) {
+    if (batch.length > 0 && size + line.size > MAX_BATCH_BYTES) {
+      yield batch;
+      batch = [];
+      size = 0;
+    }
+    batch.push(line);
+    size += line.size;
+  }
+  yield batch;
+}
+
 /** Returns the lines that end after `writtenEnd`, or all of them if the sync failed. */
 function findFailures(
   lines: readonly QueuedLine[],
@@ -223,5 +233,7 @@ function findFailures(
  * is written.
  */
 function retryStart(bytes: Buffer, writtenEnd: number): number {
-  return bytes[writtenEnd - 1] === LF ? writtenEnd : bytes.lastIndexOf(LF, writtenEnd);
+  const isBetweenLines = bytes[writtenEnd - 1] === LF;
+  // The search includes `writtenEnd`, so it finds the line's own line feed if only that is missing.
+  return isBetweenLines ? writtenEnd : bytes.lastIndexOf(LF, writtenEnd);
 }

@@ -52,6 +52,7 @@ export async function openForAppend(
  * @param topmost the outermost folder that was created for the file
  */
 async function syncParents(file: string, topmost = file): Promise<void> {
+  // `topmost` is `file` or one of its ancestors, so a shorter path is above it.
   for (let created = file; created.length >= topmost.length; created = dirname(created)) {
     await syncFolder(dirname(created));
   }

@@ -36,20 +36,24 @@ export class Watcher {
   async *changes(): AsyncGenerator<WakeReason, void, void> {
     const { signal, pollMs } = this.#settings;
     const wake = (): void => this.#wakeup.wake();
+    let isPollDue = true;
     let cancelPoll: (() => void) | undefined;
     signal?.addEventListener('abort', wake);
     try {
       while (signal?.aborted !== true) {
         // Start waiting before the check, so that a change during the check isn't missed.
         const changed = this.#wakeup.wait();
-        // The first round is a poll, and so is each round after the timer has fired.
-        const isPoll = cancelPoll === undefined;
-        cancelPoll ??= after(systemTimers, pollMs, () => {
-          cancelPoll = undefined;
-          wake();
-        });
-        if (isPoll) await this.#watchFolders();
-        yield isPoll ? 'poll' : 'change';
+        if (isPollDue) {
+          isPollDue = false;
+          cancelPoll = after(systemTimers, pollMs, () => {
+            isPollDue = true;
+            wake();
+          });
+          await this.#watchFolders();
+          yield 'poll';
+        } else {
+          yield 'change';
+        }
         await changed;
       }
     } finally {

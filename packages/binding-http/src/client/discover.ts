@@ -145,15 +145,15 @@ function resolveEndpoints(endpoints: JsonObject, url: string): Endpoints {
 }
 
 /**
- * Returns the URL that a proxy serves the endpoint at, if the endpoint is unaware of it. That shows
- * when it advertises `/events` in a document that came from a longer path. The path alone won't do:
- * if it starts with two slashes, it names another host.
+ * Detects a proxy that adds a path prefix without the endpoint's knowledge. If a document from
+ * `https://host/prefix/events` advertises `/events`, this returns `https://host/prefix`.
  */
 function proxyRoot({ events }: JsonObject, url: string): string | undefined {
   // A custom `fetch` may accept a URL that isn't absolute.
   if (events !== '/events' || !URL.canParse(url)) return undefined;
   const { protocol, host, pathname } = new URL(url);
   if (pathname === events || !pathname.endsWith(events)) return undefined;
+  // Include the origin, because a bare prefix that starts with `//` would name another host.
   return `${protocol}//${host}${pathname.slice(0, -events.length)}`;
 }
 
