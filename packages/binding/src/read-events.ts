@@ -76,7 +76,7 @@ async function parseLines(
 ): Promise<WireEvent[]> {
   const parse = lineParser(bytes, limits);
   const events: WireEvent[] = [];
-  const sessions = new Set<string | undefined>();
+  const sessions = new Set<string>();
   // A value takes at least two bytes, so most batches are too short to need a count.
   const shouldCountValues = bytes.length > 2 * MAX_BATCH_VALUES;
   let valueCount = 0;
@@ -97,7 +97,7 @@ async function parseLines(
     if (valueCount > MAX_BATCH_VALUES) {
       throw tooLarge('too-many-values', `the batch has more than ${MAX_BATCH_VALUES} JSON values`);
     }
-    sessions.add(wire.event.session);
+    if (wire.event.session !== undefined) sessions.add(wire.event.session);
     if (sessions.size > limits.maxBatchSessions) {
       const detail = `the batch spans more than ${limits.maxBatchSessions} sessions. Send it in parts`;
       throw tooLarge('too-many-sessions', detail);

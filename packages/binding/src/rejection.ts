@@ -31,7 +31,7 @@ export function toStreamError(error: unknown): unknown {
   if (ACCESS_STATUSES.includes(status)) {
     // A refused upgrade writes header names as given, so use the usual spelling.
     const { 'www-authenticate': challenge, ...others } = error.headers;
-    return recode('unauthorized', defined({ ...others, 'WWW-Authenticate': challenge }));
+    return recode('unauthorized', { ...others, ...defined({ 'WWW-Authenticate': challenge }) });
   }
   return code === 'overloaded' || code === 'closing' ? recode('unavailable') : error;
 }

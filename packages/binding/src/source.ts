@@ -16,7 +16,7 @@ import { callbackFailure, type CallbackOptions, reportFailure } from './callback
 import { type Interest, invalidInterest, parseCapture, parseFrom } from './interest.js';
 import { batchOf, type CloseReason, type Sink } from './sink.js';
 
-/** A consumer that reads nothing for this long is disconnected (AEP-0003 §8.4). */
+/** A consumer whose sink stays full for this long is disconnected (AEP-0003 §8.4). */
 const STALL_MS = 30_000;
 /** Yield to the event loop after this many items, or a source that never waits would block it. */
 const ITEMS_PER_TURN = 256;
@@ -101,7 +101,7 @@ export async function subscribeToSource(
       return 'unavailable';
     })
     .then((reason) => {
-      if (!signal.aborted) sink.close(reason, []);
+      if (reason !== undefined && !signal.aborted) sink.close(reason, []);
     });
 }
 
@@ -127,15 +127,19 @@ function parseFilter(filter: Interest['filter']): EventFilter | undefined {
   return value;
 }
 
-/** Resolves with the reason to close the sink. */
-async function deliver(items: SourceItems, { id, sink, signal }: Subscriber): Promise<CloseReason> {
+/** Resolves with the reason to close the sink, or with `undefined` if the consumer has left. */
+async function deliver(
+  items: SourceItems,
+  { id, sink, signal }: Subscriber,
+): Promise<CloseReason | undefined> {
   // Unlike `for await`, this also ends a waiting iterator, such as that of `events.on`.
   const iterator =
     Symbol.asyncIterator in items ? items[Symbol.asyncIterator]() : items[Symbol.iterator]();
   try {
     for (let count = 1; ; count += 1) {
       const next = await abortable(Promise.resolve(iterator.next()), signal);
-      if (signal.aborted || next === undefined || next.done === true) return 'replay-complete';
+      if (next === undefined || signal.aborted) return undefined;
+      if (next.done === true) return 'replay-complete';
       const item = toStreamItem(next.value);
       if (item.type === 'exhausted') sink.exhausted(item.earliest, id);
       // Only `write` says whether the sink is full, so assume that it is after a gap marker.

@@ -177,6 +177,16 @@ describe('readEvents of a batch', () => {
     });
   });
 
+  it("an Event without a session doesn't count as one more session", async () => {
+    const { json } = buildWire({
+      type: 'agent.registered',
+      session: undefined,
+      seq: undefined,
+      data: undefined,
+    });
+    expect(await read(`${a}\n${json}`, 'batch', { maxBatchSessions: 1 })).toEqual([a, json]);
+  });
+
   it('readEvents measures a line in bytes', async () => {
     const size = Buffer.byteLength(b);
     expect(b.length).toBeLessThan(size);
