@@ -8,8 +8,13 @@ const LOW_WATER_MARK_BYTES = HIGH_WATER_MARK_BYTES / 2;
 /** The part of `http.ServerResponse` and `http2.Http2ServerResponse` that a stream needs. */
 export interface NodeResponse {
   readonly writableLength: number;
-  readonly destroyed: boolean;
+  /** Missing in HTTP/2. */
+  readonly destroyed?: boolean;
   readonly headersSent: boolean;
+  readonly req?: {
+    readonly socket: { readonly destroyed: boolean };
+    on(event: 'error', listener: () => void): unknown;
+  };
   shouldKeepAlive?: boolean;
   write(bytes: Uint8Array, written: () => void): boolean;
   destroy(): unknown;
@@ -51,9 +56,7 @@ export class ResponseWriter {
       },
       new ByteLengthQueuingStrategy({ highWaterMark: this.#pullBelowBytes }),
     );
-    outgoing?.on('close', () => this.#close());
-    outgoing?.on('error', () => this.#close());
-    outgoing?.on('drain', this.#onSent);
+    if (outgoing !== undefined) this.#watch(outgoing);
   }
 
   /** Bytes written but not yet sent. */
@@ -104,9 +107,21 @@ export class ResponseWriter {
   destroy(): void {
     if (this.#outgoing === undefined) {
       this.#controller?.error(new Error('the client did not read the end of the stream in time'));
+    } else {
+      this.#outgoing.destroy();
     }
-    this.#outgoing?.destroy();
     this.#close();
+  }
+
+  #watch(outgoing: NodeResponse): void {
+    const close = (): void => this.#close();
+    outgoing.on('drain', this.#onSent);
+    outgoing.on('close', close);
+    outgoing.on('error', close);
+    // In Node 20, a pipelined response that's waiting for its turn misses a disconnect. Its request
+    // reports one, unless the client has left already.
+    outgoing.req?.on('error', close);
+    if (outgoing.req?.socket.destroyed === true) close();
   }
 
   readonly #onSent = (): void => {

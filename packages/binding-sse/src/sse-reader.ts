@@ -13,9 +13,6 @@ interface SseCallbacks {
 
 const CR = 0x0d;
 const LF = 0x0a;
-/** `data:` after an optional byte-order mark, with one character per byte. */
-const DATA_PREFIX = /^(?:\u00ef\u00bb\u00bf)?data:/;
-const MAX_DATA_PREFIX_BYTES = 8;
 const LINE_END = /\r\n?|\n/;
 const LEADING_BOM = /^\ufeff/;
 const DIGITS = /^\d+$/;
@@ -33,20 +30,14 @@ export function sseReader(
   const line = new LineBuffer(maxMessageBytes);
   let lastByte: number | undefined;
 
-  const decode = (bytes: Uint8Array, size = bytes.length): string | undefined =>
-    size > maxMessageBytes ? undefined : ignoreErrors(() => decodeUtf8(bytes));
-
   const readLine = ({ bytes, size }: BufferedLine): void => {
-    const text = decode(bytes, size);
     const isTooLong = size > maxMessageBytes;
-    if (text !== undefined) {
-      message.addLine(text);
-    } else if (isDataLine(bytes)) {
-      message.addDamage(isTooLong ? 'too-large' : 'invalid-utf8');
-    } else {
-      // Other lines hold no Events, so read what we can. A long one counts as an empty comment.
-      message.addLine(isTooLong ? ':' : new TextDecoder().decode(bytes));
-    }
+    const text = isTooLong ? undefined : tryDecode(bytes);
+    if (text !== undefined) message.addLine(text);
+    else if (isDataLine(bytes)) message.addDamage(isTooLong ? 'too-large' : 'invalid-utf8');
+    else if (isTooLong) message.skipLine();
+    // Only `data` holds an Event, so other lines may be decoded with replacement characters.
+    else message.addLine(new TextDecoder().decode(bytes));
   };
 
   /** The slow path, which handles damaged lines and those that span chunks. */
@@ -67,7 +58,7 @@ export function sseReader(
     // The first line may have begun in an earlier chunk.
     readLines(chunk.subarray(0, start));
     // Fast path: complete lines are usually valid and short, so decode them all at once.
-    const text = decode(chunk.subarray(start, end));
+    const text = end - start > maxMessageBytes ? undefined : tryDecode(chunk.subarray(start, end));
     if (text === undefined) {
       readLines(chunk.subarray(start));
       return;
@@ -113,6 +104,11 @@ class MessageParser {
     this.#damage ??= code;
   }
 
+  /** Records that any other line is lost, which leaves the current message intact. */
+  skipLine(): void {
+    this.#isFirstLine = false;
+  }
+
   #addData(value: string): void {
     if (this.#data === undefined) {
       this.#data = value;
@@ -135,6 +131,14 @@ class MessageParser {
     this.#dataBytes = undefined;
   }
 }
+
+function tryDecode(bytes: Uint8Array): string | undefined {
+  return ignoreErrors(() => decodeUtf8(bytes));
+}
+
+/** `data:` after an optional byte-order mark, with one character per byte. */
+const DATA_PREFIX = /^(?:\u00ef\u00bb\u00bf)?data:/;
+const MAX_DATA_PREFIX_BYTES = 8;
 
 function isDataLine(line: Uint8Array): boolean {
   return DATA_PREFIX.test(String.fromCharCode(...line.subarray(0, MAX_DATA_PREFIX_BYTES)));

@@ -19,8 +19,9 @@ export type StreamOptions = HeartbeatOptions & SourceOptions;
  * Answers one `GET` with a stream of your Events (AEP-0003 §3.3), after your own login. It
  * validates the query and `Last-Event-ID`, and takes care of ids, pings and backpressure.
  *
- * If `source` throws a `RouteError` before it returns, that becomes the response, and any other
- * error becomes a 503. An error after that ends the stream with `: unavailable`.
+ * If `source` throws a `RouteError` before it returns, that becomes the response, though a 401, 403
+ * or 421 always gets the code `unauthorized` (AEP-0003 §6.5). Any other error becomes a 503. An
+ * error after that ends the stream with `: unavailable`.
  *
  * @throws RangeError if an option is invalid
  * @example

@@ -55,6 +55,7 @@ export async function subscribe(
 
   const closed = new AbortController();
   const close = (): void => closed.abort();
+  // If a middleware has already started the raw response, only the body stream is ours to write.
   const rawResponse = outgoing?.headersSent === false ? outgoing : undefined;
   const sink = new SseSink({ heartbeatMs, outgoing: rawResponse, comments, onClose: close });
   if (signal?.aborted === true) close();

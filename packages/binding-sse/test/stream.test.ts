@@ -99,6 +99,12 @@ describe('streamEvents', () => {
     expect(onError).toHaveBeenCalledTimes(reports);
   });
 
+  it.each(['WWW-Authenticate', 'www-authenticate'])('a refusal keeps its %s', async (name) => {
+    const error = new RouteError(401, 'unauthorized', 'log in', { headers: { [name]: 'Bearer' } });
+    const response = await get(() => Promise.reject(error));
+    expect(response.headers.get(name)).toBe('Bearer');
+  });
+
   it.each([
     ['an error', () => Promise.reject(new Error('secret')), Error],
     ['a RouteError', () => Promise.reject(new RouteError(403, 'forbidden', 'late')), RouteError],
@@ -221,6 +227,14 @@ describe('readStream', () => {
     const earliest = { session: 's1', epoch: 0, seq: 2 };
     expect(seen).toEqual([{ type: 'exhausted', earliest }, 2, 3, 4]);
     await expect.poll(() => sourceSignal?.aborted).toBe(true);
+  });
+
+  it('leaving the loop ends the source, even if fetch ignores its signal', async () => {
+    const { state, source } = endless();
+    const items = readStream(URL, { fetch: () => get(source) });
+    await items.next();
+    await items.return();
+    await expect.poll(() => state.hasEnded).toBe(true);
   });
 
   it("readStream sends its token and filter, and throws the endpoint's refusal", async () => {
