@@ -16,6 +16,11 @@ export function matchEnd(pattern: RegExp, text: string, offset: number): number 
   return pattern.test(text) ? pattern.lastIndex : undefined;
 }
 
+/** Returns the source of a group that matches any of the patterns. Their flags are ignored. */
+export function anyOf(...patterns: readonly RegExp[]): string {
+  return `(?:${patterns.map(({ source }) => source).join('|')})`;
+}
+
 /** Returns up to `maxChars` characters before an offset. */
 export function textBefore(text: string, offset: number, maxChars: number): string {
   return text.slice(Math.max(0, offset - maxChars), offset);

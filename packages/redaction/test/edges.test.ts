@@ -16,6 +16,18 @@ it.each(
     'a stricter key inside a YAML block':
       'tokens: # limits\n  passwords:\n    admin: ⟦tiger⟧\n  model: small',
     'a stricter list inside a YAML block': 'secrets:\n  passwords:\n  - ⟦tiger⟧\n  files:\n  - a',
+    'a YAML key with spaces': 'passwords:\n  db admin: ⟦tiger⟧\n  "a b": ⟦lily⟧\n  guest: ⟦rose⟧',
+    'a sentence in a list': 'Secrets:\n- never commit them: use a vault',
+    'YAML in a block scalar': 'tokens:\n  my file: |\n    ⟦passwords:\n      admin: tiger⟧',
+    'YAML in a block scalar of metadata':
+      'secrets:\n  file: |\n    ⟦passwords:\n      admin: tiger⟧',
+    'an SQL array': "INSERT INTO users (roles, password) VALUES (ARRAY['a','b'], '⟦hunter2⟧')",
+    'marks in double quotes': `INSERT INTO u (name, password) VALUES ("Lee, [Kim", '⟦tiger⟧')`,
+    'colors in an INSERT': "INSERT INTO u (id, password) VALUES (␛[32m1␛[0m, '⟦tiger⟧')",
+    'an INSERT that ends between values':
+      "INSERT INTO t (a, b) VALUES (1,\nINSERT INTO u (name, password) VALUES ('bob', '⟦tiger⟧');",
+    'two keystores': 'keytool -importkeystore -srcstorepass ⟦tiger⟧ -destkeypass ⟦lily⟧',
+    'a new keystore password': 'keytool -storepasswd -new ⟦tiger⟧ -storepass ⟦lily⟧',
     'a computed key': "secrets = { db: '⟦a⟧', [KEY]: '⟦tiger⟧' }",
     'a truncated INSERT':
       "INSERT INTO t (a) VALUES ('x\nINSERT INTO u (name, password) VALUES ('bob', '⟦tiger⟧');",

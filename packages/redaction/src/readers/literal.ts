@@ -1,15 +1,17 @@
+import { JSON_MASK } from '../masks.js';
 import type { NestedCheck } from '../nested-secrets.js';
 import type { Block } from '../rule.js';
-import { type Span, trimSpan } from '../text.js';
+import { anyOf, type Span, trimSpan } from '../text.js';
 
 /** Maximum length of a list or an object in code. */
 const MAX_LITERAL_CHARS = 8000;
-/**
- * A bracket or comma, or a string, word or masked JSON, plus any `:` or `=` that makes it a key. An
- * escaped quote opens no string, or each one in an unclosed string would start another search.
- */
-const LITERAL_PART =
-  /(?<open>[[{(])|(?<close>[\]})])(?<computed>(?<=\]):)?|,|(?:(?<!\\)(?<quote>["'])(?<string>(?:\\.|(?!\k<quote>)[^\\\n])*)\k<quote>|(?<word>[\w$-]+)|(?<json>\uE000+))(?<colon>[ \t]*[:=])?/g;
+/** A bracket or a comma. `]:` ends a computed key. */
+const MARK = /(?<open>[[{(])|(?<close>[\]})])(?<computed>(?<=\]):)?|,/;
+/** An escaped quote opens no string, or each one in an unclosed string would start a search. */
+const STRING = /(?<!\\)(?<quote>["'])(?<string>(?:\\.|(?!\k<quote>)[^\\\n])*)\k<quote>/;
+const TERM = anyOf(STRING, /(?<word>[\w$-]+)/, new RegExp(`(?<json>${JSON_MASK}+)`));
+/** A mark, or a term plus any `:` or `=` that makes it a key. */
+const LITERAL_PART = new RegExp(String.raw`${MARK.source}|${TERM}(?<colon>[ \t]*[:=])?`, 'g');
 /** The last character of something that's called or indexed. */
 const END_OF_OPERAND = /[\w)\]]/;
 /** Stands for the unknown name in `{ [name]: 'value' }`. */

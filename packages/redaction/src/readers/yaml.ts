@@ -4,15 +4,23 @@ import type { Block } from '../rule.js';
 import { lineEnd, lineStart, matchAt, type Span, trimSpan } from '../text.js';
 import { readValue } from './value.js';
 
+const { raw } = String;
+/** What follows a YAML key whose value is on the next lines: nothing, or a comment. */
+export const OPENS_BLOCK: string = raw`:(?:[ \t]{1,64}#.{0,200}|[ \t]*)(?=\r?\n)`;
 /** A YAML key with no value on its line. */
 const YAML_PARENT = /^(?<indent>[ \t-]*)["']?[\w.-]{1,128}["']?:[ \t]*(?:#.*)?$/;
 /** Blank lines, and comments in the first column that an indented line or a comment follows. */
 const GAP = /(?:\r?\n(?:[ \t]*(?=\r?\n)|#.*(?=\r?\n[ \t#]))){0,1000}/;
+const WORD = raw`[\w.@/-]{1,128}`;
+/** The words of a key before its last. After a dash, they're more likely a sentence in a list. */
+const FIRST_WORDS = raw`(?<!-[ \t]+["']?)(?:${WORD} ){1,16}`;
+const KEY = raw`["']?(?:${FIRST_WORDS})?(?<name>${WORD})["']?:(?:[ \t]+|(?=\r?\n|$))`;
 /** A line, up to its value. */
-const LINE_HEAD =
-  /\r?\n(?<indent>[ \t]*)(?<dash>-[ \t]+)?(?:["']?(?<name>[\w.@/-]{1,128})["']?:(?:[ \t]+|(?=\r?\n|$))|(?<comment>#))?/;
-const NEXT_LINE = new RegExp(GAP.source + LINE_HEAD.source, 'y');
+const LINE_HEAD = raw`\r?\n(?<indent>[ \t]*)(?<dash>-[ \t]+)?(?:${KEY}|(?<comment>#))?`;
+const NEXT_LINE = new RegExp(GAP.source + LINE_HEAD, 'y');
 const CREDENTIAL_KEY = new RegExp(`(?:${CREDENTIAL})${SUFFIX}s?$`, 'i');
+/** Credentials in YAML that's embedded in a block scalar, which is then secret as a whole. */
+const EMBEDDED_BLOCK = new RegExp(`(?:${CREDENTIAL})${SUFFIX}s?["']?${OPENS_BLOCK}`, 'i');
 
 /** The groups of `LINE_HEAD`. */
 type YamlLine = Readonly<Partial<Record<'indent' | 'dash' | 'name' | 'comment', string>>>;
@@ -41,9 +49,8 @@ export function readYamlBlock(text: string, offset: number, isSecret: NestedChec
 
     parents = parents.filter(({ depth }) => isNested(line, depth));
     const content = text.slice(value.start, value.end);
-    if (content !== '' && parents.some((parent) => parent.isSecret(content, line.name))) {
-      secrets.push(value);
-    }
+    const isCredential = parents.some((parent) => parent.isSecret(content, line.name));
+    if (content !== '' && (isCredential || EMBEDDED_BLOCK.test(content))) secrets.push(value);
     const name = line.name?.match(CREDENTIAL_KEY)?.[0];
     if (name !== undefined) parents.push({ depth: keyDepth(line), isSecret: nestedCheck(name) });
   }

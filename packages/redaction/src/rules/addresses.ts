@@ -1,9 +1,17 @@
 import { isUrlPlaceholder } from '../placeholders.js';
 import type { Rule } from '../rule.js';
+import { anyOf } from '../text.js';
 import { isStrong, looksSecret, MIN_LENGTH } from '../values.js';
 
-const CHAT_WEBHOOK =
-  /hooks\.slack(?:-gov)?\.com\/(?:services|workflows|triggers)|discord(?:app)?\.com\/api\/webhooks|webhook\.office\.com\/webhookb2|chat\.googleapis\.com\/v1\/spaces/;
+/** The start of a URL whose remaining path is a credential. */
+const WEBHOOK = anyOf(
+  /hooks\.slack(?:-gov)?\.com\/(?:services|workflows|triggers)/,
+  /discord(?:app)?\.com\/api\/webhooks/,
+  /webhook\.office\.com\/webhookb2|outlook\.office(?:365)?\.com\/webhook/,
+  /chat\.googleapis\.com\/v1\/spaces/,
+  /hooks\.zapier\.com\/hooks\/catch|maker\.ifttt\.com\/trigger/,
+  /hc-ping\.com|\.quiknode\.pro|\/api\/webhook/,
+);
 const HEX_KEY = /^[0-9a-f]{32,}$/;
 
 /** Secrets in URLs and connection strings. {@link Rule} explains the notation. */
@@ -48,6 +56,7 @@ export const ADDRESSES: readonly Rule[] = [
   {
     finds: 'keys in URL paths',
     needs: /:\/\//,
+    // The last lookbehind checks that the path belongs to a URL.
     before:
       /(?<=\/)(?:v\d|api|(?:api[-_]?)?keys?|tokens?|secrets?|(?:web)?hooks?)\/(?<=:\/\/[^\s"'`<>]{1,200})/g,
     value: /[\w-]{20,}(?![\w-]|\.\w)/y,
@@ -73,20 +82,24 @@ export const ADDRESSES: readonly Rule[] = [
     harmless: ['https://continuous-integration@h/x'],
   },
   {
-    finds: 'passwords in Go and Oracle DSNs',
-    needs: /@(?:tcp6?|unix)\(|:thin:/,
-    match:
-      /(?<=[\w.-]{1,64}:)[^\s:"'`]{1,128}(?=@(?:tcp6?|unix)\()|(?<=:thin:[\w.-]{1,64}\/)[^\s@"']{1,128}(?=@)/g,
+    finds: 'passwords in Go DSNs',
+    needs: /@(?:tcp6?|unix)\(/,
+    match: /(?<=[\w.-]{1,64}:)[^\s:"'`]{1,128}(?=@(?:tcp6?|unix)\()/g,
     isCertain: true,
-    secret: ['me:⟦pw⟧@tcp(db:3306)/x', 'jdbc:oracle:thin:scott/⟦pw⟧@//db'],
+    secret: ['me:⟦pw⟧@tcp(db:3306)/x'],
     harmless: ['@tcp(db:3306)/x'],
   },
   {
+    finds: 'passwords in Oracle JDBC URLs',
+    needs: /:thin:/,
+    match: /(?<=:thin:[\w.-]{1,64}\/)[^\s@"']{1,128}(?=@)/g,
+    isCertain: true,
+    secret: ['jdbc:oracle:thin:scott/⟦pw⟧@//db'],
+    harmless: ['jdbc:oracle:thin:@//db'],
+  },
+  {
     finds: 'webhook URLs',
-    before: new RegExp(
-      String.raw`(?:${CHAT_WEBHOOK.source}|outlook\.office(?:365)?\.com/webhook|hooks\.zapier\.com/hooks/catch|maker\.ifttt\.com/trigger|hc-ping\.com|\.quiknode\.pro|/api/webhook)/`,
-      'g',
-    ),
+    before: new RegExp(`${WEBHOOK}/`, 'g'),
     value: /[\w/@.=&?%+-]{16,}/y,
     secret: [
       'https://hooks.slack.com/services/⟦T0000000/B0000000/{a24}⟧',

@@ -22,15 +22,11 @@ const PROGRAM =
 /** Several words up to the end of the line, none of which looks like shell syntax. */
 const WORDS =
   /[^\s"'`$=;&|<>#][^\s"'`=;&|<>]{0,256}(?: [^\s"'`$=;&|<>#./~\\-][^\s"`=;&|<>]{0,256}){1,30}$/my;
-/** Reads backwards, because a pattern that ends in `$` is tried at every offset. */
-const NAME_START = /(?<=(?<start>[\w.-]{0,64}))/y;
-const VARIABLE_ABOVE = /(?:^|\n)(?:export )?\w+=.*\r?\n[^\n]*$/;
-const VARIABLE_BELOW = /^\r?\n(?:export )?\w+=/;
-const FIRST_WORD_OF_DOCS = /^(?:The|An?|If|Required|Optional|Input|Output|Immutable)$/;
-const TEST_PASSED = /(?<!\w)PASS: +$/;
-const TEST_NAME = /^(?:tests?[-_/][a-z]|Test[A-Z_][\w/]*$)/;
 /** Signs that the words after `passphrase =` are code. */
 const PASSPHRASE_CODE = /phrase|mnemonic|[(){}]|^(?:await|str)/i;
+
+/** Reads backwards, because a pattern that ends in `$` is tried at every offset. */
+const NAME_START = /(?<=(?<start>[\w.-]{0,64}))/y;
 
 /** Returns the full name, since the match only covers its last word. */
 function fullName({ match, before }: Context): string {
@@ -38,9 +34,14 @@ function fullName({ match, before }: Context): string {
   return start + match.replace(/\W[^]*/, '');
 }
 
+const VARIABLE_ABOVE = /(?:^|\n)(?:export )?\w+=.*\r?\n[^\n]*$/;
+const VARIABLE_BELOW = /^\r?\n(?:export )?\w+=/;
+
 /** Whether a line `NAME=…` has another such line above or below it. */
 const isInEnvironment = ({ before, after }: Context): boolean =>
   VARIABLE_BELOW.test(after) || VARIABLE_ABOVE.test(before);
+
+const FIRST_WORD_OF_DOCS = /^(?:The|An?|If|Required|Optional|Input|Output|Immutable)$/;
 
 /** Whether this is documentation, as in "`token`: the …" or "privateKey: Required. The …". */
 function isExplanation(value: string, { match, after, isQuoted }: Context): boolean {
@@ -48,6 +49,9 @@ function isExplanation(value: string, { match, after, isQuoted }: Context): bool
   const isSentence = !isQuoted && match.endsWith(': ') && /^\.? [A-Za-z]/.test(after);
   return isSentence && FIRST_WORD_OF_DOCS.test(value);
 }
+
+const TEST_PASSED = /(?<!\w)PASS: +$/;
+const TEST_NAME = /^(?:tests?[-_/][a-z]|Test[A-Z_][\w/]*$)/;
 
 /** Whether a match is test runner output, such as Go's `--- PASS: TestCart`. */
 function isTestResult(value: string, { lead }: Context): boolean {
@@ -63,7 +67,8 @@ function readRequiredValue(text: string, offset: number): Block {
   const secrets = readValue(text, offset, { isGreedy: true }).filter(
     ({ start }, index) => index === 0 || !/\s/.test(text.slice(offset, start)),
   );
-  // After `if password:`, the value can be the name of the next assignment.
+  // After `if password:`, the value can be the name of the next assignment, so the search
+  // resumes early enough to see the longest of the names.
   return { secrets, end: (secrets.at(-1)?.end ?? offset) - 'password'.length };
 }
 
@@ -114,6 +119,7 @@ export const ASSIGNMENTS: readonly Rule[] = [
     isRequired: true,
     needs: NAMED,
     before: new RegExp(raw`${REQUIRED}=(?<=^(?:export )?[\w.-]{1,128}=)`, 'yim'),
+    // A value that's quoted as a whole is left to the previous rule, which keeps the quotes.
     value: /(?!(["'`]).*\1$)[^\s\0]+$/my,
     secret: ['DB_PASSWORD=⟦*a"b)?⟧', 'A=1\nexport TOKEN=⟦"a"#b⟧\r\nB=2'],
     harmless: ['TOKEN=""'],
@@ -231,7 +237,7 @@ export const ASSIGNMENTS: readonly Rule[] = [
     harmless: ['x --pass 2', 'x --bypass cache', 'x --key server.pem', 'the --pass flag'],
   },
   {
-    finds: 'phrases of words, and passwords in groups of four letters',
+    finds: 'seed phrases of 12 to 24 words, and app passwords in four groups of four letters',
     ...afterName(`${MARKS}${ASSIGNS}`),
     value: /[a-z]{3,12}(?: [a-z]{3,12}){11,23}(?! ?\w)|[a-z]{4}(?: [a-z]{4}){3}(?! ?\w)/y,
     secret: [

@@ -3,14 +3,12 @@ import { readInsert } from '../readers/insert.js';
 import { readLiteral } from '../readers/literal.js';
 import { readKeyEnd } from '../readers/private-key.js';
 import { readTable } from '../readers/table.js';
-import { readYamlBlock } from '../readers/yaml.js';
+import { OPENS_BLOCK, readYamlBlock } from '../readers/yaml.js';
 import type { Rule } from '../rule.js';
 import { hasBothCases } from '../values.js';
 import { afterName } from './syntax.js';
 
 const { raw } = String;
-/** What follows a YAML key whose value is on the next lines: nothing, or a comment. */
-const OPENS_BLOCK = raw`:(?:[ \t]{1,64}#.{0,200}|[ \t]*)(?=\r?\n)`;
 
 /** Returns the check for the values under the name that a match starts with. */
 function checkUnder(match: string): NestedCheck {

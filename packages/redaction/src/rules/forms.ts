@@ -1,6 +1,10 @@
 import type { Rule } from '../rule.js';
+import { anyOf } from '../text.js';
 import { hasBothCases } from '../values.js';
 
+const PEM_BEGIN = /-{4,5} ?BEGIN [A-Z0-9 ]{1,80}-{4,5}/;
+/** Everything up to the next run of dashes, which must be the END marker. */
+const PEM_TO_END = /[^-]*(?:-(?!-{3})[^-]*){0,2000}-{4,5} ?END [A-Z0-9 ]{1,80}-{4,5}/;
 /**
  * The base64 lines of a truncated PEM block, each optionally prefixed with quotes, comment markers
  * or a line number.
@@ -8,14 +12,26 @@ import { hasBothCases } from '../values.js';
 const PEM_LINES =
   /(?:[\s"'`,|>#*\\]{0,20}(?:\d{1,6}(?:→|\t|: ?))?[A-Za-z0-9+/=]{16,})*(?:\s{1,20}[A-Za-z0-9+/=]{1,15}(?=\s|$))?/;
 
+const ENCODED_START = anyOf(
+  /LS0tLS1CRUdJTi/, // -----BEGIN
+  /eyJ0eXBlIjogInNlcnZpY2VfYWNjb3VudC/, // {"type": "service_account"
+  /eyJ0eXBlIjoic2VydmljZV9hY2NvdW50/, // The same without a space
+  /ewogICJ0eXBlIjogInNlcnZpY2VfYWNjb3VudC/, // The same, indented
+);
+
+const AZURE_CLIENT_SECRET = /[\w.~-]{3}\dQ~[\w.~-]{30,}/;
+const INFIX_TOKEN = anyOf(
+  /[A-Za-z0-9]{70,80}AZDO[A-Za-z0-9]{4}/, // Azure DevOps
+  /[A-Za-z0-9]{14}\.atlasv1\.[\w-]{60,}/, // Terraform
+  /\d{6,12}:AA[\w-]{30,}/, // Telegram
+  /[MNO][\w-]{22,27}\.[\w-]{6}\.[\w-]{27,}/, // Discord
+);
+
 /** Secrets with a recognizable format. {@link Rule} explains the notation. */
 export const FORMS: readonly Rule[] = [
   {
     finds: 'PEM blocks, even if truncated',
-    match: new RegExp(
-      `-{4,5} ?BEGIN [A-Z0-9 ]{1,80}-{4,5}(?:[^-]*(?:-(?!-{3})[^-]*){0,2000}-{4,5} ?END [A-Z0-9 ]{1,80}-{4,5}|${PEM_LINES.source})`,
-      'g',
-    ),
+    match: new RegExp(PEM_BEGIN.source + anyOf(PEM_TO_END, PEM_LINES), 'g'),
     secret: [
       'a\n⟦-----BEGIN RSA PRIVATE KEY-----\n{a64}\n{a20}\n-----END RSA PRIVATE KEY-----⟧\nb',
       '⟦-----BEGIN PRIVATE KEY-----\n{a64}\n{a64}⟧\n[cut here]',
@@ -24,9 +40,7 @@ export const FORMS: readonly Rule[] = [
   },
   {
     finds: 'PEM blocks and service accounts in base64',
-    // These encode `-----BEGIN`, and `{"type": "service_account"` with three kinds of spacing.
-    match:
-      /(?:LS0tLS1CRUdJTi|eyJ0eXBlIjogInNlcnZpY2VfYWNjb3VudC|eyJ0eXBlIjoic2VydmljZV9hY2NvdW50|ewogICJ0eXBlIjogInNlcnZpY2VfYWNjb3VudC)[\w+/=-]{20,}(?:\r?\n[\w+/=-]{20,})*/g,
+    match: new RegExp(String.raw`${ENCODED_START}[\w+/=-]{20,}(?:\r?\n[\w+/=-]{20,})*`, 'g'),
     secret: ['tls.key: ⟦LS0tLS1CRUdJTi{a60}⟧'],
     harmless: ['data:image/png;base64,{a60}'],
   },
@@ -67,8 +81,7 @@ export const FORMS: readonly Rule[] = [
   {
     finds: 'tokens with an infix: Azure, Terraform, and Telegram and Discord bots',
     needs: /\dQ~|AZDO|\.atlasv1\.|:AA|\.[\w-]{6}\.[\w-]{27}/,
-    match:
-      /[\w.~-]{3}\dQ~[\w.~-]{30,}|(?<![A-Za-z0-9])(?:[A-Za-z0-9]{70,80}AZDO[A-Za-z0-9]{4}|[A-Za-z0-9]{14}\.atlasv1\.[\w-]{60,}|\d{6,12}:AA[\w-]{30,}|[MNO][\w-]{22,27}\.[\w-]{6}\.[\w-]{27,})/g,
+    match: new RegExp(`${AZURE_CLIENT_SECRET.source}|(?<![A-Za-z0-9])${INFIX_TOKEN}`, 'g'),
     secret: [
       '⟦abc8Q~{a34}⟧',
       '⟦{a38}{a38}AZDO{a4}⟧',

@@ -3,6 +3,10 @@ import { namesCredential } from '../identifiers.js';
 import { isPlaceholder, isShellVariable } from '../placeholders.js';
 import type { Context, Rule } from '../rule.js';
 
+/** The header's name, and the opening quote of a value that isn't empty. */
+const AUTHORIZATION = /authorization["'”]?\s*(?::|=>?)\s*(?:["'`](?!["'`]))?/;
+/** A common scheme, or any word before something that's long enough to be a credential. */
+const SCHEME = /(?:basic|bearer|token|digest) +|[a-z][\w-]{1,30} +(?=\S{8,})/;
 /** An operator that neither a quote nor a scheme follows. */
 const BARE_OPERATOR = /[:=>]\s*$/;
 const MEMBER_OR_CALL = /[.(]/;
@@ -23,8 +27,7 @@ function isAuthorization(value: string, context: Context): boolean {
 export const HEADERS: readonly Rule[] = [
   {
     finds: 'credentials in Authorization headers',
-    before:
-      /authorization["'”]?\s*(?::|=>?)\s*(?:["'`](?!["'`]))?(?:(?:basic|bearer|token|digest) +|[a-z][\w-]{1,30} +(?=\S{8,}))?(?=\S)/gi,
+    before: new RegExp(String.raw`${AUTHORIZATION.source}(?:${SCHEME.source})?(?=\S)`, 'gi'),
     // The specification only requires `Bearer`, so `accepts` skips placeholders for the rest.
     isRequired: true,
     accepts: isAuthorization,

@@ -10,6 +10,12 @@ const { raw } = String;
 const PHRASE = /^[a-z]{2,32}(?:-[a-z]{2,32}){3,11}$/;
 const HEX_TOKEN = /^[0-9a-f]{32,64}$/;
 
+/** Whose secret it is, as in "for bob:" or "of the staging database =". */
+const OWNER = raw`(?:for|of)[ \t]+(?:the[ \t]+)?[^\s:=]{1,64}(?:[ \t]+[^\s:=]{1,64})?[ \t]*[:=]`;
+const VERB = '(?:is|was|are|will be)(?: now)?(?: set to)?';
+/** What leads from a name to its value in a sentence. */
+const LINK = raw`(?:${VERB}|to|from|->|–|—|→)[ \t]*:?`;
+
 /**
  * Whether the word after "token" is just an identifier. This doesn't apply to passwords, which can
  * be made of words.
@@ -35,25 +41,33 @@ export const PHRASES: readonly Rule[] = [
     ],
   },
   {
-    finds: 'passwords without a separator in SQL, netrc files and Redis config',
-    before:
-      /\b(?:(?:password|identified(?: with \w{1,40})? by)[ \t(]+(?=')|login[ \t]+\S{1,128}\s+password[ \t]+|(?:requirepass|masterauth)(?:[ \t]+|["'],\s*))/gi,
+    finds: 'passwords in SQL statements',
+    before: /\b(?:password|identified(?: with \w{1,40})? by)[ \t(]+(?=')/gi,
     accepts: isLiteral,
     secret: [
       "ALTER USER x WITH PASSWORD '⟦a1⟧'",
       "IDENTIFIED BY '⟦a b⟧'",
       "SELECT PASSWORD('⟦a b⟧')",
-      'machine h login me password ⟦pw⟧',
-      'requirepass ⟦pw⟧',
-      '"Cmd": [\n  "--requirepass",\n  "⟦pw⟧"\n]',
     ],
+    harmless: ['ALTER USER x WITH PASSWORD NULL'],
+  },
+  {
+    finds: 'passwords in netrc files',
+    before: /\blogin[ \t]+\S{1,128}\s+password[ \t]+/gi,
+    accepts: isLiteral,
+    secret: ['machine h login me password ⟦pw⟧'],
     harmless: ['login and password are required'],
   },
   {
+    finds: 'passwords in Redis config',
+    before: /\b(?:requirepass|masterauth)(?:[ \t]+|["'],\s*)/gi,
+    accepts: isLiteral,
+    secret: ['requirepass ⟦pw⟧', '"Cmd": [\n  "--requirepass",\n  "⟦pw⟧"\n]'],
+    harmless: ['requirepass is not set'],
+  },
+  {
     finds: 'passwords and tokens in sentences',
-    ...afterName(
-      raw`${MARKS}[ \t]+(?:(?:for|of)[ \t]+(?:the[ \t]+)?[^\s:=]{1,64}(?:[ \t]+[^\s:=]{1,64})?[ \t]*[:=]|(?:(?:is|was|are|will be)(?: now)?(?: set to)?|to|from|->|–|—|→)[ \t]*:?)[ \t]+`,
-    ),
+    ...afterName(raw`${MARKS}[ \t]+(?:${OWNER}|${LINK})[ \t]+`),
     accepts: (value, context) =>
       (isSecretInProse(value) && !isMention(value, context)) || PHRASE.test(value),
     secret: [

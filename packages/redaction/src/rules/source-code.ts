@@ -9,6 +9,10 @@ const { raw } = String;
 const UNPACKING = /^\w+, \w+ = $/;
 /** In prose, "or" comes between two quoted names. */
 const OR_IN_PROSE = /^\w+ or $/;
+/** The end of a locator, and the call that types into it: `').fill(`. */
+const TYPES_INTO_LOCATOR = raw`["'/]i?(?:\s*\})?\)\s{0,40}\.(?:fill|type|send_?keys|setValue|pressSequentially)\(`;
+/** The end of the selector in `.fill('#password', `. */
+const TYPES_INTO_SELECTOR = raw`(?<=\.(?:fill|type)\(["'][^\n]{1,120})["'],\s*`;
 
 /** Secrets in function calls, markup and manifests. {@link Rule} explains the notation. */
 export const SOURCE_CODE: readonly Rule[] = [
@@ -63,9 +67,7 @@ export const SOURCE_CODE: readonly Rule[] = [
   },
   {
     finds: 'passwords that a browser test types',
-    ...afterName(
-      raw`[^\n(]{0,40}?(?:["'/]i?(?:\s*\})?\)\s{0,40}\.(?:fill|type|send_?keys|setValue|pressSequentially)\(|(?<=\.(?:fill|type)\(["'][^\n]{1,120})["'],\s*)${AT_STRING}`,
-    ),
+    ...afterName(raw`[^\n(]{0,40}?(?:${TYPES_INTO_LOCATOR}|${TYPES_INTO_SELECTOR})${AT_STRING}`),
     accepts: isLiteral,
     secret: [
       "await page.getByLabel('Password').fill('⟦a b⟧');",

@@ -14,11 +14,13 @@ export const AT_STRING = '(?=["\'`])';
 /** What can close a name: quotes, a bracket, or emphasis markup. */
 export const MARKS: string = raw`(?:${QUOTE}\]?|\*{1,2}|</\w{1,6}>){0,3}`;
 
-/**
- * An assignment or comparison in any language, optionally followed by markup, PHP's `string(2)` or
- * a line continuation.
- */
-export const ASSIGNS: string = raw`\s*(?:[?|+]{0,2}={1,3}[>~]?|!==?(?= ?["'])|:{1,3}=?|：)\s*(?:\*{1,2}\s*|</\w{1,6}>\s*|string\(\d+\) |\\\r?\n\s*)?`;
+/** `=`, `?=`, `=>`, `===`, `:`, `:=` and the like, and `!=` if a string follows. */
+const OPERATOR = raw`[?|+]{0,2}={1,3}[>~]?|!==?(?= ?["'])|:{1,3}=?|：`;
+/** Closing markup, PHP's `string(2)`, or a line continuation. */
+const BEFORE_VALUE = raw`\*{1,2}\s*|</\w{1,6}>\s*|string\(\d+\) |\\\r?\n\s*`;
+
+/** An assignment or comparison in any language, up to its value. */
+export const ASSIGNS: string = raw`\s*(?:${OPERATOR})\s*(?:${BEFORE_VALUE})?`;
 
 /** The text between a flag and its argument, in shells and in lists of strings. */
 export const ARGUMENT: string = raw`(?:${QUOTE}?(?:,\s*|[ \t]+)(?:\\\r?\n\s*)?|=)`;

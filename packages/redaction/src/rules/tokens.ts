@@ -1,12 +1,21 @@
 import type { Rule } from '../rule.js';
+import { anyOf } from '../text.js';
 
 /**
  * Prefixes that share one rule: they must be followed by at least 20 characters, including a digit
  * to rule out ordinary names.
  */
-const OTHER_PREFIX =
-  'dckr_[po]at_|sb_secret_|figd_|PMAK-|pul-|bkua_|CCIP(?:AT|RJ)_|nfp_|HRKU-|rnd_|tskey-|ntn_|napi_|shippo_(?:live|test)_|shptka_|sgp_|CFPAT-|rdme_|sq[pua]_|AKCp' +
-  '|sq0[ac][ts]p-|EAAA[El]|pscale_(?:tkn|pw|oauth)_|ATATT3|ATCTT3|ATBB|vcp_|duffel_(?:live|test)_|ops_ey|cf[ua]t_|NR(?:AK|AL|IQ|II|JS)-|gl(?:sa|c)_|sntry[su]_|ph[xs]_|lin_(?:api|oauth)_|dt0[cs]01\\.';
+const OTHER_PREFIX = anyOf(
+  /dckr_[po]at_|sb_secret_|figd_|PMAK-|pul-/, // Docker, Supabase, Figma, Postman, Pulumi
+  /bkua_|CCIP(?:AT|RJ)_|nfp_|HRKU-|rnd_/, // Buildkite, CircleCI, Netlify, Heroku, Render
+  /tskey-|ntn_|napi_|shippo_(?:live|test)_|shptka_/, // Tailscale, Notion, Neon, Shippo, Shopify
+  /sgp_|CFPAT-|rdme_|sq[pua]_|AKCp/, // Sourcegraph, Contentful, ReadMe, SonarQube, Artifactory
+  /sq0[ac][ts]p-|EAAA[El]/, // Square
+  /pscale_(?:tkn|pw|oauth)_|ATATT3|ATCTT3|ATBB/, // PlanetScale, Atlassian
+  /vcp_|duffel_(?:live|test)_|ops_ey|cf[ua]t_/, // Vercel, Duffel, 1Password, Cloudflare
+  /NR(?:AK|AL|IQ|II|JS)-|gl(?:sa|c)_|sntry[su]_/, // New Relic, Grafana, Sentry
+  /ph[xs]_|lin_(?:api|oauth)_|dt0[cs]01\./, // PostHog, Linear, Dynatrace
+);
 
 type TokenRule = Rule & { readonly match: RegExp };
 
@@ -45,7 +54,7 @@ export const TOKENS: readonly TokenRule[] = [
     ],
   },
   {
-    finds: 'keys for other model providers',
+    finds: 'keys for Groq, Hugging Face, xAI, NVIDIA, Replicate and other model providers',
     match:
       /(?:gsk_|sess-|hf_|api_org_)[A-Za-z0-9]{30,}|(?:xai|pplx|csk)-[A-Za-z0-9]{40,}|(?:nvapi-|pcsk_|tvly-|tgp_v1_|lsv2_[ps][tk]_|vk-)[\w-]{30,}|r8_[A-Za-z0-9]{32,}/,
     secret: ['gsk_{a52}', 'xai-{a80}', 'nvapi-{a64}', 'hf_{a34}', 'r8_{a37}', 'tgp_v1_{a43}'],
@@ -88,14 +97,14 @@ export const TOKENS: readonly TokenRule[] = [
     harmless: ['sk_live_', 'task_live_reload_is_on'],
   },
   {
-    finds: 'package registry tokens',
+    finds: 'tokens for npm, PyPI, RubyGems, NuGet and crates.io',
     match:
       /npm_[A-Za-z0-9]{30,}|pypi-Ag[\w-]{30,}|rubygems_[0-9a-f]{40,}|(?:oy2[a-z0-9]{43}|cio(?:_tp_)?[A-Za-z0-9]{32})(?!\w)/,
     secret: ['npm_{a36}', 'pypi-AgEIcHlwaS5vcmc{a60}', 'oy2{x43}', 'cio{a32}', 'cio_tp_{a32}'],
     harmless: ['npm_config_registry', 'pypi-publish', 'cio{a40}', 'deploy2{x43}'],
   },
   {
-    finds: 'keys for mail and message services',
+    finds: 'keys for SendGrid, Mailgun, Brevo, Resend and Twilio',
     match:
       /SG\.[\w-]{16,32}\.[\w-]{16,64}|key-[0-9a-f]{32}|(?:xkeysib|xsmtpsib)-[\w-]{64,}|re_[A-Za-z0-9]{8}_[A-Za-z0-9]{20,}|SK[0-9a-f]{32}/,
     secret: ['SG.{a22}.{a43}', 'key-{x32}', 're_{a8}_{a24}', 'SK{x32}'],
@@ -108,7 +117,8 @@ export const TOKENS: readonly TokenRule[] = [
     harmless: ['LTAI', 'AKID{a8}'],
   },
   {
-    finds: 'tokens with a hexadecimal part',
+    finds:
+      'hexadecimal tokens for DigitalOcean, Shopify, Databricks, Supabase, aepkit and Airtable',
     match:
       /(?:do[opr]_v1_|shp(?:at|ss|ca|pa)_|dapi|dose|dkea|sbp_|aep_)[0-9a-f]{32,}|pat[A-Za-z0-9]{14}\.[0-9a-f]{40,}/,
     secret: ['dop_v1_{x64}', 'aep_{x64}', 'shpat_{x32}', 'dapi{x32}', 'pat{a14}.{x64}'],
@@ -122,12 +132,12 @@ export const TOKENS: readonly TokenRule[] = [
   },
   {
     finds: 'tokens for other hosts and tools',
-    match: new RegExp(String.raw`(?:${OTHER_PREFIX})(?=[\w-]{0,200}\d)[\w-]{20,}`),
+    match: new RegExp(String.raw`${OTHER_PREFIX}(?=[\w-]{0,200}\d)[\w-]{20,}`),
     secret: ['dckr_pat_{a27}', 'ATATT3{a100}', 'NRAK-{u27}'],
     harmless: ['glsa_x'],
   },
   {
-    finds: 'tokens for secret stores and others',
+    finds: 'tokens and keys for Vault, Doppler, Fly.io, age, Twitch and others',
     match:
       /hv[sbr]\.[\w-]{20,}|(?:dp\.[a-z]{2,5}|st\.prod)\.[\w.-]{30,}|f[mo][12]_[\w+/=-]{20,}|AGE-SECRET-KEY-1[0-9A-Z]{50,}|live_\d{6,12}_[A-Za-z0-9]{28,}/,
     secret: ['hvs.{a90}', 'dp.pt.{a43}', 'fm2_{a60}', 'AGE-SECRET-KEY-1{u58}'],
