@@ -4,6 +4,9 @@ import type { Edit } from './edit.js';
 const DIFF = /^@@(?: |$)|^\*\*\* Begin Patch|^-.*\r?\n\+/m;
 const ADDED_LINES_AND_MARKERS = /^(?:\+|@@).*\r?\n?|^[- ]/gm;
 const REMOVED_LINES_AND_MARKERS = /^(?:-|@@).*\r?\n?|^[+ ]/gm;
+const PATCH_HEADER = /^\*\*\* Begin Patch/m;
+const PATCH_HEADER_AND_MARKERS = /^(?:\*\*\* Begin Patch|@@.*\r?\n?|[-+ ])/gm;
+const HUNK = /^(?:\+|@@)/m;
 /** The mark of a changed line, but not the start of a flag or of `-----BEGIN`. */
 const MARKER = /^[+-](?!-)/;
 
@@ -21,6 +24,15 @@ export function diffSides(diff: string): (Decoded | undefined)[] {
   return [REMOVED_LINES_AND_MARKERS, ADDED_LINES_AND_MARKERS].map((pattern) =>
     replaceWithMapping(diff, pattern, () => ''),
   );
+}
+
+/**
+ * Returns the lines of a `*** Begin Patch` as ordinary text, so that their escapes get decoded. Its
+ * sides won't do, because they keep the header and so count as diffs again.
+ */
+export function patchContent(diff: string): Decoded | undefined {
+  if (!PATCH_HEADER.test(diff) || !HUNK.test(diff)) return undefined;
+  return replaceWithMapping(diff, PATCH_HEADER_AND_MARKERS, () => '');
 }
 
 /**

@@ -12,20 +12,29 @@ const MIN_RANDOM_LETTERS = 10;
 /** Random letters go from lower to upper case every four characters, on average. */
 const MAX_CHARS_PER_CASE_CHANGE = 5.5;
 
+/** A redaction, a mask, one repeated character, or a bare prefix such as `sk-ant-...`. */
+const STAND_IN = /REDACTED|[\uE000\uE001…]|^(.)\1+$|^[a-z_-]+[-_](?:\.{3}|x{3,})?$/;
+/** A value that was read across the end of a line or a string. */
+const FRAGMENT = /[\n\r]|^[\s"\\]|^\)+[;,]?\s|["\\]$/;
+/** What JSON has between strings: punctuation, numbers, and the letters of its three keywords. */
+const JSON_SYNTAX = /^(?=.*[,:[\]{}])[\s\d,:[\]{}.+truefalsn-]+$/;
+const PATH_URL_OR_FLAG = /^(?:[~.]{1,2}\/|\/[A-Za-z_.-]+\d?(?:\/|$)|[A-Za-z]:\\|[a-z]+:\/\/|--)/;
+const VARIABLE_OR_TEMPLATE = /^(?:\$(?:[A-Z\d_]+|[a-z_]+)$|[$%#][{(]|[{(<[]\D*$|%\w+%$)/;
+const FILE_NAME = /^[\w./-]+\.(?:pem|key|crt|json|txt|ya?ml|toml|env|[cm]?[jt]s)$/;
+/** A number, a date or a version, including pnpm's `workspace:*`. */
+const NUMBER = /^v?[\d.:,/_+-]+(?:[eE][+-]?\d+|[a-z]{1,2})?$|^(?:workspace|catalog):/;
+const COLOR = /^#[\dA-Fa-f]{6}$/;
 /** Values that recur for other reasons, or that could cut a JSON string in half. */
-const ORDINARY = new RegExp(
-  [
-    // Placeholders, and values that end in the middle of a string.
-    String.raw`REDACTED|[\n\r\uE000\uE001…]|^[\s"\\]|^\)+[;,]?\s|["\\]$|^(.)\1+$|^[a-z_-]+[-_](?:\.{3}|x{3,})?$`,
-    // JSON syntax between strings.
-    String.raw`^(?=.*[,:[\]{}])[\s\d,:[\]{}.+truefalsn-]+$`,
-    // Paths, URLs, files, flags, variables and templates.
-    String.raw`^(?:[~.]{1,2}/|/[A-Za-z_.-]+\d?(?:/|$)|[A-Za-z]:\\|[a-z]+://|--|\$(?:[A-Z\d_]+|[a-z_]+)$|[$%#][{(]|[{(<[]\D*$|%\w+%$)`,
-    String.raw`^[\w./-]+\.(?:pem|key|crt|json|txt|ya?ml|toml|env|[cm]?[jt]s)$`,
-    // Numbers, dates, versions and colors.
-    String.raw`^(?:workspace|catalog):|^v?[\d.:,/_+-]+(?:[eE][+-]?\d+|[a-z]{1,2})?$|^#[\dA-Fa-f]{6}$`,
-  ].join('|'),
-);
+const ORDINARY = [
+  STAND_IN,
+  FRAGMENT,
+  JSON_SYNTAX,
+  PATH_URL_OR_FLAG,
+  VARIABLE_OR_TEMPLATE,
+  FILE_NAME,
+  NUMBER,
+  COLOR,
+];
 const COMMON_WORD = new RegExp(
   `^(?:${[
     // Defaults and examples.
@@ -39,19 +48,26 @@ const COMMON_WORD = new RegExp(
   ].join('|')})$`,
   'i',
 );
+/** Each name must match in only one way, to avoid exponential backtracking. */
+const RECEIVER = String.raw`[A-Za-z_$]+(?:\d{1,2}[A-Za-z_$]*)?(?:[?!]?\.|->|::)#?`;
 const EXPRESSION = new RegExp(
   [
     // Calls, indexes and generic types.
     String.raw`^[!&*]?[A-Za-z_$][A-Za-z_$.?:]*(?:\d{1,3}[A-Za-z_$.?:]*)?[([<]`,
-    // Property chains. Each name must match in only one way, to avoid exponential backtracking.
-    String.raw`^[!&*]{0,2}(?:[A-Za-z_$]+(?:\d{1,2}[A-Za-z_$]*)?(?:[?!]?\.|->|::)#?)+[A-Za-z_$]+(?:\d[A-Za-z_$]*)?[!?]?$|^\$[a-z_]+->`,
-    // Sigils, brackets, and types that are optional or end a sentence.
+    // Property chains.
+    String.raw`^[!&*]{0,2}(?:${RECEIVER})+[A-Za-z_$]+(?:\d[A-Za-z_$]*)?[!?]?$|^\$[a-z_]+->`,
+    // Sigils, brackets, and types that are optional or start a union.
     String.raw`^[$@#&*!][A-Za-z_]+\d?$|^[$%#]?[{(<[]|^[A-Za-z]+[?|]$`,
   ].join('|'),
 );
+const ALGORITHMS = 'base|sha|utf|oauth|http|md|pbkdf|argon|aes|[rhe]s|ed|ipv|x';
+const TYPES = 'u?int|float|bytes';
+const PRODUCTS = 'python|node|postgres|mysql|redis|ubuntu|ec|s|v';
 /** Technical terms whose digits don't make a value any more likely to be a secret. */
-const TECHNICAL_TERM =
-  /(?:base|sha|utf|oauth|http|md|pbkdf|argon|aes|[rhe]s|ed|ipv|x|u?int|float|bytes|python|node|postgres|mysql|redis|ubuntu|ec|s|v)-?\d{1,5}(?!\d)/i;
+const TECHNICAL_TERM = new RegExp(
+  String.raw`(?:${ALGORITHMS}|${TYPES}|${PRODUCTS})-?\d{1,5}(?!\d)`,
+  'i',
+);
 const CREDENTIAL_NAME = new RegExp(CREDENTIAL, 'i');
 const NUMBERED_NAME = new RegExp(`^(?:[a-z]+_)?(?:${CREDENTIAL}|key|user|test|value)_?\\d$`, 'i');
 /** Words that are common in messages ("This field is required") but rare in passphrases. */
@@ -60,7 +76,7 @@ const PROSE = /\b(?:is|are|not|the|an?|be|to|of|in|or|and|for|your?|must|please|
 /** Whether removing a value everywhere would do more harm than good, however certain the match. */
 export function isOrdinary(value: string): boolean {
   if (value.length < MIN_CHARS || isPlaceholder(value)) return true;
-  return ORDINARY.test(value) || COMMON_WORD.test(value);
+  return ORDINARY.some((pattern) => pattern.test(value)) || COMMON_WORD.test(value);
 }
 
 /** Whether a secret is unlikely to appear in text for any other reason. */

@@ -6,7 +6,7 @@ const MIN_WORD_SHARE = 0.7;
 const MIN_PARTS = 3;
 /** It must end in a letter, because a number at the end is how people strengthen a password. */
 const LONG_IDENTIFIER = /^[A-Za-z_$][\w$./]{12,126}[A-Za-z]$/;
-/** 3 to 12 letters, with a vowel and a letter that isn't a hex digit. */
+/** 3 to 12 letters. The lowercase ones include a vowel, and one that isn't a hex digit. */
 const PLAUSIBLE_WORD = /^(?=.*[aeiouy])(?=.*[g-z]).[a-z]{2,11}$/;
 /** One part of a name in camel case, snake case or upper case. */
 const WORD = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g;

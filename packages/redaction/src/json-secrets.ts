@@ -145,7 +145,9 @@ function variableSecret(item: JsonPart): JsonPart[] {
   if (name === undefined || !isUnambiguousName(name)) return [];
   // Escapes make the name's length in the source uncertain.
   const hasEscapes = item.end - item.start - 2 !== item.text.length;
-  return [hasEscapes ? item : { ...item, start: item.start + name.length + 1 }];
+  if (hasEscapes) return [item];
+  // `redactPart` spares a string's first character, so the `=` takes the place of its quote.
+  return [{ ...item, start: item.start + name.length + 1 }];
 }
 
 /** Returns the list items that follow a secret flag or header name. */

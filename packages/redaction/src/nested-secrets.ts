@@ -4,9 +4,12 @@ import { isSettingValue, looksSecret, MIN_LENGTH } from './values.js';
 /** Tests whether a nested string is a secret. `name` is the nearest key, if it has one. */
 export type NestedCheck = (value: string, name?: string) => boolean;
 
+const METADATA_SUFFIX = [
+  'name|type|kind|description|title|label|format|pattern|version|path|file|ur[il]|ref|region',
+  'provider|source|mode|scopes?|status|message|user|environment|required|enum|[-_]at',
+].join('|');
 /** Keys that hold metadata about a credential rather than the credential itself. */
-const METADATA_KEY =
-  /(?:name|type|kind|description|title|label|format|pattern|version|path|file|ur[il]|ref|region|provider|source|mode|scopes?|status|message|user|environment|required|enum|[-_]at)$|^(?:id|in)$|^expir/i;
+const METADATA_KEY = new RegExp(`(?:${METADATA_SUFFIX})$|^(?:id|in)$|^expir`, 'i');
 /** A key such as `createdAt`. */
 const TIMESTAMP_KEY = /[a-z]At$/;
 /** An escape, or a model's special token such as `<|endoftext|>`. */

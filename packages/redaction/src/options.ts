@@ -39,7 +39,8 @@ export function resolveOptions(options: RedactorOptions): Required<RedactorOptio
   if (typeof pii !== 'boolean') throw new TypeError('pii must be true or false');
   if (!tokenPrefixes.every((prefix) => TOKEN_PREFIX.test(prefix))) {
     throw new RangeError(
-      'a token prefix must have 3 to 64 letters, digits, hyphens and underscores',
+      'a token prefix must have 3 to 64 letters, digits, hyphens and underscores, ' +
+        'and start with a letter or digit',
     );
   }
   return { secretValues, tokenPrefixes, homes, pii };

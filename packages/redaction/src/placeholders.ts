@@ -33,15 +33,20 @@ export function isPlaceholder(value: string, after = ''): boolean {
   return placeholderChars >= value.length || PUNCTUATION.test(value);
 }
 
-const COMMON_WORD =
-  'is|are|was|and|or|to|for|with|without|if|from|in|on|at|the|an?|must|has|have|can|should|will|may|not|when|as|by|of|that|which|instead|takes?|requires?|needs?|sets?|here';
-
-const FLAG_WORD =
-  'flags?|options?|arguments?|param(?:eter)?s?|values?|required|support|string|file|path|env|stdin|missing|field';
+const COMMON_WORD = [
+  'is|are|was|and|or|to|for|with|without|if|from|in|on|at|the|an?|must|has|have|can|should|will',
+  'may|not|when|as|by|of|that|which|instead|takes?|requires?|needs?|sets?|here',
+].join('|');
+const FLAG_WORD = [
+  'flags?|options?|arguments?|param(?:eter)?s?|values?|required|support',
+  'string|file|path|env|stdin|missing|field',
+].join('|');
+const METAVARIABLE =
+  '(?:[A-Z]+_)*(?:TOKEN|KEY|NAME|VALUE|PASSWORD|PASS|SECRET|STRING|TEXT|ID|PATH|FILE|URL)';
 
 /** Words that follow a flag in prose, and the metavariables used in help text. */
 export const PROSE: Readonly<RegExp> = new RegExp(
-  raw`^(?:${COMMON_WORD}|${FLAG_WORD}|(?:[A-Z]+_)*(?:TOKEN|KEY|NAME|VALUE|PASSWORD|PASS|SECRET|STRING|TEXT|ID|PATH|FILE|URL))[\])>,.;]?$`,
+  raw`^(?:${COMMON_WORD}|${FLAG_WORD}|${METAVARIABLE})[\])>,.;]?$`,
 );
 
 /** The start of a variable, a placeholder such as `<key>` or `***`, or a flag. */
@@ -62,12 +67,14 @@ export function isBareVariable(value: string): boolean {
   return /^\$(?:[A-Z][A-Z_]*|\{[A-Za-z_][\w.]*\}?|\{\{)$/.test(value);
 }
 
-const URL_PLACEHOLDER =
-  /^(?:\$[A-Z][A-Z0-9_]*|\$\w*(?:pass(?:w(?:or)?d)?|pwd?|token|secret)|\$\(.*|[$#]?\{.*\}|%\w+%|[A-Z_]*(?:PASS(?:WORD)?|TOKEN|SECRET|KEY))$/;
+const PASSWORD_VARIABLE = /^\$(?:[A-Z][A-Z0-9_]*|\w*(?:pass(?:w(?:or)?d)?|pwd?|token|secret))$/;
+/** `$(command)`, `${name}`, `#{name}`, `{name}` or `%NAME%`. */
+const SUBSTITUTION = /^(?:\$\(.*|[$#]?\{.*\}|%\w+%)$/;
+const PASSWORD_NAME = /^[A-Z_]*(?:PASS(?:WORD)?|TOKEN|SECRET|KEY)$/;
 
 /** Whether a URL's password is a variable or a name such as `DB_PASSWORD`. */
 export function isUrlPlaceholder(value: string): boolean {
-  return URL_PLACEHOLDER.test(value);
+  return PASSWORD_VARIABLE.test(value) || SUBSTITUTION.test(value) || PASSWORD_NAME.test(value);
 }
 
 /** Whether a value starts like a path, URL or variable. Use it where a secret is unlikely. */

@@ -20,8 +20,8 @@ const PATH_OR_CMDLET = /^(?:[~.]{0,2}\/|[A-Z][a-zA-Z]+-[A-Z])/;
 const PATH_OR_VARIABLE = /^(?:[~./\\$<{%]|[A-Za-z]:)/;
 /** The seeds of one-time passwords are base32. */
 const BASE32_SEED = /^[A-Z2-7]{16,}=*$/;
-/** The last word of a name, after a separator or in camel case. */
-const LAST_WORD = /(?<![a-zA-Z])(?:[a-zA-Z][a-z]*|[A-Z]+)$|(?<=[a-z])[A-Z][a-z]*$/;
+/** The last word of a name, as in `db_pass`, `DBPass` and `wifiPSK`. */
+const LAST_WORD = /(?<![a-zA-Z])[a-z]+$|[A-Z][a-z]+$|(?<![A-Z])[A-Z]+$/;
 const KEY_VARIABLE = /[A-Z0-9]_?KEY$/;
 
 interface VagueValue {

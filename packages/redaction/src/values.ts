@@ -44,9 +44,22 @@ export function hasDigitOrSymbol(value: string): boolean {
   return /\d/.test(value) || SYMBOL.test(value);
 }
 
-/** Ordinary values of settings, test results, types and object identifiers. */
-const SETTING =
-  /^(?:true|false|yes|no|on|off|null|none|nil|undefined|all|any|ok|fail(?:ed)?|pass(?:ed)?|skip(?:ped)?|include|omit|same-origin|required|optional|(?:en|dis)abled|basic|bearer|digest|oauth2?|oidc|ldap|saml|string|str|bool(?:ean)?|\d{1,5}%?|\d{1,5}(?:\.\d{1,5}){3,20})$/i;
+const SETTING = new RegExp(
+  `^(?:${[
+    // Switches and choices.
+    'true|false|yes|no|on|off|null|none|nil|undefined|all|any',
+    'include|omit|same-origin|required|optional|(?:en|dis)abled',
+    // Test results.
+    'ok|fail(?:ed)?|pass(?:ed)?|skip(?:ped)?',
+    // Ways to sign in.
+    'basic|bearer|digest|oauth2?|oidc|ldap|saml',
+    // Types.
+    'string|str|bool(?:ean)?',
+    // Numbers, percentages and object identifiers.
+    String.raw`\d{1,5}%?|\d{1,5}(?:\.\d{1,5}){3,20}`,
+  ].join('|')})$`,
+  'i',
+);
 
 /** Whether a value is a word or number such as `true`, `optional` or `80%`. */
 export function isSettingValue(value: string): boolean {
@@ -73,15 +86,15 @@ export function looksSecret(value: string, minLength: number): boolean {
   return isLongWord && hasBothCases(value) && !CAMEL_CASE.test(value);
 }
 
-const ALGORITHM =
-  /^(?:base|sha|utf|oauth|http|md|pbkdf|argon|aes|rs|hs|es|ed|ipv|bcrypt|scrypt)-?\d|^\d{1,4}-(?:bit|byte|char|character|digit)s?$/i;
+const ALGORITHM = /^(?:base|sha|utf|oauth|http|md|pbkdf|argon|aes|[rhe]s|ed|ipv|[bs]crypt)-?\d/i;
+const SIZE = /^\d{1,4}-(?:bit|byte|char|character|digit)s?$/i;
 const SHORT_COMMIT_HASH = /^[0-9a-f]{7,12}$/;
 const FLAG_PATH_OR_CODE = /^--|[/\\().:]/;
 
 /** Whether a word in a sentence looks like a secret, and not like an algorithm or a commit. */
 export function isSecretInProse(value: string): boolean {
   if (!looksSecret(value, MIN_LENGTH.password)) return false;
-  return !ALGORITHM.test(value) && !SHORT_COMMIT_HASH.test(value);
+  return !ALGORITHM.test(value) && !SIZE.test(value) && !SHORT_COMMIT_HASH.test(value);
 }
 
 /** Whether a value looks like a secret even without a name. */

@@ -53,6 +53,10 @@ it.each(
     'a group that equals the user': 'docker run -unode:node -u="www-data:www-data" app',
     'a blank first line in a here-document': 'gh secret set KEY <<EOF\n⟦\ntiger⟧\nEOF',
     'a here-document with CRLF': 'gh secret set KEY <<EOF\r\n⟦tiger⟧\r\nEOF\r\nls',
+    'a name that ends in an acronym': '{"wifiPSK":"⟦tiger⟧"}',
+    'a name that starts with an acronym': 'DBPass = "⟦tiger⟧"',
+    'escapes in a patch':
+      '*** Begin Patch\n*** Add File: a\n+    next: %70assword%3D⟦tiger⟧\n*** End Patch',
     'an empty JSON key': '{"passwords":{"user":{"":"⟦tiger⟧"}}}',
     'empty JSON containers with spaces': '{"password": [ ], "token": {\n}}',
     'an empty argument': '["--password",""]',
