@@ -5,7 +5,10 @@ const DIFF = /^@@(?: |$)|^\*\*\* Begin Patch|^-.*\r?\n\+/m;
 const ADDED_LINES_AND_MARKERS = /^(?:\+|@@).*\r?\n?|^[- ]/gm;
 const REMOVED_LINES_AND_MARKERS = /^(?:-|@@).*\r?\n?|^[+ ]/gm;
 const PATCH_HEADER = /^\*\*\* Begin Patch/m;
-const PATCH_HEADER_AND_MARKERS = /^(?:\*\*\* Begin Patch|@@.*\r?\n?|[-+ ])/gm;
+const SIDES = [REMOVED_LINES_AND_MARKERS, ADDED_LINES_AND_MARKERS];
+const SIDES_WITHOUT_HEADER = SIDES.map(
+  ({ source }) => new RegExp(`${PATCH_HEADER.source}|${source}`, 'gm'),
+);
 const HUNK = /^(?:\+|@@)/m;
 /** The mark of a changed line, but not the start of a flag or of `-----BEGIN`. */
 const MARKER = /^[+-](?!-)/;
@@ -21,18 +24,10 @@ export function isDiff(text: string): boolean {
  * name from its new value. A side that equals the diff is undefined.
  */
 export function diffSides(diff: string): (Decoded | undefined)[] {
-  return [REMOVED_LINES_AND_MARKERS, ADDED_LINES_AND_MARKERS].map((pattern) =>
-    replaceWithMapping(diff, pattern, () => ''),
-  );
-}
-
-/**
- * Returns the lines of a `*** Begin Patch` as ordinary text, so that their escapes get decoded. Its
- * sides won't do, because they keep the header and so count as diffs again.
- */
-export function patchContent(diff: string): Decoded | undefined {
-  if (!PATCH_HEADER.test(diff) || !HUNK.test(diff)) return undefined;
-  return replaceWithMapping(diff, PATCH_HEADER_AND_MARKERS, () => '');
+  // With its header, a side of a patch counts as a diff again, and its escapes are never decoded.
+  const isPatch = PATCH_HEADER.test(diff) && HUNK.test(diff);
+  const patterns = isPatch ? [...SIDES, ...SIDES_WITHOUT_HEADER] : SIDES;
+  return patterns.map((pattern) => replaceWithMapping(diff, pattern, () => ''));
 }
 
 /**

@@ -26,6 +26,14 @@ it.each(
     'colors in an INSERT': "INSERT INTO u (id, password) VALUES (␛[32m1␛[0m, '⟦tiger⟧')",
     'an INSERT that ends between values':
       "INSERT INTO t (a, b) VALUES (1,\nINSERT INTO u (name, password) VALUES ('bob', '⟦tiger⟧');",
+    'an escaped double quote': `INSERT INTO u (a, b, password) VALUES ("5\\" disk", "c", '⟦tiger⟧')`,
+    'SQL in several strings': `q("INSERT INTO u (a, b, password) VALUES (1, "\n"2, "\n"'⟦tiger⟧')")`,
+    'stray brackets': "INSERT INTO u (a, b, password) VALUES ($$a]$$, $$b[$$, '⟦tiger⟧')",
+    'colors in several rows':
+      "INSERT INTO u (password, n) VALUES (␛[32m'⟦tiger⟧'␛[0m, 'bob'), ('⟦lily⟧', 'al')",
+    'a line added after a removed block':
+      '*** Begin Patch\n@@\n-secrets:\n-  db: ⟦x⟧\n+  image: nginx\n*** End Patch',
+    'prose under a heading': 'Credentials:\n  Last used: 2 days ago\n  admin: ⟦tiger⟧',
     'two keystores': 'keytool -importkeystore -srcstorepass ⟦tiger⟧ -destkeypass ⟦lily⟧',
     'a new keystore password': 'keytool -storepasswd -new ⟦tiger⟧ -storepass ⟦lily⟧',
     'a computed key': "secrets = { db: '⟦a⟧', [KEY]: '⟦tiger⟧' }",

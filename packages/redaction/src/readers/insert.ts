@@ -6,11 +6,12 @@ import { type ColumnCheck, columnCheck } from './columns.js';
 const COLUMNS = /(?<names>[\w\s,"`]{1,2000})\)\s*values\s*/iy;
 const STRING = /'(?<string>[^'\\]*(?:(?:''|\\[^])[^'\\]*){0,100000})'/;
 const UNCLOSED_STRING = /'[^]*/;
-const MARK = /(?<mark>[()[\],])/;
-/** Skipped whole, so that the marks in it don't count. */
-const DOUBLE_QUOTED = /"(?:[^"'\n]*")?/;
-/** Any other word, unless it starts the next statement because this one was cut off. */
-const WORD = /(?!insert into )[^\s'"()[\],;]+/;
+/** A `[` only counts where an array can start, unlike the one in a color code. */
+const MARK = /(?<mark>[(),\]]|(?<=(?:[(,[]|array)\s{0,8})\[)/;
+/** A whole value in double quotes. It's skipped, so that the marks in it don't count. */
+const DOUBLE_QUOTED = /(?<=[(,[]\s{0,8})"(?:\\.|[^"'\\\n]){0,4000}"(?=\s{0,8}[,)\]])/;
+/** Anything else, unless it starts the next statement because this one was cut off. */
+const WORD = /(?!insert into )[^\s'"()[\],;]+|["[]/;
 const ROW_PART = new RegExp(
   `\\s*${anyOf(STRING, UNCLOSED_STRING, MARK, DOUBLE_QUOTED, WORD)}`,
   'iy',
@@ -29,23 +30,27 @@ export function readInsert(text: string, offset: number): Block {
 function readRows(text: string, offset: number, checks: readonly ColumnCheck[]): Block {
   const secrets: Span[] = [];
   let end = offset;
-  // A row is at depth 1, and the contents of `crypt('…')` or `ARRAY['…']` are deeper.
-  let depth = 0;
+  // The first is the row's parenthesis. `crypt('…')` and `ARRAY['…']` add theirs.
+  const open: string[] = [];
   let column = 0;
   for (let part = matchAt(ROW_PART, text, end); part; part = matchAt(ROW_PART, text, end)) {
     const { string, mark } = part.groups ?? {};
-    if (endsRows({ string, mark }, depth)) break;
+    if (endsRows({ string, mark }, open.length)) break;
     end += part[0].length;
-    if (depth === 0) column = 0;
-    if (mark === '(' || mark === '[') depth += 1;
-    else if (mark === ')' || mark === ']') depth -= 1;
-    else if (mark === ',' && depth === 1) column += 1;
+    if (open.length === 0) column = 0;
+    if (mark === '(' || mark === '[') open.push(mark);
+    else if (closes(mark, open.at(-1))) open.pop();
+    else if (mark === ',' && open.length === 1) column += 1;
     else if (string !== undefined && checks[column]?.(string) === true) {
       const closingQuote = end - 1;
       secrets.push({ start: closingQuote - string.length, end: closingQuote });
     }
   }
   return { secrets, end };
+}
+
+function closes(mark: string | undefined, innermost: string | undefined): boolean {
+  return mark === ')' || (mark === ']' && innermost === '[');
 }
 
 function endsRows(

@@ -14,7 +14,7 @@ const GAP = /(?:\r?\n(?:[ \t]*(?=\r?\n)|#.*(?=\r?\n[ \t#]))){0,1000}/;
 const WORD = raw`[\w.@/-]{1,128}`;
 /** The words of a key before its last. After a dash, they're more likely a sentence in a list. */
 const FIRST_WORDS = raw`(?<!-[ \t]+["']?)(?:${WORD} ){1,16}`;
-const KEY = raw`["']?(?:${FIRST_WORDS})?(?<name>${WORD})["']?:(?:[ \t]+|(?=\r?\n|$))`;
+const KEY = raw`["']?(?<firstWords>${FIRST_WORDS})?(?<name>${WORD})["']?:(?:[ \t]+|(?=\r?\n|$))`;
 /** A line, up to its value. */
 const LINE_HEAD = raw`\r?\n(?<indent>[ \t]*)(?<dash>-[ \t]+)?(?:${KEY}|(?<comment>#))?`;
 const NEXT_LINE = new RegExp(GAP.source + LINE_HEAD, 'y');
@@ -23,7 +23,9 @@ const CREDENTIAL_KEY = new RegExp(`(?:${CREDENTIAL})${SUFFIX}s?$`, 'i');
 const EMBEDDED_BLOCK = new RegExp(`(?:${CREDENTIAL})${SUFFIX}s?["']?${OPENS_BLOCK}`, 'i');
 
 /** The groups of `LINE_HEAD`. */
-type YamlLine = Readonly<Partial<Record<'indent' | 'dash' | 'name' | 'comment', string>>>;
+type YamlLine = Readonly<
+  Partial<Record<'indent' | 'dash' | 'firstWords' | 'name' | 'comment', string>>
+>;
 
 /**
  * Reads the YAML nested under a key. `offset` is the end of the key's line. The search resumes
@@ -49,12 +51,17 @@ export function readYamlBlock(text: string, offset: number, isSecret: NestedChec
 
     parents = parents.filter(({ depth }) => isNested(line, depth));
     const content = text.slice(value.start, value.end);
-    const isCredential = parents.some((parent) => parent.isSecret(content, line.name));
+    const isCredential =
+      !isProse(line, content) && parents.some((parent) => parent.isSecret(content, line.name));
     if (content !== '' && (isCredential || EMBEDDED_BLOCK.test(content))) secrets.push(value);
     const name = line.name?.match(CREDENTIAL_KEY)?.[0];
     if (name !== undefined) parents.push({ depth: keyDepth(line), isSecret: nestedCheck(name) });
   }
 }
+
+/** As in `Last used: 2 days ago`. */
+const isProse = ({ firstWords }: YamlLine, value: string): boolean =>
+  firstWords !== undefined && value.includes(' ');
 
 const keyDepth = ({ indent = '', dash = '' }: YamlLine): number => indent.length + dash.length;
 
