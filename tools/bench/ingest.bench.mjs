@@ -6,7 +6,7 @@ import { args, median, openBench, size } from '@aepkit/bench-kit';
 import { load, startServer, warmUp } from './lib/http-load.mjs';
 import { createExcerpts } from './lib/transcripts.mjs';
 
-const ROUNDS = Number(args[0] ?? size(7, 1));
+const ROUNDS = Number(args[0] ?? size(10, 1));
 const SPAN_MS = Number(args[1] ?? size(500, 30));
 const TITLES = { relay: 'Relay', collector: 'Collector' };
 
@@ -32,7 +32,8 @@ for (const [shape, title] of [
     });
   }
   for (let round = 0; round < ROUNDS; round += 1) {
-    for (const server of servers) {
+    // Whoever follows the collector shares the machine with its indexing, so the order alternates.
+    for (const server of round % 2 === 0 ? servers : servers.toReversed()) {
       found.get(server.mode).push(await load(server, shape, SPAN_MS));
     }
   }

@@ -40,7 +40,8 @@ async function ajvStandalone() {
     unicode: false,
     logger: false,
     code: { source: true, esm: true },
-    formats: { 'date-time': DATE_TIME },
+    // The schema also has a pattern for `time`.
+    validateFormats: false,
   });
   const validate = ajv.compile(structuredClone(eventSchema));
   const folder = mkdtempSync(join(import.meta.dirname, 'node_modules', '.ajv-'));

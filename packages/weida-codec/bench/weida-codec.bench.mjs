@@ -1,7 +1,6 @@
-// Compares decoding and encoding of the golden DATA header (14 bytes) with
-// cborg and cbor-x, which check less, and with copying the bytes. Compares filters with splitting
-// both sides at their dots. Prints ratios. Run after a build: node bench/weida-codec.bench.mjs
-// [--json] [--smoke]
+// Compares decoding and encoding of DATA headers with cborg and cbor-x, which check less, and with
+// copying the bytes. Compares filters with splitting both sides at their dots. Prints ratios. Run
+// after a build: node bench/weida-codec.bench.mjs [--json] [--smoke]
 import { openBench, size } from '@aepkit/bench-kit';
 import { Decoder, Encoder } from 'cbor-x';
 import { decode as cborgDecode, encode as cborgEncode } from 'cborg';
@@ -31,7 +30,6 @@ function measure(calls) {
   return best;
 }
 
-const octets = (hex) => Uint8Array.from(hex.match(/../g), (pair) => Number.parseInt(pair, 16));
 const objects = new Decoder({ mapsAsObjects: true, useRecords: false });
 const maps = new Decoder({ mapsAsObjects: false, useRecords: false });
 const encoder = new Encoder({ mapsAsObjects: false, useRecords: false });
@@ -43,16 +41,9 @@ const strict = {
   rejectDuplicateMapKeys: true,
 };
 
-const HEADERS = {
-  DATA: [
-    octets('a200632f6d64056670782e657572'),
-    { kind: 'DATA', endpoint: '/md', topic: 'px.eur' },
-    new Map([
-      [0, '/md'],
-      [5, 'px.eur'],
-    ]),
-  ],
-};
+const TRACEPARENT = '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01';
+const SHORT = { kind: 'DATA', endpoint: '/md', topic: 'px.eur' };
+const FRAMES = { short: SHORT, traced: { ...SHORT, traceparent: TRACEPARENT } };
 
 /** Prints the times for people. */
 function show(title, best) {
@@ -62,10 +53,12 @@ function show(title, best) {
   }
 }
 
-for (const [kind, [header, frame, map]] of Object.entries(HEADERS)) {
+for (const [label, frame] of Object.entries(FRAMES)) {
+  const header = Uint8Array.from(encodeHeader(frame));
+  const map = cborgDecode(header, lenient);
   const buffer = Buffer.from(header);
   const decode = measure({
-    ours: () => decodeHeader(kind, header),
+    ours: () => decodeHeader(frame.kind, header),
     'cbor-x, maps': () => maps.decode(header),
     'cbor-x, objects': () => objects.decode(header),
     'cbor-x, from a Buffer': () => objects.decode(buffer),
@@ -86,7 +79,7 @@ for (const [kind, [header, frame, map]] of Object.entries(HEADERS)) {
         .map(([, ns]) => ns),
     );
   for (const [verb, times] of Object.entries({ Decode: decode, Encode: encode })) {
-    const task = `${verb} a weida ${kind.toUpperCase()} header`;
+    const task = `${verb} a ${label} weida header`;
     show(task, times);
     bench.compare(task, {
       unit: 'ns',
