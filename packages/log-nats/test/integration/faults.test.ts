@@ -43,6 +43,9 @@ function keepSending(log: NatsLog, session: string) {
   };
 }
 
+/** A stream can take writes again while reads still fail, since those need a cluster leader too. */
+const readIdsOnceElected = (log: NatsLog) => vi.waitFor(() => readIds(log), PATIENT);
+
 async function restartAll(nats: NatsCluster): Promise<void> {
   await Promise.all(nats.members.map((member) => member.kill()));
   await Promise.all(nats.members.map((member) => member.start()));
@@ -95,7 +98,7 @@ describe('when servers fail', { timeout: 240_000 }, () => {
     for (const seq of [1, 2]) {
       await expect.poll(async () => (await send(seq)).ok, PATIENT).toBe(true);
     }
-    expect((await readIds(events)).sort()).toEqual(['s-0', 's-1', 's-2']);
+    expect((await readIdsOnceElected(events)).sort()).toEqual(['s-0', 's-1', 's-2']);
   });
 
   it('a power failure that undoes commits resets the log, and voids their cursors', async () => {

@@ -469,6 +469,7 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
       drained: () => Promise.resolve(),
       close: vi.fn(),
       cursor: vi.fn(),
+      gap: vi.fn(),
     };
     const principal = { name: 'me', authenticated: true, scopes: new Set(['observe'] as const) };
     const hub = createHub({ log: there });
@@ -478,6 +479,6 @@ describe('a log in PostgreSQL (needs an installed server)', { timeout: 120_000 }
     await here.missed({ session: 'a', epoch: 0, seq: 5 });
     await here.append([at('a', 5)]);
     await there.sync();
-    expect(sink.cursor).toHaveBeenCalledWith('', 's');
+    expect(sink.gap).toHaveBeenCalledWith('s');
   });
 });
