@@ -1,11 +1,18 @@
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { latch } from '../lib/model.mjs';
 import * as steps from '../lib/steps.mjs';
 import { ASKING, IDLE, WORKING } from '../lib/steps.mjs';
+import { until } from '../lib/wait.mjs';
 
 const agents = ['kimi'];
 const AUDIT = 'Look at all invoices';
+
+function readTranscript(t) {
+  const [file] = globSync(join(t.home, '.kimi*/**/agents/main/wire.jsonl'));
+  return readFileSync(file, 'utf8');
+}
 
 /** Behaviour that is special to Kimi Code. */
 export const scenarios = [
@@ -82,6 +89,9 @@ export const scenarios = [
       await t.say('Also feed the zebra', [{ text: 'It ate a papaya.' }]);
       await t.terminal.waitFor(t.agent.screen.queued);
       await t.choose('C-s', t.agent.screen.queued);
+      // The terminal shows the prompt before the turn has it. If the call ends first, it's a new
+      // turn.
+      await until('the turn has the prompt', () => readTranscript(t).includes('zebra'));
       t.finish('build.sh');
       await t.idle('It ate a papaya.');
       await t.agree('after the turn', { ...steps.FINISHED, answer: 'It ate a papaya.' });
