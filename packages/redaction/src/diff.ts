@@ -6,8 +6,10 @@ const ADDED_LINES_AND_MARKERS = /^(?:\+|@@).*\r?\n?|^[- ]/gm;
 const REMOVED_LINES_AND_MARKERS = /^(?:-|@@).*\r?\n?|^[+ ]/gm;
 const PATCH_HEADER = /^\*\*\* Begin Patch/m;
 const SIDES = [REMOVED_LINES_AND_MARKERS, ADDED_LINES_AND_MARKERS];
+/** The header may itself be a changed line, if the patch edits another patch. */
+const HEADER_TEXT = /(?<=^[-+ ]{0,8})\*{3} Begin Patch/;
 const SIDES_WITHOUT_HEADER = SIDES.map(
-  ({ source }) => new RegExp(`${PATCH_HEADER.source}|${source}`, 'gm'),
+  ({ source }) => new RegExp(`${source}|${HEADER_TEXT.source}`, 'gm'),
 );
 const HUNK = /^(?:\+|@@)/m;
 /** The mark of a changed line, but not the start of a flag or of `-----BEGIN`. */

@@ -22,7 +22,7 @@ const SEVERAL_WORDS = /\s\S+\s/;
 export function nestedCheck(parent: string): NestedCheck {
   return (value, name) => {
     const hasName = name !== undefined;
-    if (hasName && (METADATA_KEY.test(name) || TIMESTAMP_KEY.test(name))) return false;
+    if (hasName && isMetadata(name, parent)) return false;
     if (isSettingValue(value) || isReference(value)) return false;
     if (TOKEN_LIST.test(parent)) {
       return looksSecret(value, MIN_LENGTH.listItem) && !MODEL_TOKEN.test(value);
@@ -33,4 +33,10 @@ export function nestedCheck(parent: string): NestedCheck {
     // A list item with several words is probably prose.
     return !SEVERAL_WORDS.test(value);
   };
+}
+
+function isMetadata(name: string, parent: string): boolean {
+  // In `passwords: { app_user: … }`, the key names the account that the password belongs to.
+  const isAccount = /passw(?:or)?ds$/i.test(parent) && /.user$/i.test(name);
+  return !isAccount && (METADATA_KEY.test(name) || TIMESTAMP_KEY.test(name));
 }

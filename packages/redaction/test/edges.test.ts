@@ -34,6 +34,12 @@ it.each(
     'a line added after a removed block':
       '*** Begin Patch\n@@\n-secrets:\n-  db: ⟦x⟧\n+  image: nginx\n*** End Patch',
     'prose under a heading': 'Credentials:\n  Last used: 2 days ago\n  admin: ⟦tiger⟧',
+    'a passphrase under a key of two words': 'passwords:\n  my wallet: ⟦correct horse battery⟧',
+    'a password under the name of an account': '{"passwords":{"app_user":"⟦tiger⟧"}}',
+    'an indented value with a comma': `INSERT INTO u (a, password) VALUES (\n${' '.repeat(12)}"Lee, Kim", '⟦tiger⟧')`,
+    'doubled quotes, a cast and a subscript': `INSERT INTO u (a, b, c, password) VALUES ("a ""b"", c", "d,e"::text, f[1,2], '⟦tiger⟧')`,
+    'a patch that removes a patch header':
+      '*** Begin Patch\n*** Update File: a\n@@\n-u=a%3Fpassword%3D⟦tigerq⟧\n++ x\n-*** Begin Patch\n*** End Patch',
     'two keystores': 'keytool -importkeystore -srcstorepass ⟦tiger⟧ -destkeypass ⟦lily⟧',
     'a new keystore password': 'keytool -storepasswd -new ⟦tiger⟧ -storepass ⟦lily⟧',
     'a computed key': "secrets = { db: '⟦a⟧', [KEY]: '⟦tiger⟧' }",

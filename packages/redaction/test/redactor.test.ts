@@ -132,6 +132,11 @@ describe('a redacted string', () => {
     expect(own.text('/srv/zoe\u0308/shop')).toBe('~/shop');
   });
 
+  it('has ~ for a home folder in another script, and leaves other text alone', () => {
+    const own = createRedactor({ homes: ['/дом/иван', '/дом/a'] });
+    expect(own.text('Hello, a world in /дом/иван/shop.')).toBe('Hello, a world in ~/shop.');
+  });
+
   it('has ~ for other forms of a configured home folder', () => {
     const own = createRedactor({ homes: ['/srv/kim.lee', '/root'] });
     for (const [input, output] of [

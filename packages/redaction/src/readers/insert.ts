@@ -6,10 +6,11 @@ import { type ColumnCheck, columnCheck } from './columns.js';
 const COLUMNS = /(?<names>[\w\s,"`]{1,2000})\)\s*values\s*/iy;
 const STRING = /'(?<string>[^'\\]*(?:(?:''|\\[^])[^'\\]*){0,100000})'/;
 const UNCLOSED_STRING = /'[^]*/;
-/** A `[` only counts where an array can start, unlike the one in a color code. */
-const MARK = /(?<mark>[(),\]]|(?<=(?:[(,[]|array)\s{0,8})\[)/;
+/** A `[` only counts if it starts an array or a subscript, unlike the one in a color code. */
+const MARK = /(?<mark>[(),\]]|\[(?<=(?:[(,[]|array)\s{0,200}\[)|\[(?=[\w ,:]{0,64}\]))/;
 /** A whole value in double quotes. It's skipped, so that the marks in it don't count. */
-const DOUBLE_QUOTED = /(?<=[(,[]\s{0,8})"(?:\\.|[^"'\\\n]){0,4000}"(?=\s{0,8}[,)\]])/;
+const DOUBLE_QUOTED =
+  /"(?<=[(,[]\s{0,200}")(?:\\.|""|[^"'\\\n]){0,100000}"(?=\s{0,200}(?:[,)\]]|::))/;
 /** Anything else, unless it starts the next statement because this one was cut off. */
 const WORD = /(?!insert into )[^\s'"()[\],;]+|["[]/;
 const ROW_PART = new RegExp(

@@ -52,16 +52,16 @@ export function readYamlBlock(text: string, offset: number, isSecret: NestedChec
     parents = parents.filter(({ depth }) => isNested(line, depth));
     const content = text.slice(value.start, value.end);
     const isCredential =
-      !isProse(line, content) && parents.some((parent) => parent.isSecret(content, line.name));
+      !isUsageNote(line, content) && parents.some((parent) => parent.isSecret(content, line.name));
     if (content !== '' && (isCredential || EMBEDDED_BLOCK.test(content))) secrets.push(value);
     const name = line.name?.match(CREDENTIAL_KEY)?.[0];
     if (name !== undefined) parents.push({ depth: keyDepth(line), isSecret: nestedCheck(name) });
   }
 }
 
-/** As in `Last used: 2 days ago`. */
-const isProse = ({ firstWords }: YamlLine, value: string): boolean =>
-  firstWords !== undefined && value.includes(' ');
+/** As in `Last used: 2 days ago`. Other prose can't be told from a passphrase. */
+const isUsageNote = ({ firstWords = '', name = '' }: YamlLine, value: string): boolean =>
+  /^last (?:used|updated|changed|rotated)$/i.test(firstWords + name) && value.includes(' ');
 
 const keyDepth = ({ indent = '', dash = '' }: YamlLine): number => indent.length + dash.length;
 

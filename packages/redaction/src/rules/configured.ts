@@ -6,6 +6,8 @@ import { PATH_START } from './personal.js';
 export const MIN_SECRET_LENGTH = 4;
 /** Keeps the patterns small enough to compile. */
 const MAX_LENGTH = 8192;
+/** The folder's name must end here, so that `/home/kim` doesn't match in `/home/kimberly`. */
+const PATH_END = String.raw`(?![\w-]|\.\w)`;
 
 /** Builds the rules for `secretValues`. */
 export function secretValueRules(secretValues: readonly string[]): Rule[] {
@@ -15,34 +17,47 @@ export function secretValueRules(secretValues: readonly string[]): Rule[] {
   return literalRules('configured values', values);
 }
 
-/**
- * Builds rules for the configured home folders, ignoring `/` and `C:`, which would match any path.
- */
+/** Builds the rules for `homes`. */
 export function homeRules(homes: readonly string[]): Rule[] {
   const folders = homes
     .map((home) => home.replace(/[\\/]+$/, ''))
-    .filter((home) => home.length > 1 && !/^[A-Za-z]:$/.test(home));
-  const spellings = folders
-    .flatMap((home) => [home, home.normalize('NFC'), home.normalize('NFD')])
-    // Editors on Windows write the drive letter in lower case.
-    .flatMap((home) => [home, home.replace(/^[A-Z]:/, (drive) => drive.toLowerCase())])
-    .flatMap((home) => [home, home.replaceAll('\\', '/')]);
-  const after = String.raw`(?![\w-]|\.\w)`;
-
-  // `/root` could be a flag or the end of another path, but `/home/kim` identifies a user anywhere.
-  const personal = spellings.filter((home) => /[^\\/][\\/]+[^\\/]/.test(home));
+    .filter((home) => !isRoot(home))
+    .flatMap(spellingsOf);
+  const personal = folders.filter(identifiesUser);
   const paths = personal.flatMap((home) => [home, home.replaceAll('/', '\\')]);
   const tildes = personal.map((home) => home.replace(/^.*[\\/]/, '~'));
-  // Agents name a project's folder after its path, replacing special characters with dashes.
-  const dashed = personal.map((home) => home.replace(/[^A-Za-z0-9]/g, '-').replace(/^-+/, ''));
   return [
-    ...literalRules('configured home folders', spellings, { before: PATH_START, after }),
-    ...literalRules('their other forms', [...paths, ...tildes], { after }),
-    ...literalRules('their names with dashes', dashed, {
+    ...literalRules('configured home folders', folders, { before: PATH_START, after: PATH_END }),
+    ...literalRules('their other forms', [...paths, ...tildes], { after: PATH_END }),
+    ...literalRules('their names with dashes', personal.flatMap(dashedNames), {
       before: String.raw`(?<![\w-])-{0,2}`,
       after: '(?![A-Za-z0-9])',
     }),
   ];
+}
+
+/** `/` and `C:` would match any path. */
+const isRoot = (home: string): boolean => home.length <= 1 || /^[A-Za-z]:$/.test(home);
+
+/**
+ * `/root` could be a flag or the end of another path, but `/home/kim` identifies a user anywhere.
+ */
+const identifiesUser = (home: string): boolean => /[^\\/][\\/]+[^\\/]/.test(home);
+
+/** Editors on Windows write the drive letter in lower case, and macOS decomposes accents. */
+function spellingsOf(home: string): string[] {
+  return [home, home.normalize('NFC'), home.normalize('NFD')]
+    .flatMap((path) => [path, path.replace(/^[A-Z]:/, (drive) => drive.toLowerCase())])
+    .flatMap((path) => [path, path.replaceAll('\\', '/')]);
+}
+
+/**
+ * Agents name a project's folder after its path, with a dash for each character that isn't an ASCII
+ * letter or digit. A path in another script leaves too little to recognize.
+ */
+function dashedNames(home: string): string[] {
+  const name = home.replace(/[^A-Za-z0-9]/g, '-').replace(/^-+/, '');
+  return name.includes('-') ? [name] : [];
 }
 
 /**

@@ -13,8 +13,14 @@ interface State {
   readonly ends: { readonly pattern: number; readonly length: number }[];
 }
 
+interface Trie {
+  readonly root: State;
+  /** In the order of their rows. */
+  readonly states: readonly State[];
+}
+
 /** Shared by all patterns without a candidate, to save an allocation for each in every scan. */
-const NO_CANDIDATES: readonly number[] = [];
+const NO_CANDIDATES: number[] = [];
 /** Built on first use, because that's slow. */
 let sharedAlphabet: Alphabet | undefined;
 
@@ -26,17 +32,17 @@ export class Automaton {
   /** The prefixes that end in each state. */
   readonly #ends: readonly State['ends'][];
   /** The candidates in an empty text. */
-  readonly #initial: Candidates;
+  readonly #initial: readonly (number[] | undefined)[];
 
   constructor(patterns: readonly RegExp[]) {
     sharedAlphabet ??= new Alphabet();
     const alphabet = sharedAlphabet;
     const prefixes = patterns.map((pattern) => derivePrefixes(pattern, alphabet));
-    const states = buildTrie(prefixes);
+    const trie = buildTrie(prefixes);
     this.#symbols = alphabet.symbols;
-    this.#table = buildTable(states);
-    this.#ends = states.map(({ ends }) => ends);
-    this.#initial = prefixes.map((list) => list && NO_CANDIDATES);
+    this.#table = buildTable(trie);
+    this.#ends = trie.states.map(({ ends }) => ends);
+    this.#initial = prefixes.map((list) => (list === undefined ? undefined : NO_CANDIDATES));
   }
 
   findCandidates(text: string): Candidates {
@@ -44,8 +50,10 @@ export class Automaton {
     const cursor = { at: 0, row: 0 };
     while (this.#moveToNextEnd(text, cursor)) {
       for (const { pattern, length } of this.#ends[cursor.row / SYMBOL_COUNT] ?? []) {
-        if (candidates[pattern] === NO_CANDIDATES) candidates[pattern] = [cursor.at - length];
-        else insertInOrder(candidates[pattern] as number[], cursor.at - length);
+        candidates[pattern] = addCandidate(
+          candidates[pattern] ?? NO_CANDIDATES,
+          cursor.at - length,
+        );
       }
     }
     return candidates;
@@ -67,8 +75,7 @@ export class Automaton {
   }
 }
 
-/** Returns all states, beginning with the root. */
-function buildTrie(prefixesByPattern: readonly (readonly string[] | undefined)[]): State[] {
+function buildTrie(prefixesByPattern: readonly (readonly string[] | undefined)[]): Trie {
   const states: State[] = [];
   const addState = (): State => {
     const state: State = { row: states.length * SYMBOL_COUNT, children: new Map(), ends: [] };
@@ -87,16 +94,16 @@ function buildTrie(prefixesByPattern: readonly (readonly string[] | undefined)[]
       state.ends.push({ pattern, length: prefix.length });
     }
   }
-  return states;
+  return { root, states };
 }
 
 /**
  * A state inherits the transitions and the ends of its fallback, which is the state of its longest
  * proper suffix. Going breadth first completes each fallback before it's needed.
  */
-function buildTable(states: readonly State[]): Int32Array {
+function buildTable({ root, states }: Trie): Int32Array {
   const table = new Int32Array(states.length * SYMBOL_COUNT);
-  const queue = states.slice(0, 1).map((state) => ({ state, fallback: 0 }));
+  const queue = [{ state: root, fallback: root.row }];
   for (const { state, fallback } of queue) {
     table.copyWithin(state.row, fallback, fallback + SYMBOL_COUNT);
     for (const [symbol, child] of state.children) {
@@ -109,11 +116,14 @@ function buildTable(states: readonly State[]): Int32Array {
   return table;
 }
 
-/** A long prefix can end after a short one that starts later. */
-function insertInOrder(list: number[], value: number): void {
+/** Returns the list with an offset added in order, leaving the shared empty list alone. */
+function addCandidate(list: number[], offset: number): number[] {
+  if (list === NO_CANDIDATES) return [offset];
+  // A long prefix can end after a short one that starts later.
   let index = list.length;
-  for (; index > 0 && (list[index - 1] ?? 0) > value; index -= 1) {
+  for (; index > 0 && (list[index - 1] ?? 0) > offset; index -= 1) {
     list[index] = list[index - 1] ?? 0;
   }
-  list[index] = value;
+  list[index] = offset;
+  return list;
 }
