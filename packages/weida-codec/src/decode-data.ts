@@ -1,12 +1,13 @@
 import type { CborReader, Choice, FixedLength } from './cbor-reader.js';
 import type { DataFrame } from './frames.js';
+import { DATA_KEY } from './header-keys.js';
 import type { Uint } from './integers.js';
 import { MAX_TEXT_BYTES, PRODUCER_BYTES, REPORT_LIMIT } from './limits.js';
-import { type CompletionLevel, isLevel, LEVEL } from './reports.js';
+import { type CompletionLevel, isLevel, LEVEL, REPORT_MODE } from './reports.js';
 
 const PRODUCER: FixedLength = { length: PRODUCER_BYTES, code: 'producer-length', clause: 'W-201' };
 const ACHIEVED: Choice = { name: 'achieved', max: LEVEL.processed, clause: 'W-232' };
-const REPORT_MODE: Choice = { name: 'report_mode', max: 1, clause: 'W-205' };
+const MODE: Choice = { name: 'report_mode', max: REPORT_MODE.final, clause: 'W-205' };
 
 type DataDraft = { -readonly [K in keyof DataFrame]: DataFrame[K] };
 
@@ -22,45 +23,45 @@ export function readData(reader: CborReader): DataFrame {
   for (let remaining = reader.headerMap(); remaining > 0; remaining--) {
     key = reader.key(key);
     switch (key) {
-      case 0:
+      case DATA_KEY.endpoint:
         frame.endpoint = reader.text(MAX_TEXT_BYTES.endpoint);
         break;
-      case 1:
+      case DATA_KEY.contentLen:
         frame.contentLen = reader.uint();
         break;
-      case 2:
+      case DATA_KEY.contentType:
         frame.contentType = reader.text(MAX_TEXT_BYTES.contentType);
         break;
-      case 3:
+      case DATA_KEY.traceparent:
         frame.traceparent = reader.text(MAX_TEXT_BYTES.traceparent);
         break;
-      case 4:
+      case DATA_KEY.tracestate:
         frame.tracestate = reader.text(MAX_TEXT_BYTES.tracestate);
         break;
-      case 5:
+      case DATA_KEY.topic:
         frame.topic = reader.text(MAX_TEXT_BYTES.topic);
         break;
-      case 6:
+      case DATA_KEY.sequence:
         frame.sequence = reader.uint();
         break;
-      case 7:
+      case DATA_KEY.producer:
         frame.producer = reader.bytes(PRODUCER);
         break;
-      case 8:
+      case DATA_KEY.achieved:
         frame.achieved = reader.choice(ACHIEVED) as CompletionLevel;
         break;
-      case 9:
+      case DATA_KEY.reportId:
         reportAt = reader.at;
         frame.reportId = reader.uint();
         break;
-      case 10:
+      case DATA_KEY.report:
         reportAt = reader.at;
         frame.report = readReport(reader);
         break;
-      case 11:
-        frame.reportMode = reader.choice(REPORT_MODE) as 0 | 1;
+      case DATA_KEY.reportMode:
+        frame.reportMode = reader.choice(MODE) as 0 | 1;
         break;
-      case 12:
+      case DATA_KEY.deliveryAttempt:
         // Attempts start at 1, so read 0 as the first delivery (NOTE-6).
         frame.deliveryAttempt = reader.uint() || 1;
         break;

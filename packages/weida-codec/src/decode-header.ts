@@ -18,6 +18,7 @@ import {
   guaranteeIssue,
   type GuaranteeSet,
 } from './guarantees.js';
+import { CURSOR_KEY, ERROR_KEY, HELLO_KEY, SUBSCRIPTION_KEY } from './header-keys.js';
 import type { Uint } from './integers.js';
 import { MAX_TEXT_BYTES } from './limits.js';
 import { filterIssue } from './topic-filter.js';
@@ -45,24 +46,41 @@ const readUints = (): readonly Uint[] => reader.uints();
 const readEndpoint = (): string => reader.text(MAX_TEXT_BYTES.endpoint);
 
 const HELLO: Fields<HelloFrame> = [
-  { key: 0, name: 'versions', read: readUints },
-  { key: 1, name: 'maxHeaderBytes', read: readUint },
-  { key: 2, name: 'maxTransfers', read: readUint },
-  { key: 3, name: 'capabilities', read: readUints },
-  { key: 4, name: 'requiredCapabilities', read: readUints },
-  { key: 5, name: 'guaranteesOffered', read: readGuarantees, isOptional: true },
-  { key: 6, name: 'guaranteesRequired', read: readGuarantees, isOptional: true },
+  { key: HELLO_KEY.versions, name: 'versions', read: readUints },
+  { key: HELLO_KEY.maxHeaderBytes, name: 'maxHeaderBytes', read: readUint },
+  { key: HELLO_KEY.maxTransfers, name: 'maxTransfers', read: readUint },
+  { key: HELLO_KEY.capabilities, name: 'capabilities', read: readUints },
+  { key: HELLO_KEY.requiredCapabilities, name: 'requiredCapabilities', read: readUints },
+  {
+    key: HELLO_KEY.guaranteesOffered,
+    name: 'guaranteesOffered',
+    read: readGuarantees,
+    isOptional: true,
+  },
+  {
+    key: HELLO_KEY.guaranteesRequired,
+    name: 'guaranteesRequired',
+    read: readGuarantees,
+    isOptional: true,
+  },
 ];
 const ERROR: Fields<ErrorFrame> = [
-  { key: 0, name: 'code', read: readUint },
-  { key: 1, name: 'message', read: () => reader.text(MAX_TEXT_BYTES.message), isOptional: true },
+  { key: ERROR_KEY.code, name: 'code', read: readUint },
+  {
+    key: ERROR_KEY.message,
+    name: 'message',
+    read: () => reader.text(MAX_TEXT_BYTES.message),
+    isOptional: true,
+  },
 ];
 const CREDIT: Fields<CreditFrame> = [
-  { key: 0, name: 'endpoint', read: readEndpoint },
-  { key: 1, name: 'filter', read: readFilter },
-  { key: 2, name: 'limit', read: readUint },
+  { key: SUBSCRIPTION_KEY.endpoint, name: 'endpoint', read: readEndpoint },
+  { key: SUBSCRIPTION_KEY.filter, name: 'filter', read: readFilter },
+  { key: SUBSCRIPTION_KEY.limit, name: 'limit', read: readUint },
 ];
-const CURSOR: Fields<CursorFrame> = [{ key: 0, name: 'reportId', read: readUint }];
+const CURSOR: Fields<CursorFrame> = [
+  { key: CURSOR_KEY.reportId, name: 'reportId', read: readUint },
+];
 
 type Levels = Record<GuaranteeDimension, Uint>;
 
@@ -190,13 +208,13 @@ function readSubscription(kind: 'SUBSCRIBE' | 'UNSUBSCRIBE'): Frame {
   let key: Uint | undefined;
   for (let remaining = reader.headerMap(); remaining > 0; remaining--) {
     key = reader.key(key);
-    if (key === 0) endpoint = readEndpoint();
-    else if (key === 1) filter = readFilter();
+    if (key === SUBSCRIPTION_KEY.endpoint) endpoint = readEndpoint();
+    else if (key === SUBSCRIPTION_KEY.filter) filter = readFilter();
     else reader.skip();
   }
   reader.finish();
-  if (endpoint === undefined) return failMissingKey(start, kind, 0);
-  if (filter === undefined) return failMissingKey(start, kind, 1);
+  if (endpoint === undefined) return failMissingKey(start, kind, SUBSCRIPTION_KEY.endpoint);
+  if (filter === undefined) return failMissingKey(start, kind, SUBSCRIPTION_KEY.filter);
   return { kind, endpoint, filter };
 }
 

@@ -1,4 +1,3 @@
-// The first argument of each writer call is the field's CBOR key (weida §6).
 import { isBytes } from './bytes.js';
 import { CborWriter } from './cbor-writer.js';
 import { forbiddenCombination, invalidField, WeidaEncodeError } from './errors.js';
@@ -20,10 +19,11 @@ import {
   ORDERING,
   withoutDefaults,
 } from './guarantees.js';
+import { CURSOR_KEY, DATA_KEY, ERROR_KEY, HELLO_KEY, SUBSCRIPTION_KEY } from './header-keys.js';
 import { normalizeUint, type Uint } from './integers.js';
 import { PRODUCER_BYTES, REPORT_LIMIT } from './limits.js';
 import type { Agreed } from './negotiation.js';
-import { isLevel, LEVEL } from './reports.js';
+import { isLevel, LEVEL, REPORT_MODE } from './reports.js';
 import { filterIssue } from './topic-filter.js';
 
 /** Options for {@link encodeFrame}. */
@@ -87,11 +87,11 @@ function writeFields(frame: Frame): void {
       writeHello(frame);
       break;
     case 'CURSOR':
-      writeReportId(0, frame.reportId);
+      writeReportId(CURSOR_KEY.reportId, frame.reportId);
       break;
     case 'ERROR':
-      writer.uint(0, 'code', frame.code);
-      if (frame.message !== undefined) writer.text(1, 'message', frame.message);
+      writer.uint(ERROR_KEY.code, 'code', frame.code);
+      if (frame.message !== undefined) writer.text(ERROR_KEY.message, 'message', frame.message);
       break;
     case 'SUBSCRIBE':
     case 'UNSUBSCRIBE':
@@ -105,21 +105,29 @@ function writeFields(frame: Frame): void {
 
 function writeSubscription(frame: SubscriptionFrame | CreditFrame): void {
   const { endpoint, filter } = frame;
-  writer.text(0, 'endpoint', endpoint);
-  writer.text(1, 'filter', filter);
+  writer.text(SUBSCRIPTION_KEY.endpoint, 'endpoint', endpoint);
+  writer.text(SUBSCRIPTION_KEY.filter, 'filter', filter);
   const issue = filterIssue(filter);
   if (issue !== undefined) throw invalidField('filter', issue.clause, issue.detail);
-  if (frame.kind === 'CREDIT') writer.uint(2, 'limit', frame.limit);
+  if (frame.kind === 'CREDIT') writer.uint(SUBSCRIPTION_KEY.limit, 'limit', frame.limit);
 }
 
 function writeHello(frame: HelloFrame): void {
-  writer.uints(0, 'versions', frame.versions);
-  writer.uint(1, 'maxHeaderBytes', frame.maxHeaderBytes);
-  writer.uint(2, 'maxTransfers', frame.maxTransfers);
-  writer.uints(3, 'capabilities', frame.capabilities);
-  writer.uints(4, 'requiredCapabilities', frame.requiredCapabilities);
-  const offered = writeGuarantees(5, 'guaranteesOffered', frame.guaranteesOffered);
-  const required = writeGuarantees(6, 'guaranteesRequired', frame.guaranteesRequired);
+  writer.uints(HELLO_KEY.versions, 'versions', frame.versions);
+  writer.uint(HELLO_KEY.maxHeaderBytes, 'maxHeaderBytes', frame.maxHeaderBytes);
+  writer.uint(HELLO_KEY.maxTransfers, 'maxTransfers', frame.maxTransfers);
+  writer.uints(HELLO_KEY.capabilities, 'capabilities', frame.capabilities);
+  writer.uints(HELLO_KEY.requiredCapabilities, 'requiredCapabilities', frame.requiredCapabilities);
+  const offered = writeGuarantees(
+    HELLO_KEY.guaranteesOffered,
+    'guaranteesOffered',
+    frame.guaranteesOffered,
+  );
+  const required = writeGuarantees(
+    HELLO_KEY.guaranteesRequired,
+    'guaranteesRequired',
+    frame.guaranteesRequired,
+  );
   const excess = firstUnmet(offered, required);
   if (excess !== undefined) {
     throw forbiddenCombination(
@@ -159,19 +167,24 @@ function writeData(frame: DataFrame): void {
   checkReportMode(reportMode);
   checkDeliveryAttempt(deliveryAttempt);
 
-  if (frame.endpoint !== undefined) writer.text(0, 'endpoint', frame.endpoint);
-  if (frame.contentLen !== undefined) writer.uint(1, 'contentLen', frame.contentLen);
-  if (frame.contentType !== undefined) writer.text(2, 'contentType', frame.contentType);
-  if (frame.traceparent !== undefined) writer.text(3, 'traceparent', frame.traceparent);
-  if (frame.tracestate !== undefined) writer.text(4, 'tracestate', frame.tracestate);
-  if (frame.topic !== undefined) writer.text(5, 'topic', frame.topic);
-  if (frame.sequence !== undefined) writer.uint(6, 'sequence', frame.sequence);
-  if (producer !== undefined) writer.bytes(7, producer);
-  if (achieved !== undefined) writer.uint(8, 'achieved', achieved);
+  if (frame.endpoint !== undefined) writer.text(DATA_KEY.endpoint, 'endpoint', frame.endpoint);
+  if (frame.contentLen !== undefined)
+    writer.uint(DATA_KEY.contentLen, 'contentLen', frame.contentLen);
+  if (frame.contentType !== undefined)
+    writer.text(DATA_KEY.contentType, 'contentType', frame.contentType);
+  if (frame.traceparent !== undefined)
+    writer.text(DATA_KEY.traceparent, 'traceparent', frame.traceparent);
+  if (frame.tracestate !== undefined)
+    writer.text(DATA_KEY.tracestate, 'tracestate', frame.tracestate);
+  if (frame.topic !== undefined) writer.text(DATA_KEY.topic, 'topic', frame.topic);
+  if (frame.sequence !== undefined) writer.uint(DATA_KEY.sequence, 'sequence', frame.sequence);
+  if (producer !== undefined) writer.bytes(DATA_KEY.producer, producer);
+  if (achieved !== undefined) writer.uint(DATA_KEY.achieved, 'achieved', achieved);
   if (frame.reportId !== undefined || frame.report !== undefined) writeReport(frame);
-  // The defaults, mode 0 and attempt 1, are never written.
-  if (reportMode === 1) writer.uint(11, 'reportMode', reportMode);
-  if (normalizeUint(deliveryAttempt) !== 1) writer.uint(12, 'deliveryAttempt', deliveryAttempt);
+  // Defaults are never written.
+  if (reportMode === REPORT_MODE.final) writer.uint(DATA_KEY.reportMode, 'reportMode', reportMode);
+  if (normalizeUint(deliveryAttempt) !== 1)
+    writer.uint(DATA_KEY.deliveryAttempt, 'deliveryAttempt', deliveryAttempt);
 }
 
 function checkProducer(producer: DataFrame['producer']): void {
@@ -187,7 +200,7 @@ function checkAchieved(achieved: DataFrame['achieved']): void {
 }
 
 function checkReportMode(reportMode: DataFrame['reportMode']): void {
-  if (reportMode !== undefined && ![0, 1].includes(reportMode)) {
+  if (reportMode !== undefined && !Object.values(REPORT_MODE).includes(reportMode)) {
     throw invalidField('reportMode', 'W-205', 'the mode must be 0 or 1');
   }
 }
@@ -205,8 +218,8 @@ function writeReport({ reportId, report }: DataFrame): void {
   if (reportId === undefined) {
     throw forbiddenCombination('report', 'W-233', 'must be used together with reportId');
   }
-  writeReportId(9, reportId);
-  const levels = writer.uints(10, 'report', report, REPORT_LIMIT);
+  writeReportId(DATA_KEY.reportId, reportId);
+  const levels = writer.uints(DATA_KEY.report, 'report', report, REPORT_LIMIT);
   if (levels.length === 0) throw invalidField('report', 'NOTE-4', 'at least one level is required');
   for (const [i, level] of levels.entries()) {
     if (!isLevel(level)) {

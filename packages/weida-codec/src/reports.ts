@@ -27,6 +27,9 @@ export const LEVEL: {
 /** One of {@link LEVEL}. */
 export type CompletionLevel = (typeof LEVEL)[keyof typeof LEVEL];
 
+/** Whether a receiver reports its progress, or only the end. */
+export const REPORT_MODE = { progress: 0, final: 1 } as const;
+
 /** The lowest level whose meaning an application can define. */
 const APPLICATION_LEVEL_FLOOR = 16;
 
