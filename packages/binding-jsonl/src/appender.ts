@@ -3,7 +3,8 @@ import { after, backgroundTimers, groupBy, serial } from '@aepkit/utils';
 
 import { JsonlWriteError, writeError } from './errors.js';
 import { type Failures, LogFile, type QueuedLine } from './log-file.js';
-import { checkCapacity, outgoingLines, totalSize, type Writable } from './outgoing.js';
+import { type OutgoingEvent, outgoingLines, totalSize } from './outgoing.js';
+import { checkCapacity } from './output-limits.js';
 import type { WriterSettings } from './writer-options.js';
 
 /** What a `JsonlWriter` and a `JsonlLog` have in common. */
@@ -17,7 +18,7 @@ export interface JsonlAppender extends AsyncDisposable {
    * @throws {@link JsonlWriteError} if a write fails. `failed` lists the Events that may be missing
    * @throws {@link EnvelopeError} if an Event is invalid, in which case nothing is written
    */
-  append(events: Writable | readonly Writable[]): Promise<void>;
+  append(events: OutgoingEvent | readonly OutgoingEvent[]): Promise<void>;
   /**
    * Flushes everything appended so far to disk. With `fsync: 'never'`, this doesn't cover files
    * that have been rotated, or closed because of `maxOpenFiles`.
@@ -64,7 +65,7 @@ export class Appender {
     return this.#queuedBytes;
   }
 
-  async append(events: Writable | readonly Writable[]): Promise<void> {
+  async append(events: OutgoingEvent | readonly OutgoingEvent[]): Promise<void> {
     this.#checkOpen();
     const { maxLineBytes, maxQueuedBytes, pathOf } = this.#settings;
     const callId = Symbol();

@@ -16,7 +16,7 @@ export type {
   JsonlLogOptions,
   JsonlWriterOptions,
   JsonlOutputOptions,
-  Writable,
+  OutgoingEvent,
   JsonlWriteErrorCode,
 } from './writer.js';
 export type {

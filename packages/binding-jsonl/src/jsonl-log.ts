@@ -3,7 +3,7 @@ import { checkLimit } from '@aepkit/utils';
 import { Appender, type JsonlAppender } from './appender.js';
 import { logPath } from './file-names.js';
 import { pathOption } from './file-system.js';
-import type { Writable } from './outgoing.js';
+import type { OutgoingEvent } from './outgoing.js';
 import { type JsonlLogOptions, resolveWriterOptions } from './writer-options.js';
 
 const DEFAULT_MAX_OPEN_FILES = 64;
@@ -38,7 +38,7 @@ export class JsonlLog implements JsonlAppender {
     return this.#appender.queuedBytes;
   }
 
-  append(events: Writable | readonly Writable[]): Promise<void> {
+  append(events: OutgoingEvent | readonly OutgoingEvent[]): Promise<void> {
     return this.#appender.append(events);
   }
 

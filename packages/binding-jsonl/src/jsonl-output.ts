@@ -1,13 +1,8 @@
 import { resolveLimits } from '@aepkit/utils';
 
 import { JsonlWriteError, writeError } from './errors.js';
-import {
-  checkCapacity,
-  outgoingLines,
-  OUTPUT_LIMITS,
-  totalSize,
-  type Writable,
-} from './outgoing.js';
+import { type OutgoingEvent, outgoingLines, totalSize } from './outgoing.js';
+import { checkCapacity, OUTPUT_LIMITS } from './output-limits.js';
 
 type OutputStream = NodeJS.WritableStream & { readonly writableLength?: number };
 
@@ -51,7 +46,7 @@ export class JsonlOutput {
    * @throws {@link JsonlWriteError} if the Events can't be written
    * @throws {@link EnvelopeError} if an Event is invalid
    */
-  async append(events: Writable | readonly Writable[]): Promise<void> {
+  async append(events: OutgoingEvent | readonly OutgoingEvent[]): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
     const { maxLineBytes, maxQueuedBytes } = this.#limits;
     const lines = outgoingLines(events, maxLineBytes);

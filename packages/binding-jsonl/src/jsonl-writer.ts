@@ -1,6 +1,6 @@
 import { Appender, type JsonlAppender } from './appender.js';
 import { pathOption } from './file-system.js';
-import type { Writable } from './outgoing.js';
+import type { OutgoingEvent } from './outgoing.js';
 import { type JsonlWriterOptions, resolveWriterOptions } from './writer-options.js';
 
 /**
@@ -33,7 +33,7 @@ export class JsonlWriter implements JsonlAppender {
     return this.#appender.queuedBytes;
   }
 
-  append(events: Writable | readonly Writable[]): Promise<void> {
+  append(events: OutgoingEvent | readonly OutgoingEvent[]): Promise<void> {
     return this.#appender.append(events);
   }
 

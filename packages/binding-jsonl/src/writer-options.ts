@@ -1,7 +1,7 @@
 import { checkInteger, checkLimit, ignoreErrors, MAX_TIMER_MS, resolveLimits } from '@aepkit/utils';
 
 import type { JsonlWriteError } from './errors.js';
-import { OUTPUT_LIMITS } from './outgoing.js';
+import { OUTPUT_LIMITS } from './output-limits.js';
 
 /**
  * When lines are flushed to disk.
