@@ -8,15 +8,23 @@ import type { WebSocketBinding } from './web-socket-binding.js';
 /** The part of a Node server that upgrades need. HTTP, HTTPS and HTTP/2 servers all have it. */
 type UpgradeSource = Pick<EventEmitter, 'on' | 'off'>;
 
+/** The path that each of our listeners serves. */
+const servedPaths = new WeakMap<object, string>();
+
 /**
  * Returns an `upgrade` listener that serves the binding at `path` (AEP-0003 §3.5). Other paths are
- * left to the server's other listeners, or get a 404 if there are none.
+ * left to the server's other listeners, or get a 404 if none of them could take it.
  */
 export function upgradeListener(
   binding: Pick<WebSocketBinding, 'handleUpgrade'>,
   path = '/socket',
 ): WebSocketBinding['handleUpgrade'] {
-  return function (this: Partial<EventEmitter> | undefined, request, socket, head) {
+  const listener: WebSocketBinding['handleUpgrade'] = function (
+    this: Partial<EventEmitter> | undefined,
+    request,
+    socket,
+    head,
+  ) {
     const [pathname] = (request.url ?? '').split(/[?#]/, 1);
     if (pathname === path) {
       binding.handleUpgrade(request, socket, head);
@@ -24,14 +32,17 @@ export function upgradeListener(
     }
     // If no other listener takes the socket either, a connection reset would crash the process.
     socket.on('error', () => socket.destroy());
-    const isOnlyListener = this?.listenerCount?.('upgrade') === 1;
-    if (isOnlyListener) {
+    const listeners = this?.listeners?.('upgrade') ?? [];
+    const mayBeTaken = listeners.some((other) => (servedPaths.get(other) ?? pathname) === pathname);
+    if (!mayBeTaken && listeners.at(-1) === listener) {
       rejectUpgrade(
         socket,
         new RouteError(404, 'invalid-request', 'There is no WebSocket at this path.'),
       );
     }
   };
+  servedPaths.set(listener, path);
+  return listener;
 }
 
 /**

@@ -35,6 +35,14 @@ describe('the upgrade', () => {
     },
   );
 
+  it('with two bindings on one server, an upgrade for neither gets one 404', async () => {
+    const { server, binding, port } = await endpoint();
+    attachWebSocket(server, binding, { path: '/second' });
+    const client = await rawClient(port);
+    client.write(upgradeRequest('/third'));
+    expect((await client.closed()).match(/HTTP\/1\.1 \d+/g)).toEqual(['HTTP/1.1 404']);
+  });
+
   it('upgrades of other paths go to other listeners, and the binding can be removed', async () => {
     const { server, binding, port } = await endpoint();
     let seen = 0;

@@ -20,7 +20,7 @@ import { OPEN, type WebSocketLike } from './web-socket.js';
 /** The limit on unconfirmed Events, in UTF-16 code units. */
 const MAX_UNCONFIRMED_LENGTH = 16_777_216;
 
-/** Set a limit to `Infinity` to disable it. */
+/** Set a limit to `Infinity` to disable it. `pingIntervalMs` must not exceed `idleTimeoutMs`. */
 export type OpenSocketOptions = Partial<Readonly<typeof SOCKET_LIMITS>>;
 
 /** What to subscribe to (AEP-0003 §6.5). By default, all new Events. */
