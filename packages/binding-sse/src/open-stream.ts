@@ -69,7 +69,8 @@ export async function openStream(
     return { status, body: NOT_A_STREAM };
   }
   const reader = (body as ReadableStream<Uint8Array>).getReader();
-  return { messages: readMessages(reader, { maxMessageBytes, isReplay: request.live === false }) };
+  const isReplay = request.live === false;
+  return { messages: readMessages(reader, { maxMessageBytes, isReplay, signal }) };
 }
 
 /** Returns the URL that makes this request. */
@@ -92,9 +93,15 @@ export function streamUrl(url: string, request: StreamRequest): string {
   return base.includes('?') ? `${base}&${query}` : `${base}?${query}`;
 }
 
+interface ReadOptions {
+  readonly maxMessageBytes: number;
+  readonly isReplay: boolean;
+  readonly signal: AbortSignal | null;
+}
+
 async function* readMessages(
   reader: ReadableStreamDefaultReader<Uint8Array>,
-  { maxMessageBytes, isReplay }: { readonly maxMessageBytes: number; readonly isReplay: boolean },
+  { maxMessageBytes, isReplay, signal }: ReadOptions,
 ): AsyncGenerator<readonly StreamMessage[]> {
   const messages: StreamMessage[] = [];
   // AEP has no end marker, so unless the endpoint promises one, a clean end has to stand in for it.
@@ -110,7 +117,11 @@ async function* readMessages(
       if (text === END_MARKER_COMMENT || message?.type === 'closing') eofCompletesReplay = false;
     },
   });
+  // A custom `fetch`, such as Hono's `app.request`, may ignore the signal.
+  const cancel = (): void => void reader.cancel().catch(() => undefined);
+  signal?.addEventListener('abort', cancel);
   try {
+    signal?.throwIfAborted();
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
       try {
         parse(chunk.value);
@@ -119,9 +130,11 @@ async function* readMessages(
         yield messages.splice(0);
       }
     }
+    signal?.throwIfAborted();
     if (eofCompletesReplay) yield [{ type: 'closing', reason: 'replay-complete' }];
   } finally {
-    reader.cancel().catch(() => undefined);
+    signal?.removeEventListener('abort', cancel);
+    cancel();
   }
 }
 

@@ -75,8 +75,6 @@ export async function* readStream(
     const response = await inTime(openStream(String(url), request, { ...options, signal }));
     if (!('messages' in response)) throw new ResponseError(response);
     const reads = response.messages[Symbol.asyncIterator]();
-    // A custom `fetch`, such as Hono's `app.request`, may not cancel the body by itself.
-    done.signal.addEventListener('abort', () => void reads.return?.());
     const next = () => inTime(reads.next().catch(throwStreamError));
     for (let read = await next(); !read.done; read = await next()) {
       for (const message of read.value) {

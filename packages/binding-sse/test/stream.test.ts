@@ -237,6 +237,20 @@ describe('readStream', () => {
     await expect.poll(() => state.hasEnded).toBe(true);
   });
 
+  it('aborting ends a silent stream, even if fetch ignores its signal', async () => {
+    const controller = new AbortController();
+    const cancel = vi.fn();
+    const body = new ReadableStream(
+      { pull: () => controller.abort(), cancel },
+      { highWaterMark: 0 },
+    );
+    const response = new Response(body, { headers: { 'content-type': 'text/event-stream' } });
+    const fetch = () => Promise.resolve(response);
+    const items = readStream(URL, { fetch, signal: controller.signal });
+    expect(await items.next()).toMatchObject({ done: true });
+    expect(cancel).toHaveBeenCalledOnce();
+  });
+
   it("readStream sends its token and filter, and throws the endpoint's refusal", async () => {
     const fetch = vi.fn((url: string, init: RequestInit) =>
       streamEvents(new Request(url, init), () => []),
