@@ -15,6 +15,9 @@ const LABELS = new Map([
   ['plugin:upstream', 'an upstream'],
 ]);
 
+/** Senders that stand for the owner's own machine, and so don't make a team. */
+const OWN_SENDERS = new Set([OWNER, UNKNOWN, 'plugin:follow', LOCAL_PROGRAMS]);
+
 const senders = signal<readonly SenderInfo[]>([]);
 /** Senders that were already looked up, including revoked tokens, which are never listed. */
 const resolvedSenders = new Set<string | null>();
@@ -65,8 +68,9 @@ export function PersonFilter() {
   const selectedPerson = preferences.value.person;
   const withSessions = senders.value.filter(({ sessions }) => sessions > 0);
   const people = new Set(withSessions.map(({ sender, person }) => person ?? sender));
+  const isAlone = people.size < 2 || withSessions.every(({ sender }) => OWN_SENDERS.has(sender));
   if (selectedPerson !== '') people.add(selectedPerson);
-  else if (people.size < 2) return null;
+  else if (isAlone) return null;
 
   return (
     <select

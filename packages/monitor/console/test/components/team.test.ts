@@ -1,0 +1,19 @@
+// @vitest-environment happy-dom
+import { LOCAL_PROGRAMS, OWNER } from '@aepkit/access/principal';
+import { screen } from '@testing-library/dom';
+import { expect } from 'vitest';
+
+import { loadPeople, PersonFilter } from '../../src/data/team.js';
+import { it, show } from './support/fixtures.js';
+
+it.for([
+  { other: LOCAL_PROGRAMS, hasFilter: false },
+  { other: 'kim-laptop', hasFilter: true },
+])('the owner and $other need a person filter: $hasFilter', async (row, { collector }) => {
+  const names = [OWNER, row.other];
+  const senders = names.map((sender) => ({ sender, person: null, sessions: 1 }));
+  collector.respond('GET /api/senders', { senders });
+  await loadPeople(names);
+  await show(PersonFilter, {});
+  expect(screen.queryByLabelText('Show the sessions of') !== null).toBe(row.hasFilter);
+});
