@@ -22,7 +22,16 @@ export async function openWindow(options = { viewport: SCREENS.wide }) {
   browser ??= launchBrowser();
   const page = await (await browser).newPage(options);
   page.setDefaultTimeout(AGENT_PATIENCE_MS);
+  await page.addInitScript(noteIgnoredClicks);
   return page;
+}
+
+/** Runs in the page. */
+function noteIgnoredClicks() {
+  const note = ({ target }) => {
+    globalThis.wasClickIgnored = target.closest('[role=group][aria-disabled]') !== null;
+  };
+  globalThis.addEventListener('click', note, { capture: true });
 }
 
 /** Ends the browser, if a case has started it. */
@@ -35,8 +44,17 @@ export const CARD = 'role=article';
 export const CONVERSATION = 'role=region[name="Conversation"]';
 export const DETAILS = 'role=complementary[name="Details"]';
 
-/** Clicks the button with exactly this name. */
-export const click = (t, name) => t.page.getByRole('button', { name, exact: true }).click();
+/**
+ * Clicks the button with exactly this name. A card ignores clicks for a moment after it moves. If
+ * that begins between Playwright's check and its click, this clicks again, as a person would.
+ */
+export async function click(t, name) {
+  const button = t.page.getByRole('button', { name, exact: true });
+  await button.click();
+  // The click may have left the page.
+  const wasIgnored = await t.page.evaluate(() => globalThis.wasClickIgnored).catch(() => false);
+  if (wasIgnored) await button.click();
+}
 
 /** Follows the first link whose name matches. */
 export const follow = (t, name) => t.page.getByRole('link', { name }).first().click();

@@ -235,4 +235,27 @@ export const scenarios = [
       await t.agree('after the script', { answers: [] });
     },
   },
+  {
+    name: 'guardrail-denies-with-a-note',
+    agents: ['claude', 'codex', 'codex-shared', 'opencode', 'opencode2'],
+    isTrusted: true,
+    settings: { 'guardrail-failures': 2 },
+    expects: 'A loop pauses the agent. A denial skips the next call, and the model gets the note.',
+    async run(t) {
+      const failing = run(t, 'ls orders');
+      const next = run(t, 'touch released.txt', { hold: latch() });
+      await t.say('Find the orders', [failing, failing, next, { text: 'I will ask.' }]);
+      await steps.reached(next.hold);
+      await t.agree('after two failures', { phase: 'pausing' });
+      const page = await t.openPage();
+      next.hold.open();
+      await t.shows('the loop', CARD, [/Paused after 2 identical failures/]);
+      await click(t, 'Deny with a note');
+      await page.getByRole('textbox', { name: 'Note for the agent' }).fill('They have moved');
+      await click(t, 'Deny');
+      await t.idle('I will ask.');
+      t.expectNow('the call that was denied', t.exists('released.txt'), false);
+      t.expectNow('the model got the note', t.model.hasRead('They have moved'), true);
+    },
+  },
 ];
