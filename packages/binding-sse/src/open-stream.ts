@@ -69,6 +69,7 @@ export async function openStream(
     return { status, body: NOT_A_STREAM };
   }
   const reader = (body as ReadableStream<Uint8Array>).getReader();
+  if (signal !== null) cancelOnAbort(reader, signal);
   const isReplay = request.live === false;
   return { messages: readMessages(reader, { maxMessageBytes, isReplay, signal }) };
 }
@@ -91,6 +92,15 @@ export function streamUrl(url: string, request: StreamRequest): string {
   // After a fragment, the query would never be sent.
   const [base = url] = url.split('#', 1);
   return base.includes('?') ? `${base}&${query}` : `${base}?${query}`;
+}
+
+/** A custom `fetch`, such as Hono's `app.request`, may ignore the signal. */
+function cancelOnAbort(reader: ReadableStreamDefaultReader<Uint8Array>, signal: AbortSignal): void {
+  const cancel = (): void => void reader.cancel().catch(() => undefined);
+  const stopListening = (): void => signal.removeEventListener('abort', cancel);
+  signal.addEventListener('abort', cancel);
+  reader.closed.then(stopListening, stopListening);
+  if (signal.aborted) cancel();
 }
 
 interface ReadOptions {
@@ -117,11 +127,7 @@ async function* readMessages(
       if (text === END_MARKER_COMMENT || message?.type === 'closing') eofCompletesReplay = false;
     },
   });
-  // A custom `fetch`, such as Hono's `app.request`, may ignore the signal.
-  const cancel = (): void => void reader.cancel().catch(() => undefined);
-  signal?.addEventListener('abort', cancel);
   try {
-    signal?.throwIfAborted();
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
       try {
         parse(chunk.value);
@@ -133,8 +139,7 @@ async function* readMessages(
     signal?.throwIfAborted();
     if (eofCompletesReplay) yield [{ type: 'closing', reason: 'replay-complete' }];
   } finally {
-    signal?.removeEventListener('abort', cancel);
-    cancel();
+    reader.cancel().catch(() => undefined);
   }
 }
 

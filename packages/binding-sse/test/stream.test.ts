@@ -251,6 +251,14 @@ describe('readStream', () => {
     expect(cancel).toHaveBeenCalledOnce();
   });
 
+  it('a response that arrives after an abort is cancelled', async () => {
+    const cancel = vi.fn();
+    const headers = { 'content-type': 'text/event-stream' };
+    const fetch = () => Promise.resolve(new Response(new ReadableStream({ cancel }), { headers }));
+    await openStream(URL, {}, { fetch, signal: AbortSignal.abort() });
+    expect(cancel).toHaveBeenCalledOnce();
+  });
+
   it("readStream sends its token and filter, and throws the endpoint's refusal", async () => {
     const fetch = vi.fn((url: string, init: RequestInit) =>
       streamEvents(new Request(url, init), () => []),

@@ -34,7 +34,8 @@ export function upgradeListener(
     socket.on('error', () => socket.destroy());
     const listeners = this?.listeners?.('upgrade') ?? [];
     const mayBeTaken = listeners.some((other) => (servedPaths.get(other) ?? pathname) === pathname);
-    if (!mayBeTaken && listeners.at(-1) === listener) {
+    // A single listener is this one, even if the caller has wrapped it.
+    if (listeners.length === 1 || (!mayBeTaken && listeners.at(-1) === listener)) {
       rejectUpgrade(
         socket,
         new RouteError(404, 'invalid-request', 'There is no WebSocket at this path.'),

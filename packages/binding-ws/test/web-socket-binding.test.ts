@@ -9,7 +9,7 @@ import type { RejectedRequest } from '@aepkit/utils/http';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 
-import { attachWebSocket } from '../src/attach.js';
+import { attachWebSocket, upgradeListener } from '../src/attach.js';
 import { BOTH, closeAll, CONSUMER, EMITTER, endpoint, ids, TOKEN } from './server-support.js';
 
 afterEach(closeAll);
@@ -41,6 +41,14 @@ describe('the upgrade', () => {
     const client = await rawClient(port);
     client.write(upgradeRequest('/third'));
     expect((await client.closed()).match(/HTTP\/1\.1 \d+/g)).toEqual(['HTTP/1.1 404']);
+  });
+
+  it('a wrapped listener also answers an upgrade for another path', async () => {
+    const { server, binding, port } = await endpoint();
+    server.removeAllListeners('upgrade').on('upgrade', upgradeListener(binding).bind(server));
+    const client = await rawClient(port);
+    client.write(upgradeRequest('/other'));
+    expect(await client.closed()).toMatch(/^HTTP\/1\.1 404/);
   });
 
   it('upgrades of other paths go to other listeners, and the binding can be removed', async () => {
