@@ -161,30 +161,28 @@ function writeGuarantees(key: number, field: string, set: GuaranteeSet = {}): Gu
 }
 
 function writeData(frame: DataFrame): void {
+  const { endpoint, contentLen, contentType, traceparent, tracestate, topic, sequence } = frame;
   const { producer, achieved, reportMode, deliveryAttempt = 1 } = frame;
   checkProducer(producer);
   checkAchieved(achieved);
   checkReportMode(reportMode);
   checkDeliveryAttempt(deliveryAttempt);
 
-  if (frame.endpoint !== undefined) writer.text(DATA_KEY.endpoint, 'endpoint', frame.endpoint);
-  if (frame.contentLen !== undefined)
-    writer.uint(DATA_KEY.contentLen, 'contentLen', frame.contentLen);
-  if (frame.contentType !== undefined)
-    writer.text(DATA_KEY.contentType, 'contentType', frame.contentType);
-  if (frame.traceparent !== undefined)
-    writer.text(DATA_KEY.traceparent, 'traceparent', frame.traceparent);
-  if (frame.tracestate !== undefined)
-    writer.text(DATA_KEY.tracestate, 'tracestate', frame.tracestate);
-  if (frame.topic !== undefined) writer.text(DATA_KEY.topic, 'topic', frame.topic);
-  if (frame.sequence !== undefined) writer.uint(DATA_KEY.sequence, 'sequence', frame.sequence);
+  if (endpoint !== undefined) writer.text(DATA_KEY.endpoint, 'endpoint', endpoint);
+  if (contentLen !== undefined) writer.uint(DATA_KEY.contentLen, 'contentLen', contentLen);
+  if (contentType !== undefined) writer.text(DATA_KEY.contentType, 'contentType', contentType);
+  if (traceparent !== undefined) writer.text(DATA_KEY.traceparent, 'traceparent', traceparent);
+  if (tracestate !== undefined) writer.text(DATA_KEY.tracestate, 'tracestate', tracestate);
+  if (topic !== undefined) writer.text(DATA_KEY.topic, 'topic', topic);
+  if (sequence !== undefined) writer.uint(DATA_KEY.sequence, 'sequence', sequence);
   if (producer !== undefined) writer.bytes(DATA_KEY.producer, producer);
   if (achieved !== undefined) writer.uint(DATA_KEY.achieved, 'achieved', achieved);
   if (frame.reportId !== undefined || frame.report !== undefined) writeReport(frame);
   // Defaults are never written.
   if (reportMode === REPORT_MODE.final) writer.uint(DATA_KEY.reportMode, 'reportMode', reportMode);
-  if (normalizeUint(deliveryAttempt) !== 1)
+  if (normalizeUint(deliveryAttempt) !== 1) {
     writer.uint(DATA_KEY.deliveryAttempt, 'deliveryAttempt', deliveryAttempt);
+  }
 }
 
 function checkProducer(producer: DataFrame['producer']): void {

@@ -61,7 +61,7 @@ export function readYamlBlock(text: string, offset: number, isSecret: NestedChec
 
 /** As in `Last used: 2 days ago`. Other prose can't be told from a passphrase. */
 const isUsageNote = ({ firstWords = '', name = '' }: YamlLine, value: string): boolean =>
-  /^last (?:used|updated|changed|rotated)$/i.test(firstWords + name) && value.includes(' ');
+  /^last (?:used|login|updated|changed|rotated)$/i.test(firstWords + name) && value.includes(' ');
 
 const keyDepth = ({ indent = '', dash = '' }: YamlLine): number => indent.length + dash.length;
 
