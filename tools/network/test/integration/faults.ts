@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { connect, type Subscription } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';
 import { connect as connectHttp } from '@aepkit/client/http';
-import { createEmitter, type Emitter } from '@aepkit/emitter';
+import { createEmitter, type Emitter, EmitterError } from '@aepkit/emitter';
 import { httpTransport } from '@aepkit/emitter/http';
 import { webSocketTransport } from '@aepkit/emitter/websocket';
 import { type AepEvent, createId, type WireEvent } from '@aepkit/envelope';
@@ -63,6 +63,14 @@ function countMisordered(events: readonly AepEvent[]): number {
   ).length;
 }
 
+/**
+ * `ask` gives up if its question isn't stored within ten seconds, and on a busy machine a JetStream
+ * election can take longer. The request must still arrive afterwards.
+ */
+function ignoreUndelivered(error: unknown): undefined {
+  if (!(error instanceof EmitterError && error.code === 'undelivered')) throw error;
+}
+
 /** Works against two replicas while each fault happens once, and counts what went wrong. */
 export async function runFaults(kind: Kind, seed: number): Promise<typeof FLAWLESS> {
   const { url, faults } = await startCluster(kind);
@@ -120,7 +128,7 @@ export async function runFaults(kind: Kind, seed: number): Promise<typeof FLAWLE
   const dispatcher = createDispatcher({ source: 'aep://host/agent/kim', agent: 'kim' });
   async function askAndSteer(): Promise<void> {
     const session = await agent.session();
-    const decision = session.ask('May I?');
+    const decision = session.ask('May I?').catch(ignoreUndelivered);
     const findRequest = () =>
       consumers[2]!.events.findLast((event) => event.session === session.name && event.seq === 0);
     const answering = vi
@@ -131,8 +139,8 @@ export async function runFaults(kind: Kind, seed: number): Promise<typeof FLAWLE
           () => session.openRequests.length === 0,
         ),
       );
-    const [{ option }] = await Promise.all([decision, answering]);
-    if (option !== 'allow') throw new Error('a request ended without its answer');
+    const [answer] = await Promise.all([decision, answering]);
+    if (answer && answer.option !== 'allow') throw new Error('a request ended without its answer');
     const pause = buildWire({
       id: createId(),
       type: 'control.pause',
