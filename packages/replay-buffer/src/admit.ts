@@ -105,16 +105,16 @@ function admitForeign(
   const mayBeEvicted = isCommand(type) && contents.evicted.mayInclude(session);
   if (buffer === undefined && !mayBeEvicted) return 'unbuffered';
 
+  // Even an Event that's too large is added, since evicting it is what releases a new share.
+  const share = contents.senders.ensureShare(sender);
   const event = new ForeignEvent(wire, {
     session,
     buffer,
-    share: contents.senders.ensureShare(sender),
+    share,
     offset: contents.offset + 1,
     copy: contents.options.copy,
   });
-  const list = contents.addForeign(event);
-  if (event.bytes > contents.maxEventBytes) contents.evictForeign(event);
-  else if (list.size > contents.options.perSession) contents.evictForeign(list.first ?? event);
+  contents.addForeign(event);
   makeRoomForForeign(contents, event, type);
   if (!event.isStored) return 'unbuffered';
   contents.commit(event);

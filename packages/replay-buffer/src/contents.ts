@@ -8,7 +8,6 @@ import { isBelow } from './positions.js';
 import { SeenIds } from './seen-ids.js';
 import { Senders } from './senders.js';
 import { type ForeignEvent, SessionBuffer, type SessionGroup } from './session-buffer.js';
-import type { SortedList } from './sorted-list.js';
 import type { Owner, StoredEvent } from './stored-event.js';
 import { TypeNames } from './type-names.js';
 
@@ -101,12 +100,11 @@ export class Contents {
     this.ids.add(event.owner.source, event.id);
   }
 
-  /** Adds an Event without a position, and returns the list that `perSession` applies to. */
-  addForeign(event: ForeignEvent): SortedList<ForeignEvent> {
+  addForeign(event: ForeignEvent): void {
     this.foreign.set(event.key, event);
     this.ids.add(event.owner.source, event.id);
     this.senders.addForeign(event);
-    return event.buffer?.addForeign(event) ?? event.share.unanchored;
+    event.buffer?.addForeign(event);
   }
 
   /** Uses up the offset of an Event that is still stored after making room for it. */

@@ -2,6 +2,7 @@ import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
 import { EVICTED_OVERHEAD_BYTES, nameBytes } from './memory.js';
+import { higherOf } from './positions.js';
 import { detachString } from './stored-text.js';
 
 /** A session and its source, which is unknown for a loss that an upstream reported. */
@@ -41,9 +42,10 @@ export class EvictedSessions {
     this.#maxBytes = maxBytes;
   }
 
-  /** Returns the highest evicted position of one `(source, session)`. */
+  /** Returns the highest position that a source has lost. A loss of unknown source counts too. */
   get({ session, source }: SessionId): SeqPosition | undefined {
-    return this.#sessions.get(session)?.bySource.get(source);
+    const bySource = this.#sessions.get(session)?.bySource;
+    return higherOf(bySource?.get(source), bySource?.get(undefined));
   }
 
   /** Returns the highest evicted positions of one session name. */
@@ -74,7 +76,7 @@ export class EvictedSessions {
   /** Remembers a position, unless a higher one is known. `offset` is that of its last Event. */
   remember(id: SessionId, position: SeqPosition, offset = 0): void {
     const { session, source } = id;
-    const previous = this.get(id);
+    const previous = this.#sessions.get(session)?.bySource.get(source);
     if (previous !== undefined && comparePositions(previous, position) >= 0) return;
     const entry: EvictedSession = this.#sessions.get(session) ?? { bySource: new Map(), offset: 0 };
     if (previous === undefined) {
@@ -88,8 +90,12 @@ export class EvictedSessions {
     while (this.#isOverLimit()) this.#forgetOldest();
   }
 
-  /** Removes and returns a position, to hand it over to a session's new buffer. */
+  /** Like `get`, but removes the position, to hand it over to a session's new buffer. */
   take(id: SessionId): SeqPosition | undefined {
+    return higherOf(this.#remove(id), this.#remove({ session: id.session }));
+  }
+
+  #remove(id: SessionId): SeqPosition | undefined {
     const { session, source } = id;
     const entry = this.#sessions.get(session);
     const position = entry?.bySource.get(source);
@@ -113,7 +119,7 @@ export class EvictedSessions {
     const [source] = this.#sessions.get(session)?.bySource.keys() ?? [];
     this.#forgottenOffset = this.offset(session);
     this.#hasForgotten = true;
-    this.take({ session, source });
+    this.#remove({ session, source });
   }
 }
 

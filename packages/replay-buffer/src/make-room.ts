@@ -33,12 +33,17 @@ export function makeRoomForEvent(contents: Contents, active: SessionBuffer): voi
 }
 
 /**
- * Restores the byte limit after an Event without a position was added. Its author's older Events go
+ * Restores the limits after an Event without a position was added. Its author's older Events go
  * before it does. Its session's own Events only make way for a command, because a command isn't
  * delivered unless it's stored.
  */
 export function makeRoomForForeign(contents: Contents, event: ForeignEvent, type: string): void {
   const { buffer, share } = event;
+  const siblings = buffer?.foreign?.get(share) ?? share.unanchored;
+  const hasTooMany = siblings.size > contents.options.perSession;
+  if (event.bytes > contents.maxEventBytes) contents.evictForeign(event);
+  else if (hasTooMany) contents.evictForeign(siblings.first ?? event);
+
   const isSpared = (item: Evictable): boolean =>
     item instanceof ForeignEvent ? item === event : item.group === buffer?.group;
   while (contents.bytes > contents.options.bytes && event.isStored) {

@@ -73,13 +73,11 @@ export class SessionBuffer {
     this.#isStartKnown = isStartKnown;
   }
 
-  /** Anchors an Event here, and returns its author's list. */
-  addForeign(event: ForeignEvent): SortedList<ForeignEvent> {
+  addForeign(event: ForeignEvent): void {
     this.foreign ??= new Map();
     const list = this.foreign.get(event.share) ?? new SortedList<ForeignEvent>(compareStored);
     this.foreign.set(event.share, list);
     list.add(event);
-    return list;
   }
 
   removeForeign(event: ForeignEvent): void {
