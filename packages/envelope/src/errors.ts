@@ -7,7 +7,7 @@ import { CodedError, isStatusError } from '@aepkit/utils';
  * - `byte-order-mark`: the text starts with U+FEFF.
  * - `invalid-json`: the text is not one JSON value.
  * - `not-json`: a value has no JSON form: `NaN`, a function, a `bigint` inside `data`, an object
- *   with `toJSON`.
+ *   with a `toJSON` method.
  * - `duplicate-member`: an object has the same member twice, with or without escapes in its name.
  * - `too-deep`: more levels of arrays and objects than `maxDepth`.
  * - `too-large`: more bytes than `maxBytes`, or more than 524,288 values.

@@ -149,7 +149,7 @@ function isJsonScalar(value: unknown): boolean {
  */
 function isJsonContainer(value: object): boolean {
   return (
-    !('toJSON' in value) &&
+    !('toJSON' in value && typeof value.toJSON === 'function') &&
     (Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]')
   );
 }

@@ -49,6 +49,10 @@ describe('canonicalJson', () => {
     expect(digest('\ud83d')).not.toBe(digest('\ufffd'));
   });
 
+  it('canonicalJson accepts a member named toJSON that is not a function', () => {
+    expect(canonicalJson({ toJSON: { virtuals: true } })).toBe('{"toJSON":{"virtuals":true}}');
+  });
+
   it('canonicalJson treats __proto__ as a name', () => {
     expect(canonicalJson(JSON.parse('{"z":1,"__proto__":{"b":1,"a":2}}') as JsonValue)).toBe(
       '{"__proto__":{"a":2,"b":1},"z":1}',

@@ -235,6 +235,11 @@ describe('wireEvent', () => {
     expect(emit({ ...full, acmenote: '\ude00' })).toBe('lone-surrogate $.acmenote');
   });
 
+  it('wireEvent accepts a member named toJSON that is not a function', () => {
+    const event = { ...full, data: { options: { toJSON: { virtuals: true } } } };
+    expect(wireEvent(event).event).toEqual(event);
+  });
+
   it('wireEvent rejects Events above the limits, as a receiver does', () => {
     const nested = { ...full, data: { a: { b: { c: 1 } } } };
     expect(wireEvent(nested, { maxDepth: 4 }).event).toEqual(nested);
