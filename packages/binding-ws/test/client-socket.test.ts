@@ -5,8 +5,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { ClientSocket, SOCKET_LIMITS, type WebSocketLike } from '../src/client/index.js';
 import { BOTH } from './server-support.js';
 
-/** A client that has received the endpoint's `hello`. */
-function opened(limits: Partial<typeof SOCKET_LIMITS> = {}) {
+function connecting(limits: Partial<typeof SOCKET_LIMITS> = {}) {
   const clock = fakeClock();
   const send = vi.fn();
   const resume = vi.fn();
@@ -28,11 +27,29 @@ function opened(limits: Partial<typeof SOCKET_LIMITS> = {}) {
     events: { opened: vi.fn(), event: vi.fn(), frame: vi.fn(), invalid: vi.fn(), failed },
   });
   const say = (frame: object) => socket.onmessage?.({ data: JSON.stringify(frame) } as never);
-  say(BOTH);
-  return { client, clock, say, send, resume, failed };
+  return { client, socket, clock, say, send, resume, failed };
+}
+
+/** A client that has received the endpoint's `hello`. */
+function opened(limits?: Partial<typeof SOCKET_LIMITS>) {
+  const parts = connecting(limits);
+  parts.say(BOTH);
+  return parts;
 }
 
 describe('ClientSocket', () => {
+  it('reports a failed connection immediately and only once, even without a close event', () => {
+    const { socket, failed } = connecting();
+    const error = new Error('Received network error or non-101 status code.');
+    Object.assign(socket, { readyState: 0 });
+    socket.onerror?.({ error } as never);
+    expect(failed.mock.calls).toEqual([[{ reason: 'not-opened', end: { error } }]]);
+
+    socket.onerror?.({ error } as never);
+    socket.onclose?.({ code: 1006 } as never);
+    expect(failed).toHaveBeenCalledOnce();
+  });
+
   it('pings before it gives up, even if the idle timeout equals the interval', async () => {
     const { clock, send, failed } = opened({ pingIntervalMs: 100, idleTimeoutMs: 100 });
     await clock.advance(100);

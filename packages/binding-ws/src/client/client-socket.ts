@@ -134,9 +134,6 @@ export class ClientSocket {
     socket.onopen = sayHello;
     socket.onmessage = ({ data }: { readonly data: unknown }) => this.#handleMessage(data);
     onSocketEnd(socket, (end) => {
-      socket.onopen = null;
-      socket.onmessage = null;
-      socket.onclose = null;
       this.#socket = undefined;
       if (this.#endpoint === undefined) this.#fail({ reason: 'not-opened', end });
       else this.#handleEnd(end);

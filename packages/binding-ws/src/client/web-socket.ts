@@ -4,6 +4,7 @@ import { parseRetryAfter } from '@aepkit/utils/http';
 
 import { closeWithCode } from '../close-codes.js';
 
+const CONNECTING = 0;
 /** `WebSocket.OPEN`, which Node 20 doesn't have. */
 export const OPEN = 1;
 /** How long the close handshake may take. */
@@ -71,11 +72,15 @@ export type WebSocketConstructor = new (
   settings: WebSocketSettings,
 ) => WebSocketLike;
 
-/** Takes over `onerror` and `onclose`, and calls back when the socket has closed. */
+/** Takes over `onerror` and `onclose`. When the socket ends, detaches it and calls back once. */
 export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) => void): void {
   let status: number | undefined;
   let retryAfterMs: number | undefined;
   let error: unknown;
+  const end = ({ code, reason }: SocketEnd = {}): void => {
+    detach(socket);
+    callback({ status, retryAfterMs, error, code, reason });
+  };
   // Browsers do not reveal the status of a rejected upgrade.
   socket.on?.('unexpected-response', (_request, response) => {
     status = response.statusCode;
@@ -85,23 +90,29 @@ export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) =>
   });
   socket.onerror = (event?: { readonly error?: unknown }) => {
     error = event?.error;
+    // If Node's built-in WebSocket (undici 6) fails to connect, it never fires `close`.
+    if (socket.readyState === CONNECTING) end();
   };
-  socket.onclose = ({ code, reason }: SocketEnd) =>
-    callback({ status, retryAfterMs, error, code, reason });
+  socket.onclose = end;
 }
 
 /** Detaches a socket and closes it, forcibly if that takes longer than `CLOSE_TIMEOUT_MS`. */
 export async function closeSocket(socket: WebSocketLike, code: number): Promise<void> {
+  detach(socket);
   const closed = new Promise<true>((resolve) => {
     socket.onclose = () => resolve(true);
   });
-  socket.onopen = null;
-  socket.onmessage = null;
-  // Keep an error handler, because `ws` throws errors without one.
-  socket.onerror = () => undefined;
   // A paused socket would never read the close frame.
   socket.resume?.();
   closeWithCode(socket, code);
   const hasClosed = await within(systemTimers, CLOSE_TIMEOUT_MS, closed);
   if (!hasClosed) socket.terminate?.();
+}
+
+function detach(socket: WebSocketLike): void {
+  socket.onopen = null;
+  socket.onmessage = null;
+  socket.onclose = null;
+  // Keep an error handler, because `ws` throws errors without one.
+  socket.onerror = () => undefined;
 }
