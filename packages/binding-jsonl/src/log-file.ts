@@ -75,6 +75,7 @@ export class LogFile {
     const newPath = rotatedPath(this.#path, Date.now(), randomBytes(SUFFIX_BYTES).toString('hex'));
     try {
       const stats = await statPath(this.#path);
+      if (stats?.isDirectory() === true) throw new Error('the path must be a regular file');
       if (stats === undefined || stats.size === 0n) return undefined;
       const isRenamed = await orMissing(rename(this.#path, newPath).then(() => true));
       if (!isRenamed) return undefined;

@@ -367,6 +367,14 @@ describe('writer and rotation', () => {
     });
   });
 
+  it('writer refuses to rotate a folder', async () => {
+    await withWriter({}, async ({ writer, path }) => {
+      mkdirSync(`${path}/other`, { recursive: true });
+      expect(await failureOf(writer.rotate())).toMatchObject({ code: 'rotate-failed' });
+      expect(readdirSync(path)).toEqual(['other']);
+    });
+  });
+
   it('writer reports a failed rotation, continues, and tries again after another rotateBytes', async () => {
     const events = buildSession(8);
     const size = Buffer.byteLength(events[0]!.json) + 1;
