@@ -8,7 +8,7 @@ import {
 } from '@aepkit/envelope';
 import { canonicalJson, captureRank } from '@aepkit/envelope/helpers';
 import { gate } from '@aepkit/taxonomy';
-import { BoundedMap, own, ownString } from '@aepkit/utils';
+import { BoundedMap, ignoreErrors, own, ownString } from '@aepkit/utils';
 
 /** The Event types that open and close requests. */
 export const REQUEST_TYPES: readonly string[] = [
@@ -127,7 +127,9 @@ export function isSameRequest(a: WireEvent, b: WireEvent): boolean {
   const levelA = captureOf(a.event);
   const levelB = captureOf(b.event);
   const level = captureRank(levelA) < captureRank(levelB) ? levelA : levelB;
-  return serializeContent(gate(a, level).event) === serializeContent(gate(b, level).event);
+  const contentOf = (wire: WireEvent): string => serializeContent(gate(wire, level).event);
+  // A number such as 1e999 has no canonical form, and mustn't get a forgery past this check.
+  return ignoreErrors(() => contentOf(a) === contentOf(b)) ?? false;
 }
 
 /** Returns everything that the user sees of a request. */

@@ -1,4 +1,4 @@
-import { type WireEvent, wireEvent } from '@aepkit/envelope';
+import { parseEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
 import { buildEvent } from '@aepkit/testkit';
 import fc from 'fast-check';
@@ -49,6 +49,14 @@ describe('OpenRequests', () => {
   it('a request that arrives after its end stays closed', () => {
     const late = request('a');
     expect(open(make('attention.timeout', { subject: 'a' }), late)).toEqual([]);
+  });
+
+  it("a copy that can't be compared is disputed", () => {
+    const requests = new OpenRequests();
+    const original = request('a', { data: { kind: 'permission', prompt: 'Deploy?', n: 1 } });
+    requests.push(original);
+    requests.push(parseEvent(original.json.replace('"n":1', '"n":1e999')));
+    expect(requests.isDisputed(original.event)).toBe(true);
   });
 
   it('only its own source can close a request, and two requests with the same id are disputed', () => {
