@@ -23,6 +23,8 @@ export interface Pipeline {
   readonly scanner: Scanner;
   /** Matches strings too short for any rule, which are common in JSON. */
   readonly harmless: RegExp;
+  /** Matches any of the `secretValues`. */
+  readonly secretPattern?: RegExp | undefined;
   /** Called before each piece of work. It throws once there has been too much. */
   readonly spend?: Spend | undefined;
 }
@@ -82,8 +84,9 @@ export function createPipeline(options: RedactorOptions): Pipeline {
     ...tokenPrefixes.map((prefix) => String.raw`${prefix}[\w-]{16,}`),
     ...TOKENS.map(({ match }) => match.source),
   ]);
+  const secretRules = secretValueRules(secretValues);
   const configured: Readonly<Record<string, readonly Rule[]>> = {
-    [SECRET]: [tokens, ...secretValueRules(secretValues)],
+    [SECRET]: [tokens, ...secretRules],
     [HOME]: homeRules(homes),
   };
 
@@ -97,7 +100,7 @@ export function createPipeline(options: RedactorOptions): Pipeline {
   });
 
   const harmless = secretValues.length === 0 ? SHORT_WORD : SHORTER_THAN_ANY_SECRET;
-  return { steps, scanner, harmless };
+  return { steps, scanner, harmless, secretPattern: secretRules[0]?.match };
 }
 
 /** Registers the rules' patterns with a scanner, and groups the rules by their prefilter. */

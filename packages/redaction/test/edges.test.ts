@@ -63,6 +63,17 @@ it.each(
     'a short last line in a PuTTY key': 'Private-Lines: 2\n⟦{a64}\nAbc=⟧\nPrivate-MAC: 1',
     'a quoted cookie': 'Cookie: ⟦theme="dark"; sid=tiger⟧',
     'an empty cookie in a quoted header': 'curl -H "Cookie: ⟦a=⟧" -H "Accept: text/html"',
+    'JSON in a cookie': 'Cookie: ⟦state={"name":"A B"}; sid=tiger⟧\nAccept: */*',
+    'JSON in a quoted cookie header': `curl -H 'Cookie: ⟦state={"name":"A B"}; sid=tiger⟧' -v`,
+    'quoted cookies in a log line': '"GET /" 200 Cookie: ⟦a=""; b="/x=="; c={"d":0}; sid=tiger⟧',
+    'an apostrophe in a Digest header': `Authorization: Digest ⟦username*=UTF-8''kim, response="tiger"⟧`,
+    'capitals in a here-document': 'gh secret set KEY <<EOF\n⟦one\nABCDEF\ntiger⟧\nEOF\nls',
+    'a lowercase delimiter': "gh secret set KEY <<-'end-1'\n⟦\ttiger⟧\n\tend-1\nls",
+    'an escaped delimiter': 'gh secret set KEY <<\\EOF\n⟦tiger⟧\nEOF\nls',
+    'an empty here-document': 'gh secret set KEY <<EOF\nEOF\nls',
+    'a here-document that was cut off': 'gh secret set KEY <<EOF\n⟦one\ntiger⟧',
+    'a nested here-document': 'ssh host <<A\ngh secret set KEY <<B\n⟦tiger⟧\nB\nls\nA',
+    'the lines after a here-string': 'op signin <<< ⟦tiger⟧\nls\nmake',
     'a password that ends the user name': 'http -a superadmin:⟦admin⟧ h',
     'a group that equals the user': 'docker run -unode:node -u="www-data:www-data" app',
     'a blank first line in a here-document': 'gh secret set KEY <<EOF\n⟦\ntiger⟧\nEOF',
@@ -71,6 +82,13 @@ it.each(
     'a name that starts with an acronym': 'DBPass = "⟦tiger⟧"',
     'escapes in a patch':
       '*** Begin Patch\n*** Add File: a\n+    next: %70assword%3D⟦tiger⟧\n*** End Patch',
+    'OTLP headers for one signal': 'OTEL_EXPORTER_OTLP_TRACES_HEADERS=⟦x-team=tiger⟧ node',
+    'secret settings as JSON keys':
+      '{"OTEL_EXPORTER_OTLP_HEADERS":"⟦x-team=tiger⟧","AEP_NOTIFY_WEBHOOK":"⟦http://h/x⟧","notify_slack":"on"}',
+    'INSERT IGNORE': "INSERT IGNORE INTO u (name, password) VALUES ('bob', '⟦tiger⟧')",
+    'INSERT OR REPLACE after a cut-off statement':
+      "INSERT INTO t (a) VALUES (1,\nINSERT OR REPLACE INTO u (name, password) VALUES ('bob', '⟦tiger⟧')",
+    'a doubled quote in YAML': "password: '⟦it''s a tiger⟧'\nuser: kim",
     'an empty JSON key': '{"passwords":{"user":{"":"⟦tiger⟧"}}}',
     'empty JSON containers with spaces': '{"password": [ ], "token": {\n}}',
     'an empty argument': '["--password",""]',
@@ -79,6 +97,21 @@ it.each(
   const { text, redacted } = example(line);
   expect(redactor.text(text)).toBe(redacted(SECRET));
   expect(redactor.text(redacted(SECRET))).toBe(redacted(SECRET));
+});
+
+it.each(['Zq8{}x!Lm3', 'Zq8#[7]Lm3', '{"u":"bob","p":"tiger"}'])(
+  'redacts the configured secret %s, which contains JSON',
+  (secret) => {
+    const configured = createRedactor({ secretValues: [secret] });
+    expect(configured.text(`use ${secret} now`)).toBe(`use ${SECRET} now`);
+    expect(configured.text(JSON.stringify([secret]))).toBe(`["${SECRET}"]`);
+    expect(configured.value({ note: secret })).toEqual({ note: SECRET });
+  },
+);
+
+it('does not cut JSON or a placeholder that resembles a configured secret', () => {
+  const text = `[1,2,3,4] ${SECRET}`;
+  expect(createRedactor({ secretValues: ['[1,2', '3,4]', 'secret'] }).text(text)).toBe(text);
 });
 
 it('does not report the number of a repeated key as a finding', () => {

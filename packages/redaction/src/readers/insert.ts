@@ -2,6 +2,8 @@ import type { Block } from '../rule.js';
 import { anyOf, matchAt, type Span } from '../text.js';
 import { type ColumnCheck, columnCheck } from './columns.js';
 
+/** Regex source for the start of a statement, including MySQL's and SQLite's variants. */
+export const INSERT = '(?:insert(?: ignore| or [a-z]{4,8})?|replace) into ';
 /** The list of columns, up to the first row. */
 const COLUMNS = /(?<names>[\w\s,"`]{1,2000})\)\s*values\s*/iy;
 const STRING = /'(?<string>[^'\\]*(?:(?:''|\\[^])[^'\\]*){0,100000})'/;
@@ -12,13 +14,13 @@ const MARK = /(?<mark>[(),\]]|\[(?<=(?:[(,[]|array)\s{0,200}\[)|\[(?=[\w ,:]{0,6
 const DOUBLE_QUOTED =
   /"(?<=[(,[]\s{0,200}")(?:\\.|""|[^"'\\\n]){0,100000}"(?=\s{0,200}(?:[,)\]]|::))/;
 /** Anything else, unless it starts the next statement because this one was cut off. */
-const WORD = /(?!insert into )[^\s'"()[\],;]+|["[]/;
+const WORD = new RegExp(String.raw`(?!${INSERT})[^\s'"()[\],;]+|["[]`);
 const ROW_PART = new RegExp(
   `\\s*${anyOf(STRING, UNCLOSED_STRING, MARK, DOUBLE_QUOTED, WORD)}`,
   'iy',
 );
 /** Inside a string, this means that its statement was cut off. */
-const NEXT_STATEMENT = /\n[ \t]{0,64}insert into /i;
+const NEXT_STATEMENT = new RegExp(String.raw`\n[ \t]{0,64}${INSERT}`, 'i');
 
 /** Reads the columns and rows of an INSERT statement. `offset` is the start of its first column. */
 export function readInsert(text: string, offset: number): Block {

@@ -8,6 +8,8 @@ interface Value extends Span {
 /** An opening quote, with an optional Python or C# string prefix: `rb"`, `$@"`. */
 const OPENING = /(?:[bBrRuUfF@$]{1,2}(?=["'`]))?["'`“‘«]/y;
 const CLOSING: Readonly<Record<string, string>> = { '“': '”', '‘': '’', '«': '»' };
+/** How YAML and SQL escape a quote, as in `'it''s'`. */
+const DOUBLED_QUOTE = /''\w/y;
 /** The next pair in a list, after its separator. */
 const PAIR = String.raw`\s?["']?[\w.$-]{1,40}["']?\s?[=:]`;
 /**
@@ -116,7 +118,8 @@ function readPart(text: string, offset: number, stops: readonly RegExp[]): Value
 function findClosingQuote(text: string, from: number, quote: string): number {
   const close = CLOSING[quote] ?? quote;
   for (let offset = from; offset < text.length; offset += 1) {
-    if (text[offset] === '\\') offset += 1;
+    const isDoubled = text[offset] === close && matchAt(DOUBLED_QUOTE, text, offset) !== null;
+    if (text[offset] === '\\' || isDoubled) offset += 1;
     else if (text.startsWith(close, offset) || (text[offset] === '\n' && quote.length === 1)) {
       return offset;
     }

@@ -1,5 +1,5 @@
 import { type NestedCheck, nestedCheck } from '../nested-secrets.js';
-import { readInsert } from '../readers/insert.js';
+import { INSERT, readInsert } from '../readers/insert.js';
 import { readLiteral } from '../readers/literal.js';
 import { readKeyEnd } from '../readers/private-key.js';
 import { readTable } from '../readers/table.js';
@@ -78,7 +78,7 @@ export const BLOCKS: readonly Rule[] = [
   },
   {
     finds: 'columns with a credential name in INSERT statements',
-    before: /insert into [\w."`]{1,128}\s{0,8}\(/gi,
+    before: new RegExp(String.raw`${INSERT}[\w."\x60]{1,128}\s{0,8}\(`, 'gi'),
     read: readInsert,
     secret: [
       "INSERT INTO users (name, password) VALUES ('a, b', '⟦it''s⟧'), (f(1, 2), crypt('⟦pw⟧'));",

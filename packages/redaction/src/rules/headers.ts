@@ -12,6 +12,22 @@ const BARE_OPERATOR = /[:=>]\s*$/;
 const MEMBER_OR_CALL = /[.(]/;
 const TOKEN_START = /^[\w+/=.-]{8}/;
 const END_OF_WORD = /[a-zA-Z]$/;
+/** The value in `realm="a b"`. */
+const PARAMETER_STRING = /(?<=\w=)"[^"\n]{0,2000}"/;
+/** A cookie's value in quotes, or a string of its JSON. */
+const COOKIE_STRING = /(?<=[={[:,])"[^\s";,]{0,4000}"/;
+
+/**
+ * Returns a pattern for the rest of a header. That ends with its line or, if a quote precedes it, at
+ * the next such quote outside an `innerString`.
+ */
+function restOfHeader(innerString: RegExp): RegExp {
+  const quoted = ['"', "'", '`'].map((quote) => {
+    const opening = `(?<=${quote}[^"'\`\\n]{0,400})`;
+    return `${opening}(?:${innerString.source}|[^${quote}\\n])+`;
+  });
+  return new RegExp(`${quoted.join('|')}|[^\\n]+`, 'y');
+}
 
 /** Whether the value of an Authorization header is a credential. */
 function isAuthorization(value: string, context: Context): boolean {
@@ -42,7 +58,7 @@ export const HEADERS: readonly Rule[] = [
     finds: 'lists of credentials in Authorization headers',
     before:
       /authorization["']?\s*[:=]\s*["'`]?(?:digest|oauth|hawk|hmac|signature|sharedkey(?:lite)?|aws4|aws|vapid|mac)(?:-\w{1,9}){0,3} /gi,
-    value: /(?:\w{1,30}="[^"\n]{0,2000}"|[^"'`\n])+/y,
+    value: restOfHeader(PARAMETER_STRING),
     secret: [
       '-H \'Authorization: Digest ⟦username="a", nonce="b"⟧\' x',
       'Authorization: AWS4-HMAC-SHA256 ⟦Credential=x, Signature=y⟧',
@@ -52,8 +68,7 @@ export const HEADERS: readonly Rule[] = [
   {
     finds: 'cookies in headers',
     before: /cookie2?["']?\s{0,4}:\s{0,4}["'`]?(?=[\w!#$%&*+.^|-]{1,128}=)/gi,
-    // A quote ends the header, unless it encloses the value of a cookie.
-    value: /[^"'`\n]+(?:(?<==)"\w[^\s";,]{0,4000}"[^"'`\n]*){0,100}/y,
+    value: restOfHeader(COOKIE_STRING),
     secret: [
       'Cookie: ⟦sid=a; theme=b⟧',
       'Set-Cookie: ⟦sid=a; Path=/; HttpOnly⟧',

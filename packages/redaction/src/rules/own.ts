@@ -1,3 +1,4 @@
+import { NOTIFY_URL, OTLP_HEADERS } from '../names.js';
 import type { Rule } from '../rule.js';
 
 /** Pages of ntfy's own site, and the placeholder in its documentation. */
@@ -14,15 +15,17 @@ const TOKEN_OR_HASH = /^sha256:|^(?=.*\d)[^./]+$/;
 export const OWN_SECRETS: readonly Rule[] = [
   {
     finds: 'aepkit settings whose URL is a secret',
-    before:
-      /notify[-_](?:ntfy|webhook|slack|discord)["']?(?:[ \t]*[=:]|[ \t])[ \t]*["']?(?=https?:)/gi,
+    before: new RegExp(
+      String.raw`${NOTIFY_URL}["']?(?:[ \t]*[=:]|[ \t])[ \t]*["']?(?=https?:)`,
+      'gi',
+    ),
     value: /[^\s"'`]+/y,
     secret: ['notify-ntfy = "⟦https://push.example/a⟧"', 'AEP_NOTIFY_WEBHOOK=⟦http://h/x⟧ aep'],
     harmless: ['set notify-ntfy first'],
   },
   {
     finds: 'headers for an OpenTelemetry receiver',
-    before: /otlp[-_]headers["']?[ \t]*[=:][ \t]*["']?/gi,
+    before: new RegExp(String.raw`${OTLP_HEADERS}["']?[ \t]*[=:][ \t]*["']?`, 'gi'),
     value: /(?<=["'])[^\n"'`]+|[^\s"'`]+/y,
     secret: ['otlp-headers = "⟦x-team=blue 1⟧"', 'OTEL_EXPORTER_OTLP_HEADERS=⟦x-team=blue⟧ node'],
     harmless: ['otlp-headers-file = "headers"'],
