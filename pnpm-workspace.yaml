@@ -10,7 +10,6 @@ updateNotifier: false
 allowBuilds:
   esbuild: false
   koffi: false
-  cbor-extract: false
 permissions:
   ai:
     skills: false

@@ -43,7 +43,11 @@ async function ajvStandalone() {
     // The schema also has a pattern for `time`.
     validateFormats: false,
   });
-  const validate = ajv.compile(structuredClone(eventSchema));
+  // Like our validator, test the pattern only on the names of extensions.
+  const { properties, propertyNames } = eventSchema;
+  const isCore = { enum: Object.keys(properties) };
+  const schema = { ...eventSchema, propertyNames: { if: isCore, else: propertyNames } };
+  const validate = ajv.compile(structuredClone(schema));
   const folder = mkdtempSync(join(import.meta.dirname, 'node_modules', '.ajv-'));
   try {
     const file = join(folder, 'validate.mjs');
@@ -132,10 +136,14 @@ compare('Check the envelope alone', {
   peers: { [TYPEBOX]: peers[TYPEBOX] },
 });
 
-const { ours, ...parsers } = await measure(texts, {
-  ours: (json) => parseEvent(json),
-  'JSON.parse and TypeBox': (json) => typebox.Check(JSON.parse(json)),
-  'bare JSON.parse': (json) => JSON.parse(json),
-});
-compare('Parse and validate an Event', { unit: 'ns', ours, peers: parsers });
+// Compact JSON takes our parser's fast path. Python's `json.dumps` adds spaces by default.
+const spaced = texts.map((json) => json.replaceAll('":', '": ').replaceAll(',"', ', "'));
+for (const [format, inputs] of Object.entries({ compact: texts, 'with spaces': spaced })) {
+  const { ours, ...parsers } = await measure(inputs, {
+    ours: (json) => parseEvent(json),
+    'JSON.parse and TypeBox': (json) => typebox.Check(JSON.parse(json)),
+    'bare JSON.parse': (json) => JSON.parse(json),
+  });
+  compare(`Parse and validate, ${format}`, { unit: 'ns', ours, peers: parsers });
+}
 done();

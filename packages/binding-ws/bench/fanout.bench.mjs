@@ -2,9 +2,8 @@
 // in tools/bench/peers. All of them write once per batch and consumer.
 //
 //   node bench/fanout.bench.mjs [words of a case, such as "no batches" or tenth]
-import { createRequire } from 'node:module';
-
 import { Access } from '@aepkit/access';
+import { findPeer } from '@aepkit/bench-kit';
 import { compareFanOut, untilText } from '@aepkit/bench-kit/fanout';
 import { parseEvent } from '@aepkit/envelope';
 import { createBackend, createHub } from '@aepkit/hub';
@@ -21,14 +20,6 @@ const FROM = {
   principal: { name: 'bench', scopes: new Set(['emit']), authenticated: true },
   via: 'post',
 };
-
-function findSocketIo() {
-  try {
-    return createRequire(new URL('../../../tools/bench/peers/', import.meta.url))('socket.io');
-  } catch {
-    return undefined;
-  }
-}
 
 function upgrade(socket, path, reply) {
   socket.write(
@@ -109,7 +100,7 @@ const socketIo = {
     await untilText(socket, '40{"sid"');
   },
   serve(server) {
-    const io = new (findSocketIo().Server)(server, {
+    const io = new (findPeer('socket.io').Server)(server, {
       transports: ['websocket'],
       perMessageDeflate: false,
       serveClient: false,
@@ -131,7 +122,7 @@ await compareFanOut(
     aepkit,
     [LOOP]: loop,
     'ws, framed once': framedOnce,
-    ...(findSocketIo() && { 'socket.io': socketIo }),
+    ...(findPeer('socket.io') && { 'socket.io': socketIo }),
   },
   { all: [{ [LOOP]: 0.9 }, { [LOOP]: 1 }], tenth: [{ [LOOP]: 0.9 }, {}] },
 );

@@ -1,8 +1,7 @@
 // Compares decoding and encoding of DATA headers with cborg and cbor-x, which check less, and with
 // copying the bytes. Compares filters with splitting both sides at their dots. Prints ratios. Run
 // after a build: node bench/weida-codec.bench.mjs [--json] [--smoke]
-import { openBench, size } from '@aepkit/bench-kit';
-import { Decoder, Encoder } from 'cbor-x';
+import { findPeer, openBench, size } from '@aepkit/bench-kit';
 import { decode as cborgDecode, encode as cborgEncode } from 'cborg';
 
 import { encodeHeader } from '../dist/encode-frame.js';
@@ -30,9 +29,12 @@ function measure(calls) {
   return best;
 }
 
-const objects = new Decoder({ mapsAsObjects: true, useRecords: false });
-const maps = new Decoder({ mapsAsObjects: false, useRecords: false });
-const encoder = new Encoder({ mapsAsObjects: false, useRecords: false });
+const cborX = findPeer('cbor-x');
+if (cborX?.isNativeAccelerationEnabled === false) throw new Error('cbor-x lacks its native addon');
+const PEERS = cborX ? 'best of cbor-x, cborg' : 'cborg';
+const objects = cborX && new cborX.Decoder({ mapsAsObjects: true, useRecords: false });
+const maps = cborX && new cborX.Decoder({ mapsAsObjects: false, useRecords: false });
+const encoder = cborX && new cborX.Encoder({ mapsAsObjects: false, useRecords: false });
 const lenient = { useMaps: true };
 const strict = {
   useMaps: true,
@@ -49,7 +51,7 @@ const FRAMES = { short: SHORT, traced: { ...SHORT, traceparent: TRACEPARENT } };
 function show(title, best) {
   bench.say(title);
   for (const [name, ns] of Object.entries(best)) {
-    bench.say(`  ${name.padEnd(22)} ${ns.toFixed(1).padStart(8)} ns`);
+    bench.say(`  ${name.padEnd(24)} ${ns.toFixed(1).padStart(8)} ns`);
   }
 }
 
@@ -59,16 +61,19 @@ for (const [label, frame] of Object.entries(FRAMES)) {
   const buffer = Buffer.from(header);
   const decode = measure({
     ours: () => decodeHeader(frame.kind, header),
-    'cbor-x, maps': () => maps.decode(header),
-    'cbor-x, objects': () => objects.decode(header),
-    'cbor-x, from a Buffer': () => objects.decode(buffer),
+    ...(cborX && {
+      'cbor-x, maps': () => maps.decode(header),
+      'cbor-x, objects': () => objects.decode(header),
+      'cbor-x, Buffer, maps': () => maps.decode(buffer),
+      'cbor-x, Buffer, objects': () => objects.decode(buffer),
+    }),
     cborg: () => cborgDecode(header, lenient),
     'cborg, strict': () => cborgDecode(header, strict),
     'bare copy': () => header.slice(),
   });
   const encode = measure({
     ours: () => encodeHeader(frame),
-    'cbor-x': () => encoder.encode(map),
+    ...(cborX && { 'cbor-x': () => encoder.encode(map) }),
     cborg: () => cborgEncode(map),
     'bare copy': () => header.slice(),
   });
@@ -84,7 +89,7 @@ for (const [label, frame] of Object.entries(FRAMES)) {
     bench.compare(task, {
       unit: 'ns',
       ours: times.ours,
-      peers: { 'best of cbor-x, cborg': fastest(times) },
+      peers: { [PEERS]: fastest(times) },
     });
     bench.row(`${task}: time against a bare copy`, times.ours / times['bare copy']);
   }

@@ -3,6 +3,7 @@
 //   node some.bench.mjs            prints text for people
 //   node some.bench.mjs --json     prints one JSON object, and the text on standard error
 //   node some.bench.mjs --smoke    tiny sizes: whether it runs, and nothing about speed
+import { createRequire } from 'node:module';
 import { loadavg } from 'node:os';
 
 /** `true` if tiny sizes are used, so the results have no meaning. */
@@ -14,6 +15,16 @@ export const args = process.argv.slice(2).filter((arg) => arg !== '--smoke' && a
 
 /** Returns `full`, or `tiny` in a smoke run. */
 export const size = (full, tiny) => (smoke ? tiny : full);
+
+/** Loads a library from `tools/bench/peers`, or returns `undefined` if it isn't installed. */
+export function findPeer(name) {
+  try {
+    return createRequire(new URL('../../bench/peers/', import.meta.url))(name);
+  } catch (error) {
+    if (error.code === 'MODULE_NOT_FOUND') return undefined;
+    throw error;
+  }
+}
 
 /** Starts a benchmark's report. Call `done` at the end, which prints the rows under `--json`. */
 export function openBench(name) {
