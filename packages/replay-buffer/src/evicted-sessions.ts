@@ -2,7 +2,6 @@ import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
 import { EVICTED_OVERHEAD_BYTES, nameBytes } from './memory.js';
-import { higherOf } from './positions.js';
 import { detachString } from './stored-text.js';
 
 /** A session and its source, which is unknown for a loss that an upstream reported. */
@@ -42,10 +41,9 @@ export class EvictedSessions {
     this.#maxBytes = maxBytes;
   }
 
-  /** Returns the highest position that a source has lost. A loss of unknown source counts too. */
+  /** Returns the highest evicted position of one `(source, session)`. */
   get({ session, source }: SessionId): SeqPosition | undefined {
-    const bySource = this.#sessions.get(session)?.bySource;
-    return higherOf(bySource?.get(source), bySource?.get(undefined));
+    return this.#sessions.get(session)?.bySource.get(source);
   }
 
   /** Returns the highest evicted positions of one session name. */
@@ -76,7 +74,7 @@ export class EvictedSessions {
   /** Remembers a position, unless a higher one is known. `offset` is that of its last Event. */
   remember(id: SessionId, position: SeqPosition, offset = 0): void {
     const { session, source } = id;
-    const previous = this.#sessions.get(session)?.bySource.get(source);
+    const previous = this.get(id);
     if (previous !== undefined && comparePositions(previous, position) >= 0) return;
     const entry: EvictedSession = this.#sessions.get(session) ?? { bySource: new Map(), offset: 0 };
     if (previous === undefined) {
@@ -90,12 +88,8 @@ export class EvictedSessions {
     while (this.#isOverLimit()) this.#forgetOldest();
   }
 
-  /** Like `get`, but removes the position, to hand it over to a session's new buffer. */
+  /** Removes and returns a position, to hand it over to a session's new buffer. */
   take(id: SessionId): SeqPosition | undefined {
-    return higherOf(this.#remove(id), this.#remove({ session: id.session }));
-  }
-
-  #remove(id: SessionId): SeqPosition | undefined {
     const { session, source } = id;
     const entry = this.#sessions.get(session);
     const position = entry?.bySource.get(source);
@@ -119,7 +113,7 @@ export class EvictedSessions {
     const [source] = this.#sessions.get(session)?.bySource.keys() ?? [];
     this.#forgottenOffset = this.offset(session);
     this.#hasForgotten = true;
-    this.#remove({ session, source });
+    this.take({ session, source });
   }
 }
 

@@ -30,7 +30,3 @@ export function isBelow(
 ): boolean {
   return position !== undefined && other !== undefined && comparePositions(position, other) < 0;
 }
-
-export function higherOf(a?: SeqPosition, b?: SeqPosition): SeqPosition | undefined {
-  return a === undefined || isBelow(a, b) ? b : a;
-}

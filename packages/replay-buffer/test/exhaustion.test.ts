@@ -237,16 +237,6 @@ describe('Events that are missing where this buffer is filled from', () => {
     expect(words(buffer, at(999, 's', 2))).toBe('!s 3:0 3:0 .s');
   });
 
-  it('missed() keeps stragglers out of a session that had no Events yet [B-100]', () => {
-    const buffer = new ReplayBuffer();
-    buffer.missed({ session: 's', epoch: 0, seq: 9 });
-    expect(buffer.admit(wire({ seq: 6 }))).toBe('late');
-    fill(buffer, [9]);
-    expect(buffer.admit(wire({ seq: 7 }))).toBe('late');
-    expect(words(buffer, at(5))).toBe('!s 0:9 0:9 .s');
-    expect(buffer.admit(wire({ seq: 0, source: 'urn:another' }))).toBe('admitted');
-  });
-
   it('missed() ignores the first possible position', () => {
     const buffer = new ReplayBuffer();
     buffer.missed({ session: 's', epoch: 0, seq: 0 });

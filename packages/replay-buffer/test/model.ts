@@ -128,7 +128,7 @@ export class Model {
   #admitNumbered(wire: WireEvent, session: string, place: Pair): Admission {
     const { source } = wire.event;
     const buffer = this.buffers.find((each) => each.session === session && each.source === source);
-    const [gone] = this.#losses(session, source);
+    const gone = this.gone.find((each) => each.session === session && each.source === source);
     const evictedTo = buffer === undefined ? gone?.place : buffer.evictedTo;
     if (evictedTo !== undefined && !less(evictedTo, place)) return 'late';
     if (
@@ -158,23 +158,16 @@ export class Model {
     return this.#store(wire, buffer ?? this.#createBuffer(wire, session, place), place);
   }
 
-  /** Those of this source and of an unknown one, highest first. */
-  #losses(session: string, source: string) {
-    return this.gone
-      .filter((each) => each.session === session && [source, ''].includes(each.source))
-      .sort((a, b) => cmp(b.place, a.place));
-  }
-
   #createBuffer({ event: { source, type } }: WireEvent, session: string, place: Pair): Buffer {
     if (this.buffers.length >= this.#options.sessions) this.#evictWhole(this.buffers[0]!);
-    const losses = this.#losses(session, source);
-    this.gone = this.gone.filter((each) => !losses.includes(each));
+    const known = this.gone.find((each) => each.session === session && each.source === source);
+    this.gone = this.gone.filter((each) => each !== known);
     return {
       session,
       source,
       born: this.order + 1,
       startKnown: type === 'session.started' || (place.epoch === 0 && place.seq === 0),
-      evictedTo: losses[0]?.place,
+      evictedTo: known?.place,
     };
   }
 
