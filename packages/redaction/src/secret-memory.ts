@@ -32,10 +32,10 @@ interface SecretEntry {
  */
 export class SecretMemory {
   readonly #secrets = new BoundedMap<SecretEntry>(MAX_SECRETS);
-  readonly #onAdd: (() => void) | undefined;
+  readonly #onAdd: ((secret: string) => void) | undefined;
 
   /** @param onAdd called after each new secret */
-  constructor(onAdd?: () => void) {
+  constructor(onAdd?: (secret: string) => void) {
     this.#onAdd = onAdd;
   }
 
@@ -64,7 +64,7 @@ export class SecretMemory {
       json: text.map(toJsonSource),
       isWordLike: !isDistinctive(copy),
     });
-    this.#onAdd?.();
+    this.#onAdd?.(copy);
   }
 
   /** Returns where the remembered secrets occur in a text, or in the source of a JSON value. */

@@ -21,10 +21,14 @@ export class SessionSecrets {
   /** Returns a session's memory. It's only stored once it holds a secret, so ask for each use. */
   of(session: string, sender?: string): SecretMemory {
     const { sessions, prefix } = this.#select(sender);
-    const existing = sessions.touch(prefix + session);
+    const key = prefix + session;
+    const existing = sessions.touch(key);
     if (existing !== undefined) return existing;
-    const memory = new SecretMemory(() => {
-      sessions.set(prefix + session, memory, Math.min(memory.added, MAX_SECRETS));
+    const memory: SecretMemory = new SecretMemory((secret) => {
+      // Another caller may have stored a memory for this session in the meantime.
+      const stored = sessions.get(key) ?? memory;
+      if (stored === memory) sessions.set(key, memory, Math.min(memory.added, MAX_SECRETS));
+      else stored.add(secret);
     });
     return memory;
   }

@@ -236,3 +236,11 @@ it('a listing with line numbers is no table of secrets', () => {
     '    41\t        or not next_token\n    42\t    ): return\n    44\t        job_id=operation.job_id,';
   expect(createRedactor().text(listing)).toBe(listing);
 });
+
+it('keeps the secrets of two callers that both got an empty memory for a session', () => {
+  const sessions = new SessionSecrets();
+  const [first, second] = [sessions.of('one'), sessions.of('one')];
+  first.add('tiger-42');
+  second.add('lily-42');
+  expect(sessions.of('one').values()).toEqual(['tiger-42', 'lily-42']);
+});
