@@ -9,22 +9,16 @@ export interface Finding extends Span {
 const KINDS = ['secret', 'home', 'pii'] as const;
 
 /** Converts edits to findings. Within each kind, they're sorted and don't overlap. */
-export function toFindings(text: string, edits: readonly Edit[]): Finding[] {
+export function toFindings(edits: readonly Edit[]): Finding[] {
   // An edit that only inserts, such as the number of a repeated key, found nothing.
   const replacements = edits.filter(({ start, end }) => start < end);
   return KINDS.flatMap((kind) => {
     const merged = mergeEdits(replacements.filter((edit) => kindOf(edit) === kind));
-    return merged.map((edit) => ({ kind, ...withoutQuotes(text, edit) }));
+    return merged.map(({ start, end }) => ({ kind, start, end }));
   });
 }
 
 function kindOf({ text }: Edit): Finding['kind'] {
   if (text === HOME) return 'home';
   return text.includes(PII) ? 'pii' : 'secret';
-}
-
-/** A JSON edit may span a string's quotes, but they aren't part of the finding. */
-function withoutQuotes(text: string, { start, end, text: replacement }: Edit): Span {
-  const isQuoted = replacement.startsWith('"') && text[start] === '"' && text[end - 1] === '"';
-  return isQuoted && end - start > 2 ? { start: start + 1, end: end - 1 } : { start, end };
 }

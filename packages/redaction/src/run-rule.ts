@@ -33,21 +33,30 @@ interface RuleInput {
 /** Returns the secrets that one rule finds in a text. */
 export function runRule(rule: Rule, { text, nextMatch, spend }: RuleInput): Secret[] {
   const secrets: Secret[] = [];
+  const addIfSecret = (match: RegExpExecArray, span: Span): boolean => {
+    spend?.(MATCH_WORK);
+    const secret = confirm(rule, match, span);
+    if (secret !== undefined) secrets.push(secret);
+    return secret !== undefined;
+  };
+
   let from = 0;
   for (let match = nextMatch(from); match !== null; match = nextMatch(from)) {
     spend?.(MATCH_WORK);
     from = match.index + match[0].length;
-    if (rule.command?.test(commandBefore(text, match.index)) === false) continue;
+    const isInCommand = rule.command?.test(commandBefore(text, match.index)) ?? true;
+    if (!isInCommand) continue;
 
-    const block = rule.read?.(text, from, match[0]);
-    for (const span of block?.secrets ?? candidatesOf(rule, match)) {
-      spend?.(MATCH_WORK);
-      const secret = confirm(rule, match, span);
-      if (secret !== undefined) secrets.push(secret);
-      const isSettled = secret !== undefined || span.end - span.start > MAX_REREAD_CHARS;
-      if (isSettled && block === undefined) from = Math.max(from, span.end);
+    if (rule.read !== undefined) {
+      const block = rule.read(text, from, match[0]);
+      for (const span of block.secrets) addIfSecret(match, span);
+      from = Math.max(from, block.end);
+      continue;
     }
-    if (block !== undefined) from = Math.max(from, block.end);
+    for (const span of candidatesOf(rule, match)) {
+      const isSecret = addIfSecret(match, span);
+      if (isSecret || span.end - span.start > MAX_REREAD_CHARS) from = Math.max(from, span.end);
+    }
   }
   return secrets;
 }
