@@ -89,6 +89,10 @@ it.each(
     'INSERT OR REPLACE after a cut-off statement':
       "INSERT INTO t (a) VALUES (1,\nINSERT OR REPLACE INTO u (name, password) VALUES ('bob', '⟦tiger⟧')",
     'a doubled quote in YAML': "password: '⟦it''s a tiger⟧'\nuser: kim",
+    'prose in an SQL string':
+      "INSERT INTO t (a, password) VALUES ('x\nInsert or paste into it', '⟦tiger⟧')",
+    'a shift in code': 'const auth = 1 << 2;\nconst next = 1;',
+    'a redacted here-document that was cut off': `chpasswd <<EOF\n${SECRET}\nchpasswd <<EOF\n⟦tiger⟧\nEOF`,
     'an empty JSON key': '{"passwords":{"user":{"":"⟦tiger⟧"}}}',
     'empty JSON containers with spaces': '{"password": [ ], "token": {\n}}',
     'an empty argument': '["--password",""]',

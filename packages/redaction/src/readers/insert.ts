@@ -3,7 +3,7 @@ import { anyOf, matchAt, type Span } from '../text.js';
 import { type ColumnCheck, columnCheck } from './columns.js';
 
 /** Regex source for the start of a statement, including MySQL's and SQLite's variants. */
-export const INSERT = '(?:insert(?: ignore| or [a-z]{4,8})?|replace) into ';
+export const INSERT = 'insert (?:ignore |or ignore |or replace )?into ';
 /** The list of columns, up to the first row. */
 const COLUMNS = /(?<names>[\w\s,"`]{1,2000})\)\s*values\s*/iy;
 const STRING = /'(?<string>[^'\\]*(?:(?:''|\\[^])[^'\\]*){0,100000})'/;

@@ -24,7 +24,8 @@ const COOKIE_STRING = /(?<=[={[:,])"[^\s";,]{0,4000}"/;
 function restOfHeader(innerString: RegExp): RegExp {
   const quoted = ['"', "'", '`'].map((quote) => {
     const opening = `(?<=${quote}[^"'\`\\n]{0,400})`;
-    return `${opening}(?:${innerString.source}|[^${quote}\\n])+`;
+    // Each iteration takes stack space, so plain text is consumed in runs.
+    return `${opening}(?:[^"${quote}\\n]+|${innerString.source}|[^${quote}\\n]){1,100000}`;
   });
   return new RegExp(`${quoted.join('|')}|[^\\n]+`, 'y');
 }
