@@ -20,8 +20,8 @@ export async function loadWebSocketServer(maxMessageBytes: number): Promise<WebS
   try {
     const ws = await import('ws');
     return new ws.WebSocketServer(toServerOptions(maxMessageBytes));
-  } catch {
-    throw new RouteError(501, 'unavailable', WS_MISSING_MESSAGE);
+  } catch (cause) {
+    throw new RouteError(501, 'unavailable', WS_MISSING_MESSAGE, { cause });
   }
 }
 

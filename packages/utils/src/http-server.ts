@@ -20,7 +20,7 @@ export interface RejectedRequest<Code extends string = string> {
   readonly cause?: unknown;
 }
 
-interface RouteErrorOptions {
+interface RouteErrorOptions extends ErrorOptions {
   readonly headers?: RouteError['headers'] | undefined;
   readonly members?: RouteError['members'] | undefined;
   readonly caller?: string | undefined;
@@ -41,9 +41,9 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
     status: number,
     code: Code,
     message: string,
-    { headers = {}, members = {}, caller }: RouteErrorOptions = {},
+    { headers = {}, members = {}, caller, cause }: RouteErrorOptions = {},
   ) {
-    super(code, message);
+    super(code, message, { cause });
     this.status = status;
     this.headers = headers;
     this.members = members;

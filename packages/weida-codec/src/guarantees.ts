@@ -152,10 +152,10 @@ export function isStored({ acknowledgement }: GuaranteeSet): boolean {
 function storageIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
   const { acknowledgement, durability, replicas } = set;
   if (durability !== undefined && !isStored(set)) {
-    return combinationIssue('durability', 'W-300', 'requires acknowledgement 3 or 4');
+    return combinationIssue('durability', 'W-300', 'requires acknowledgement stored or replicated');
   }
   if (replicas !== undefined && acknowledgement !== LEVEL.replicated) {
-    return combinationIssue('replicas', 'W-301', 'requires acknowledgement 4');
+    return combinationIssue('replicas', 'W-301', 'requires acknowledgement replicated');
   }
   if (replicas !== undefined && replicas < 2) {
     return combinationIssue('replicas', 'W-302', 'must be at least 2');
@@ -166,17 +166,17 @@ function storageIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
 function deduplicationIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
   const { deduplication, dedupWindowMs } = set;
   if (deduplication === DEDUPLICATION.bounded && dedupWindowMs === undefined) {
-    return combinationIssue('dedupWindowMs', 'W-303', 'required with deduplication 1');
+    return combinationIssue('dedupWindowMs', 'W-303', 'required with bounded deduplication');
   }
   if (dedupWindowMs !== undefined && deduplication !== DEDUPLICATION.bounded) {
-    return combinationIssue('dedupWindowMs', 'W-304', 'requires deduplication 1');
+    return combinationIssue('dedupWindowMs', 'W-304', 'requires bounded deduplication');
   }
   return undefined;
 }
 
 function backpressureIssue({ backpressure, ordering }: GuaranteeSet): GuaranteeIssue | undefined {
   if (backpressure === BACKPRESSURE.coalesce && ordering === ORDERING.perProducerReassemble) {
-    return combinationIssue('backpressure', 'W-305', '4 is not allowed with ordering 2');
+    return combinationIssue('backpressure', 'W-305', 'coalesce rules out perProducerReassemble');
   }
   return undefined;
 }
