@@ -34,6 +34,8 @@ if (cborX?.isNativeAccelerationEnabled === false) throw new Error('cbor-x lacks 
 const PEERS = cborX ? 'best of cbor-x, cborg' : 'cborg';
 const objects = cborX && new cborX.Decoder({ mapsAsObjects: true, useRecords: false });
 const maps = cborX && new cborX.Decoder({ mapsAsObjects: false, useRecords: false });
+const plain = findPeer('cbor-x/decode-no-eval');
+const withoutAddon = plain && new plain.Decoder({ mapsAsObjects: false, useRecords: false });
 const encoder = cborX && new cborX.Encoder({ mapsAsObjects: false, useRecords: false });
 const lenient = { useMaps: true };
 const strict = {
@@ -64,6 +66,7 @@ for (const [label, frame] of Object.entries(FRAMES)) {
     ...(cborX && {
       'cbor-x, maps': () => maps.decode(header),
       'cbor-x, objects': () => objects.decode(header),
+      'cbor-x, without addon': () => withoutAddon.decode(header),
       'cbor-x, Buffer, maps': () => maps.decode(buffer),
       'cbor-x, Buffer, objects': () => objects.decode(buffer),
     }),

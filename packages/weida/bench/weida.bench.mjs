@@ -8,19 +8,21 @@ import { LIBRARIES } from './peers/local.mjs';
 /** Far more than the eight connections that a subscriber has parked in advance. */
 const BURST = size(32, 2);
 
+const WIDTHS = Object.entries({ 'one at a time': 1, '100 in flight': 100 });
+
 const CASES = [
-  {
-    title: 'Unix socket: request of 1 KiB, one at a time',
-    count: size(500, 5),
+  ...WIDTHS.map(([label, width]) => ({
+    title: `Unix socket: request of 1 KiB, ${label}`,
+    count: size(1000, 5),
     warmUp: 10,
-    run: (client, count) => inFlight(1, count, () => client.request(KIB)),
-  },
-  {
-    title: 'Unix socket: push of 64 bytes, one at a time',
+    run: (client, count) => inFlight(width, count, () => client.request(KIB)),
+  })),
+  ...WIDTHS.map(([label, width]) => ({
+    title: `Unix socket: push of 64 bytes, ${label}`,
     count: size(3000, 5),
     bytes: SMALL.length,
-    run: (client, count) => inFlight(1, count, () => client.push(SMALL)),
-  },
+    run: (client, count) => inFlight(width, count, () => client.push(SMALL)),
+  })),
   { title: 'Unix socket: copy to 256, in bursts', count: BURST * SUBSCRIBERS },
   { title: 'Unix socket: copy to 256, one publication', count: SUBSCRIBERS },
 ];

@@ -22,11 +22,18 @@ const withZeromq = {
     return { publish: (bytes) => sockets.publisher.send(bytes) };
   },
   connect({ folder }) {
-    const [requester, pusher] = [new zeromq.Request(), new zeromq.Push()];
+    // With these, `send` never waits, so calls may overlap.
+    const options = { sendTimeout: 0, sendHighWaterMark: 0 };
+    const [requester, pusher] = [new zeromq.Dealer(options), new zeromq.Push(options)];
     requester.connect(`ipc://${folder}/router`);
     pusher.connect(`ipc://${folder}/pull`);
+    const waiting = [];
+    void each(requester, (reply) => waiting.shift()(reply));
     return {
-      request: (bytes) => requester.send(bytes).then(() => requester.receive()),
+      request(bytes) {
+        void requester.send(bytes);
+        return new Promise((resolve) => waiting.push(resolve));
+      },
       push: (bytes) => pusher.send(bytes),
       subscribe(onCopy) {
         const subscriber = new zeromq.Subscriber();
@@ -92,6 +99,6 @@ const bare = {
 export const LIBRARIES = {
   weida: withWeida(({ folder }) => unixAddress(`${folder}/weida`)),
   'zeromq.js': zeromq && withZeromq,
-  'nats.js': withNats('plain'),
+  'nats.js over TCP': withNats('plain'),
   'bare sockets': bare,
 };
