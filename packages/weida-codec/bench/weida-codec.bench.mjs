@@ -76,7 +76,10 @@ for (const [label, frame] of Object.entries(FRAMES)) {
   });
   const encode = measure({
     ours: () => encodeHeader(frame),
-    ...(cborX && { 'cbor-x': () => encoder.encode(map) }),
+    ...(cborX && {
+      'cbor-x': () => encoder.encode(map),
+      'cbor-x, reused buffer': () => encoder.encode(map, cborX.REUSE_BUFFER_MODE),
+    }),
     cborg: () => cborgEncode(map),
     'bare copy': () => header.slice(),
   });

@@ -14,6 +14,7 @@ import { compareLibraries, inFlight, KIB, serveIfAsked, SMALL, SUBSCRIBERS } fro
 import { LIBRARIES } from './peers/network.mjs';
 
 const MIB = 1_048_576;
+const LARGER_REQUEST = Buffer.alloc(8192);
 const PIECE = Buffer.alloc(65_536);
 
 const requests = (width) => ({
@@ -37,6 +38,11 @@ const CASES = [
     ...requests(1),
   },
   { title: 'QUIC: request of 1 KiB, 100 in flight', count: size(3000, 2), ...requests(100) },
+  {
+    title: 'QUIC: request of 8 KiB, 100 in flight',
+    count: size(1000, 2),
+    run: (client, count) => inFlight(100, count, () => client.request(LARGER_REQUEST)),
+  },
   { title: 'QUIC: push of 64 bytes, one at a time', count: size(1000, 2), ...pushes(1) },
   {
     title: 'QUIC: push of 64 bytes, 100 in flight',
