@@ -91,6 +91,8 @@ it.each(
     'a doubled quote in YAML': "password: '⟦it''s a tiger⟧'\nuser: kim",
     'prose in an SQL string':
       "INSERT INTO t (a, password) VALUES ('x\nInsert or paste into it', '⟦tiger⟧')",
+    'an apostrophe in a here-string': "chpasswd <<<'⟦one\nit'\\''s\ntiger⟧'\nls",
+    'a delimiter that starts with a digit': 'chpasswd <<1EOF\n⟦tiger⟧\n1EOF\nls',
     'a shift in code': 'const auth = 1 << 2;\nconst next = 1;',
     'a redacted here-document that was cut off': `chpasswd <<EOF\n${SECRET}\nchpasswd <<EOF\n⟦tiger⟧\nEOF`,
     'an empty JSON key': '{"passwords":{"user":{"":"⟦tiger⟧"}}}',

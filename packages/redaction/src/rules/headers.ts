@@ -18,8 +18,8 @@ const PARAMETER_STRING = /(?<=\w=)"[^"\n]{0,2000}"/;
 const COOKIE_STRING = /(?<=[={[:,])"[^\s";,]{0,4000}"/;
 
 /**
- * Returns a pattern for the rest of a header. That ends with its line or, if a quote precedes it, at
- * the next such quote outside an `innerString`.
+ * Returns a pattern for the rest of a header. That ends with its line or, if a quote precedes it,
+ * at the next such quote outside an `innerString`.
  */
 function restOfHeader(innerString: RegExp): RegExp {
   const quoted = ['"', "'", '`'].map((quote) => {
