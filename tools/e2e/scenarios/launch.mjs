@@ -139,7 +139,9 @@ export const scenarios = [
         const calls = [{ name: 'Agent', input }];
         return [{ calls }, { text: 'It has started.' }, { text: `The ${name} are fine.` }];
       };
-      await runNew(t, 'Audit the invoices', audit('invoices'), ['--permission-mode', 'default']);
+      const debugLog = join(t.home, 'debug.log');
+      const flags = ['--permission-mode', 'default', '--debug-file', debugLog];
+      await runNew(t, 'Audit the invoices', audit('invoices'), flags);
       await t.dialog();
       await t.terminal.hangUp();
       const { sessionId } = await latest(t);
@@ -164,6 +166,9 @@ export const scenarios = [
       await page.getByText('Saved').waitFor();
       await takePictures(page, 'approve-from-here', ['wide', 'phone']);
       await follow(t, /^Now/);
+      await until('Claude Code has reloaded its hooks', () =>
+        readFileSync(debugLog, 'utf8').includes('Settings changed from userSettings'),
+      );
       await t.say('Audit the refunds', audit('refunds'));
       await page.getByRole('button', { name: /^Allow/ }).click();
       await t.idle('The refunds are fine.');
