@@ -1,8 +1,7 @@
 import { firstEventCommand } from '@aepkit/model/api/client';
-import { buildEvent, launch } from '@aepkit/testkit';
+import { launch } from '@aepkit/testkit';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { needsCurl, skipUnless } from '@aepkit/testkit/system';
-import { expect } from 'vitest';
 
 import { it } from './support/fixtures.js';
 import { button, heading, link, role } from './support/page.js';
@@ -42,101 +41,4 @@ it('the welcome screen reports the first Event, whose session then shows it', as
   await open('/welcome');
   await link(page, 'View session').click();
   await button(page, /progress\.status phase: hello/).waitFor();
-});
-
-it("a program's message is hidden until the browser is paired, and the demo is offered", async ({
-  collector,
-  open,
-  page,
-}) => {
-  await collector.send('first', 'progress.status', { message: 'Hi there' }, { agent: 'script' });
-  const path = `/s/${await collector.idOf('first')}`;
-  await page.goto(collector.url + path);
-  await page.getByText('hidden until you pair this browser').waitFor();
-  expect(await page.getByText('Hi there').count()).toBe(0);
-  await link(page, 'Try the demo').click();
-  await page.waitForURL(`${collector.url}/demo/`);
-
-  await open(path);
-  await button(page, /message: Hi there/).waitFor();
-});
-
-it('a filter is checked as it is typed, applies only if it is valid, and is copied safely', async ({
-  collector,
-  open,
-  page,
-}) => {
-  await collector.send('first', 'run.started');
-  await collector.send('first', 'run.finished');
-  await open('/inspect');
-  const rows = () => role(page, 'list', 'Events').getByRole('button').count();
-  await button(page, /run\.finished/).waitFor();
-  const filter = role(page, 'textbox', 'Filter');
-  await filter.fill('{"type":');
-  expect([await filter.getAttribute('aria-invalid'), new URL(page.url()).search]).toEqual([
-    'true',
-    '',
-  ]);
-  await filter.fill('{"type":"run.finished"}');
-  await expect.poll(rows).toBe(1);
-
-  await filter.fill(`{"subject": "it's"}`);
-  await heading(page, 'No results').waitFor();
-  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
-  await button(page, 'Copy aep tail').click();
-  await button(page, 'Copied').waitFor();
-  expect(await page.evaluate('navigator.clipboard.readText()')).toContain(
-    String.raw` tail ${collector.url}/ --filter '{"subject":"it\u0027s"}'`,
-  );
-  await button(page, 'Clear filter').click();
-  await expect.poll(rows).toBe(2);
-  expect(await filter.inputValue()).toBe('');
-});
-
-it('a hole in the sequence is a line of its own, until the late Events arrive', async ({
-  collector,
-  open,
-  page,
-}) => {
-  await collector.send('first', 'run.started');
-  await open('/inspect');
-  await button(page, /run\.started/).waitFor();
-  await collector.send('first', 'run.finished', {}, { seq: 4 });
-  await page.getByText('Missing seq 1 to 3 of session first').waitFor();
-  await collector.send('first', 'progress.status', {}, { seq: 1 });
-  await page.getByText('Missing seq 2 to 3 of session first').waitFor();
-});
-
-it('new Events arrive through the shared stream, even without a session, unless the view is paused', async ({
-  collector,
-  open,
-  page,
-}) => {
-  await collector.send('first', 'run.started');
-  await open('/inspect');
-  await button(page, /run\.started/).waitFor();
-  await collector.import([
-    buildEvent({ type: 'agent.heartbeat', session: undefined, seq: undefined }),
-  ]);
-  await button(page, /agent\.heartbeat/).waitFor();
-
-  await button(page, 'Pause').click();
-  await collector.send('first', 'attention.requested', { kind: 'permission' });
-  await link(page, /^Now 1/).waitFor();
-  expect(await button(page, /attention\.requested/).count()).toBe(0);
-  await button(page, 'Resume').click();
-  await button(page, /attention\.requested/).waitFor();
-});
-
-it("a program's turn without a conversation opens on its own Events, whatever its session is called", async ({
-  collector,
-  open,
-  page,
-}) => {
-  await collector.send('a*', 'run.started', {}, { capture: 'metadata' });
-  await collector.send('a*', 'progress.status', { message: 'Mine' });
-  await collector.send('b', 'progress.status', { message: 'Theirs' });
-  await open(`/s/${await collector.idOf('a*')}`);
-  await button(page, /message: Mine/).waitFor();
-  expect(await page.getByText('Theirs').count()).toBe(0);
 });

@@ -7,7 +7,7 @@ import { hasQuic } from '@aepkit/testkit/quic';
 import { needs, needsCurl } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
 
-const ROOT = join(import.meta.dirname, '../../..');
+const ROOT = join(import.meta.dirname, '../../../..');
 const PORT = /(?<=--port |PORT=|serve weida:\/\/127\.0\.0\.1:)\d+/;
 const SYSTEM_PATH = `${dirname(process.execPath)}:/usr/bin:/bin`;
 const READERS = [
