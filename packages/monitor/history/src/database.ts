@@ -200,7 +200,7 @@ export function withDatabase<T>(
   use: (db: Database) => T,
   options: { readonly readOnly?: boolean } = {},
 ): T {
-  const db = new Database(path, options);
+  const db = new Database(path, { timeout: BUSY_TIMEOUT_MS, ...options });
   try {
     return use(db);
   } finally {
