@@ -108,7 +108,11 @@ export interface Question extends Pick<Request, 'prompt' | 'options' | 'fields' 
   readonly kind?: Request['kind'];
   /** Short name of what the question is about, such as a tool. Never content. */
   readonly subject?: string;
-  /** The run that's waiting for the decision. */
+  /**
+   * The run that's waiting for the decision. The question is withdrawn when it's stopped or ends.
+   *
+   * @defaultValue the turn whose code is asking, except in browsers
+   */
   readonly run?: string;
   /** Id of the Event that led to the question, such as a `tool.requested`. */
   readonly cause?: string;
@@ -124,7 +128,7 @@ export interface Question extends Pick<Request, 'prompt' | 'options' | 'fields' 
 
 /** Result of `session.ask`. Only an `answered` one has `option`, `text` or `values`. */
 export interface Decision extends EffectiveAnswer {
-  /** `dismissed`: the question was withdrawn, or its session was cancelled or has ended. */
+  /** `dismissed`: the question was withdrawn, or its turn or session was stopped or has ended. */
   readonly outcome: 'answered' | 'timeout' | 'dismissed';
   /** With `timeout`: why nobody was able to allow it, if part of the question was hidden. */
   readonly detail?: string;
@@ -140,14 +144,17 @@ export interface Session {
   /** Ids of the open attention requests, oldest first. */
   readonly openRequests: readonly string[];
   /**
-   * Aborts when someone cancels the session or one of its runs, unless the emitter has `onCommand`.
-   * When it does, stop working and emit `run.cancelled` or end the session. It's replaced by a
-   * fresh signal once a cancelled run has ended.
+   * Aborts when someone cancels the whole session, unless the emitter has `onCommand`. When it
+   * does, stop working and end the session. To stop with a single turn, use {@link Run.signal}.
+   *
+   * A run whose Events you emit by hand has no signal of its own, so cancelling it aborts this one.
+   * It's replaced by a fresh signal once you've ended that run.
    */
   readonly signal: AbortSignal;
   /**
    * Reports `work` as a turn, which finishes when `work` returns and fails when it throws. You get
-   * its result or error unchanged. A string result is reported as the agent's final message.
+   * its result or error unchanged. A string result is reported as the agent's final message. If the
+   * turn is stopped from the start, `work` isn't called, and you get the signal's reason.
    *
    * @example
    * ```ts
@@ -162,7 +169,7 @@ export interface Session {
   startRun(options?: string | RunOptions): Run;
   /**
    * Asks a person, and resolves with their decision. Passing a string asks for permission, with the
-   * options `allow` and `deny`. After a cancel, every question is `dismissed`.
+   * options `allow` and `deny`. In a stopped turn or session, every question is `dismissed`.
    *
    * @throws {@link EmitterError} `cannot-ask` if no answer can arrive, `undelivered` if the
    * question can't be sent, or any error from `emit`
@@ -201,17 +208,19 @@ export interface Session {
     ...emission: EmissionArguments<Type>
   ): string;
   /**
-   * Ends the session: closes open requests, marks unfinished tool calls, and emits `session.ended`.
-   * Returns the id of that Event (AEP-0002 §7.2).
+   * Ends the session: closes open requests, cancels open turns, marks unfinished tool calls, and
+   * emits `session.ended`. Returns the id of that Event (AEP-0002 §7.2).
    */
   end(emission?: SessionEnd): string;
   /**
-   * Releases the session without ending it, so that another process can continue it. Afterwards
-   * `emit` throws `closed`.
+   * Releases the session without ending it, so that another process can continue it. Its open turns
+   * are cancelled, and afterwards `emit` throws `closed`.
    */
   release(): void;
   /** Flushes the session's emitter. */
   flush(options?: FlushOptions): Promise<FlushOutcome>;
+  /** Warns the developer through the session's emitter, as `emitter.warn` does. */
+  warn(message: string): void;
 }
 
 /** The validated answer from a `control.attention.respond` command. */

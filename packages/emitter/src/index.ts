@@ -21,7 +21,7 @@ export type {
 export type { CeilingOptions } from '@aepkit/taxonomy/producer';
 export type { RequestMemory } from '@aepkit/taxonomy/producer';
 export type { EpochStore, SessionMemory, SessionChange } from './epoch-store.js';
-export type { Emitter, SessionOptions } from './emitter.js';
+export type { Emitter, NewSessionOptions, SessionOptions } from './emitter.js';
 export type { FlushOptions, FlushOutcome } from './flush.js';
 export type { EmitterStats } from './uploader.js';
 export type { EmitterErrorCode, TransportErrorInfo } from './errors.js';

@@ -18,6 +18,11 @@ export interface RunOptions {
    * @defaultValue the session's
    */
   readonly traceparent?: string | null | undefined;
+  /**
+   * Your own way to stop the turn, such as a request's signal or `AbortSignal.timeout(60_000)`. A
+   * timeout fails the turn, and any other reason cancels it.
+   */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The question to ask before a tool runs. A string is short for `{ prompt }`. */
@@ -58,12 +63,19 @@ export interface Usage {
 /**
  * A turn: one prompt and the work that follows (AEP-0002 §5.3). Problems with reporting never reach
  * your code, and go to the emitter's `onIssue`. Only the first of `finish`, `fail` and `cancel`
- * counts, and it withdraws the turn's open questions.
+ * counts.
+ *
+ * Once a turn is stopped or has ended, its open questions are withdrawn, a later Allow is refused,
+ * and no more of its tools start. A stopped turn is reported as cancelled, however you end it.
  */
 export interface Run {
   /** The `run` attribute of its Events. */
   readonly id: string;
-  /** Aborts when a person stops the turn or its session. */
+  /**
+   * Aborts when the turn is cut short: a person stops it or its session, the `signal` that you
+   * passed aborts, the turn that it was started in is cut short, its session ends or its emitter
+   * closes. It also aborts if you fail or cancel the turn, or finish it while a tool is running.
+   */
   readonly signal: AbortSignal;
   /**
    * Calls `execute(args, { signal })`, and reports the call with its duration and outcome. You get
@@ -101,8 +113,20 @@ export interface Run {
     task: string,
     work: (subagent: Subagent) => Result,
   ): Promise<Awaited<Result>>;
-  /** Waits while the session is paused, and rejects with `signal.reason` if it has been stopped. */
+  /**
+   * Waits while the session is paused. Rejects with `signal.reason` if the turn has been stopped,
+   * and with an `AbortError` if it has ended.
+   */
   checkpoint(): Promise<void>;
+  /**
+   * Calls `work` as part of this turn: the questions that it asks and the turns that it starts,
+   * however deep down, are stopped with this one. If the turn has already been stopped or has
+   * ended, it rejects like {@link checkpoint} instead. `session.run` and {@link tool} do this for
+   * you, so you only need it around a tool that you report with {@link startTool}.
+   *
+   * It relies on `AsyncLocalStorage`. In a browser, pass `signal` on yourself.
+   */
+  enter<Result>(work: () => Result): Promise<Awaited<Result>>;
   /**
    * Reports the tokens of one response as `x.aepkit.run.usage`, so its cost shows at once.
    * `run.finished` carries the totals.
@@ -115,7 +139,7 @@ export interface Run {
   usage(usage: Usage): void;
   /** Ends the turn, optionally with the agent's final message. */
   finish(summary?: string): void;
-  /** Ends the turn as failed, or as cancelled after a stop or for an `AbortError`. */
+  /** Ends the turn as failed, or as cancelled for an `AbortError`. */
   fail(error: unknown): void;
   /** Ends the turn as cancelled. */
   cancel(): void;

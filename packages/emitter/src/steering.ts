@@ -1,20 +1,34 @@
-// Turns cancel, pause and resume into a signal and a promise (AEP-0004 §5). Stopping is
+// Turns cancel, pause and resume into signals and a promise (AEP-0004 §5). Stopping is
 // cooperative, so a command first reports `cancelling` or `pausing`, and the outcome follows once
 // the program complies.
 import type { AepEvent } from '@aepkit/envelope';
 import { type EventInfo, RUN_ENDS } from '@aepkit/taxonomy/producer';
-import { ownString, type Resolvers, withResolvers } from '@aepkit/utils';
+import { addListener, BoundedMap, defined, ownString } from '@aepkit/utils';
 
+import type { RunScope } from './current-run.js';
 import type { Session } from './emission.js';
 import type { Questions } from './questions.js';
 
+/** Beyond this many open turns in one session, the oldest is assumed to be abandoned. */
+const MAX_OPEN_RUNS = 10_000;
+
+/** The abort reasons that came from a command. A nested turn inherits its parent's reason. */
+export const commandReasons: WeakSet<object> = new WeakSet<object>();
+
 export class Steering {
+  /** The open turns from `run` and `startRun`, which each have their own signal. */
+  readonly runs: BoundedMap<RunScope> = new BoundedMap<RunScope>(MAX_OPEN_RUNS, {
+    onEvict: (run) => run.shutDown(),
+  });
   readonly #session: Pick<Session, 'emit'>;
   readonly #questions: Questions;
   #controller = new AbortController();
-  /** The command that aborted the signal. Without `run`, it applies to the whole session. */
+  /**
+   * The command that aborted the session's signal. It's for the whole session, or for a run that
+   * the program emits by hand, which has no other signal.
+   */
   #cancel: { readonly id: string; readonly run: string | undefined } | undefined;
-  #pause: { readonly id: string; readonly end: Resolvers<undefined> } | undefined;
+  #pause: { readonly id: string; readonly waiters: Set<() => void> } | undefined;
   #hasReportedPause = false;
 
   constructor(session: Pick<Session, 'emit'>, questions: Questions) {
@@ -26,6 +40,19 @@ export class Steering {
     return this.#controller.signal;
   }
 
+  /** Adds a turn that has just started. */
+  addRun(run: RunScope): void {
+    this.runs.set(run.id, run);
+    if (this.isCancelled(run.id)) run.abort(this.signal.reason);
+  }
+
+  /** Whether the session's signal has aborted, unless that was for another run than this one. */
+  isCancelled(run: string | undefined): boolean {
+    const cancelledRun = this.#cancel?.run;
+    const isOtherRun = run !== undefined && cancelledRun !== undefined && run !== cancelledRun;
+    return this.signal.aborted && !isOtherRun;
+  }
+
   /** Applies a cancel, pause or resume that was accepted. */
   apply(command: AepEvent): void {
     const { type, id } = command;
@@ -35,7 +62,7 @@ export class Steering {
       // A pause must not keep the program from ending.
       this.#report('cancelling', id);
     } else if (type === 'control.pause') {
-      this.#pause ??= { id, end: withResolvers() };
+      this.#pause ??= { id, waiters: new Set() };
       this.#report(this.#hasReportedPause ? 'paused' : 'pausing', id);
     } else {
       this.#report('working', id);
@@ -43,19 +70,29 @@ export class Steering {
     }
   }
 
-  /** Waits while the session is paused. */
-  async resumed(): Promise<void> {
-    if (this.#pause === undefined) return;
-    if (!this.#hasReportedPause) this.#report('paused', this.#pause.id);
+  /** Waits while the session is paused, but no longer than `run` stays open. */
+  async resumed(run: RunScope | undefined): Promise<void> {
+    const pause = this.#pause;
+    if (pause === undefined || run?.isClosed === true) return;
+    if (!this.#hasReportedPause) this.#report('paused', pause.id);
     this.#hasReportedPause = true;
-    await this.#pause.end.promise;
+    const cleanups: ((() => void) | undefined)[] = [];
+    await new Promise<void>((resolve) => {
+      cleanups.push(addListener(pause.waiters, resolve), run?.onClose(resolve));
+    });
+    for (const cleanup of cleanups) cleanup?.();
   }
 
   /** Lets the program continue. */
   endPause(): void {
-    this.#pause?.end.resolve(undefined);
+    for (const resume of this.#pause?.waiters ?? []) resume();
     this.#pause = undefined;
     this.#hasReportedPause = false;
+  }
+
+  /** Ends the open turns. */
+  shutDownRuns(): void {
+    for (const run of [...this.runs.values()]) run.shutDown();
   }
 
   /** Returns the id of the cancel command that led to an Event, if any (AEP-0004 §6). */
@@ -77,19 +114,33 @@ export class Steering {
 
   #applyCancel({ id, run, data }: AepEvent): void {
     const cancelledRun = ownString(data, 'scope') === 'run' ? run : undefined;
+    const message = ownString(data, 'reason') ?? 'a person has cancelled this';
+    const reason = new DOMException(message, 'AbortError');
+    commandReasons.add(reason);
+    this.#report('cancelling', id, cancelledRun);
+
+    const target = cancelledRun === undefined ? undefined : this.runs.get(cancelledRun);
+    if (target !== undefined) {
+      target.abort(reason, id);
+      // A pause is for the whole session, so it goes on holding the other turns.
+      if ([...this.runs.values()].every(({ isClosed }) => isClosed)) this.endPause();
+      return;
+    }
+
     // A run-level cancel must not override a session-level one.
     if (this.#cancel === undefined || cancelledRun === undefined) {
       this.#cancel = { id, run: cancelledRun };
     }
-    this.#report('cancelling', id);
     this.#questions.dismiss(cancelledRun);
     this.endPause();
     // Abort last, because a listener may end the session.
-    const reason = ownString(data, 'reason') ?? 'a person has cancelled this';
-    this.#controller.abort(new DOMException(reason, 'AbortError'));
+    if (cancelledRun === undefined) {
+      for (const each of [...this.runs.values()]) each.abort(reason, id);
+    }
+    this.#controller.abort(reason);
   }
 
-  #report(phase: string, cause: string): void {
-    this.#session.emit('progress.status', { cause, data: { phase } });
+  #report(phase: string, cause: string, run?: string): void {
+    this.#session.emit('progress.status', defined({ cause, run, data: { phase } }));
   }
 }

@@ -11,6 +11,7 @@ import {
   type Session,
   type TransportPeer,
 } from '../src/index.js';
+import { SESSION_COMMANDS } from '../src/options.js';
 
 export const ACCEPTS = [
   'control.cancel',
@@ -82,6 +83,32 @@ export async function target(
     wires: memory.events,
     events: () => memory.events.map(({ event }) => event),
   };
+}
+
+/** An emitter that obeys commands without `onCommand`. */
+export async function agent(options: Partial<EmitterOptions> = {}) {
+  const program = await target(undefined, {
+    accepts: SESSION_COMMANDS,
+    ceiling: 'full',
+    ...options,
+  });
+  let commands = 0;
+  const send = async (type: string, more: object = {}) => {
+    commands += 1;
+    const id = `c${commands}`;
+    await program.deliver(
+      program.command({ type: `control.${type}`, id, capture: 'full', ...more }),
+    );
+  };
+  const answer = async (answer: object) => {
+    await tick();
+    await send('attention.respond', { subject: program.session.openRequests[0], data: { answer } });
+  };
+  const sent = async (prefix = '') => {
+    await program.emitter.flush();
+    return program.events().filter(({ type }) => type.startsWith(prefix));
+  };
+  return { ...program, send, answer, sent };
 }
 
 /** The acks among Events. */

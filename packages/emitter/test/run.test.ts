@@ -1,39 +1,12 @@
 import { tick } from '@aepkit/testkit';
 import { afterEach, expect, expectTypeOf, it, vi } from 'vitest';
 
-import type { EmitterOptions } from '../src/index.js';
-import { SESSION_COMMANDS } from '../src/options.js';
-import { target } from './command-target.js';
+import { agent } from './command-target.js';
 import { faults } from './support.js';
 
 afterEach(() => {
   vi.useRealTimers();
 });
-
-async function agent(options: Partial<EmitterOptions> = {}) {
-  const program = await target(undefined, {
-    accepts: SESSION_COMMANDS,
-    ceiling: 'full',
-    ...options,
-  });
-  let commands = 0;
-  const send = async (type: string, more: object = {}) => {
-    commands += 1;
-    const id = `c${commands}`;
-    await program.deliver(
-      program.command({ type: `control.${type}`, id, capture: 'full', ...more }),
-    );
-  };
-  const answer = async (answer: object) => {
-    await tick();
-    await send('attention.respond', { subject: program.session.openRequests[0], data: { answer } });
-  };
-  const sent = async (prefix = '') => {
-    await program.emitter.flush();
-    return program.events().filter(({ type }) => type.startsWith(prefix));
-  };
-  return { ...program, send, answer, sent };
-}
 
 it('a run pairs the Events of its calls, times them, and returns their results', async () => {
   const { session, sent, issues } = await agent();
