@@ -1,6 +1,16 @@
-// Decides which calls need a person's approval.
-import type { ToolOptions } from '@aepkit/emitter';
-import type { InferSchema, ModelMessage, ToolSet } from 'ai';
+// Decides which calls need a person's approval, from `ask` and from the app's own rules.
+import type { ToolOptions, ToolQuestion } from '@aepkit/emitter';
+import { isObject, own } from '@aepkit/utils';
+import {
+  asSchema,
+  type InferSchema,
+  type ModelMessage,
+  type SingleToolApprovalFunction,
+  type Tool,
+  type ToolApprovalConfiguration,
+  type ToolApprovalStatus,
+  type ToolSet,
+} from 'ai';
 
 /** A tool call that the model has made, with its validated input. */
 export interface RequestedCall<Name extends string = string, Input = unknown> {
@@ -23,52 +33,138 @@ export type Ask<Tools extends ToolSet = ToolSet> =
   | readonly NameOf<Tools>[]
   | ((call: CallOf<Tools>) => ToolOptions['ask'] | PromiseLike<ToolOptions['ask']>);
 
+/** Which calls wait for a person. Without either option, the SDK's approvals stay as they are. */
+export interface ApprovalOptions<Tools extends ToolSet = ToolSet, RuntimeContext = unknown> {
+  /**
+   * Calls that wait for a person's approval, besides those of tools with `needsApproval`. Calls
+   * that the provider or the browser runs are never asked about, since a denial couldn't stop them.
+   *
+   * @defaultValue false
+   */
+  readonly ask?: Ask<Tools> | undefined;
+  /**
+   * The rules that you would otherwise pass to the SDK as `toolApproval`. A denial stands, and
+   * `'user-approval'` asks a person. A call in `ask` is asked about even if a rule approves it.
+   */
+  readonly toolApproval?: ToolApprovalConfiguration<Tools, RuntimeContext> | undefined;
+}
+
 /** What the SDK passes to `toolApproval`. */
 export interface ApprovalRequest {
-  readonly toolCall: RequestedCall;
+  readonly toolCall: RequestedCall & { readonly providerExecuted?: boolean | undefined };
   readonly tools: ToolSet | undefined;
   readonly toolsContext: unknown;
+  readonly runtimeContext: unknown;
   readonly messages: ModelMessage[];
 }
 
-/**
- * Returns the question for a call, `true` for the default one, or `false` if it needs no approval.
- */
-export async function resolveQuestion(
-  ask: Exclude<Ask, false>,
+/** A question for a person, or `true` for the default one. */
+export type Question = true | string | ToolQuestion;
+
+type Status = Extract<ToolApprovalStatus, object>;
+type Verdict = Status | { readonly type: 'ask'; readonly question: Question };
+
+const STATUSES: readonly unknown[] = ['not-applicable', 'approved', 'denied', 'user-approval'];
+
+/** Returns the question to ask about a call, or else the status to give the SDK. */
+export async function judge(options: ApprovalOptions, request: ApprovalRequest): Promise<Verdict> {
+  const { toolCall, tools } = request;
+  const tool = own(tools, toolCall.toolName) as Tool | undefined;
+  const status = toStatus(await applyRules(options.toolApproval, tool, request));
+  const isOurs = toolCall.providerExecuted !== true && tool?.execute !== undefined;
+  if (status.type === 'denied' || !isOurs) return status;
+
+  const question = await applyAsk(options.ask ?? false, toolCall);
+  if (question !== undefined && question !== false) return { type: 'ask', question };
+  return status.type === 'user-approval' ? { type: 'ask', question: true } : status;
+}
+
+function applyAsk(
+  ask: Ask,
+  call: RequestedCall,
+): ReturnType<Extract<Ask, (call: never) => unknown>> {
+  if (typeof ask === 'boolean') return ask;
+  return typeof ask === 'function' ? ask(call) : ask.includes(call.toolName);
+}
+
+/** Our `toolApproval` takes the place of these rules, so this must read them as the SDK does. */
+async function applyRules(
+  rules: ApprovalOptions['toolApproval'],
+  tool: Tool | undefined,
   request: ApprovalRequest,
-): Promise<NonNullable<ToolOptions['ask']>> {
-  if (ask === true) return true;
-  const { toolCall } = request;
-  const question =
-    typeof ask === 'function' ? await ask(toolCall) : ask.includes(toolCall.toolName);
-  return question === undefined || question === false ? needsApproval(request) : question;
-}
-
-/** The SDK ignores a tool's own `needsApproval` once there is a `toolApproval` function. */
-async function needsApproval(request: ApprovalRequest): Promise<boolean> {
-  const { toolCall, tools, toolsContext, messages } = request;
+): Promise<ToolApprovalStatus> {
+  // `ToolSet` erases the types of inputs and contexts, so no value would satisfy them.
+  if (typeof rules === 'function') return await rules(request as never);
+  const { toolCall, toolsContext, runtimeContext, messages } = request;
   const { toolName, toolCallId, input } = toolCall;
+  const readContext = () => parseContext(tool, own(toolsContext, toolName));
+
+  type Rule = ToolApprovalStatus | SingleToolApprovalFunction<unknown, unknown, unknown> | null;
+  const rule = (own(rules, toolName) as Rule) ?? undefined;
+  if (typeof rule === 'function') {
+    const toolContext = await readContext();
+    return await rule(input, { toolCallId, messages, toolContext, runtimeContext });
+  }
+  if (rule !== undefined) return rule;
+
   // eslint-disable-next-line @typescript-eslint/no-deprecated -- the SDK still honors it
-  const rule = tools?.[toolName]?.needsApproval ?? false;
-  if (typeof rule !== 'function') return rule;
-  const context = (toolsContext as Record<string, unknown> | undefined)?.[toolName];
-  // `ToolSet` erases each tool's context type, so no value would satisfy it.
-  return await rule(input, { toolCallId, messages, context: context as never });
+  const needsApproval = tool?.needsApproval ?? false;
+  const isNeeded =
+    typeof needsApproval === 'function'
+      ? await needsApproval(input, { toolCallId, messages, context: await readContext() })
+      : needsApproval;
+  return isNeeded ? 'user-approval' : 'not-applicable';
 }
 
-/** @throws TypeError if a name is misspelled, which would let the real tool run without approval */
-export function validateAsk(ask: Ask, tools: ToolSet | undefined): void {
+/** A rule may rely on a default in the tool's `contextSchema`, such as a spending limit. */
+async function parseContext(tool: Tool | undefined, context: unknown): Promise<unknown> {
+  if (tool?.contextSchema === undefined) return context;
+  const result = await asSchema(tool.contextSchema).validate?.(context);
+  if (result?.success === false) throw result.error;
+  return result === undefined ? context : result.value;
+}
+
+/** @throws TypeError for a misspelled status, which the SDK would take as permission */
+function toStatus(result: ToolApprovalStatus = 'not-applicable'): Status {
+  const status = typeof result === 'string' ? { type: result } : result;
+  if (STATUSES.includes(own(status, 'type'))) return status;
+  throw new TypeError(`a rule in toolApproval must give one of: ${STATUSES.join(', ')}`);
+}
+
+/** Whether some calls of a tool could need approval or be denied, whatever their input. */
+export function mayHoldBack(
+  { ask = false, toolApproval }: ApprovalOptions,
+  name: string,
+  tools: ToolSet | undefined,
+): boolean {
+  if (typeof ask === 'function' || typeof toolApproval === 'function') return true;
+  const isAsked = typeof ask === 'boolean' ? ask : ask.includes(name);
+  const rule = own(toolApproval, name) ?? own(own(tools, name), 'needsApproval') ?? false;
+  return isAsked || rule !== false;
+}
+
+/** @throws TypeError for a mistake that would let a tool run without approval */
+export function validateApproval(options: ApprovalOptions, tools: ToolSet | undefined): void {
+  const { ask = false, toolApproval = {} } = options;
+  if (typeof toolApproval !== 'function' && !isObject(toolApproval)) {
+    throw new TypeError('toolApproval must be a function, or an object with a rule for each tool');
+  }
   if (typeof ask === 'boolean' || typeof ask === 'function') return;
   const isList: boolean = Array.isArray(ask);
   if (!isList) {
     throw new TypeError('ask must be a list of tool names, a boolean or a function');
   }
   if (tools === undefined) return;
-  const unknownName = ask.find((name) => !Object.hasOwn(tools, name));
-  if (unknownName !== undefined) {
-    throw new TypeError(
-      `ask names "${unknownName}", but the tools are: ${Object.keys(tools).join(', ')}`,
-    );
+  for (const name of ask) {
+    if (!Object.hasOwn(tools, name)) {
+      throw new TypeError(
+        `ask names "${name}", but the tools are: ${Object.keys(tools).join(', ')}`,
+      );
+    }
+    if (tools[name]?.execute === undefined) {
+      throw new TypeError(
+        `ask names "${name}", which has no execute function. The provider or the browser runs it, so a denial couldn't stop it`,
+      );
+    }
   }
 }

@@ -1,4 +1,4 @@
 export { observe } from './observe.js';
 
-export type { Ask } from './approval.js';
+export type { ApprovalOptions, Ask } from './approval.js';
 export type { ObserveOptions, ObserveSettings } from './observe.js';

@@ -1,26 +1,103 @@
 // One call of `generateText` or `streamText`, reported as a turn.
-import type { Run, ToolCall, ToolQuestion } from '@aepkit/emitter';
-import { MAX_TIMER_MS } from '@aepkit/utils';
-import type { ContentPart, LanguageModelUsage, ToolApprovalStatus, ToolSet } from 'ai';
+import type { Run, RunOptions, Session, ToolCall } from '@aepkit/emitter';
+import { MAX_TIMER_MS, withResolvers } from '@aepkit/utils';
+import type {
+  ContentPart,
+  LanguageModelUsage,
+  TimeoutConfiguration,
+  ToolApprovalStatus,
+  ToolSet,
+} from 'ai';
 
-import type { RequestedCall } from './approval.js';
+import type { Question, RequestedCall } from './approval.js';
+import { cutOnAbort } from './cut.js';
+import { Timeouts } from './timeouts.js';
 
 type Part = ContentPart<ToolSet>;
 type ToolOutput = Extract<Part, { type: 'tool-result' | 'tool-error' }>;
 
+interface TurnOptions extends RunOptions {
+  readonly isStream: boolean;
+  readonly timeout: TimeoutConfiguration<ToolSet> | undefined;
+  readonly tools: ToolSet | undefined;
+}
+
+interface OpenCall {
+  readonly id: string;
+  readonly call: ToolCall;
+  /** `elsewhere`: the provider or the browser runs it, or the SDK is holding it back. */
+  state: 'cleared' | 'running' | 'elsewhere';
+}
+
 export class Turn {
   readonly run: Run;
-  readonly #openCalls = new Map<string, ToolCall>();
+  /** Unknown if the app has set `recordInputs: false`. */
+  readonly tools: ToolSet | undefined;
+  hasEnded = false;
+  readonly #isStream: boolean;
+  readonly #controller = new AbortController();
+  readonly #timeouts: Timeouts;
+  /** Not a map, because some providers give several calls of one response the same id. */
+  readonly #openCalls = new Set<OpenCall>();
   /** Calls of the current step. Providers may use the same ids again in the next one. */
   readonly #reportedCallIds = new Set<string>();
+  /** Calls of the current step that our `toolApproval` has let through. */
+  readonly #clearedCallIds = new Set<string>();
+  readonly #unfollow: () => void;
+  readonly #ended = withResolvers<undefined>();
 
-  constructor(run: Run) {
-    this.run = run;
+  constructor(session: Session, { isStream, timeout, tools, signal, ...options }: TurnOptions) {
+    this.tools = tools;
+    this.#isStream = isStream;
+    this.#unfollow = onAbort(signal, (reason) => this.abort(reason));
+    this.run = session.startRun({ ...options, signal: this.#controller.signal });
+    this.#timeouts = new Timeouts(timeout, (reason) => this.abort(reason));
+    onAbort(this.run.signal, (reason) => {
+      if (!this.hasEnded) this.abort(reason);
+      this.#endIfAborted();
+    });
   }
 
-  /** Waits during a pause, and rejects after a stop. */
-  checkpoint(): Promise<void> {
-    return keepAlive(this.run.checkpoint());
+  /** Unlike the run's signal, it doesn't abort on an error, which the SDK would then hide. */
+  get signal(): AbortSignal {
+    return this.#controller.signal;
+  }
+
+  /** Resolves once its end has been reported. */
+  get ended(): Promise<undefined> {
+    return this.#ended.promise;
+  }
+
+  /** Stops the turn. It ends once its running tools have, so that their outcomes are reported. */
+  abort(reason: unknown): void {
+    this.#controller.abort(reason);
+  }
+
+  end(report: (run: Run) => void): void {
+    if (this.hasEnded) return;
+    this.hasEnded = true;
+    this.#timeouts.stop();
+    this.#unfollow();
+    for (const { call, state } of this.#openCalls) {
+      if (state === 'cleared') call.fail(new DOMException('it never started', 'AbortError'));
+    }
+    report(this.run);
+    this.#ended.resolve(undefined);
+  }
+
+  /** The SDK reports nothing more about a stream that nobody reads, so we don't wait for it. */
+  #endIfAborted(): void {
+    const isRunning = [...this.#openCalls].some(({ state }) => state === 'running');
+    if (this.run.signal.aborted && !isRunning) this.end((run) => run.cancel());
+  }
+
+  startStep(): void {
+    this.#timeouts.startStep();
+  }
+
+  async callModel<Response>(execute: () => PromiseLike<Response>): Promise<Response> {
+    await keepAlive(this.run.checkpoint());
+    return await cutOnAbort(Promise.resolve(execute()), this.run.signal);
   }
 
   addUsage(model: string, usage: LanguageModelUsage): void {
@@ -29,57 +106,114 @@ export class Turn {
     this.run.usage({ model, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens });
   }
 
-  /** Starts a call, unless it was already started for approval. */
-  startCall({ toolCallId, toolName, input }: RequestedCall): ToolCall {
-    const call = this.#openCalls.get(toolCallId) ?? this.run.startTool(toolName, input, toolCallId);
-    this.#openCalls.set(toolCallId, call);
-    this.#reportedCallIds.add(toolCallId);
-    return call;
+  /** Lets a call run without asking. */
+  clear({ toolCallId }: RequestedCall): void {
+    this.#clearedCallIds.add(toolCallId);
   }
 
-  async approve(
-    toolCall: RequestedCall,
-    question: true | string | ToolQuestion,
-  ): Promise<ToolApprovalStatus> {
+  isCleared(toolCallId: string): boolean {
+    return this.#clearedCallIds.has(toolCallId);
+  }
+
+  async ask(toolCall: RequestedCall, question: Question): Promise<ToolApprovalStatus> {
+    const cancelTimeout = this.#timeouts.startQuestion();
     try {
-      await keepAlive(this.startCall(toolCall).ask(question === true ? undefined : question));
+      // The turn may have ended while the app's rules were deciding.
+      this.run.signal.throwIfAborted();
+      const call = this.#report(toolCall);
+      await keepAlive(call.ask(question === true ? undefined : question));
+      this.#openCalls.add({ id: toolCall.toolCallId, call, state: 'cleared' });
+      this.clear(toolCall);
       return 'approved';
     } catch (error) {
-      this.#removeOpenCall(toolCall);
-      return error instanceof Error ? { type: 'denied', reason: error.message } : 'denied';
+      // After a denial in its last step, `generateText` would return as if nothing had happened.
+      if (!this.#isStream) this.run.signal.throwIfAborted();
+      return toDenial(error);
+    } finally {
+      cancelTimeout();
+      this.#timeouts.markActivity();
     }
   }
 
-  endCall(output: ToolOutput, durationMs?: number): void {
-    const call = this.#removeOpenCall(output);
-    if (output.type === 'tool-error') call?.fail(output.error, durationMs);
-    else call?.complete(output.output, durationMs);
+  startTool(toolCall: RequestedCall): void {
+    const id = toolCall.toolCallId;
+    const asked = this.#findCall(id, 'cleared');
+    if (asked !== undefined) asked.state = 'running';
+    else this.#openCalls.add({ id, call: this.#report(toolCall), state: 'running' });
+  }
+
+  async runTool<Result>(execute: () => PromiseLike<Result>): Promise<Result> {
+    await keepAlive(this.run.checkpoint());
+    return await this.run.enter(execute);
+  }
+
+  endTool(output: ToolOutput, durationMs: number): void {
+    endCall(this.#takeCall(output.toolCallId, 'running'), output, durationMs);
+    this.#timeouts.markActivity();
+    this.#endIfAborted();
   }
 
   /**
-   * Reports the calls that the SDK didn't execute: invalid ones, those that its own rules denied,
-   * and those that the provider or the client runs.
+   * Reports the calls that the SDK didn't execute: invalid ones, those that a rule denied, and
+   * those that the provider or the browser runs.
    */
   endStep(content: readonly Part[]): void {
+    this.#timeouts.endStep();
     for (const part of content) {
       if (part.type === 'tool-call' && !this.#reportedCallIds.has(part.toolCallId)) {
-        this.startCall(part);
+        this.#openCalls.add({ id: part.toolCallId, call: this.#report(part), state: 'elsewhere' });
+      }
+    }
+    // Results come first, because a rule can deny a call that the provider has already run.
+    for (const part of content) {
+      if (part.type === 'tool-result' || part.type === 'tool-error') {
+        endCall(this.#takeCall(part.toolCallId, 'elsewhere'), part);
       }
     }
     for (const part of content) {
-      if (part.type === 'tool-result' || part.type === 'tool-error') this.endCall(part);
       if (part.type === 'tool-approval-response' && !part.approved) {
-        this.#removeOpenCall(part.toolCall)?.deny();
+        this.#takeCall(part.toolCall.toolCallId, 'elsewhere')?.deny();
       }
     }
     this.#reportedCallIds.clear();
+    this.#clearedCallIds.clear();
   }
 
-  #removeOpenCall({ toolCallId }: { readonly toolCallId: string }): ToolCall | undefined {
-    const call = this.#openCalls.get(toolCallId);
-    this.#openCalls.delete(toolCallId);
-    return call;
+  #report({ toolCallId, toolName, input }: RequestedCall): ToolCall {
+    this.#reportedCallIds.add(toolCallId);
+    return this.run.startTool(toolName, input, toolCallId);
   }
+
+  #findCall(id: string, state: OpenCall['state']): OpenCall | undefined {
+    return [...this.#openCalls].find((open) => open.id === id && open.state === state);
+  }
+
+  #takeCall(id: string, state: OpenCall['state']): ToolCall | undefined {
+    const open = this.#findCall(id, state);
+    if (open !== undefined) this.#openCalls.delete(open);
+    return open?.call;
+  }
+}
+
+function endCall(call: ToolCall | undefined, output: ToolOutput, durationMs?: number): void {
+  if (output.type === 'tool-error') call?.fail(output.error, durationMs);
+  else call?.complete(output.output, durationMs);
+}
+
+/** The SDK shows the reason to the model. */
+export function toDenial(error: unknown): ToolApprovalStatus {
+  return error instanceof Error ? { type: 'denied', reason: error.message } : 'denied';
+}
+
+/** Calls `listener` when the signal aborts, or now if it has. Returns a way to stop listening. */
+export function onAbort(
+  signal: AbortSignal | undefined,
+  listener: (reason: unknown) => void,
+): () => void {
+  const notify = (): void => listener(signal?.reason);
+  if (signal?.aborted === true) notify();
+  else signal?.addEventListener('abort', notify);
+  return () => signal?.removeEventListener('abort', notify);
 }
 
 /** The connection to the collector doesn't keep the process alive, so waiting for a person must. */

@@ -1,24 +1,9 @@
-import { generateText, registerTelemetry, streamText, type Tool, tool, ToolLoopAgent } from 'ai';
+import { generateText, registerTelemetry, streamText, type Tool, ToolLoopAgent } from 'ai';
 import { MockLanguageModelV4 } from 'ai/test';
 import { afterEach, describe, expect, expectTypeOf, it, vi } from 'vitest';
-import { z } from 'zod';
 
 import { observe } from '../src/index.js';
-import { call, ENTRIES, mockModel, openSession, text } from './support.js';
-
-const inputSchema = z.object({ order: z.number() });
-
-/** A model that calls `refund` once, and then says it's done. */
-function refunding(execute: () => unknown = () => 'refunded', more: object = {}) {
-  const spy = vi.fn(execute);
-  const tools = { refund: tool({ inputSchema, execute: spy, ...more }) };
-  const model = mockModel([call('refund', { order: 7 })], [text('Done')]);
-  return { spy, settings: { model, tools } };
-}
-
-/** Returns what the model was told in its last request. */
-const lastPrompt = ({ doGenerateCalls, doStreamCalls }: MockLanguageModelV4) =>
-  JSON.stringify([...doGenerateCalls, ...doStreamCalls].at(-1)?.prompt);
+import { call, ENTRIES, lastPrompt, mockModel, openSession, refunding, text } from './support.js';
 
 afterEach(() => {
   globalThis.AI_SDK_TELEMETRY_INTEGRATIONS = undefined;
@@ -182,14 +167,6 @@ describe.each(Object.entries(ENTRIES))('%s', (_, generate) => {
     const { spy, settings } = refunding();
     const result = generate({ ...settings, ...observe({ session, ask: ['refnud'] }) });
     await expect(result).rejects.toThrow('ask names "refnud", but the tools are: refund');
-    expect(spy).not.toHaveBeenCalled();
-  });
-
-  it('a tool in ask does not run if the program replaces telemetry', async () => {
-    const { session } = await openSession();
-    const { spy, settings } = refunding();
-    const telemetry = { integrations: [] };
-    await generate({ ...settings, ...observe({ session, ask: ['refund'] }), telemetry });
     expect(spy).not.toHaveBeenCalled();
   });
 

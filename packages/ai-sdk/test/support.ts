@@ -1,24 +1,35 @@
-import { createEmitter, memoryTransport, type TransportPeer } from '@aepkit/emitter';
+import {
+  createEmitter,
+  type EmitterOptions,
+  memoryTransport,
+  type TransportPeer,
+} from '@aepkit/emitter';
 import type { AepEvent } from '@aepkit/envelope';
 import { StreamValidator } from '@aepkit/taxonomy';
 import { buildWire } from '@aepkit/testkit';
 import {
   generateText,
   isStepCount,
-  simulateReadableStream,
+  type ModelMessage,
   streamText,
+  type TimeoutConfiguration,
+  tool,
   ToolLoopAgent,
   type ToolSet,
 } from 'ai';
 import { MockLanguageModelV4 } from 'ai/test';
 import { expect, vi } from 'vitest';
+import { z } from 'zod';
 
 import type { ObserveSettings } from '../src/index.js';
 
 type Generated = Awaited<ReturnType<MockLanguageModelV4['doGenerate']>>;
 type Streamed = Awaited<ReturnType<MockLanguageModelV4['doStream']>>;
 type StreamPart = Streamed['stream'] extends ReadableStream<infer Part> ? Part : never;
-type Part = Extract<Generated['content'][number], { type: 'text' | 'tool-call' | 'tool-result' }>;
+type Part = Extract<
+  Generated['content'][number],
+  { type: 'text' | 'tool-call' | 'tool-result' | 'tool-approval-request' }
+>;
 
 const usage = {
   inputTokens: { total: 100, noCache: 30, cacheRead: 60, cacheWrite: 10 },
@@ -55,25 +66,56 @@ export function mockModel(...responses: (Part[] | Error)[]): MockLanguageModelV4
     doStream: (options) => {
       const { content, ...end } = respond(options);
       const chunks: StreamPart[] = [...content.flatMap(toStreamParts), { type: 'finish', ...end }];
-      return Promise.resolve({ stream: simulateReadableStream({ chunks }) });
+      return Promise.resolve({ stream: ReadableStream.from(chunks) });
     },
   });
 }
 
-type Settings = Partial<ObserveSettings> & {
+export const inputSchema = z.object({ order: z.number() });
+
+/** A model that calls `refund` once, and then says it's done. */
+export function refunding(execute: () => unknown = () => 'refunded', more: object = {}) {
+  const spy = vi.fn(execute);
+  const tools = { refund: tool({ inputSchema, execute: spy, ...more }) };
+  const model = mockModel([call('refund', { order: 7 })], [text('Done')]);
+  return { spy, settings: { model, tools } };
+}
+
+export const requestsOf = ({ doGenerateCalls, doStreamCalls }: MockLanguageModelV4) => [
+  ...doGenerateCalls,
+  ...doStreamCalls,
+];
+
+/** Returns what the model was told in its last request. */
+export const lastPrompt = (model: MockLanguageModelV4) =>
+  JSON.stringify(requestsOf(model).at(-1)?.prompt);
+
+/** Resolves to the error that a call ends with. */
+export const errorOf = (result: Promise<unknown>): Promise<unknown> =>
+  result.then(
+    () => undefined,
+    (error: unknown) => error,
+  );
+
+export const until = async <T>(find: () => T) =>
+  (await vi.waitUntil(find, { interval: 1, timeout: 10_000 })) as NonNullable<Awaited<T>>;
+
+export type Settings = Partial<Pick<ObserveSettings, 'telemetry' | 'toolApproval'>> & {
   readonly model: MockLanguageModelV4;
   readonly tools?: ToolSet;
   readonly abortSignal?: AbortSignal;
+  readonly timeout?: TimeoutConfiguration<ToolSet>;
+  readonly messages?: ModelMessage[];
 };
 
-const prompt = 'Refund order 7';
+const ORDER: ModelMessage[] = [{ role: 'user', content: 'Refund order 7' }];
 const stopWhen = isStepCount(5);
 
 async function read(stream: AsyncIterable<{ type: string }>): Promise<string> {
   let text = '';
   for await (const part of stream as ReturnType<typeof streamText>['stream']) {
     if (part.type === 'error') throw part.error;
-    if (part.type === 'abort') throw new Error('aborted');
+    if (part.type === 'abort') throw new DOMException(part.reason, 'AbortError');
     if (part.type === 'text-delta') text += part.text;
   }
   return text;
@@ -83,20 +125,26 @@ const onError = () => undefined;
 
 /** Each way to call the SDK, as a function that returns the model's text. */
 export const ENTRIES: Record<string, (settings: Settings) => Promise<string>> = {
-  generateText: async (settings) => (await generateText({ prompt, stopWhen, ...settings })).text,
-  streamText: (settings) => read(streamText({ prompt, stopWhen, onError, ...settings }).stream),
-  'agent.generate': async ({ abortSignal, ...settings }) => {
-    const options = abortSignal === undefined ? { prompt } : { prompt, abortSignal };
+  generateText: async ({ messages = [...ORDER], ...settings }) =>
+    (await generateText({ messages, stopWhen, ...settings })).text,
+  streamText: ({ messages = [...ORDER], ...settings }) =>
+    read(streamText({ messages, stopWhen, onError, ...settings }).stream),
+  'agent.generate': async ({ abortSignal, messages = [...ORDER], ...settings }) => {
+    const options = abortSignal === undefined ? { messages } : { messages, abortSignal };
     return (await new ToolLoopAgent(settings).generate(options)).text;
   },
-  'agent.stream': async ({ abortSignal, ...settings }) => {
-    const options = abortSignal === undefined ? { prompt } : { prompt, abortSignal };
+  'agent.stream': async ({ abortSignal, messages = [...ORDER], ...settings }) => {
+    const options = abortSignal === undefined ? { messages } : { messages, abortSignal };
     return read((await new ToolLoopAgent({ onError, ...settings }).stream(options)).stream);
   },
 };
 
+/** The two that the agent's methods call. */
+export const FUNCTIONS = Object.entries(ENTRIES).slice(0, 2);
+
 /** A session whose Events stay in memory, and the means to answer and steer it. */
-export async function openSession() {
+export async function openSession(options: Partial<EmitterOptions> = {}) {
+  const warnings: string[] = [];
   const memory = memoryTransport();
   let peer: TransportPeer | undefined;
   const emitter = createEmitter({
@@ -104,30 +152,49 @@ export async function openSession() {
     ceiling: 'full',
     accepts: ['control.attention.respond', 'control.cancel', 'control.pause', 'control.resume'],
     transport: { send: memory.send.bind(memory), attach: (given) => void (peer = given) },
+    onIssue: ({ error }) => warnings.push(String(error)),
+    ...options,
   });
   const session = await emitter.session();
   let commands = 0;
 
-  async function command(type: string, more: object = {}): Promise<void> {
+  /** Sends a command, and returns its id. */
+  function send(type: string, more: object = {}): string {
     commands += 1;
     const id = `c${commands}`;
     const from = { agent: 'kim', source: 'x:kim', session: session.name, seq: undefined };
     const attributes = { id, type: `control.${type}`, capture: 'full', data: undefined };
     peer?.onCommand?.(buildWire({ ...from, ...attributes, ...more }));
-    await vi.waitUntil(async () => (await events('control.')).length === commands, { interval: 1 });
+    return id;
   }
+
+  /** Sends a command, and returns whether it was accepted. */
+  async function command(type: string, more?: object): Promise<boolean> {
+    const id = send(type, more);
+    const ack = await until(async () =>
+      (await events('control.')).find(({ cause }) => cause === id),
+    );
+    return ack.type === 'control.accepted';
+  }
+
+  const sent = () => memory.events.map(({ event }) => event);
 
   async function events(prefix = ''): Promise<AepEvent[]> {
     await emitter.flush();
-    const all = memory.events.map(({ event }) => event);
+    const all = sent();
     const validator = new StreamValidator();
     const issues = all.flatMap((event) => validator.push(event));
     expect(issues.filter(({ severity }) => severity === 'error')).toEqual([]);
     return all.filter(({ type }) => type.startsWith(prefix));
   }
 
-  const asked = (count = 1) =>
-    vi.waitUntil(() => session.openRequests.length === count, { interval: 1, timeout: 10_000 });
+  const asked = (count = 1) => until(() => session.openRequests.length === count);
+  /** Waits for an Event of a type. */
+  const find = (type: string, index = 0) => until(async () => (await events(type))[index]);
+  const respond = ({ id, session }: AepEvent, option: string) =>
+    command('attention.respond', { session, subject: id, data: { answer: { option } } });
+  const stop = ({ session, run }: AepEvent) =>
+    command('cancel', { session, run, data: { scope: 'run' } });
 
   async function answer(answer: object): Promise<void> {
     await asked();
@@ -135,5 +202,19 @@ export async function openSession() {
   }
 
   const types = async (prefix?: string) => (await events(prefix)).map(({ type }) => type);
-  return { session, command, events, types, asked, answer };
+  return {
+    emitter,
+    session,
+    warnings,
+    send,
+    sent,
+    command,
+    events,
+    types,
+    asked,
+    answer,
+    find,
+    respond,
+    stop,
+  };
 }

@@ -1,0 +1,258 @@
+// Connects the SDK's hooks to turns. Whatever it can't match to an open turn, it refuses.
+import type { RunOptions } from '@aepkit/emitter';
+import {
+  backgroundTimers,
+  BoundedMap,
+  delay,
+  ignoreErrors,
+  systemTimers,
+  within,
+  withResolvers,
+} from '@aepkit/utils';
+import type { GenerateTextStartEvent, ModelMessage, Telemetry, ToolApprovalStatus } from 'ai';
+
+import {
+  type ApprovalOptions,
+  type ApprovalRequest,
+  judge,
+  mayHoldBack,
+  validateApproval,
+} from './approval.js';
+import { findShared, leaseSession, type Target, warn } from './lease.js';
+import { onAbort, toDenial, Turn } from './turn.js';
+
+/**
+ * Beyond this many calls in progress, the oldest is assumed to be an abandoned stream. It's below
+ * an emitter's `maxSessions`, so that such streams can't use up a server's sessions.
+ */
+const MAX_OPEN_CALLS = 9000;
+const OPERATIONS: readonly string[] = ['ai.generateText', 'ai.streamText'];
+
+const NOT_ASKED = 'this call needs approval, but the app is not set up to ask for it';
+const NO_TURN =
+  "a call was denied, because observe can't see its turn. To add telemetry settings, spread observe(…).telemetry into yours, and don't set recordInputs or isEnabled to false";
+const NO_APPROVAL =
+  'a call was denied, because a toolApproval setting has replaced the one from observe. Pass your rules to observe instead: observe({ toolApproval })';
+const SHARED_SIGNAL =
+  'observed.signal belongs to one call, so that a stop never reaches another. Call observe for each call';
+
+/** All calls in progress, by the SDK's id. */
+const openCalls = new BoundedMap<Turn>(MAX_OPEN_CALLS, { onEvict: cancel });
+/**
+ * Why a call may not go on: its turn was cut short, or never started. The SDK swallows the errors
+ * of its callbacks, so these are thrown at its next model request or tool.
+ */
+const refusals = new BoundedMap<unknown>(MAX_OPEN_CALLS);
+
+type TelemetryEvent<Name extends keyof Telemetry> = Parameters<
+  Extract<Telemetry[Name], (event: never) => unknown>
+>[0];
+
+interface Execution<T> {
+  readonly callId: string;
+  readonly execute: () => PromiseLike<T>;
+}
+
+interface ToolExecution<T> extends Execution<T> {
+  readonly toolCallId: string;
+  readonly toolCall?: { readonly toolName: string };
+  readonly recordInputs?: boolean | undefined;
+}
+
+/** An agent uses the same settings for all of its calls, even concurrent ones. */
+export class Reporter implements Telemetry {
+  readonly #target: Target;
+  readonly #approval: ApprovalOptions | undefined;
+  readonly #runOptions: RunOptions;
+  /** `toolApproval` isn't given a call id, but it gets the same `messages` array as its step. */
+  readonly #callIds = new WeakMap<ModelMessage[], string>();
+  /** One for each call that is still running or delivering. */
+  readonly #deliveries = new Set<Promise<unknown>>();
+  /** Follows the first call's turn. */
+  readonly #controller = new AbortController();
+  /** Set once the app has read it. */
+  #signal: AbortSignal | undefined;
+  #calls = 0;
+  #activeFlushes = 0;
+
+  constructor(target: Target, approval: ApprovalOptions | undefined, runOptions: RunOptions) {
+    this.#target = target;
+    this.#approval = approval;
+    this.#runOptions = runOptions;
+  }
+
+  takeSignal(): AbortSignal {
+    if (this.#calls > 1) throw new TypeError(SHARED_SIGNAL);
+    // The app's signal must reach the SDK even if we never hear of the call.
+    const { signal } = this.#runOptions;
+    const signals = [this.#controller.signal, ...(signal === undefined ? [] : [signal])];
+    this.#signal ??= AbortSignal.any(signals);
+    return this.#signal;
+  }
+
+  async flush(timeoutMs: number): Promise<void> {
+    this.#activeFlushes += 1;
+    // `streamText` returns before it reports its start.
+    await delay(systemTimers, 0);
+    const deliveries = [...this.#deliveries];
+    await within(backgroundTimers, timeoutMs, Promise.all(deliveries));
+    for (const delivery of deliveries) this.#deliveries.delete(delivery);
+    await findShared(this.#target)?.flush();
+    this.#activeFlushes -= 1;
+  }
+
+  /**
+   * The SDK also calls this for approvals in the history, which a browser can forge, and takes
+   * anything but a denial as a yes. So a call that we could run never gets `'user-approval'`.
+   */
+  async approve(options: ApprovalOptions, request: ApprovalRequest): Promise<ToolApprovalStatus> {
+    const callId = this.#callIds.get(request.messages) ?? '';
+    const turn = findTurn(callId);
+    if (turn === undefined && refusals.has(callId)) return toDenial(refusals.get(callId));
+
+    const verdict = await judge(options, request);
+    if (verdict.type !== 'ask') {
+      if (verdict.type !== 'denied') turn?.clear(request.toolCall);
+      return verdict;
+    }
+    if (turn !== undefined) return await turn.ask(request.toolCall, verdict.question);
+    warn(this.#target, NO_TURN);
+    return { type: 'denied', reason: NOT_ASKED };
+  }
+
+  async onStart(event: TelemetryEvent<'onStart'>): Promise<void> {
+    if (!OPERATIONS.includes(event.operationId)) return;
+    const start = event as GenerateTextStartEvent;
+    this.#callIds.set(start.messages, start.callId);
+    const delivery = withResolvers<unknown>();
+    this.#deliveries.add(delivery.promise);
+    void delivery.promise.then(() => this.#deliveries.delete(delivery.promise));
+    try {
+      this.#calls += 1;
+      const isFirst = this.#calls === 1;
+      if (!isFirst && this.#signal !== undefined) throw new TypeError(SHARED_SIGNAL);
+      if (this.#approval !== undefined) validateApproval(this.#approval, start.tools);
+      const lease = await leaseSession(this.#target, start.modelId);
+      const turn = new Turn(lease.session, {
+        ...this.#runOptions,
+        prompt: lastUserText(start.messages),
+        isStream: start.operationId === 'ai.streamText',
+        timeout: start.timeout,
+        tools: start.tools,
+      });
+      if (isFirst) onAbort(turn.signal, (reason) => this.#controller.abort(reason));
+      // This runs in the background, so that a missing collector never delays a call's result.
+      const release = () => lease.release(() => this.#activeFlushes > 0);
+      delivery.resolve(track(start.callId, turn).then(release));
+    } catch (error) {
+      refusals.set(start.callId, error);
+      delivery.resolve(undefined);
+    }
+  }
+
+  onStepStart({ callId, messages }: TelemetryEvent<'onStepStart'>): void {
+    this.#callIds.set(messages, callId);
+    findTurn(callId)?.startStep();
+  }
+
+  async executeLanguageModelCall<T>({ callId, execute }: Execution<T>): Promise<T> {
+    const turn = requireTurn(callId);
+    return await (turn === undefined ? execute() : turn.callModel(execute));
+  }
+
+  /** The app may have replaced our `toolApproval`, so this checks that it has seen the call. */
+  async executeTool<T>(execution: ToolExecution<T>): Promise<T> {
+    const { callId, toolCallId, toolCall, recordInputs, execute } = execution;
+    const turn = requireTurn(callId);
+    const name = toolCall?.toolName ?? '';
+    const isGuarded =
+      this.#approval !== undefined && mayHoldBack(this.#approval, name, turn?.tools);
+    if (isGuarded && turn?.isCleared(toolCallId) !== true) {
+      warn(this.#target, recordInputs === false ? NO_TURN : NO_APPROVAL);
+      throw new Error(NOT_ASKED);
+    }
+    return await (turn === undefined ? execute() : turn.runTool(execute));
+  }
+
+  onLanguageModelCallEnd(event: TelemetryEvent<'onLanguageModelCallEnd'>): void {
+    findTurn(event.callId)?.addUsage(event.modelId, event.usage);
+  }
+
+  onToolExecutionStart({ callId, toolCall }: TelemetryEvent<'onToolExecutionStart'>): void {
+    findTurn(callId)?.startTool(toolCall);
+  }
+
+  onToolExecutionEnd(event: TelemetryEvent<'onToolExecutionEnd'>): void {
+    findTurn(event.callId)?.endTool(event.toolOutput, event.toolExecutionMs);
+  }
+
+  onStepEnd({ callId, content }: TelemetryEvent<'onStepEnd'>): void {
+    findTurn(callId)?.endStep(content);
+  }
+
+  onEnd(event: TelemetryEvent<'onEnd'>): void {
+    if (!('finalStep' in event)) return;
+    const { finishReason, text } = event.finalStep;
+    findTurn(event.callId)?.end((run) => {
+      if (finishReason === 'error') run.fail(new Error('the model stopped with an error'));
+      else run.finish(text);
+    });
+  }
+
+  onAbort({ callId, reason }: TelemetryEvent<'onAbort'>): void {
+    findTurn(callId)?.abort(reason);
+  }
+
+  /** A stream whose later step fails ends with `onEnd`, so only this callback has the error. */
+  onStepError(event: TelemetryEvent<'onStepError'>): void {
+    this.onError(event);
+  }
+
+  onError(event: unknown): void {
+    const { callId, error } = event as { readonly callId: string; readonly error: unknown };
+    findTurn(callId)?.end((run) => run.fail(error));
+  }
+}
+
+function findTurn(callId: string): Turn | undefined {
+  const turn = openCalls.get(callId);
+  return turn?.hasEnded === false ? turn : undefined;
+}
+
+/**
+ * Returns `undefined` for an operation that we don't report.
+ *
+ * @throws whatever keeps the call from going on
+ */
+function requireTurn(callId: string): Turn | undefined {
+  if (refusals.has(callId)) throw refusals.get(callId);
+  return findTurn(callId);
+}
+
+/** Keeps a turn among the open calls, and resolves once it has ended. */
+async function track(callId: string, turn: Turn): Promise<void> {
+  if (openCalls.size === 0) ignoreErrors(() => process.once('beforeExit', cancelAll));
+  openCalls.set(callId, turn);
+  onAbort(turn.run.signal, (reason) => refusals.set(callId, reason));
+  await turn.ended;
+  openCalls.delete(callId);
+  if (openCalls.size === 0) ignoreErrors(() => process.off('beforeExit', cancelAll));
+}
+
+function cancel(turn: Turn): void {
+  turn.abort(new DOMException('nobody is reading the stream', 'AbortError'));
+  turn.end((run) => run.cancel());
+}
+
+/** Nothing is left to run, so the open calls are streams that the program has abandoned. */
+function cancelAll(): void {
+  for (const turn of [...openCalls.values()]) cancel(turn);
+}
+
+/** Returns the text of the last message, if it's from the user. */
+function lastUserText(messages: readonly ModelMessage[]): string | undefined {
+  const last = messages.at(-1);
+  if (last?.role !== 'user') return undefined;
+  if (typeof last.content === 'string') return last.content;
+  return last.content.flatMap((part) => (part.type === 'text' ? part.text : [])).join('\n');
+}

@@ -1,0 +1,144 @@
+// Runs the README's examples for a web server as printed. One tab has the class that `useChat`
+// wraps, and another has a client of a real server.
+import { readFile } from 'node:fs/promises';
+
+import { connect } from '@aepkit/client';
+import { createDispatcher } from '@aepkit/client/control';
+import type { Emitter } from '@aepkit/emitter';
+import { createLocalEmitter, type LocalEmitterOptions } from '@aepkit/emitter/local';
+import type { AepEvent } from '@aepkit/envelope';
+import { createServer } from '@aepkit/server';
+import * as ai from 'ai';
+import { expect, it, onTestFinished } from 'vitest';
+
+import { observe } from '../../src/index.js';
+import { call, mockModel, refunding, text, until } from '../support.js';
+
+const token = 'a-token-for-these-tests-only';
+const readme = await readFile(new URL('../../README.md', import.meta.url), 'utf8');
+const section = readme.slice(readme.indexOf('## In a web server'));
+const [route = '', agent = ''] = section.match(/(?<=^```js\n)[^]*?(?=^```$)/gm) ?? [];
+
+/** Runs an example with these names in scope, and returns one of its variables. */
+function evaluate<Value>(code: string, scope: object, variable: string): Promise<Value> {
+  const body = code.replaceAll(/^import [^;]*;$|^export /gm, '');
+  const program = `return (async () => { ${body}; return ${variable}; })()`;
+  return new Function(...Object.keys(scope), program)(...Object.values(scope)) as Promise<Value>;
+}
+
+/** Starts a server, and a tab that can answer and stop. */
+async function openPage() {
+  const events: AepEvent[] = [];
+  const server = createServer({ token, onEvent: (event) => void events.push(event) });
+  const url = await server.listen(0);
+  const client = connect(url, { token });
+  const dispatcher = createDispatcher({ source: 'aep://host/agent/kim', agent: 'kim' });
+  const emitters: Emitter[] = [];
+  onTestFinished(async () => {
+    dispatcher.close();
+    await Promise.all([client.close(), ...emitters.map((emitter) => emitter.close())]);
+    await server.close();
+  });
+
+  const find = (type: string, index = 0) =>
+    until(() => events.filter((event) => event.type === type)[index]);
+  /** Returns whether the agent has accepted the command. */
+  async function send({ wire }: ReturnType<typeof dispatcher.command>) {
+    if ((await client.command(wire)).type !== 'sent') return false;
+    const ack = await until(() => events.find(({ cause }) => cause === wire.event.id));
+    return ack.type === 'control.accepted';
+  }
+  return {
+    find,
+    allow: (request: AepEvent) => send(dispatcher.respond(request, { option: 'allow' })),
+    stop: ({ session = '', run = '' }: AepEvent) =>
+      send(dispatcher.command('control.cancel', { session, run, data: { scope: 'run' } })),
+    createLocalEmitter(options: LocalEmitterOptions) {
+      emitters.push(createLocalEmitter({ ...options, url, token }));
+      return emitters.at(-1)!;
+    },
+  };
+}
+
+/** Starts a chat whose messages go to two servers in turn. */
+async function openChat(model: ai.LanguageModel) {
+  const page = await openPage();
+  const { spy, settings } = refunding();
+  const imported: string[] =
+    route.match(/(?<=^import \{)[^}]*(?=\} from 'ai')/m)?.[0].match(/\w+/g) ?? [];
+  const scope = {
+    ...Object.fromEntries(Object.entries(ai).filter(([name]) => imported.includes(name))),
+    ...{ observe, createLocalEmitter: page.createLocalEmitter, model, tools: settings.tools },
+  };
+  type Route = (request: Request) => Promise<Response>;
+  const routes = await Promise.all([0, 1].map(() => evaluate<Route>(route, scope, 'POST')));
+
+  const state: ai.ChatState<ai.UIMessage> = {
+    status: 'ready',
+    error: undefined,
+    messages: [],
+    pushMessage: (message) => state.messages.push(structuredClone(message)),
+    popMessage: () => state.messages.pop(),
+    replaceMessage: (index, message) => (state.messages[index] = structuredClone(message)),
+    snapshot: structuredClone,
+  };
+  // A request stops following its signal once it has been garbage collected.
+  const requests: Request[] = [];
+  const transport = new ai.DefaultChatTransport({
+    api: 'http://127.0.0.1/api/chat',
+    fetch: (url, init) => routes[requests.push(new Request(url, init)) % 2]!(requests.at(-1)!),
+  });
+  const chat = new (class extends ai.AbstractChat<ai.UIMessage> {})({ id: 'c7', state, transport });
+  const shows = (words: string) => JSON.stringify(chat.messages).includes(words);
+  return { page, chat, shows, spy };
+}
+
+const refund = [text('One moment'), call('refund', { order: 7 })];
+
+it('text streams to the chat while another tab allows its refund', async () => {
+  const { page, chat, shows, spy } = await openChat(mockModel(refund, [text('Refunded')]));
+  const sent = chat.sendMessage({ text: 'Refund order 7' });
+  const request = await page.find('attention.requested');
+  await until(() => shows('One moment') && shows('input-available'));
+  expect([chat.status, request.session]).toEqual(['streaming', expect.stringMatching(/^c7\//)]);
+
+  expect(await page.allow(request)).toBe(true);
+  await sent;
+  expect([shows('Refunded'), spy.mock.calls.length]).toEqual([true, 1]);
+  await page.find('session.ended');
+});
+
+it.each(['on the page', 'in the chat'])(
+  'after a stop %s, Allow is refused, and the next message can ask on another server',
+  async (where) => {
+    const model = mockModel(refund, refund, [text('Refunded')]);
+    const { page, chat, shows, spy } = await openChat(model);
+    const stopped = chat.sendMessage({ text: 'Refund order 7' });
+    const request = await page.find('attention.requested');
+    await until(() => shows('input-available'));
+    await (where === 'on the page' ? page.stop(request) : chat.stop());
+    await Promise.all([stopped, page.find('run.cancelled')]);
+    expect([await page.allow(request), chat.error]).toEqual([false, undefined]);
+    expect(spy).not.toHaveBeenCalled();
+
+    const sent = chat.sendMessage({ text: 'Please do, after all' });
+    await page.allow(await page.find('attention.requested', 1));
+    await sent;
+    expect([shows('Refunded'), spy.mock.calls.length]).toEqual([true, 1]);
+  },
+);
+
+it('an agent asks with the settings that prepareCall gives it', async () => {
+  const page = await openPage();
+  const { spy, settings } = refunding();
+  const scope = {
+    ...{ ToolLoopAgent: ai.ToolLoopAgent, observe, ...settings },
+    emitter: page.createLocalEmitter({ agent: 'support' }),
+    id: 'c7',
+    request: new Request('http://127.0.0.1/'),
+    messages: [{ role: 'user', content: 'Refund order 7' }],
+  };
+  const answer = evaluate<string>(agent, scope, 'result.text');
+  await page.allow(await page.find('attention.requested'));
+  expect([await answer, spy.mock.calls.length]).toEqual(['Done', 1]);
+});

@@ -1,0 +1,148 @@
+import type { AepEvent } from '@aepkit/envelope';
+import { type Resolvers, withResolvers } from '@aepkit/utils';
+import { tool } from 'ai';
+import fc from 'fast-check';
+import { afterEach, expect, it, vi } from 'vitest';
+
+import { observe } from '../src/index.js';
+import { call, ENTRIES, inputSchema, mockModel, openSession, text } from './support.js';
+
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+/** The first turn can time out again and again before the second does. */
+const timeoutOf = (turn: number) => (turn === 0 ? 60_000 : 3_600_000);
+/** Two calls in the first response, and one in the second. */
+const STEPS = [[1, 2], [3]];
+
+const setups = fc.record({
+  entry: fc.constantFrom('generateText', 'streamText'),
+  isWired: fc.boolean(),
+  limit: fc.constantFrom('totalMs', 'stepMs'),
+});
+const actions = fc.record({
+  turn: fc.constantFrom(0, 1),
+  type: fc.oneof(
+    { weight: 6, arbitrary: fc.constantFrom('allow', 'allow', 'deny', 'finish tools') },
+    { weight: 1, arbitrary: fc.constantFrom('stop', 'abort', 'time out') },
+  ),
+  /** How far things get before the next action: some microtasks, or until all is quiet. */
+  microtasks: fc.option(fc.nat(80), { nil: undefined, freq: 2 }),
+});
+type ValueOf<Source> = Source extends fc.Arbitrary<infer Value> ? Value : never;
+type Setup = ValueOf<typeof setups>;
+type App = Awaited<ReturnType<typeof openSession>>;
+
+/** Lets everything happen that doesn't wait for a person, a tool or a timeout. */
+const settle = () => vi.advanceTimersByTimeAsync(5);
+
+function startTurn(app: App, { entry, isWired, limit }: Setup, timeoutMs: number) {
+  const controller = new AbortController();
+  const observed = observe({ session: app.session, ask: true, abortSignal: controller.signal });
+  const { signal } = observed;
+  const started: { order: number; isLate: boolean }[] = [];
+  const running: Resolvers<string>[] = [];
+  const refund = tool({
+    inputSchema,
+    execute({ order }) {
+      started.push({ order, isLate: signal.aborted });
+      running.push(withResolvers());
+      return running.at(-1)!.promise;
+    },
+  });
+  const responses = STEPS.map((orders) =>
+    orders.map((order) => call('refund', { order }, { toolCallId: `call-${order}` })),
+  );
+  const result = ENTRIES[entry]!({
+    model: mockModel(...responses, [text('Done')]),
+    tools: { refund },
+    timeout: { [limit]: timeoutMs },
+    ...(isWired && { abortSignal: signal }),
+    ...observed,
+  }).catch((error: unknown) => error);
+  const finishTools = () => running.forEach(({ resolve }) => resolve('refunded'));
+  return { controller, signal, started, result, finishTools, wasEnded: false };
+}
+
+async function play(setup: Setup[], script: ValueOf<typeof actions>[]) {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  const app = await openSession({ batchDelayMs: 0 });
+  const turns = [];
+  for (const [index, each] of setup.entries()) {
+    turns.push(startTurn(app, each, timeoutOf(index)));
+    await settle();
+  }
+  const runs = await app.events('run.started');
+  const eventsOf = (index: number, prefix: string): AepEvent[] =>
+    app.sent().filter(({ run, type }) => run === runs[index]!.run && type.startsWith(prefix));
+  /** Answers the newest request that a page has seen, even if it's closed by now. */
+  const answer = (index: number, option: string) => {
+    const subject = eventsOf(index, 'attention.requested').at(-1)!.id;
+    app.send('attention.respond', { subject, data: { answer: { option } } });
+  };
+
+  for (const { turn: index, type, microtasks } of script) {
+    const turn = turns[index]!;
+    if (type === 'allow' || type === 'deny') answer(index, type);
+    else if (type === 'finish tools') turn.finishTools();
+    else if (type === 'abort') turn.controller.abort();
+    else if (type === 'stop') app.send('cancel', { run: runs[index]!.run, data: { scope: 'run' } });
+    else {
+      vi.advanceTimersByTime(timeoutOf(index));
+      // The first turn's time is up in either case.
+      turns[0]!.wasEnded = true;
+    }
+    turn.wasEnded ||= ['abort', 'stop', 'time out'].includes(type);
+
+    if (microtasks === undefined) await settle();
+    for (let count = microtasks ?? 0; count > 0; count -= 1) await Promise.resolve();
+  }
+  // Allow whatever is left, which must not revive a turn that was ended.
+  for (let round = 0; round < 6; round += 1) {
+    await settle();
+    for (const [index, turn] of turns.entries()) {
+      answer(index, 'allow');
+      turn.finishTools();
+    }
+  }
+  await settle();
+  await app.events();
+  return { app, turns, eventsOf };
+}
+
+it('whatever happens to two turns, a tool runs once and only if allowed, and each turn ends alone', async () => {
+  const seen = new Set<string>();
+  const scripts = fc.array(actions, { maxLength: 14, size: 'max' });
+  const property = fc.asyncProperty(fc.tuple(setups, setups), scripts, async (setup, script) => {
+    const { app, turns, eventsOf } = await play(setup, script);
+    expect([app.session.openRequests, app.warnings]).toEqual([[], []]);
+
+    for (const [index, { started, result, wasEnded, signal }] of turns.entries()) {
+      const allowed = eventsOf(index, 'attention.answered')
+        .filter(({ data }) => JSON.stringify(data?.answer).includes('allow'))
+        .map(({ subject }) => app.sent().find(({ id }) => id === subject)?.data?.prompt as string)
+        .map((prompt) => Number(/"order": (\d)/.exec(prompt)?.[1]));
+      const orders = started.map(({ order }) => order);
+      expect(allowed).toEqual(expect.arrayContaining(orders));
+      expect(new Set(orders).size).toBe(orders.length);
+      expect(started.filter(({ isLate }) => isLate)).toEqual([]);
+
+      // One end for the turn, which comes after one end for each of its calls.
+      const [, end, ...more] = eventsOf(index, 'run.');
+      expect([end, more]).toEqual([eventsOf(index, '').at(-1), []]);
+      const calls = eventsOf(index, 'tool.requested').map(({ id }) => id);
+      const ends = eventsOf(index, 'tool.').filter(({ type }) => type !== 'tool.requested');
+      expect(ends.map(({ cause }) => cause).sort()).toEqual(calls.sort());
+      expect(eventsOf(index, 'tool.completed')).toHaveLength(orders.length);
+
+      const outcome = await result;
+      if (end?.type !== 'run.finished') expect([wasEnded, signal.aborted]).toEqual([true, true]);
+      else expect(orders).toEqual(allowed);
+      if (!wasEnded) expect([outcome, signal.aborted]).toEqual(['Done', false]);
+      seen.add(`${setup[index]!.entry} ${end?.type}`);
+    }
+  });
+  await fc.assert(property, { numRuns: 100 });
+  expect(seen.size).toBe(6);
+});
