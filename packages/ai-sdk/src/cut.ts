@@ -2,6 +2,8 @@
 // to its `abortSignal`, so we stop listening instead.
 import { abortable, delay, systemTimers } from '@aepkit/utils';
 
+import { onAbort } from './on-abort.js';
+
 /** Waits for a response, and ties its stream, if it has one, to the signal. */
 export async function cutOnAbort<Response>(
   request: Promise<Response>,
@@ -22,35 +24,19 @@ function cutStream(source: ReadableStream, signal: AbortSignal): ReadableStream 
   const reader = source.getReader();
   // This closes the provider's connection, and ends a pending read.
   const cancel = (reason: unknown): void => void reader.cancel(reason).catch(() => undefined);
-  const onAbort = (): void => cancel(signal.reason);
-  if (signal.aborted) onAbort();
-  signal.addEventListener('abort', onAbort);
+  const stopListening = onAbort(signal, cancel);
+  void reader.closed.then(stopListening, stopListening);
 
-  async function* read(): AsyncGenerator {
-    try {
-      for (let part = await reader.read(); !part.done; part = await reader.read()) {
-        if (!signal.aborted) yield part.value;
-      }
-    } finally {
-      signal.removeEventListener('abort', onAbort);
+  async function pull(controller: ReadableStreamDefaultController): Promise<void> {
+    const part = await reader.read();
+    if (signal.aborted) {
+      // If the SDK has the same signal, let it cancel this stream and report an abort instead.
+      await delay(systemTimers, 0);
+      // Erroring the stream would be an unhandled rejection in the SDK's response helpers.
+      controller.enqueue({ type: 'error', error: signal.reason as unknown });
     }
-    if (!signal.aborted) return;
-    // If the SDK has the same signal, it reports an abort, and cancels this stream in the meantime.
-    await delay(systemTimers, 0);
-    // Erroring the stream instead would be an unhandled rejection in the SDK's response helpers.
-    yield { type: 'error', error: signal.reason as unknown };
+    if (signal.aborted || part.done) controller.close();
+    else controller.enqueue(part.value);
   }
-
-  const parts = read();
-  return new ReadableStream(
-    {
-      async pull(controller) {
-        const part = await parts.next();
-        if (part.done === true) controller.close();
-        else controller.enqueue(part.value);
-      },
-      cancel,
-    },
-    { highWaterMark: 0 },
-  );
+  return new ReadableStream({ pull, cancel }, { highWaterMark: 0 });
 }

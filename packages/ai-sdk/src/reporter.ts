@@ -19,7 +19,8 @@ import {
   validateApproval,
 } from './approval.js';
 import { findShared, leaseSession, type Target, warn } from './lease.js';
-import { onAbort, toDenial, Turn } from './turn.js';
+import { onAbort } from './on-abort.js';
+import { toDenial, Turn } from './turn.js';
 
 /**
  * Beyond this many calls in progress, the oldest is assumed to be an abandoned stream. It's below
@@ -240,7 +241,6 @@ async function track(callId: string, turn: Turn): Promise<void> {
 }
 
 function cancel(turn: Turn): void {
-  turn.abort(new DOMException('nobody is reading the stream', 'AbortError'));
   turn.end((run) => run.cancel());
 }
 

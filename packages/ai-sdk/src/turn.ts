@@ -11,6 +11,7 @@ import type {
 
 import type { Question, RequestedCall } from './approval.js';
 import { cutOnAbort } from './cut.js';
+import { onAbort } from './on-abort.js';
 import { Timeouts } from './timeouts.js';
 
 type Part = ContentPart<ToolSet>;
@@ -97,7 +98,7 @@ export class Turn {
 
   async callModel<Response>(execute: () => PromiseLike<Response>): Promise<Response> {
     await keepAlive(this.run.checkpoint());
-    return await cutOnAbort(Promise.resolve(execute()), this.run.signal);
+    return await cutOnAbort(Promise.resolve(execute()), this.signal);
   }
 
   addUsage(model: string, usage: LanguageModelUsage): void {
@@ -203,17 +204,6 @@ function endCall(call: ToolCall | undefined, output: ToolOutput, durationMs?: nu
 /** The SDK shows the reason to the model. */
 export function toDenial(error: unknown): ToolApprovalStatus {
   return error instanceof Error ? { type: 'denied', reason: error.message } : 'denied';
-}
-
-/** Calls `listener` when the signal aborts, or now if it has. Returns a way to stop listening. */
-export function onAbort(
-  signal: AbortSignal | undefined,
-  listener: (reason: unknown) => void,
-): () => void {
-  const notify = (): void => listener(signal?.reason);
-  if (signal?.aborted === true) notify();
-  else signal?.addEventListener('abort', notify);
-  return () => signal?.removeEventListener('abort', notify);
 }
 
 /** The connection to the collector doesn't keep the process alive, so waiting for a person must. */

@@ -1,3 +1,4 @@
+import { tick } from '@aepkit/testkit';
 import { withResolvers } from '@aepkit/utils';
 import { generateText, streamText, tool, ToolLoopAgent } from 'ai';
 import { MockLanguageModelV4 } from 'ai/test';
@@ -167,6 +168,18 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
     expect(ends).toEqual(['run.finished', 'tool.completed', 'run.cancelled']);
   });
 
+  it('a pause holds a tool that has been allowed, and a stop then drops it', async () => {
+    const { session, find, command, respond, stop } = await openSession();
+    const { spy, settings } = refunding();
+    const error = errorOf(generate({ ...settings, ...observe({ session, ask: true }) }));
+    const request = await find('attention.requested');
+    await command('pause');
+    await respond(request, 'allow');
+    expect(await find('progress.status', 1)).toMatchObject({ data: { phase: 'paused' } });
+    await stop(request);
+    expect([await error, spy.mock.calls]).toMatchObject([ABORTED, []]);
+  });
+
   it('a late stop is refused, and the next turn can still ask', async () => {
     const { session, find, stop, answer } = await openSession();
     await generate({ model: mockModel([text('One')]), ...observe({ session }) });
@@ -244,6 +257,7 @@ it.each([
       types.push(type);
       if (type === 'text-delta') await stop(await find('run.started'));
     }
+    await tick();
     expect(types[types.indexOf('text-delta') + 1]).toBe(end);
     expect([cancel.mock.calls.length, onError.mock.calls.length]).toEqual([1, isWired ? 0 : 1]);
     expect(await events('run.cancelled')).toMatchObject([{ cause: 'c1', data: { by: 'control' } }]);

@@ -111,6 +111,21 @@ it('an AI SDK program exits after it abandons a stream, with or without a collec
   expect(alone).toMatchObject({ code: 0, stdout: expect.stringContaining('no collector') });
 });
 
+it('aep stop cuts off the answer of an AI SDK program, in a session named after its chat', async () => {
+  const program = run(`${MOCKS}
+    import { observe } from '@aepkit/ai-sdk';
+    import { streamText } from 'ai';
+    const alive = setInterval(() => {}, 1000);
+    const onError = ({ error }) => console.log(error.name);
+    const observed = observe({ agent: 'chat', name: 'kim/chat-7' });
+    console.log(await streamText({ model, prompt: 'Go', onError, ...observed }).text);
+    clearInterval(alive);`);
+  const { session } = await waitFor('run.started', 'chat');
+  expect(session).toMatch(/^kim\/chat-7\//);
+  expect(await aep.run(['stop', session, '--wait', '60'])).toMatchObject({ code: 0 });
+  expect(await program.exit).toMatchObject({ code: 0, stdout: 'AbortError\nHi\n', stderr: '' });
+});
+
 it('the Python program prints valid Events (needs python3)', async () => {
   skipUnless(hasPython, 'needs python3');
   const { stdout: input } = await launch('python3', { args: ['-c', python] }).exit;
