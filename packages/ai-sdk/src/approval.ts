@@ -69,6 +69,7 @@ const STATUSES: readonly unknown[] = ['not-applicable', 'approved', 'denied', 'u
 /** Returns the question to ask about a call, or else the status to give the SDK. */
 export async function judge(options: ApprovalOptions, request: ApprovalRequest): Promise<Verdict> {
   const { toolCall, tools } = request;
+  if (!hasName(toolCall)) return { type: 'denied', reason: 'this is not a valid tool call' };
   const tool = own(tools, toolCall.toolName) as Tool | undefined;
   const status = toStatus(await applyRules(options.toolApproval, tool, request));
   const isOurs = toolCall.providerExecuted !== true && tool?.execute !== undefined;
@@ -77,6 +78,14 @@ export async function judge(options: ApprovalOptions, request: ApprovalRequest):
   const question = await applyAsk(options.ask ?? false, toolCall);
   if (question !== undefined && question !== false) return { type: 'ask', question };
   return status.type === 'user-approval' ? { type: 'ask', question: true } : status;
+}
+
+/**
+ * The SDK doesn't check the names in a history, and it finds the tool `refund` for `['refund']`,
+ * which would match neither a list nor a comparison in the app's own function.
+ */
+function hasName(call: RequestedCall | undefined): call is RequestedCall {
+  return typeof call?.toolName === 'string';
 }
 
 function applyAsk(
@@ -131,12 +140,14 @@ function toStatus(result: ToolApprovalStatus = 'not-applicable'): Status {
   throw new TypeError(`a rule in toolApproval must give one of: ${STATUSES.join(', ')}`);
 }
 
-/** Whether some calls of a tool could need approval or be denied, whatever their input. */
+/** Whether a call could need approval or be denied, judging only by its tool. */
 export function mayHoldBack(
   { ask = false, toolApproval }: ApprovalOptions,
-  name: string,
+  call: RequestedCall | undefined,
   tools: ToolSet | undefined,
 ): boolean {
+  if (!hasName(call)) return true;
+  const name = call.toolName;
   if (typeof ask === 'function' || typeof toolApproval === 'function') return true;
   const isAsked = typeof ask === 'boolean' ? ask : ask.includes(name);
   const rule = own(toolApproval, name) ?? own(own(tools, name), 'needsApproval') ?? false;

@@ -16,6 +16,7 @@ import {
   type ApprovalRequest,
   judge,
   mayHoldBack,
+  type RequestedCall,
   validateApproval,
 } from './approval.js';
 import { findShared, leaseSession, type Target, warn } from './lease.js';
@@ -44,6 +45,7 @@ const openCalls = new BoundedMap<Turn>(MAX_OPEN_CALLS, { onEvict: cancel });
  * of its callbacks, so these are thrown at its next model request or tool.
  */
 const refusals = new BoundedMap<unknown>(MAX_OPEN_CALLS);
+const ENDED = new DOMException('the turn has ended', 'AbortError');
 
 type TelemetryEvent<Name extends keyof Telemetry> = Parameters<
   Extract<Telemetry[Name], (event: never) => unknown>
@@ -56,7 +58,7 @@ interface Execution<T> {
 
 interface ToolExecution<T> extends Execution<T> {
   readonly toolCallId: string;
-  readonly toolCall?: { readonly toolName: string };
+  readonly toolCall?: RequestedCall;
   readonly recordInputs?: boolean | undefined;
 }
 
@@ -140,6 +142,7 @@ export class Reporter implements Telemetry {
         isStream: start.operationId === 'ai.streamText',
         timeout: start.timeout,
         tools: start.tools,
+        onEnd: lease.end,
       });
       if (isFirst) onAbort(turn.signal, (reason) => this.#controller.abort(reason));
       // This runs in the background, so that a missing collector never delays a call's result.
@@ -151,9 +154,13 @@ export class Reporter implements Telemetry {
     }
   }
 
-  onStepStart({ callId, messages }: TelemetryEvent<'onStepStart'>): void {
-    this.#callIds.set(messages, callId);
+  onStepStart({ callId }: TelemetryEvent<'onStepStart'>): void {
     findTurn(callId)?.startStep();
+  }
+
+  /** A step that's interrupted by steering makes another request, with new messages. */
+  onLanguageModelCallStart({ callId, messages }: TelemetryEvent<'onLanguageModelCallStart'>): void {
+    this.#callIds.set(messages, callId);
   }
 
   async executeLanguageModelCall<T>({ callId, execute }: Execution<T>): Promise<T> {
@@ -165,14 +172,13 @@ export class Reporter implements Telemetry {
   async executeTool<T>(execution: ToolExecution<T>): Promise<T> {
     const { callId, toolCallId, toolCall, recordInputs, execute } = execution;
     const turn = requireTurn(callId);
-    const name = toolCall?.toolName ?? '';
     const isGuarded =
-      this.#approval !== undefined && mayHoldBack(this.#approval, name, turn?.tools);
+      this.#approval !== undefined && mayHoldBack(this.#approval, toolCall, turn?.tools);
     if (isGuarded && turn?.isCleared(toolCallId) !== true) {
       warn(this.#target, recordInputs === false ? NO_TURN : NO_APPROVAL);
       throw new Error(NOT_ASKED);
     }
-    return await (turn === undefined ? execute() : turn.runTool(execute));
+    return await (turn === undefined ? execute() : turn.runTool(toolCall?.toolName ?? '', execute));
   }
 
   onLanguageModelCallEnd(event: TelemetryEvent<'onLanguageModelCallEnd'>): void {
@@ -198,10 +204,12 @@ export class Reporter implements Telemetry {
       if (finishReason === 'error') run.fail(new Error('the model stopped with an error'));
       else run.finish(text);
     });
+    forgetReason(event.callId);
   }
 
   onAbort({ callId, reason }: TelemetryEvent<'onAbort'>): void {
     findTurn(callId)?.abort(reason);
+    forgetReason(callId);
   }
 
   /** A stream whose later step fails ends with `onEnd`, so only this callback has the error. */
@@ -212,7 +220,13 @@ export class Reporter implements Telemetry {
   onError(event: unknown): void {
     const { callId, error } = event as { readonly callId: string; readonly error: unknown };
     findTurn(callId)?.end((run) => run.fail(error));
+    forgetReason(callId);
   }
+}
+
+/** An error's stack retains the whole call, so keep it only until the SDK has reported it. */
+function forgetReason(callId: string): void {
+  if (refusals.has(callId)) refusals.set(callId, ENDED);
 }
 
 function findTurn(callId: string): Turn | undefined {

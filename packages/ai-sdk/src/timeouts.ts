@@ -1,9 +1,16 @@
 // The SDK's timeouts abort a signal that we never see, and `generateText` doesn't check it while it
 // waits for an approval. So we keep the same time ourselves.
 import { after, backgroundTimers } from '@aepkit/utils';
-import { getStepTimeoutMs, getTotalTimeoutMs, type TimeoutConfiguration, type ToolSet } from 'ai';
+import {
+  getStepTimeoutMs,
+  getToolTimeoutMs,
+  getTotalTimeoutMs,
+  type TimeoutConfiguration,
+  type ToolSet,
+} from 'ai';
 
 export class Timeouts {
+  readonly #timeout: TimeoutConfiguration<ToolSet> | undefined;
   readonly #stepMs: number | undefined;
   readonly #onTimeout: (reason: DOMException) => void;
   readonly #cancelTotal: () => void;
@@ -16,6 +23,7 @@ export class Timeouts {
     timeout: TimeoutConfiguration<ToolSet> | undefined,
     onTimeout: (reason: DOMException) => void,
   ) {
+    this.#timeout = timeout;
     this.#stepMs = getStepTimeoutMs(timeout);
     this.#onTimeout = onTimeout;
     this.#cancelTotal = this.#start('Total', getTotalTimeoutMs(timeout), performance.now());
@@ -46,14 +54,22 @@ export class Timeouts {
     return since === undefined ? () => undefined : this.#start('Step', this.#stepMs, since);
   }
 
+  /** A tool's timeout leaves the turn running, but stops the observed calls inside that tool. */
+  startTool(name: string): { readonly signal: AbortSignal; readonly cancel: () => void } {
+    const controller = new AbortController();
+    const ms = getToolTimeoutMs(this.#timeout, name);
+    const cancel = this.#start('Tool', ms, performance.now(), (reason) => controller.abort(reason));
+    return { signal: controller.signal, cancel };
+  }
+
   stop(): void {
     this.#cancelTotal();
     this.#cancelStep?.();
   }
 
-  #start(label: string, ms = Infinity, since: number): () => void {
+  #start(label: string, ms = Infinity, since: number, onTimeout = this.#onTimeout): () => void {
     return after(backgroundTimers, Math.max(0, since + ms - performance.now()), () =>
-      this.#onTimeout(new DOMException(`${label} timeout of ${ms}ms exceeded`, 'TimeoutError')),
+      onTimeout(new DOMException(`${label} timeout of ${ms}ms exceeded`, 'TimeoutError')),
     );
   }
 }

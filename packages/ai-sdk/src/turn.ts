@@ -21,6 +21,8 @@ interface TurnOptions extends RunOptions {
   readonly isStream: boolean;
   readonly timeout: TimeoutConfiguration<ToolSet> | undefined;
   readonly tools: ToolSet | undefined;
+  /** Called in the same tick as the end is reported, since the emitter may be closing. */
+  readonly onEnd: () => void;
 }
 
 interface OpenCall {
@@ -44,10 +46,15 @@ export class Turn {
   readonly #reportedCallIds = new Set<string>();
   /** Calls of the current step that our `toolApproval` has let through. */
   readonly #clearedCallIds = new Set<string>();
+  readonly #onEnd: () => void;
   readonly #unfollow: () => void;
   readonly #ended = withResolvers<undefined>();
 
-  constructor(session: Session, { isStream, timeout, tools, signal, ...options }: TurnOptions) {
+  constructor(
+    session: Session,
+    { isStream, timeout, tools, onEnd, signal, ...options }: TurnOptions,
+  ) {
+    this.#onEnd = onEnd;
     this.tools = tools;
     this.#isStream = isStream;
     this.#unfollow = onAbort(signal, (reason) => this.abort(reason));
@@ -83,6 +90,7 @@ export class Turn {
       if (state === 'cleared') call.fail(new DOMException('it never started', 'AbortError'));
     }
     report(this.run);
+    this.#onEnd();
     this.#ended.resolve(undefined);
   }
 
@@ -143,9 +151,14 @@ export class Turn {
     else this.#openCalls.add({ id, call: this.#report(toolCall), state: 'running' });
   }
 
-  async runTool<Result>(execute: () => PromiseLike<Result>): Promise<Result> {
-    await keepAlive(this.run.checkpoint());
-    return await this.run.enter(execute);
+  async runTool<Result>(name: string, execute: () => PromiseLike<Result>): Promise<Result> {
+    const { signal, cancel } = this.#timeouts.startTool(name);
+    try {
+      await keepAlive(this.run.checkpoint());
+      return await this.run.enter(execute, { signal });
+    } finally {
+      cancel();
+    }
   }
 
   endTool(output: ToolOutput, durationMs: number): void {

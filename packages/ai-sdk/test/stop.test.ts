@@ -150,6 +150,39 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
     },
   );
 
+  it("a tool's timeout closes the requests inside it, and its turn carries on", async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+    const { session, asked } = await openSession();
+    const { spy, settings } = refunding();
+    const delegate = () =>
+      Promise.all([
+        session.ask('Sure?'),
+        generate({ ...settings, ...observe({ session, ask: true }) }),
+      ]);
+    const timeout = { toolMs: 60_000 };
+    const result = generate({ ...refunding(delegate).settings, timeout, ...observe({ session }) });
+    await asked(2);
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(session.openRequests).toEqual([]);
+    expect([await result, spy.mock.calls]).toEqual(['Done', []]);
+  });
+
+  it("closing the emitter ends a message's calls, then its turn, then its session", async () => {
+    const { emitter, find, respond, types } = await openSession();
+    const settings = { ...refunding().settings, model: twoRefunds() };
+    const error = errorOf(generate({ ...settings, ...observe({ emitter, ask: true }) }));
+    await respond(await find('attention.requested'), 'allow');
+    await find('attention.requested', 1);
+    await Promise.all([emitter.close(), error]);
+    expect((await types()).slice(-5)).toEqual([
+      'attention.resolved',
+      'tool.denied',
+      'tool.failed',
+      'run.cancelled',
+      'session.ended',
+    ]);
+  });
+
   it('a tool that ignores the stop is reported with its result, and holds up no other turn', async () => {
     const { session, find, stop, types } = await openSession();
     const slow = withResolvers<string>();

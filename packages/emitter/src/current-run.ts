@@ -18,9 +18,15 @@ export interface RunScope {
   shutDown(): void;
 }
 
+/** The turn that some code belongs to, and a signal that stops only that part of it. */
+interface RunContext {
+  readonly run: RunScope;
+  readonly signal: AbortSignal | undefined;
+}
+
 interface Storage {
-  getStore(): RunScope | undefined;
-  run<Result>(store: RunScope | undefined, work: () => Result): Result;
+  getStore(): RunContext | undefined;
+  run<Result>(store: RunContext | undefined, work: () => Result): Result;
 }
 
 interface NodeGlobals {
@@ -36,12 +42,12 @@ const storage = ignoreErrors(() => {
 });
 
 /** Calls `work` as part of a turn, or of none. */
-export function withRun<Result>(run: RunScope | undefined, work: () => Result): Result {
-  return storage === undefined ? work() : storage.run(run, work);
+export function withRun<Result>(context: RunContext | undefined, work: () => Result): Result {
+  return storage === undefined ? work() : storage.run(context, work);
 }
 
 /** A timer or connection can outlive the turn that created it, and then belongs to none. */
-export function currentRun(): RunScope | undefined {
-  const run = storage?.getStore();
-  return run?.isDone === false ? run : undefined;
+export function currentRun(): RunContext | undefined {
+  const context = storage?.getStore();
+  return context?.run.isDone === false ? context : undefined;
 }

@@ -26,6 +26,7 @@ export type { FlushOptions, FlushOutcome } from './flush.js';
 export type { EmitterStats } from './uploader.js';
 export type { EmitterErrorCode, TransportErrorInfo } from './errors.js';
 export type {
+  EnterOptions,
   Run,
   RunOptions,
   Subagent,

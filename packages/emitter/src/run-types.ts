@@ -46,6 +46,11 @@ export interface ToolOptions {
   readonly callId?: string | undefined;
 }
 
+export interface EnterOptions {
+  /** Stops those questions and turns while this turn carries on, as a tool's own timeout should. */
+  readonly signal?: AbortSignal | undefined;
+}
+
 /** The token usage of one model response. Omitted counts are treated as 0. */
 export interface Usage {
   /** The provider's model id, which the monitor uses to look up its price. */
@@ -126,7 +131,7 @@ export interface Run {
    *
    * It relies on `AsyncLocalStorage`. In a browser, pass `signal` on yourself.
    */
-  enter<Result>(work: () => Result): Promise<Awaited<Result>>;
+  enter<Result>(work: () => Result, options?: EnterOptions): Promise<Awaited<Result>>;
   /**
    * Reports the tokens of one response as `x.aepkit.run.usage`, so its cost shows at once.
    * `run.finished` carries the totals.

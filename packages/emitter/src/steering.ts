@@ -12,8 +12,20 @@ import type { Questions } from './questions.js';
 /** Beyond this many open turns in one session, the oldest is assumed to be abandoned. */
 const MAX_OPEN_RUNS = 10_000;
 
-/** The abort reasons that came from a command. A nested turn inherits its parent's reason. */
-export const commandReasons: WeakSet<object> = new WeakSet<object>();
+type Stopper = 'control' | 'shutdown';
+
+/** Kept by abort reason, because a nested turn inherits its parent's. */
+const stoppers = new WeakMap<object, Stopper>();
+
+export function createStopReason(by: Stopper, message: string): DOMException {
+  const reason = new DOMException(message, 'AbortError');
+  stoppers.set(reason, by);
+  return reason;
+}
+
+/** Returns the `by` of `run.cancelled`. A reason that isn't ours is the program's own. */
+export const stoppedBy = (reason: unknown): Stopper | 'user' =>
+  stoppers.get(reason as object) ?? 'user';
 
 export class Steering {
   /** The open turns from `run` and `startRun`, which each have their own signal. */
@@ -115,8 +127,7 @@ export class Steering {
   #applyCancel({ id, run, data }: AepEvent): void {
     const cancelledRun = ownString(data, 'scope') === 'run' ? run : undefined;
     const message = ownString(data, 'reason') ?? 'a person has cancelled this';
-    const reason = new DOMException(message, 'AbortError');
-    commandReasons.add(reason);
+    const reason = createStopReason('control', message);
     this.#report('cancelling', id, cancelledRun);
 
     const target = cancelledRun === undefined ? undefined : this.runs.get(cancelledRun);

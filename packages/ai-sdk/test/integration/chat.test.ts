@@ -128,11 +128,14 @@ it.each(['on the page', 'in the chat'])(
   },
 );
 
-it('an agent asks with the settings that prepareCall gives it', async () => {
+it('an agent asks with the settings that prepareCall gives it, and keeps its own rules', async () => {
   const page = await openPage();
   const { spy, settings } = refunding();
+  const tools = { ...settings.tools, deleteAccount: settings.tools.refund };
+  const calls = ['deleteAccount', 'refund'].map((name) => call(name, { order: 7 }));
+  const model = mockModel(calls, [text('Done')]);
   const scope = {
-    ...{ ToolLoopAgent: ai.ToolLoopAgent, observe, ...settings },
+    ...{ ToolLoopAgent: ai.ToolLoopAgent, observe, model, tools },
     emitter: page.createLocalEmitter({ agent: 'support' }),
     id: 'c7',
     request: new Request('http://127.0.0.1/'),
