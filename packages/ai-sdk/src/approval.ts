@@ -34,7 +34,10 @@ export type Ask<Tools extends ToolSet = ToolSet> =
   | ((call: CallOf<Tools>) => ToolOptions['ask'] | PromiseLike<ToolOptions['ask']>);
 
 /** Which calls wait for a person. Without either option, the SDK's approvals stay as they are. */
-export interface ApprovalOptions<Tools extends ToolSet = ToolSet, RuntimeContext = unknown> {
+export interface ApprovalOptions<
+  Tools extends ToolSet = ToolSet,
+  RuntimeContext = Record<string, unknown>,
+> {
   /**
    * Calls that wait for a person's approval, besides those of tools with `needsApproval`. Calls
    * that the provider or the browser runs are never asked about, since a denial couldn't stop them.

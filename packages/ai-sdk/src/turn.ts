@@ -1,6 +1,6 @@
 // One call of `generateText` or `streamText`, reported as a turn.
 import type { Run, RunOptions, Session, ToolCall } from '@aepkit/emitter';
-import { MAX_TIMER_MS, withResolvers } from '@aepkit/utils';
+import { MAX_TIMER_MS, own, withResolvers } from '@aepkit/utils';
 import type {
   ContentPart,
   LanguageModelUsage,
@@ -97,7 +97,10 @@ export class Turn {
   /** The SDK reports nothing more about a stream that nobody reads, so we don't wait for it. */
   #endIfAborted(): void {
     const isRunning = [...this.#openCalls].some(({ state }) => state === 'running');
-    if (this.run.signal.aborted && !isRunning) this.end((run) => run.cancel());
+    const { signal } = this.run;
+    // After a shutdown, their outcomes couldn't be reported anyway.
+    const isShutdown = own(signal.reason, 'by') === 'shutdown';
+    if (signal.aborted && (isShutdown || !isRunning)) this.end((run) => run.cancel());
   }
 
   startStep(): void {

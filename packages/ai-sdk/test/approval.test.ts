@@ -300,6 +300,11 @@ it("the compiler rejects a toolApproval that observe's would overwrite", async (
   // @ts-expect-error It's specified more than once.
   new ToolLoopAgent({ model, tools, toolApproval, ...observe({ session, ask: ['refund'] }) });
   new ToolLoopAgent({ model, tools, toolApproval, ...observe({ session }) });
+  const agent = new ToolLoopAgent<ObserveSettings, typeof tools>({
+    ...{ model, tools, toolApproval },
+    prepareCall: ({ options, ...settings }) => ({ ...settings, ...options }),
+  });
+  observe<typeof tools>({ session, toolApproval: agent.settings.toolApproval });
   observe<typeof tools>({
     session,
     toolApproval: { refund: ({ order }) => (order > 100 ? 'user-approval' : undefined) },

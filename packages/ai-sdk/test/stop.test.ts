@@ -183,6 +183,20 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
     ]);
   });
 
+  it("closing the emitter doesn't wait for a running tool to end the session", async () => {
+    const { emitter, find, types, warnings } = await openSession();
+    const slow = withResolvers<string>();
+    const error = errorOf(
+      generate({ ...refunding(() => slow.promise).settings, ...observe({ emitter }) }),
+    );
+    await find('tool.requested');
+    await emitter.close();
+    slow.resolve('refunded');
+    await error;
+    const ends = ['x.aepkit.tool.unfinished', 'run.cancelled', 'session.ended'];
+    expect([(await types()).slice(-3), warnings]).toEqual([ends, []]);
+  });
+
   it('a tool that ignores the stop is reported with its result, and holds up no other turn', async () => {
     const { session, find, stop, types } = await openSession();
     const slow = withResolvers<string>();

@@ -80,6 +80,10 @@ export interface Run {
    * Aborts when the turn is cut short: a person stops it or its session, the `signal` that you
    * passed aborts, the turn that it was started in is cut short, its session ends or its emitter
    * closes. It also aborts if you fail or cancel the turn, or finish it while a tool is running.
+   *
+   * The reason is your signal's, or else an `AbortError`. After a person's stop, its `by` is
+   * `'control'`. If the session ends or the emitter closes, it's `'shutdown'`, and the turn ends at
+   * once instead of waiting for you.
    */
   readonly signal: AbortSignal;
   /**

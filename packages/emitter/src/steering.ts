@@ -12,20 +12,10 @@ import type { Questions } from './questions.js';
 /** Beyond this many open turns in one session, the oldest is assumed to be abandoned. */
 const MAX_OPEN_RUNS = 10_000;
 
-type Stopper = 'control' | 'shutdown';
-
-/** Kept by abort reason, because a nested turn inherits its parent's. */
-const stoppers = new WeakMap<object, Stopper>();
-
-export function createStopReason(by: Stopper, message: string): DOMException {
-  const reason = new DOMException(message, 'AbortError');
-  stoppers.set(reason, by);
-  return reason;
+/** `by` is for `run.cancelled`. It's part of the reason, so that a nested turn inherits it. */
+export function createStopReason(by: 'control' | 'shutdown', message: string): DOMException {
+  return Object.assign(new DOMException(message, 'AbortError'), { by });
 }
-
-/** Returns the `by` of `run.cancelled`. A reason that isn't ours is the program's own. */
-export const stoppedBy = (reason: unknown): Stopper | 'user' =>
-  stoppers.get(reason as object) ?? 'user';
 
 export class Steering {
   /** The open turns from `run` and `startRun`, which each have their own signal. */
