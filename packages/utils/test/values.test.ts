@@ -8,9 +8,14 @@ it('defined removes only properties that are undefined', () => {
 });
 
 it('utf8Length counts the bytes that TextEncoder writes', () => {
+  const piece = fc.oneof(
+    fc.string({ unit: 'binary' }),
+    fc.nat(200).map((n) => 'a'.repeat(n)),
+    fc.nat(200).map((n) => '👍é'.repeat(n)),
+  );
   fc.assert(
     fc.property(
-      fc.string({ unit: 'binary' }),
+      fc.array(piece).map((pieces) => pieces.join('')),
       (text) => utf8Length(text) === new TextEncoder().encode(text).length,
     ),
   );
