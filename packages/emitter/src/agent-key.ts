@@ -35,10 +35,11 @@ export function createProof(token: string, nonce: string): string {
 export const PREVIEW_PATH = '/agent-key/preview';
 /** Maximum size of the body for {@link PREVIEW_PATH}, in bytes. */
 export const MAX_PREVIEW_BYTES = 524_288;
-/** Member of `attention.requested` with the {@link digestPreview} of its real text. */
-export const PREVIEW_DIGEST = 'aepkit.preview';
 
-/** Returns the digest of a body for {@link PREVIEW_PATH}. Its salt keeps the text unguessable. */
+/**
+ * Returns the digest of a body for {@link PREVIEW_PATH}, which the request carries as
+ * `PREVIEW_DIGEST`. Its salt keeps the text unguessable.
+ */
 export function digestPreview(body: string | Uint8Array): string {
   return hash('sha256', body);
 }

@@ -1,5 +1,10 @@
 // The first stage of `emit`: validates its arguments into a draft for event-maker.ts.
-import { EnvelopeError, type ExtensionValue, type JsonObject } from '@aepkit/envelope';
+import {
+  type Capture,
+  EnvelopeError,
+  type ExtensionValue,
+  type JsonObject,
+} from '@aepkit/envelope';
 import {
   CATEGORIES,
   checkExtensions,
@@ -11,13 +16,13 @@ import {
   isVendorType,
 } from '@aepkit/envelope/helpers';
 import { typeEntry } from '@aepkit/taxonomy';
-import { categoryOf } from '@aepkit/taxonomy/producer';
+import { categoryOf, ceilingOf, type Ceilings, lowerLevel } from '@aepkit/taxonomy/producer';
 import { isObject, memberPath } from '@aepkit/utils';
 
 import { copyArgument, validateIdentifier, validateSubject } from './check-input.js';
 import type { SessionEnd } from './emission.js';
 import { EmitterError } from './errors.js';
-import { snapshot } from './snapshot.js';
+import { type OptionalMember, snapshot } from './snapshot.js';
 
 /** Name of the extension attribute that counts dropped Events (AEP-0003 §8.4). */
 export const DROPS_ATTRIBUTE = 'aepkitdrops';
@@ -25,19 +30,31 @@ export const DROPS_ATTRIBUTE = 'aepkitdrops';
 /** Limits on the raw payload. `data` is nested one level below the Event. */
 const PAYLOAD_LIMITS = { maxDepth: DEFAULT_MAX_DEPTH - 1, maxLength: 16_777_216 };
 
+/**
+ * How much of a call's content is worth reading when it won't be sent. Short arguments still get a
+ * digest, which shows when an agent repeats itself. For long ones, that would mean copying, hashing
+ * and searching all of their text for secrets.
+ */
+const UNSENT_MEMBERS: ReadonlyMap<string, OptionalMember> = new Map([
+  ['tool.requested', { name: 'args', maxLength: 1024 }],
+  ['tool.completed', { name: 'result', maxLength: 0 }],
+]);
+
 /** Arguments of `emit` for any type. */
 export type AnyEmission = {
   [Name in Exclude<keyof SessionEnd, 'data'>]?: SessionEnd[Name] | undefined;
 } & { data?: object | undefined };
 
 /**
- * A validated Event that has no id or position yet. `data` still has all of its content, with the
- * caller's `members` merged in.
+ * A validated Event that has no id or position yet. `data` hasn't been redacted or gated, and has
+ * the caller's `members` merged in.
  */
 export type Draft = Omit<AnyEmission, 'time' | 'data' | 'members'> & {
   type: string;
   time: string;
   data: JsonObject | undefined;
+  /** The size of `data`, as `snapshot` counts it. */
+  dataLength: number;
   /** What had to be replaced or left out to turn `data` into JSON. */
   problems: readonly EmitterError[];
 };
@@ -47,7 +64,8 @@ export type Draft = Omit<AnyEmission, 'time' | 'data' | 'members'> & {
  * answers it, and part of a state would corrupt the consumer's copy.
  */
 export function canTruncate(type: string): boolean {
-  return !type.startsWith('attention.') && !type.startsWith('state.');
+  const category = categoryOf(type);
+  return category !== 'attention' && category !== 'state';
 }
 
 /** Runs all the checks on `emit`'s arguments that don't depend on earlier Events. */
@@ -55,6 +73,7 @@ export function createDraft(
   scope: 'agent' | 'session',
   type: unknown,
   emission: AnyEmission | undefined,
+  ceilings: Ceilings,
 ): Draft {
   const input = copyArgument(emission, 'invalid-payload');
   checkType(scope, type);
@@ -64,7 +83,8 @@ export function createDraft(
     });
   }
   checkIdentifiers(type, input);
-  const { data, problems } = copyPayload(input);
+  const level = lowerLevel(input.capture ?? 'full', ceilingOf(ceilings, type));
+  const { data, dataLength, problems } = copyNeededPayload(type, input, level);
   const truncation = problems.find(({ code }) => code === 'too-large');
   if (truncation !== undefined && !canTruncate(type)) throw truncation;
 
@@ -83,6 +103,7 @@ export function createDraft(
     capture: input.capture,
     extensions: copyExtensions(input.extensions),
     data: type === 'tool.requested' ? withObjectArguments(data) : data,
+    dataLength,
     problems,
     late: input.late,
     requests: input.requests,
@@ -161,24 +182,37 @@ function withObjectArguments(data: JsonObject | undefined): JsonObject | undefin
   return args === undefined || isObject(args) ? data : { ...data, args: { input: args } };
 }
 
-function copyPayload(input: AnyEmission): Pick<Draft, 'data' | 'problems'> {
+type Payload = Pick<Draft, 'data' | 'dataLength' | 'problems'>;
+
+function copyNeededPayload(type: string, input: AnyEmission, level: Capture): Payload {
+  const unsent = level === 'none' || level === 'metadata' ? UNSENT_MEMBERS.get(type) : undefined;
+  const payload = copyPayload(input, unsent);
+  // The caller's own digest may only stay once its content has been searched for secrets.
+  const hasDigest = unsent !== undefined && payload.data?.[`${unsent.name}_digest`] !== undefined;
+  return hasDigest ? copyPayload(input) : payload;
+}
+
+function copyPayload(input: AnyEmission, optional?: OptionalMember): Payload {
   const problems: EmitterError[] = [];
+  let dataLength = 0;
   const copy = (name: 'data' | 'members'): JsonObject | undefined => {
     if (input[name] === undefined) return undefined;
-    const result = snapshot(input[name], name, PAYLOAD_LIMITS);
+    const result = snapshot(input[name], name, PAYLOAD_LIMITS, optional);
+    dataLength += result.length;
     problems.push(...result.problems);
     return result.value;
   };
   const data = copy('data');
   const members = copy('members');
-  if (data === undefined || members === undefined) return { data: data ?? members, problems };
+  if (data === undefined || members === undefined)
+    return { data: data ?? members, dataLength, problems };
   const duplicateName = Object.keys(members).find((name) => Object.hasOwn(data, name));
   if (duplicateName !== undefined) {
     throw new EmitterError('invalid-payload', 'must not also be in data', {
       path: memberPath(duplicateName, '$.members'),
     });
   }
-  return { data: { ...data, ...members }, problems };
+  return { data: { ...data, ...members }, dataLength, problems };
 }
 
 /**

@@ -24,7 +24,10 @@ export interface EmissionAttributes {
   readonly cause?: string;
   /** @defaultValue `'notice'` for `attention.*` Events, otherwise `'info'` */
   readonly severity?: Severity;
-  /** Capture level of this Event. It can't exceed the emitter's ceiling. */
+  /**
+   * Capture level of this Event. It can't exceed the emitter's ceiling. In a vendor type, strings
+   * are content unless this is `metadata`: then they're redacted, and every reader sees them.
+   */
   readonly capture?: Capture;
   readonly traceparent?: string;
   /**
@@ -36,8 +39,8 @@ export interface EmissionAttributes {
   /** Extension attributes (AEP-0001 §5.4). If one is invalid, the Event is rejected. */
   readonly extensions?: Readonly<Record<string, ExtensionValue>>;
   /**
-   * Your own members for `data`. They are visible at `metadata`, so they must not contain content
-   * (AEP-0002 §5.1).
+   * Your own members for `data`. They're redacted, but every reader sees them, so they must not
+   * contain content (AEP-0002 §5.1.4).
    */
   readonly members?: JsonObject;
   /**

@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 
 import type { Address } from '@aepkit/client';
 import type { JsonObject } from '@aepkit/envelope';
+import { PREVIEW_DIGEST } from '@aepkit/taxonomy';
 import { backgroundTimers, defined, delay, ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 import { bearer, resolveBelow, responseObject } from '@aepkit/utils/http';
@@ -15,7 +16,6 @@ import {
   createProof,
   digestPreview,
   MAX_PREVIEW_BYTES,
-  PREVIEW_DIGEST,
   PREVIEW_PATH,
   PROOF_PATH,
 } from './agent-key.js';

@@ -37,7 +37,8 @@ describe('the text of an Event', () => {
     for (const text of ['a', 'é', '日', '👍', '\u2028']) {
       const { emitter, transport } = collect({ ceiling: 'full' });
       const session = await emitter.session();
-      session.emit('x.acme.session.thing', { data: { text } });
+      // A state is never truncated to fit.
+      session.emit('x.acme.state.saved', { data: { text } });
       await emitter.flush();
       const bytes = Buffer.byteLength(transport.events[0]!.json);
       for (const [maxEventBytes, fine] of [
@@ -46,7 +47,7 @@ describe('the text of an Event', () => {
       ] as const) {
         const other = collect({ ceiling: 'full', maxEventBytes });
         const tight = await other.emitter.session();
-        const emit = (): string => tight.emit('x.acme.session.thing', { data: { text } });
+        const emit = (): string => tight.emit('x.acme.state.saved', { data: { text } });
         if (fine) emit();
         else expect(emit).toThrow(expect.objectContaining({ code: 'too-large' }));
       }

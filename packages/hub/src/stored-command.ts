@@ -64,12 +64,12 @@ function contentOf({ event: { type, agent, session, run, subject, data } }: Wire
 
 /**
  * Strips typed text from a command, since it could be a password, but keeps the chosen option.
- * Other Events are returned unchanged.
+ * Vendor commands, which mean nothing without their members, and other Events are unchanged.
  */
 export function withoutAnswerText(wire: WireEvent): WireEvent {
   const { type, agent, data } = wire.event;
   if (data === undefined || !isCommand(type)) return wire;
-  const lowered = lowerData(type, data, 'metadata', { agent });
+  const lowered = lowerData(type, data, 'metadata', { agent, unlisted: 'verbatim' });
   if (JSON.stringify(lowered.data) === JSON.stringify(data)) return wire;
   const event = defined({ ...wire.event, capture: lowered.capture, data: lowered.data });
   return wireEvent(event, { maxBytes: Infinity });

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 import { gatesSource } from './gates.mjs';
+import { membersSource } from './members.mjs';
 import { payloadsSource } from './payloads.mjs';
 
 const HEAD = '// Made by scripts/generate.mjs from the payload table. Do not edit.\n';
@@ -13,6 +14,7 @@ export function generate(schemas, registry) {
   return {
     'payloads.ts': HEAD + payloadsSource(schemas, registry),
     'gates.ts': HEAD + gatesSource(schemas),
+    'members.ts': HEAD + membersSource(schemas),
   };
 }
 

@@ -6,9 +6,10 @@ export { gate } from './gate.js';
 export { mayHaveSecret } from './digests.js';
 export { lowerData } from './lower-data.js';
 export { registry, typeEntry } from './registry.js';
-export { needsWholeText, SHOWN_IN, shownIn } from './shown-in.js';
+export { needsWholeText, PREVIEW_DIGEST, SHOWN_IN, shownIn } from './shown-in.js';
 export { StreamValidator } from './stream/stream-validator.js';
 export { payloadSchemas } from './table/payloads.js';
+export { hasContent } from './unlisted.js';
 export { payloadOf, validatePayload } from './validate-payload.js';
 
 export type { GateErrorCode } from './errors.js';

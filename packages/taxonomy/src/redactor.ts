@@ -69,7 +69,7 @@ function mapMembers(
  */
 export function redactContent(
   content: JsonObject,
-  atMetadata: JsonObject,
+  atMetadata: JsonObject | undefined,
   redactor: Redactor | undefined,
 ): JsonObject {
   if (redactor === undefined) return content;
@@ -78,11 +78,19 @@ export function redactContent(
   ) as JsonObject;
 }
 
+/** Like {@link redactContent}, for an object that's all content. */
+export function redactObject(object: JsonObject, redactor: Redactor): JsonObject {
+  return redactMember(object, undefined, redactor) as JsonObject;
+}
+
 function redactMember(value: JsonValue, name: string | undefined, redactor: Redactor): JsonValue {
   const redacted = runPipeline(value, name, redactor);
-  if (redacted !== undefined && (typeof value !== 'string' || typeof redacted === 'string')) {
-    return redacted;
-  }
+  // A credential of any type may become a placeholder, but only a member can be a credential.
+  const isValid =
+    typeof value === 'string'
+      ? typeof redacted === 'string'
+      : name !== undefined || isObject(value) === isObject(redacted);
+  if (redacted !== undefined && isValid) return redacted;
   throw new TypeError('the redaction pipeline changed the shape of a value');
 }
 
@@ -123,7 +131,7 @@ export const ELLIPSIS = '…';
  */
 export function fitContent(
   content: JsonObject,
-  atMetadata: JsonObject,
+  atMetadata: JsonObject | undefined,
   redactor: Redactor | undefined,
   maxBytes: number,
 ): JsonObject | undefined {

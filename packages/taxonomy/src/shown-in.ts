@@ -4,6 +4,8 @@ import { own, ownString } from '@aepkit/utils';
 
 /** The `attention.requested` member that holds a {@link ShownIn}. */
 export const SHOWN_IN = 'aepkit.shown_in';
+/** The `attention.requested` member that ties a request to its preview, by a digest. */
+export const PREVIEW_DIGEST = 'aepkit.preview';
 
 /**
  * Where a request can be seen in full: in its Event's `prompt`, in a `preview` served by the

@@ -17,9 +17,12 @@ const current = (name: string): string =>
 describe('generated code', () => {
   const files = generate(payloadSchemas, registry) as Record<string, string>;
 
-  it.each(['payloads.ts', 'gates.ts'])('%s is up to date with the payload table', (name) => {
-    expect(files[name]).toBe(current(name));
-  });
+  it.each(['payloads.ts', 'gates.ts', 'members.ts'])(
+    '%s is up to date with the payload table',
+    (name) => {
+      expect(files[name]).toBe(current(name));
+    },
+  );
 
   it('the payload checks stop collecting errors in a long list', () => {
     const check = payloadChecks.get('resource.retrieval.returned')!;

@@ -35,7 +35,7 @@ const sourceJson = JSON as unknown as {
 /**
  * Lowers a `full` Event to `redacted`, and returns its JSON (AEP-0001 §8.2(e)). Verbatim members
  * become their redacted counterparts, such as `args_redacted`, while attributes and numbers are
- * preserved exactly. Falls back to `metadata` if no text remains or redaction fails.
+ * preserved exactly. Members that the schema doesn't list are redacted too. Falls back to `metadata` if no text remains or redaction fails.
  *
  * @param maxBytes maximum size of the result. Long strings are truncated to fit
  */
@@ -59,7 +59,9 @@ export function redactEvent(wire: WireEvent, redactor: Redactor, maxBytes: numbe
     }
     return true;
   });
-  return editor.result();
+  // Unlisted members can't be truncated, and their placeholders may be longer than the secrets.
+  const json = editor.result();
+  return utf8Length(json) <= maxBytes ? json : gate(wire, 'none').json;
 }
 
 /** Flags a request that redaction has partly hidden, so nobody allows what they can't see. */

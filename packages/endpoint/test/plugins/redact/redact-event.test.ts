@@ -82,3 +82,17 @@ it('content that has no digest is dropped, without failing the rest of its batch
   const { capture, data } = parseEvent(redactEvent(wire, redactor, 4096)).event;
   expect({ capture, data }).toEqual({ capture: 'metadata', data: { tool: { name: 'a' } } });
 });
+
+it("a copy keeps the members that its schema doesn't list, but not their secrets", () => {
+  const error = { type: 'exit', message: 'failed', stack: `at login ${SECRET}` };
+  expect(redact('run.failed', { reason: 'error', error, attempt: 2 }).data).toEqual({
+    reason: 'error',
+    error: { ...error, stack: 'at login password=[REDACTED:secret]' },
+    attempt: 2,
+  });
+});
+
+it('a copy has no payload if the placeholders in unlisted members exceed the size limit', () => {
+  const copy = redact('run.started', { trigger: 'user', note: 'token=ab '.repeat(300) }, 4096);
+  expect([copy.capture, copy.data]).toEqual(['none', undefined]);
+});

@@ -366,7 +366,12 @@ export function lowerPayload(
 ): Payload {
   const { agent, redactor, maxContentBytes: maxBytes } = options;
   const fields = context.fields as readonly FieldSpec[] | undefined;
-  const lowered = lowerData(type, data, level, { ...context, fields, agent, redactor, maxBytes });
+  // An adapter marks its content with `isContent`, and the ids in the other members link Events.
+  // Only a type that we don't know might hold anything else.
+  const isUnknown = type.startsWith('x.') && vendorName(type) === undefined;
+  const unlisted = isUnknown ? 'metadata' : 'verbatim';
+  const rules = { fields, agent, redactor, maxBytes, unlisted } as const;
+  const lowered = lowerData(type, data, level, { ...context, ...rules });
   return defined({ capture: lowered.capture, data: lowered.data });
 }
 

@@ -6,18 +6,13 @@ import { emitsAs, LOCAL_PROGRAMS, senderOf } from '@aepkit/access';
 import { parsePayload } from '@aepkit/adapters/kit';
 import { bodyReader } from '@aepkit/binding-http';
 import { checkAnswer, RESPOND } from '@aepkit/client/control';
-import {
-  digestPreview,
-  MAX_PREVIEW_BYTES,
-  PREVIEW_DIGEST,
-  PREVIEW_PATH,
-} from '@aepkit/emitter/agent-key';
+import { digestPreview, MAX_PREVIEW_BYTES, PREVIEW_PATH } from '@aepkit/emitter/agent-key';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { HubError, type Ingress } from '@aepkit/hub';
 import type { Preview } from '@aepkit/model/preview';
 import { type Host, RouteError } from '@aepkit/plugin';
-import { needsWholeText } from '@aepkit/taxonomy';
+import { needsWholeText, PREVIEW_DIGEST } from '@aepkit/taxonomy';
 import { ignoreErrors, isObject, own } from '@aepkit/utils';
 
 import { checkAllow } from './allow-rights.js';

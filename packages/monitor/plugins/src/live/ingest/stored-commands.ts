@@ -21,6 +21,8 @@ export function lowerCommand(command: WireEvent, options: Omit<AdapterOptions, '
     agent,
     redactor: redactor?.remembering?.(secrets?.of(session, findStranger?.(session))) ?? redactor,
     maxBytes: MAX_CONTENT_BYTES,
+    // The record of a vendor command has to say what was asked for.
+    unlisted: 'verbatim',
   });
   if (JSON.stringify(lowered.data) === JSON.stringify(data)) return command;
   const event = defined({ ...command.event, capture: lowered.capture, data: lowered.data });

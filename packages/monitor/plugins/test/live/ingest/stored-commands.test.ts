@@ -37,3 +37,11 @@ it('at metadata, neither the reason of a denial nor that of a cancel is stored',
   const cancel = { scope: 'session', reason: 'papaya' };
   expect(lower('metadata', cancel, 'control.cancel')[1]).toEqual({ scope: 'session' });
 });
+
+it.each(['none', 'metadata', 'redacted', 'full'] as const)(
+  'at %s, a vendor command is stored with its members and its own capture level',
+  (level) => {
+    const data = { target: 'kim@example.com', steps: 3 };
+    expect(lower(level, data, 'x.acme.control.notify')).toEqual(['full', data]);
+  },
+);

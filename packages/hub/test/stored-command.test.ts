@@ -1,0 +1,17 @@
+import { buildWire } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { withoutAnswerText } from '../src/index.js';
+
+const command = (type: string, data: object) =>
+  buildWire({ type, subject: 'r', seq: undefined, capture: 'full', data });
+
+it('a stored answer keeps its option, but not its text', () => {
+  const answer = command('control.attention.respond', { answer: { option: 'deny', text: 'No' } });
+  expect(withoutAnswerText(answer).event.data).toEqual({ answer: { option: 'deny' } });
+});
+
+it('a stored vendor command keeps its members', () => {
+  const rewind = command('x.acme.control.rewind', { to: 'checkpoint-3', keep: ['notes'] });
+  expect(withoutAnswerText(rewind)).toBe(rewind);
+});
