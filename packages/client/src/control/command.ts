@@ -9,8 +9,8 @@ import {
   type WireEvent,
   wireEvent,
 } from '@aepkit/envelope';
-import { captureRank } from '@aepkit/envelope/helpers';
-import { type FieldSpec, gateData, validatePayload } from '@aepkit/taxonomy';
+import { captureRank, isVendorType } from '@aepkit/envelope/helpers';
+import { type FieldSpec, gateData, hasContent, validatePayload } from '@aepkit/taxonomy';
 import { defined, isObject, own } from '@aepkit/utils';
 
 import { ControlError } from './errors.js';
@@ -27,7 +27,8 @@ export interface CommandRequest {
   readonly cause?: string;
   readonly data?: JsonObject;
   /**
-   * The capture level. Vendor types are assumed to need only `metadata`.
+   * The capture level. Vendor types are assumed to need only `metadata`, which every reader gets,
+   * so pass `full` if one has text. They can't be `redacted`.
    * @defaultValue `metadata` if that covers `data`, else `redacted` with `redact`, else `full`
    */
   readonly capture?: Capture;
@@ -113,10 +114,17 @@ function chooseCapture(
   { redact, agent }: CommandAuthor,
 ): Capture {
   const { data, subject, fields } = request;
+  // The label would claim a redaction that never happened (AEP-0001 §8.2(e)).
+  if (request.capture === 'redacted' && isVendorType(type) && hasContent(type, data ?? {})) {
+    throw new ControlError(
+      'content-above-capture',
+      "capture: a vendor command isn't redacted. Use full for text, or metadata for names and ids",
+    );
+  }
   // `gateData` returns the same object if it has nothing to remove.
-  const hasContent =
+  const hasText =
     data !== undefined && gateData(type, data, 'metadata', { agent, subject, fields }) !== data;
-  if (!hasContent) return request.capture ?? 'metadata';
+  if (!hasText) return request.capture ?? 'metadata';
   const capture = request.capture ?? (redact === undefined ? 'full' : 'redacted');
   if (captureRank(capture) < captureRank('redacted')) {
     throw new ControlError(

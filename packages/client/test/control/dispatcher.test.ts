@@ -251,6 +251,16 @@ describe('an answer to a request', () => {
       dispatcher.respond(form, { text: 'secret' }, { capture: 'full' }).wire.event.capture,
     ).toBe('full');
   });
+
+  it("a vendor command's text is never labeled redacted [E-102]", () => {
+    const { dispatcher } = testUploader();
+    const send = (capture: 'redacted' | 'full') =>
+      dispatcher.command('x.acme.control.say', { session: 's1', capture, data: { text: 'Hi' } });
+    expect(() => send('redacted')).toThrow(
+      expect.objectContaining({ code: 'content-above-capture' }),
+    );
+    expect(send('full').wire.event).toMatchObject({ capture: 'full', data: { text: 'Hi' } });
+  });
 });
 
 describe('an ack', () => {

@@ -4,13 +4,14 @@ import {
   CAPTURES,
   createId,
   EnvelopeError,
+  isCommand,
   SEVERITIES,
   sourceUri,
   type WireEvent,
   wireEvent,
 } from '@aepkit/envelope';
-import { isAgentScoped, isForeignEmitter } from '@aepkit/envelope/helpers';
-import { checkEmission } from '@aepkit/taxonomy';
+import { isAgentScoped, isForeignEmitter, isVendorType } from '@aepkit/envelope/helpers';
+import { checkEmission, hasContent } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 import { Command, Option } from '@commander-js/extra-typings';
 
@@ -182,8 +183,10 @@ function createEvent(
 
 /** Content is sent exactly as it was typed, so it counts as `full`, never as `redacted`. */
 function withCapture(event: AepEvent): AepEvent {
-  const hasContent = checkEmission(event).some(({ code }) => code === 'above-capture');
-  return hasContent && event.capture === undefined ? { ...event, capture: 'full' } : event;
+  const { type, capture, data = {} } = event;
+  // An endpoint would store a vendor command at `full` without its payload.
+  if (capture !== undefined || (isVendorType(type) && isCommand(type))) return event;
+  return hasContent(type, data) ? { ...event, capture: 'full' } : event;
 }
 
 /** Validates an Event, blaming the flag with the same name as the invalid attribute. */

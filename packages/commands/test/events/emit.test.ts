@@ -54,6 +54,17 @@ describe('emit', () => {
     expect(made).toEqual(event);
   });
 
+  it.each([
+    ['x.shop.message.sent', '{"lines":[{"text":"Hello"}]}', 'full'],
+    ['x.shop.message.sent', '{"bytes":5}', undefined],
+    ['x.shop.control.ship', '{"order":"o1"}', undefined],
+    ['attention.requested', '{"kind":"input","prompt":"Merge with Acme?"}', 'full'],
+  ])('emit labels %s with the payload %s as %s', async (type, data, capture) => {
+    await using home = await tempDir();
+    const args = ['emit', '--dry-run', '--session', 's', '--type', type, '--data', data];
+    expect(parseEvent((await aepIn(home.path).run(args)).stdout).event.capture).toBe(capture);
+  });
+
   it('emit warns about an invalid payload with the messages of validate, and sends it anyway', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
