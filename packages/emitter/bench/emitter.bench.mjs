@@ -1,88 +1,157 @@
-// Prints what emitting and batching into memory costs against JSON.stringify of the same objects,
-// both in this run. Nothing asserts.
+// Compares the cost of reporting a tool call with that of an OpenTelemetry log record, if it's
+// installed in tools/bench/peers. Every side ends with the bytes that it would send, without I/O.
+// The peers always send the text, and check nothing.
+import { readdirSync, readFileSync } from 'node:fs';
+
+import { cpuSince, findPeer, inTurns, openBench, size } from '@aepkit/bench-kit';
+
 import { createEmitter, memoryTransport } from '../dist/index.js';
 
-const ROUNDS = 9;
-const EVENTS = 2_000;
-const cases = {
-  'progress.status, no payload': ['progress.status', {}],
-  'progress.status, percent': ['progress.status', { data: { percent: 40, phase: 'build' } }],
-  'tool.requested with args, metadata': [
-    'tool.requested',
-    {
-      subject: 'Bash',
-      run: 'r_17',
-      data: { tool: { name: 'Bash' }, args: { command: 'ls -la', description: 'List files' } },
-    },
-  ],
-  'vendor type, 350 bytes of data': [
-    'x.acme.session.synced',
-    { run: 'r_17', data: { note: 'p'.repeat(300), count: 3, list: [1, 2, 3] } },
-  ],
+const bench = openBench('emitter/emitter');
+const OPENTELEMETRY = 'OpenTelemetry';
+const BARE = 'bare JSON.stringify';
+const BATCH_EVENTS = 100;
+const ROUNDS = size(15, 1);
+/** V8 keeps optimizing for tens of thousands of calls. */
+const WARM_UP_ROUNDS = size(15, 0);
+
+/** The text is source code, as if a tool had read or written a file. */
+const FOLDER = new URL('../src/', import.meta.url);
+const SOURCE = readdirSync(FOLDER)
+  .map((name) => readFileSync(new URL(name, FOLDER), 'latin1'))
+  .join('');
+const tool = { name: 'Bash' };
+
+/**
+ * Returns a different text for each index, so that no cache helps. Most real tool output is in
+ * strings with a character beyond Latin-1, which are much slower to encode.
+ */
+function createText(index, chars, mark = '✓') {
+  const start = (index * 7919) % (SOURCE.length - chars);
+  // Parsing makes a flat string, as reading from a tool would.
+  return JSON.parse(JSON.stringify(mark + SOURCE.slice(start, start + chars)));
+}
+
+const result = (chars, mark) => (index) => ({
+  type: 'tool.completed',
+  attributes: { status: 'success', duration_ms: index },
+  content: { result: createText(index, chars, mark) },
+});
+/** Alternates between a call's start and its end, since a session only keeps so many open. */
+const call = (chars, mark) => (index) => {
+  if (index % 2 === 1) return { type: 'tool.completed', content: { result: 'OK' }, endsCall: true };
+  const args = { path: `src/${index}.ts`, content: createText(index, chars, mark) };
+  return { type: 'tool.requested', content: { args } };
 };
 
-async function emitAll(type, emission, options) {
-  const transport = memoryTransport();
-  const emitter = createEmitter({
-    agent: 'claude-code',
-    host: 'laptop',
-    transport,
-    maxQueuedEvents: Infinity,
-    maxQueuedBytes: Infinity,
-    ...options,
+/** A target is a speed relative to OpenTelemetry's, so 0.455 is 2.2 times slower. */
+const CASES = [
+  { task: 'A small result', create: result(280, ''), events: 4000, target: 0.455 },
+  { task: 'A 4 KB result', create: result(4000), events: 1000, target: 2 },
+  {
+    task: 'A 4 KB result at full',
+    create: result(4000),
+    ceiling: 'full',
+    events: 1000,
+    target: 0.455,
+  },
+  { task: 'A 4 KB result at redacted', create: result(4000), ceiling: 'redacted', events: 200 },
+  { task: 'A call with small arguments', create: call(60, ''), events: 1000 },
+  { task: 'A call with 64 KB of arguments', create: call(64_000), events: 200 },
+  { task: 'The same at full', create: call(64_000), ceiling: 'full', events: 10 },
+];
+
+// Each side returns a function that reports a batch of items.
+
+async function aepkit(ceiling) {
+  const send = async (batch) => void Buffer.from(batch.map(({ json }) => json).join('\n'));
+  const session = await createEmitter({ agent: 'a', ceiling, transport: { send } }).session();
+  return async (items) => {
+    let lastId;
+    for (const { type, data, endsCall } of items) {
+      lastId = session.emit(type, { data, cause: endsCall ? lastId : undefined });
+    }
+    await session.flush();
+  };
+}
+
+function bare(items) {
+  Buffer.from(items.map(({ type, data }) => JSON.stringify({ type, data })).join('\n'));
+}
+
+/** Returns a side for each encoding of OTLP, or none if OpenTelemetry isn't installed. */
+function openTelemetry() {
+  const sdk = findPeer('@opentelemetry/sdk-logs');
+  const otlp = findPeer('@opentelemetry/otlp-transformer');
+  if (sdk === undefined || otlp === undefined) return [];
+
+  return [otlp.JsonLogsSerializer, otlp.ProtobufLogsSerializer].map((serializer) => {
+    const exporter = {
+      export(logs, done) {
+        serializer.serializeRequest(logs);
+        done({ code: 0 });
+      },
+      async forceFlush() {},
+    };
+    const processors = [new sdk.BatchLogRecordProcessor({ exporter })];
+    const provider = new sdk.LoggerProvider({ processors });
+    const logger = provider.getLogger('a');
+    return async (items) => {
+      for (const { record } of items) logger.emit(record);
+      await provider.forceFlush();
+    };
   });
-  const session = await emitter.session();
-  const from = process.cpuUsage();
-  for (let count = 0; count < EVENTS; count += 1) session.emit(type, emission);
-  await emitter.flush();
-  const { user, system } = process.cpuUsage(from);
-  return { us: (user + system) / EVENTS, events: transport.events.map(({ event }) => event) };
 }
 
-function stringify(events) {
-  const from = process.cpuUsage();
-  let length = 0;
-  for (const event of events) length += JSON.stringify(event).length;
-  const { user, system } = process.cpuUsage(from);
-  return { us: (user + system) / events.length, length: length / events.length };
+function toItem({ type, attributes, content, endsCall }) {
+  return {
+    type,
+    endsCall,
+    data: { tool, ...attributes, ...content },
+    record: {
+      eventName: type,
+      body: content.result ?? content.args,
+      attributes: { session: 's1', 'tool.name': tool.name, ...attributes },
+    },
+  };
 }
 
-console.log(
-  `emit and batch into memory against JSON.stringify, ${EVENTS} Events, best of ${ROUNDS}, microseconds of the processor per Event`,
-);
-for (const [name, [type, emission]] of Object.entries(cases)) {
-  let best = Infinity;
-  let limit = Infinity;
-  let bytes = 0;
-  for (let round = 0; round < ROUNDS; round += 1) {
-    const run = await emitAll(type, emission, {});
-    best = Math.min(best, run.us);
-    const plain = stringify(run.events);
-    limit = Math.min(limit, plain.us);
-    bytes = plain.length;
-  }
-  console.log(
-    `${name.padEnd(38)} ${String(Math.round(bytes)).padStart(4)} bytes  ${best.toFixed(1).padStart(6)}  against ${limit.toFixed(2)}  ${(best / limit).toFixed(1)}x`,
+for (const { task, create, ceiling, events, target } of CASES) {
+  const count = size(events, 2);
+  const items = Array.from({ length: count }, (_, index) => toItem(create(index)));
+  const sides = [await aepkit(ceiling), bare, ...openTelemetry()].map((report) => async () => {
+    for (let at = 0; at < count; at += BATCH_EVENTS) {
+      await report(items.slice(at, at + BATCH_EVENTS));
+    }
+  });
+  await inTurns(WARM_UP_ROUNDS, count, sides);
+  const times = (await inTurns(ROUNDS, count, sides)).map(({ cpu }) => cpu / 1000);
+  const [ours, plain, ...encodings] = times;
+  const peers = { [BARE]: plain };
+  if (encodings.length > 0) peers[OPENTELEMETRY] = Math.min(...encodings);
+  bench.say(
+    `${task}, µs per Event (ours, bare, OTLP as JSON and as protobuf): ${times.map((time) => time.toFixed(1)).join(', ')}`,
   );
+  bench.compare(task, { unit: 'µs of CPU', ours, peers, targets: { [OPENTELEMETRY]: target } });
 }
 
-// Cost of a dead transport: every Event replaces an older one.
+// The cost of a dead transport: every Event replaces an older one.
 const transport = memoryTransport();
 transport.fail(true);
-const emitter = createEmitter({ agent: 'a', transport });
+const emitter = createEmitter({ agent: 'a', transport, onIssue() {} });
 const session = await emitter.session();
+const FLOOD = size(200_000, 100);
 globalThis.gc?.();
-const before = process.memoryUsage().heapUsed;
+const heapBefore = process.memoryUsage().heapUsed;
 const from = process.cpuUsage();
-const FLOOD = Number(process.env.FLOOD ?? 200_000);
 for (let count = 0; count < FLOOD; count += 1) {
   session.emit('progress.status', { data: { percent: count % 100 } });
 }
-const { user, system } = process.cpuUsage(from);
+bench.row('With a dead transport, per Event', cpuSince(from) / FLOOD, { unit: 'µs of CPU' });
 globalThis.gc?.();
-const held = process.memoryUsage().heapUsed - before;
-const { queued, queuedBytes, lost } = emitter.stats();
-console.log(
-  `dead transport, ${FLOOD} Events: ${((user + system) / FLOOD).toFixed(1)} us each, ${queued} queued, counted as ${Math.round(queuedBytes / 1024)} KiB, ${Math.round(held / 1024)} KiB of heap, ${lost['queue-full']} dropped`,
-);
-process.exit(0);
+bench.row('With a dead transport, held', (process.memoryUsage().heapUsed - heapBefore) / 1024, {
+  unit: 'KiB',
+  note: `the queue counts ${Math.round(emitter.stats().queuedBytes / 1024)} KiB`,
+});
+await emitter.close({ timeoutMs: 0 });
+bench.done();
