@@ -204,8 +204,9 @@ function copyPayload(input: AnyEmission, optional?: OptionalMember): Payload {
   };
   const data = copy('data');
   const members = copy('members');
-  if (data === undefined || members === undefined)
+  if (data === undefined || members === undefined) {
     return { data: data ?? members, dataLength, problems };
+  }
   const duplicateName = Object.keys(members).find((name) => Object.hasOwn(data, name));
   if (duplicateName !== undefined) {
     throw new EmitterError('invalid-payload', 'must not also be in data', {

@@ -72,7 +72,7 @@ function valueFor(schema: PayloadSchema, secret: Planted): fc.Arbitrary<JsonValu
   });
   return fc
     .tuple(listed, fc.option(objectWith(secret)))
-    .map(([known, unknown]) => ({ ...known, ...unknown }) as JsonObject);
+    .map(([known, unknown]) => ({ ...known, ...unknown }));
 }
 
 /** Only those who aren't a session's owner send these. */

@@ -69,7 +69,7 @@ function valueWithoutText(value: JsonValue): JsonValue | undefined {
     if (next === undefined) return undefined;
     kept.push(next);
   }
-  return kept.every((element, index) => element === elements[index]) ? value : kept;
+  return kept.every((element, index) => element === elements[index]) ? elements : kept;
 }
 
 /** Whether a payload has unlisted members at any depth. */
@@ -78,8 +78,9 @@ export function hasUnlisted(type: string, data: JsonObject): boolean {
 }
 
 function exceeds(tree: MemberTree, value: JsonValue | undefined): boolean {
-  if (!isObject(value))
+  if (!isObject(value)) {
     return elementsOf(value).some((element) => isObject(element) && exceeds(tree, element));
+  }
   return Object.keys(value).some((name) => {
     const node = findMember(tree, name);
     return node === undefined || (node !== 0 && exceeds(node, value[name]));

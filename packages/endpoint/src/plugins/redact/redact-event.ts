@@ -35,7 +35,8 @@ const sourceJson = JSON as unknown as {
 /**
  * Lowers a `full` Event to `redacted`, and returns its JSON (AEP-0001 §8.2(e)). Verbatim members
  * become their redacted counterparts, such as `args_redacted`, while attributes and numbers are
- * preserved exactly. Members that the schema doesn't list are redacted too. Falls back to `metadata` if no text remains or redaction fails.
+ * preserved exactly. Members that the schema doesn't list are redacted too. Falls back to
+ * `metadata` if no text remains or redaction fails.
  *
  * @param maxBytes maximum size of the result. Long strings are truncated to fit
  */
