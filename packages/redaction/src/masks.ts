@@ -1,5 +1,6 @@
 import { applyEdits, type Edit, mergeEdits } from './edit.js';
 import type { JsonReader } from './json-reader.js';
+import { redactPart, secretsInside } from './json-secrets.js';
 import { matchAt, type Span } from './text.js';
 
 /** An opening bracket that could start valid JSON. */
@@ -14,6 +15,8 @@ export const REDACTED_MASK = '\uE001';
 const UNMASKED = /[^\uE000\uE001\s]/;
 /** What follows the target of an assignment. */
 const ASSIGNED = /\s*=/y;
+/** The name that JSON is assigned to, as in `tokens = ["…"]`. */
+const NAME_BEFORE = /(?<=(\w{1,64})["']? ?[=:] ?)/y;
 /** How far before a syntax error the search for JSON resumes. */
 const JSON_BACKTRACK_CHARS = 8;
 
@@ -47,6 +50,9 @@ export function maskJson(text: string, reader: JsonReader): string {
     if (part !== undefined && !isIndex(text, part)) {
       masked += source.slice(offset, start) + JSON_MASK.repeat(part.end - start);
       offset = part.end;
+      const name = matchAt(NAME_BEFORE, text, start)?.[1];
+      const secrets = name === undefined ? [] : secretsInside({ ...part, name });
+      for (const secret of secrets) reader.edits.push(redactPart(secret));
     }
     // Back up a little after an error: in unescaped input such as `{"a":"{"b":1}"`, the inner JSON
     // starts just before it.
