@@ -1,4 +1,4 @@
-// Compares redaction with secretlint: speed, false matches and secrets found. Checks nothing.
+// Compares redaction with secretlint: speed and false matches. Checks nothing.
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -9,7 +9,6 @@ import { createRedactor } from '@aepkit/redaction';
 import { lintSource } from '@secretlint/core';
 import { creator } from '@secretlint/secretlint-rule-preset-recommend';
 
-import { examplesOf } from '../../packages/redaction/test/examples.ts';
 import { createExcerpts } from './lib/transcripts.mjs';
 
 // secretlint's profiler is on by default, and would take much of the time of a short call.
@@ -123,20 +122,6 @@ async function compareFalseMatches(name, texts) {
   });
 }
 
-async function percentFound(find) {
-  const found = [];
-  for (const { text, secrets } of examplesOf('secret.txt')) {
-    const findings = await find(text);
-    for (const secret of secrets) {
-      const isPartOf = ({ start, end }) => secret.includes(text.slice(start, end));
-      found.push(
-        findings.some((each) => isPartOf(each) || overlaps(each, secret, text.indexOf(secret))),
-      );
-    }
-  }
-  return (100 * found.filter(Boolean).length) / found.length;
-}
-
 const repeat = (text) => Array.from({ length: size(10, 1) }, () => text);
 const length = size(100_000, 2000);
 await compareSpeed('values of realistic size', generateValues(size(2000, 10)), 0.5);
@@ -152,8 +137,4 @@ if (python.length === 0) {
   await compareFalseMatches("Python's standard library", python);
 }
 
-row('redaction, secrets found in our own examples', await percentFound(findOurs), {
-  unit: '%',
-  note: `secretlint: ${Math.round(await percentFound(findTheirs))} %; the examples favor our rules`,
-});
 done();

@@ -3,6 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 
+import { errorMessage } from '@aepkit/utils';
+
 /** The settings that describe a user's own secrets. `redactPlugin` declares them. */
 export interface RedactionValues {
   /** Names of environment variables whose values are secrets. */
@@ -11,6 +13,8 @@ export interface RedactionValues {
   readonly 'redact-file': string | undefined;
   /** Prefixes of custom token formats. */
   readonly 'redact-prefix': readonly string[];
+  /** The sources of regular expressions for custom secrets. They get the `u` flag. */
+  readonly 'redact-pattern': readonly string[];
   /** Home folders to redact besides the current user's. */
   readonly 'redact-home': readonly string[];
   /** Whether personal data is removed. */
@@ -20,25 +24,50 @@ export interface RedactionValues {
 /**
  * Returns the options for `createRedactor` in `@aepkit/redaction`. Several sets of values add up.
  *
- * @throws the file system's error if `redact-file` can't be read
+ * @throws Error if `redact-file` can't be read
+ * @throws RangeError if a `redact-pattern` is invalid
  */
 export function redactorOptions(...valueSets: readonly RedactionValues[]): {
   secretValues: string[];
   homes: string[];
   pii: boolean;
   tokenPrefixes: string[];
+  patterns: RegExp[];
 } {
   return {
     secretValues: valueSets.flatMap(readSecrets),
     homes: [homedir(), ...valueSets.flatMap((values) => values['redact-home'])],
     pii: valueSets.some((values) => values['redact-pii']),
     tokenPrefixes: valueSets.flatMap((values) => values['redact-prefix']),
+    patterns: valueSets.flatMap((values) => values['redact-pattern']).map(compilePattern),
   };
 }
 
+/** Splits the text of a flag or variable into patterns, one per line, since they can have commas. */
+export function splitPatterns(text: string): string[] {
+  return text.split(/\r?\n/).filter((line) => line !== '');
+}
+
+function compilePattern(source: string): RegExp {
+  try {
+    // Without `u`, a typo such as `\d{3` would be literal text, and the secret would get through.
+    return new RegExp(source, 'u');
+  } catch (error) {
+    throw new RangeError(`redact-pattern must be valid: ${errorMessage(error)}`, { cause: error });
+  }
+}
+
 function readSecrets({ 'redact-env': variables, 'redact-file': file }: RedactionValues): string[] {
-  const fileSecrets = file === undefined ? [] : readFileSync(file, 'utf8').split(/\r?\n/);
+  const fileSecrets = file === undefined ? [] : readLines(file);
   return [...variables.map((name) => process.env[name] ?? ''), ...fileSecrets].filter(
     (value) => value !== '',
   );
+}
+
+function readLines(file: string): string[] {
+  try {
+    return readFileSync(file, 'utf8').split(/\r?\n/);
+  } catch (error) {
+    throw new Error(`cannot read redact-file: ${errorMessage(error)}`, { cause: error });
+  }
 }

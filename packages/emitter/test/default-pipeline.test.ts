@@ -67,6 +67,11 @@ describe('the default pipeline', () => {
     ).toBe(`ask bob@example.com about ${R} in ~/x`);
   });
 
+  it('an emitter refuses a redactor that keeps home folders [B-200]', async () => {
+    const redactor = createRedactor({ homes: false });
+    await expect(emitted('run.started', {}, { redactor })).rejects.toThrow('home folders');
+  });
+
   it('the default pipeline removes any value of a field with the name of a credential [T-230, T-029]', async () => {
     const values = { password: 'hunter two', tokens: ['a b'], color: 'blue', remember: true };
     const { capture, data } = lowerData(

@@ -1,8 +1,8 @@
 import { withoutHanging } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { example } from '../test/examples.js';
-import { ALL_RULES, type Cut, findStalls } from '../test/growth.js';
+import { type example, RULES } from '../test/examples.js';
+import { type Cut, findStalls } from '../test/growth.js';
 import { hostileText, PIECES, redactor } from '../test/hostile.js';
 
 it.each(PIECES)('redaction takes linear time for 1 MB of %j', (piece) => {
@@ -11,8 +11,7 @@ it.each(PIECES)('redaction takes linear time for 1 MB of %j', (piece) => {
 });
 
 /** Its first example is interrupted at each word and mark, and the others before their secrets. */
-function cutsOf(line: string, index: number): Cut[] {
-  const { text, secrets } = example(line);
+function cutsOf({ text, secrets }: ReturnType<typeof example>, index: number): Cut[] {
   const starts =
     index === 0
       ? Array.from(text.matchAll(/[a-z\d]+|\s+|./gi), (match) => match.index)
@@ -20,6 +19,6 @@ function cutsOf(line: string, index: number): Cut[] {
   return starts.map((start) => [text.slice(0, start), text.slice(start)]);
 }
 
-it.each(ALL_RULES)('the rule for $finds takes linear work, wherever a run is', (rule) => {
-  expect(findStalls(rule, rule.secret.flatMap(cutsOf))).toEqual([]);
+it.each(RULES)('the rule for $finds takes linear work, wherever a run is', (rule) => {
+  expect(findStalls(rule.secret.flatMap(cutsOf))).toEqual([]);
 });

@@ -92,7 +92,8 @@ export function within(scope: Pattern, find: Finder): Finder {
 
 /** Keeps the matches whose text passes a test. */
 export function only(accepts: (value: string) => boolean, find: Finder): Finder {
-  return (text, spend) => find(text, spend).filter(({ start, end }) => accepts(text.slice(start, end)));
+  return (text, spend) =>
+    find(text, spend).filter(({ start, end }) => accepts(text.slice(start, end)));
 }
 
 /** Marks the matches as certain, so they're remembered even if they look like words. */

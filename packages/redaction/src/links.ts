@@ -12,7 +12,8 @@ const SIGN = anyOf(/[?|+]{0,2}={1,3}[>~]?|!==?|:{1,3}=?|：/);
 const MARKUP = /(?:\*{1,2}|<\/\w{1,6}>|\\)\s+/;
 const YAML_ANCHOR_OR_TAG = /[&!]!?[a-z_]{1,32} (?=\S)/;
 /** PHP's `var_dump`, and calls that only convert a string. */
-const WRAPPER = /\s{0,40}string\(\d+\) |(?:Buffer\.from|\[\]byte|bytes|\w{0,6}[sS]tr(?:ing)?)\((?=["'])/;
+const WRAPPER =
+  /\s{0,40}string\(\d+\) |(?:Buffer\.from|\[\]byte|bytes|\w{0,6}[sS]tr(?:ing)?)\((?=["'])/;
 /** A value on the next line is a string that is no key or docstring, or a word that stands alone. */
 const STRING_BELOW = /["'](?!""|.{0,64}["']:)/.source;
 const WORD_BELOW = /(?![A-Z\d_]{1,64}=[^=\s])[^\s:]+(?<![,;{(])(?!.)/.source;
@@ -23,7 +24,8 @@ const ASSIGNMENT = new RegExp(
 );
 
 /** `- name: DB_PASSWORD`, and then `value:`, perhaps after a line number. */
-const NEXT_MEMBER = /["']?,?[\s\d→+]{1,64}["']?(?:[vV]alue|val|[dD]efault|content)["']? {0,9}[:=] {0,9}/;
+const NEXT_MEMBER =
+  /["']?,?[\s\d→+]{1,64}["']?(?:[vV]alue|val|[dD]efault|content)["']? {0,9}[:=] {0,9}/;
 /** `env.SECRET || '…'`. */
 const FALLBACK = /(?:["'][\])])?\s{0,40}(?:\|\||\?\?|\?:|(?<=\) )or)\s{0,40}(?=["']|`[^$])/;
 /** `setPassword('…')`. */
@@ -46,14 +48,25 @@ const TAKES_ARGUMENT = anyOf(
   /login[ \t]{1,40}\S{1,128}\s{1,40}password/,
 );
 /** A comma in a list of strings, or spaces. In help text, several spaces lead to a description. */
-const SPACE = /["'],\s{0,40}(?=["'])|[ \t]{3,40}(?![\sA-Za-z][a-z]* [a-z]|\s)|[ \t]{1,2}(?!\s)/.source;
+const SPACE = /["'],\s{0,40}(?=["'])|[ \t]{3,40}(?![\sA-Za-z][a-z]* [a-z]|\s)|[ \t]{1,2}(?!\s)/
+  .source;
 const ARGUMENT = new RegExp(
   raw`(?=["' \t])(?<=${TAKES_ARGUMENT})(?:${SPACE})(?:\\\r?\n\s{0,40})?(?!["']?-)`,
 );
 
 /** Matches up to the start of the value. */
 export const LINK: RegExp = new RegExp(
-  anyOf(NEXT_MEMBER, ASSIGNMENT, FALLBACK, SETTER, TYPED_TEXT, SECOND_ARGUMENT, STATEMENT, SENTENCE, ARGUMENT),
+  anyOf(
+    NEXT_MEMBER,
+    ASSIGNMENT,
+    FALLBACK,
+    SETTER,
+    TYPED_TEXT,
+    SECOND_ARGUMENT,
+    STATEMENT,
+    SENTENCE,
+    ARGUMENT,
+  ),
   'y',
 );
 

@@ -30,7 +30,8 @@ const HOST = /@(?!sha256:)[\w[${%/]/.source;
 /** In `postgres://django:django@db`, the password is an ordinary word that isn't worth remembering. */
 const SAME_AS_USER = raw`\k<user>@`;
 const GO_DSN = /@(?=(?:tcp6?|unix)\()(?<=\w:(?<secret>[^\s:"'`]{1,128})@)/;
-const ORACLE_LOGIN = /(?::thin:|sqlplus\W{1,4}(?:\w \W?)?)[\w.$#-]{1,64}\/(?<secret>[^\s"']{1,128})@/;
+const ORACLE_LOGIN =
+  /(?::thin:|sqlplus\W{1,4}(?:\w \W?)?)[\w.$#-]{1,64}\/(?<secret>[^\s"']{1,128})@/;
 /** `host:port:database:user:password`. Only the usual ports set it apart from other lines. */
 const PGPASS = /:(?:54\d\d|6432|\*):[\w.*-]{1,64}:[\w.*@-]{1,64}:(?<secret>\S+)/;
 
@@ -69,7 +70,10 @@ const COMMANDS: readonly (readonly [command: RegExp, option: RegExp])[] = [
   [/rabbitmqctl/, /(?:add_user|change_password|authenticate_user) \S{1,64} /],
   [/smb\w{1,9}|rpcclient|lftp/, /(?:-[Uu]|--user) ["']?[\w.@\\/-]{1,64}[%,]/],
   [/curl/, /-b (?=["']?[\w.%-]{1,64}=)/],
-  [/curl|etcdctl|https?/, /(?:-\w{0,8}u|-[aU]|--(?:proxy-)?user|--auth) ?["']?(?!["']?\s?\+)[^\s:"']{0,64}:(?![\s"'])/],
+  [
+    /curl|etcdctl|https?/,
+    /(?:-\w{0,8}u|-[aU]|--(?:proxy-)?user|--auth) ?["']?(?!["']?\s?\+)[^\s:"']{0,64}:(?![\s"'])/,
+  ],
 ];
 const commandName = (name: string): string => raw`\b(?:${name})(?:\.exe)?(?=[ \t"'-])["']?`;
 
@@ -103,7 +107,8 @@ const READS_SECRET = anyOf(
   /(?:secrets?|env|pass|kv|versions|credentials?|vault) +(?:put|set|add|create|insert|write|store)/,
 );
 const ECHO = /(?:echo|printf) +(?:-\w{1,3} +)?(?:["']%s\S{1,3} +)?/.source;
-const WORD = /["']?(?<secret>(?<=")[^"\n]+|(?<=')[^'\n]+|[^\s"'`|)-][^\s"'`|)]*)["']?/.source;
+const WORD = /["']?(?<secret>(?<=")[^"\n]+(?=")|(?<=')[^'\n]+(?=')|[^\s"'`|)-][^\s"'`|)]*)["']?/
+  .source;
 const PIPED = raw`${ECHO}${WORD} *(?:\|[^\n|]{0,200}){1,2}${READS_SECRET}`;
 /** `--password-file=<(echo …)` and `--password-command 'echo …'`. */
 const ECHOED_OPTION = raw`(?:password|token|secret|key)-(?:file[ =]<\(|command[ =]["'])${ECHO}${WORD}`;
@@ -166,7 +171,11 @@ export const PLACES: readonly Finder[] = [
   onLinesWith(commandName(anyOf(...COMMANDS.map(([name]) => name))), ...COMMANDS.map(inCommand)),
   shape(USER_AND_PASSWORD),
   valueAfter(PASSWORD_AFTER_USER),
-  onLinesWith('echo |printf ', inTextsWith(new RegExp(READS_SECRET), shape(PIPED)), shape(ECHOED_OPTION)),
+  onLinesWith(
+    'echo |printf ',
+    inTextsWith(new RegExp(READS_SECRET), shape(PIPED)),
+    shape(ECHOED_OPTION),
+  ),
   inTextsWith(/<</, shape(HERE_STRING), shape(HERE_DOCUMENT)),
 
   inTextsWith(

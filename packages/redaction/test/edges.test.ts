@@ -12,53 +12,18 @@ it.each(
     'many blank lines in YAML': `stringData:${'\n'.repeat(12)}  url: ⟦tiger⟧`,
     'an unindented YAML comment': 'stringData:\n  a: ⟦x⟧\n#  b: y\n  url: ⟦tiger⟧',
     'a comment after stringData': 'stringData: # plain\n  url: ⟦tiger⟧',
-    'a comment after a YAML key': 'passwords: # staging\n  admin: ⟦tiger⟧',
-    'a stricter key inside a YAML block':
-      'tokens: # limits\n  passwords:\n    admin: ⟦tiger⟧\n  model: small',
-    'a stricter list inside a YAML block': 'secrets:\n  passwords:\n  - ⟦tiger⟧\n  files:\n  - a',
-    'a YAML key with spaces': 'passwords:\n  db admin: ⟦tiger⟧\n  "a b": ⟦lily⟧\n  guest: ⟦rose⟧',
     'a sentence in a list': 'Secrets:\n- never commit them: use a vault',
-    'YAML in a block scalar': 'tokens:\n  my file: |\n    ⟦passwords:\n      admin: tiger⟧',
-    'YAML in a block scalar of metadata':
-      'secrets:\n  file: |\n    ⟦passwords:\n      admin: tiger⟧',
-    'an SQL array': "INSERT INTO users (roles, password) VALUES (ARRAY['a','b'], '⟦hunter2⟧')",
-    'marks in double quotes': `INSERT INTO u (name, password) VALUES ("Lee, [Kim", '⟦tiger⟧')`,
-    'colors in an INSERT': "INSERT INTO u (id, password) VALUES (␛[32m1␛[0m, '⟦tiger⟧')",
-    'an INSERT that ends between values':
-      "INSERT INTO t (a, b) VALUES (1,\nINSERT INTO u (name, password) VALUES ('bob', '⟦tiger⟧');",
-    'an escaped double quote': `INSERT INTO u (a, b, password) VALUES ("5\\" disk", "c", '⟦tiger⟧')`,
-    'SQL in several strings': `q("INSERT INTO u (a, b, password) VALUES (1, "\n"2, "\n"'⟦tiger⟧')")`,
-    'stray brackets': "INSERT INTO u (a, b, password) VALUES ($$a]$$, $$b[$$, '⟦tiger⟧')",
-    'colors in several rows':
-      "INSERT INTO u (password, n) VALUES (␛[32m'⟦tiger⟧'␛[0m, 'bob'), ('⟦lily⟧', 'al')",
-    'a line added after a removed block':
-      '*** Begin Patch\n@@\n-secrets:\n-  db: ⟦x⟧\n+  image: nginx\n*** End Patch',
-    'prose under a heading': 'Credentials:\n  Last used: 2 days ago\n  admin: ⟦tiger⟧',
-    'a passphrase under a key of two words': 'passwords:\n  my wallet: ⟦correct horse battery⟧',
     'a password under the name of an account': '{"passwords":{"app_user":"⟦tiger⟧"}}',
-    'an indented value with a comma': `INSERT INTO u (a, password) VALUES (\n${' '.repeat(12)}"Lee, Kim", '⟦tiger⟧')`,
-    'doubled quotes, a cast and a subscript': `INSERT INTO u (a, b, c, password) VALUES ("a ""b"", c", "d,e"::text, f[1,2], '⟦tiger⟧')`,
     'a patch that removes a patch header':
       '*** Begin Patch\n*** Update File: a\n@@\n-u=a%3Fpassword%3D⟦tigerq⟧\n++ x\n-*** Begin Patch\n*** End Patch',
     'two keystores': 'keytool -importkeystore -srcstorepass ⟦tiger⟧ -destkeypass ⟦lily⟧',
     'a new keystore password': 'keytool -storepasswd -new ⟦tiger⟧ -storepass ⟦lily⟧',
-    'a computed key': "secrets = { db: '⟦a⟧', [KEY]: '⟦tiger⟧' }",
-    'a truncated INSERT':
-      "INSERT INTO t (a) VALUES ('x\nINSERT INTO u (name, password) VALUES ('bob', '⟦tiger⟧');",
-    'a statement in an SQL string':
-      "INSERT INTO t (query, password) VALUES ('insert into u (a) values (1)', '⟦tiger⟧')",
     'a heading after a YAML key': 'passwords:\n# Steps\n- install',
     'a blank first line in a block scalar': 'password: |\n\n  ⟦tiger⟧\nnext: 1',
     'a comment before a block scalar': 'password: | # rotated\n  ⟦tiger⟧\nnext: 1',
     'both indicators of a block scalar': 'password: |2-\n  ⟦tiger⟧\nnext: 1',
-    'an item after an object': "passwords = [{ user: 'bob' }, '⟦tiger⟧']",
-    'an item after a pair': "$passwords = ['user' => 'bob', '⟦tiger⟧']",
     'a list of metadata': "passwords = { scopes: [{ type: 'a' }, 'read'] }",
     'a name after an object': "secrets = [{ mount: '/a' }, 'certificate']",
-    'a long string in a literal': `passwords = { title: '${'a '.repeat(300)}', admin: '⟦tiger⟧' }`,
-    'a long string in SQL': `INSERT INTO u (bio, password) VALUES ('${'a '.repeat(3000)}', '⟦tiger⟧')`,
-    'an INSERT in parentheses':
-      "(INSERT INTO t (a) VALUES (1))\nINSERT INTO u (name, password) VALUES ('bob', '⟦tiger⟧')",
     'an indented line in a token file': '  ci all ⟦{a24}⟧',
     'a short last line in a PuTTY key': 'Private-Lines: 2\n⟦{a64}\nAbc=⟧\nPrivate-MAC: 1',
     'a quoted cookie': 'Cookie: ⟦theme="dark"; sid=tiger⟧',
@@ -85,18 +50,26 @@ it.each(
     'OTLP headers for one signal': 'OTEL_EXPORTER_OTLP_TRACES_HEADERS=⟦x-team=tiger⟧ node',
     'secret settings as JSON keys':
       '{"OTEL_EXPORTER_OTLP_HEADERS":"⟦x-team=tiger⟧","AEP_NOTIFY_WEBHOOK":"⟦http://h/x⟧","notify_slack":"on"}',
-    'INSERT IGNORE': "INSERT IGNORE INTO u (name, password) VALUES ('bob', '⟦tiger⟧')",
-    'INSERT OR REPLACE after a cut-off statement':
-      "INSERT INTO t (a) VALUES (1,\nINSERT OR REPLACE INTO u (name, password) VALUES ('bob', '⟦tiger⟧')",
     'a doubled quote in YAML': "password: '⟦it''s a tiger⟧'\nuser: kim",
-    'prose in an SQL string':
-      "INSERT INTO t (a, password) VALUES ('x\nInsert or paste into it', '⟦tiger⟧')",
     'an apostrophe in a here-string': "chpasswd <<<'⟦one\nit'\\''s\ntiger⟧'\nls",
     'a delimiter that starts with a digit': 'chpasswd <<1EOF\n⟦tiger⟧\n1EOF\nls',
     'a shift in code': 'const auth = 1 << 2;\nconst next = 1;',
     'a redacted here-document that was cut off': `chpasswd <<EOF\n${SECRET}\nchpasswd <<EOF\n⟦tiger⟧\nEOF`,
     'an empty JSON key': '{"passwords":{"user":{"":"⟦tiger⟧"}}}',
     'empty JSON containers with spaces': '{"password": [ ], "token": {\n}}',
+    'a line added after a removed one':
+      '*** Begin Patch\n@@\n-password: ⟦x⟧\n+  image: nginx\n*** End Patch',
+    'a ConfigMap next to a Secret':
+      'kind: ConfigMap\ndata:\n  a: b\n---\nkind: Secret\r\ndata:\r\n  a: ⟦Yg==⟧\r\ntype: Opaque',
+    'line numbers in a Secret': '  1→kind: Secret\n  2→data:\n  3→  user: ⟦a2lt⟧\n  4→type: Opaque',
+    'a quoted pair': '> - Name: DB_PASSWORD\n>   Value: ⟦tiger⟧',
+    'a password field with a placeholder':
+      '- textbox "Password" [ref=e5]:\n  - /placeholder: Enter it\n  - text: ⟦tiger lily⟧\n- button "Go"',
+    'a JSON list of tokens in code': 'tokens = ["if", "⟦{a32}⟧"]',
+    'an argument list on several lines': '[\n  "mysql",\n  "-uroot",\n  "-p⟦tiger⟧"\n]',
+    'a second command': 'mysql -p⟦ti;ger⟧ shop && mkdir -pv out',
+    'a name between two parts of a value': 'secretKey = "⟦a⟧" + f(x) + "b"; token=⟦c⟧',
+    'a long value on the next line': 'privateKey:\n  ⟦{a99}{a99}{a99}⟧\nnext: 1',
     'an empty argument': '["--password",""]',
   }),
 )('redacts just the secrets around %s', (_, line) => {

@@ -10,6 +10,7 @@ const CONTROLS: Readonly<Record<string, string>> = {
   '␍': '\r',
   '␉': '\t',
   '␛': '\u001b',
+  '␀': '\0',
 };
 
 /**
@@ -25,7 +26,7 @@ export function example(line: string): {
     .replace(/\{([axu])(\d{1,3})\}/g, (_, kind: string, length: string) =>
       SAMPLES[kind]!.repeat(4).slice(0, Number(length)),
     )
-    .replace(/[⏎␍␉␛]/g, (symbol) => CONTROLS[symbol]!);
+    .replace(/[⏎␍␉␛␀]/g, (symbol) => CONTROLS[symbol]!);
   return {
     text: marked.replace(/[⟦⟧]/g, ''),
     secrets: [...marked.matchAll(/⟦([^⟧]*)⟧/g)].map((match) => match[1]!),
@@ -33,9 +34,26 @@ export function example(line: string): {
   };
 }
 
-/** The lines of `secret.txt` or `harmless.txt`, where `⏎␍␉␛` stand for control characters. */
+const read = (file: string): string =>
+  readFileSync(new URL(file, import.meta.url), 'utf8').replace(/\n$/, '');
+
+/** The lines of `secret.txt` or `harmless.txt`, where `⏎␍␉␛␀` stand for control characters. */
 export const examplesOf = (file: string): ReturnType<typeof example>[] =>
-  readFileSync(new URL(file, import.meta.url), 'utf8')
-    .trimEnd()
-    .split('\n')
-    .map(example);
+  read(file).split('\n').map(example);
+
+/**
+ * The paragraphs of `rules.txt`. Each has a heading such as `secret: GitHub tokens`, examples whose
+ * secrets are in `⟦…⟧`, and lookalikes that must stay as they are.
+ */
+export const RULES = read('rules.txt')
+  .split('\n\n')
+  .map((paragraph) => {
+    const [, kind, finds] = /^(\w+): (.+)/.exec(paragraph)!;
+    const examples = paragraph.split('\n').slice(1).map(example);
+    return {
+      finds: finds!,
+      replacement: kind === 'home' ? '~' : `[REDACTED:${kind}]`,
+      secret: examples.filter(({ secrets }) => secrets.length > 0),
+      harmless: examples.filter(({ secrets }) => secrets.length === 0),
+    };
+  });

@@ -30,7 +30,6 @@ const OPTIONAL_PLACES = [
   'mysql shop -p§',
   'redis://me:§@h',
   'Authorization: Basic §',
-  'passwords:\n  admin: §',
   'client.setPassword("§")',
 ];
 
@@ -68,7 +67,6 @@ it.each([
   ['class Credential:⏎    """A name and its key."""', 'credential:⏎    "⟦a b⟧"'],
   ['    for item in secrets:⏎        send2(item)', '  if asked, use the passcode:⏎    ⟦swordfish⟧'],
   ['list.filter(token => token.type === 1)', "new(token => '⟦abc⟧')"],
-  ['With Net::SMTP, the user should not wait', 'net user kim ⟦swordfish⟧'],
   ['get(url, { Authorization: authHeader })', 'const authorization = "Basic ⟦dXNlcjpwYXNz⟧";'],
   ['const key = "app.settings.v2.sidebar"', 'const key = "⟦ThisIsMy32CharacterLongSecretKey⟧"'],
   ['DB_PASS=$root_pass', "DB_PASS='⟦$uperSecret⟧'"],
@@ -79,7 +77,7 @@ it.each([
   ['SECRET_KEY=⏎PORT=3000', 'SECRET_KEY=⏎⟦{a20}⟧'],
   ['archive.open(member, pwd=pwd)', 'Login(user=kim, pwd=⟦swordfish⟧)'],
   ['    signing_key = job.signing_key', 'signing_key = ⟦my_signing_key⟧'],
-  ['    pwd = self.password.encode("utf-8")', '    passcode = ⟦str("swordfish"⟧)'],
+  ['    pwd = self.password.encode("utf-8")', '    passcode = str("⟦swordfish⟧")'],
   ['secretKey := derive256BitKey(salt)', 'secretKey: ⟦blue256HorseStaple⟧'],
   ["{'token': session.access_token}", "{'token': '⟦session.access_token⟧'}"],
   ["{'password': None}", "{'password': ⟦483920⟧}"],

@@ -88,7 +88,18 @@ describe('a redacted string', () => {
   it('has no code after those key words either [B-197]', () => {
     expect(text('const token = await read();')).toBe(`const token = ${R} read();`);
     expect(text('function login(password: string) {')).toBe(`function login(password: ${R}) {`);
-    expect(text('GH_TOKEN: ${{ secrets.TOKEN }}')).toBe(`GH_TOKEN: ${R} secrets.TOKEN }}`);
+    expect(text('token: ${{ secrets.TOKEN }}')).toBe(`token: ${R} secrets.TOKEN }}`);
+  });
+
+  it('keeps a type or a reference after a spelling that the specification does not match', () => {
+    for (const input of [
+      'GH_TOKEN: ${{ secrets.GH_TOKEN }}',
+      'interface Login { accessToken: string }',
+      'const nextToken = await read();',
+    ]) {
+      expect(text(input)).toBe(input);
+    }
+    expect(text('accessToken: strings')).toBe(`accessToken: ${R}`);
   });
 
   it('has no JSON Web Token [B-198]', () => {
@@ -200,6 +211,34 @@ describe('createRedactor', () => {
   });
 
   it.each([
+    /EMP-\d{4}/,
+    /EMP-\d{4}/g,
+    /emp-\d{4}/iy,
+    /(EMP|ID)-(?<secret>\d)\d{3}/,
+    /(?:EMP-\d+)?/u,
+  ])('removes every whole match of the pattern %s', (pattern) => {
+    const own = createRedactor({ patterns: [pattern] });
+    expect(own.text('\u{1F600} EMP-1234 and EMP-5678.')).toBe(`\u{1F600} ${R} and ${R}.`);
+    expect(own.value({ id: 'EMP-1234', url: '/EMP%2D5678' })).toEqual({ id: R, url: `/${R}` });
+    expect(pattern.lastIndex).toBe(0);
+  });
+
+  it('applies patterns to short strings and around JSON, but not to its own placeholders', () => {
+    const own = createRedactor({ patterns: [/^x\d$/, /ID-\[\d+\]/, /(?<=pin )\S+/] });
+    expect(own.value(['x1', 'see ID-[12] there'])).toEqual([R, `see ${R} there`]);
+    expect(own.find(`pin ${R}`)).toEqual([]);
+  });
+
+  it('leaves home folders alone with `homes: false`, and says so on every derived redactor', () => {
+    const own = createRedactor({ homes: false });
+    expect(own.text('/home/settings token=x')).toBe(`/home/settings token=${R}`);
+    expect(own.remembering().keepingPii().limitedTo(9).keepsHomes).toBe(true);
+  });
+
+  it.each([
+    { patterns: /a/ },
+    { patterns: ['a'] },
+    { homes: true },
     { nmaes: [] },
     { secretValues: 'x' },
     { secretValues: [1] },

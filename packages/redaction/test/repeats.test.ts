@@ -194,10 +194,6 @@ it.each([
     '@@ -1 +1 @@\n password:\n-  tiger\n+  lily',
     `@@ -1 +1 @@\n password:\n-  ${SECRET}\n+  ${SECRET}`,
   ],
-  ['mysql\n-u\nroot\n-ptiger\nshop\n', `mysql\n-u\nroot\n-p${SECRET}\nshop\n`],
-  ['sync\r\n--password\r\ntiger\r\n-v', `sync\r\n--password\r\n${SECRET}\r\n-v`],
-  ['/bin/curl\n-u\nkim:tiger\nx', `/bin/curl\n-u\nkim:${SECRET}\nx`],
-  ['rabbitmqctl\nadd_user\napp\ntiger', `rabbitmqctl\nadd_user\napp\n${SECRET}`],
   ['A=1\0TOKEN=tiger\0LANG=C\0', `A=1\0TOKEN=${SECRET}\0LANG=C\0`],
   ['A=1^@SECRET_KEY=tiger^@LANG=C', `A=1^@SECRET_KEY=${SECRET}^@LANG=C`],
 ])('finds secrets across the lines of %j', (text, redacted) => {

@@ -1,27 +1,27 @@
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 
 import { createRedactor } from '../src/index.js';
-import { RULES } from '../src/pipeline.js';
-import { example } from './examples.js';
+import { example, RULES } from './examples.js';
+import { FINDERS } from './growth.js';
 
 const redactor = createRedactor();
 
-describe.each(
-  RULES.flatMap(({ replacement, rules }) => rules.map((rule) => ({ ...rule, replacement }))),
-)('the rule for $finds', ({ match, before, secret, harmless, replacement }) => {
-  it('redacts its secrets once and leaves similar strings [B-203, T-228]', () => {
+it.each(RULES)(
+  'redacts $finds once, and leaves similar strings [B-203, T-228]',
+  ({ secret, harmless, replacement }) => {
     expect([secret.length, harmless.length]).not.toContain(0);
-    for (const line of secret) {
-      const { text, redacted } = example(line);
+    for (const { text, redacted } of secret) {
       expect(redactor.text(text)).toBe(redacted(replacement));
       expect(redactor.text(redacted(replacement))).toBe(redacted(replacement));
     }
-    for (const { text } of harmless.map(example)) expect(redactor.text(text)).toBe(text);
-  });
+    for (const { text } of harmless) expect(redactor.text(text)).toBe(text);
+  },
+);
 
-  it('never matches an empty string, which would not end', () => {
-    expect(''.match(match ?? before)).toBeNull();
-  });
+it('has an example in rules.txt for every row, so that the growth tests reach them all', () => {
+  const texts = RULES.flatMap(({ secret }) => secret.map(({ text }) => text));
+  const isCovered = FINDERS.map((find) => texts.some((text) => find(text).length > 0));
+  expect(isCovered.indexOf(false)).toBe(-1);
 });
 
 it('finds tokens between all kinds of marks', () => {

@@ -12,7 +12,7 @@ it('a limited redactor handles real text of its length', () => {
 });
 
 it('gives up on text that is dense with names, and caches nothing of it', () => {
-  const text = fill('secret_key = `');
+  const text = fill('key:"');
   expect(() => redactor.limitedTo(CHARS).text(text)).toThrow('too much work');
   expect(redactor.text(text)).toBe(createRedactor().text(text));
 });

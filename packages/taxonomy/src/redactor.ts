@@ -23,6 +23,8 @@ export interface Redactor {
    * characters of real text could need.
    */
   limitedTo?(chars: number): Redactor;
+  /** True if it leaves home folders as they are, which rules it out for Events (AEP-0003 §9.4c). */
+  readonly keepsHomes?: boolean;
   /** Present on a remembering pipeline. `added` counts the secrets that it has seen. */
   readonly memory?: { readonly added: number };
 }

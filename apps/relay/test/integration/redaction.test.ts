@@ -38,12 +38,13 @@ it.each(['ingest', 'fan-out'] as const)(
     const { pass } = await start({
       'redact-at': at,
       'redact-prefix': ['acme_'],
+      'redact-pattern': ['EMP-[0-9]{4,6}'],
       'redact-file': dir.file('secrets'),
       'redact-env': ['SHOP_WORD'],
     });
 
-    expect(await pass(`echo ${TOKEN} blue-horse green-llama`)).toMatchObject(
-      withCommand('echo [REDACTED:secret] [REDACTED:secret] [REDACTED:secret]'),
+    expect(await pass(`echo ${TOKEN} blue-horse green-llama EMP-12345`)).toMatchObject(
+      withCommand(`echo${' [REDACTED:secret]'.repeat(4)}`),
     );
   },
 );
@@ -61,12 +62,13 @@ it('a reload applies new redaction settings, and keeps the old ones if the new a
   expect(await pass(`echo ${TOKEN}`)).toMatchObject(withCommand('echo [REDACTED:secret]'));
 });
 
-it.each([{ 'redact-file': '/no/such/file' }, { 'redact-prefix': ['x'] }])(
-  'a relay does not start with %j',
-  async (given) => {
-    await expect(start(given)).rejects.toMatchObject({ code: 'config-unreadable' });
-  },
-);
+it.each([
+  { 'redact-file': '/no/such/file' },
+  { 'redact-prefix': ['x'] },
+  { 'redact-pattern': ['a{2'] },
+])('a relay does not start with %j', async (given) => {
+  await expect(start(given)).rejects.toMatchObject({ code: 'config-unreadable' });
+});
 
 it('a relay warns that secrets stay in place while redact-at is off', async () => {
   const { until } = await start({ 'redact-prefix': ['acme_'] });

@@ -4,18 +4,18 @@ import { expect, it, vi } from 'vitest';
 import { applyEdits } from '../../src/edit.js';
 import { findEdits } from '../../src/find-edits.js';
 import { createPipeline } from '../../src/pipeline.js';
-import { example } from '../examples.js';
-import { ALL_RULES, type Cut, findStalls } from '../growth.js';
+import { RULES } from '../examples.js';
+import { type Cut, findStalls } from '../growth.js';
 
 /** A secret without any text before it starts with its own trigger. */
 const PREFIX_CHARS = 4;
 
 // slow/growth.test.ts interrupts more examples, in more places.
-it.each(ALL_RULES)('the rule for $finds takes linear work after its trigger', (rule) => {
-  const { text, secrets } = example(rule.secret[0]!);
+it.each(RULES)('the rule for $finds takes linear work after its trigger', (rule) => {
+  const { text, secrets } = rule.secret[0]!;
   const start = text.lastIndexOf(secrets.at(-1)!) || PREFIX_CHARS;
   const cut: Cut = [text.slice(0, start), text.slice(start)];
-  expect(findStalls(rule, [cut])).toEqual([]);
+  expect(findStalls([cut])).toEqual([]);
 });
 
 it.each([
@@ -38,10 +38,9 @@ it.each([
 ])('nested %s are read a bounded number of times, and still hide their secret', (_, wrap) => {
   const text = Array.from({ length: 12 }).reduce<string>(wrap, 'use token=hunter2 '.repeat(100));
   const pipeline = createPipeline({});
-  const scan = vi.spyOn(pipeline.scanner, 'scan');
+  const find = vi.spyOn(pipeline.steps[0]!, 'find');
   const edits = findEdits(text, pipeline);
-  // Each read scans once for each kind of replacement, at most.
-  const scanned = scan.mock.calls.reduce((sum, [{ length }]) => sum + length, 0);
-  expect(scanned).toBeLessThan(3 * 32 * text.length);
+  const searched = find.mock.calls.reduce((sum, [{ length }]) => sum + length, 0);
+  expect(searched).toBeLessThan(32 * text.length);
   expect(applyEdits(text, edits)).not.toContain('hunter2');
 });

@@ -1,13 +1,7 @@
 import { toStranger } from '@aepkit/access';
 import { type RedactionValues, redactorOptions } from '@aepkit/config/redaction';
 import { definePlugin, defineService, type Log } from '@aepkit/plugin';
-import {
-  createRedactor,
-  type Redactor,
-  type RedactorOptions,
-  SessionSecrets,
-} from '@aepkit/redaction';
-import { errorMessage } from '@aepkit/utils';
+import { createRedactor, type Redactor, SessionSecrets } from '@aepkit/redaction';
 
 import { Pipeline } from './pipeline.js';
 import { pickRedactionValues, settings } from './settings.js';
@@ -36,14 +30,14 @@ export const redactPlugin = definePlugin({
   settings,
   provides: [REDACTION],
   check(values) {
-    createRedactor(loadOptions(values));
+    createRedactor(redactorOptions(values));
   },
   setup(host, values) {
     const { hub, log } = host;
     const { 'redact-at': at, 'max-event-bytes': maxBytes } = values;
     const listeners: Parameters<Redaction['onChange']>[0][] = [];
     let currentValues = pickRedactionValues(values);
-    let options = loadOptions(currentValues);
+    let options = redactorOptions(currentValues);
     let redactor = createRedactor(options);
     const secrets = new SessionSecrets();
     host.provide(REDACTION, {
@@ -80,7 +74,7 @@ export const redactPlugin = definePlugin({
       describe: () => (at === 'off' ? undefined : `redacting at ${at}`),
       async reload(newValues) {
         const next = pickRedactionValues(newValues);
-        const nextOptions = loadOptions(next);
+        const nextOptions = redactorOptions(next);
         for (const apply of listeners) await apply(next);
         currentValues = next;
         options = nextOptions;
@@ -102,17 +96,9 @@ function replaceSecrets(text: string, redactor: Redactor): string {
   return result + text.slice(offset);
 }
 
-function loadOptions(values: RedactionValues): RedactorOptions {
-  try {
-    return redactorOptions(values);
-  } catch (error) {
-    throw new Error(`cannot read redact-file: ${errorMessage(error)}`, { cause: error });
-  }
-}
-
 function hasCustomSecrets(values: RedactionValues): boolean {
-  const { 'redact-env': variables, 'redact-file': file, 'redact-prefix': prefixes } = values;
-  return file !== undefined || variables.length > 0 || prefixes.length > 0;
+  const lists = [values['redact-env'], values['redact-prefix'], values['redact-pattern']];
+  return values['redact-file'] !== undefined || lists.some(({ length }) => length > 0);
 }
 
 function warnAboutUnsetVariables({ 'redact-env': variables }: RedactionValues, log: Log): void {

@@ -1,5 +1,5 @@
 import { boolean, choice, list, string } from '@aepkit/config';
-import type { RedactionValues } from '@aepkit/config/redaction';
+import { type RedactionValues, splitPatterns } from '@aepkit/config/redaction';
 
 export const settings = {
   'redact-at': choice({
@@ -19,6 +19,14 @@ export const settings = {
     live: true,
     help: 'Additional token prefixes to redact, such as `acme_`.',
   }),
+  'redact-pattern': {
+    ...list({
+      live: true,
+      help: "Regular expressions whose matches should be redacted. In a flag or variable, put one on each line. Nothing limits a slow pattern's time.",
+    }),
+    placeholder: 'REGEX',
+    parseText: splitPatterns,
+  },
   'redact-home': list({
     live: true,
     help: 'Additional home folders for redaction to shorten to `~`, besides `/home/…`, `/Users/…` and your own.',
@@ -36,6 +44,7 @@ export function pickRedactionValues(values: RedactionValues): RedactionValues {
     'redact-env': values['redact-env'],
     'redact-file': values['redact-file'],
     'redact-prefix': values['redact-prefix'],
+    'redact-pattern': values['redact-pattern'],
     'redact-home': values['redact-home'],
     'redact-pii': values['redact-pii'],
   };

@@ -86,6 +86,11 @@ export class HookAdapter {
   constructor(spec: AdapterSpec, options: AdapterOptions) {
     const { agent } = spec;
     if (options.host === '') throw new RangeError('host must not be empty');
+    if (options.redactor?.keepsHomes === true) {
+      throw new TypeError(
+        "Events can't keep home folders: create the redactor without homes: false",
+      );
+    }
     const lowering = {
       agent,
       ceilings: resolveCeilings(options),

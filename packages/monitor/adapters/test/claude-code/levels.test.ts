@@ -318,3 +318,7 @@ describe('at redacted', () => {
     expect(prompt.length).toBe(65_536);
   });
 });
+
+it('an adapter refuses a redactor that keeps home folders [B-200]', () => {
+  expect(() => testAdapter({ redactor: createRedactor({ homes: false }) })).toThrow('home folders');
+});

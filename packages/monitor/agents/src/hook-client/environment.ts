@@ -1,5 +1,7 @@
 // Reads settings from the agent's environment. They're the same variables as the collector's, but
 // loading `@aepkit/config` would keep the agent waiting.
+import { splitPatterns } from '@aepkit/config/redaction';
+
 import type { CaptureSettings } from './protocol/capture-options.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -13,6 +15,7 @@ const HOOK_ONLY_SETTINGS = [
   'AEP_REDACT_ENV',
   'AEP_REDACT_FILE',
   'AEP_REDACT_PREFIX',
+  'AEP_REDACT_PATTERN',
   'AEP_REDACT_HOME',
 ];
 
@@ -43,6 +46,7 @@ export function readCaptureSettings(env: Environment): CaptureSettings {
     'redact-env': splitList(env.AEP_REDACT_ENV),
     'redact-file': env.AEP_REDACT_FILE,
     'redact-prefix': splitList(env.AEP_REDACT_PREFIX),
+    'redact-pattern': splitPatterns(env.AEP_REDACT_PATTERN ?? ''),
     'redact-home': splitList(env.AEP_REDACT_HOME),
     'redact-pii': !['false', '0', 'no', 'off'].includes((env.AEP_REDACT_PII ?? '').toLowerCase()),
   };

@@ -11,6 +11,7 @@ const PLAIN: CaptureSettings = {
   'redact-env': [],
   'redact-file': undefined,
   'redact-prefix': [],
+  'redact-pattern': [],
   'redact-home': [],
   'redact-pii': true,
 };
@@ -92,6 +93,7 @@ describe('settings of capture', () => {
     { 'capture-category': ['=none'] },
     { 'redact-file': '/nowhere/at/all' },
     { 'redact-prefix': ['x'] },
+    { 'redact-pattern': ['('] },
     { 'redact-home': ['/x'.repeat(10_000)] },
   ])('invalid capture settings are rejected: %#', (settings) => {
     expect(() => captureOptions({ ...PLAIN, ...settings })).toThrow(/must|category=level|ENOENT/);

@@ -116,6 +116,10 @@ describe('the target', () => {
       { AEP_REDACT_FILE: '/s', AEP_REDACT_PREFIX: 'acme_', AEP_REDACT_HOME: '/srv/me' },
       { capture: { 'redact-file': '/s', 'redact-prefix': ['acme_'] }, mustReduce: true },
     ],
+    [
+      { AEP_REDACT_PATTERN: 'a{2,3}\n b' },
+      { capture: { 'redact-pattern': ['a{2,3}', ' b'] }, mustReduce: true },
+    ],
     [{ AEP_SPOOL: '/s', AEP_URL: 'http://127.0.0.1:9000' }, { spool: '/s/hooks/local-9000' }],
     [{ AEP_SPOOL: 'off' }, { spool: undefined }],
     [{ AEP_URL: 'http://127.0.0.1.example' }, { timeoutMs: 2000 }],

@@ -17,12 +17,13 @@ export function loadCapture(values: HookValues): ReturnType<typeof captureOption
 /** Converts the capture settings to environment variables for hook commands. */
 export function captureVariables(values: HookValues): Readonly<Record<string, string>> {
   const file = values['redact-file'];
-  const settings: CaptureSettings = {
+  const settings: Record<keyof CaptureSettings, string | boolean | readonly string[]> = {
     capture: values.capture,
     'capture-category': values['capture-category'],
     'redact-env': values['redact-env'],
     'redact-file': file === undefined ? '' : resolve(file),
     'redact-prefix': values['redact-prefix'],
+    'redact-pattern': values['redact-pattern'].join('\n'),
     'redact-home': values['redact-home'],
     'redact-pii': values['redact-pii'],
   };

@@ -32,7 +32,7 @@ export function createReadTasks(): ReadTasks {
 
   /** Cached, because compiling a redactor's patterns takes longer than reading most files. */
   function redactorFor(redaction: RedactorOptions): Redactor {
-    const options = JSON.stringify(redaction);
+    const options = JSON.stringify({ ...redaction, patterns: redaction.patterns?.map(String) });
     if (cached?.options !== options) cached = { options, redactor: createRedactor(redaction) };
     return cached.redactor;
   }

@@ -58,6 +58,16 @@ it("hook calls lose the user's own secrets, also after either kind of setting is
   expect(await stored()).toBe('use [REDACTED:secret] or [REDACTED:secret]');
 });
 
+it('hook calls lose the matches of redact-pattern, and hook commands learn the patterns', async () => {
+  const patterns = ['EMP-[0-9]{4,6}', 'blue horse'];
+  await using live = await startLive({ capture: 'redacted', 'redact-pattern': patterns });
+  const event = await storePrompt(live, 'ask EMP-12345');
+  expect(event?.data?.prompt).toBe('ask [REDACTED:secret]');
+  expect(await readCommandSettings(live)).toMatchObject({
+    env: { AEP_REDACT_PATTERN: patterns.join('\n') },
+  });
+});
+
 it('hook commands learn the capture level, and how to start aepkit only with autostart', async () => {
   const program = fakeService(PROGRAM, { startCommand: () => Promise.resolve(['aep'] as const) });
   await using live = await startLive({ capture: 'metadata' }, { before: [program] });

@@ -13,6 +13,7 @@ it('a large step of a transcript is redacted in a thread, with the same result',
     'redact-env': [],
     'redact-file': undefined,
     'redact-prefix': [],
+    'redact-pattern': [],
     'redact-home': [],
     'redact-pii': true,
   } as const;

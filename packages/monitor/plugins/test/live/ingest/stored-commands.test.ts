@@ -12,6 +12,7 @@ function lower(capture: Capture, data: JsonObject, type = 'control.attention.res
     'redact-env': [],
     'redact-file': undefined,
     'redact-prefix': [],
+    'redact-pattern': [],
     'redact-home': [],
     'redact-pii': true,
   });
