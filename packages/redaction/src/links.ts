@@ -14,7 +14,7 @@ const YAML_ANCHOR_OR_TAG = /[&!]!?[a-z_]{1,32} (?=\S)/;
 /** PHP's `var_dump`, and calls that only convert a string. */
 const WRAPPER =
   /\s{0,40}string\(\d+\) |(?:Buffer\.from|\[\]byte|bytes|\w{0,6}[sS]tr(?:ing)?)\((?=["'])/;
-/** A value on the next line is a string that is no key or docstring, or a word that stands alone. */
+/** A value on the next line is a string, but no key or docstring, or a word that stands alone. */
 const STRING_BELOW = /["'](?!""|.{0,64}["']:)/.source;
 const WORD_BELOW = /(?![A-Z\d_]{1,64}=[^=\s])[^\s:]+(?<![,;{(])(?!.)/.source;
 /** The lookbehind asks for indentation after a colon, since YAML has no value without it. */
@@ -55,7 +55,7 @@ const ARGUMENT = new RegExp(
 );
 
 /** Matches up to the start of the value. */
-export const LINK: RegExp = new RegExp(
+export const LINK: Readonly<RegExp> = new RegExp(
   anyOf(
     NEXT_MEMBER,
     ASSIGNMENT,
@@ -72,30 +72,31 @@ export const LINK: RegExp = new RegExp(
 
 /** The `[=:]` of AEP-0003 §9.4a, but not a comparison. A quoted name needs a quoted value. */
 const REQUIRED_SIGN = /\s*[=:](?![=>~]+\s)|["']\s*[=:] ?["']/.source;
-export const REQUIRED_LINK: RegExp = new RegExp(
+export const REQUIRED_LINK: Readonly<RegExp> = new RegExp(
   raw`(?=${REQUIRED_SIGN})["']?\s*${SIGN}\s*(?:${MARKUP.source})?`,
   'y',
 );
 
 /** The scheme of an `Authorization` header, which is kept. */
-export const SCHEME: RegExp = /["'`]?(?:basic|bearer|token|digest|[a-z][\w-]{1,30}(?= +\S{8})) +/iy;
+export const SCHEME: Readonly<RegExp> =
+  /["'`]?(?:basic|bearer|token|digest|[a-z][\w-]{1,30}(?= +\S{8})) +/iy;
 
 // The remaining patterns match the value too, as their group `value`.
 
 /** All of a line that is one assignment, unless the value is quoted as a whole. */
-export const WHOLE_LINE: RegExp =
+export const WHOLE_LINE: Readonly<RegExp> =
   /=(?<=^(?:export )?[\w.-]{1,128}=)(?!(["'`]).*\1$)(?<value>[^\s\0]+)$/dmy;
 
 /** The words of a passphrase, or the four groups of an app password. */
 const WORDS = /(?<=(?:phrase|mnemonic) ?[=:] ?)(?!await)[a-z]+(?: [a-z]+){1,30}/.source;
 const GROUPS = /[a-z]{4}(?: [a-z]{4}){3}/.source;
-export const PHRASE: RegExp = new RegExp(` ?[=:] ?(?<value>${WORDS}|${GROUPS})$`, 'dimy');
+export const PHRASE: Readonly<RegExp> = new RegExp(` ?[=:] ?(?<value>${WORDS}|${GROUPS})$`, 'dimy');
 
 const IN_TAG = /(?=["' <>])(?<=<(?!label)(?:key>)?[^<>/\n]{1,100})/.source;
 /** In a property list, the value is the next element. */
 const END_OF_TAG = /(?:["' ][^<>]{0,99}|<\/key>\s{0,40}<string)?>/.source;
 /** The content of an XML element. */
-export const ELEMENT: RegExp = new RegExp(
+export const ELEMENT: Readonly<RegExp> = new RegExp(
   raw`(?=${END_OF_TAG})${IN_TAG}${END_OF_TAG}(?<value>[^<]+)</`,
   'dy',
 );
@@ -103,7 +104,7 @@ export const ELEMENT: RegExp = new RegExp(
 /** Quotes inside a list of pairs: `it's`, `UTF-8''kim` and `realm="a b"`. */
 const INNER_QUOTES = /\b'{1,2}\b|(?<==)"(?! )[^"\n]{0,999}"/.source;
 /** A header's list of pairs runs to the end of its line or string. */
-export const PAIRS: RegExp = new RegExp(
+export const PAIRS: Readonly<RegExp> = new RegExp(
   raw`["'\x60]?(?<value>[\w.*$%-]{1,128}=(?![=\s])(?:[^\n"'\x60]+|${INNER_QUOTES}){0,999})`,
   'dy',
 );

@@ -39,7 +39,7 @@ const PGPASS = /:(?:54\d\d|6432|\*):[\w.*-]{1,64}:[\w.*@-]{1,64}:(?<secret>\S+)/
 
 /** What separates two arguments, in a shell or in a list of strings. */
 const SPACE = raw`(?:["']?(?:,\s{0,40}|[ \t]{1,40}(?:\\\r?\n\s{0,40})?)|=)`;
-/** The rest of a command. Pasted passwords are often unquoted, so `;|&` only end it beside a space. */
+/** The rest of a command. Passwords are often unquoted, so `;|&` only end it beside a space. */
 const ARGUMENTS = `${anyOf(
   /"[^"\n]{0,200}"|'[^'\n]{0,200}'|\\\r?\n|,\r?\n/,
   /[\w-]+|[^\n|;&]|(?<=\S)[|;&](?=[^\s|;&])/,
@@ -107,12 +107,14 @@ const READS_SECRET = anyOf(
   /(?:secrets?|env|pass|kv|versions|credentials?|vault) +(?:put|set|add|create|insert|write|store)/,
 );
 const ECHO = /(?:echo|printf) +(?:-\w{1,3} +)?(?:["']%s\S{1,3} +)?/.source;
-const WORD = /["']?(?<secret>(?<=")[^"\n]+(?=")|(?<=')[^'\n]+(?=')|[^\s"'`|)-][^\s"'`|)]*)["']?/
-  .source;
-const PIPED = raw`${ECHO}${WORD} *(?:\|[^\n|]{0,200}){1,2}${READS_SECRET}`;
+const IN_QUOTES = /(?<=")[^"\n]+(?=")|(?<=')[^'\n]+(?=')/.source;
+const UNQUOTED = /[^\s"'`|)-][^\s"'`|)]*/.source;
+const WORD = `["']?(?<secret>${IN_QUOTES}|${UNQUOTED})["']?`;
+const PIPED = raw`${ECHO}${WORD}(?= *(?:\|[^\n|]{0,200}){1,2}${READS_SECRET})`;
 /** `--password-file=<(echo …)` and `--password-command 'echo …'`. */
 const ECHOED_OPTION = raw`(?:password|token|secret|key)-(?:file[ =]<\(|command[ =]["'])${ECHO}${WORD}`;
 
+/** Unlike `$`, it means the same with the `m` flag. */
 const END_OF_TEXT = '(?![^])';
 const END_OF_WORD = raw`(?<!\\)\k<quote>${QUOTE}?(?![^\s;|&)])`;
 const HERE_STRING = [

@@ -67,6 +67,7 @@ it.each(
       '- textbox "Password" [ref=e5]:\n  - /placeholder: Enter it\n  - text: ⟦tiger lily⟧\n- button "Go"',
     'a JSON list of tokens in code': 'tokens = ["if", "⟦{a32}⟧"]',
     'an argument list on several lines': '[\n  "mysql",\n  "-uroot",\n  "-p⟦tiger⟧"\n]',
+    'two pipes on one line': 'echo ⟦tiger⟧ | sudo -S ls; echo ⟦lily⟧ | sudo -S id',
     'a second command': 'mysql -p⟦ti;ger⟧ shop && mkdir -pv out',
     'a name between two parts of a value': 'secretKey = "⟦a⟧" + f(x) + "b"; token=⟦c⟧',
     'a long value on the next line': 'privateKey:\n  ⟦{a99}{a99}{a99}⟧\nnext: 1',
