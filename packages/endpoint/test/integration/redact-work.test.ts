@@ -16,8 +16,8 @@ function redact(result: unknown) {
 }
 
 it.for([
-  ['one string', 'secret_key = `'.repeat(60_000)],
-  ['many strings', { lines: lines(600, (index) => `${index} ${'secret_key = `'.repeat(100)}`) }],
+  ['one string', 'key: '.repeat(160_000)],
+  ['many strings', { lines: lines(600, (index) => `${index} ${'key: '.repeat(280)}`) }],
 ])(
   'an Event that is too costly to redact loses its content: %s',
   { timeout: 60_000 },

@@ -81,7 +81,7 @@ async function countCalls(history: History): Promise<Record<string, unknown>> {
 
 describe.for([
   ['a variable', `DB_PASSWORD=${SECRET}`],
-  ['a table', `user,password\nann,abc\nbob,def\nkim,${SECRET}\n`],
+  ['a manifest', `stringData:\n  ann: abc\n  bob: def\n  kim: ${SECRET}\n`],
   ['a command', `redis-cli -a ${SECRET}`],
 ] as const)('a secret that a result shows in %s', ([, output]) => {
   const answer = `Sign in with ${SECRET}`;

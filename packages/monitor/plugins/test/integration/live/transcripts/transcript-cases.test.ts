@@ -474,13 +474,14 @@ describe('words', () => {
       'const batchInputTokens = result.usage?.inputTokens ?? 0;',
       '.refine((data) => data.password === data.confirm, {',
       '"input_tokens": usage.get("input_tokens", 0),',
+      'GH_TOKEN: ${{ secrets.GITHUB_TOKEN }}',
     ];
     // AEP-0003 §9.4 removes every value that is assigned to these names.
     const floor = [
       'password: z.string().min(8, "too short"),',
       'const password = form.get("pw") as string;',
       'Auth{Token: cfg.Source.Token, Insecure: true}',
-      'GH_TOKEN: ${{ secrets.GITHUB_TOKEN }}',
+      'token: ${{ secrets.GITHUB_TOKEN }}',
     ];
     const path = 'Read /Users/kimberly/.claude/projects/-Users-kimberly-shop/notes.md';
     const s = claude();
