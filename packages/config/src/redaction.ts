@@ -43,7 +43,7 @@ export function redactorOptions(...valueSets: readonly RedactionValues[]): {
   };
 }
 
-/** Splits the text of a flag or variable into patterns, one per line, since they can have commas. */
+/** Splits a flag or variable into patterns, one per line, since they can contain commas. */
 export function splitPatterns(text: string): string[] {
   return text.split(/\r?\n/).filter((line) => line !== '');
 }

@@ -23,6 +23,7 @@ it.each([
   ['', '-', '§secrets:\n'],
   ['secret_key = ', 'aB', '.c'],
   ['', 'passphrase:', '="'],
+  ['const ', 'token = ', ''],
   ['x token=', '\\"', ''],
 ])('all rules together take linear work for %j and a run of %j', (head, piece, tail) => {
   expect(isLinear(piece, (run) => findEdits(head + run + tail, createPipeline({})))).toBe(true);
