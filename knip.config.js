@@ -108,6 +108,15 @@ export default {
     'packages/emitter': workspace({
       ignoreDependencies: ['@aepkit/binding-jsonl', '@aepkit/spool'],
     }),
+    // A test runs the README's recipes, which import these.
+    'packages/redaction': workspace({
+      ignoreDependencies: [
+        '@opentelemetry/api',
+        '@opentelemetry/sdk-trace-base',
+        'pino',
+        'winston',
+      ],
+    }),
     // A slow test installs what these programs import, outside the workspace.
     'packages/monitor/plugins': workspace({ ignore: ['slow/otlp-ingest/frameworks/**'] }),
     // koffi is optional. A benchmark compares with the other two, if you install them.

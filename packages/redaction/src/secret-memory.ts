@@ -11,7 +11,7 @@ import { MATCH_WORK, type Spend } from './work.js';
 /** Each remembered secret costs a search of every text, so this limit keeps the work linear. */
 export const MAX_SECRETS = 200;
 /** Longer secrets, such as private keys, have a form that the rules recognize anywhere. */
-export const MAX_SECRET_CHARS = 256;
+const MAX_SECRET_CHARS = 256;
 /** A shorter secret could be part of an unrelated word or hash, so it must stand alone. */
 const MIN_CHARS_INSIDE_WORD = 8;
 /** The start of a JSON escape, at the end of a text. */
