@@ -44,7 +44,7 @@ export function emitCommand(context: Context) {
     .addOption(
       new Option(
         '--capture <level>',
-        'The capture level to declare (default: full if the payload has content, or else metadata)',
+        'The capture level to declare (default: full if the payload has content, or else metadata). Every string in a vendor type is content, unless you pass metadata',
       ).choices(CAPTURES),
     )
     .option('--seq <n>', 'Sequence number within the session (default: 0)', nonNegative)
