@@ -10,7 +10,7 @@ const CLOSERS = /(?:["'`”’»][\])]?|\*{1,2}|<\/\w{1,6}>){0,3}/.source;
 const SIGN = anyOf(/[?|+]{0,2}={1,3}[>~]?|!==?|:{1,3}=?|：/);
 /** The end of emphasis, or a line continuation. */
 const MARKUP = /(?:\*{1,2}|<\/\w{1,6}>|\\)\s+/;
-const YAML_ANCHOR_OR_TAG = /[&!]!?[a-z_]{1,32} (?=\S)/;
+const YAML_ANCHOR_OR_TAG = /[&!]!?[a-z_]{1,32} (?=[^\s=])/;
 /** PHP's `var_dump`, and calls that only convert a string. */
 const WRAPPER =
   /\s{0,40}string\(\d+\) |(?:Buffer\.from|\[\]byte|bytes|\w{0,6}[sS]tr(?:ing)?)\((?=["'])/;
@@ -26,6 +26,8 @@ const ASSIGNMENT = new RegExp(
 /** `- name: DB_PASSWORD`, and then `value:`, perhaps after a line number. */
 const NEXT_MEMBER =
   /["']?,?[\s\d→+]{1,64}["']?(?:[vV]alue|val|[dD]efault|content)["']? {0,9}[:=] {0,9}/;
+/** The same in the shorthand of the AWS CLI: `ParameterKey=DBPassword,ParameterValue=…`. */
+const NEXT_PARAMETER = /,(?:Parameter)?Value=/;
 /** `env.SECRET || '…'`. */
 const FALLBACK = /(?:["'][\])])?\s{0,40}(?:\|\||\?\?|\?:|(?<=\) )or)\s{0,40}(?=["']|`[^$])/;
 /** `setPassword('…')`. */
@@ -58,6 +60,7 @@ const ARGUMENT = new RegExp(
 export const LINK: Readonly<RegExp> = new RegExp(
   anyOf(
     NEXT_MEMBER,
+    NEXT_PARAMETER,
     ASSIGNMENT,
     FALLBACK,
     SETTER,

@@ -56,3 +56,14 @@ it('the OpenTelemetry recipe redacts attributes, events and the status, and keep
   expect(output).toContain(`message: 'bad token=${SECRET}'`);
   expect(output).not.toContain('-42');
 });
+
+it("the winston recipe leaves the caller's object alone, and prints no secret in a name", async () => {
+  const output = await runRecipe(
+    'winston',
+    `const record = { message: 'login', password: 'lily-42', 'redis://kim:maple-42@cache': 1 };
+    logger.info(record);
+    console.log(record.password.length);`,
+  );
+  expect(output.trimEnd().split('\n')).toContain('7');
+  expect(output).not.toContain('-42');
+});
