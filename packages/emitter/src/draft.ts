@@ -17,7 +17,7 @@ import {
 } from '@aepkit/envelope/helpers';
 import { typeEntry } from '@aepkit/taxonomy';
 import { categoryOf, ceilingOf, type Ceilings, lowerLevel } from '@aepkit/taxonomy/producer';
-import { isObject, memberPath } from '@aepkit/utils';
+import { ignoreErrors, isObject, memberPath, own } from '@aepkit/utils';
 
 import { copyArgument, validateIdentifier, validateSubject } from './check-input.js';
 import type { SessionEnd } from './emission.js';
@@ -55,6 +55,8 @@ export type Draft = Omit<AnyEmission, 'time' | 'data' | 'members'> & {
   data: JsonObject | undefined;
   /** The size of `data`, as `snapshot` counts it. */
   dataLength: number;
+  /** Whether it had a result or arguments that won't be searched for secrets. */
+  hasUnreadText: boolean;
   /** What had to be replaced or left out to turn `data` into JSON. */
   problems: readonly EmitterError[];
 };
@@ -104,6 +106,7 @@ export function createDraft(
     extensions: copyExtensions(input.extensions),
     data: type === 'tool.requested' ? withObjectArguments(data) : data,
     dataLength,
+    hasUnreadText: hasUnreadText(type, input, data, level),
     problems,
     late: input.late,
     requests: input.requests,
@@ -190,6 +193,19 @@ function copyNeededPayload(type: string, input: AnyEmission, level: Capture): Pa
   // The caller's own digest may only stay once its content has been searched for secrets.
   const hasDigest = unsent !== undefined && payload.data?.[`${unsent.name}_digest`] !== undefined;
   return hasDigest ? copyPayload(input) : payload;
+}
+
+/** Arguments are searched for the sake of their digest, but a result only if it's redacted. */
+function hasUnreadText(
+  type: string,
+  input: AnyEmission,
+  copy: JsonObject | undefined,
+  level: Capture,
+): boolean {
+  const name = UNSENT_MEMBERS.get(type)?.name;
+  if (name === undefined || level === 'redacted') return false;
+  const isGiven = ignoreErrors(() => own(input.data, name) !== undefined) ?? true;
+  return isGiven && (name === 'result' || level === 'none' || copy?.[name] === undefined);
 }
 
 function copyPayload(input: AnyEmission, optional?: OptionalMember): Payload {

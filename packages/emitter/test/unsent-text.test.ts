@@ -54,3 +54,27 @@ it.each(['metadata', 'redacted', 'full'] as const)(
     expect(await emitResult('password=tiger-42')).not.toHaveProperty('result_digest');
   },
 );
+
+it.each([
+  ['metadata', 'tool.completed', { result: 'DB_PASSWORD=tiger-42x' }],
+  ['redacted', 'tool.completed', { result: 'DB_PASSWORD=tiger-42x' }],
+  ['full', 'tool.completed', { result: 'DB_PASSWORD=tiger-42x' }],
+  ['metadata', 'tool.requested', { args: { ...LONG, env: 'DB_PASSWORD=tiger-42x' } }],
+] as const)(
+  "at %s, a secret from an earlier %s can't be guessed from a digest",
+  async (ceiling, type, content) => {
+    const { emitter, events } = collect({ ceiling });
+    const session = await emitter.session();
+    emitAny(session, type, { data: { tool, ...content } });
+    session.emit('tool.requested', { data: { tool, args: { command: './login kim tiger-42x' } } });
+    session.emit('tool.requested', { data: { tool, args: { command: 'ls' } } });
+    const digests = (await events()).slice(1).map(({ data }) => data?.args_digest);
+    const harmless = ceiling === 'redacted' ? digest({ command: 'ls' }) : undefined;
+    expect(digests).toEqual([undefined, harmless]);
+  },
+);
+
+it("a secret in a call's arguments is removed from its unlisted members", async () => {
+  const data = { tool, args: { password: 'tiger-42x' }, note: 'used tiger-42x' };
+  expect(await emitOne('tool.requested', data)).toEqual({ tool, note: 'used [REDACTED:secret]' });
+});
