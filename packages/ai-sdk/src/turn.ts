@@ -28,8 +28,11 @@ interface TurnOptions extends RunOptions {
 interface OpenCall {
   readonly id: string;
   readonly call: ToolCall;
-  /** `elsewhere`: the provider or the browser runs it, or the SDK is holding it back. */
-  state: 'cleared' | 'running' | 'elsewhere';
+  /**
+   * `waiting`: for a person, or for its start after their Allow. `elsewhere`: the provider or the
+   * browser runs it, or the SDK is holding it back.
+   */
+  state: 'waiting' | 'running' | 'elsewhere';
 }
 
 export class Turn {
@@ -87,7 +90,7 @@ export class Turn {
     this.#timeouts.stop();
     this.#unfollow();
     for (const { call, state } of this.#openCalls) {
-      if (state === 'cleared') call.fail(new DOMException('it never started', 'AbortError'));
+      if (state === 'waiting') call.fail(new DOMException('it never started', 'AbortError'));
     }
     report(this.run);
     this.#onEnd();
@@ -129,15 +132,18 @@ export class Turn {
 
   async ask(toolCall: RequestedCall, question: Question): Promise<ToolApprovalStatus> {
     const cancelTimeout = this.#timeouts.startQuestion();
+    let open: OpenCall | undefined;
     try {
       // The turn may have ended while the app's rules were deciding.
       this.run.signal.throwIfAborted();
-      const call = this.#report(toolCall);
-      await keepAlive(call.ask(question === true ? undefined : question));
-      this.#openCalls.add({ id: toolCall.toolCallId, call, state: 'cleared' });
+      open = { id: toolCall.toolCallId, call: this.#report(toolCall), state: 'waiting' };
+      // Add it first, so that it gets its end even if a stop comes right behind the Allow.
+      this.#openCalls.add(open);
+      await keepAlive(open.call.ask(question === true ? undefined : question));
       this.clear(toolCall);
       return 'approved';
     } catch (error) {
+      if (open !== undefined) this.#openCalls.delete(open);
       // After a denial in its last step, `generateText` would return as if nothing had happened.
       if (!this.#isStream) this.run.signal.throwIfAborted();
       return toDenial(error);
@@ -149,7 +155,7 @@ export class Turn {
 
   startTool(toolCall: RequestedCall): void {
     const id = toolCall.toolCallId;
-    const asked = this.#findCall(id, 'cleared');
+    const asked = this.#findCall(id, 'waiting');
     if (asked !== undefined) asked.state = 'running';
     else this.#openCalls.add({ id, call: this.#report(toolCall), state: 'running' });
   }

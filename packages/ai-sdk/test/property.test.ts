@@ -32,6 +32,7 @@ const actions = fc.record({
 });
 type ValueOf<Source> = Source extends fc.Arbitrary<infer Value> ? Value : never;
 type Setup = ValueOf<typeof setups>;
+type Action = ValueOf<typeof actions>;
 type App = Awaited<ReturnType<typeof openSession>>;
 
 /** Lets everything happen that doesn't wait for a person, a tool or a timeout. */
@@ -65,7 +66,7 @@ function startTurn(app: App, { entry, isWired, limit }: Setup, timeoutMs: number
   return { controller, signal, started, result, finishTools, wasEnded: false };
 }
 
-async function play(setup: Setup[], script: ValueOf<typeof actions>[]) {
+async function play(setup: Setup[], script: Action[]) {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
   const app = await openSession({ batchDelayMs: 0 });
   const turns = [];
@@ -137,12 +138,23 @@ it('whatever happens to two turns, a tool runs once and only if allowed, and eac
       expect(eventsOf(index, 'tool.completed')).toHaveLength(orders.length);
 
       const outcome = await result;
-      if (end?.type !== 'run.finished') expect([wasEnded, signal.aborted]).toEqual([true, true]);
-      else expect(orders).toEqual(allowed);
+      if (end?.type === 'run.finished') expect(orders).toEqual(allowed);
+      else expect(wasEnded).toBe(true);
+      // Between two steps, the SDK can notice a timeout before we do.
+      if (end?.type === 'run.cancelled') expect(signal.aborted).toBe(true);
       if (!wasEnded) expect([outcome, signal.aborted]).toEqual(['Done', false]);
       seen.add(`${setup[index]!.entry} ${end?.type}`);
     }
   });
-  await fc.assert(property, { numRuns: 100 });
+  // A stop can land in any of the few microtasks between an Allow and what follows it.
+  const plain = { entry: 'generateText', isWired: false, limit: 'totalMs' } as const;
+  const examples = Array.from({ length: 12 }, (_, microtasks): [[Setup, Setup], Action[]] => [
+    [plain, plain],
+    [
+      { turn: 0, type: 'allow', microtasks },
+      { turn: 0, type: 'stop', microtasks: undefined },
+    ],
+  ]);
+  await fc.assert(property, { numRuns: 100, examples });
   expect(seen.size).toBe(6);
 });
