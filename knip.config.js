@@ -70,11 +70,7 @@ export default {
     conformance: workspace(),
 
     // The programs choose the version of Hono, which is a peer of their packages.
-    'apps/relay': workspace({ ignoreDependencies: ['hono'] }),
-    // The collector's generated declarations also refer to the history's and the model's types.
-    'apps/collector': workspace({
-      ignoreDependencies: ['hono', '@aepkit/history', '@aepkit/model'],
-    }),
+    'apps/{collector,relay}': workspace({ ignoreDependencies: ['hono'] }),
     'apps/cli': workspace({
       entry: ['src/agent-guard/hook.ts!'],
       ignoreDependencies: [

@@ -1,4 +1,4 @@
-// A relay with a store: what a consumer gets after being away for 20,000 sessions, and what it
+// A collector with a store: what a consumer gets after being away for 20,000 sessions, and what it
 // costs to fill 512 MB of files, to start on them, and to catch up on all of them.
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -41,25 +41,25 @@ async function catchUp({ port }, cursor = '') {
   return result;
 }
 
-/** Sends Events while a consumer is away, restarts the relay, and lets the consumer catch up. */
+/** Sends Events while a consumer is away, restarts the collector, and lets the consumer catch up. */
 async function stayAway(variables, events, perSession) {
-  const before = await startProgram('relay', variables);
+  const before = await startProgram('collector', variables);
   const { cursor } = await catchUp(before);
   const idle = await before.used();
   await send(before, events, perSession);
   const ingestSeconds = (await before.used()).cpu - idle.cpu;
   await before.stop();
 
-  const relay = await startProgram('relay', variables);
-  const startSeconds = (await relay.used()).cpu;
-  const received = (await catchUp(relay, cursor)).events;
-  const readSeconds = (await relay.used()).cpu - startSeconds;
-  const bytes = relay.readMemory();
-  await relay.stop();
+  const collector = await startProgram('collector', variables);
+  const startSeconds = (await collector.used()).cpu;
+  const received = (await catchUp(collector, cursor)).events;
+  const readSeconds = (await collector.used()).cpu - startSeconds;
+  const bytes = collector.readMemory();
+  await collector.stop();
   return { share: (100 * received) / events, ingestSeconds, startSeconds, readSeconds, bytes };
 }
 
-// Each relay and folder has an exit listener.
+// Each collector and folder has an exit listener.
 process.setMaxListeners(20);
 const bench = openBench('catch-up');
 const newFolder = () => ({ AEP_STORE: join(createHome(), 'events') });
@@ -84,7 +84,7 @@ if (hasPostgres) {
 const full = await stayAway(newFolder(), FULL_EVENTS, BATCH);
 const perEvent = (seconds) => (1e6 * seconds) / FULL_EVENTS;
 bench.row('full files: CPU time to store an Event', perEvent(full.ingestSeconds), { unit: 'µs' });
-bench.row('full files: CPU time until the relay is ready', full.startSeconds, {
+bench.row('full files: CPU time until the collector is ready', full.startSeconds, {
   unit: 's',
   atMost: 3,
 });

@@ -1,4 +1,4 @@
-// What happens as a shared log grows: PostgreSQL as it fills, and JetStream with more relays, with
+// What happens as a shared log grows: PostgreSQL as it fills, and JetStream with more collectors, with
 // more partitions and without its leader. Neither engine waits for its disk, since NATS 2.9 can't.
 // It needs Linux, PostgreSQL and nats-server.
 //
@@ -18,7 +18,7 @@ import { startSlowLink } from './lib/slow-link.mjs';
 const NATS_PLUGIN = join(import.meta.dirname, '../../packages/log-nats');
 const BATCHES = { perBatch: 100 };
 const TABLE_PARTITIONS = size(300, 3);
-const RELAYS = size(4, 2);
+const COLLECTORS = size(4, 2);
 const ROUND_MS = size(1500, 100);
 const ROUNDS = size(3, 1);
 const KILLS = size(3, 1);
@@ -28,16 +28,18 @@ const RETRY_MS = 100;
 const BYTES_PER_EVENT = `SELECT sum(pg_total_relation_size(oid)) / (SELECT events FROM aepkit.head)
   FROM pg_class WHERE relkind = 'r' AND relnamespace = 'aepkit'::regnamespace`;
 
-// Each server and relay is ended when this process exits.
+// Each server and collector is ended when this process exits.
 process.setMaxListeners(0);
 const bench = openBench('scale');
 const sum = (values) => values.reduce((total, value) => total + value, 0);
 const startMany = (count, start) => Promise.all(Array.from({ length: count }, (_, i) => start(i)));
-const warmAll = (relays) => Promise.all(relays.map((relay) => warmUp(relay, BATCHES, WARM_UP)));
-const stopAll = (relays) => Promise.all(relays.map((relay) => relay.stop()));
+const warmAll = (collectors) =>
+  Promise.all(collectors.map((collector) => warmUp(collector, BATCHES, WARM_UP)));
+const stopAll = (collectors) => Promise.all(collectors.map((collector) => collector.stop()));
 const startOnPostgres = ({ url, password }) =>
-  startProgram('relay', { AEP_STORE: url, PGPASSWORD: password });
-const startOnNats = (url) => startProgram('relay', { AEP_STORE: url, AEP_PLUGINS: NATS_PLUGIN });
+  startProgram('collector', { AEP_STORE: url, PGPASSWORD: password });
+const startOnNats = (url) =>
+  startProgram('collector', { AEP_STORE: url, AEP_PLUGINS: NATS_PLUGIN });
 
 /** Runs the sides alternately, after a round to warm up. Returns the median of each figure. */
 async function inRounds(...sides) {
@@ -51,23 +53,25 @@ async function inRounds(...sides) {
 }
 
 /**
- * Loads all the relays at once. Returns Events a second, and µs of processor time per Event: of the
- * engine's processes in `pids`, of the relays, and of the busiest one of either.
+ * Loads all the collectors at once. Returns Events a second, and µs of processor time per Event: of the
+ * engine's processes in `pids`, of the collectors, and of the busiest one of either.
  */
-async function measure(relays, shape, pids = [], ms = ROUND_MS) {
+async function measure(collectors, shape, pids = [], ms = ROUND_MS) {
   const before = pids.map(readTreeCpu);
   const runs = await Promise.all(
-    relays.map((relay) => load(relay, { ...shape, prefix: `relay${relay.port}` }, ms)),
+    collectors.map((collector) =>
+      load(collector, { ...shape, prefix: `collector${collector.port}` }, ms),
+    ),
   );
   const events = sum(runs.map((run) => run.events));
   const inEngine = pids.map((pid, index) => (1e6 * (readTreeCpu(pid) - before[index])) / events);
-  const inRelays = runs.map((run) => (1e6 * run.events) / run.cpu / events);
+  const inCollectors = runs.map((run) => (1e6 * run.events) / run.cpu / events);
   return {
     perSecond: sum(runs.map((run) => run.wall)),
     engine: sum(inEngine),
-    relays: sum(inRelays),
+    collectors: sum(inCollectors),
     busiestServer: Math.max(0, ...inEngine),
-    busiest: Math.max(...inEngine, ...inRelays),
+    busiest: Math.max(...inEngine, ...inCollectors),
   };
 }
 
@@ -75,8 +79,8 @@ async function measure(relays, shape, pids = [], ms = ROUND_MS) {
  * Starts the measured sessions in table partitions of 16 Events, and then skips a whole one of the
  * real size. So they span nearly all partitions, which is the hardest case.
  */
-async function fill(server, relay) {
-  const send = (perBatch) => load(relay, { perBatch, prefix: `relay${relay.port}` }, 0);
+async function fill(server, collector) {
+  const send = (perBatch) => load(collector, { perBatch, prefix: `collector${collector.port}` }, 0);
   await server.sql('postgres', 'UPDATE aepkit.head SET partition_size = 16');
   await send(TABLE_PARTITIONS - 2);
   await server.sql('postgres', 'UPDATE aepkit.head SET partition_size = 10000000');
@@ -89,56 +93,65 @@ async function fill(server, relay) {
 
 async function measureFull() {
   const servers = await startMany(2, () => startPostgres());
-  const relays = await Promise.all(servers.map(startOnPostgres));
-  await fill(servers[1], relays[1]);
-  await warmAll(relays);
+  const collectors = await Promise.all(servers.map(startOnPostgres));
+  await fill(servers[1], collectors[1]);
+  await warmAll(collectors);
 
   const shapes = { 'in batches': BATCHES, 'one by one': { perBatch: 1, connections: 1 } };
   for (const [name, shape] of Object.entries(shapes)) {
     const [empty, full] = await inRounds(
-      ...servers.map((server, index) => () => measure([relays[index]], shape, [server.pid])),
+      ...servers.map((server, index) => () => measure([collectors[index]], shape, [server.pid])),
     );
     bench.row(
       `PostgreSQL: CPU time per Event ${name}, ${TABLE_PARTITIONS} table partitions against one`,
       full.engine / empty.engine,
       {
         atMost: 2,
-        note: `${Math.round(full.engine)} against ${Math.round(empty.engine)} µs, and ${Math.round(full.relays)} µs in the relay`,
+        note: `${Math.round(full.engine)} against ${Math.round(empty.engine)} µs, and ${Math.round(full.collectors)} µs in the collector`,
       },
     );
   }
   const { stdout } = await servers[0].sql('postgres', BYTES_PER_EVENT);
   bench.row('PostgreSQL: disk per Event', Number(stdout), { unit: 'bytes' });
-  await stopAll(relays);
+  await stopAll(collectors);
   await Promise.all(servers.map((server) => server.remove()));
 }
 
 /**
- * PostgreSQL's relays are all next to its primary. JetStream's are spread over the servers,
+ * PostgreSQL's collectors are all next to its primary. JetStream's are spread over the servers,
  * starting with those that don't lead, so most of them pay a second round trip.
  */
 async function measureCommits() {
   const postgres = await startPostgres();
   await postgres.startStandby(await startSlowLink(postgres.port));
-  const onPostgres = await startMany(RELAYS, () => startOnPostgres(postgres));
+  const onPostgres = await startMany(COLLECTORS, () => startOnPostgres(postgres));
 
   const nats = await startNats({ servers: 3, route: startSlowLink });
   await stopAll([await startOnNats(nats.url)]);
   const leader = nats.members.indexOf(await nats.leader());
-  const onNats = await startMany(RELAYS, (i) =>
+  const onNats = await startMany(COLLECTORS, (i) =>
     startOnNats(nats.members[(leader + 1 + i) % 3].url),
   );
 
-  // With one sender for each relay, every Event is a commit. With more, both logs group them.
+  // With one sender for each collector, every Event is a commit. With more, both logs group them.
   const cases = [
-    { relays: 1, connections: 1, task: 'Commits through one relay' },
-    { relays: RELAYS, connections: 1, task: `Commits through ${RELAYS} relays`, atLeast: 2 },
-    { relays: RELAYS, connections: 16, task: `Events through ${RELAYS} relays, 16 senders each` },
+    { collectors: 1, connections: 1, task: 'Commits through one collector' },
+    {
+      collectors: COLLECTORS,
+      connections: 1,
+      task: `Commits through ${COLLECTORS} collectors`,
+      atLeast: 2,
+    },
+    {
+      collectors: COLLECTORS,
+      connections: 16,
+      task: `Events through ${COLLECTORS} collectors, 16 senders each`,
+    },
   ];
-  for (const { relays, connections, task, atLeast } of cases) {
+  for (const { collectors, connections, task, atLeast } of cases) {
     const [ours, theirs] = await inRounds(
       ...[onNats, onPostgres].map(
-        (all) => () => measure(all.slice(0, relays), { perBatch: 1, connections }),
+        (all) => () => measure(all.slice(0, collectors), { perBatch: 1, connections }),
       ),
     );
     bench.row(`${task}: JetStream against PostgreSQL`, ours.perSecond / theirs.perSecond, {
@@ -150,37 +163,39 @@ async function measureCommits() {
   await Promise.all([postgres.remove(), nats.remove()]);
 }
 
-/** Each partition is a stream with one relay, and all of them share three servers. */
+/** Each partition is a stream with one collector, and all of them share three servers. */
 async function measurePartitions() {
   const nats = await startNats({ servers: 3 });
-  const relays = await startMany(RELAYS, (index) => startOnNats(`${nats.url}/team-${index}`));
-  await warmAll(relays);
+  const collectors = await startMany(COLLECTORS, (index) =>
+    startOnNats(`${nats.url}/team-${index}`),
+  );
+  await warmAll(collectors);
   const pids = nats.members.map(({ pid }) => pid);
   // In a short round, the busiest process is just the one that happened to collect its garbage.
   const ms = 3 * ROUND_MS;
   const [one, many] = await inRounds(
-    () => measure(relays.slice(0, 1), BATCHES, pids, ms),
-    () => measure(relays, BATCHES, pids, ms),
+    () => measure(collectors.slice(0, 1), BATCHES, pids, ms),
+    () => measure(collectors, BATCHES, pids, ms),
   );
   const describe = ({ busiest, busiestServer }) =>
-    `${busiest.toFixed(1)} µs per Event in a ${busiest === busiestServer ? 'server' : 'relay'}`;
+    `${busiest.toFixed(1)} µs per Event in a ${busiest === busiestServer ? 'server' : 'collector'}`;
   bench.row(
-    `JetStream: ${RELAYS} partitions against one, by the busiest process's CPU time`,
+    `JetStream: ${COLLECTORS} partitions against one, by the busiest process's CPU time`,
     one.busiest / many.busiest,
     { atLeast: 3, note: `${describe(many)}, against ${describe(one)}` },
   );
-  bench.row('JetStream: CPU time per Event in batches', one.relays + one.engine, {
+  bench.row('JetStream: CPU time per Event in batches', one.collectors + one.engine, {
     unit: 'µs',
-    note: `${Math.round(one.relays)} in the relay, and ${Math.round(one.engine)} in three servers`,
+    note: `${Math.round(one.collectors)} in the collector, and ${Math.round(one.engine)} in three servers`,
   });
 
   const readBytes = async () => (await (await nats.leader('team-0')).monitor('jsz')).bytes;
   const before = await readBytes();
-  const { events } = await load(relays[0], BATCHES, ROUND_MS);
+  const { events } = await load(collectors[0], BATCHES, ROUND_MS);
   bench.row('JetStream: disk per Event on each server', ((await readBytes()) - before) / events, {
     unit: 'bytes',
   });
-  await stopAll(relays);
+  await stopAll(collectors);
   await nats.remove();
 }
 
@@ -190,7 +205,7 @@ async function* sendSteadily({ port }) {
     const request = {
       method: 'POST',
       headers: { 'aep-version': '0.1', 'content-type': 'application/json' },
-      body: eventText(seq, { session: `relay${port}` }),
+      body: eventText(seq, { session: `collector${port}` }),
     };
     const start = performance.now();
     for (;;) {
@@ -206,11 +221,11 @@ async function* sendSteadily({ port }) {
 
 async function measureFailover() {
   const nats = await startNats({ servers: 3 });
-  const relays = await startMany(2, () => startOnNats(nats.url));
+  const collectors = await startMany(2, () => startOnNats(nats.url));
   const waits = [];
   let isOver = false;
-  const sending = relays.map(async (relay) => {
-    for await (const wait of sendSteadily(relay)) {
+  const sending = collectors.map(async (collector) => {
+    for await (const wait of sendSteadily(collector)) {
       waits.push(wait);
       if (isOver) return;
     }
@@ -235,7 +250,7 @@ async function measureFailover() {
     atMost: 10,
     note: longest.map((seconds) => seconds.toFixed(1)).join(', '),
   });
-  await stopAll(relays);
+  await stopAll(collectors);
   await nats.remove();
 }
 

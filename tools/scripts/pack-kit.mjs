@@ -23,7 +23,7 @@ import { KIT } from '../eslint-config/src/layers.mjs';
 const ROOT = join(import.meta.dirname, '../..');
 
 const { packages } = await getPackages(ROOT);
-/** Includes some that we don't publish, so that a project can still embed the collector. */
+/** Includes some that we don't publish, so that a project can still embed the monitor. */
 const packable = new Map(
   packages
     .filter(({ packageJson }) => packageJson.files !== undefined)

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 import { args, median, openBench, size } from '@aepkit/bench-kit';
-import { startCollector } from '@aepkit/collector';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { historyFile } from '@aepkit/history/storage/data-folder';
 import { openData } from '@aepkit/history/storage/maintenance';
 
@@ -120,7 +120,7 @@ async function fill(url, data) {
 
 const data = args[0] ?? mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
 const isFilled = existsSync(historyFile(data));
-const collector = await startCollector({ port: 0, data, spool: 'off' });
+const collector = await startMonitor({ port: 0, data, spool: 'off' });
 if (!isFilled) await fill(collector.url, data);
 
 /**

@@ -17,7 +17,8 @@ export const app: App = {
   renderSessionHtml: async (...args) =>
     (await import('@aepkit/console')).renderSessionHtml(...args),
   findPageFolder: async () => (await import('@aepkit/console')).consoleFolder(),
-  openBrowser: async (address) => (await import('@aepkit/collector')).openBrowser(address),
+  openBrowser: async (address) =>
+    (await import('@aepkit/monitor-plugins/monitor')).openBrowser(address),
   // scripts/collect-codes.mjs gathers these from the packages' documentation at build time.
   errorCodes: () => load('../dist/codes.json') as ReturnType<App['errorCodes']>,
   isOpenCommand,

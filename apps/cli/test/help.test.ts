@@ -45,6 +45,12 @@ describe('help', () => {
     ]);
   });
 
+  it('aep --help describes each protocol command on a line of its own', async () => {
+    const section = (help: string) => /^Protocol\n((?: .*\n)+)/m.exec(help)![1]!;
+    const described = section(await output('--help')).match(/(?<=^ {2})\w+(?= {2,}[A-Z]\w+ )/gm);
+    expect(described).toEqual(listedCommands(section(await output('help', 'all'))));
+  });
+
   it.each(['collector', 'relay'])(
     'aep %s --help fits one screen, and points to the settings',
     async (name) => {
@@ -56,7 +62,7 @@ describe('help', () => {
     },
   );
 
-  it.each(['collector', 'agents', 'history', 'access', 'config'])(
+  it.each(['agents', 'history', 'access', 'config'])(
     'aep --help lists the subcommands of %s',
     async (group) => {
       const suggestions = await output('completion', 'bash', '--word=', '--', 'aep', group);
@@ -97,7 +103,7 @@ describe('help', () => {
     expect(codes.size).toBeGreaterThan(20);
     expect(
       [...codes].filter((code) => !explained.includes(code)),
-      'add them to the errors in apps/collector/docs/api.md',
+      'add them to the errors in packages/monitor/plugins/docs/api.md',
     ).toEqual([]);
   });
 

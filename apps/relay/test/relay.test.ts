@@ -47,6 +47,12 @@ describe('relay', () => {
     await relay.close();
   });
 
+  it('relay refuses a store, and names the collector', async () => {
+    await expect(startRelay({ port: 0, store: './events' })).rejects.toThrow(
+      /--store must be unset.*aep collector/,
+    );
+  });
+
   it('relay stores the configured number of Events per session, and reports a gap for older ones [B-097, B-099]', async () => {
     const relay = await startRelay({ port: 0, buffer: 3 });
     await post(relay.url, buildSession(9));

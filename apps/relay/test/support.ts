@@ -14,22 +14,24 @@ export interface Running {
 
 const script = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-async function launched(path: string, flags: Readonly<Record<string, unknown>>): Promise<Running> {
+async function launched(path: string, flags: Readonly<Record<string, string>>): Promise<Running> {
   const process = launchNode(script(path), {
-    args: [JSON.stringify({ port: '0', 'log-level': 'error', ...flags })],
+    args: Object.entries({ port: '0', 'log-level': 'error', ...flags }).map(
+      ([key, value]) => `--${key}=${value}`,
+    ),
   });
   const match = await process.output(/ready at (http:\/\/[^:]+:(\d+))/);
   return { process, url: match[1] ?? '', port: Number(match[2]) };
 }
 
 /** Starts the built relay as a separate process. */
-export function launchRelay(flags: Readonly<Record<string, unknown>> = {}): Promise<Running> {
-  return launched('./fixtures/run-relay.mjs', flags);
+export function launchRelay(flags: Readonly<Record<string, string>> = {}): Promise<Running> {
+  return launched('../bin/aep-relay.js', flags);
 }
 
 /** Starts the built collector as a separate process. */
-export function launchCollector(flags: Readonly<Record<string, unknown>>): Promise<Running> {
-  return launched('../../collector/test/fixtures/run-collector.mjs', { spool: 'off', ...flags });
+export function launchCollector(flags: Readonly<Record<string, string>>): Promise<Running> {
+  return launched('../../collector/bin/aep-collector.js', flags);
 }
 
 /** Starts a consumer of `/socket` as a separate process. It stores its positions in a file. */

@@ -12,7 +12,7 @@ import { Command } from '@commander-js/extra-typings';
 import { CliError, EXIT, type FlagsOf, integerParser, TOKEN_FLAG, UsageError } from './command.js';
 import { describeCause, describeUnreachable } from './connection-errors.js';
 import type { Context } from './context.js';
-import { findEndpoint, resolveEndpoint } from './endpoint.js';
+import { findEndpoint } from './endpoint.js';
 import { clip, escapeText, paint } from './terminal.js';
 
 const MAX_TIMEOUT_S = 3600;
@@ -28,12 +28,13 @@ The checks store Events from the agent ${AGENT}, so use a disposable endpoint if
 Those that the caller has no right to run are skipped. Exit code 1 means that a check failed.
 A warning is about something that the specification allows, but doesn't recommend.
 
-Example: aep conformance http://127.0.0.1:8787`;
+Examples: aep conformance
+          aep conformance http://127.0.0.1:9000`;
 
 export function conformanceCommand(context: Context) {
   const command = new Command('conformance')
     .description('Check whether a server follows AEP 0.1, using only its public routes.')
-    .argument('<url>', 'Base URL of the endpoint, without /events')
+    .argument('[url]', 'Base URL, without /events (default: AEP_URL, or your collector)')
     .option(
       '--token <token>',
       'Token for a test server. Other users can see command lines, so prefer AEP_TOKEN',
@@ -55,16 +56,14 @@ export function conformanceCommand(context: Context) {
 
 async function conformance(
   context: Context,
-  url: string,
+  url: string | undefined,
   { token, json, exhaust, only, timeout, ...flags }: FlagsOf<typeof conformanceCommand>,
 ): Promise<void> {
   if (token !== undefined) {
     context.say('aep: warning: other users of this machine can see --token. Prefer AEP_TOKEN');
   }
-  const endpoint =
-    token === undefined
-      ? await findEndpoint(context, { ...flags, url })
-      : { ...resolveEndpoint(context, url), token };
+  const found = await findEndpoint(context, { ...flags, url });
+  const endpoint = { url: found.url, token: token ?? found.token };
   const timeoutMs = timeout * 1000;
 
   const checks: CheckResult[] = [];
@@ -95,9 +94,9 @@ async function describeLeftovers(context: Context, url: string): Promise<void> {
   context.say(`They left sessions named ${SESSION_PREFIX}*, from the agent ${AGENT}.`);
   const command = `aep history delete --agent ${AGENT}`;
   const owner = await context.local?.findOwner(url);
-  if (owner === undefined) {
-    context.say('A relay drops them as it makes room, and at a restart unless it has a --store.');
-    context.say(`To remove them from a collector, its owner can run: ${command}`);
+  if (owner === undefined || (await context.local?.hasHistory()) !== true) {
+    context.say('A relay or a collector with a --store drops them as it makes room.');
+    if (owner === undefined) context.say(`A monitor's owner can remove them with: ${command}`);
     return;
   }
   // Without `--url`, the command would go to `AEP_URL`.

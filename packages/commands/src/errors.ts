@@ -7,8 +7,6 @@ import { errorCode } from '@aepkit/utils/files';
 import { CliError, EXIT } from './command.js';
 
 interface ErrorHint {
-  /** Replaces the message. */
-  readonly message?: string;
   /** Appended to the message. */
   readonly advice?: string;
   /** Overrides the exit code implied by the error's class. */
@@ -19,24 +17,6 @@ const usage = (advice: string): ErrorHint => ({ advice, exitCode: EXIT.usage });
 
 /** Keyed by error name, then code. */
 const HINTS: Readonly<Record<string, Readonly<Record<string, ErrorHint>>>> = {
-  // `@aepkit/access` refers to its options, but users only know the settings.
-  AccessConfigError: {
-    'token-required': {
-      message:
-        'other machines can reach this host, so it needs a token: run `aep access create-token`, or set AEP_TOKEN or token-file',
-    },
-    'tls-required': {
-      message:
-        'other machines can reach this host, so it needs TLS: set tls-cert and tls-key, or tls-proxy if a proxy handles TLS',
-    },
-    'invalid-url': {
-      message: 'public-url must be an absolute http or https URL, such as https://aep.example',
-    },
-    'invalid-origin': {
-      message:
-        'allowed-origin must be an origin (scheme, host and port only), such as https://dash.example',
-    },
-  },
   ConformanceError: {
     'not-admitted': usage('Set AEP_TOKEN to a token that may emit, observe and control'),
   },
@@ -97,7 +77,7 @@ export function toCliError(error: unknown): CliError {
     return new CliError('the current folder was removed. Change to a folder that exists');
   }
   const hint = own(HINTS[error.name], errorCode(error) ?? '') as ErrorHint | undefined;
-  const message = hint?.message ?? error.message;
+  const { message } = error;
   const advice = hint?.advice ?? (endsWithFileError(error) ? FILE_ADVICE : undefined);
   const exitCode = hint?.exitCode ?? exitCodeOf(error);
   return new CliError(advice === undefined ? message : `${message}. ${advice}`, exitCode);

@@ -15,6 +15,8 @@ export interface LocalCollector {
    * Returns undefined if the proof fails or the caller isn't entitled to them.
    */
   proveOwner(file: string, url: string): Promise<string | undefined>;
+  /** Returns whether the running collector has a history that sessions can be deleted from. */
+  hasHistory(): Promise<boolean>;
   /** Returns what to try when a collector doesn't respond. */
   unreachableAdvice(): string;
   /** Expands a session id prefix. Returns an unknown id unchanged. */

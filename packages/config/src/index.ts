@@ -8,6 +8,7 @@ export {
   folder,
   integer,
   list,
+  lockSetting,
   type Row,
   type Setting,
   type Settings,
@@ -15,7 +16,7 @@ export {
   type Values,
   variableName,
 } from './setting.js';
-export { dataSettings, endpointSettings, type EndpointValues } from './settings.js';
+export { bufferSettings, dataSettings, endpointSettings, type EndpointValues } from './settings.js';
 export {
   configPath,
   loadSettings,

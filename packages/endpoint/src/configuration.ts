@@ -25,6 +25,7 @@ import { enabledPlugins, lockedSettings } from './disable-plugins.js';
 import {
   checkTokenSetting,
   EndpointAccess,
+  inTermsOfSettings,
   parseTokens,
   readTokenFile,
 } from './endpoint-access.js';
@@ -131,18 +132,14 @@ export async function prepareEndpoint(
   checkTokenSetting(configuration);
   const tls = await loadTls(values['tls-cert'], values['tls-key']);
 
-  const files = store.tokenFiles?.(values) ?? {};
+  const files = (await store.tokenFiles?.(values)) ?? {};
   const path = values['token-file'] ?? files.tokens;
   const text = await readTokenFile(path, { mayBeMissing: values['token-file'] === undefined });
   const tokenFile = path === undefined ? undefined : await checkTokenFile(path, text, values);
   const owner = files.ownerToken === undefined ? undefined : createOwner(files.ownerToken);
   const watermarks = new Watermarks(values, log);
-  const access = new EndpointAccess(
-    values,
-    { tokens: parseTokens(text, values.token), areLost: tokenFile?.isLost === true },
-    owner,
-    watermarks,
-  );
+  const tokens = { tokens: parseTokens(text, values.token), areLost: tokenFile?.isLost === true };
+  const access = inTermsOfSettings(() => new EndpointAccess(values, tokens, owner, watermarks));
 
   for (const plugin of plugins) await checkValues(plugin, configuration.values);
   await store.check?.(values, plugins);

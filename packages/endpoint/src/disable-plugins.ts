@@ -1,9 +1,7 @@
-import { isDeepStrictEqual } from 'node:util';
-
 import {
   endpointSettings,
   loadSomeSettings,
-  type Setting,
+  lockSetting,
   type Settings,
   type SettingSources,
 } from '@aepkit/config';
@@ -50,17 +48,12 @@ export function enabledPlugins(
 export function lockedSettings(disabled: readonly Plugin[]): Settings {
   return Object.fromEntries(
     disabled.flatMap(({ name, settings = {} }) =>
-      Object.entries(settings).map(([key, setting]) => [key, lockToDefault(setting, name)]),
+      Object.entries(settings).map(([key, setting]) => [
+        key,
+        lockSetting(setting, `${KEY} turns off ${name}`),
+      ]),
     ),
   );
-}
-
-function lockToDefault({ editable: _editable, ...setting }: Setting, plugin: string): Setting {
-  return {
-    ...setting,
-    expected: `unset, because ${KEY} turns off ${plugin}`,
-    isValid: (value) => isDeepStrictEqual(value, setting.default),
-  };
 }
 
 function dependsOn({ needs = {} }: Plugin, { provides = [] }: Plugin): boolean {

@@ -1,4 +1,4 @@
-// `@aepkit/log-nats/plugin`: lets `aep relay --store` name NATS servers.
+// `@aepkit/log-nats/plugin`: lets `aep collector --store` name NATS servers.
 import { readFile } from 'node:fs/promises';
 
 import { integer, string } from '@aepkit/config';
@@ -34,7 +34,7 @@ const settings = {
     min: 1,
     max: 4000,
     unit: 'MB',
-    help: 'How much of the end of the stream is searched for duplicates. Give all relays the same.',
+    help: 'How much of the end of the stream is searched for duplicates. Give all collectors the same.',
   }),
 };
 
@@ -67,14 +67,17 @@ async function toOptions(
   };
 }
 
-/** Keeps a relay's Events in NATS JetStream, if `store` starts with `nats://` or `tls://`. */
+/** Keeps a collector's Events in NATS JetStream, if `store` starts with `nats://` or `tls://`. */
 const natsPlugin = definePlugin({
   name: 'nats',
   settings,
   store: {
     schemes: ['nats', 'tls'],
     check: async (options, values) => void resolveOptions(await toOptions(options, values)),
-    open: async (options, values) => await openNatsLog(await toOptions(options, values)),
+    async open(options, values) {
+      const { maxBytes = Infinity, ...others } = await toOptions(options, values);
+      return Object.assign(await openNatsLog({ ...others, maxBytes }), { maxBytes });
+    },
   },
 });
 

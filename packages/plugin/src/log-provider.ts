@@ -1,6 +1,6 @@
 import type { EventLog } from '@aepkit/hub';
 
-/** The relay's settings that apply to any log. */
+/** The collector's settings that apply to any log. */
 export interface LogOptions {
   /**
    * The `store` setting as written. It may list several hosts, which `new URL` rejects, and may
@@ -21,20 +21,22 @@ export interface LogOptions {
   readonly onWarning: (message: string) => void;
 }
 
-/** An open log. If it has `sync`, the relay's health checks call that. */
+/** An open log. If it has `sync`, the collector's health checks call that. */
 export interface ProvidedLog extends EventLog {
   /**
-   * Identifies the relay to its peers. All processes that share a log must have the same id.
+   * Identifies the collector to its peers. All processes that share a log must have the same id.
    * @defaultValue a random id
    */
   readonly id?: string;
+  /** The size beyond which the oldest Events are deleted early, for the startup message. */
+  readonly maxBytes?: number;
   /** Called after the last commit. */
   close(): Promise<void>;
 }
 
 /**
- * Opens the relay's log if `--store` is a URL with one of these schemes. The hub needs the log
- * first, so this happens before any plugin is set up. The collector doesn't use it.
+ * Opens the collector's log if `--store` is a URL with one of these schemes. The hub needs the log
+ * first, so this happens before any plugin is set up.
  */
 export interface LogProvider<Values> {
   /** In lowercase and without the colon, such as `nats`. No two plugins can have the same one. */
@@ -44,6 +46,6 @@ export interface LogProvider<Values> {
    * `aep config check` calls it too.
    */
   check?(options: LogOptions, values: Values): void | Promise<void>;
-  /** If it rejects, the relay prints the error's message and doesn't start. */
+  /** If it rejects, the collector prints the error's message and doesn't start. */
   open(options: LogOptions, values: Values): ProvidedLog | Promise<ProvidedLog>;
 }

@@ -33,7 +33,7 @@ export interface Plugin<S extends Settings = Settings, N extends Needs = Needs> 
   readonly needs?: N;
   /** Services that `setup` passes to {@link Host.provide}. */
   readonly provides?: readonly Service[];
-  /** Adds a log that the relay's `store` setting can name. Such a plugin needs no `setup`. */
+  /** Adds a log that a collector's `store` setting can name. Such a plugin needs no `setup`. */
   readonly store?: LogProvider<PluginValues<S>>;
   /**
    * Throws if the plugin cannot start with these values. It must have no side effects, because

@@ -3,11 +3,11 @@ import { beforeEach, expect, it } from 'vitest';
 import { hasClusters, NO_CLUSTERS } from '../test/integration/cluster.js';
 import { FLAWLESS, runFaults } from '../test/integration/faults.js';
 
-const KINDS = ['relay', 'server', 'collector'] as const;
+const KINDS = ['collector', 'server'] as const;
 const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
 const RUNS = [
-  ...SEEDS.map((seed, index) => [KINDS[index % 3]!, seed] as const),
-  ...SEEDS.map((seed) => ['JetStream relay', seed] as const),
+  ...SEEDS.map((seed, index) => [KINDS[index % KINDS.length]!, seed] as const),
+  ...SEEDS.map((seed) => ['JetStream collector', seed] as const),
 ];
 const SLOW = { timeout: 300_000 };
 

@@ -38,7 +38,7 @@ it.each(['@aepkit/redaction', '@aepkit/weida'])('%s does not install the envelop
 
 it('only programs choose a version of Hono, and libraries have it as a peer', () => {
   const choosers = manifests.filter(({ dependencies }) => dependencies?.hono !== undefined);
-  expect(toNames(choosers)).toEqual(['@aepkit/relay']);
+  expect(toNames(choosers)).toEqual(['@aepkit/collector', '@aepkit/relay']);
 });
 
 it('no package has an internal entry', () => {
@@ -50,6 +50,16 @@ it('no package has an internal entry', () => {
 it('no package of the monitor is published', () => {
   const folders = MONITOR.flatMap(({ packages }) => packages);
   expect(folders.filter((folder) => installs.has(`@aepkit/${folder.split('/')[0]}`))).toEqual([]);
+});
+
+it('no published package installs a private one, such as a part of the monitor', () => {
+  const all = [...installs.values()].flatMap((tree) => [...tree.values()]);
+  expect(installs.has('@aepkit/collector')).toBe(true);
+  expect(toNames(all.filter((manifest) => manifest.private === true))).toEqual([]);
+});
+
+it('the relay installs no log', () => {
+  expect(installedWith('@aepkit/relay').filter((name) => name.includes('/log-'))).toEqual([]);
 });
 
 it('the command installs nothing but itself', () => {

@@ -18,6 +18,7 @@ import {
   isInWorkspace,
   isUserOnlyPath,
   type MonitorContext,
+  type Servers,
 } from '@aepkit/monitor-commands';
 import { ignoreErrors } from '@aepkit/utils';
 
@@ -26,9 +27,9 @@ import {
   COLLECTOR_SETTINGS,
   INSPECTED_SETTINGS,
   isListed,
-  RELAY_SETTINGS,
   type Rule,
   SCRATCH_SETTINGS,
+  STORE_SETTINGS,
 } from './allowlist.js';
 import { isOccupied, openScratch } from './scratch.js';
 
@@ -50,27 +51,37 @@ export async function checkSettings(
   purpose: NonNullable<Rule['settings']>,
   flags: Readonly<Record<string, unknown>>,
 ): Promise<string | undefined> {
-  const { collector, relay } = await context.servers();
+  const servers = await context.servers();
+  const { monitor, relay } = servers;
   if (purpose === 'inspect') {
-    const choices = [collector, relay].flatMap((server) => listChoices(server, {}));
+    const choices = [...listCollectorChoices(servers, {}), ...listChoices(relay, {})];
     return checkChoices(context, choices, INSPECTED_SETTINGS) ?? checkPlugins(choices);
   }
   if (purpose === 'relay') {
     // A relay reads only a file that `AEP_CONFIG` names, so the user's doesn't get a pass.
     const choices = listChoices(relay, flags).map((choice) => ({ ...choice, isFromFile: false }));
-    return checkChoices(context, choices, RELAY_SETTINGS) ?? (await checkStore(context, choices));
+    return checkChoices(context, choices, STORE_SETTINGS);
   }
 
-  const choices = listChoices(collector, flags);
-  const data = resolveDataFolder(collector, flags);
+  const choices = listCollectorChoices(servers, flags);
+  const agentChoices = chosenByAgent(context, choices);
+  const data = resolveDataFolder(monitor, flags);
+  const store = findStore(agentChoices);
+  if (store !== undefined) {
+    return (
+      checkChoices(context, choices, STORE_SETTINGS) ??
+      (await checkStore(context, store)) ??
+      (await checkScratch(context, flags.data === undefined ? store : data, agentChoices))
+    );
+  }
   if (isInWorkspace(context, data)) {
     return (
       checkChoices(context, choices, SCRATCH_SETTINGS) ??
-      (await checkScratch(context, data, chosenByAgent(context, choices)))
+      (await checkScratch(context, data, agentChoices))
     );
   }
   return (
-    checkLocations(context, data, chosenByAgent(context, choices)) ??
+    checkLocations(context, data, agentChoices) ??
     checkChoices(context, choices, COLLECTOR_SETTINGS) ??
     checkPlugins(choices) ??
     checkNotifyCommand(choices)
@@ -83,18 +94,38 @@ export async function checkSettings(
  */
 export async function prepareScratchSources(
   context: MonitorContext,
-  collector: Server,
+  servers: Servers,
   flags: Readonly<Record<string, unknown>>,
 ): Promise<SettingSources | undefined> {
   if (findAgent() === undefined) return undefined;
-  const requestedFolder = resolveDataFolder(collector, flags);
+  const agentChoices = chosenByAgent(context, listCollectorChoices(servers, flags));
+  const agentValues = Object.fromEntries(agentChoices.map(({ key, value }) => [key, value]));
+  const options = { port: 0, ...agentValues, ...NOT_AS_OWNER };
+  const requestedFolder = resolveDataFolder(servers.monitor, flags);
+  const requestedStore = findStore(agentChoices);
+  if (requestedStore !== undefined) {
+    // Without `--data`, the store's folder serves as both, so the user's stays out of reach.
+    const store = await openScratch(requestedStore);
+    const data = flags.data === undefined ? store : await openScratch(requestedFolder);
+    return { options: { ...options, store, data } };
+  }
+
   if (!isInWorkspace(context, requestedFolder)) return undefined;
   const data = await openScratch(requestedFolder);
+  const isolation = { spool: 'off', 'disable-plugins': ['tailscale'] };
+  return { flags: { data }, options: { ...options, ...isolation, data } };
+}
 
-  const agentChoices = chosenByAgent(context, listChoices(collector, flags));
-  const agentValues = Object.fromEntries(agentChoices.map(({ key, value }) => [key, value]));
-  const isolation = { ...NOT_AS_OWNER, spool: 'off', 'disable-plugins': ['tailscale'] };
-  return { flags: { data }, options: { port: 0, ...agentValues, ...isolation, data } };
+function findStore(choices: readonly Choice[]): string | undefined {
+  return choices.find(({ key }) => key === 'store')?.value as string | undefined;
+}
+
+/** Either collector could run, so this covers the settings of both. */
+function listCollectorChoices(
+  { monitor, collector }: Servers,
+  flags: Readonly<Record<string, unknown>>,
+): Choice[] {
+  return [monitor, collector].flatMap((server) => listChoices(server, flags));
 }
 
 function resolveDataFolder(collector: Server, flags: Readonly<Record<string, unknown>>): string {
@@ -173,12 +204,7 @@ function checkLocations(
 }
 
 /** A database would get the user's `PGPASSWORD`, and another folder may hold their Events. */
-async function checkStore(
-  context: MonitorContext,
-  choices: readonly Choice[],
-): Promise<string | undefined> {
-  const store = choices.find(({ key }) => key === 'store')?.value;
-  if (typeof store !== 'string') return undefined;
+async function checkStore(context: MonitorContext, store: string): Promise<string | undefined> {
   const isFolder = !/^[\w+]{2,}:/.test(store);
   return isFolder && isInWorkspace(context, store) && !(await isOccupied(store))
     ? undefined
@@ -197,6 +223,7 @@ async function checkScratch(
   if (requestedPort !== 0 && (requestedPort === port.default || requestedPort === userPort)) {
     return "start a second collector on the main collector's port";
   }
+  if (!isInWorkspace(context, data)) return 'use this data folder outside the project';
   return (await isOccupied(data))
     ? 'use existing files as a data folder (a new or empty folder is fine)'
     : undefined;

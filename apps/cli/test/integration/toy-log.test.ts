@@ -14,7 +14,7 @@ needs('symbolic links');
 const ROOT = join(import.meta.dirname, '../../../..');
 const tokenOf = (name: string): string => `token-of-${name}-0123456789`;
 
-it("aep relay loads a log from a folder, knows its errors, and never prints its URL's password", async () => {
+it("aep collector loads a log from a folder, knows its errors, and never prints its URL's password", async () => {
   const home = await tempDir();
   onTestFinished(home.remove);
   await cp(join(ROOT, 'docs/examples/toy-log'), home.file('toy-log'), { recursive: true });
@@ -23,12 +23,12 @@ it("aep relay loads a log from a folder, knows its errors, and never prints its 
   const tokens = ['ada', 'kim'].map((name) => `${name} emit ${tokenOf(name)}\n`);
   await replaceFile(home.file('tokens'), tokens.join(''));
 
-  const relay = aepIn(home.path).start([
-    ...['relay', '--port', '0', '--log-level', 'debug', '--token-file', home.file('tokens')],
+  const collector = aepIn(home.path).start([
+    ...['collector', '--port', '0', '--log-level', 'debug', '--token-file', home.file('tokens')],
     ...['--plugins', home.file('toy-log'), '--store', 'toy://me:hunter2@a:4222,b:4222'],
   ]);
-  onTestFinished(async () => void (await relay.stop()));
-  const [, url] = await relay.output(/ready at (http:[^,\s]+)/);
+  onTestFinished(async () => void (await collector.stop()));
+  const [, url] = await collector.output(/ready at (http:[^,\s]+)/);
   const post = async (name: string, seq: number) => {
     const response = await fetch(`${url}/events`, {
       method: 'POST',
@@ -44,7 +44,7 @@ it("aep relay loads a log from a folder, knows its errors, and never prints its 
 
   expect(await post('ada', 0)).toMatch(/^202/);
   expect(await post('kim', 1)).toMatch(/^409.*session-taken/);
-  const { code, stderr } = await relay.stop();
+  const { code, stderr } = await collector.stop();
   expect(code).toBe(0);
   expect(stderr).toContain('store = (set)');
   expect(stderr).not.toContain('hunter2');

@@ -7,7 +7,7 @@ import type { PositionStore, SavedPosition } from '@aepkit/client/http';
 import { UPSTREAMS } from '@aepkit/endpoint/plugins';
 import type { WireEvent } from '@aepkit/envelope';
 import { buildSession, buildWire, reservePort, tempDir, watchLog } from '@aepkit/testkit';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { startRelay } from '../../src/index.js';
 import { post, reading, seqs, stream } from '../support.js';
@@ -396,47 +396,6 @@ it('a relay beyond a watermark stops although Events of its upstream wait', asyn
   await upstream.close();
 });
 
-it('a durable relay reports what its upstream dropped while it was down', async () => {
-  await using dir = await tempDir();
-  const top = await startRelay({ port: 0, buffer: 2 });
-  onTestFinished(() => top.close());
-  const events = buildSession(9);
-  await post(top.url, events.slice(0, 2));
-  const first = await reading([top.url], { store: dir.path });
-  await (await stream(first.relay.url, { from: 'all' })).until((all) => all.length === 2);
-  await first.relay.close();
-  await post(top.url, events.slice(2));
-
-  const { relay } = await reading([top.url], { store: dir.path });
-  onTestFinished(() => relay.close());
-  await using client = connect(relay.url);
-  const onStatus = vi.fn();
-  const from = [{ session: 's1', epoch: 0, seq: 1 }];
-  for await (const { seq } of client.subscribe({ from, onStatus })) if (seq === 8) break;
-  expect(onStatus).toHaveBeenCalledWith(expect.objectContaining({ type: 'exhausted', seq: 7 }));
-});
-
-it('a restarted link gets exactly what it missed, including a late Event and 1,200 sessions', async () => {
-  await using dir = await tempDir();
-  const top = await startRelay({ port: 0, store: dir.file('top') });
-  onTestFinished(() => top.close());
-  const [first, late, third] = buildSession(3) as [WireEvent, WireEvent, WireEvent];
-  await post(top.url, [first, third]);
-  const store = dir.file('store');
-  const before = await reading([top.url], { store });
-  await expect.poll(() => before.relay.stats().admitted).toBe(2);
-  await before.relay.close();
-  const sessions = Array.from({ length: 1200 }, (_, n) => buildWire({ session: `new${n}` }));
-  await post(top.url, [late]);
-  while (sessions.length > 0) await post(top.url, sessions.splice(0, 400));
-
-  const { relay, messages } = await reading([top.url], { store });
-  onTestFinished(() => relay.close());
-  await expect.poll(() => relay.stats().admitted, { timeout: 30_000 }).toBe(1201);
-  expect(top.stats().delivered).toBe(1203);
-  expect(messages.filter(([text]) => text.includes('missing'))).toEqual([]);
-});
-
 it('a consumer that stops after each Event of its first replay gets each one once', async () => {
   const relay = await startRelay({ port: 0 });
   onTestFinished(() => relay.close());
@@ -462,10 +421,3 @@ it('a consumer that stops after each Event of its first replay gets each one onc
   }
   expect(ids).toEqual(events.map(({ event }) => event.id));
 });
-
-it.each(['host=db password=secret', 'postgress://aepkit:secret@db'])(
-  'the store %s is neither taken for a folder nor repeated',
-  async (store) => {
-    await expect(startRelay({ port: 0, store })).rejects.toThrow(/^(?!.*secret).*postgres:/);
-  },
-);

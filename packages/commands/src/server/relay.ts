@@ -4,7 +4,6 @@ import type { Context } from '../context.js';
 import { createServerCommand, type Server } from './server-command.js';
 
 const COMMON_FLAGS = {
-  store: ['place', 'Folder or URL that keeps Events across restarts'],
   upstream: ['urls', 'Collectors and relays to read from'],
   'token-file': ['file', 'File with the tokens that may connect'],
   'tls-cert': ['file', 'TLS certificate chain (PEM)'],
@@ -14,9 +13,9 @@ const COMMON_FLAGS = {
 } as const;
 
 export function relayCommand(context: Context, relay: Server) {
-  return createServerCommand(context, relay, COMMON_FLAGS, (sources) =>
+  return createServerCommand(context, [relay], COMMON_FLAGS, (sources) =>
     runEndpoint({ ...relay, sources }),
   )
-    .description('Run a relay. It accepts Events and passes them on, from memory or a --store.')
+    .description('Run a relay. It accepts Events and passes them on, from a buffer in memory.')
     .addHelpText('after', 'Example: aep relay --port 9000 --upstream http://127.0.0.1:8787');
 }

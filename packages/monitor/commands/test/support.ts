@@ -1,7 +1,12 @@
 import { createRequire } from 'node:module';
 import { relative, resolve } from 'node:path';
 
-import { type CollectorSettings, defineProgram, startCollector as start } from '@aepkit/collector';
+import {
+  type MonitorSettings,
+  defineProgram,
+  startMonitor as start,
+} from '@aepkit/monitor-plugins/monitor';
+import { COLLECTOR } from '@aepkit/collector';
 import { type Host, runProgram } from '@aepkit/commands';
 import { startInProcess, type TestHostOptions } from '@aepkit/commands/testing';
 import { dataFolder, settingsFile } from '@aepkit/config/folders';
@@ -27,7 +32,8 @@ const APP: App = {
   hookProgram: hookCommand,
   loadServers: ({ sources }) =>
     Promise.resolve({
-      collector: { ...defineProgram({ sources, hookCommand, main }), sources },
+      collector: { ...COLLECTOR, sources },
+      monitor: { ...defineProgram({ sources, hookCommand, main }), sources },
       relay: { ...RELAY, sources },
       runCollector: () =>
         Promise.reject(new Error('it takes over the process: test it in apps/cli')),
@@ -71,7 +77,7 @@ export type TestCollector = Awaited<ReturnType<typeof startCollector>>;
  * Starts the user's collector in this process. Don't run commands that stop it: they would signal
  * the test itself.
  */
-export async function startCollector({ home }: Aep, settings: CollectorSettings = {}) {
+export async function startCollector({ home }: Aep, settings: MonitorSettings = {}) {
   const borrowed = borrowEnv(cleanEnv(home));
   const sources = { env: borrowed.env, userConfig: settingsFile() };
   const collector = await start(

@@ -9,7 +9,7 @@ import { gzipSync } from 'node:zlib';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { args, median, openBench, size } from '@aepkit/bench-kit';
-import { startCollector } from '@aepkit/collector';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { pageAddress } from '@aepkit/monitor-plugins/core';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
@@ -46,7 +46,7 @@ if (!hasChromium) {
 const [kept] = args;
 const isEmpty = kept === undefined || !existsSync(kept);
 const data = kept ?? mkdtempSync(join(tmpdir(), 'aepkit-page-'));
-const collector = await startCollector(
+const collector = await startMonitor(
   { port: 0, data, spool: 'off', 'shutdown-ms': 100 },
   { page: consoleFolder() },
 );

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
-import { startCollector } from '@aepkit/collector';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { createClient } from '@aepkit/model/api/client';
 import { pageAddress } from '@aepkit/monitor-plugins/core';
@@ -40,7 +40,7 @@ const program = {
   hookCommand: import.meta.filename,
   main: '/aep.js',
 };
-const collector = await startCollector(
+const collector = await startMonitor(
   { port: 0, data, spool: 'off', 'shutdown-ms': 100 },
   { program, page: consoleFolder() },
 );

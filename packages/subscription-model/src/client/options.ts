@@ -63,7 +63,7 @@ export interface SubscribeOptions {
    */
   readonly filter?: FilterSource;
   /**
-   * The delivery mode. A relay without `--store` only accepts `best_effort`.
+   * The delivery mode. A relay only accepts `best_effort`.
    *
    * @defaultValue `replayable`
    */

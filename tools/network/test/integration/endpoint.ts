@@ -31,7 +31,6 @@ export async function startEndpoint() {
     port: 0,
     token,
     data: dir.path,
-    spool: 'off',
     plugins: [mqtt, spy],
     'mqtt-port': mqttPort,
     weida: [dir.file('weida')],

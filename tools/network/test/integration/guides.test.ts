@@ -75,8 +75,8 @@ async function createReader() {
       shell.child.stdin?.write(`{\n${commands}\n} </dev/null; echo "step ${count} done"\n`);
       await shell.output(new RegExp(`step ${count} done`));
     }
-    const untilReady = (relays: number) =>
-      shell.output(new RegExp(`(?:relay ready at[^]*){${relays}}`));
+    const untilReady = (collectors: number) =>
+      shell.output(new RegExp(`(?:collector ready at[^]*){${collectors}}`));
     return { ...shell, type, untilReady };
   }
 
@@ -97,7 +97,7 @@ async function createReader() {
 describe('a guide', () => {
   skipUnless(hasClusters, NO_CLUSTERS);
 
-  it('runs two replicas on JetStream, which pass the checks and outlive a relay', async () => {
+  it('runs two replicas on JetStream, which pass the checks and outlive a collector', async () => {
     const { read, openTerminal, startServers, startNginx } = await createReader();
     const common = await read('production.md', '## Two replicas');
     await startServers();
@@ -125,10 +125,10 @@ describe('a guide', () => {
     await expect.poll(() => lines(terminal.stdout()), PATIENT).toEqual(lines(text[0]!));
   });
 
-  it('exports every Event, though the broker is down and the relay is killed', async () => {
+  it('exports every Event, though the broker is down and the collector is killed', async () => {
     const { dir, withPorts, read, openTerminal } = await createReader();
     const { sh, js } = await read('export.md');
-    const [startBroker, startRelay] = sh[1]!.split('\n');
+    const [startBroker, startCollector] = sh[1]!.split('\n');
     await writeFile(dir.file('export.mjs'), js[0]!);
     await writeFile(dir.file('read.mjs'), await withPorts(READ_EXPORT));
     const exported = async () => {
@@ -153,7 +153,7 @@ describe('a guide', () => {
     await terminal.type('kill -9 %1; wait %1 || true');
     await post('s2');
     await terminal.output(/the export failed; retrying/);
-    await terminal.type(`kill -9 %2; wait %2 || true\n${startRelay}`);
+    await terminal.type(`kill -9 %2; wait %2 || true\n${startCollector}`);
     await terminal.untilReady(2);
     await post('s3');
     await terminal.type(startBroker);

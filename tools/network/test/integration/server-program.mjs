@@ -1,4 +1,4 @@
-// A replica that's made with `createServer`. It takes the same variables as `aep relay`.
+// A replica that's made with `createServer`. It takes the same variables as `aep collector`.
 import { openPostgresLog } from '@aepkit/log-postgres';
 import { createServer } from '@aepkit/server';
 

@@ -2,7 +2,7 @@ import { proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import type { LocalCollector } from '@aepkit/commands';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
-import { socketState } from '@aepkit/history/storage/running-collector';
+import { findCollector, socketState } from '@aepkit/history/storage/running-collector';
 import { nodeFetch } from '@aepkit/model/api/node';
 import { defined } from '@aepkit/utils';
 
@@ -32,6 +32,7 @@ export function findLocalCollector(context: MonitorContext): LocalCollector {
       if (findRunningAgent() !== undefined) return undefined;
       return (await proveOwner(file, { url, fetch: nodeFetch }))?.token;
     },
+    hasHistory: async () => (await findCollector(context.settings().data))?.isPlain !== true,
     unreachableAdvice: () =>
       mayBeSandboxed(context)
         ? SANDBOX_ADVICE

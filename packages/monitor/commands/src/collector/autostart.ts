@@ -6,6 +6,7 @@ import { collectSettings } from '@aepkit/endpoint';
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
+import { requireMonitor } from './choose.js';
 import { installService, uninstallService } from './collector-service.js';
 
 export function autostartCommand(context: MonitorContext) {
@@ -32,11 +33,12 @@ function onCommand(context: MonitorContext) {
       "Install a service that starts the collector now, at every login and after a crash. Restarts it if it's already running.",
     )
     .action(async () => {
+      await requireMonitor(context);
       await installService(context, context.settings().data);
       await printStatus(context, await new Service().status());
       context.say('To open the page, run: aep open');
       const serviceVariables = selectVariables(await agentFolderVariables());
-      const ignoredVariables = Object.entries(collectSettings((await context.servers()).collector))
+      const ignoredVariables = Object.entries(collectSettings((await context.servers()).monitor))
         .map(([key, setting]) => variableName(key, setting))
         .filter((name) => context.getEnv(name) !== undefined && !(name in serviceVariables));
       if (ignoredVariables.length > 0) {

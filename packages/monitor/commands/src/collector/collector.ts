@@ -1,3 +1,4 @@
+import { STARTED_BY_AEPKIT } from '@aepkit/agents/hook-client/protocol';
 import { Service } from '@aepkit/agents/installation/service';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import { addSubcommands } from '@aepkit/commands';
@@ -7,20 +8,22 @@ import { errorMessage } from '@aepkit/utils';
 
 import type { MonitorContext, Servers } from '../context.js';
 import { autostartCommand } from './autostart.js';
+import { chooseCollector, hasStore } from './choose.js';
 import { upgradeService } from './collector-service.js';
 import { collectorStatusCommand, flushCommand } from './spool.js';
 import { startCommand } from './start.js';
 import { stopCommand } from './stop.js';
 
 const COMMON_FLAGS = {
-  data: ['folder', 'Folder for the history'],
+  data: ['folder', 'Folder for the history and the tokens'],
+  store: ['place', 'Keep Events in this folder or database, without a page'],
   'log-level': ['level', 'silent, error, warn, info or debug'],
 } as const;
 
 /** Hooks and services run `aep collector` without a subcommand, which defaults to `run`. */
 export function collectorCommand(context: MonitorContext, servers: Servers) {
   const command = runCommand(context, servers).description(
-    'Run the collector, which stores what your agents do and serves the page.',
+    'Store Events and, unless you pass --store, monitor your coding agents.',
   );
   addSubcommands(command, [
     runCommand(context, servers)
@@ -38,16 +41,20 @@ export function collectorCommand(context: MonitorContext, servers: Servers) {
 function runCommand(context: MonitorContext, servers: Servers) {
   const command = createServerCommand(
     context,
-    servers.collector,
+    [servers.monitor, servers.collector],
     COMMON_FLAGS,
     async (sources): Promise<number> => {
       new Service().adaptProcess();
-      await upgrade(context, sources);
-      return await servers.runCollector(sources, { open: command.getOptionValue('open') });
+      if (!hasStore(sources)) await upgrade(context, sources);
+      const open = command.getOptionValue('open') === true;
+      // A hook that starts a collector wants one that takes its calls.
+      const needsMonitor = open || process.argv0 === STARTED_BY_AEPKIT;
+      return await servers.runCollector(sources, { open, needsMonitor });
     },
+    (sources) => chooseCollector(servers, sources),
   )
     .option('--open', 'Open the page in your browser')
-    .addHelpText('after', 'Example: aep collector run --port 9000 --data ./history');
+    .addHelpText('after', 'Example: aep collector --port 9000 --store ./events');
   return command;
 }
 

@@ -6,11 +6,13 @@ import { findCollector, waitForCollector } from '@aepkit/history/storage/running
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
+import { requireMonitor } from './choose.js';
 
 export function startCommand(context: MonitorContext) {
   return new Command('start')
     .description('Start the collector in the background.')
     .action(async () => {
+      await requireMonitor(context);
       const { data } = context.settings();
       if ((await findCollector(data)) !== undefined) {
         context.say('nothing to do: the collector is already running');

@@ -11,6 +11,7 @@ import {
 import { checkConfiguration, resolvePlugins } from '@aepkit/endpoint';
 import { Argument, Command } from '@commander-js/extra-typings';
 
+import { chooseCollector, hasStore } from '../collector/choose.js';
 import type { MonitorContext } from '../context.js';
 import { testNotificationCommand } from './test-notification.js';
 
@@ -32,16 +33,18 @@ export function configCommand(context: MonitorContext) {
       'Print every setting with its flag, environment variable, default and description.',
     )
     .action(async () => {
-      const { collector: builtIn, relay } = await context.servers();
-      const collector = await resolvePlugins(builtIn);
-      const pluginSections = collector.plugins.map(({ name, settings }) => {
-        const isShared = relay.plugins.some((plugin) => plugin.name === name);
-        return formatSection(`Plugin ${name}${isShared ? ', also in the relay' : ''}`, settings);
+      const { monitor, collector, relay } = await context.servers();
+      const { plugins } = await resolvePlugins(hasStore(context.sources) ? collector : monitor);
+      const pluginSections = plugins.map((plugin) => {
+        const isMonitorOnly = monitor.plugins.includes(plugin) && !relay.plugins.includes(plugin);
+        const heading = `Plugin ${plugin.name}${isMonitorOnly ? ', in the monitor only' : ''}`;
+        return formatSection(heading, plugin.settings);
       });
       const sections = [
         introduction(context.settingsFile),
-        formatSection('Collector and relay', endpointSettings),
-        formatSection('Collector history', collector.store.settings),
+        formatSection('Every server', endpointSettings),
+        formatSection('Collector with a store', collector.store.settings),
+        formatSection('Monitor history', monitor.store.settings),
         ...pluginSections,
         formatSection('Relay only', relay.store.settings),
       ];
@@ -58,7 +61,11 @@ export function configCommand(context: MonitorContext) {
     )
     .option('--config <file>', 'Settings file (TOML)')
     .action(async (program, { config }) => {
-      const server = (await context.servers())[program];
+      const servers = await context.servers();
+      const server =
+        program === 'relay'
+          ? servers.relay
+          : chooseCollector(servers, { ...context.sources, config });
       const sources = { ...server.sources, config };
       const configuration = await checkConfiguration({ ...server, sources });
 

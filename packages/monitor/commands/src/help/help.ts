@@ -44,8 +44,9 @@ function glossary(): readonly Entry[] {
 }
 
 async function loadEntries(context: MonitorContext): Promise<readonly Entry[]> {
-  const { collector } = await context.servers();
-  const settings = Object.entries(collectSettings(collector)).flatMap(([key, setting]): Entry[] => {
+  const { monitor, collector } = await context.servers();
+  const all = { ...collectSettings(collector), ...collectSettings(monitor) };
+  const settings = Object.entries(all).flatMap(([key, setting]): Entry[] => {
     const text = `Setting: ${flagHelp(setting)}\n  Set ${key} in ${context.settingsFile}, or the variable ${variableName(key, setting)}.`;
     return [
       { word: key, text },

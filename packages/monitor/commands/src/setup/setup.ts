@@ -16,6 +16,7 @@ import { createPageAddress } from '../access/pair.js';
 import { offerAddOns } from '../agents/add-ons.js';
 import { confirmChange, findAgents } from '../agents/agent-hooks.js';
 import { connect } from '../client/api.js';
+import { requireMonitor } from '../collector/choose.js';
 import { startInBackground } from '../collector/start.js';
 import type { MonitorContext } from '../context.js';
 import { importHistory } from '../history/import-history.js';
@@ -34,6 +35,7 @@ const YES_OR_NO = { y: 'Yes', n: 'No' };
 
 /** Walks the user through the setup. Each answer takes effect immediately. */
 async function setup(context: MonitorContext): Promise<void> {
+  await requireMonitor(context);
   const { values, origins } = loadSomeSettings(
     { ...dataSettings, ...hookSettings },
     context.sources,

@@ -1,4 +1,4 @@
-import { type Collector, startCollector } from '@aepkit/collector';
+import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildSession, buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
@@ -7,7 +7,7 @@ import { aepIn } from '../support.js';
 it('emit - sends each line at once, and outlasts bad lines, a restart of the collector and Ctrl-C', async () => {
   await using home = await tempDir();
   const data = home.file('data');
-  const first = await startCollector({ port: await reservePort(), data });
+  const first = await startMonitor({ port: await reservePort(), data });
   const taken = buildWire({ id: 'taken', session: 'of-another' });
   await fetch(`${first.url}/events`, {
     method: 'POST',
@@ -17,7 +17,7 @@ it('emit - sends each line at once, and outlasts bad lines, a restart of the col
   const emit = aepIn(home.path).start(['emit', '-'], { env: { AEP_DATA: data } });
   const [a, b, c, d] = buildSession(4, { session: 's' }).map(({ json }) => `${json}\n`);
   const write = (text = '') => emit.stdin.write(text);
-  const stored = (collector: Collector, count: number) =>
+  const stored = (collector: Monitor, count: number) =>
     expect.poll(() => collector.stats().admitted).toBe(count);
 
   write(a);
@@ -28,7 +28,7 @@ it('emit - sends each line at once, and outlasts bad lines, a restart of the col
   await first.close();
   write(c);
   await emit.output(/waiting for/);
-  const second = await startCollector({ port: first.port, data });
+  const second = await startMonitor({ port: first.port, data });
   await stored(second, 1);
 
   void emit.stop('SIGINT');

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 
-import { startCollector } from '@aepkit/collector';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { decodeTraces } from '@aepkit/monitor-plugins/otlp';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
@@ -28,7 +28,7 @@ const exportAs = async (...flags: string[]) =>
 
 beforeAll(async () => {
   dir = await tempDir();
-  const collector = await startCollector({ port: 0, data: dir.file('source'), spool: 'off' });
+  const collector = await startMonitor({ port: 0, data: dir.file('source'), spool: 'off' });
   await fetch(`${collector.url}/events`, {
     method: 'POST',
     headers: { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' },
@@ -58,7 +58,7 @@ it('aep history import restores exported CloudEvents from lines and batches, and
   const [first, ...others] = (await exportAs('cloudevents')).trim().split('\n');
   writeFileSync(dir.file('lines'), `${first}\n\n{"type":"com.shop.paid"}\n{broken`);
   writeFileSync(dir.file('batch'), JSON.stringify(JSON.parse(`[${others.join()}]`), null, 2));
-  const collector = await startCollector({ port: 0, data: dir.file('target'), spool: 'off' });
+  const collector = await startMonitor({ port: 0, data: dir.file('target'), spool: 'off' });
   onTestFinished(() => collector.close());
 
   const flags = ['--url', collector.url, '--format', 'cloudevents', '--keep-going'];

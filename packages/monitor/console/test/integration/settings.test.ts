@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { COLLECTOR } from '@aepkit/collector';
+import { MONITOR } from '@aepkit/monitor-plugins/monitor';
 import { hookFolder } from '@aepkit/config/folders';
 import { openSpool } from '@aepkit/spool';
 import { startReceiver } from '@aepkit/testkit';
@@ -188,7 +188,7 @@ it('Settings leave out what the disabled plugins would offer, and show no error'
   page,
 }) => {
   await using collector = await TestCollector.start(home, {
-    'disable-plugins': COLLECTOR.optional,
+    'disable-plugins': MONITOR.optional,
   });
   await page.goto(
     `${collector.url}/settings?tab=devices${new URL(await collector.signInAddress()).hash}`,

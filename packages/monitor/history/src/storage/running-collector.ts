@@ -28,7 +28,9 @@ const loadEndpoint = () => import('@aepkit/endpoint');
 export interface RunningCollector extends OwnerToken {
   /** Undefined if the collector does not report its version, for example because it hangs. */
   readonly version: string | undefined;
-  /** Whether aepkit has been upgraded since the collector started. */
+  /** Whether it's the kit's collector, without the monitor. */
+  readonly isPlain: boolean;
+  /** Whether aepkit has been upgraded since the monitor started. */
   readonly isOutdated: boolean;
 }
 
@@ -50,15 +52,23 @@ export async function findCollector(
   const version = await fetchVersion(owner.url);
   // Only this user can create the socket, so an open one proves that the collector is running, even
   // if it hangs. The port could belong to another collector by now, so it must accept our token.
-  const isRunning = socket === 'open' || (version !== undefined && (await acceptsToken(owner)));
-  if (!isRunning) return undefined;
+  if (socket !== 'open') {
+    if (version === undefined || !(await acceptsToken(owner))) return undefined;
+    const isPlain = (await fetchStatus(owner, '/api/sessions?limit=1')) === 404;
+    if (isPlain) return { ...owner, version, isPlain, isOutdated: false };
+  }
   const { VERSION } = await loadEndpoint();
   const order = version?.localeCompare(VERSION, 'en', { numeric: true }) ?? 0;
   // The token file is written at startup, so its mtime is the collector's start time.
   const isRebuilt =
     builtFile !== undefined &&
     (await modifiedAt(builtFile)) > (await modifiedAt(ownerTokenFile(data)));
-  return { ...owner, version, isOutdated: order === 0 ? isRebuilt : order < 0 };
+  return { ...owner, version, isPlain: false, isOutdated: order === 0 ? isRebuilt : order < 0 };
+}
+
+/** Explains why the monitor can't start on a data folder that a plain collector is using. */
+export function describePlainCollector({ url }: RunningCollector, data: string): string {
+  return `a collector without the monitor is using ${data}, at ${url}. Give it another folder with --data, or stop it: aep collector stop`;
 }
 
 /** Waits up to 30 seconds for a collector to start, and returns whether it did. */
@@ -149,11 +159,16 @@ export function socketState(path: string): Promise<'open' | 'abandoned' | 'missi
  * Each start creates a new token, so only the collector that wrote the token file accepts this one.
  * `live=0` ends the stream without waiting for Events.
  */
-async function acceptsToken({ url, token }: OwnerToken): Promise<boolean> {
+async function acceptsToken(owner: OwnerToken): Promise<boolean> {
+  const status = await fetchStatus(owner, '/stream?live=0');
+  return status !== undefined && status !== 401;
+}
+
+async function fetchStatus({ url, token }: OwnerToken, path: string): Promise<number | undefined> {
   const init = { headers: bearer(token) };
-  const response = await request(new URL('/stream?live=0', url), init).catch(() => undefined);
+  const response = await request(new URL(path, url), init).catch(() => undefined);
   await response?.body?.cancel();
-  return response !== undefined && response.status !== 401;
+  return response?.status;
 }
 
 function request(url: URL, init: RequestInit = {}): Promise<Response> {

@@ -1,6 +1,6 @@
 import { proveOwner } from '@aepkit/access/owner-token';
 import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
-import { type Collector, type CollectorSettings, startCollector } from '@aepkit/collector';
+import { type Monitor, type MonitorSettings, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { digest } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { type Client, createClient } from '@aepkit/model/api/client';
@@ -15,18 +15,18 @@ const IMPORT_BATCH_SIZE = 100;
 /** A collector that serves the built page, and the agents that report to it. */
 export class TestCollector implements AsyncDisposable {
   readonly #home: TempDir;
-  readonly #settings: CollectorSettings;
+  readonly #settings: MonitorSettings;
   readonly #nextSeq = new Map<string, number>();
-  #running!: Collector;
+  #running!: Monitor;
   #token = '';
 
-  private constructor(home: TempDir, settings: CollectorSettings) {
+  private constructor(home: TempDir, settings: MonitorSettings) {
     this.#home = home;
     this.#settings = settings;
   }
 
   /** Starts a collector whose data and `config.toml` are in `home`. */
-  static async start(home: TempDir, settings: CollectorSettings = {}): Promise<TestCollector> {
+  static async start(home: TempDir, settings: MonitorSettings = {}): Promise<TestCollector> {
     const collector = new TestCollector(home, settings);
     await collector.#listen(await reservePort());
     return collector;
@@ -129,7 +129,7 @@ export class TestCollector implements AsyncDisposable {
       hookCommand: import.meta.filename,
       main: '/aep.js',
     };
-    this.#running = await startCollector(
+    this.#running = await startMonitor(
       { port, data: this.#home.file('data'), 'shutdown-ms': 10, ...this.#settings },
       { program, page: consoleFolder() },
     );

@@ -1,0 +1,39 @@
+import { buildSession, tempDir, watchLog } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
+import { ndjson, post, readLive, readReplay } from '../../monitor/support.js';
+
+it('a collector stores the Events of another one byte for byte, and gets none twice after a restart [E-002]', async () => {
+  await using first = await tempDir();
+  await using second = await tempDir();
+  const near = await startMonitor({ port: 0, data: first.path, spool: 'off' });
+  const events = buildSession(6, {
+    session: 'chained',
+    data: { tool: { name: 'shell' }, n: 1e2, text: 'é 👩‍💻' },
+  });
+  const texts = events.map(({ json }) => json);
+  await post(near.url, ndjson(events.slice(0, 3)));
+
+  const far = async () => {
+    const { log, until } = watchLog();
+    const collector = await startMonitor(
+      { port: 0, data: second.path, spool: 'off', upstream: [near.url] },
+      { log },
+    );
+    await until(/^reading from upstream/);
+    return collector;
+  };
+  const before = await far();
+  expect(await readLive(await fetch(`${before.url}/stream?from=all`), 3)).toEqual(
+    texts.slice(0, 3),
+  );
+  await before.close();
+  await post(near.url, ndjson(events.slice(3)));
+
+  const after = await far();
+  expect(await readLive(await fetch(`${after.url}/stream?from=all`), 6)).toEqual(texts);
+  expect(after.stats()).toMatchObject({ admitted: 3, duplicates: 0 });
+  expect((await readReplay(after.url)).data).toEqual((await readReplay(near.url)).data);
+  await Promise.all([near.close(), after.close()]);
+});

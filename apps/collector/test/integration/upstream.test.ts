@@ -1,0 +1,52 @@
+import { connect } from '@aepkit/client';
+import type { WireEvent } from '@aepkit/envelope';
+import { startRelay } from '@aepkit/relay';
+import { buildSession, buildWire, tempDir, watchLog } from '@aepkit/testkit';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { post, start } from '../support.js';
+
+/** Starts a collector, and waits until it reads from its upstream. */
+async function startBelow({ url }: { readonly url: string }, data: string) {
+  const { log, until, messages } = watchLog();
+  const collector = await start({ upstream: [url], data }, { log });
+  await until(/^reading from upstream/);
+  return { collector, messages };
+}
+
+it('a collector reports what its upstream dropped while it was down', async () => {
+  await using dir = await tempDir();
+  const top = await startRelay({ port: 0, buffer: 2 });
+  onTestFinished(() => top.close());
+  const events = buildSession(9);
+  await post(top.url, events.slice(0, 2));
+  const first = await startBelow(top, dir.path);
+  await expect.poll(() => first.collector.stats().admitted).toBe(2);
+  await first.collector.close();
+  await post(top.url, events.slice(2));
+
+  const { collector } = await startBelow(top, dir.path);
+  await using client = connect(collector.url);
+  const onStatus = vi.fn();
+  const from = [{ session: 's1', epoch: 0, seq: 1 }];
+  for await (const { seq } of client.subscribe({ from, onStatus })) if (seq === 8) break;
+  expect(onStatus).toHaveBeenCalledWith(expect.objectContaining({ type: 'exhausted', seq: 7 }));
+});
+
+it('a restarted link gets exactly what it missed, including a late Event and 1,200 sessions', async () => {
+  await using dir = await tempDir();
+  const top = await start({ data: dir.file('top') });
+  const [first, late, third] = buildSession(3) as [WireEvent, WireEvent, WireEvent];
+  await post(top.url, [first, third]);
+  const before = await startBelow(top, dir.file('below'));
+  await expect.poll(() => before.collector.stats().admitted).toBe(2);
+  await before.collector.close();
+  const sessions = Array.from({ length: 1200 }, (_, n) => buildWire({ session: `new${n}` }));
+  await post(top.url, [late]);
+  while (sessions.length > 0) await post(top.url, sessions.splice(0, 400));
+
+  const { collector, messages } = await startBelow(top, dir.file('below'));
+  await expect.poll(() => collector.stats().admitted, { timeout: 30_000 }).toBe(1201);
+  expect(top.stats().delivered).toBe(1203);
+  expect(messages.filter(([text]) => text.includes('missing'))).toEqual([]);
+});

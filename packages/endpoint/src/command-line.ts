@@ -1,0 +1,87 @@
+import { parseArgs } from 'node:util';
+
+import { ConfigError, type Settings, type SettingSources, settingsList } from '@aepkit/config';
+import { errorMessage } from '@aepkit/utils';
+
+import { collectSettings, resolvePlugins } from './configuration.js';
+import type { EndpointDefinition } from './definition.js';
+import { VERSION } from './router.js';
+import { runEndpoint } from './run-endpoint.js';
+
+const EXIT_USAGE = 2;
+/** Force an exit after this long, in case a plugin leaked a handle. */
+const FORCE_EXIT_MS = 1000;
+
+/**
+ * Runs an endpoint as a program, with a flag and an environment variable for each setting, and
+ * `--config`, `--help` and `--version`. It prints any error in one line, and sets the process's exit
+ * code: 2 for an invalid flag or value, and 1 for any other failure.
+ *
+ * @example
+ * ```ts
+ * await runCommandLine({ role: 'collector', store, ...PROTOCOLS });
+ * ```
+ */
+export async function runCommandLine(definition: EndpointDefinition): Promise<void> {
+  try {
+    process.exitCode = await run(definition);
+  } catch (error) {
+    process.stderr.write(`${definition.role}: ${errorMessage(error)}\n`);
+    process.exitCode = error instanceof ConfigError ? EXIT_USAGE : 1;
+  }
+  setTimeout(() => process.exit(), FORCE_EXIT_MS).unref();
+}
+
+async function run(definition: EndpointDefinition): Promise<number> {
+  // Plugins bring flags of their own, so the first pass only finds out which ones to load.
+  const first = readFlags(collectSettings(definition), { strict: false });
+  const settings = collectSettings(await resolvePlugins({ ...definition, sources: first.sources }));
+  const { sources, help, version } = readFlags(settings, { strict: true });
+  if (!help && !version) return await runEndpoint({ ...definition, sources });
+
+  process.stdout.write(`${help ? formatHelp(definition, settings) : VERSION}\n`);
+  return 0;
+}
+
+function readFlags(settings: Settings, { strict }: { readonly strict: boolean }) {
+  const options = Object.entries(settings).map(([key, setting]) => {
+    const type = setting.default === false ? 'boolean' : 'string';
+    return [key, { type, multiple: Array.isArray(setting.default) }] as const;
+  });
+  const { config, help, version, ...given } = parse({
+    strict,
+    options: {
+      ...Object.fromEntries(options),
+      config: { type: 'string' },
+      help: { type: 'boolean', short: 'h' },
+      version: { type: 'boolean' },
+    },
+  });
+  // If a list's flag is repeated, its values are joined.
+  const flags = Object.entries(given).map(([key, value]): [string, unknown] => [
+    key,
+    Array.isArray(value) ? value.flatMap((text) => settings[key]?.parseText(String(text))) : value,
+  ]);
+  const sources: SettingSources = {
+    env: process.env,
+    config: typeof config === 'string' ? config : undefined,
+    flags: Object.fromEntries(flags),
+  };
+  return { sources, help: help === true, version: version === true };
+}
+
+function parse(config: Parameters<typeof parseArgs>[0]): Record<string, unknown> {
+  try {
+    return parseArgs(config).values;
+  } catch (error) {
+    const [problem = ''] = errorMessage(error).split(/\.\s|\.$/, 1);
+    throw new ConfigError('unknown-key', '', 'flag', `${problem}. To list the flags, use --help`);
+  }
+}
+
+function formatHelp({ role }: EndpointDefinition, settings: Settings): string {
+  return `Runs an AEP ${role}. Flags override environment variables, which override the
+TOML file that --config or AEP_CONFIG names.
+
+${settingsList(settings)}`;
+}
