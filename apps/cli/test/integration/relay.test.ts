@@ -98,7 +98,7 @@ describe('aep relay', () => {
   );
 
   it(
-    'commands that need a collector say so if the URL is a relay',
+    'commands that need the monitor say so if the URL is a relay',
     { timeout: 60_000 },
     async () => {
       await using home = await tempDir();
@@ -107,11 +107,11 @@ describe('aep relay', () => {
       const [, url = ''] = await relay.output(/^relay ready at (http:\/\/127\.0\.0\.1:\d+)/m);
       expect(await aep.call(['sessions', '--url', url])).toMatchObject({
         code: 1,
-        stderr: `aep: ${url}/ has no history: it is not a collector, is an older version, or has that plugin disabled. Check --url\n`,
+        stderr: expect.stringContaining(`aep: ${url}/ has no history. That takes the monitor`),
       });
       const { stdout } = await aep.call(['agents', 'list'], { env: { AEP_URL: url } });
       expect(stdout).toContain(
-        `collector  ${url}/: is a relay, which doesn't accept hook calls. Set AEP_URL to a collector\n`,
+        `collector  ${url}/: doesn't accept hook calls. That takes the monitor`,
       );
       await relay.stop();
     },

@@ -14,6 +14,10 @@ import { bearer } from '@aepkit/utils/http';
 
 import type { MonitorContext } from '../context.js';
 
+/** Follows what a server turned out to lack. */
+export const NEEDS_MONITOR =
+  "That takes the monitor with its plugins, which is aep collector without a store. A relay or a plain collector can't do it";
+
 export interface ConnectOptions {
   /** What the error says about an endpoint that lacks the route, such as `has no search`. */
   readonly missing?: string;
@@ -78,7 +82,7 @@ function describeFailure(
       : `${origin} is not a collector. Check --url`;
   }
   if (status === 404 && missing !== undefined) {
-    return `${origin} ${missing}: it is not a collector, is an older version, or has that plugin disabled. Check --url`;
+    return `${origin} ${missing}. ${NEEDS_MONITOR}`;
   }
   return describeResponse(origin, status, body);
 }

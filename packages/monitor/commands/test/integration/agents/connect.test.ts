@@ -154,7 +154,7 @@ describe('aep agents', () => {
       stdout: expect.stringMatching(/not installed[^]*isn't responding/) as string,
     });
     expect((await aep.run(['agents', 'connect', 'claude-code'])).stderr).not.toContain('--hold');
-    const server = createServer((_request, response) => response.end('{"role":"relay"}'));
+    const server = createServer((_request, response) => response.writeHead(404).end());
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const { code, stdout } = await aep.run(['agents', 'list', 'claude-code'], {
       env: { AEP_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}` },
@@ -168,7 +168,7 @@ describe('aep agents', () => {
       ) as string,
     });
     expect(stdout).toMatch(/^claude-code {2}user {2}.*\.claude\/settings\.json: 21 hooks$/m);
-    expect(stdout).toContain("is a relay, which doesn't accept hook calls");
+    expect(stdout).toContain("doesn't accept hook calls");
     await writeFile(
       home.file('.claude/settings.json'),
       (await readFile(home.file('.claude/settings.json'), 'utf8')).replace(
