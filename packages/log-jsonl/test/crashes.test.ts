@@ -172,6 +172,11 @@ describe.each([
       (lines) => lines.with(3, lines[3]!.replace('sender', 'sendex')),
       ['gap', 3, 4, 5, 6, 7, 8],
     ],
+    [
+      "a marker's count",
+      (lines) => lines.with(3, lines[3]!.replace('count', 'counx')),
+      ['gap', 3, 4, 5, 6, 7, 8],
+    ],
     ['lines around a marker', (lines) => lines.toSpliced(2, 3, '\0'), ['gap', 4, 5, 6, 7, 8]],
     ['a marker that leaves no trace', (lines) => lines.toSpliced(3, 1), ['gap', 6, 7, 8]],
   ])(
