@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 
@@ -14,6 +14,7 @@ import {
   openHistory,
   readHistory,
   rescueHistory,
+  restoreHistory,
 } from '../../src/index.js';
 import { type Migration, MIGRATIONS, SCHEMA_VERSION } from '../../src/migrations.js';
 import { prepareFile } from '../../src/prepare-file.js';
@@ -23,7 +24,7 @@ import { at } from '../support.js';
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 
 /** Sessions and rows that the oldest supported version returned for its fixture. */
-const OLD_CONTENT = JSON.parse(read('../fixtures/schema-14.json')) as object;
+const OLD_CONTENT = JSON.parse(read('../fixtures/schema-16.json')) as object;
 
 const NEXT: Migration = {
   from: SCHEMA_VERSION,
@@ -35,7 +36,7 @@ const NEXT: Migration = {
 function createOldStore(path: string): void {
   mkdirSync(dirname(path), { recursive: true });
   const db = new DatabaseSync(path);
-  db.exec(`${read('../fixtures/schema-14.sql')}; PRAGMA journal_mode = WAL`);
+  db.exec(`${read('../fixtures/schema-16.sql')}; PRAGMA journal_mode = WAL`);
   db.close();
 }
 
@@ -58,25 +59,34 @@ async function readContent(history: HistoryReader): Promise<unknown> {
   };
 }
 
-it('a store of the oldest supported schema returns the same results as ever', async () => {
-  await using folder = await tempDir();
-  const path = folder.file('history.db');
-  createOldStore(path);
-  const history = await openHistory({ path });
-  expect(await readContent(history)).toMatchObject(OLD_CONTENT);
-  expect(await history.checkpoint('sent to team')).toBe(7);
-  expect(await history.deletedPosition('s3')).toEqual({ epoch: 0, seq: 0 });
-  await history.caughtUp();
-  expect((await history.search({ text: 'old words' })).hits).toHaveLength(1);
-  await history.close();
-});
+it.for([
+  ['had finished', ''],
+  ['had not started', REBUILD],
+] as const)(
+  'a store of the oldest supported schema still works if its rebuild %s',
+  async ([, sql]) => {
+    await using folder = await tempDir();
+    const path = folder.file('history.db');
+    createOldStore(path);
+    withDatabase(path, (db) => db.exec(sql));
+    const history = await openHistory({ path });
+    expect(await readContent(history)).toMatchObject(OLD_CONTENT);
+    expect(await history.checkpoint('sent to team')).toBe(7);
+    expect(await history.deletedPosition('s3')).toEqual({ epoch: 0, seq: 0 });
+    await history.caughtUp();
+    expect((await history.search({ text: 'old words' })).hits).toHaveLength(1);
+    expect(await history.append([at(0, { session: 'new' })])).toEqual(['admitted']);
+    await history.setBookmark!('link', 'here');
+    expect(await history.bookmark!('link')).toBe('here');
+    await history.close();
+  },
+);
 
 it('an old store can be read, backed up and rescued without a collector', async () => {
   await using folder = await tempDir();
   const [path, copy] = [folder.file('history.db'), folder.file('copy.db')];
   createOldStore(path);
   await backupHistory(path, copy);
-  expect(inFile(path, 'PRAGMA user_version')).toEqual([{ user_version: 14 }]);
   expect(rescueHistory(copy)).toMatchObject({ events: 9 });
   for (const file of [path, copy]) {
     const stored = readHistory(file);
@@ -84,6 +94,32 @@ it('an old store can be read, backed up and rescued without a collector', async 
     stored.close();
   }
 });
+
+it.for([14, 15])(
+  'a store of schema %i is refused everywhere, and left unchanged',
+  async (version) => {
+    await using folder = await tempDir();
+    const [path, other] = [folder.file('history.db'), folder.file('other.db')];
+    createOldStore(path);
+    inFile(path, `PRAGMA user_version = ${version}`);
+    const before = readFileSync(path);
+    for (const use of [
+      () => openHistory({ path }),
+      () => readHistory(path),
+      () => backupHistory(path, other),
+      () => restoreHistory(other, path),
+      () => rescueHistory(path),
+    ]) {
+      await expect(Promise.resolve().then<unknown>(use)).rejects.toMatchObject({
+        code: 'older-schema',
+      });
+    }
+    expect(readFileSync(path).equals(before)).toBe(true);
+    expect(readdirSync(folder.path).filter((name) => !/(?:-wal|-shm|\.lock)$/.test(name))).toEqual([
+      'history.db',
+    ]);
+  },
+);
 
 it('an upgrade rebuilds recent sessions first, and any session as soon as it gets an Event', async () => {
   await using folder = await tempDir();
@@ -109,22 +145,6 @@ it('an upgrade rebuilds recent sessions first, and any session as soon as it get
   await stored.caughtUp('rows');
   expect(await countCalls()).toEqual({ live: 1, resumed: 2, old: 1 });
   stored.close();
-});
-
-it('an upgrade from version 14 replaces what the old rules had derived', async () => {
-  await using folder = await tempDir();
-  const path = folder.file('history.db');
-  const old = await openHistory({ path });
-  await old.append([at(0, { type: 'run.started', data: { prompt: 'Round the totals' } })]);
-  const right = (await old.sessions())[0]?.activity;
-  await old.close();
-  withDatabase(path, (db) =>
-    db.exec("UPDATE activities SET json = '{}'; PRAGMA user_version = 14"),
-  );
-
-  const history = await openHistory({ path });
-  await expect.poll(async () => (await history.sessions())[0]?.activity).toEqual(right);
-  await history.close();
 });
 
 it('the index of words has small pages, so that commits wait for short merges', async () => {
@@ -192,7 +212,7 @@ it('a store is complete, old or upgraded, after any statement of an upgrade at w
   const files = [...states.values()];
   expect(files.map(content)).toEqual([...files.slice(1).map(() => old), upgraded]);
   for (const file of files) {
-    expect(inFile(`${file}.v14.bak`, 'SELECT count(*) AS events FROM events')).toEqual([
+    expect(inFile(`${file}.v16.bak`, 'SELECT count(*) AS events FROM events')).toEqual([
       { events: 9 },
     ]);
   }

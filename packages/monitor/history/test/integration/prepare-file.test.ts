@@ -6,12 +6,7 @@ import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
 import { openHistory } from '../../src/index.js';
-import {
-  type Migration,
-  MIGRATIONS,
-  OLDEST_VERSION,
-  SCHEMA_VERSION,
-} from '../../src/migrations.js';
+import { type Migration, MIGRATIONS, SCHEMA_VERSION } from '../../src/migrations.js';
 import { prepareFile } from '../../src/prepare-file.js';
 import { APPLICATION_ID } from '../../src/schema.js';
 import { at, query, testStore } from '../support.js';
@@ -116,17 +111,6 @@ describe('another schema', () => {
       code: 'newer-schema',
       message: expect.stringContaining('restore the pre-upgrade backup') as string,
     });
-    expect(readFileSync(store.path)).toEqual(before);
-  });
-
-  it('a history that is too old for an upgrade is rejected and not changed', async () => {
-    await using store = await testStore();
-    await store.history.close();
-    inFile(store.path, (db) => {
-      db.exec(`PRAGMA user_version = ${OLDEST_VERSION - 1}`);
-    });
-    const before = readFileSync(store.path);
-    await expect(openHistory({ path: store.path })).rejects.toMatchObject({ code: 'older-schema' });
     expect(readFileSync(store.path)).toEqual(before);
   });
 
