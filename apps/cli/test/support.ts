@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 
 import { createSecret } from '@aepkit/access';
 import { writeOwnerToken } from '@aepkit/access/owner-token';
+import { spoolFolder } from '@aepkit/agents/folders';
 import { createHookProof, hookKeyFile, PROOF_HEADER } from '@aepkit/agents/hook-client/protocol';
 import type { Host } from '@aepkit/commands';
 import {
@@ -13,7 +14,7 @@ import {
   startInProcess,
   type TestHostOptions,
 } from '@aepkit/commands/testing';
-import { dataFolder, settingsFile, spoolFolder } from '@aepkit/config/folders';
+import { dataFolder, settingsFile } from '@aepkit/config/folders';
 import { type Exit, type Launched, launchNode } from '@aepkit/testkit';
 import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
 

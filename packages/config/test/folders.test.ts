@@ -1,89 +1,28 @@
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { dataFolder, hookFolder, settingsFile, spoolFolder, stateFolder } from '../src/folders.js';
+import { dataFolder, settingsFile, stateFolder } from '../src/folders.js';
 
 needs('POSIX paths');
 
 const home = '/home/me';
 
+const DEFAULTS = ['/home/me/.local/share/aepkit', '/home/me/.local/state/aepkit'];
+
 it.each([
-  [
-    'linux',
-    {},
-    [
-      '/home/me/.local/share/aepkit',
-      '/home/me/.local/state/aepkit',
-      '/home/me/.local/state/aepkit/spool',
-    ],
-  ],
+  ['linux', {}, DEFAULTS],
   [
     'linux',
     { XDG_DATA_HOME: '/data', XDG_STATE_HOME: '/state' },
-    ['/data/aepkit', '/state/aepkit', '/state/aepkit/spool'],
+    ['/data/aepkit', '/state/aepkit'],
   ],
-  [
-    'linux',
-    { XDG_DATA_HOME: 'relative', XDG_STATE_HOME: '' },
-    [
-      '/home/me/.local/share/aepkit',
-      '/home/me/.local/state/aepkit',
-      '/home/me/.local/state/aepkit/spool',
-    ],
-  ],
-  [
-    'linux',
-    { AEP_STATE: '/mine', AEP_SPOOL: '/lines' },
-    ['/home/me/.local/share/aepkit', '/mine', '/lines'],
-  ],
-  [
-    'linux',
-    { AEP_STATE: '', AEP_SPOOL: '' },
-    [
-      '/home/me/.local/share/aepkit',
-      '/home/me/.local/state/aepkit',
-      '/home/me/.local/state/aepkit/spool',
-    ],
-  ],
-  [
-    'linux',
-    { AEP_SPOOL: 'off' },
-    ['/home/me/.local/share/aepkit', '/home/me/.local/state/aepkit', undefined],
-  ],
-  [
-    'darwin',
-    {},
-    [
-      '/home/me/Library/Application Support/aepkit',
-      '/home/me/.local/state/aepkit',
-      '/home/me/Library/Application Support/aepkit/spool',
-    ],
-  ],
+  ['linux', { XDG_DATA_HOME: 'relative', XDG_STATE_HOME: '' }, DEFAULTS],
+  ['linux', { AEP_STATE: '/mine' }, [DEFAULTS[0], '/mine']],
+  ['linux', { AEP_STATE: '' }, DEFAULTS],
+  ['darwin', {}, ['/home/me/Library/Application Support/aepkit', DEFAULTS[1]]],
+  ['win32', { LOCALAPPDATA: '/local' }, ['/local/aepkit', DEFAULTS[1]]],
 ] as const)('a user on %s with %j has the folders %j', (platform, env, folders) => {
-  expect([
-    dataFolder({ platform, env, home }),
-    stateFolder({ env, home }),
-    spoolFolder({ platform, env, home }),
-  ]).toEqual(folders);
-});
-
-it('%LOCALAPPDATA% holds the data and the spool on Windows', () => {
-  const environment = { platform: 'win32', env: { LOCALAPPDATA: '/local' }, home } as const;
-  expect([dataFolder(environment), spoolFolder(environment)]).toEqual([
-    '/local/aepkit',
-    '/local/aepkit/spool',
-  ]);
-});
-
-it('hooks have the same folder on every platform, unless the data folder is another one', () => {
-  for (const platform of ['linux', 'darwin'] as const) {
-    const environment = { platform, env: { XDG_DATA_HOME: '/data' }, home };
-    expect(
-      [undefined, '', dataFolder(environment), '/mine'].map((data) =>
-        hookFolder(data, environment),
-      ),
-    ).toEqual([...Array<string>(3).fill('/home/me/.local/share/aepkit/hook'), '/mine/hook']);
-  }
+  expect([dataFolder({ platform, env, home }), stateFolder({ env, home })]).toEqual(folders);
 });
 
 it.each([

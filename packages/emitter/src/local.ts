@@ -155,7 +155,7 @@ async function discoverLocalCollector(): Promise<AgentKey> {
 /** Returns undefined if no collector has left a key. */
 async function readKey(): Promise<AgentKey | undefined> {
   const { AEP_DATA = '' } = process.env;
-  // Mirrors `hookFolder` in `@aepkit/config`, which this package doesn't depend on.
+  // Mirrors `hookFolder` in `@aepkit/agents`, which this package doesn't depend on.
   const dataFolder =
     AEP_DATA === '' ? join(homedir(), '.local', 'share', 'aepkit') : resolve(AEP_DATA);
   const file = agentKeyFile(join(dataFolder, 'hook'));

@@ -7,7 +7,7 @@ import { readdir, readFile, rm, rmdir, symlink, writeFile } from 'node:fs/promis
 import { dirname, join } from 'node:path';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
-import { isInFolder } from '@aepkit/config/folders';
+import { isInFolder } from '@aepkit/agents/folders';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { scratchRoot } from '@aepkit/monitor-commands';
 import { errorCode, makeFolder, orMissing, realPath } from '@aepkit/utils/files';

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 
+import { isSamePath } from '@aepkit/agents/folders';
 import type { Server } from '@aepkit/commands/server';
 import {
   configPath,
@@ -10,7 +11,6 @@ import {
   type SettingSources,
   variableName,
 } from '@aepkit/config';
-import { isSamePath } from '@aepkit/config/folders';
 import { collectSettings } from '@aepkit/endpoint';
 import { historyFile } from '@aepkit/history/storage/data-folder';
 import {

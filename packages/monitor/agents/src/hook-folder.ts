@@ -24,7 +24,7 @@ const WORLD_WRITE = 0o002;
  * Node. These keep working if aepkit is moved or removed. Agents may be running them, so each file
  * is replaced atomically.
  *
- * @param folder the result of `hookFolder` from `@aepkit/config/folders`
+ * @param folder the result of `hookFolder`
  * @param program the path of the bundled hook command
  * @throws {@link HookError} `unwritable` if the folder can't be written, or others can change it
  */

@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { dirname, join, resolve } from 'node:path';
 
 import type { InstalledHook } from '@aepkit/adapters/kit';
-import { isSamePath } from '@aepkit/config/folders';
 
+import { isSamePath } from './folders/index.js';
 import { parseHookCommand } from './hook-command.js';
 import { PROGRAM_NAME } from './hook-folder.js';
 import { findHookNode } from './hook-node.js';

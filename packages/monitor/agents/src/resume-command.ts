@@ -1,8 +1,8 @@
 // Users paste this command into a shell, but any sender of Events controls its inputs.
 import { isTrusted, LOCAL_PROGRAMS, OWNER } from '@aepkit/access/principal';
-import { withTilde } from '@aepkit/config/folders';
 import { quoteWord } from '@aepkit/utils';
 
+import { withTilde } from './folders/index.js';
 import { checkPath } from './installation/programs/index.js';
 import { AGENTS } from './list.js';
 import { readAgentFile } from './observe.js';

@@ -3,10 +3,11 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { dataFolder, hookFolder } from '@aepkit/config/folders';
+import { dataFolder } from '@aepkit/config/folders';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
+import { hookFolder } from '../src/folders/index.js';
 import {
   findAddOns,
   installAddOn,

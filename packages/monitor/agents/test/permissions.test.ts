@@ -3,9 +3,10 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { dataFolder, privateFolders } from '@aepkit/config/folders';
+import { dataFolder } from '@aepkit/config/folders';
 import { expect, it } from 'vitest';
 
+import { privateFolders } from '../src/folders/index.js';
 import {
   areFoldersHidden,
   findAllowRules,

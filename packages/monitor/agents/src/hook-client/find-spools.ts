@@ -3,8 +3,9 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { hookFolder, spoolFolder } from '@aepkit/config/folders';
 import { openSpool, type SpoolStats } from '@aepkit/spool';
+
+import { hookFolder, spoolFolder } from '../folders/index.js';
 
 export interface FoundSpool {
   /** `collector` for the spool in the data folder. Others are named after a URL: `local-8787`. */

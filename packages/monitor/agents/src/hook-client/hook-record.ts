@@ -17,7 +17,6 @@ import {
   isExpendable,
   MAX_PAUSE_S,
 } from '@aepkit/adapters/kit';
-import { hookFolder } from '@aepkit/config/folders';
 import { SessionSecrets } from '@aepkit/redaction';
 import {
   type DrainOutcome,
@@ -28,6 +27,7 @@ import {
 } from '@aepkit/spool';
 import { defined, errorMessage, parseBoundedJson } from '@aepkit/utils';
 
+import { hookFolder } from '../folders/index.js';
 import { findCaller, loadAgent } from '../index.js';
 import { locateRequest } from '../locate/index.js';
 import { countLostCalls } from '../lost-calls.js';

@@ -4,10 +4,11 @@ import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
 import { type OwnerToken, readOwnerToken } from '@aepkit/access/owner-token';
-import { hookFolder, spoolFolder, type UserEnvironment } from '@aepkit/config/folders';
+import type { UserEnvironment } from '@aepkit/config/folders';
 import { hasLines } from '@aepkit/spool';
 import { isLoopback, targetName } from '@aepkit/spool/target-name';
 
+import { hookFolder, spoolFolder } from '../folders/index.js';
 import {
   type Environment,
   mustReduce,

@@ -3,9 +3,10 @@ import { mkdir, open, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 
-import { hookFolder, isSamePath, stateFolder } from '@aepkit/config/folders';
+import { stateFolder } from '@aepkit/config/folders';
 import { errorMessage, succeeds } from '@aepkit/utils';
 
+import { hookFolder, isSamePath } from '../folders/index.js';
 import { AGENTS } from '../index.js';
 import { startProgram } from '../installation/programs/index.js';
 import { type Environment, isCi } from './environment.js';

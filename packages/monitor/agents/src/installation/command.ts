@@ -4,10 +4,10 @@ import { rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
-import { isSamePath } from '@aepkit/config/folders';
 import { ignoreErrors, quoteWord } from '@aepkit/utils';
 import { makeFolder, realPath, replaceFile } from '@aepkit/utils/files';
 
+import { isSamePath } from '../folders/index.js';
 import { installPaths } from './paths.js';
 import { cleanPath, trustedFolders } from './programs/trust.js';
 import {

@@ -2,8 +2,7 @@ import { existsSync } from 'node:fs';
 import { rm, rmdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-import { withTilde } from '@aepkit/config/folders';
-
+import { withTilde } from '../folders/index.js';
 import {
   commandFile,
   type CommandStatus,

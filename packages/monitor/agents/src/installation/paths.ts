@@ -3,8 +3,9 @@ import { existsSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { isInFolder } from '@aepkit/config/folders';
 import { realPath } from '@aepkit/utils/files';
+
+import { isInFolder } from '../folders/index.js';
 
 /** The installed copy's paths. They're the same for all versions, and may not exist yet. */
 export interface InstallPaths {

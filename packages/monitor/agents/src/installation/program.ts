@@ -7,10 +7,10 @@ import { createRequire } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
-import { isInFolder } from '@aepkit/config/folders';
 import { ignoreErrors } from '@aepkit/utils';
 import { makeFolder, orMissing, renameWithRetries, replaceFile } from '@aepkit/utils/files';
 
+import { isInFolder } from '../folders/index.js';
 import { findOrigin, installPaths, isSystemPackage } from './paths.js';
 
 /** A newer folder may still be another process's draft. */

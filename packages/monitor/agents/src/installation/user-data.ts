@@ -3,15 +3,10 @@ import { lstat, readdir, rm, rmdir, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 
-import {
-  dataFolder,
-  hookFolder,
-  isInFolder,
-  settingsFile,
-  stateFolder,
-} from '@aepkit/config/folders';
+import { dataFolder, settingsFile, stateFolder } from '@aepkit/config/folders';
 import { orMissing } from '@aepkit/utils/files';
 
+import { hookFolder, isInFolder } from '../folders/index.js';
 import { removeFolders } from './remove-folders.js';
 import { Service } from './service/service.js';
 

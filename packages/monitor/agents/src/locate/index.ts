@@ -5,11 +5,11 @@ import { homedir } from 'node:os';
 import { dirname, isAbsolute, normalize, parse } from 'node:path';
 
 import type { HookRecord } from '@aepkit/adapters/kit';
-import { isInFolder, isSamePath } from '@aepkit/config/folders';
 import { type Detour, HAS_DETOURS, LEAVES_PROJECT, type Preview } from '@aepkit/model/preview';
 import { SHOWN_IN, shownIn } from '@aepkit/taxonomy';
 import { systemTimers, within } from '@aepkit/utils';
 
+import { isInFolder, isSamePath } from '../folders/index.js';
 import { findProject } from '../installation/repository/index.js';
 import { LinkResolver } from './links.js';
 import { findMentions, findWorkingFolder, type Mention } from './mentions.js';

@@ -3,16 +3,11 @@ import { existsSync, realpathSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { isAbsolute, join, relative, resolve } from 'node:path';
 
+import { isInFolder, isSamePath } from '@aepkit/agents/folders';
 import { checkPath } from '@aepkit/agents/installation/programs';
 import { findWorktreeSync } from '@aepkit/agents/installation/repository';
 import { findAgentFolder, findRunningAgent } from '@aepkit/agents/running-agent';
-import {
-  dataFolder,
-  isInFolder,
-  isSamePath,
-  settingsFile,
-  stateFolder,
-} from '@aepkit/config/folders';
+import { dataFolder, settingsFile, stateFolder } from '@aepkit/config/folders';
 import { ignoreErrors } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
 

@@ -1,9 +1,9 @@
 // Runs the user's collector as a service, replacing any other collector on its data folder.
+import { hookFolder } from '@aepkit/agents/folders';
 import { agentFolderVariables } from '@aepkit/agents/hook-client';
 import { writeHookFolder } from '@aepkit/agents/hooks';
 import { isServiceProcess, Service } from '@aepkit/agents/installation/service';
 import { CliError } from '@aepkit/commands';
-import { hookFolder } from '@aepkit/config/folders';
 import {
   findCollector,
   stopCollector,

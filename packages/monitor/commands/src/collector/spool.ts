@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
+import { spoolFolder } from '@aepkit/agents/folders';
 import {
   deliverSpool,
   findHookTarget,
@@ -15,7 +16,6 @@ import {
   URL_FLAG,
   UsageError,
 } from '@aepkit/commands';
-import { spoolFolder } from '@aepkit/config/folders';
 import { findCollector } from '@aepkit/history/storage/running-collector';
 import { hasLines, openSpool, SpoolError } from '@aepkit/spool';
 import { formatCount } from '@aepkit/utils';

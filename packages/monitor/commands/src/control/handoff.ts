@@ -4,9 +4,9 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { expandPath } from '@aepkit/agents/folders';
 import { startProgram } from '@aepkit/agents/installation/programs';
 import { CliError, EXIT, oneLine } from '@aepkit/commands';
-import { expandPath } from '@aepkit/config/folders';
 import type { Session } from '@aepkit/model/api';
 import { quoteWord } from '@aepkit/utils';
 

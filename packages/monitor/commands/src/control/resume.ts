@@ -1,8 +1,8 @@
 import { OWNER } from '@aepkit/access/principal';
 import { AGENTS, isPlainId, resumeCommand as findResumeCommand } from '@aepkit/agents';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
+import { withTilde } from '@aepkit/agents/folders';
 import { CliError, escapeText, type FlagsOf, oneLine, UsageError } from '@aepkit/commands';
-import { withTilde } from '@aepkit/config/folders';
 import type { Session } from '@aepkit/model/api';
 import {
   checkTmux,

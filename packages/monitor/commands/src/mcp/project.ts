@@ -3,8 +3,8 @@ import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 
 import { isTrusted } from '@aepkit/access/principal';
+import { folderNames, isInFolder, toStoredPath, withTilde } from '@aepkit/agents/folders';
 import { findProject, listWorktrees } from '@aepkit/agents/installation/repository';
-import { folderNames, isInFolder, toStoredPath, withTilde } from '@aepkit/config/folders';
 import { isInScope } from '@aepkit/model/activity';
 import type { Session, SessionFilter } from '@aepkit/model/api';
 import { realPath } from '@aepkit/utils/files';

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 
 import { AGENTS } from '@aepkit/agents';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
+import { folderNames } from '@aepkit/agents/folders';
 import { findProject } from '@aepkit/agents/installation/repository';
 import { clientCommand, type CliError, type FlagsOf, oneLine, UsageError } from '@aepkit/commands';
-import { folderNames } from '@aepkit/config/folders';
 import { isProjectNamed, LIST_STATE_NAMES, type ListState } from '@aepkit/model/activity';
 import type { Facets, SessionFilter } from '@aepkit/model/api';
 import { quoteWord } from '@aepkit/utils';

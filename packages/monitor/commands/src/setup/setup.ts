@@ -1,3 +1,4 @@
+import { privateFolders } from '@aepkit/agents/folders';
 import {
   areFoldersHidden,
   describeProblem,
@@ -7,7 +8,6 @@ import {
 } from '@aepkit/agents/hooks';
 import { escapeText, findEndpoint, pastTime } from '@aepkit/commands';
 import { dataSettings, loadSomeSettings, saveSettings } from '@aepkit/config';
-import { privateFolders } from '@aepkit/config/folders';
 import { findCollector } from '@aepkit/history/storage/running-collector';
 import { hookSettings } from '@aepkit/monitor-plugins/live/settings';
 import { Command } from '@commander-js/extra-typings';

@@ -1,7 +1,7 @@
 // The agents that aepkit started have no window, so they would outlive it unnoticed.
 import { OWNER } from '@aepkit/access/principal';
+import { withTilde } from '@aepkit/agents/folders';
 import { oneLine } from '@aepkit/commands';
-import { withTilde } from '@aepkit/config/folders';
 import { closePrivateTerminal, type PrivateTerminal } from '@aepkit/monitor-plugins/live/launch';
 
 import { HistoryClient } from '../client/history-client.js';

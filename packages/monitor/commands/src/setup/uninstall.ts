@@ -2,10 +2,11 @@ import { existsSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
 
 import { AGENTS } from '@aepkit/agents';
+import { hookFolder } from '@aepkit/agents/folders';
 import { removeHookPrograms, uninstallAll } from '@aepkit/agents/hooks';
 import { installPaths, UserData } from '@aepkit/agents/installation';
 import { CliError, EXIT, type FlagsOf } from '@aepkit/commands';
-import { dataFolder, hookFolder } from '@aepkit/config/folders';
+import { dataFolder } from '@aepkit/config/folders';
 import { DATA_LAYOUT } from '@aepkit/history/storage/data-folder';
 import { stopCollector } from '@aepkit/history/storage/running-collector';
 import { listPrivateTerminals } from '@aepkit/monitor-plugins/live/launch';

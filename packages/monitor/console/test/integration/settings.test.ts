@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
+import { hookFolder } from '@aepkit/agents/folders';
 import { MONITOR } from '@aepkit/monitor-plugins/monitor';
-import { hookFolder } from '@aepkit/config/folders';
 import { openSpool } from '@aepkit/spool';
 import { startReceiver } from '@aepkit/testkit';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';

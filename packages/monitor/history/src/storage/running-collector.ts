@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { type OwnerToken, proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
-import { hookFolder } from '@aepkit/config/folders';
+import { hookFolder } from '@aepkit/agents/folders';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import { bearer, responseObject } from '@aepkit/utils/http';

@@ -4,10 +4,10 @@ import { accessSync, constants, existsSync, readlinkSync, statSync } from 'node:
 import { homedir, tmpdir } from 'node:os';
 import { basename, delimiter, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 
-import { isInFolder, isSamePath } from '@aepkit/config/folders';
 import { ignoreErrors } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
 
+import { isInFolder, isSamePath } from '../../folders/index.js';
 import { listAncestors } from '../paths.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;

@@ -3,10 +3,10 @@ import { lstat, opendir, stat } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
-import { isInFolder, isSamePath } from '@aepkit/config/folders';
 import { ignoreErrors } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
 
+import { isInFolder, isSamePath } from '../../folders/index.js';
 import { listAncestors } from '../paths.js';
 import { followLinks, readText, resolveTarget } from './files.js';
 

@@ -5,7 +5,7 @@ import { homedir, tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 
 import { parseTokenFile } from '@aepkit/access';
-import { isInFolder } from '@aepkit/config/folders';
+import { isInFolder } from '@aepkit/agents/folders';
 import { tokenFile } from '@aepkit/history/storage/data-folder';
 import { type Finding, warning } from '@aepkit/plugin/doctor';
 import { ignoreErrors } from '@aepkit/utils';

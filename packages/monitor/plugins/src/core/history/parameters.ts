@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 
+import { isInFolder, withTilde } from '@aepkit/agents/folders';
 import { type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
-import { isInFolder, withTilde } from '@aepkit/config/folders';
 import { SearchWords } from '@aepkit/history';
 import { invalidParameter } from '@aepkit/model/api/server';
 import { RouteError } from '@aepkit/utils/http';

@@ -3,8 +3,8 @@
 import { constants, lstat, open, realpath } from 'node:fs/promises';
 import { isAbsolute, normalize, sep } from 'node:path';
 
+import { isInFolder } from '@aepkit/agents/folders';
 import { findProject } from '@aepkit/agents/installation/repository';
-import { isInFolder } from '@aepkit/config/folders';
 import type { Block, Preview } from '@aepkit/model/preview';
 import { systemTimers, within } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';

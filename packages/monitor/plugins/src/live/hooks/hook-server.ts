@@ -2,6 +2,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 
+import { hookFolder } from '@aepkit/agents/folders';
 import {
   ARMED_FILE,
   type CommandSettings,
@@ -10,7 +11,6 @@ import {
   writeCommandSettings,
 } from '@aepkit/agents/hook-client/protocol';
 import { prepareLostCalls } from '@aepkit/agents/lost-calls';
-import { hookFolder } from '@aepkit/config/folders';
 import { type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
 import { defined, ignoreErrors } from '@aepkit/utils';
 import type { Context } from 'hono';

@@ -1,8 +1,8 @@
 import { type Principal, senderOf } from '@aepkit/access';
 import type { HookRecord } from '@aepkit/adapters/kit';
 import { AGENTS } from '@aepkit/agents';
+import { hookFolder } from '@aepkit/agents/folders';
 import { countLostCalls } from '@aepkit/agents/lost-calls';
-import { hookFolder } from '@aepkit/config/folders';
 import type { History } from '@aepkit/history';
 import type { HookState } from '@aepkit/model/api';
 import type { Host } from '@aepkit/plugin';

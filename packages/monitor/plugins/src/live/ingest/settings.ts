@@ -1,7 +1,7 @@
 // The `@aepkit/monitor-plugins/live/settings` entry point. CLI commands load it, so keep its
 // imports light.
+import { spoolFolder } from '@aepkit/agents/folders';
 import { boolean, choice, folder, list } from '@aepkit/config';
-import { spoolFolder } from '@aepkit/config/folders';
 import type { RedactionValues } from '@aepkit/config/redaction';
 import type { PluginValues } from '@aepkit/plugin';
 

@@ -6,14 +6,14 @@ import { homedir, tmpdir } from 'node:os';
 import { dirname, isAbsolute, relative } from 'node:path';
 
 import { OWNER } from '@aepkit/access/principal';
-import { findProject, type FoundProject } from '@aepkit/agents/installation/repository';
 import {
   expandPath,
   isInFolder,
   isSamePath,
   privateFolders,
   toStoredPath,
-} from '@aepkit/config/folders';
+} from '@aepkit/agents/folders';
+import { findProject, type FoundProject } from '@aepkit/agents/installation/repository';
 import { sourceUri } from '@aepkit/envelope';
 import type { SessionSummary } from '@aepkit/history';
 import { backgroundTimers, within } from '@aepkit/utils';

@@ -1,7 +1,7 @@
 import { isAbsolute } from 'node:path';
 
+import { isInFolder } from '@aepkit/agents/folders';
 import { findProject, listWorktrees } from '@aepkit/agents/installation/repository';
-import { isInFolder } from '@aepkit/config/folders';
 import { guessProject } from '@aepkit/model/activity';
 
 /**

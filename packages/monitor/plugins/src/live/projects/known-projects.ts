@@ -1,7 +1,7 @@
 // Infers the project of a folder that no longer exists, from the projects of other sessions.
 import { toRemoteName } from '@aepkit/adapters/kit';
+import { expandPath, isInFolder } from '@aepkit/agents/folders';
 import { findProject, listWorktrees, readRemotes } from '@aepkit/agents/installation/repository';
-import { expandPath, isInFolder } from '@aepkit/config/folders';
 import {
   type Checkout,
   guessProject,

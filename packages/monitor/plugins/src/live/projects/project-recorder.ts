@@ -5,8 +5,8 @@ import { isAbsolute } from 'node:path';
 
 import { OWNER } from '@aepkit/access';
 import { deriveIdempotencyKey, type HookAdapter, projectEvent } from '@aepkit/adapters/kit';
+import { expandPath, isInFolder, isSamePath, toStoredPath } from '@aepkit/agents/folders';
 import { findProject, type FoundProject } from '@aepkit/agents/installation/repository';
-import { expandPath, isInFolder, isSamePath, toStoredPath } from '@aepkit/config/folders';
 import { type AepEvent, type Capture, sourceUri } from '@aepkit/envelope';
 import type { History, SessionSummary } from '@aepkit/history';
 import { type Checkout, guessProject, type SessionActivity } from '@aepkit/model/activity';

@@ -1,5 +1,5 @@
+import { hookFolder } from '@aepkit/agents/folders';
 import { endpointSettings } from '@aepkit/config';
-import { hookFolder } from '@aepkit/config/folders';
 
 /**
  * Returns the hook folder in the data folder. A collector on the default port also serves the

@@ -1,7 +1,7 @@
 // Reads the transcripts that are new or have changed, and records how far each one got.
 import type { Ceilings } from '@aepkit/adapters/kit';
+import { folderNames } from '@aepkit/agents/folders';
 import type { Transcript } from '@aepkit/agents/transcripts';
-import { folderNames } from '@aepkit/config/folders';
 import type { Capture } from '@aepkit/envelope';
 import type { ImportProgress } from '@aepkit/model/api';
 import type { Log } from '@aepkit/plugin';

@@ -1,4 +1,4 @@
-import { withTilde } from '@aepkit/config/folders';
+import { withTilde } from '@aepkit/agents/folders';
 import type { NotableCall } from '@aepkit/history';
 import {
   findToolAction,

@@ -1,7 +1,7 @@
 // The one filter that the session list, search, usage and insights share.
 import type { Principal } from '@aepkit/access';
 import { isTrusted } from '@aepkit/access/principal';
-import { isInFolder, isSamePath, withTilde } from '@aepkit/config/folders';
+import { isInFolder, isSamePath, withTilde } from '@aepkit/agents/folders';
 import { isInScope, isProjectNamed } from '@aepkit/model/activity';
 import type { SessionFilter } from '@aepkit/model/api';
 import { NO_PROJECT } from '@aepkit/model/api/client';

@@ -1,11 +1,11 @@
 import { AGENTS } from '@aepkit/agents';
+import { hookFolder } from '@aepkit/agents/folders';
 import {
   describeHooks,
   type HookProblem,
   type HookStatus,
   hookStatuses,
 } from '@aepkit/agents/hooks';
-import { hookFolder } from '@aepkit/config/folders';
 import { createClient } from '@aepkit/model/api/client';
 import { nodeFetch } from '@aepkit/model/api/node';
 import { type DoctorContext, type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';

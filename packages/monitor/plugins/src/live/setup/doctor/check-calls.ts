@@ -1,6 +1,7 @@
+import { hookFolder } from '@aepkit/agents/folders';
 import { findSpools, readSpoolStats } from '@aepkit/agents/hook-client';
 import { lostCalls } from '@aepkit/agents/lost-calls';
-import { dataFolder, hookFolder } from '@aepkit/config/folders';
+import { dataFolder } from '@aepkit/config/folders';
 import { formatDuration } from '@aepkit/model/activity';
 import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 import { formatCount } from '@aepkit/utils';

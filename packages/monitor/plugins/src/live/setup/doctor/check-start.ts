@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 
+import { hookFolder } from '@aepkit/agents/folders';
 import { readCommandSettings } from '@aepkit/agents/hook-client/protocol';
 import { Service } from '@aepkit/agents/installation/service';
-import { hookFolder } from '@aepkit/config/folders';
 import { type DoctorContext, type Finding, ok, problem, warning } from '@aepkit/plugin/doctor';
 
 /** Checks that hooks start the collector, unless the login service does. */

@@ -5,7 +5,7 @@ import { tempDir } from '@aepkit/testkit';
 import { fakePlatform, needs, stubHome } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { folderNames, isInFolder, withTilde } from '../src/folders.js';
+import { folderNames, isInFolder, withTilde } from '../../src/folders/index.js';
 
 const NFC = 'caf\u00e9';
 const NFD = 'cafe\u0301';
