@@ -4,6 +4,7 @@ import {
   backoffMs,
   bearer,
   endpointUrl,
+  isLoopback,
   isWebPage,
   parseRetryAfter,
   responseObject,
@@ -143,4 +144,10 @@ describe('retries', () => {
   ])('parseRetryAfter ignores %s', (header) => {
     expect(parseRetryAfter(header)).toBeUndefined();
   });
+});
+
+it('isLoopback accepts the names of this machine, and none that only resemble them', () => {
+  const local = ['localhost', '[::1]', '127.0.0.1', '127.8.9.10'];
+  const others = ['localhost.example', '127.0.0.1.example', 'a127.0.0.1', '[::]', '10.0.0.1'];
+  expect([...local, ...others].filter(isLoopback)).toEqual(local);
 });

@@ -4,9 +4,9 @@ import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import { isInWorkspace, isUserOnlyPath, type MonitorContext } from '@aepkit/monitor-commands';
-import { isLoopback } from '@aepkit/spool/target-name';
 import { ignoreErrors } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
+import { isLoopback } from '@aepkit/utils/http';
 
 import type { ArgumentKind } from './allowlist.js';
 

@@ -95,6 +95,7 @@ describe('one history with several ways in and out', async () => {
     [`tail --url weida://${createIdentity().fingerprint}@host:1`, /needs --key/],
     ['tail --url /aep.sock --delivery replayable', /--delivery needs/],
     ['access create-token x --scope emit --key sha256:12', /must be a fingerprint/],
+    ['access create-token x --scope emit --user 99999999999', /must be a numeric user id/],
     ['access create-token x --scope control --user 1001', /emit and observe scopes/],
   ])('aep %s is a usage error', async (command, message) => {
     expect(await aep.call(command.split(' '))).toMatchObject({

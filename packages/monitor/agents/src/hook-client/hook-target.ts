@@ -6,7 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { type OwnerToken, readOwnerToken } from '@aepkit/access/owner-token';
 import type { UserEnvironment } from '@aepkit/config/folders';
 import { hasLines } from '@aepkit/spool';
-import { isLoopback, targetName } from '@aepkit/spool/target-name';
+import { isLoopback } from '@aepkit/utils/http';
 
 import { hookFolder, spoolFolder } from '../folders/index.js';
 import {
@@ -20,6 +20,7 @@ import {
 import type { CaptureSettings } from './protocol/capture-options.js';
 import { type CommandSettings, readCommandSettings } from './protocol/command-settings.js';
 import { folderHookKeyFile, hookKeyFile } from './protocol/proof.js';
+import { targetName } from './protocol/target-name.js';
 
 /** Over a socket, this only supplies the path and Host header, so the port doesn't matter. */
 const DEFAULT_URL = 'http://127.0.0.1:8787';

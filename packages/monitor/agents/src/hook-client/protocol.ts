@@ -26,3 +26,4 @@ export {
   isSameProof,
   PROOF_HEADER,
 } from './protocol/proof.js';
+export { targetName } from './protocol/target-name.js';

@@ -5,6 +5,7 @@ export {
   type FindAlternative,
   NOTIFY,
 } from './announcements.js';
+export { FairQueue } from './api/fair-queue.js';
 export { API, API_CALLS, type ApiCall, apiPlugin } from './api/index.js';
 export { auditPlugin } from './audit/index.js';
 export { pageAddress } from './browser-keys/page-address.js';

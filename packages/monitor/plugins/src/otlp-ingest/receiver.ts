@@ -1,10 +1,11 @@
-import { FairQueue, type Principal, senderOf } from '@aepkit/access';
+import { type Principal, senderOf } from '@aepkit/access';
 import { mayAccess } from '@aepkit/access/principal';
 import { isToken } from '@aepkit/adapters/kit';
 import { type BodyReader, bodyReader } from '@aepkit/binding-http';
 import { type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
 import { Slices } from '@aepkit/utils/slices';
 
+import { FairQueue } from '../core/index.js';
 import type { TraceSteps } from '../live/index.js';
 import { type AgentSpan, readSpan } from '../otlp/genai.js';
 import {

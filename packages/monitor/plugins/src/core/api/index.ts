@@ -1,4 +1,4 @@
-import { FairQueue, type Principal } from '@aepkit/access';
+import type { Principal } from '@aepkit/access';
 import { VERSION } from '@aepkit/endpoint';
 import { ROUTES } from '@aepkit/model/api';
 import {
@@ -9,6 +9,8 @@ import {
   routePattern,
 } from '@aepkit/model/api/server';
 import { definePlugin, defineService } from '@aepkit/plugin';
+
+import { FairQueue } from './fair-queue.js';
 
 /**
  * Adds a route from its contract. The endpoint checks the scope, validates the input, hides content

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { targetName } from '@aepkit/agents/hook-client/protocol';
 import type { Log } from '@aepkit/plugin';
 import { hasLines, hasLinesOrLosses, openSpool } from '@aepkit/spool';
-import { targetName } from '@aepkit/spool/target-name';
 import { backgroundTimers, delay, own, serial, tryParseJson } from '@aepkit/utils';
 
 import { FROM_HOOKS } from './hook-principal.js';

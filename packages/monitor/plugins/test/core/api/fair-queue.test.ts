@@ -1,6 +1,7 @@
+import { OWNER, type Principal } from '@aepkit/access';
 import { expect, it } from 'vitest';
 
-import { FairQueue, OWNER, type Principal } from '../src/index.js';
+import { FairQueue } from '../../../src/core/api/fair-queue.js';
 
 const caller = (name: string): Principal => ({ name, scopes: new Set(), authenticated: true });
 

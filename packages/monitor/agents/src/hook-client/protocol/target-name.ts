@@ -1,3 +1,5 @@
+import { isLoopback } from '@aepkit/utils/http';
+
 /**
  * Returns the name of the spool folder for a collector's URL, which the hook command and the
  * collector must agree on. Loopback URLs with the same port and path share a name, such as
@@ -29,9 +31,4 @@ function fnv(text: string): string {
     hash = BigInt.asUintN(64, (hash ^ BigInt(text.charCodeAt(index))) * 0x100000001b3n);
   }
   return hash.toString(16).padStart(16, '0');
-}
-
-/** Whether the host of a URL is this machine. */
-export function isLoopback(hostname: string): boolean {
-  return hostname === 'localhost' || hostname === '[::1]' || /^127\.\d+\.\d+\.\d+$/.test(hostname);
 }

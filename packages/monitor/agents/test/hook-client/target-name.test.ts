@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { targetName } from '../src/target-name.js';
+import { targetName } from '../../src/hook-client/protocol/target-name.js';
 
 describe('the name of a target', () => {
   it.each([

@@ -2,9 +2,8 @@
 import { performance } from 'node:perf_hooks';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 
+import { OWNER, type Principal, senderOf } from '@aepkit/access';
 import { RouteError } from '@aepkit/utils/http';
-
-import { OWNER, type Principal, senderOf } from './principal.js';
 
 /** Concurrent tasks per caller. With two, a single slow task doesn't block the rest. */
 const MAX_RUNNING = 2;
