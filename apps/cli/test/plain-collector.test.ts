@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 
-import { tempDir, writeFiles } from '@aepkit/testkit';
+import { tempDir } from '@aepkit/testkit';
+import { writeFiles } from '@aepkit/testkit/commands';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 
 import { aepIn, DATA, SETTINGS, startCollector } from './support.js';
