@@ -5,7 +5,7 @@ import type { Log } from '@aepkit/plugin';
 import { postgresPlugin } from './provided-log.js';
 import { collectorStore } from './store.js';
 
-/** The collector: an endpoint that stores Events in a folder, in PostgreSQL or in a plugin's log. */
+/** The collector: an endpoint that stores Events in a folder, PostgreSQL or a plugin's log. */
 export const COLLECTOR = {
   role: 'collector',
   store: collectorStore,

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 
-import { ConfigError, type Settings, type SettingSources, settingsList } from '@aepkit/config';
+import { ConfigError, type Settings, settingsList,type SettingSources } from '@aepkit/config';
 import { errorMessage } from '@aepkit/utils';
 
 import { collectSettings, resolvePlugins } from './configuration.js';
@@ -14,8 +14,8 @@ const FORCE_EXIT_MS = 1000;
 
 /**
  * Runs an endpoint as a program, with a flag and an environment variable for each setting, and
- * `--config`, `--help` and `--version`. It prints any error in one line, and sets the process's exit
- * code: 2 for an invalid flag or value, and 1 for any other failure.
+ * `--config`, `--help` and `--version`. It prints any error in one line, and sets the exit code: 2
+ * for an invalid flag or value, and 1 for any other failure.
  *
  * @example
  * ```ts
@@ -48,7 +48,7 @@ function readFlags(settings: Settings, { strict }: { readonly strict: boolean })
     const type = setting.default === false ? 'boolean' : 'string';
     return [key, { type, multiple: Array.isArray(setting.default) }] as const;
   });
-  const { config, help, version, ...given } = parse({
+  const { config, help, version, ...flags } = parse({
     strict,
     options: {
       ...Object.fromEntries(options),
@@ -58,14 +58,14 @@ function readFlags(settings: Settings, { strict }: { readonly strict: boolean })
     },
   });
   // If a list's flag is repeated, its values are joined.
-  const flags = Object.entries(given).map(([key, value]): [string, unknown] => [
-    key,
-    Array.isArray(value) ? value.flatMap((text) => settings[key]?.parseText(String(text))) : value,
-  ]);
+  for (const [key, value] of Object.entries(flags)) {
+    if (!Array.isArray(value)) continue;
+    flags[key] = value.flatMap((text) => settings[key]?.parseText(String(text)));
+  }
   const sources: SettingSources = {
     env: process.env,
     config: typeof config === 'string' ? config : undefined,
-    flags: Object.fromEntries(flags),
+    flags,
   };
   return { sources, help: help === true, version: version === true };
 }
