@@ -6,10 +6,12 @@ import { expect, it, vi } from 'vitest';
 import { serve, take } from './support.js';
 
 it.each(['at_least_once', 'replayable'] as const)(
-  'a log in memory refuses %s, and names --store [S-080]',
+  'a log in memory refuses %s, and names the collector [S-080]',
   async (delivery) => {
     const { subscribe } = await serve(memoryLog());
-    await expect(Array.fromAsync(subscribe({ delivery, live: false }))).rejects.toThrow('--store');
+    await expect(Array.fromAsync(subscribe({ delivery, live: false }))).rejects.toThrow(
+      'use a collector',
+    );
   },
 );
 
