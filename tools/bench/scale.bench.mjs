@@ -25,7 +25,7 @@ const KILLS = size(3, 1);
 const WARM_UP = { events: size(100_000, 100), ms: 40_000 };
 const RETRY_MS = 100;
 
-const BYTES_PER_EVENT = `SELECT sum(pg_total_relation_size(oid)) / (SELECT events FROM aepkit.head)
+const BYTES_PER_EVENT = `SELECT sum(pg_total_relation_size(oid)) / (SELECT count(*) FROM aepkit.events)
   FROM pg_class WHERE relkind = 'r' AND relnamespace = 'aepkit'::regnamespace`;
 
 // Each server and collector is ended when this process exits.

@@ -1,4 +1,4 @@
-// Each row of `aepkit.followers` names the process that currently runs a task. Leases rely only on
+// Each row of `aepkit.leases` names the process that currently runs a task. Leases rely only on
 // the database's clock.
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
@@ -11,15 +11,12 @@ import type { Query } from './database.js';
 import type { SharedLog } from './shared-log.js';
 import { escaped } from './sql.js';
 
-/**
- * Takes or renews a lease. Returns no row if another process has it. Only older versions read the
- * offset in `$3`.
- */
+/** Takes or renews a lease. Returns no row if another process has it. */
 const ACQUIRE_LEASE = `
-  INSERT INTO aepkit.followers (name, holder, pos, lease) VALUES ($1, $2, $3, now() + interval '${LEASE_MS} ms')
-  ON CONFLICT (name) DO UPDATE SET holder = $2, lease = excluded.lease WHERE followers.holder = $2 OR followers.lease < now() RETURNING name`;
-const EXTEND_LEASE = `UPDATE aepkit.followers SET lease = greatest(lease, now() + $2 * interval '1 ms') WHERE holder = $1`;
-const RELEASE_LEASE = "UPDATE aepkit.followers SET lease = '-infinity' WHERE holder = $1";
+  INSERT INTO aepkit.leases (name, holder, lease) VALUES ($1, $2, now() + interval '${LEASE_MS} ms')
+  ON CONFLICT (name) DO UPDATE SET holder = $2, lease = excluded.lease WHERE leases.holder = $2 OR leases.lease < now() RETURNING name`;
+const EXTEND_LEASE = `UPDATE aepkit.leases SET lease = greatest(lease, now() + $2 * interval '1 ms') WHERE holder = $1`;
+const RELEASE_LEASE = "UPDATE aepkit.leases SET lease = '-infinity' WHERE holder = $1";
 
 /** Runs named tasks on one process at a time. */
 export class Leases {
@@ -50,9 +47,8 @@ export class Leases {
   #createLease(name: string): Lease {
     const query = this.#query;
     const holder = randomUUID();
-    const start = this.#log.offset;
     return {
-      renew: async () => (await query(ACQUIRE_LEASE, escaped(name), holder, start)).length > 0,
+      renew: async () => (await query(ACQUIRE_LEASE, escaped(name), holder)).length > 0,
       wait: (signal) => waitFor(this.#changes, 'released', signal),
       extend: (ms) => query(EXTEND_LEASE, holder, ms),
       release: () => query(RELEASE_LEASE, holder).finally(() => this.#log.notify('released')),

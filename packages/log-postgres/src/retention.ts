@@ -7,7 +7,7 @@ import { digestName, sqlInteger } from './sql.js';
  * last id. Ids follow the log, so the search ends at the first session that has lost nothing.
  */
 const DELETE_EMPTY_SESSIONS = `SELECT aepkit.forget(array_agg(session)), max(session) AS last FROM (
-    SELECT session FROM aepkit.sessions WHERE (SELECT is_enabled FROM aepkit.retention) AND events = 0 AND name_key <> ALL ($1) AND session > $2
+    SELECT session FROM aepkit.sessions WHERE events = 0 AND name_key <> ALL ($1) AND session > $2
       AND session < coalesce((SELECT min(session) FROM aepkit.sessions WHERE first_pos > (SELECT expired FROM aepkit.retention)), ${Number.MAX_SAFE_INTEGER})
     ORDER BY session LIMIT 1000
   ) AS empty HAVING count(*) > 0`;

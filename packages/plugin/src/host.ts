@@ -121,11 +121,6 @@ export type ReadableLog = Omit<EventLog, 'append' | 'missed' | 'createRouter'>;
 export interface HostStore {
   /** The log itself. Unlike the hub, it applies neither a token's restrictions nor its ceiling. */
   readonly events: ReadableLog;
-  /**
-   * Present if several processes share the store. Resolves once this one has caught up with every
-   * Event that the others have acknowledged.
-   */
-  readonly sync?: (() => Promise<void>) | undefined;
 }
 
 /** A metric for Prometheus. If its name ends in `_total`, it is a counter, otherwise a gauge. */

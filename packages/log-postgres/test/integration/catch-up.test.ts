@@ -8,7 +8,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Query } from '../../src/database.js';
 import { migrate } from '../../src/migrations.js';
 import { tidy } from '../../src/retention.js';
-import { LOG_SCHEMA } from '../../src/schema.js';
+import { MIGRATIONS } from '../../src/schema.js';
 import { db, expireUpTo, openThrough, sender, skipTo, useDatabase } from './support.js';
 
 const EVICTED = { code: 'replay-evicted' };
@@ -60,7 +60,7 @@ async function failOver(offset: number): Promise<void> {
 
 describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120_000 }, () => {
   useDatabase();
-  beforeEach(() => migrate(db.log, LOG_SCHEMA), 60_000);
+  beforeEach(() => migrate(db.log, MIGRATIONS), 60_000);
 
   it('retention keeps younger Events, their cursors, their duplicates and all bookmarks', async () => {
     const log = await open();
@@ -108,15 +108,6 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     }
     const hint = { sessions: new Set(['b']) };
     expect(await replayed(log, { ...START, offset: 1003 }, hint)).toEqual(['b2', 'b3']);
-  });
-
-  it("a replay leaves out a deleted session's Events before they're erased", async () => {
-    const log = await open();
-    await log.append([at('a'), at('b')]);
-    await db.read(
-      "INSERT INTO aepkit.deleted SELECT session, name_key, 0, 0, 0, last_pos FROM aepkit.sessions WHERE name = 'a'",
-    );
-    expect(await replayed(log, { ...START, skipEvicted: true })).toEqual(['b0']);
   });
 
   it('a replay continues after a page that is full in bytes, but not in characters', async () => {
@@ -241,6 +232,16 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     expect(await log.resolveCursor(lost)).toBeUndefined();
   });
 
+  it('a process notices a lost commit, even if its offset has been given again', async () => {
+    const log = await open();
+    const onReset = vi.fn();
+    log.onReset(onReset);
+    await log.append([at('lost')]);
+    await db.read('UPDATE aepkit.commits SET tag = gen_random_uuid() WHERE pos = 1');
+    await log.sync();
+    expect(onReset).toHaveBeenCalledOnce();
+  });
+
   it('a process resets only if Events expire before it has read them', async () => {
     const [here, there] = [await open(), await open()];
     const onReset = vi.fn();
@@ -273,14 +274,21 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     const [here, there] = [await open(), await open()];
     here.intercept('AS feed', async (run) => {
       await there.append([at('a'), at('a'), at('b')]);
-      await db.read(
-        "INSERT INTO aepkit.deleted SELECT session, name_key, 0, 0, 0, last_pos FROM aepkit.sessions WHERE name = 'b'",
-      );
       await tidy(db.read);
       return await run();
     });
     await here.sync();
     expect(here.emitted().slice(0, 2)).toEqual(['a0 admitted', 'a0 duplicate']);
+  });
+
+  it('tidying drops the partitions that retention has emptied', async () => {
+    const log = await open();
+    await db.read('UPDATE aepkit.head SET partition_size = 2');
+    await log.append([at('a'), at('a', 1), at('a', 2)]);
+    await log.append([at('b')]);
+    await expireUpTo(3);
+    const partitions = "SELECT tablename FROM pg_tables WHERE tablename ~ '^events_'";
+    expect(await db.read(partitions)).toEqual([{ tablename: 'events_3' }]);
   });
 
   it('tidying keeps a partition with an Event at either end, or with room left', async () => {
@@ -291,14 +299,6 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     await expireUpTo(1);
     await log.append([at('d')]);
     expect(await replayed(log, { ...START, offset: 1 })).toEqual(['b0', 'c0', 'd0']);
-  });
-
-  it('nothing expires if an extension has turned retention off', async () => {
-    const log = await open();
-    await log.append([at('a')]);
-    await db.read('UPDATE aepkit.retention SET is_enabled = false');
-    await expireUpTo(1);
-    expect(await replayed(log, START)).toEqual(['a0']);
   });
 
   it('retention keeps a session that has got an Event since it was found empty', async () => {
@@ -333,9 +333,9 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     });
     const first = await started.promise;
     started = withResolvers();
-    await db.read("UPDATE aepkit.followers SET holder = gen_random_uuid(), lease = 'infinity'");
+    await db.read("UPDATE aepkit.leases SET holder = gen_random_uuid(), lease = 'infinity'");
     await vi.waitUntil(() => first.aborted, { timeout: 30_000 });
-    await db.read("UPDATE aepkit.followers SET lease = '-infinity'");
+    await db.read("UPDATE aepkit.leases SET lease = '-infinity'");
     expect((await started.promise).aborted).toBe(false);
   });
 
@@ -345,9 +345,9 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     const callsBeforeRenewal = withResolvers<number>();
     const now = performance.now.bind(performance);
     using clock = vi.spyOn(performance, 'now');
-    log.intercept('INTO aepkit.followers', (run) => {
+    log.intercept('INTO aepkit.leases', (run) => {
       clock.mockImplementation(() => now() + 6000);
-      log.intercept('INTO aepkit.followers', (renew) => {
+      log.intercept('INTO aepkit.leases', (renew) => {
         callsBeforeRenewal.resolve(task.mock.calls.length);
         return renew();
       });
@@ -363,6 +363,30 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     await here.missed();
     await here.append([at('a')]);
     expect(here.commits).toMatchObject([{ followsLoss: true }]);
+  });
+
+  it.each([
+    ['the next Event', at('a', 1)],
+    ['an Event with another source', at('a', 0, { source: 'aep://elsewhere/agent' })],
+    ['a duplicate', at('a')],
+    ['a command', command('a')],
+  ])('%s from a second sender is rejected, with its whole batch', async (_, event) => {
+    const [first, second] = [await open(), await open()];
+    await first.append([at('a')], sender('alice'));
+    await expect(second.append([at('own'), event], sender('bob'))).rejects.toMatchObject({
+      code: 'session-taken',
+      index: 1,
+      sessions: ['a'],
+    });
+    await second.sync();
+    expect(second.emitted()).toEqual(['a0 admitted']);
+  });
+
+  it("a command doesn't take a session that hasn't begun", async () => {
+    const log = await open();
+    await log.append([command('a')], sender('bob'));
+    await log.append([at('a')], sender('alice'));
+    expect([await log.findOwner('a'), await log.findSessions(['bob'])]).toEqual(['alice', []]);
   });
 
   it('of two senders that start a session in one commit, only the first is stored', async () => {

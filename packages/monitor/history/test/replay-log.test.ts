@@ -11,7 +11,6 @@ import {
   from,
   position,
   replay,
-  tested,
   testStore,
   told,
 } from './support.js';
@@ -53,42 +52,40 @@ it('replayLog returns Events older than the buffer, but no duplicate or unanchor
   ]);
 });
 
-if (tested.isFile) {
-  it('a replay skips unwanted types, but counts them for its depth and its gap markers', async () => {
-    await using store = await testStore({ buffer: 2 });
-    const run = { type: 'run.started', run: 'r1', data: {} };
-    await store.history.append([
-      at(0, run),
-      at(1, run),
-      at(2),
-      at(3, run),
-      at(0, OTHER),
-      command('s2'),
-    ]);
-    const read = (start: typeof ALL, ...typePrefixes: string[]) =>
-      told(store.history, start, undefined, { typePrefixes });
-    expect(await read(ALL, 'run.')).toEqual(['s1 0:0', 's1 0:1', 's1 0:3', '/s1']);
-    expect(await read(ALL, 'control.cancel', '%')).toEqual(['s2 control.cancel', '/s2']);
-    expect(await read(ALL, 'attention.')).toEqual([]);
-    expect(await read(from(position(0)), 'attention.')).toEqual(['!s1 0:2', '/s1']);
-    expect(await read({ type: 'offset', offset: 1 }, 'run.')).toEqual(['s1 0:1', 's1 0:3']);
-  });
+it('a replay skips unwanted types, but counts them for its depth and its gap markers', async () => {
+  await using store = await testStore({ buffer: 2 });
+  const run = { type: 'run.started', run: 'r1', data: {} };
+  await store.history.append([
+    at(0, run),
+    at(1, run),
+    at(2),
+    at(3, run),
+    at(0, OTHER),
+    command('s2'),
+  ]);
+  const read = (start: typeof ALL, ...typePrefixes: string[]) =>
+    told(store.history, start, undefined, { typePrefixes });
+  expect(await read(ALL, 'run.')).toEqual(['s1 0:0', 's1 0:1', 's1 0:3', '/s1']);
+  expect(await read(ALL, 'control.cancel', '%')).toEqual(['s2 control.cancel', '/s2']);
+  expect(await read(ALL, 'attention.')).toEqual([]);
+  expect(await read(from(position(0)), 'attention.')).toEqual(['!s1 0:2', '/s1']);
+  expect(await read({ type: 'offset', offset: 1 }, 'run.')).toEqual(['s1 0:1', 's1 0:3']);
+});
 
-  it('replayLog looks up a few wanted Events, and skips many unwanted ones in steps', async () => {
-    await using store = await testStore();
-    for (let first = 0; first < 3000; first += 1000) {
-      await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
-    }
-    await store.history.append([at(0, OTHER)]);
-    const read = (hint: ReplayHint) =>
-      countTurns(() => told(store.history, { type: 'offset', offset: 0 }, undefined, hint));
-    const [steps, turns] = await read({ sessions: new Set(['s1']), typePrefixes: ['run.'] });
-    expect(steps).toEqual([]);
-    expect(turns).toBeGreaterThan(1);
-    expect((await read({ sessions: new Set(['s2']) }))[0]).toEqual(['s2 0:0']);
-    expect(await replay(store.history, { type: 'offset', offset: 0 })).toHaveLength(3001);
-  });
-}
+it('replayLog looks up a few wanted Events, and skips many unwanted ones in steps', async () => {
+  await using store = await testStore();
+  for (let first = 0; first < 3000; first += 1000) {
+    await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
+  }
+  await store.history.append([at(0, OTHER)]);
+  const read = (hint: ReplayHint) =>
+    countTurns(() => told(store.history, { type: 'offset', offset: 0 }, undefined, hint));
+  const [steps, turns] = await read({ sessions: new Set(['s1']), typePrefixes: ['run.'] });
+  expect(steps).toEqual([]);
+  expect(turns).toBeGreaterThan(1);
+  expect((await read({ sessions: new Set(['s2']) }))[0]).toEqual(['s2 0:0']);
+  expect(await replay(store.history, { type: 'offset', offset: 0 })).toHaveLength(3001);
+});
 
 it('replayLog cuts chunks by size, so that large Events do not pile up', async () => {
   await using store = await testStore();
@@ -132,17 +129,15 @@ it.each<[string, ReplayHint]>([
   },
 );
 
-if (tested.isFile) {
-  it("a replay leaves out a deleted session's Events before they're erased", async () => {
-    await using store = await testStore();
-    await store.history.append([at(0), at(0, OTHER)]);
-    withDatabase(store.path, (db) =>
-      db.transaction('write', () => startDeletion(db, [1], 'retention')),
-    );
-    const start = { type: 'offset', offset: 0, skipEvicted: true } as const;
-    expect(await told(store.history, start)).toEqual(['s2 0:0']);
-  });
-}
+it("a replay leaves out a deleted session's Events before they're erased", async () => {
+  await using store = await testStore();
+  await store.history.append([at(0), at(0, OTHER)]);
+  withDatabase(store.path, (db) =>
+    db.transaction('write', () => startDeletion(db, [1], 'retention')),
+  );
+  const start = { type: 'offset', offset: 0, skipEvicted: true } as const;
+  expect(await told(store.history, start)).toEqual(['s2 0:0']);
+});
 
 it('a replay of some types includes each session that has them', async () => {
   await using store = await testStore();

@@ -19,16 +19,10 @@ export interface TestStore extends AsyncDisposable {
   reopen(options?: Partial<HistoryOptions>): Promise<History>;
 }
 
-/**
- * The store under test. `@aepkit/history/postgres` replaces it, and runs the same files. Tests
- * about the file or about load check `isFile`.
- */
-export const tested = { open: openHistory, isFile: true };
-
 export async function testStore(options: Partial<HistoryOptions> = {}): Promise<TestStore> {
   const folder = await tempDir();
   const path = folder.file('history.db');
-  let history = await tested.open({ path, ...options });
+  let history = await openHistory({ path, ...options });
   return {
     path,
     get history() {
@@ -36,7 +30,7 @@ export async function testStore(options: Partial<HistoryOptions> = {}): Promise<
     },
     async reopen(changed = {}) {
       await history.close();
-      history = await tested.open({ path, ...options, ...changed });
+      history = await openHistory({ path, ...options, ...changed });
       return history;
     },
     async [Symbol.asyncDispose]() {

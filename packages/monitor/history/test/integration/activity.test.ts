@@ -10,7 +10,7 @@ import type { Changes } from '../../src/index.js';
 import { migrate } from '../../src/migrations.js';
 import { resolveOptions } from '../../src/options.js';
 import { Writer } from '../../src/writer.js';
-import { at, tested, testStore } from '../support.js';
+import { at, testStore } from '../support.js';
 
 const TYPES = [
   'session.started',
@@ -62,151 +62,139 @@ function expected(events: readonly WireEvent[]): unknown {
   );
 }
 
-if (tested.isFile) {
-  it('turns, calls, requests and usage are right in whatever order Events arrive, and wherever a step ends', () => {
-    fc.assert(
-      fc.property(
-        fc.array(fc.constantFrom(...TYPES), { minLength: 1, maxLength: 30 }).chain((types) => {
-          const events = types.map((type, seq) =>
-            at(seq, { id: `e${seq}`, type, data, cause: `e${seq - 1}`, subject: `e${seq - 1}` }),
-          );
-          return fc.tuple(
-            fc.constant(events),
-            fc.shuffledSubarray(events, { minLength: events.length }),
-            fc.nat(4),
-          );
-        }),
-        ([events, arriving, period]) => {
-          using db = new Database(':memory:');
-          const writer = writerOn(db);
-          for (const [index, event] of arriving.entries()) {
-            writer.commit([toBatch([event])]);
-            // One step, which may stop before the latest Event, or in a session that is read again.
-            if (index % period === 0) {
-              deriveSome(db, { part: 'rows', upTo: index - (index % 3) }, 0);
-            }
+it('turns, calls, requests and usage are right in whatever order Events arrive, and wherever a step ends', () => {
+  fc.assert(
+    fc.property(
+      fc.array(fc.constantFrom(...TYPES), { minLength: 1, maxLength: 30 }).chain((types) => {
+        const events = types.map((type, seq) =>
+          at(seq, { id: `e${seq}`, type, data, cause: `e${seq - 1}`, subject: `e${seq - 1}` }),
+        );
+        return fc.tuple(
+          fc.constant(events),
+          fc.shuffledSubarray(events, { minLength: events.length }),
+          fc.nat(4),
+        );
+      }),
+      ([events, arriving, period]) => {
+        using db = new Database(':memory:');
+        const writer = writerOn(db);
+        for (const [index, event] of arriving.entries()) {
+          writer.commit([toBatch([event])]);
+          // One step, which may stop before the latest Event, or in a session that is read again.
+          if (index % period === 0) {
+            deriveSome(db, { part: 'rows', upTo: index - (index % 3) }, 0);
           }
-          deriveSome(db, { part: 'rows', upTo: writer.offset }, Infinity);
-          expect(tables(db)).toEqual(expected(events));
-        },
-      ),
-      { numRuns: 40 },
-    );
-  });
-}
-
-if (tested.isFile) {
-  it('a commit writes the activity and the rows of its Events, or stores nothing', () => {
-    using db = new Database(':memory:');
-    const writer = writerOn(db);
-    const events = TYPES.map((type, seq) => at(seq, { type, data }));
-    writer.commit([toBatch(events.slice(0, 2))]);
-    db.exec(
-      "CREATE TRIGGER broken BEFORE INSERT ON calls BEGIN SELECT raise(FAIL, 'no room'); END",
-    );
-    expect(writer.commit([toBatch(events.slice(2))])).toMatchObject({
-      batches: [{ code: 'unavailable' }],
-      offset: 2,
-    });
-    expect([db.value('SELECT count(*) FROM events'), tables(db)]).toEqual([
-      2,
-      expected(events.slice(0, 2)),
-    ]);
-    db.exec('DROP TRIGGER broken');
-    writer.commit([toBatch(events.slice(2))]);
-    expect(tables(db)).toEqual(expected(events));
-    expect(JSON.parse(db.value<string>('SELECT json FROM activities') ?? '')).toEqual(
-      buildActivity(
-        SOURCE,
-        's1',
-        events.map(({ event }) => event),
-      ),
-    );
-  });
-}
-
-if (tested.isFile) {
-  it('a rebuild ends although Events keep arriving out of order, and then commits write rows again', () => {
-    using db = new Database(':memory:');
-    const writer = writerOn(db);
-    const events = Array.from({ length: 400 }, (_, seq) =>
-      at(seq, { type: 'tool.completed', data }),
-    );
-    const early = events.slice(0, 50);
-    writer.commit([toBatch(events.slice(50, -1))]);
-    writer.commit([toBatch(early.splice(-1))]);
-    const upTo = writer.offset;
-    while (!deriveSome(db, { part: 'rows', upTo: upTo }, 0) && early.length > 0) {
-      writer.commit([toBatch(early.splice(-1))]);
-    }
-    expect(early).not.toEqual([]);
-    writer.commit([toBatch(early)]);
-    deriveSome(db, { part: 'rows', upTo: writer.offset }, Infinity);
-    writer.commit([toBatch(events.slice(-1))]);
-    expect(tables(db)).toEqual(expected(events));
-  });
-}
-
-if (tested.isFile) {
-  it('no payload keeps an Event from being stored', () => {
-    const value = fc.oneof(
-      fc.constantFrom<unknown>(
-        Number.MAX_VALUE,
-        -1,
-        0.5,
-        '',
-        '\0',
-        'error',
-        'unknown',
-        '9999-99-99T99:99:60Z',
-      ),
-      fc.jsonValue({ maxDepth: 1 }),
-    );
-    const members = (names: string) =>
-      fc.record(Object.fromEntries(names.split(' ').map((name) => [name, value])));
-    const payload = fc.tuple(
-      members(
-        'duration_ms gen_ai.usage.input_tokens status prompt expires_at respond_via args result',
-      ),
-      fc.record(
-        {
-          models: fc.array(members('model requests input output cache_read')),
-          cost: members('total currency'),
-          tool: members('name call_id'),
-        },
-        { requiredKeys: [] },
-      ),
-    );
-    fc.assert(
-      fc.property(
-        fc.array(fc.tuple(fc.constantFrom(...TYPES, 'x.a.run.usage', 'x.a.tool.status'), payload), {
-          minLength: 30,
-          maxLength: 40,
-        }),
-        (steps) => {
-          using db = new Database(':memory:');
-          const writer = writerOn(db);
-          for (const [seq, [type, [plain, nested]]] of steps.entries()) {
-            expect(
-              writer.commit([toBatch([at(seq, { type, run: 'r', data: { ...plain, ...nested } })])])
-                .batches,
-            ).toEqual([['admitted']]);
-          }
-        },
-      ),
-      {
-        numRuns: 20,
-        examples: [
-          [
-            ['tool.requested', 'tool.completed', 'tool.completed', 'run.finished'].map(
-              (type) => [type, [{ duration_ms: Number.MAX_VALUE }, {}]] as never,
-            ),
-          ],
-        ],
+        }
+        deriveSome(db, { part: 'rows', upTo: writer.offset }, Infinity);
+        expect(tables(db)).toEqual(expected(events));
       },
-    );
+    ),
+    { numRuns: 40 },
+  );
+});
+
+it('a commit writes the activity and the rows of its Events, or stores nothing', () => {
+  using db = new Database(':memory:');
+  const writer = writerOn(db);
+  const events = TYPES.map((type, seq) => at(seq, { type, data }));
+  writer.commit([toBatch(events.slice(0, 2))]);
+  db.exec("CREATE TRIGGER broken BEFORE INSERT ON calls BEGIN SELECT raise(FAIL, 'no room'); END");
+  expect(writer.commit([toBatch(events.slice(2))])).toMatchObject({
+    batches: [{ code: 'unavailable' }],
+    offset: 2,
   });
-}
+  expect([db.value('SELECT count(*) FROM events'), tables(db)]).toEqual([
+    2,
+    expected(events.slice(0, 2)),
+  ]);
+  db.exec('DROP TRIGGER broken');
+  writer.commit([toBatch(events.slice(2))]);
+  expect(tables(db)).toEqual(expected(events));
+  expect(JSON.parse(db.value<string>('SELECT json FROM activities') ?? '')).toEqual(
+    buildActivity(
+      SOURCE,
+      's1',
+      events.map(({ event }) => event),
+    ),
+  );
+});
+
+it('a rebuild ends although Events keep arriving out of order, and then commits write rows again', () => {
+  using db = new Database(':memory:');
+  const writer = writerOn(db);
+  const events = Array.from({ length: 400 }, (_, seq) => at(seq, { type: 'tool.completed', data }));
+  const early = events.slice(0, 50);
+  writer.commit([toBatch(events.slice(50, -1))]);
+  writer.commit([toBatch(early.splice(-1))]);
+  const upTo = writer.offset;
+  while (!deriveSome(db, { part: 'rows', upTo: upTo }, 0) && early.length > 0) {
+    writer.commit([toBatch(early.splice(-1))]);
+  }
+  expect(early).not.toEqual([]);
+  writer.commit([toBatch(early)]);
+  deriveSome(db, { part: 'rows', upTo: writer.offset }, Infinity);
+  writer.commit([toBatch(events.slice(-1))]);
+  expect(tables(db)).toEqual(expected(events));
+});
+
+it('no payload keeps an Event from being stored', () => {
+  const value = fc.oneof(
+    fc.constantFrom<unknown>(
+      Number.MAX_VALUE,
+      -1,
+      0.5,
+      '',
+      '\0',
+      'error',
+      'unknown',
+      '9999-99-99T99:99:60Z',
+    ),
+    fc.jsonValue({ maxDepth: 1 }),
+  );
+  const members = (names: string) =>
+    fc.record(Object.fromEntries(names.split(' ').map((name) => [name, value])));
+  const payload = fc.tuple(
+    members(
+      'duration_ms gen_ai.usage.input_tokens status prompt expires_at respond_via args result',
+    ),
+    fc.record(
+      {
+        models: fc.array(members('model requests input output cache_read')),
+        cost: members('total currency'),
+        tool: members('name call_id'),
+      },
+      { requiredKeys: [] },
+    ),
+  );
+  fc.assert(
+    fc.property(
+      fc.array(fc.tuple(fc.constantFrom(...TYPES, 'x.a.run.usage', 'x.a.tool.status'), payload), {
+        minLength: 30,
+        maxLength: 40,
+      }),
+      (steps) => {
+        using db = new Database(':memory:');
+        const writer = writerOn(db);
+        for (const [seq, [type, [plain, nested]]] of steps.entries()) {
+          expect(
+            writer.commit([toBatch([at(seq, { type, run: 'r', data: { ...plain, ...nested } })])])
+              .batches,
+          ).toEqual([['admitted']]);
+        }
+      },
+    ),
+    {
+      numRuns: 20,
+      examples: [
+        [
+          ['tool.requested', 'tool.completed', 'tool.completed', 'run.finished'].map(
+            (type) => [type, [{ duration_ms: Number.MAX_VALUE }, {}]] as never,
+          ),
+        ],
+      ],
+    },
+  );
+});
 
 it('the history finds rows by session, turn, outcome and time', async () => {
   await using store = await testStore();

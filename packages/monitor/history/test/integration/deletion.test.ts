@@ -7,17 +7,7 @@ import { openReader, withDatabase } from '../../src/database.js';
 import { finishDeletion, startDeletion } from '../../src/deletion.js';
 import type { History } from '../../src/index.js';
 import { STEP_CHARS } from '../../src/reader.js';
-import {
-  arrive,
-  at,
-  command,
-  from,
-  position,
-  replay,
-  tested,
-  testStore,
-  told,
-} from '../support.js';
+import { arrive, at, command, from, position, replay, testStore, told } from '../support.js';
 
 const SECRET = 'plainly-visible-text';
 
@@ -43,45 +33,41 @@ async function fill(history: History, session: string, text: string, count = 600
   );
 }
 
-if (tested.isFile) {
-  it('the text of a deleted session is in no file of the folder', async () => {
-    await using store = await testStore();
-    const { history, path } = store;
-    // Before, between and after: pages are split, merged and filled again.
-    await fill(history, 'before', 'other');
-    await fill(history, SECRET, SECRET);
-    await history.append([command(SECRET, { data: { reason: SECRET } })]);
-    await history.caughtUp();
-    await fill(history, 'after', 'other');
-    await history.mark(2, { name: SECRET });
-    writeFileSync(`${path}.v1.bak`, SECRET);
-    expect(filesWith(path, SECRET).length).toBeGreaterThan(1);
-    const [summary] = await history.sessions({ session: SECRET });
-    expect(await history.delete([summary!.sessionId])).toEqual({ sessions: 1, events: 600 });
-    expect(filesWith(path, SECRET)).toEqual([]);
-    await history.caughtUp();
-    expect((await history.search({ text: SECRET })).hits).toEqual([]);
-    expect((await history.search({ text: 'other 599' })).hits).toHaveLength(2);
-    expect(await history.stats()).toMatchObject({ events: 1200, sessions: 2 });
-    expect((await history.rows('turns', { limit: Infinity })).length).toBe(1200);
-  });
-}
+it('the text of a deleted session is in no file of the folder', async () => {
+  await using store = await testStore();
+  const { history, path } = store;
+  // Before, between and after: pages are split, merged and filled again.
+  await fill(history, 'before', 'other');
+  await fill(history, SECRET, SECRET);
+  await history.append([command(SECRET, { data: { reason: SECRET } })]);
+  await history.caughtUp();
+  await fill(history, 'after', 'other');
+  await history.mark(2, { name: SECRET });
+  writeFileSync(`${path}.v1.bak`, SECRET);
+  expect(filesWith(path, SECRET).length).toBeGreaterThan(1);
+  const [summary] = await history.sessions({ session: SECRET });
+  expect(await history.delete([summary!.sessionId])).toEqual({ sessions: 1, events: 600 });
+  expect(filesWith(path, SECRET)).toEqual([]);
+  await history.caughtUp();
+  expect((await history.search({ text: SECRET })).hits).toEqual([]);
+  expect((await history.search({ text: 'other 599' })).hits).toHaveLength(2);
+  expect(await history.stats()).toMatchObject({ events: 1200, sessions: 2 });
+  expect((await history.rows('turns', { limit: Infinity })).length).toBe(1200);
+});
 
-if (tested.isFile) {
-  it('a deletion continues after a crash', async () => {
-    await using store = await testStore();
-    await fill(store.history, SECRET, SECRET);
-    await store.history.close();
-    withDatabase(store.path, (db) => {
-      startDeletion(db, [1], 'request');
-      finishDeletion(db, store.path, () => []).next();
-    });
-    const history = await store.reopen();
-    expect(await history.prune({})).toEqual({ sessions: 0, events: 0 });
-    expect(filesWith(store.path, SECRET)).toEqual([]);
-    expect(await history.stats()).toMatchObject({ events: 0, sessions: 0 });
+it('a deletion continues after a crash', async () => {
+  await using store = await testStore();
+  await fill(store.history, SECRET, SECRET);
+  await store.history.close();
+  withDatabase(store.path, (db) => {
+    startDeletion(db, [1], 'request');
+    finishDeletion(db, store.path, () => []).next();
   });
-}
+  const history = await store.reopen();
+  expect(await history.prune({})).toEqual({ sessions: 0, events: 0 });
+  expect(filesWith(store.path, SECRET)).toEqual([]);
+  expect(await history.stats()).toMatchObject({ events: 0, sessions: 0 });
+});
 
 it('Events of a deleted session from before the deletion are not stored again, later ones are', async () => {
   await using store = await testStore();
@@ -202,8 +188,7 @@ it('a cursor outlives the deletion of its last Event, with a gap', async () => {
   const cursor = history.cursor!();
   await history.append([at(0, { session: 'b' })]);
   await history.delete([1]);
-  // PostgreSQL can still tell that nothing after the cursor is gone.
-  expect(await history.resolveCursor!(cursor)).toEqual({ offset: 1, hasGap: tested.isFile });
+  expect(await history.resolveCursor!(cursor)).toEqual({ offset: 1, hasGap: true });
   expect(await history.resolveCursor!(`${'0'.repeat(16)}:2`)).toBeUndefined();
 });
 
@@ -261,62 +246,58 @@ it('prune during appends and a replay loses nothing of the sessions that stay', 
   expect(await history.stats()).toMatchObject({ sessions: 1, events: next });
 });
 
-if (tested.isFile) {
-  it('a reader that holds up a deletion is reported, and appends go on', async () => {
-    await using store = await testStore();
-    await fill(store.history, SECRET, SECRET, 1);
-    const reader = openReader(store.path);
-    reader.exec('BEGIN; SELECT * FROM events');
-    const deletion = store.history.delete([1]);
-    await expect.poll(() => store.history.sessions()).toEqual([]);
-    expect(await Promise.race([deletion, store.history.append([at(0)])])).toEqual(['admitted']);
-    await expect(deletion).rejects.toThrow(
-      /still in the file, because another program is reading it/,
-    );
-    reader.close();
-    await (await store.reopen()).prune({});
-    expect(filesWith(store.path, SECRET)).toEqual([]);
-  }, 30_000);
+it('a reader that holds up a deletion is reported, and appends go on', async () => {
+  await using store = await testStore();
+  await fill(store.history, SECRET, SECRET, 1);
+  const reader = openReader(store.path);
+  reader.exec('BEGIN; SELECT * FROM events');
+  const deletion = store.history.delete([1]);
+  await expect.poll(() => store.history.sessions()).toEqual([]);
+  expect(await Promise.race([deletion, store.history.append([at(0)])])).toEqual(['admitted']);
+  await expect(deletion).rejects.toThrow(
+    /still in the file, because another program is reading it/,
+  );
+  reader.close();
+  await (await store.reopen()).prune({});
+  expect(filesWith(store.path, SECRET)).toEqual([]);
+}, 30_000);
 
-  it('no stale copy of a row survives among interleaved sessions, while appends go on', async () => {
-    await using store = await testStore();
-    const { history, path } = store;
-    const name = (index: number): string =>
-      `${SECRET}-${Math.floor(index / 60) + (((index * index) % 101) % 5)}-`;
-    const turn = (seq: number, session: string) =>
-      at(seq, {
-        session,
-        type: 'run.started',
-        run: `r${seq}`,
-        data: { prompt: session.repeat(1 + (((seq * seq) % 997) % 23)) },
-      });
-    for (let first = 0; first < 3000; first += 100) {
-      await history.append(Array.from({ length: 100 }, (_, i) => turn(first + i, name(first + i))));
-    }
-    let appended = 0;
-    const scattered = (await history.sessions()).toSorted(
-      (a, b) => ((a.sessionId * 37) % 59) - ((b.sessionId * 37) % 59),
-    );
-    for (const { sessionId, session } of scattered) {
-      const deletion = history.delete([sessionId]).then(() => 'done');
-      while (
-        (await Promise.race([deletion, history.append([turn(appended++, 'kept')])])) !== 'done'
-      );
-      expect(filesWith(path, session)).toEqual([]);
-    }
-    expect(await (await store.reopen()).stats()).toMatchObject({ sessions: 1, events: appended });
-    expect(withDatabase(path, (db) => db.value('PRAGMA integrity_check'))).toBe('ok');
-  }, 60_000);
-
-  it('a deletion erases the free pages of a file that another program converted', async () => {
-    await using store = await testStore();
-    await fill(store.history, SECRET, SECRET);
-    await store.history.close();
-    withDatabase(store.path, (db) => {
-      db.exec('PRAGMA auto_vacuum = INCREMENTAL; VACUUM; PRAGMA secure_delete = OFF');
-      db.exec('CREATE TABLE copy AS SELECT json FROM events; DROP TABLE copy');
+it('no stale copy of a row survives among interleaved sessions, while appends go on', async () => {
+  await using store = await testStore();
+  const { history, path } = store;
+  const name = (index: number): string =>
+    `${SECRET}-${Math.floor(index / 60) + (((index * index) % 101) % 5)}-`;
+  const turn = (seq: number, session: string) =>
+    at(seq, {
+      session,
+      type: 'run.started',
+      run: `r${seq}`,
+      data: { prompt: session.repeat(1 + (((seq * seq) % 997) % 23)) },
     });
-    await (await store.reopen()).delete([1]);
-    expect(filesWith(store.path, SECRET)).toEqual([]);
+  for (let first = 0; first < 3000; first += 100) {
+    await history.append(Array.from({ length: 100 }, (_, i) => turn(first + i, name(first + i))));
+  }
+  let appended = 0;
+  const scattered = (await history.sessions()).toSorted(
+    (a, b) => ((a.sessionId * 37) % 59) - ((b.sessionId * 37) % 59),
+  );
+  for (const { sessionId, session } of scattered) {
+    const deletion = history.delete([sessionId]).then(() => 'done');
+    while ((await Promise.race([deletion, history.append([turn(appended++, 'kept')])])) !== 'done');
+    expect(filesWith(path, session)).toEqual([]);
+  }
+  expect(await (await store.reopen()).stats()).toMatchObject({ sessions: 1, events: appended });
+  expect(withDatabase(path, (db) => db.value('PRAGMA integrity_check'))).toBe('ok');
+}, 60_000);
+
+it('a deletion erases the free pages of a file that another program converted', async () => {
+  await using store = await testStore();
+  await fill(store.history, SECRET, SECRET);
+  await store.history.close();
+  withDatabase(store.path, (db) => {
+    db.exec('PRAGMA auto_vacuum = INCREMENTAL; VACUUM; PRAGMA secure_delete = OFF');
+    db.exec('CREATE TABLE copy AS SELECT json FROM events; DROP TABLE copy');
   });
-}
+  await (await store.reopen()).delete([1]);
+  expect(filesWith(store.path, SECRET)).toEqual([]);
+});

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import type { EventQuery, History } from '../../src/index.js';
-import { at, command, countTurns, query, tested, type TestStore, testStore } from '../support.js';
+import { at, command, countTurns, query, type TestStore, testStore } from '../support.js';
 
 async function filled(): Promise<TestStore> {
   const store = await testStore({ buffer: 2 });
@@ -98,23 +98,21 @@ describe('events', () => {
     ).toBe('2:2 2:1 2:0');
   });
 
-  if (tested.isFile) {
-    it('a query for Events can end early, and reads a long log in steps', async () => {
-      await using store = await testStore();
-      for (let first = 0; first < 3000; first += 1000) {
-        await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
-      }
-      let seen = 0;
-      for await (const event of store.history.events({ session: 's1' })) {
-        expect(event.event.seq).toBe(seen);
-        seen += 1;
-        if (seen === 300) break;
-      }
-      const [found, turns] = await countTurns(() => query(store.history, { types: ['none.such'] }));
-      expect(found).toEqual([]);
-      expect(turns).toBeGreaterThan(1);
-    });
-  }
+  it('a query for Events can end early, and reads a long log in steps', async () => {
+    await using store = await testStore();
+    for (let first = 0; first < 3000; first += 1000) {
+      await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
+    }
+    let seen = 0;
+    for await (const event of store.history.events({ session: 's1' })) {
+      expect(event.event.seq).toBe(seen);
+      seen += 1;
+      if (seen === 300) break;
+    }
+    const [found, turns] = await countTurns(() => query(store.history, { types: ['none.such'] }));
+    expect(found).toEqual([]);
+    expect(turns).toBeGreaterThan(1);
+  });
 });
 
 describe('has', () => {

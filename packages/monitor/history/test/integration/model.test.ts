@@ -4,7 +4,7 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { ALL, at, command, from, replay, tested, testStore } from '../support.js';
+import { ALL, at, command, from, replay, testStore } from '../support.js';
 
 const SESSIONS = ['s1', 's2'] as const;
 
@@ -123,6 +123,6 @@ it('the history replays the same Events as the log in memory, also after it was 
         }
       },
     ),
-    { numRuns: Number(process.env.MODEL_RUNS ?? (tested.isFile ? 40 : 8)) },
+    { numRuns: Number(process.env.MODEL_RUNS ?? 40) },
   );
 }, 3_600_000);

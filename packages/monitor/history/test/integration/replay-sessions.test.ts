@@ -1,7 +1,7 @@
 import { headOf } from '@aepkit/envelope/helpers';
 import { describe, expect, it } from 'vitest';
 
-import { ALL, at, command, from, position, replay, tested, testStore, told } from '../support.js';
+import { ALL, at, command, from, position, replay, testStore, told } from '../support.js';
 
 const SECOND = { source: 'aep://test/agent/a2/session/s1' };
 
@@ -92,15 +92,13 @@ describe('a resume from a position', () => {
     ]);
   });
 
-  if (tested.isFile) {
-    it('a resume reads only the Events that it returns', async () => {
-      await using store = await testStore({ buffer: 10 });
-      for (let first = 0; first < 10_000; first += 1000) {
-        await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
-      }
-      expect(await told(store.history, from(position(9998)))).toEqual(['s1 0:9999', '/s1']);
-    });
-  }
+  it('a resume reads only the Events that it returns', async () => {
+    await using store = await testStore({ buffer: 10 });
+    for (let first = 0; first < 10_000; first += 1000) {
+      await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
+    }
+    expect(await told(store.history, from(position(9998)))).toEqual(['s1 0:9999', '/s1']);
+  });
 });
 
 describe('the marker', () => {
@@ -448,71 +446,65 @@ describe('a replay up to an offset', () => {
     ]);
   });
 
-  if (tested.isFile) {
-    it('a replay has no gap and no duplicate, however much is written meanwhile [B-218]', async () => {
-      await using store = await testStore({ buffer: 1000 });
-      const names = ['s1', 's2'];
-      const write = (first: number) =>
-        store.history.append(
-          names.flatMap((session) =>
-            Array.from({ length: 500 }, (_, index) =>
-              at(first + index, { session, id: `${session}-${first + index}` }),
-            ),
+  it('a replay has no gap and no duplicate, however much is written meanwhile [B-218]', async () => {
+    await using store = await testStore({ buffer: 1000 });
+    const names = ['s1', 's2'];
+    const write = (first: number) =>
+      store.history.append(
+        names.flatMap((session) =>
+          Array.from({ length: 500 }, (_, index) =>
+            at(first + index, { session, id: `${session}-${first + index}` }),
           ),
-        );
-      let next = 0;
-      for (; next < 1000; next += 500) await write(next);
-      const upTo = store.history.offset();
-      const seen: string[] = [];
-      for await (const chunk of store.history.replay(ALL, upTo)) {
-        for (const step of chunk) if (step.type === 'event') seen.push(step.wire.event.id);
-        // Every two chunks that are read, a whole depth is written: the windows leave the replay
-        // far behind, and that of the second session is looked for when its start has been
-        // overtaken.
-        await write(next);
-        next += 500;
-        // As every reader does, this brings the index up to what was written.
-        await store.history.stats();
-      }
-      expect(seen.toSorted()).toEqual(
-        names
-          .flatMap((session) => Array.from({ length: 1000 }, (_, index) => `${session}-${index}`))
-          .toSorted(),
+        ),
       );
-      expect(next).toBeGreaterThan(4000);
-    });
-  }
-
-  if (tested.isFile) {
-    it('a replay contains a batch whose append has settled [B-216]', async () => {
-      await using store = await testStore();
-      for (let seq = 0; seq < 50; seq += 1) {
-        await store.history.append([at(seq)]);
-        expect(await told(store.history, from(position(seq - 1)))).toEqual([`s1 0:${seq}`, '/s1']);
-      }
-    });
-  }
-});
-
-if (tested.isFile) {
-  it('a replayed Event has a head that agrees with its text', async () => {
-    await using store = await testStore();
-    await store.history.append([
-      at(0),
-      at(1, { epoch: 2, type: 'x.acme.session.synced' }),
-      at(5, SECOND),
-      command(),
-      at(0, { session: 'größe', source: 'aep://test/agent/a3' }),
-    ]);
-    const events = (await replay(store.history, ALL)).flatMap((step) =>
-      step.type === 'event' ? step.wire : [],
+    let next = 0;
+    for (; next < 1000; next += 500) await write(next);
+    const upTo = store.history.offset();
+    const seen: string[] = [];
+    for await (const chunk of store.history.replay(ALL, upTo)) {
+      for (const step of chunk) if (step.type === 'event') seen.push(step.wire.event.id);
+      // Every two chunks that are read, a whole depth is written: the windows leave the replay
+      // far behind, and that of the second session is looked for when its start has been
+      // overtaken.
+      await write(next);
+      next += 500;
+      // As every reader does, this brings the index up to what was written.
+      await store.history.stats();
+    }
+    expect(seen.toSorted()).toEqual(
+      names
+        .flatMap((session) => Array.from({ length: 1000 }, (_, index) => `${session}-${index}`))
+        .toSorted(),
     );
-    expect(events).toHaveLength(5);
-    for (const { event, json, head } of events) {
-      expect(head === undefined).toBe(event.type.startsWith('control.'));
-      expect(headOf(head === undefined ? { event, json } : { event, json, head })).toEqual(
-        headOf({ event, json }),
-      );
+    expect(next).toBeGreaterThan(4000);
+  });
+
+  it('a replay contains a batch whose append has settled [B-216]', async () => {
+    await using store = await testStore();
+    for (let seq = 0; seq < 50; seq += 1) {
+      await store.history.append([at(seq)]);
+      expect(await told(store.history, from(position(seq - 1)))).toEqual([`s1 0:${seq}`, '/s1']);
     }
   });
-}
+});
+
+it('a replayed Event has a head that agrees with its text', async () => {
+  await using store = await testStore();
+  await store.history.append([
+    at(0),
+    at(1, { epoch: 2, type: 'x.acme.session.synced' }),
+    at(5, SECOND),
+    command(),
+    at(0, { session: 'größe', source: 'aep://test/agent/a3' }),
+  ]);
+  const events = (await replay(store.history, ALL)).flatMap((step) =>
+    step.type === 'event' ? step.wire : [],
+  );
+  expect(events).toHaveLength(5);
+  for (const { event, json, head } of events) {
+    expect(head === undefined).toBe(event.type.startsWith('control.'));
+    expect(headOf(head === undefined ? { event, json } : { event, json, head })).toEqual(
+      headOf({ event, json }),
+    );
+  }
+});

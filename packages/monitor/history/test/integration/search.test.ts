@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 
 import { withDatabase } from '../../src/database.js';
 import type { History, SearchQuery } from '../../src/index.js';
-import { at, tested, testStore } from '../support.js';
+import { at, testStore } from '../support.js';
 
 const HOUR = 3_600_000;
 const START = Date.parse('2026-03-01T10:00:00Z');
@@ -216,40 +216,36 @@ describe('search', () => {
     expect(await found(store.history, { outcomes: ['completed'] })).toEqual(['d', 'c']);
   });
 
-  if (tested.isFile) {
-    it('search ends a page after bounded work', async () => {
-      await using store = await testStore();
-      for (let from = 0; from < 21_000; from += 3000) {
-        await store.history.append(
-          Array.from({ length: 3000 }, (_, index) =>
-            prompt(from + index, from + index === 0 ? 'да' : 'no'),
-          ),
-        );
-      }
-      const { hits, next } = await store.history.search({ text: 'да' });
-      expect(hits).toEqual([]);
-      expect(next).toBeGreaterThan(0);
-      expect(await found(store.history, { text: 'да' })).toHaveLength(1);
-    });
-  }
+  it('search ends a page after bounded work', async () => {
+    await using store = await testStore();
+    for (let from = 0; from < 21_000; from += 3000) {
+      await store.history.append(
+        Array.from({ length: 3000 }, (_, index) =>
+          prompt(from + index, from + index === 0 ? 'да' : 'no'),
+        ),
+      );
+    }
+    const { hits, next } = await store.history.search({ text: 'да' });
+    expect(hits).toEqual([]);
+    expect(next).toBeGreaterThan(0);
+    expect(await found(store.history, { text: 'да' })).toHaveLength(1);
+  });
 
-  if (tested.isFile) {
-    it('search finds Events whose offsets need more than 32 bits', async () => {
-      await using store = await testStore();
-      await store.history.close();
-      withDatabase(store.path, (db) =>
-        db.run('UPDATE state SET lastOffset = :last, activities = :last, texts = :last', {
-          last: 2 ** 32 - 2,
-        }),
-      );
-      const history = await store.reopen();
-      await history.append(
-        ['a', 'b', 'c'].map((id, seq) => prompt(seq, 'word', { id, time: time(0) })),
-      );
-      expect(await found(history, { text: 'word', limit: 1 })).toEqual(['c', 'b', 'a']);
-      expect(await found(history, { since: START, until: START + 1 })).toEqual(['c', 'b', 'a']);
-    });
-  }
+  it('search finds Events whose offsets need more than 32 bits', async () => {
+    await using store = await testStore();
+    await store.history.close();
+    withDatabase(store.path, (db) =>
+      db.run('UPDATE state SET lastOffset = :last, activities = :last, texts = :last', {
+        last: 2 ** 32 - 2,
+      }),
+    );
+    const history = await store.reopen();
+    await history.append(
+      ['a', 'b', 'c'].map((id, seq) => prompt(seq, 'word', { id, time: time(0) })),
+    );
+    expect(await found(history, { text: 'word', limit: 1 })).toEqual(['c', 'b', 'a']);
+    expect(await found(history, { since: START, until: START + 1 })).toEqual(['c', 'b', 'a']);
+  });
 
   it.each([[{ text: '' }], [{ text: '" ' }], [{ text: 'x'.repeat(1001) }], [{ limit: 0 }]])(
     'search rejects %j',

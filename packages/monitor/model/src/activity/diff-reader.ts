@@ -1,5 +1,5 @@
-// Reads edits' diffs back from their Events. SQLite is synchronous and PostgreSQL isn't, so this
-// code requests each Event with `yield` and works with both.
+// Reads edits' diffs back from their Events. The history's writer has them at hand, while routes
+// have to await them, so this code requests each Event with `yield` and works for both.
 import type { AepEvent } from '@aepkit/envelope';
 
 import { findFileDiffs, isShellEdit, readSharedDiffs } from './file-diffs.js';

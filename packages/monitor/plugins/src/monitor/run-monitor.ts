@@ -59,7 +59,7 @@ export async function runMonitor(
   { open = false, page, isScratch = false }: RunMonitorOptions = {},
 ): Promise<number> {
   const { sources, hookCommand } = program;
-  const { data, store, port } = loadSomeSettings(
+  const { data, port } = loadSomeSettings(
     { ...dataSettings, port: endpointSettings.port },
     sources,
   ).values;
@@ -91,7 +91,7 @@ export async function runMonitor(
   return await runEndpoint({
     ...definition,
     sources,
-    description: `history in ${store ?? data}`,
+    description: `history in ${data}`,
     async greet(endpoint) {
       const { isTTY } = process.stderr;
       const isService = !isTTY && !open && !isForAgent;

@@ -1,6 +1,6 @@
 // The clock that sessions age by. It follows the system clock in small steps, but stands still
 // across a jump, which could be either a vacation or a wrong date. Sessions may therefore be
-// deleted late, but never much too early. It's stored in the history, so replicas share it.
+// deleted late, but never much too early. It's stored in the history.
 import type { History } from '@aepkit/history';
 
 import { DAY_MS } from '../history/days.js';

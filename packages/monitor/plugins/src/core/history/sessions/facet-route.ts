@@ -1,4 +1,4 @@
-import { QUARTER_MS } from '@aepkit/history/rules';
+import { QUARTER_MS } from '@aepkit/history';
 import { type Facets, ROUTES } from '@aepkit/model/api';
 import { type AddRoute, mayReadContent } from '@aepkit/model/api/server';
 
