@@ -46,7 +46,7 @@ export async function readClock(
   { keepMs, lastUse, isConfirmed }: ReadOptions,
 ): Promise<Reading> {
   const now = Date.now();
-  // `SEEN_AT` is read first and written last, so another collector can't see a jump as settled.
+  // `SEEN_AT` is written last, so a crash in between can't hide a jump.
   const seenAt = (await history.checkpoint(SEEN_AT)) ?? lastUse;
   const previousTrusted = (await history.checkpoint(TRUSTED_AT)) ?? seenAt;
   const hasJumped = Math.abs(now - seenAt) > Math.min(keepMs, MAX_STEP_MS);

@@ -266,6 +266,20 @@ it('a finished and a failed turn notify once, but old and cancelled ones do not'
   expect((await server.next()).json.title).toBe('script failed');
 });
 
+it("the end of a turn isn't announced again after the settings change", async () => {
+  await useWebhook();
+  await tell('done', ['run.started', 'run.finished']);
+  expect((await server.next()).json.session).toBe('done');
+  await expect
+    .poll(() => readFile(home.file('data/plugin-state/notifications.json'), 'utf8'), PATIENCE)
+    .not.toContain('"questions":[]');
+
+  await useWebhook({ 'notify-text': true });
+  await tell('done', ['progress.status']);
+  await tell('next', ['run.started', 'run.finished']);
+  expect((await server.next()).json.session).toBe('next');
+});
+
 it('the end of a turn has its outcome and its numbers, and a title from a prompt only as text', async () => {
   const work = async (session: string, end: string) => {
     await tell(
