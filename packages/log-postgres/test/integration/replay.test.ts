@@ -85,8 +85,9 @@ describe('a replay in PostgreSQL (needs an installed server)', { timeout: 240_00
             if (!used.has(id)) batch.push(buildWire({ ...event, source, id }));
             used.add(id);
           }
-          if (commanded !== null && !hasTwoSources)
+          if (commanded !== null && !hasTwoSources) {
             batch.push(command(commanded, `command${index}`));
+          }
           expect(await log.append(batch)).toEqual(await unlimited.append(batch));
           await memory.append(batch);
 
