@@ -137,7 +137,7 @@ async function commandsAt(index: number, session: string): Promise<string[]> {
   return (await replayAt(index, { session, type: 'control.cancel' })).map(({ id }) => id);
 }
 
-/** Returns the `seq` of a session's Events as they arrive. Each new connection goes to another collector. */
+/** Collects a session's `seq` values. Each new connection goes to another collector. */
 function consume(session: string): readonly unknown[] {
   let connections = 0;
   const seen: unknown[] = [];

@@ -40,7 +40,7 @@ interface RequestOptions extends Pick<RequestInit, 'method' | 'body'> {
 const ADVICE: Readonly<Record<number, string>> = {
   401: 'Check the token in uplink-token-file',
   403: 'The token needs the emit scope for all agents',
-  404: 'Check the URL, and update the collector there',
+  404: 'Check the URL, and that the collector there runs without --store',
 };
 
 /**
