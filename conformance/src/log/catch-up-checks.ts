@@ -29,7 +29,6 @@ export const CATCH_UP_CHECKS: readonly LogCheck[] = [
   {
     name: 'first-cursor',
     rule: 'Behind a hub, a replay of all starts with a cursor, which resumes before the first Event',
-    needs: ['cursor'],
     async run(log, trial) {
       await log.append(trial.events(0, 2, 1));
       const [cursor] = await subscribe(log, trial, '');
@@ -45,16 +44,15 @@ export const CATCH_UP_CHECKS: readonly LogCheck[] = [
   {
     name: 'bookmarks',
     rule: 'A bookmark keeps its latest text, across a restart and apart from other names',
-    needs: ['setBookmark'],
     async run(first, trial) {
       const names = ['a', 'b', 'unused'].map((name) => `${trial.session} ${name}`);
       const [a = '', b = ''] = names;
-      await first.setBookmark?.(a, 'old');
+      await first.setBookmark(a, 'old');
       await first.append(trial.events(0));
-      await first.setBookmark?.(a, 'new');
-      await first.setBookmark?.(b, '');
+      await first.setBookmark(a, 'new');
+      await first.setBookmark(b, '');
       const log = first.durable === true ? await trial.restart() : first;
-      const texts = await Promise.all(names.map(async (name) => await log.bookmark?.(name)));
+      const texts = await Promise.all(names.map((name) => log.bookmark(name)));
       deepStrictEqual(texts, ['new', '', undefined]);
     },
   },

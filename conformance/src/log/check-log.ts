@@ -1,3 +1,4 @@
+import { assertLog } from '@aepkit/hub';
 import { systemTimers, within } from '@aepkit/utils';
 
 import type { CheckResult } from '../endpoint/target.js';
@@ -22,8 +23,9 @@ const DEFAULT_TIMEOUT_MS = 60_000;
 type Outcome = Pick<CheckResult, 'result' | 'detail'>;
 
 /**
- * Tests an `EventLog` of `@aepkit/hub`, and yields a result for each rule. Rules about an optional
- * member, such as `cursor` or `sync`, are skipped for a log without it.
+ * Tests an `EventLog` of `@aepkit/hub`, and yields a result for each rule. Rules about `durable`,
+ * `deduplicatesAll` and `shared` are skipped for a log that doesn't promise them. A log that lacks
+ * a required member fails every rule.
  *
  * @example
  * ```ts
@@ -43,11 +45,13 @@ export async function* checkLog(target: LogTarget): AsyncGenerator<CheckResult> 
   }
 }
 
-async function runCheck({ needs = [], run }: LogCheck, trial: LogTrial): Promise<Outcome> {
+async function runCheck({ needs, run }: LogCheck, trial: LogTrial): Promise<Outcome> {
   try {
     const log = await trial.open();
-    const missing = needs.find((member) => (log[member] ?? false) === false);
-    if (missing !== undefined) return { result: 'skipped', detail: `the log has no ${missing}` };
+    assertLog(log);
+    if (needs !== undefined && (log[needs] ?? false) === false) {
+      return { result: 'skipped', detail: `the log doesn't promise ${needs}` };
+    }
     await run(log, trial);
     return { result: 'passed' };
   } catch (error) {

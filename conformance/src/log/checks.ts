@@ -14,7 +14,7 @@ const committedSeqs = (batches: readonly CommittedBatch[]) =>
   batches.flatMap(({ events }) => seqs(events));
 
 async function resolve(log: EventLog, cursor: string): Promise<ResolvedCursor> {
-  const resolved = await log.resolveCursor?.(cursor);
+  const resolved = await log.resolveCursor(cursor);
   ok(resolved !== undefined, 'the cursor was refused');
   return resolved;
 }
@@ -26,7 +26,7 @@ async function checkResume(
   next: () => Promise<EventLog>,
 ): Promise<void> {
   await log.append(trial.events(0));
-  const cursor = log.cursor?.();
+  const cursor = log.cursor();
   ok(isCursor(cursor) && cursor !== '', 'the cursor is malformed');
   await log.append(trial.events(2, 1));
   const resumed = await next();
@@ -118,16 +118,14 @@ export const CHECKS: readonly LogCheck[] = [
   {
     name: 'cursor',
     rule: 'A cursor resumes exactly where it was taken',
-    needs: ['cursor'],
     run: (log, trial) => checkResume(log, trial, () => Promise.resolve(log)),
   },
   {
     name: 'forged-cursor',
     rule: "A cursor that the log didn't issue is refused without an error",
-    needs: ['cursor'],
     async run(log, trial) {
       await log.append(trial.events(0));
-      const validCursor = log.cursor?.() ?? '';
+      const validCursor = log.cursor();
       for (const forged of [
         '',
         ':',
@@ -136,14 +134,14 @@ export const CHECKS: readonly LogCheck[] = [
         `x${validCursor}`,
         validCursor.padEnd(200, '9'),
       ]) {
-        deepStrictEqual(await log.resolveCursor?.(forged), undefined, `it accepted ${forged}`);
+        deepStrictEqual(await log.resolveCursor(forged), undefined, `it accepted ${forged}`);
       }
     },
   },
   {
     name: 'restart',
     rule: 'Events, their deduplication and their senders survive a restart',
-    needs: ['durable'],
+    needs: 'durable',
     async run(before, trial) {
       await sendAs(createHub({ log: before }), 'ada', trial.events(0, 1));
       const log = await trial.restart();
@@ -158,22 +156,21 @@ export const CHECKS: readonly LogCheck[] = [
   {
     name: 'restart-cursor',
     rule: 'A cursor survives a restart',
-    needs: ['durable', 'cursor'],
+    needs: 'durable',
     run: (log, trial) => checkResume(log, trial, () => trial.restart()),
   },
   {
     name: 'missed',
     rule: "An upstream's loss gives earlier cursors a gap for good, but not later ones",
-    needs: ['missed', 'cursor'],
     async run(first, trial) {
       let log = first;
       await log.append(trial.events(0));
       for (const earliest of [{ session: trial.session, epoch: 0, seq: 5 }, undefined]) {
-        const earlier = log.cursor?.() ?? '';
+        const earlier = log.cursor();
         const gap = { offset: log.offset(), hasGap: true };
-        await log.missed?.(earliest);
+        await log.missed(earliest);
         await log.append(trial.events(earliest?.seq ?? 6));
-        const later = log.cursor?.() ?? '';
+        const later = log.cursor();
         deepStrictEqual(await resolve(log, earlier), gap);
         if (log.durable === true) log = await trial.restart();
         deepStrictEqual(await resolve(log, earlier), gap, 'a restart forgot the loss');
@@ -184,7 +181,7 @@ export const CHECKS: readonly LogCheck[] = [
   {
     name: 'shared',
     rule: 'After sync, all processes have seen the same commits in the same order',
-    needs: ['sync'],
+    needs: 'shared',
     async run(log, trial) {
       const other = await trial.open();
       const localBatches = trial.watch(log);
@@ -192,7 +189,7 @@ export const CHECKS: readonly LogCheck[] = [
       await Promise.all(
         [log, other, log, other].map((each, seq) => each.append(trial.events(seq))),
       );
-      await Promise.all([log.sync?.(), other.sync?.()]);
+      await Promise.all([log.shared?.sync(), other.shared?.sync()]);
       deepStrictEqual(committedSeqs(localBatches), committedSeqs(remoteBatches));
       deepStrictEqual(committedSeqs(localBatches).sort(), [0, 1, 2, 3]);
       deepStrictEqual(await other.append(trial.events(0)), ['duplicate']);
@@ -201,7 +198,7 @@ export const CHECKS: readonly LogCheck[] = [
   {
     name: 'shared-cursor',
     rule: 'A cursor from one process works in another',
-    needs: ['sync', 'cursor'],
+    needs: 'shared',
     run: (log, trial) => checkResume(log, trial, () => trial.open()),
   },
 ];

@@ -76,19 +76,18 @@ export const FOLLOW_CHECKS: readonly LogCheck[] = [
   {
     name: 'follow-handover',
     rule: 'The next follower of a name starts with the first Event that was not handled',
-    needs: ['bookmark'],
     run: (log, trial) => checkHandover(log, trial, () => Promise.resolve(log)),
   },
   {
     name: 'restart-follow',
     rule: "A follower's place survives a restart",
-    needs: ['durable'],
+    needs: 'durable',
     run: (log, trial) => checkHandover(log, trial, () => trial.restart()),
   },
   {
     name: 'shared-follow',
     rule: 'Of the followers of a name in several processes, only one is active at a time',
-    needs: ['sync'],
+    needs: 'shared',
     async run(log, trial) {
       const recorder = new Recorder(trial);
       const first = recorder.follow(log);

@@ -149,20 +149,19 @@ export const KEEP_CHECKS: readonly LogCheck[] = [
   {
     name: 'commit-cursor',
     rule: 'A cursor taken during a commit continues after it, even if more appends are waiting',
-    needs: ['cursor'],
     async run(log, trial) {
       const taken: { cursor: string; offset: LogOffset }[] = [];
       let next: Promise<unknown> | undefined;
       log.onCommit(({ offset }) => {
         next ??= log.append(trial.events(1));
-        taken.push({ cursor: log.cursor?.() ?? '', offset });
+        taken.push({ cursor: log.cursor(), offset });
       });
       await log.append(trial.events(0, 0));
       await next;
       const [first] = taken;
       ok(first !== undefined, 'the listener was not called');
       for (const { cursor, offset } of taken) {
-        deepStrictEqual(await log.resolveCursor?.(cursor), { offset, hasGap: false });
+        deepStrictEqual(await log.resolveCursor(cursor), { offset, hasGap: false });
       }
       deepStrictEqual(await readAfter(log, first.offset), idsOf(trial.events(1)));
     },
@@ -170,7 +169,7 @@ export const KEEP_CHECKS: readonly LogCheck[] = [
   {
     name: 'close',
     rule: 'An append that overlaps with closing the log is either stored or rejected',
-    needs: ['durable'],
+    needs: 'durable',
     async run(before, trial) {
       const offset = before.offset();
       const events = trial.events(0, 1);

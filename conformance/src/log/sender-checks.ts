@@ -68,7 +68,7 @@ export const SENDER_CHECKS: readonly LogCheck[] = [
   {
     name: 'old-duplicates',
     rule: 'A log with deduplicatesAll recognizes an Event after a flood and a restart',
-    needs: ['deduplicatesAll'],
+    needs: 'deduplicatesAll',
     async run(first, trial) {
       await first.append(trial.events(0));
       await first.append(flood(trial));
@@ -132,7 +132,7 @@ export const SENDER_CHECKS: readonly LogCheck[] = [
   {
     name: 'backfill',
     rule: 'In a durable log, a cursor gets an Event however far back in its session it belongs',
-    needs: ['durable'],
+    needs: 'durable',
     async run(log, trial) {
       const depth = Math.min(log.buffer, MAX_DEPTH);
       await log.append(trial.events(...Array.from({ length: depth }, (_, i) => i + 1)));
@@ -144,13 +144,12 @@ export const SENDER_CHECKS: readonly LogCheck[] = [
   {
     name: 'missed-owner',
     rule: "Behind a hub, an upstream can't report a loss in another sender's session",
-    needs: ['missed', 'cursor'],
     async run(log, trial) {
       const { hub } = await openHub(log, trial);
-      const cursor = log.cursor?.() ?? '';
+      const cursor = log.cursor();
       await hub.missed(principalOf('upstream'), { session: trial.session, epoch: 0, seq: 50 });
       await expectKept(log, trial);
-      deepStrictEqual((await log.resolveCursor?.(cursor))?.hasGap, false);
+      deepStrictEqual((await log.resolveCursor(cursor))?.hasGap, false);
     },
   },
 ];

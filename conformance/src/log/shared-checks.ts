@@ -15,9 +15,9 @@ import { type LogCheck, type LogTrial, principalOf, sendAs } from './trial.js';
 
 /** A hub and its router, as one process would have them. */
 function startProcess(log: EventLog) {
-  ok(log.createRouter !== undefined, 'a log with sync must have createRouter');
+  ok(log.shared !== undefined, 'the log must be shared each time that it is opened');
   const probed: string[] = [];
-  const router = log.createRouter({ probe: ({ id }) => probed.push(id) });
+  const router = log.shared.createRouter({ probe: ({ id }) => probed.push(id) });
   const hub = createHub({ log, commands: router });
   const committed = new Set<string>();
   log.onCommit(({ events }) => events.forEach(({ event }) => committed.add(event.id)));
@@ -79,7 +79,7 @@ async function checkOffsets(
   const end = log.offset();
   const offsets = await readOffsets(log, start);
   const other = await next();
-  await other.sync?.();
+  await other.shared?.sync();
   deepStrictEqual(other.offset(), end, 'the logs end at different offsets');
   deepStrictEqual(await readOffsets(other, start), offsets, 'the Events have different offsets');
 }
@@ -88,19 +88,19 @@ export const SHARED_CHECKS: readonly LogCheck[] = [
   {
     name: 'restart-offsets',
     rule: 'An Event keeps its offset across a restart',
-    needs: ['durable'],
+    needs: 'durable',
     run: (log, trial) => checkOffsets(log, trial, () => trial.restart()),
   },
   {
     name: 'shared-offsets',
     rule: 'An Event has the same offset in every process, whenever that started',
-    needs: ['sync'],
+    needs: 'shared',
     async run(log, trial) {
       const early = await trial.open();
       await checkOffsets(log, trial, () => trial.open());
       const batches = [log, early].map((each) => trial.watch(each));
       await early.append(trial.events(3));
-      await log.sync?.();
+      await log.shared?.sync();
       const ends = [early.offset(), ...batches.map((each) => each.at(-1)?.offset)];
       deepStrictEqual(ends, Array(3).fill(log.offset()), 'a commit has different offsets');
     },
@@ -108,7 +108,7 @@ export const SHARED_CHECKS: readonly LogCheck[] = [
   {
     name: 'shared-senders',
     rule: 'A session has the same sender in every process',
-    needs: ['sync'],
+    needs: 'shared',
     async run(log, trial) {
       const other = await trial.open();
       const send = (through: EventLog, name: string, seq: number) =>
@@ -122,7 +122,7 @@ export const SHARED_CHECKS: readonly LogCheck[] = [
   {
     name: 'router',
     rule: 'A command is stored as the hub says, and then reaches another process once, unchanged',
-    needs: ['sync'],
+    needs: 'shared',
     async run(log, trial) {
       const far = startProcess(log);
       const near = startProcess(await trial.open());
@@ -135,8 +135,8 @@ export const SHARED_CHECKS: readonly LogCheck[] = [
       deepStrictEqual(admissions.length, 1, "the target's process didn't confirm the command");
       await trial.until(() => agent.received.length > 0);
 
-      await log.sync?.();
-      const stored = await Promise.all(command.map(async (wire) => await log.findOriginal?.(wire)));
+      await log.shared?.sync();
+      const stored = await Promise.all(command.map((wire) => log.findOriginal(wire)));
       deepStrictEqual(
         stored.map((original) => [original?.sender, original?.wire?.event.data]),
         [['kim', {}]],
@@ -151,7 +151,7 @@ export const SHARED_CHECKS: readonly LogCheck[] = [
   {
     name: 'router-claims',
     rule: 'Every process knows all claims, whenever it started, until their connection closes',
-    needs: ['sync'],
+    needs: 'shared',
     async run(log, trial) {
       const first = startProcess(log);
       const agent = first.connect('old', 'ada');
@@ -175,7 +175,7 @@ export const SHARED_CHECKS: readonly LogCheck[] = [
   {
     name: 'router-owner',
     rule: "A command ignores the claims of anyone but the session's sender",
-    needs: ['sync'],
+    needs: 'shared',
     async run(log, trial) {
       const far = startProcess(log);
       const near = startProcess(await trial.open());
@@ -193,7 +193,7 @@ export const SHARED_CHECKS: readonly LogCheck[] = [
   {
     name: 'router-leave',
     rule: 'The claims of a process end when its log closes',
-    needs: ['sync'],
+    needs: 'shared',
     async run(log, trial) {
       const leaving = await trial.open();
       const near = startProcess(log);

@@ -11,7 +11,7 @@ export type OpenLog = EventLog & { close?(): Promise<void> };
 export interface LogTarget {
   /**
    * Opens the log on the same storage each time. The checks write to it, reopen a `durable` log,
-   * and open one with `sync` up to three times at once. Nothing else may write to it meanwhile.
+   * and open a `shared` one up to three times at once. Nothing else may write to it meanwhile.
    */
   readonly open: () => OpenLog | Promise<OpenLog>;
   /**
@@ -25,8 +25,8 @@ export interface LogTarget {
 export interface LogCheck {
   readonly name: string;
   readonly rule: string;
-  /** Optional log members without which the check is skipped. */
-  readonly needs?: readonly (keyof EventLog)[];
+  /** The check is skipped for a log that doesn't promise this. */
+  readonly needs?: 'durable' | 'deduplicatesAll' | 'shared';
   readonly run: (log: EventLog, trial: LogTrial) => Promise<void>;
 }
 

@@ -1,11 +1,5 @@
 import { openHistory } from '@aepkit/history';
-import {
-  type Commands,
-  createRouter,
-  type EventLog,
-  memoryLog,
-  type RouterOptions,
-} from '@aepkit/hub';
+import { type Commands, createRouter, type EventLog, memoryLog, type Sharing } from '@aepkit/hub';
 import { openFileLog } from '@aepkit/log-jsonl';
 import { openPostgresLog } from '@aepkit/log-postgres';
 import { tempDir } from '@aepkit/testkit';
@@ -127,6 +121,15 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
   expect(await findResult(name, { open })).toMatchObject({ result: 'failed' });
 });
 
+it('a log that lacks a required member fails every check, and none is skipped', async () => {
+  const results = await Array.fromAsync(
+    checkLog({ open: () => ({ ...memoryLog(), missed: undefined as never }) }),
+  );
+  expect(new Set(results.map(({ result, detail }) => `${result}: ${detail}`))).toEqual(
+    new Set(['failed: the log lacks missed. See EventLog in @aepkit/hub']),
+  );
+});
+
 /** Adds `shift` to every offset, consistently within one process. */
 function shiftOffsets(log: EventLog, shift: number): Partial<EventLog> {
   return {
@@ -146,24 +149,30 @@ function shiftOffsets(log: EventLog, shift: number): Partial<EventLog> {
   };
 }
 
+type RouterOptions = Parameters<Sharing['createRouter']>[0];
+
+/** Replaces a log's router. */
+const routedBy =
+  (create: (log: EventLog, options: RouterOptions) => Commands) => (log: EventLog) => ({
+    shared: { ...log.shared, createRouter: (options: RouterOptions) => create(log, options) },
+  });
+
 /** Replaces methods of a log's router. */
-const withRouter = (mistake: (router: Commands) => Partial<Commands>) => (log: EventLog) => ({
-  createRouter(options?: RouterOptions): Commands {
-    const router = log.createRouter!(options);
+const withRouter = (mistake: (router: Commands) => Partial<Commands>) =>
+  routedBy((log, options) => {
+    const router = log.shared!.createRouter(options);
     const bound = (['hello', 'route', 'storeAs'] as const).map((key) => [
       key,
       router[key]?.bind(router),
     ]);
     return Object.assign(router, mistake(Object.fromEntries(bound) as Commands));
-  },
-});
+  });
 
 it.each<[string, string, (log: EventLog, number: number) => object]>([
   ['commit-order', 'has offsets of 16 digits', (log) => shiftOffsets(log, 1e15)],
   ['shared-offsets', 'has its own offsets', (log, number) => shiftOffsets(log, number * 1e6)],
   ['shared-senders', 'leaves owners to the hub', () => ({ findOwner: undefined })],
-  ['router', 'has no router', () => ({ createRouter: undefined })],
-  ['router', 'only routes locally', () => ({ createRouter })],
+  ['router', 'only routes locally', routedBy((_, options) => createRouter(options))],
   ['router', 'stores typed text', withRouter(() => ({ storeAs: () => undefined }))],
   [
     'router',
@@ -176,18 +185,16 @@ it.each<[string, string, (log: EventLog, number: number) => object]>([
   [
     'router',
     'delivers before the commit',
-    (log) => ({
-      createRouter(options?: RouterOptions) {
-        const { append } = { ...log };
-        log.append = async (batch, sender) => {
-          void append(batch, sender);
-          return ['admitted'];
-        };
-        return log.createRouter!(options);
-      },
+    routedBy((log, options) => {
+      const { append } = { ...log };
+      log.append = async (batch, sender) => {
+        void append(batch, sender);
+        return ['admitted'];
+      };
+      return log.shared!.createRouter(options);
     }),
   ],
-  ['router-claims', 'never probes', (log) => ({ createRouter: () => log.createRouter!() })],
+  ['router-claims', 'never probes', routedBy((log) => log.shared!.createRouter())],
   [
     'router-owner',
     'ignores the owner',

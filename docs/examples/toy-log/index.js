@@ -19,6 +19,7 @@ export function createEngine() {
 export function openToyLog(engine) {
   const replica = randomUUID();
   const log = {
+    // `memoryLog` has every required member. Yours implements them with its engine.
     ...engine.events,
     id: engine.id,
     // A real engine checks the owners in the transaction that stores the batch.
@@ -32,10 +33,14 @@ export function openToyLog(engine) {
       return await engine.events.append(batch, sender);
     },
     findOwner: async (session) => engine.owners.get(session),
-    // Here, every log hears of a commit at once. Yours reads whatever it hasn't seen yet.
-    sync: async () => undefined,
-    lead: (name, task) => lead(engine, name, task),
-    createRouter: (options) => connectRouter(engine, replica, log, options),
+    shared: {
+      // Here, every log hears of a commit at once. Yours reads whatever it hasn't seen yet.
+      sync: async () => undefined,
+      lead: (name, task) => lead(engine, name, task),
+      createRouter: (options) => connectRouter(engine, replica, log, options),
+      // This engine never loses a commit. If yours can, in a failover, call the listener then.
+      onReset: () => () => undefined,
+    },
     // If a real process dies, the others must notice that its heartbeat has stopped.
     async close() {
       engine.routers.delete(replica);

@@ -94,13 +94,8 @@ export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint>
 /** A log that fails until it is repaired. */
 export function failing(log: EventLog, state: { failing: boolean }): EventLog {
   return {
-    get buffer() {
-      return log.buffer;
-    },
+    ...log,
     append: (batch) => (state.failing ? Promise.reject(new Error('disk full')) : log.append(batch)),
-    onCommit: (listener) => log.onCommit(listener),
-    replay: (from, upTo, hint) => log.replay(from, upTo, hint),
-    offset: () => log.offset(),
   };
 }
 

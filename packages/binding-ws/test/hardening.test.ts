@@ -335,10 +335,7 @@ describe('a flood', () => {
     let last = Promise.resolve();
     let random = 7;
     const slow: EventLog = {
-      buffer: log.buffer,
-      offset: () => log.offset(),
-      onCommit: (listener) => log.onCommit(listener),
-      replay: (...from) => log.replay(...from),
+      ...log,
       append: (batch) => {
         const before = last;
         random = (random * 48_271) % 2_147_483_647;

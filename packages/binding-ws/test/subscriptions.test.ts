@@ -1,6 +1,6 @@
 import { memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { buildSession, buildWire } from '@aepkit/testkit';
+import { buildSession, buildWire, loneSharing } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
 import {
@@ -318,7 +318,9 @@ describe('unsubscribe', () => {
 
 describe('on a shared log', () => {
   async function subscribing(sync: () => Promise<void>) {
-    const peer = await opened({ hubOptions: { log: { ...memoryLog(), sync } } });
+    const peer = await opened({
+      hubOptions: { log: { ...memoryLog(), shared: { ...loneSharing(), sync } } },
+    });
     await peer.say({ type: 'subscribe', id: 's' }, { type: 'ping' });
     return peer;
   }

@@ -10,7 +10,7 @@ import {
 } from '@aepkit/utils';
 
 import { LogError } from './errors.js';
-import type { EventLog, Follower } from './event-log.js';
+import { assertLog, type EventLog, type Follower } from './event-log.js';
 import { type FollowHandler, type Following, newEvents, Turn } from './follower-turn.js';
 
 const CLOSE_TIMEOUT_MS = 5000;
@@ -47,6 +47,7 @@ type Task = (signal: AbortSignal) => Promise<void>;
  * On Cloudflare Workers, which cancel whatever outlives a request, `handler` is simply called once
  * for each commit.
  *
+ * @throws TypeError if the log lacks a required member
  * @throws RangeError if `graceMs` is invalid
  * @example
  * ```ts
@@ -61,6 +62,7 @@ export function followLog(
   handler: FollowHandler,
   options: FollowOptions = {},
 ): Follower {
+  assertLog(log);
   const report = (error: unknown): void => reportFailure(error, options);
   const graceMs = Math.min(
     checkDuration('graceMs', options.graceMs ?? DEFAULT_GRACE_MS),
@@ -77,7 +79,7 @@ export function followLog(
     // Otherwise, the task would start again before `close` has got to end it.
     if (closing.signal.aborted) await delay(systemTimers, Infinity, signal);
   };
-  const leader = log.lead?.(name, task, graceMs) ?? leadLocally(log, name, task, graceMs);
+  const leader = log.shared?.lead(name, task, graceMs) ?? leadLocally(log, name, task, graceMs);
 
   let closed: Promise<void> | undefined;
   async function close(): Promise<void> {
@@ -114,7 +116,7 @@ function followCommits(
 /** For each log and name, resolves once all of its followers so far have stopped. */
 const localLeaders = new WeakMap<EventLog, Map<string, Promise<unknown>>>();
 
-/** Stands in for `EventLog.lead` if a log belongs to one process. */
+/** Stands in for `Sharing.lead` if a log belongs to one process. */
 function leadLocally(log: EventLog, name: string, task: Task, graceMs: number): Follower {
   const leaders = localLeaders.get(log) ?? new Map<string, Promise<unknown>>();
   const previous = leaders.get(name);

@@ -1,7 +1,7 @@
 import { Access, singleToken } from '@aepkit/access';
 import { connectionInfo, type Peer, type RequestInfo } from '@aepkit/binding';
 import type { WireEvent } from '@aepkit/envelope';
-import { buildSession, buildWire } from '@aepkit/testkit';
+import { buildSession, buildWire, loneSharing } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, vi } from 'vitest';
 
@@ -23,7 +23,13 @@ function replica(sync: (catchUp: () => Promise<unknown>) => Promise<unknown>) {
   const log = memoryLog();
   const elsewhere = buildSession(2);
   const hub = createHub({
-    log: { ...log, sync: async () => void (await sync(() => log.append(elsewhere))) },
+    log: {
+      ...log,
+      shared: {
+        ...loneSharing(),
+        sync: async () => void (await sync(() => log.append(elsewhere))),
+      },
+    },
   });
   return { hub, elsewhere, backend: setUp({ hub }).backend };
 }

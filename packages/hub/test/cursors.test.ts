@@ -185,7 +185,7 @@ it('an Event that arrives while a cursor is being resolved comes once, after the
   const log = memoryLog();
   const gate = withResolvers();
   const hub = createHub({
-    log: { ...log, resolveCursor: (cursor) => gate.promise.then(() => log.resolveCursor!(cursor)) },
+    log: { ...log, resolveCursor: (cursor) => gate.promise.then(() => log.resolveCursor(cursor)) },
   });
   const cursor = await takeCursor(hub);
   await emit(hub, 'a');

@@ -58,7 +58,7 @@ it("a sender's replays beyond the limit wait for its earlier ones, but nobody el
   const hub = createHub({
     log: { ...log, replay: () => ({ [Symbol.asyncIterator]: () => endless }) },
   });
-  const cursor = log.cursor!();
+  const cursor = log.cursor();
   await hub.ingest([buildWire()], POST);
   const replay = async (name: string, request = {}) => {
     const connection = connect(hub, name);

@@ -1,6 +1,6 @@
 import type { WireEvent } from '@aepkit/envelope';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { buildWire } from '@aepkit/testkit';
+import { buildWire, loneSharing } from '@aepkit/testkit';
 import { withResolvers } from '@aepkit/utils';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
@@ -134,9 +134,12 @@ it('after the log has lost its last commits, a follower does not save their offs
   let reset = (): void => undefined;
   const log: EventLog = {
     ...memoryLog(),
-    onReset(listener) {
-      reset = listener;
-      return () => undefined;
+    shared: {
+      ...loneSharing(),
+      onReset(listener) {
+        reset = listener;
+        return () => undefined;
+      },
     },
   };
   const { seqs } = follow(log);
@@ -149,7 +152,7 @@ it('after the log has lost its last commits, a follower does not save their offs
 it('a follower that falls behind again while it catches up misses nothing', async () => {
   const log = memoryLog();
   await log.append([at(0)]);
-  await log.setBookmark?.('follow:test', '0');
+  await log.setBookmark('follow:test', '0');
   const gate = withResolvers();
   const { seqs } = follow(log, () => gate.promise);
   await vi.advanceTimersByTimeAsync(0);
@@ -171,7 +174,7 @@ it('a follower that keeps up never depends on a replay, however much it has hand
 it('a catch-up that breaks off continues after the last Event that was handled', async () => {
   const log = memoryLog(new ReplayBuffer({ chunk: 1 }));
   await log.append([at(0), at(1), at(2)]);
-  await log.setBookmark?.('follow:test', '0');
+  await log.setBookmark('follow:test', '0');
   vi.spyOn(log, 'replay').mockImplementationOnce(async function* (from) {
     yield* log.replay(from, 1);
     throw new Error('cut');
@@ -182,9 +185,10 @@ it('a catch-up that breaks off continues after the last Event that was handled',
 });
 
 it("a follower doesn't repeat what another process has handled, but its own hadn't read", async () => {
-  const log: EventLog = { ...memoryLog(), sync: async () => void (await log.append([handled])) };
+  const sync = async () => void (await log.append([handled]));
+  const log: EventLog = { ...memoryLog(), shared: { ...loneSharing(), sync } };
   const handled = at(0);
-  await log.setBookmark?.('follow:test', '1');
+  await log.setBookmark('follow:test', '1');
   const { seqs } = follow(log);
   await vi.advanceTimersByTimeAsync(0);
   await append(log, handled, at(1));
@@ -193,7 +197,7 @@ it("a follower doesn't repeat what another process has handled, but its own hadn
 
 it("a bookmark beyond the end of the log doesn't make the next follower skip Events", async () => {
   const log = memoryLog();
-  await log.setBookmark?.('follow:test', '5');
+  await log.setBookmark('follow:test', '5');
   await follow(log).close();
   await append(log, at(0));
   const { seqs } = follow(log);
@@ -208,7 +212,7 @@ it('a follower that could not save its offset tries again when it closes', async
   vi.spyOn(log, 'setBookmark').mockRejectedValueOnce(new Error('the disk is full'));
   await vi.advanceTimersByTimeAsync(5000);
   await close();
-  expect(await log.bookmark?.('follow:test')).toBe('1');
+  expect(await log.bookmark('follow:test')).toBe('1');
 });
 
 it('on Cloudflare Workers, a call that was cancelled with its request holds up no other', async () => {

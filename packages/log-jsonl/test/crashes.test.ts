@@ -96,9 +96,9 @@ describe('a power failure', () => {
       const { open, files, size } = await setup();
       const before = await open();
       await before.append([event(0)]);
-      const kept = before.cursor!();
+      const kept = before.cursor();
       await before.append([event(1), event(2)]);
-      const lost = before.cursor!();
+      const lost = before.cursor();
       await before.close();
       truncateSync(files()[0]!, size() - bytes);
       appendFileSync(files()[0]!, Buffer.alloc(100));
@@ -109,8 +109,8 @@ describe('a power failure', () => {
       await between.close();
       const log = await open({ onError });
       expect(await read(log)).toEqual([0, 3, 4, 5]);
-      expect(await log.resolveCursor!(kept)).toEqual({ offset: 1, hasGap: false });
-      expect(await log.resolveCursor!(lost)).toEqual({ offset: 1, hasGap: true });
+      expect(await log.resolveCursor(kept)).toEqual({ offset: 1, hasGap: false });
+      expect(await log.resolveCursor(lost)).toEqual({ offset: 1, hasGap: true });
       expect(onError).not.toHaveBeenCalled();
     },
   );
@@ -121,13 +121,13 @@ describe('a power failure', () => {
     for (const seq of [0, 1]) {
       const before = await open();
       await before.append([event(seq)]);
-      lost = before.cursor!();
+      lost = before.cursor();
       await before.close();
     }
     truncateSync(files()[1]!, 0);
     const log = await open();
-    expect(await log.resolveCursor!(lost)).toEqual({ offset: 1, hasGap: true });
-    expect(await log.resolveCursor!(log.cursor!())).toEqual({ offset: 1, hasGap: false });
+    expect(await log.resolveCursor(lost)).toEqual({ offset: 1, hasGap: true });
+    expect(await log.resolveCursor(log.cursor())).toEqual({ offset: 1, hasGap: false });
   });
 
   it('that undoes a batch also undoes the bookmark after it', async () => {
@@ -154,7 +154,7 @@ describe.each([
     for (const [index, name] of ['ada', 'kim', 'lee'].entries()) {
       const events = range(index * 3, index * 3 + 3).map((seq) => event(seq, { session: name }));
       await before.append(events, sender(name));
-      cursors.push(before.cursor!());
+      cursors.push(before.cursor());
     }
     await before.close();
     edit(change);
@@ -186,7 +186,7 @@ describe.each([
       expect(await read(log)).toEqual(expected);
       expect(onError.mock.calls).toMatchObject([[{ code: 'damaged' }]]);
       expect(log.owners.find('ada')).not.toBe('kim');
-      expect(await log.resolveCursor!(cursors[1]!)).toEqual({ offset: 6, hasGap: false });
+      expect(await log.resolveCursor(cursors[1]!)).toEqual({ offset: 6, hasGap: false });
       expect(await read(log, 6)).toEqual([6, 7, 8]);
     },
   );
@@ -196,22 +196,22 @@ describe.each([
     async (text) => {
       const { log, cursors } = await damage((lines) => lines.with(11, text));
       await log.append([event(9)]);
-      expect(await log.resolveCursor!(cursors[1]!)).toEqual({ offset: 6, hasGap: true });
+      expect(await log.resolveCursor(cursors[1]!)).toEqual({ offset: 6, hasGap: true });
       expect(await read(log, 6)).toEqual([9]);
-      expect(await log.resolveCursor!(log.cursor!())).toEqual({ offset: 7, hasGap: false });
+      expect(await log.resolveCursor(log.cursor())).toEqual({ offset: 7, hasGap: false });
     },
   );
 
   it("that a replay comes across doesn't hide a later loss", async () => {
     const { log, cursors } = await damage((lines) => lines.with(1, '?'));
-    await log.missed!();
+    await log.missed();
     expect(await read(log)).toEqual(['gap', ...range(2, 9)]);
-    expect(await log.resolveCursor!(cursors[2]!)).toEqual({ offset: 9, hasGap: true });
+    expect(await log.resolveCursor(cursors[2]!)).toEqual({ offset: 9, hasGap: true });
   });
 
   it('in two places of a file is logged once, but each gives cursors a gap', async () => {
     const { log, cursors, onError } = await damage((lines) => lines.with(11, '?').toSpliced(1, 1));
-    expect(await log.resolveCursor!(cursors[1]!)).toEqual({ offset: 6, hasGap: true });
+    expect(await log.resolveCursor(cursors[1]!)).toEqual({ offset: 6, hasGap: true });
     expect(onError).toHaveBeenCalledOnce();
   });
 
@@ -222,6 +222,6 @@ describe.each([
 
   it("to the marker of an upstream's loss doesn't hide the loss", async () => {
     const { log, cursors } = await damage((lines) => lines.toSpliced(4, 0, '?'));
-    expect(await log.resolveCursor!(cursors[0]!)).toEqual({ offset: 3, hasGap: true });
+    expect(await log.resolveCursor(cursors[0]!)).toEqual({ offset: 3, hasGap: true });
   });
 });

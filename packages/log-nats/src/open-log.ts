@@ -19,7 +19,7 @@ import { Writer } from './writer.js';
 
 /** A log that several processes share. Its functions are bound, so you can pass them around. */
 export interface NatsLog
-  extends Required<Omit<EventLog, 'findSessions' | 'deduplicatesAll'>>, AsyncDisposable {
+  extends Required<Omit<EventLog, 'findSessions' | 'deduplicatesAll' | 'owners'>>, AsyncDisposable {
   /** Identity of the log, the same in all processes. */
   readonly id: string;
   /** Finishes pending appends, hands over its followers, and disconnects. */
@@ -106,12 +106,10 @@ function createLog(reader: Reader, state: State, settings: Settings): NatsLog {
     offset: () => reader.view.seq * SLOTS,
     cursor: () => reader.cursor(),
     resolveCursor: (cursor) => reader.resolveCursor(cursor),
-    sync: reader.sync,
     append: (events, sender) => writer.append(events, sender),
     missed: (earliest) => writer.missed(earliest),
     replay: (from, upTo, hint) => replay(reader, from, upTo, hint),
     onCommit: (listener) => addListener(listeners, listener),
-    onReset: (listener) => addListener(reader.resetListeners, listener),
     findOriginal,
     async findOwner(session) {
       await reader.sync();
@@ -122,19 +120,23 @@ function createLog(reader: Reader, state: State, settings: Settings): NatsLog {
       const saved: Bookmark = { text, cursor: reader.cursor() };
       await connection.retry(() => state.set(`bookmark ${name}`, saved));
     },
-    lead(name, task, graceMs = 0) {
-      if (closed !== undefined) throw closedError();
-      const lease = createLease(state, name);
-      const leader = holdLease(lease, task, graceMs, (error) => connection.report(error));
-      leaders.add(leader);
-      return { close: () => leader.close().finally(() => leaders.delete(leader)) };
-    },
-    createRouter(options) {
-      if (transport !== undefined) {
-        throw new TypeError('this log already has a router. Open one log for each server');
-      }
-      transport = new Transport(connection, settings.name, log, options);
-      return transport.router;
+    shared: {
+      sync: reader.sync,
+      onReset: (listener) => addListener(reader.resetListeners, listener),
+      lead(name, task, graceMs = 0) {
+        if (closed !== undefined) throw closedError();
+        const lease = createLease(state, name);
+        const leader = holdLease(lease, task, graceMs, (error) => connection.report(error));
+        leaders.add(leader);
+        return { close: () => leader.close().finally(() => leaders.delete(leader)) };
+      },
+      createRouter(options) {
+        if (transport !== undefined) {
+          throw new TypeError('this log already has a router. Open one log for each server');
+        }
+        transport = new Transport(connection, settings.name, log, options);
+        return transport.router;
+      },
     },
     close() {
       closed ??= close();

@@ -72,7 +72,7 @@ export class Transport implements RouterTransport {
 
   async sync(): Promise<void> {
     // Without a quorum, this process may be cut off from the one that has the target.
-    await this.#log.sync?.();
+    await this.#log.shared?.sync();
     await this.#introduced;
     await Promise.all(Array.from(this.#peers.values(), ({ pull }) => pull()));
   }

@@ -34,7 +34,7 @@ async function replays(log) {
 }
 
 async function commands(near, far) {
-  const [sending, owning] = [near.createRouter(), far.createRouter()];
+  const [sending, owning] = [near.shared.createRouter(), far.shared.createRouter()];
   const peers = Array.from({ length: EMITTERS }, (_, index) => ({
     id: `live-${index}`,
     role: 'both',

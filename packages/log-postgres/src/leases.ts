@@ -36,7 +36,7 @@ export class Leases {
     });
   }
 
-  /** Implements `EventLog.lead`. */
+  /** Implements `Sharing.lead`. */
   lead(name: string, task: (signal: AbortSignal) => Promise<void>, graceMs = 0): Follower {
     if (this.#isClosed) throw new LogError('closed', 'the log is closed. Open it again');
     const leader = holdLease(this.#createLease(name), task, graceMs, this.#onError);

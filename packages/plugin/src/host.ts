@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import type { Access, Principal, Scope } from '@aepkit/access';
 import type { Backend } from '@aepkit/binding';
 import type { JsonValue } from '@aepkit/envelope';
-import type { EventLog, Hub } from '@aepkit/hub';
+import type { EventLog, Hub, Sharing } from '@aepkit/hub';
 import type { RouteError } from '@aepkit/utils/http';
 import type { Context, Hono } from 'hono';
 
@@ -115,7 +115,9 @@ export type UpgradeHandler = (
 ) => void | Promise<void>;
 
 /** A log without the methods that add Events or gaps, which go through the hub. */
-export type ReadableLog = Omit<EventLog, 'append' | 'missed' | 'createRouter'>;
+export type ReadableLog = Omit<EventLog, 'append' | 'missed' | 'owners' | 'shared'> & {
+  readonly shared?: Omit<Sharing, 'createRouter'>;
+};
 
 /** A plugin's read-only view of the store. */
 export interface HostStore {

@@ -21,7 +21,7 @@ export interface LogOptions {
   readonly onWarning: (message: string) => void;
 }
 
-/** An open log. If it has `sync`, the collector's health checks call that. */
+/** An open log. If it's shared, the collector's health checks call its `sync`. */
 export interface ProvidedLog extends EventLog {
   /**
    * Identifies the collector to its peers. All processes that share a log must have the same id.
@@ -30,8 +30,8 @@ export interface ProvidedLog extends EventLog {
   readonly id?: string;
   /** The size beyond which the oldest Events are deleted early, for the startup message. */
   readonly maxBytes?: number;
-  /** Called after the last commit. */
-  close(): Promise<void>;
+  /** Called after the last commit, or if the log is refused. */
+  close?(): Promise<void>;
 }
 
 /**

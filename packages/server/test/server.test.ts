@@ -7,7 +7,7 @@ import { attachWebSocket, webSocketBinding } from '@aepkit/binding-ws';
 import { connect } from '@aepkit/client';
 import { connect as connectHttp, discover } from '@aepkit/client/http';
 import { type AepEvent, wireEvent } from '@aepkit/envelope';
-import { createBackend, createHub } from '@aepkit/hub';
+import { createBackend, createHub, memoryLog } from '@aepkit/hub';
 import { buildEvent, buildWire, FROM_LOOPBACK } from '@aepkit/testkit';
 import { serve, type ServerType } from '@hono/node-server';
 import express from 'express';
@@ -172,6 +172,7 @@ it.each<[ServerOptions, string]>([
   [{ basePath: '/:tenant' }, 'basePath'],
   [{ basePath: '/a/..' }, 'basePath'],
   [{ maxEventBytes: -1 }, 'maxEventBytes'],
+  [{ events: { ...memoryLog(), shared: {} as never } }, 'lacks shared.sync, shared.createRouter'],
 ])('createServer refuses %j', (options, message) => {
   expect(() => createServer(options)).toThrow(message);
 });

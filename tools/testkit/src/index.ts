@@ -9,6 +9,7 @@ export { startReceiver } from './receiver.js';
 export { recordResponses } from './record-responses.js';
 export { copyTranscripts, readRecording, testHost } from './recordings.js';
 export { selfSigned } from './self-signed.js';
+export { loneSharing } from './sharing.js';
 export { cuttingProxy, rawClient } from './sockets.js';
 export { tick, watchLog } from './waiting.js';
 

@@ -61,7 +61,7 @@ export interface RouterTransport {
 }
 
 /**
- * Routes commands between the processes that share a log, for `EventLog.createRouter`. The process
+ * Routes commands between the processes that share a log, for `Sharing.createRouter`. The process
  * that holds the target decides, and stores the command before delivering it. That way no command
  * runs without being logged, no matter when a process is killed.
  *

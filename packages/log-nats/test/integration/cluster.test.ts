@@ -41,7 +41,7 @@ describe('a cluster of three servers', () => {
       ]);
     }
 
-    await Promise.all(logs.map((log) => log.sync()));
+    await Promise.all(logs.map((log) => log.shared.sync()));
     const stored = await readIds(await stream.open());
     expect(stored).toHaveLength(40);
     expect(watched).toEqual([stored, stored, stored]);

@@ -73,7 +73,7 @@ describe('when servers fail', { timeout: 240_000 }, () => {
       await Promise.all(senders.map((each) => each.stop()));
     }
 
-    await Promise.all([a.sync(), b.sync()]);
+    await Promise.all([a.shared.sync(), b.shared.sync()]);
     await using late = await stream.open();
     const stored = await readIds(late);
     expect(stored.toSorted()).toEqual(senders.flatMap((each) => each.acknowledged).sort());
@@ -108,7 +108,7 @@ describe('when servers fail', { timeout: 240_000 }, () => {
     const stream = createStream(nats);
     await using log = await stream.open();
     const onReset = vi.fn();
-    log.onReset(onReset);
+    log.shared.onReset(onReset);
     await log.append([wire('s', 0)]);
     const kept = log.cursor();
     await server.kill();
@@ -116,7 +116,7 @@ describe('when servers fail', { timeout: 240_000 }, () => {
     await server.start();
     await log.append([wire('s', 1)]);
     const undone = log.cursor();
-    await log.sync();
+    await log.shared.sync();
     expect(onReset).not.toHaveBeenCalled();
 
     // Another server writes to the old files, so that the log finds its sequence number in use.
@@ -133,7 +133,7 @@ describe('when servers fail', { timeout: 240_000 }, () => {
     await other.members[0]!.kill();
     await replace(server, other.members[0]!.folder);
 
-    await log.sync();
+    await log.shared.sync();
     expect(onReset).toHaveBeenCalledOnce();
     expect(await log.resolveCursor(undone)).toBeUndefined();
     expect(await log.resolveCursor(kept)).toMatchObject({ hasGap: false });

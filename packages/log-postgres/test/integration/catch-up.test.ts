@@ -134,7 +134,7 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
       here.intercept('AS feed', () => Promise.reject(new Error('cut')));
       return run();
     });
-    await expect(here.sync()).rejects.toThrow('cut');
+    await expect(here.shared.sync()).rejects.toThrow('cut');
     expect(here.offset()).toBe(2);
     await here.append([at('b')]);
     expect(here.emitted()).toEqual(['a0 admitted', 'a1 admitted', 'a2 admitted', 'b0 admitted']);
@@ -180,7 +180,7 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     await here.missed();
     for (const session of ['a', 'b']) {
       await (await open()).append([at(session)]);
-      await Promise.all([here.sync(), there.sync()]);
+      await Promise.all([here.shared.sync(), there.shared.sync()]);
     }
     const losses = [here, there].map(({ commits }) =>
       commits.map((each) => each.followsLoss === true),
@@ -203,9 +203,9 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     const [here, there] = [await open(), await open()];
     for (const session of ['a', 'b']) {
       await there.missed();
-      await here.sync();
+      await here.shared.sync();
       await there.append([at(session)]);
-      await here.sync();
+      await here.shared.sync();
     }
     expect(here.commits.map((each) => each.followsLoss)).toEqual([true, true]);
   });
@@ -216,7 +216,7 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     await here.missed();
     await db.read('UPDATE aepkit.retention SET missed = -1');
     await failOver(0);
-    await here.sync();
+    await here.shared.sync();
     await (await open()).missed();
     await here.append([at('c')]);
     expect(here.commits.at(-1)?.followsLoss).toBe(true);
@@ -245,11 +245,11 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
   it('a process resets only if Events expire before it has read them', async () => {
     const [here, there] = [await open(), await open()];
     const onReset = vi.fn();
-    here.onReset(onReset);
+    here.shared.onReset(onReset);
     await here.append([at('a')]);
     await there.append([at('b')]);
     await expireUpTo(1);
-    await here.sync();
+    await here.shared.sync();
     expect(onReset).not.toHaveBeenCalled();
     // Without `tidy`, the process still finds its last commit.
     here.intercept('AS feed', async (run) => {
@@ -257,7 +257,7 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
       await db.read('SELECT aepkit.expire(-60000)');
       return await run();
     });
-    await here.sync();
+    await here.shared.sync();
     expect(onReset).toHaveBeenCalledOnce();
   });
 
@@ -266,7 +266,7 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     const small = { source: 'aep://t/agent/a', data: undefined };
     const events = Array.from({ length: 1001 }, (_, seq) => at('a', seq, small));
     await there.append([...events, events[0]!]);
-    await here.sync();
+    await here.shared.sync();
     expect(here.emitted().slice(999)).toEqual(['a999 admitted', 'a1000 admitted', 'a0 duplicate']);
   });
 
@@ -277,7 +277,7 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
       await tidy(db.read);
       return await run();
     });
-    await here.sync();
+    await here.shared.sync();
     expect(here.emitted().slice(0, 2)).toEqual(['a0 admitted', 'a0 duplicate']);
   });
 
@@ -320,14 +320,14 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     const log = await open();
     await log.append([...buildSession(500, { session: 'a' }), command('a')]);
     await skipTo(50_000);
-    await log.sync();
+    await log.shared.sync();
     expect(await replayed(log, START, { typePrefixes: ['control.'] })).toEqual(['command']);
   });
 
   it('a task is stopped when another process has its lease, and restarts when it is free', async () => {
     const log = await open();
     let started = withResolvers<AbortSignal>();
-    log.lead('task', async (signal) => {
+    log.shared.lead('task', async (signal) => {
       started.resolve(signal);
       if (!signal.aborted) await once(signal, 'abort');
     });
@@ -353,7 +353,7 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
       });
       return run();
     });
-    log.lead('task', task);
+    log.shared.lead('task', task);
     expect(await callsBeforeRenewal.promise).toBe(0);
   });
 

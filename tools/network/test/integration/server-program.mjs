@@ -4,7 +4,18 @@ import { createServer } from '@aepkit/server';
 
 const { AEP_STORE: url, AEP_TOKEN: token, AEP_PORT: port } = process.env;
 const log = await openPostgresLog({ url });
-const events = process.argv.includes('--no-cursor') ? { ...log, cursor: undefined } : log;
-const aep = createServer({ token, events });
+const aep = createServer({ token, events: log });
+if (process.argv.includes('--no-cursor')) {
+  // Every log has cursors, so hide them from consumers, as another implementation would.
+  const connect = aep.hub.connect.bind(aep.hub);
+  aep.hub.connect = (options) => {
+    const connection = connect(options);
+    const subscribe = connection.subscribe.bind(connection);
+    connection.subscribe = (request) => subscribe({ ...request, cursor: undefined });
+    return connection;
+  };
+  const info = aep.hub.info();
+  aep.hub.info = () => ({ ...info, capabilities: { ...info.capabilities, experimental: {} } });
+}
 console.log(`ready at ${await aep.listen(Number(port))}`);
 process.once('SIGTERM', () => aep.close().then(log.close));

@@ -3,7 +3,6 @@ import { type Capture, CAPTURES } from '@aepkit/envelope';
 import type { Host } from '@aepkit/plugin';
 import type { EventStream } from '@aepkit/subscription-model';
 
-import { cursorsOf, type LogCursors } from './cursor.js';
 import { LogStream, type LogView } from './log-stream.js';
 
 /** A connection that reads the log. */
@@ -25,12 +24,10 @@ interface SharedStream {
  */
 export class Streams {
   readonly #host: Host;
-  readonly #cursors: LogCursors;
   readonly #byView = new Map<string, SharedStream>();
 
   constructor(host: Host) {
     this.#host = host;
-    this.#cursors = cursorsOf(host.store.events);
   }
 
   /** Returns a reader's stream. Call `leave` exactly once when it disconnects. */
@@ -69,7 +66,7 @@ export class Streams {
       if (readers.size > 0) log.error({ err: error }, 'a consumer could not be served');
       for (const reader of [...readers]) reader.onFailure();
     };
-    const stream = new LogStream({ log: store.events, cursors: this.#cursors, view, onError });
+    const stream = new LogStream({ log: store.events, view, onError });
     return { stream, readers };
   }
 }

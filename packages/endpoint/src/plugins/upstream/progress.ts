@@ -11,7 +11,7 @@ const MAX_SESSIONS = 10_000;
 
 export type ProgressLog = Pick<
   ReadableLog,
-  'bookmark' | 'setBookmark' | 'offset' | 'replay' | 'onReset' | 'deduplicatesAll'
+  'bookmark' | 'setBookmark' | 'offset' | 'replay' | 'shared' | 'deduplicatesAll'
 >;
 
 export interface ProgressOptions {
@@ -39,7 +39,7 @@ export class Progress implements PositionStore {
   static async restore(options: ProgressOptions): Promise<Progress> {
     const { log, hasCursors } = options;
     const progress = new Progress(options);
-    progress.#storedCursor = await log.bookmark?.(progress.#name);
+    progress.#storedCursor = await log.bookmark(progress.#name);
     progress.#cursor = progress.#storedCursor;
     // Positions stand in for a cursor, and show which sessions a gap has hit. A link without a
     // cursor may still have run before, so it can only start over and fill any holes if the log
@@ -69,7 +69,7 @@ export class Progress implements PositionStore {
     if (cursor === this.#storedCursor || !(await flush())) return;
     this.#storedCursor = cursor;
     // After a failure, the log still has an earlier cursor, which is just as safe.
-    await log.setBookmark?.(this.#name, cursor).catch(onError);
+    await log.setBookmark(this.#name, cursor).catch(onError);
   }
 }
 

@@ -87,7 +87,7 @@ export function testEveryLog(create: Create): void {
     await add(['before']);
     const cursor = await head();
     await add(['a']);
-    await log.missed?.();
+    await log.missed();
     await add(['b']);
     expect(await replay(cursor)).toEqual(['gap', 'a', 'b']);
   });

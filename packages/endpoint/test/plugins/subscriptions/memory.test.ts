@@ -45,15 +45,6 @@ it.each([0, 3])(
   },
 );
 
-it('with a log that has no cursors, only the same process accepts ours', async () => {
-  const { cursor: _cursor, resolveCursor: _resolveCursor, ...log } = memoryLog();
-  const [first, second] = [await serve(log), await serve(log)];
-  const cursor = await first.head();
-  await log.append([buildWire({ session: 'a' })]);
-  expect(await first.replay(cursor)).toEqual(['a']);
-  expect(await second.replay(cursor)).toEqual(['gap', 'a']);
-});
-
 it('a consumer is disconnected when too many Events are waiting for redaction', async () => {
   const log = memoryLog();
   const { host, subscribe } = await serve(log);

@@ -4,7 +4,7 @@ import type { ResumeItem } from '@aepkit/client/resume';
 import type { WireEvent } from '@aepkit/envelope';
 import { type EventLog, HubError, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { buildSession, buildWire, tick, watchLog } from '@aepkit/testkit';
+import { buildSession, buildWire, loneSharing, tick, watchLog } from '@aepkit/testkit';
 import { withResolvers } from '@aepkit/utils';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 
@@ -126,7 +126,7 @@ function bookmarkedLog(saved?: string) {
   const onReset = vi.fn((_: () => void) => () => undefined);
   const log = {
     ...memoryLog(),
-    onReset,
+    shared: { ...loneSharing(), onReset },
     bookmark: async (name: string) => bookmarks.get(name),
     setBookmark: vi.fn(async (name: string, text: string) => void bookmarks.set(name, text)),
   };

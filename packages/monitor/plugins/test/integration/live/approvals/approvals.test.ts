@@ -96,6 +96,7 @@ async function bench(
   const { ceiling, ...more } = deps;
   const clock = fakeClock();
   const log: EventLog = {
+    ...history,
     append: async (batch, sender) => {
       await fixture.latch;
       if (fixture.failing) throw new Error('disk full');
@@ -104,11 +105,6 @@ async function bench(
       if (fixture.afterCommit !== undefined) await committed.then(fixture.afterCommit);
       return await committed;
     },
-    findOriginal: (command) => history.findOriginal!(command),
-    onCommit: (listener) => history.onCommit(listener),
-    replay: (...all) => history.replay(...all),
-    offset: () => history.offset(),
-    buffer: history.buffer,
   };
   const hub = createHub({ log, id: 'c', commands: createRouter() });
   const definitions = [claudeCode, codex];

@@ -1,0 +1,30 @@
+import { loneSharing } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { createHub, type EventLog, followLog, memoryLog } from '../src/index.js';
+
+const logWith = (members: object): EventLog => ({ ...memoryLog(), ...members });
+
+it.each(Object.keys(memoryLog()))('a log without %s is refused by name', (name) => {
+  const log = logWith({ [name]: undefined });
+  expect(() => createHub({ log })).toThrow(`the log lacks ${name}.`);
+  expect(() => followLog(log, 'test', () => undefined)).toThrow(`the log lacks ${name}.`);
+});
+
+it.each(Object.keys(loneSharing()))('a shared log without %s is refused by name', (name) => {
+  const log = logWith({ shared: { ...loneSharing(), [name]: undefined } });
+  expect(() => createHub({ log })).toThrow(`the log lacks shared.${name}.`);
+});
+
+it.each<[unknown, string]>([
+  [logWith({ buffer: '10', cursor: 'a:1' }), 'buffer, cursor.'],
+  [logWith({ shared: true }), 'shared.sync, shared.createRouter,'],
+  [Promise.resolve(memoryLog()), 'append, onCommit,'],
+  [null, 'append, onCommit,'],
+])('a value of the wrong type counts as missing (%#)', (log, names) => {
+  expect(() => createHub({ log: log as EventLog })).toThrow(`the log lacks ${names}`);
+});
+
+it('a log may inherit its members, as an instance of a class does', () => {
+  expect(() => createHub({ log: Object.create(memoryLog()) as EventLog })).not.toThrow();
+});
