@@ -27,6 +27,11 @@ function variant(wire: WireEvent, changes: Partial<AepEvent>): WireEvent {
   return wireEvent({ ...wire.event, ...changes });
 }
 
+/** An Event about an agent rather than a session (AEP-0001 §5.2). */
+function toHeartbeat({ event: { session: _session, seq: _seq, ...event } }: WireEvent): WireEvent {
+  return wireEvent({ ...event, id: `${event.id}-heartbeat`, type: 'agent.heartbeat' });
+}
+
 async function appendAll(log: EventLog, events: readonly WireEvent[]): Promise<void> {
   for (let from = 0; from < events.length; from += BATCH_EVENTS) {
     await log.append(events.slice(from, from + BATCH_EVENTS));
@@ -39,6 +44,12 @@ async function readAfter(log: EventLog, offset: LogOffset): Promise<string[]> {
   return chunks.flatMap((chunk) =>
     chunk === 'gap' ? chunk : eventsOf(chunk).map(({ wire }) => wire.event.id),
   );
+}
+
+async function readFromCursor(log: EventLog, cursor: string): Promise<string[]> {
+  const resolved = await log.resolveCursor(cursor);
+  ok(resolved?.hasGap === false, 'the cursor was refused, or has a gap');
+  return await readAfter(log, resolved.offset);
 }
 
 /** Returns the ids of the trial's Events, in any session. */
@@ -103,6 +114,58 @@ export const KEEP_CHECKS: readonly LogCheck[] = [
       if (log.durable !== true) return;
       const all = await trial.replay(log, { type: 'all' });
       deepStrictEqual(all.length, depth + 2, 'a replay of all leaves out stored Events');
+    },
+  },
+  {
+    name: 'sessionless',
+    rule: 'An Event without a session reaches listeners, but no replay, and leaves no gap',
+    async run(first, trial) {
+      const batches = trial.watch(first);
+      const before = first.cursor();
+      const events = trial.events(0, 1);
+      const mixed = events.flatMap((wire) => [toHeartbeat(wire), wire]);
+      const admissions = await first.append(mixed);
+      deepStrictEqual(admissions, ['unbuffered', 'admitted', 'unbuffered', 'admitted']);
+      deepStrictEqual(idsOf(batches.flatMap((batch) => batch.events)), idsOf(mixed));
+      await first.append(trial.events(2).map(toHeartbeat));
+      const after = first.cursor();
+
+      const log = first.durable === true ? await trial.restart() : first;
+      const later = trial.events(2);
+      await log.append(later);
+      const ids = idsOf([...events, ...later]);
+      const positions = [{ session: trial.session, epoch: 0, seq: 0 }];
+      deepStrictEqual(await readOwn(log, trial, { type: 'all' }), ids);
+      deepStrictEqual(await readOwn(log, trial, { type: 'positions', positions }), ids.slice(1));
+      deepStrictEqual(await readFromCursor(log, before), ids);
+      deepStrictEqual(await readFromCursor(log, after), idsOf(later));
+    },
+  },
+  {
+    name: 'restart-sessionless',
+    rule: 'An Event without a session is stored, so its resend is a duplicate, even after a restart',
+    needs: 'durable',
+    async run(log, trial) {
+      const heartbeats = trial.events(0).map(toHeartbeat);
+      deepStrictEqual(await log.append([...heartbeats, ...heartbeats]), [
+        'unbuffered',
+        'duplicate',
+      ]);
+      deepStrictEqual(await log.append(heartbeats), ['duplicate']);
+      deepStrictEqual(await (await trial.restart()).append(heartbeats), ['duplicate']);
+    },
+  },
+  {
+    name: 'stale-epoch',
+    rule: 'In a durable log, a cursor gets an Event of an earlier epoch, or from before a loss',
+    needs: 'durable',
+    async run(first, trial) {
+      await first.append(trial.events(0).map((wire) => variant(wire, { epoch: 2 })));
+      await first.missed({ session: trial.session, epoch: 2, seq: 5 });
+      const offset = first.offset();
+      const stale = trial.events(1);
+      await first.append(stale);
+      deepStrictEqual(await readAfter(await trial.restart(), offset), idsOf(stale));
     },
   },
   {

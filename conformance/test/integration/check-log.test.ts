@@ -17,6 +17,8 @@ const DURABLE = [
   'close',
   'backfill',
   'restart-follow',
+  'restart-sessionless',
+  'stale-epoch',
 ];
 
 const EXAMPLE = '../../../docs/examples/toy-log/index.js';
@@ -109,6 +111,12 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
     (log) => ({ resolveCursor: async () => ({ offset: log.offset(), hasGap: true }) }),
   ],
   ['bookmarks', () => ({ setBookmark: async () => undefined })],
+  [
+    'sessionless',
+    (log) => ({ append: (batch) => log.append(batch.filter(({ event }) => event.session)) }),
+  ],
+  ['restart-sessionless', () => ({ durable: true })],
+  ['stale-epoch', () => ({ durable: true })],
   ['restart', () => ({ durable: true })],
   ['restart-offsets', () => ({ durable: true })],
   ['old-duplicates', () => ({ deduplicatesAll: true })],

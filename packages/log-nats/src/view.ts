@@ -96,11 +96,10 @@ export class View {
     const claims = new Map<string, string>();
     const keys = new Set<string>();
     const admit = ({ event }: WireEvent): Admission => {
-      if (event.session === undefined) return 'unbuffered';
       const key = dedupeKey(event);
       if (keys.has(key) || this.findStored(key, first) !== undefined) return 'duplicate';
       keys.add(key);
-      return 'admitted';
+      return event.session === undefined ? 'unbuffered' : 'admitted';
     };
     return group.map(({ events, sender }) => {
       const { name } = sender;
@@ -118,7 +117,11 @@ export class View {
     this.seq = seq;
     this.tag = tag;
     this.unsavedWeight = type === 'snapshot' ? 0 : this.unsavedWeight + weight;
-    this.#slideWindow(seq, weight, type === 'commit' ? [...keys.keys()] : []);
+    this.#slideWindow(
+      seq,
+      weight,
+      type === 'commit' ? [...keys.keys(), ...findSessionlessKeys(commit)] : [],
+    );
     this.#hasSkipped ||= type === 'lost';
     if (type === 'commit' && commit !== undefined) {
       this.#cache(commit);
@@ -169,4 +172,16 @@ export class View {
     }
     if (typeof missed === 'object') this.buffer.missed(missed);
   }
+}
+
+/**
+ * These are in the window, but not in a commit's footprint. That would change which commits of an
+ * existing stream are void, only to keep two processes from storing one heartbeat at the same time.
+ */
+function findSessionlessKeys(commit: Commit | undefined): string[] {
+  return (commit?.batches ?? []).flatMap(({ admissions, events }) =>
+    events
+      .filter((_, index) => admissions[index] === 'unbuffered')
+      .map(({ event }) => dedupeKey(event)),
+  );
 }

@@ -10,6 +10,7 @@ import { arrive, at, command, query, sender, testStore } from '../support.js';
 
 const HOUR_MS = 3_600_000;
 const LIMIT = { maxBytes: 600_000 };
+const SESSIONLESS = { type: 'agent.health', session: undefined, seq: undefined };
 
 /** Returns Events with a million characters, all of which the search has to index. */
 function flood(overrides: EventOverrides): WireEvent[] {
@@ -32,6 +33,31 @@ it('prune goes by the time of arrival, whatever time the Events have', async () 
   expect(await listSessions(history)).toEqual(['imported']);
 });
 
+it("prune by age deletes old Events without a session, but not a pinned session's", async () => {
+  await using store = await testStore();
+  const { history } = store;
+  const beat = (id: string) => at(0, { ...SESSIONLESS, id });
+  const routed = at(0, { type: 'attention.routed', id: 'routed', session: 'mine', seq: undefined });
+  await arrive(history, '2020-01-01', [at(0, { id: 'first', session: 'mine' }), routed, beat('a')]);
+  await arrive(history, '2022-01-01', [beat('new')]);
+  // The clock has been set back.
+  await arrive(history, '2020-01-02', [beat('b')]);
+  for (const { sessionId } of await history.sessions())
+    await history.mark(sessionId, { pinned: true });
+  await history.prune({ before: Date.parse('2021-01-01') });
+  const kept = await history.storedIds(['first', 'routed', 'a', 'b', 'new']);
+  expect(kept.toSorted()).toEqual(['first', 'new', 'routed']);
+});
+
+it("prune by size deletes the owner's old Events without a session before a newer session", async () => {
+  await using store = await testStore();
+  const { history } = store;
+  await arrive(history, '2020-01-01', flood(SESSIONLESS));
+  await arrive(history, '2020-02-01', [at(0, { id: 'first', session: 'mine' })]);
+  await history.caughtUp();
+  expect(await history.prune(LIMIT)).toEqual({ sessions: 0, events: 50 });
+});
+
 it('an old session that gains its project is not kept longer', async () => {
   await using store = await testStore();
   const { history } = store;
@@ -52,7 +78,7 @@ it('prune by size deletes the oldest imported session, although it has arrived l
 
 it.each([
   ['a session', { session: 'flood' }],
-  ['Events without a session', { type: 'agent.health', session: undefined, seq: undefined }],
+  ['Events without a session', SESSIONLESS],
   ['commands for an unknown session', { type: 'control.cancel', session: 'none', seq: undefined }],
   ['attention.routed', { type: 'attention.routed', session: 'mine', seq: undefined }],
 ])(
