@@ -389,11 +389,8 @@ describe('POST /events', () => {
       release = resolve;
     });
     const slow = (log: EventLog): EventLog => ({
-      buffer: log.buffer,
+      ...log,
       append: (batch) => released.then(() => log.append(batch)),
-      onCommit: (listener) => log.onCommit(listener),
-      replay: (from, upTo, hint) => log.replay(from, upTo, hint),
-      offset: () => log.offset(),
     });
     await using at = await endpoint({ log: slow, hub: { maxUncommittedBytes: 1_000 } });
     const event = buildWire({ data: { text: 'x'.repeat(700) } });

@@ -52,6 +52,7 @@ function bareLog() {
   const listeners = [];
   let offset = 0;
   return {
+    ...memoryLog(),
     buffer: 1,
     onCommit: (listener) => {
       listeners.push(listener);

@@ -136,6 +136,14 @@ export class TestLog implements EventLog {
     this.buffer = depth;
   }
 
+  // The tests of cursors, bookmarks and retried commands use `memoryLog`.
+  cursor = (): string => `test:${this.#order}`;
+  resolveCursor = (): Promise<undefined> => Promise.resolve(undefined);
+  missed = (): void => undefined;
+  bookmark = (): Promise<undefined> => Promise.resolve(undefined);
+  setBookmark = (): Promise<void> => Promise.resolve();
+  findOriginal = (): Promise<undefined> => Promise.resolve(undefined);
+
   get waiting(): number {
     return this.#waiting.length;
   }
