@@ -30,7 +30,7 @@ describe('the facts of an endpoint', () => {
         filters: ['attr-match'],
         replay: { buffer: 7, all: true },
         capture: ['none', 'metadata', 'redacted', 'full'],
-        experimental: {},
+        experimental: { 'aepkit.cursor': {} },
       },
     });
   });
@@ -45,7 +45,7 @@ describe('the facts of an endpoint', () => {
     });
     expect(hub.info().capabilities).toMatchObject({ control, experimental: { from: ['a'] } });
     from = ['a', 'b'];
-    expect(hub.info().capabilities.experimental).toEqual({ from });
+    expect(hub.info().capabilities.experimental).toEqual({ from, 'aepkit.cursor': {} });
     expect(testEndpoint({ control }).hub.info().capabilities).not.toHaveProperty('control');
   });
 
