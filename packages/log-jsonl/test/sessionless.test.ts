@@ -64,6 +64,21 @@ it("heartbeats don't make a restart forget a quiet session's owner and duplicate
   ]);
 });
 
+it("heartbeats don't make a restart forget an upstream's loss", async () => {
+  const { open } = await setup();
+  const before = await open();
+  await before.append([event(0)]);
+  for (const number of range(0, 60)) {
+    await before.append([largeHeartbeat(number)]);
+    if (number === 20) await before.missed({ session: 's1', epoch: 0, seq: 5 });
+  }
+  await before.close();
+  const log = await open({ bytes: 800_000 });
+  const positions = [{ session: 's1', epoch: 0, seq: 0 }];
+  const steps = await Array.fromAsync(log.replay({ type: 'positions', positions }, log.offset()));
+  expect(steps.flat()).toMatchObject([{ type: 'session-end', gap: true }]);
+});
+
 it("a torn batch's Events without a session are no damage, and can be sent again", async () => {
   const { open, files, size } = await setup();
   const before = await open();
