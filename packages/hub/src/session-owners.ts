@@ -1,7 +1,7 @@
 import type { WireEvent } from '@aepkit/envelope';
 
 import type { Commands } from './contracts.js';
-import type { Sender } from './event-log.js';
+import type { Owners, Sender } from './event-log.js';
 import { FairMap, toKey } from './fair-map.js';
 import { findWrittenSessions, sessionTakenError } from './sender.js';
 
@@ -18,7 +18,7 @@ const MAX_ENDED_SESSIONS = 20_000;
  * open ones, eviction hits the sender with the most sessions, and a connected agent keeps its
  * claim.
  */
-export class SessionOwners {
+export class SessionOwners implements Owners {
   readonly #openSessions: FairMap<string>;
   readonly #endedSessions: FairMap<string>;
 
@@ -27,7 +27,6 @@ export class SessionOwners {
     this.#endedSessions = new FairMap(maxEnded);
   }
 
-  /** Returns the owner of a session, if it has one. */
   find(session: string, claims?: Claims): string | undefined {
     const key = toKey(session);
     return (
@@ -35,11 +34,6 @@ export class SessionOwners {
     );
   }
 
-  /**
-   * Assigns a batch's sessions to its sender.
-   *
-   * @throws {@link HubError} `session-taken` if any belongs to another sender
-   */
   admit(events: readonly WireEvent[], sender: Sender, claims?: Claims): void {
     const { name } = sender;
     const conflicts = findWrittenSessions(events, sender).filter(

@@ -42,8 +42,9 @@ it("prune by age deletes old Events without a session, but not a pinned session'
   await arrive(history, '2022-01-01', [beat('new')]);
   // The clock has been set back.
   await arrive(history, '2020-01-02', [beat('b')]);
-  for (const { sessionId } of await history.sessions())
+  for (const { sessionId } of await history.sessions()) {
     await history.mark(sessionId, { pinned: true });
+  }
   await history.prune({ before: Date.parse('2021-01-01') });
   const kept = await history.storedIds(['first', 'routed', 'a', 'b', 'new']);
   expect(kept.toSorted()).toEqual(['first', 'new', 'routed']);
