@@ -235,10 +235,10 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
   it('a process notices a lost commit, even if its offset has been given again', async () => {
     const log = await open();
     const onReset = vi.fn();
-    log.onReset(onReset);
+    log.shared.onReset(onReset);
     await log.append([at('lost')]);
     await db.read('UPDATE aepkit.commits SET tag = gen_random_uuid() WHERE pos = 1');
-    await log.sync();
+    await log.shared.sync();
     expect(onReset).toHaveBeenCalledOnce();
   });
 
@@ -378,7 +378,7 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
       index: 1,
       sessions: ['a'],
     });
-    await second.sync();
+    await second.shared.sync();
     expect(second.emitted()).toEqual(['a0 admitted']);
   });
 

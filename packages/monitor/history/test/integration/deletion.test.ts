@@ -185,11 +185,11 @@ it('a cursor outlives the deletion of its last Event, with a gap', async () => {
   await using store = await testStore();
   const { history } = store;
   await history.append([at(0, { session: 'a' })]);
-  const cursor = history.cursor!();
+  const cursor = history.cursor();
   await history.append([at(0, { session: 'b' })]);
   await history.delete([1]);
-  expect(await history.resolveCursor!(cursor)).toEqual({ offset: 1, hasGap: true });
-  expect(await history.resolveCursor!(`${'0'.repeat(16)}:2`)).toBeUndefined();
+  expect(await history.resolveCursor(cursor)).toEqual({ offset: 1, hasGap: true });
+  expect(await history.resolveCursor(`${'0'.repeat(16)}:2`)).toBeUndefined();
 });
 
 it('a cursor is refused by a log that is shorter, or has another Event at its offset', async () => {
@@ -197,12 +197,12 @@ it('a cursor is refused by a log that is shorter, or has another Event at its of
   {
     await using original = await testStore();
     await original.history.append([at(0)]);
-    cursor = original.history.cursor!();
+    cursor = original.history.cursor();
   }
   await using store = await testStore();
-  expect(await store.history.resolveCursor!(cursor)).toBeUndefined();
+  expect(await store.history.resolveCursor(cursor)).toBeUndefined();
   await store.history.append([at(0)]);
-  expect(await store.history.resolveCursor!(cursor)).toBeUndefined();
+  expect(await store.history.resolveCursor(cursor)).toBeUndefined();
 });
 
 it('prune keeps sessions with an Event or a command after keepAfter', async () => {

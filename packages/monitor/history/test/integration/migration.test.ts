@@ -76,8 +76,8 @@ it.for([
     await history.caughtUp();
     expect((await history.search({ text: 'old words' })).hits).toHaveLength(1);
     expect(await history.append([at(0, { session: 'new' })])).toEqual(['admitted']);
-    await history.setBookmark!('link', 'here');
-    expect(await history.bookmark!('link')).toBe('here');
+    await history.setBookmark('link', 'here');
+    expect(await history.bookmark('link')).toBe('here');
     await history.close();
   },
 );
