@@ -47,7 +47,7 @@ describe('help', () => {
 
   it('aep --help describes each protocol command on a line of its own', async () => {
     const section = (help: string) => /^Protocol\n((?: .*\n)+)/m.exec(help)![1]!;
-    const described = section(await output('--help')).match(/(?<=^ {2})\w+(?= {2,}[A-Z]\w+ )/gm);
+    const described = section(await output('--help')).match(/(?<=^ {2})\w+(?= {2,}[A-Z])/gm);
     expect(described).toEqual(listedCommands(section(await output('help', 'all'))));
   });
 

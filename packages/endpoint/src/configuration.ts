@@ -19,6 +19,7 @@ import type { Log } from '@aepkit/plugin';
 import { SILENT_LOG } from '@aepkit/server/wiring';
 
 import { callPlugin } from './call-plugin.js';
+import { checkFolder } from './check-folder.js';
 import { checkComposition } from './check-plugins.js';
 import type { EndpointDefinition, EndpointOptions } from './definition.js';
 import { enabledPlugins, lockedSettings } from './disable-plugins.js';
@@ -142,8 +143,15 @@ export async function prepareEndpoint(
   const access = inTermsOfSettings(() => new EndpointAccess(values, tokens, owner, watermarks));
 
   for (const plugin of plugins) await checkValues(plugin, configuration.values);
+  if (values.data !== undefined) await checkDataFolder(values.data);
   await store.check?.(values, plugins);
   return { values, tls, tokenFile, owner, watermarks, access };
+}
+
+function checkDataFolder(data: string): Promise<void> {
+  const describe = ({ message }: Error): string => `${message}. Choose another one with --data`;
+  const check = () => checkFolder(data);
+  return wrapErrors('data-unusable', `cannot use the data folder ${data}`, check, describe);
 }
 
 export async function checkValues(
