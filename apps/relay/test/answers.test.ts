@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 
 import { startRelay } from '../src/index.js';
 
-// To record intended changes: npx vitest run --project relay answers -u
+// To record intended changes: npx vitest run relay/test/answers -u
 it('relay answers as recorded in answers.txt', async () => {
   const relay = await startRelay({ port: 0 });
   try {

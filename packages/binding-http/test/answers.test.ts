@@ -123,8 +123,7 @@ const AUTHORIZED = {
   'discovery without a token': httpRequest('GET /events', [PAGE]),
 };
 
-// To record the answers again after an intended change: npx vitest run --project binding-http
-// answers -u
+// To record intended changes: npx vitest run binding-http/test/answers -u
 it('HTTP binding answers as recorded in answers.txt, byte for byte', async () => {
   // The server lingers for three seconds after it has rejected an unfinished body.
   using _timers = vi

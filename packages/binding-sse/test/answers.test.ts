@@ -60,8 +60,7 @@ const AUTHORIZED = {
   ]),
 };
 
-// To record the answers again after an intended change: npx vitest run --project binding-sse
-// answers -u
+// To record intended changes: npx vitest run binding-sse/test/answers -u
 it('SSE binding answers as recorded in answers.txt, byte for byte', async () => {
   const open = await endpoint({
     buffer: { perSession: 3 },

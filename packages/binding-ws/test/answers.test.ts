@@ -170,7 +170,7 @@ const AUTHORIZED = {
   ],
 };
 
-// To record intended changes: npx vitest run --project binding-ws answers -u
+// To record intended changes: npx vitest run binding-ws/test/answers -u
 it('WebSocket binding answers as recorded in answers.txt', async () => {
   const hub = { commands: createRouter(), maxSubscriptions: 2 };
   const open = await endpoint({

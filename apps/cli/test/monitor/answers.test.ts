@@ -102,7 +102,7 @@ const AUTHORIZED = {
   ),
 };
 
-// To record anew after a change on purpose: npx vitest run --project collector answers -u
+// To record anew after a change on purpose: npx vitest run test/answers.test -u
 it('collector answers as recorded in answers.txt, byte for byte', async () => {
   await using folder = await tempDir();
   const tokens = folder.file('tokens');

@@ -435,7 +435,7 @@ it('parameters are rejected if they are not what the description says', async ()
   }
 });
 
-// To write the table anew: npx vitest run --project collector openapi -u
+// To write the table anew: npx vitest run test/openapi.test -u
 it('docs/api.md lists the routes of the description', async () => {
   const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
   const rows = [...operations].map(([name, { summary, parameters, security }]) => {

@@ -34,7 +34,7 @@ function storyOf(events: readonly AepEvent[]): string {
 }
 
 // After a change on purpose, record them again with
-// `npx vitest run --project agents recordings -u`, and read the difference.
+// `npx vitest run agents/test/recordings -u`, and read the difference.
 it.for(toured)(
   'the hooks and the transcript of $name tell what happened in its recorded session',
   async (agent) => {

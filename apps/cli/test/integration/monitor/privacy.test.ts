@@ -93,7 +93,7 @@ it(
       new URL('../../../../../docs/reference/storage.md', import.meta.url),
     );
     // After a change on purpose, write the example again with
-    // `npx vitest run --project collector privacy -u`, and check the table above it.
+    // `npx vitest run integration/privacy.test -u`, and check the table above it.
     const page = readFileSync(file, 'utf8').replace(
       /(?<=<!-- example -->)[^]*(?=<!-- end -->)/,
       `\n${parts.join('\n\n')}\n`,
