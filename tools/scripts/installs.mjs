@@ -38,7 +38,7 @@ function readTree(folder) {
 function findManifest(name, folder) {
   const path = join(folder, 'node_modules', name, 'package.json');
   if (existsSync(path)) return realpathSync(path);
-  if (dirname(folder) === folder) throw new Error(`${name} is not installed. Run npm run setup`);
+  if (dirname(folder) === folder) throw new Error(`${name} is not installed. Run npm run build`);
   return findManifest(name, dirname(folder));
 }
 

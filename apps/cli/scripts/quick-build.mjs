@@ -1,33 +1,29 @@
-// Builds what `npm start` needs in a few seconds. esbuild stands in for tsc, so nothing is
-// type-checked and no declarations are written. The rest of each build script runs as it is.
+// Builds every package in a few seconds, for `npm start` and `npm test`. esbuild stands in for tsc,
+// so nothing is type-checked and no declarations are written. The rest of each build script runs as
+// it is.
 import { exec } from 'node:child_process';
 import { globSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, dirname, join, relative } from 'node:path';
 import { promisify } from 'node:util';
 
+import { getPackages } from '@manypkg/get-packages';
 import { build } from 'esbuild';
-
-import { findDependency, findPackage } from './workspace.mjs';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const TSC = /^tsc -p tsconfig\.build\.json(?: && |$)/;
 
-/** Returns the CLI and the packages that its build needs, each after its own dependencies. */
-function findBuildOrder() {
-  const seen = new Set();
-  const order = [];
-  function visit({ folder, manifest }) {
-    if (seen.has(manifest.name)) return;
-    seen.add(manifest.name);
-    // The page bundles its development dependencies.
-    const needs = Object.entries({ ...manifest.dependencies, ...manifest.devDependencies })
+/** Returns the packages of the workspace, by name. */
+async function readPackages() {
+  const { packages } = await getPackages(ROOT);
+  const entries = packages.map(({ dir, packageJson }) => {
+    const { name, scripts, dependencies, devDependencies } = packageJson;
+    // The page and the CLI bundle their development dependencies.
+    const needs = Object.entries({ ...dependencies, ...devDependencies })
       .filter(([, range]) => range.startsWith('workspace:'))
-      .map(([name]) => name);
-    for (const name of needs) visit(findDependency(folder, name));
-    order.push({ name: manifest.name, folder, needs, script: manifest.scripts?.build ?? '' });
-  }
-  visit(findPackage(import.meta.filename));
-  return order;
+      .map(([dependency]) => dependency);
+    return [name, { folder: dir, needs, script: scripts?.build ?? '' }];
+  });
+  return new Map(entries);
 }
 
 /**
@@ -55,9 +51,10 @@ async function runOtherSteps({ folder, script }) {
   await promisify(exec)(steps, { cwd: folder, env: { ...process.env, PATH } });
 }
 
-const packages = findBuildOrder();
+const packages = await readPackages();
+const compiled = [...packages.values()].filter(({ script }) => TSC.test(script));
 await build({
-  entryPoints: packages.filter(({ script }) => TSC.test(script)).flatMap(listEntryPoints),
+  entryPoints: compiled.flatMap(listEntryPoints),
   outdir: ROOT,
   target: 'es2023',
   // prune-dist.mjs finds the output of deleted sources by its source map.
@@ -66,11 +63,16 @@ await build({
 });
 
 const builds = new Map();
-for (const each of packages) {
-  const ready = Promise.all(each.needs.map((name) => builds.get(name)));
-  builds.set(
-    each.name,
-    ready.then(() => runOtherSteps(each)),
-  );
+/** Runs a package's other steps once, after those of its dependencies. */
+function finish(name) {
+  if (!builds.has(name)) {
+    const each = packages.get(name);
+    const ready = Promise.all(each.needs.map(finish));
+    builds.set(
+      name,
+      ready.then(() => runOtherSteps(each)),
+    );
+  }
+  return builds.get(name);
 }
-await Promise.all(builds.values());
+await Promise.all([...packages.keys()].map(finish));

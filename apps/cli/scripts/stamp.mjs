@@ -1,4 +1,4 @@
-// Decides whether `npm start` can skip a step. This runs on Node 20, before anything is installed.
+// Decides whether to skip the install or the build. Runs on Node 20, without any dependency.
 import { createHash } from 'node:crypto';
 import {
   existsSync,

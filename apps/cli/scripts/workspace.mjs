@@ -3,7 +3,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /** Returns the folder and the manifest of the package that contains a file. */
-export function findPackage(file) {
+function findPackage(file) {
   let folder = dirname(file);
   while (!existsSync(join(folder, 'package.json'))) {
     if (folder === dirname(folder)) throw new Error(`${file} is not part of a package`);
@@ -13,7 +13,7 @@ export function findPackage(file) {
 }
 
 /** Returns the folder and the manifest of a dependency of the package in `folder`. */
-export function findDependency(folder, name) {
+function findDependency(folder, name) {
   return findPackage(realpathSync(join(folder, 'node_modules', name, 'package.json')));
 }
 
