@@ -41,7 +41,8 @@ export function launchNode(script: string, options: LaunchOptions = {}): Launche
 /** Starts a program and follows its output. It is killed with the test process at the latest. */
 export function launch(command: string, { args = [], env, cwd, input }: LaunchOptions = {}) {
   const child = spawn(command, args, { env: { ...process.env, ...env }, cwd });
-  running.add(child);
+  // After a failed start, `kill` would signal an arbitrary pid, often our own process group.
+  if (child.pid !== undefined) running.add(child);
   const output = { stdout: '', stderr: '' };
   const watcher = new Watcher();
   for (const stream of ['stdout', 'stderr'] as const) {
@@ -74,7 +75,7 @@ export function launch(command: string, { args = [], env, cwd, input }: LaunchOp
       watcher.until(pattern, () => pattern.exec(output.stdout) ?? pattern.exec(output.stderr)),
     /** Sends a signal and waits for the end. */
     stop(signal: NodeJS.Signals = 'SIGTERM') {
-      child.kill(signal);
+      if (running.has(child)) child.kill(signal);
       return exit;
     },
   };

@@ -1,3 +1,4 @@
+import { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, mkdir, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -161,18 +162,26 @@ it('a program works in the home folder, and gets no variable that loads code', a
 it.each([
   ['echo oops >&2; exit 3', OPTIONS, { code: 'failed', stderr: 'oops\n' }],
   ['kill -9 $$', OPTIONS, { code: 'killed' }],
-  ['exec sleep 600', { timeoutMs: 1 }, { code: 'timeout' }],
-  ['exec sleep 600', { ...OPTIONS, signal: AbortSignal.abort() }, { code: 'killed' }],
+  ['kill -STOP $$', { timeoutMs: 1 }, { code: 'timeout' }],
+  ['kill -STOP $$', { ...OPTIONS, signal: AbortSignal.abort() }, { code: 'killed' }],
   ['\0', OPTIONS, { code: 'failed' }],
 ])('the error for %j has its reason, but no argument', async (script, options, expected) => {
-  const running = runProgram('sh', ['-c', `${script} # secret`], options);
+  const running = runProgram('/bin/sh', ['-c', `${script} # secret`], options);
   await expect(running).rejects.toMatchObject(expected);
   await expect(running).rejects.not.toThrow('secret');
 });
 
+it("cancelling a program that couldn't start signals no process", async () => {
+  const kill = vi.spyOn(ChildProcess.prototype, 'kill').mockReturnValue(true);
+  const running = runProgram(home.file('missing'), [], { ...OPTIONS, signal: AbortSignal.abort() });
+  await expect(running).rejects.toMatchObject({ code: 'killed' });
+  expect(kill).not.toHaveBeenCalled();
+});
+
 it('runProgram passes input on, and keeps 1 MiB of the output', async () => {
   const input = 'x'.repeat(2_000_000);
-  expect(await runProgram('cat', [], { ...OPTIONS, input })).toHaveLength(1_048_576);
+  const args = ['-e', 'process.stdin.pipe(process.stdout)'];
+  expect(await runProgram(process.execPath, args, { ...OPTIONS, input })).toHaveLength(1_048_576);
 });
 
 it('an absolute path is started as it is', async () => {

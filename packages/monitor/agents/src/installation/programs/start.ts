@@ -124,7 +124,9 @@ export async function runProgram(
   const timeout = AbortSignal.timeout(timeoutMs);
   const abortSignal = signal === undefined ? timeout : AbortSignal.any([timeout, signal]);
   const [code] = (await once(child, 'close', { signal: abortSignal }).catch((cause: unknown) => {
-    child.on('error', () => undefined).kill('SIGKILL');
+    child.on('error', () => undefined);
+    // After a failed start, Node would signal an arbitrary pid, often our own process group.
+    if (child.pid !== undefined) child.kill('SIGKILL');
     for (const stream of child.stdio) stream?.destroy();
     if (timeout.aborted) {
       throw new ProgramError('timeout', `${program} didn't finish within ${timeoutMs / 1000}s`);
