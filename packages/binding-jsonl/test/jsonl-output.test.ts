@@ -87,7 +87,12 @@ describe('JsonlOutput', () => {
     await using dir = await tempDir();
     const script = await program('output-program', dir.path);
     const { exit } = launch('sh', {
-      args: ['-c', `"$0" "$1" | head -n 1`, process.execPath, script],
+      args: [
+        '-c',
+        `"$0" "$1" | { read -r line; printf '%s\\n' "$line"; }`,
+        process.execPath,
+        script,
+      ],
     });
     const { code, stdout, stderr } = await exit;
     expect([code, stderr]).toEqual([0, 'broken-pipe\n']);

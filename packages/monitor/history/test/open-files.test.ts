@@ -11,7 +11,8 @@ needs('removing files in use');
 
 /** Another process copies the file. Closing it in this one would release the locks of SQLite. */
 function replaceByCopy(path: string): void {
-  execFileSync('cp', [path, `${path}.copy`]);
+  const copy = 'fs.copyFileSync(process.argv[1], process.argv[2])';
+  execFileSync(process.execPath, ['-e', copy, path, `${path}.copy`]);
   renameSync(`${path}.copy`, path);
 }
 

@@ -192,7 +192,10 @@ describe('repositories written by hand', () => {
   });
 
   const traps: Record<string, (path: string) => unknown> = {
-    'a named pipe': (path) => execFileSync('mkfifo', [path]),
+    'a named pipe': (path) => {
+      skipUnless(spawnSync('mkfifo').error === undefined, 'needs mkfifo');
+      execFileSync('mkfifo', [path]);
+    },
     'an endless device': (path) => symlink('/dev/zero', path),
     'a file of 8 GiB': (path) => writeFile(path, '').then(() => truncate(path, 2 ** 33)),
   };

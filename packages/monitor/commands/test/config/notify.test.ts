@@ -7,6 +7,10 @@ import { expect, it } from 'vitest';
 
 import { aepIn, SETTINGS, startCollector } from '../support.js';
 
+function notifyWith(code: string): string {
+  return `notify-command = ${JSON.stringify([process.execPath, '-e', code])}`;
+}
+
 it('aep config test-notification tries the settings as they are now, and aep access pair prints a QR code for a phone', async () => {
   needs('sh');
   await using home = await tempDir();
@@ -22,7 +26,7 @@ it('aep config test-notification tries the settings as they are now, and aep acc
       code: 1,
       stderr: expect.stringContaining('notify-desktop = true') as string,
     });
-    await configure('notify-command = ["sh", "-c", "cat > ~/message"]');
+    await configure(notifyWith("fs.writeFileSync('message', fs.readFileSync(0))"));
     expect(await run('config', 'test-notification')).toMatchObject({
       code: 0,
       stdout: 'command: sent\n',
@@ -31,10 +35,10 @@ it('aep config test-notification tries the settings as they are now, and aep acc
       reason: 'test',
       buttons: [],
     });
-    await configure('notify-command = ["false"]');
+    await configure(notifyWith('process.exit(1)'));
     expect(await run('config', 'test-notification')).toMatchObject({
       code: 1,
-      stdout: expect.stringContaining('false failed with exit code 1') as string,
+      stdout: expect.stringContaining('node failed with exit code 1') as string,
     });
 
     const { stdout, stderr } = await run('access', 'pair', '--phone');

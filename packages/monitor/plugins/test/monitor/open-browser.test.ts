@@ -23,13 +23,15 @@ describe('on Linux', () => {
 
   it('the browser gets an address without the code, which leads to the code once and only for its user', async () => {
     await using folder = await tempDir();
-    const script = `echo "$1" > ${folder.file('draft')}; mv ${folder.file('draft')} ${folder.file('url')}`;
+    const script = `echo "$1" > ${folder.file('url')}`;
     await writeFile(folder.file('browser'), `#!/bin/sh\n${script}`, { mode: 0o755 });
     vi.stubEnv('HOME', folder.path);
     vi.stubEnv('BROWSER', folder.file('browser'));
 
     const opened = openBrowser(ADDRESS);
-    const url = await vi.waitFor(() => readFile(folder.file('url'), 'utf8'), { timeout: 20_000 });
+    const readUrl = () => readFile(folder.file('url'), 'utf8');
+    await expect.poll(readUrl).toMatch(/\n$/);
+    const url = await readUrl();
     expect(url).not.toContain('secret');
     expect(await follow(new URL('/guess', url).href)).toBe(PAGE);
 
@@ -45,7 +47,7 @@ describe('on Linux', () => {
   it('a browser in a project is not started', async () => {
     await using home = await tempDir();
     await mkdir(home.file('shop/.git'), { recursive: true });
-    await writeFile(home.file('shop/open'), '#!/bin/sh\ntouch ~/ran; exit 1', { mode: 0o755 });
+    await writeFile(home.file('shop/open'), '#!/bin/sh\necho > ~/ran; exit 1', { mode: 0o755 });
     vi.stubEnv('HOME', home.path);
     vi.stubEnv('BROWSER', home.file('shop/open'));
     await openBrowser(ADDRESS);

@@ -14,7 +14,7 @@ const NAME = { agent: 'claude-code', session: 's' };
 
 it("ends the owner's process, but not for another sender's session with the same id", async () => {
   needs('sh');
-  const child = spawn('cat');
+  const child = spawn(process.execPath, ['-e', 'process.stdin.resume()']);
   onTestFinished(() => void child.kill());
   const exited = once(child, 'exit');
   const sessions = fakeLiveSessions();
