@@ -1,9 +1,19 @@
 import { readFileSync } from 'node:fs';
 
 import { trackTest } from '@aepkit/testkit/fake-clock';
-import { aroundEach, expect } from 'vitest';
+import { afterAll, aroundEach, expect, vi } from 'vitest';
 
 aroundEach((run) => trackTest(run));
+
+// The next file runs in the same process. Vitest's own cleanup isn't enough: Hono's server replaces
+// `Request` and `Response`, and restoring a spy on a fake timer puts the fake back for good.
+const globals = Object.getOwnPropertyDescriptors(globalThis);
+afterAll(() => {
+  vi.useRealTimers().restoreAllMocks().unstubAllEnvs().unstubAllGlobals();
+  for (const [name, descriptor] of Object.entries(globals)) {
+    Reflect.defineProperty(globalThis, name, descriptor);
+  }
+});
 
 // Property tests use the same cases in every run, so only a change of the code can make them fail.
 // For other cases, set AEPKIT_SEED to a number or to `random`. fast-check prints the seed of a
