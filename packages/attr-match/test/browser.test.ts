@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { runInNewContext } from 'node:vm';
 
 import { build } from 'esbuild';
@@ -15,7 +16,7 @@ describe('the root entry', () => {
         `,
         resolveDir: import.meta.dirname,
       },
-      alias: { '@aepkit/attr-match': new URL('../src/index.ts', import.meta.url).pathname },
+      alias: { '@aepkit/attr-match': fileURLToPath(new URL('../src/index.ts', import.meta.url)) },
       bundle: true,
       format: 'iife',
       platform: 'browser',

@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { runInNewContext } from 'node:vm';
 
 import { buildWire } from '@aepkit/testkit';
@@ -22,7 +23,7 @@ describe('the reader entry', () => {
         resolveDir: import.meta.dirname,
       },
       alias: {
-        '@aepkit/binding-jsonl/reader': new URL('../src/reader.ts', import.meta.url).pathname,
+        '@aepkit/binding-jsonl/reader': fileURLToPath(new URL('../src/reader.ts', import.meta.url)),
       },
       bundle: true,
       format: 'iife',

@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { runInNewContext } from 'node:vm';
 
 import { build } from 'esbuild';
@@ -13,7 +14,7 @@ describe('redaction works in a browser bundle without Node built-ins', () => {
         `,
         resolveDir: import.meta.dirname,
       },
-      alias: { '@aepkit/redaction': new URL('../src/index.ts', import.meta.url).pathname },
+      alias: { '@aepkit/redaction': fileURLToPath(new URL('../src/index.ts', import.meta.url)) },
       bundle: true,
       format: 'iife',
       platform: 'browser',

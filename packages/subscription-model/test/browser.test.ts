@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { runInNewContext } from 'node:vm';
 
 import { build } from 'esbuild';
@@ -25,7 +26,9 @@ describe('the root entry', () => {
         `,
         resolveDir: import.meta.dirname,
       },
-      alias: { '@aepkit/subscription-model': new URL('../src/index.ts', import.meta.url).pathname },
+      alias: {
+        '@aepkit/subscription-model': fileURLToPath(new URL('../src/index.ts', import.meta.url)),
+      },
       bundle: true,
       format: 'iife',
       platform: 'browser',

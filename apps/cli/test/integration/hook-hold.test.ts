@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { fileURLToPath } from 'node:url';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { connect, type SocketClient } from '@aepkit/client';
@@ -117,7 +118,7 @@ async function bench(args: readonly string[] = []): Promise<Bench> {
     collector,
     desk,
     hook: (agent, payload, args = ['--hold', '60'], more = {}) =>
-      launchNode(new URL('../../bin/aep.js', import.meta.url).pathname, {
+      launchNode(fileURLToPath(new URL('../../bin/aep.js', import.meta.url)), {
         args: ['hook', agent, ...args],
         input: JSON.stringify(payload),
         env: cleanEnv(home.path, { AEP_URL: collector.url, AEP_HOOK_TIMEOUT_MS: '20000', ...more }),

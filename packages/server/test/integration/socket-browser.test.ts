@@ -1,3 +1,5 @@
+import { fileURLToPath } from 'node:url';
+
 import { connect } from '@aepkit/client';
 import { buildWire, launchNode, reservePort, tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser, NO_CHROMIUM, openBlankPage } from '@aepkit/testkit/browser';
@@ -6,7 +8,7 @@ import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 
 const TOKEN = 'a-token-of-the-test-0123456789abcdef';
-const PROGRAM = new URL('../socket-server-program.mjs', import.meta.url).pathname;
+const PROGRAM = fileURLToPath(new URL('../socket-server-program.mjs', import.meta.url));
 
 /**
  * Runs in the page: follows a session while the endpoint restarts, and sends a message after the
@@ -32,7 +34,9 @@ const PAGE = `
 async function bundle(): Promise<string> {
   const { outputFiles, metafile } = await build({
     stdin: { contents: PAGE, resolveDir: import.meta.dirname },
-    alias: { '@aepkit/client': new URL('../../../client/src/index.ts', import.meta.url).pathname },
+    alias: {
+      '@aepkit/client': fileURLToPath(new URL('../../../client/src/index.ts', import.meta.url)),
+    },
     bundle: true,
     format: 'esm',
     platform: 'browser',

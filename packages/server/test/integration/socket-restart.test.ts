@@ -1,3 +1,5 @@
+import { fileURLToPath } from 'node:url';
+
 import { connect, type SocketClient, type SocketItem } from '@aepkit/client';
 import {
   buildWire,
@@ -16,7 +18,7 @@ const connectAsPage: typeof connect = (url, options) =>
   connect(url, { ...options, webSocket: WebSocket, tokenIn: 'query' });
 
 const TOKEN = 'a-token-of-the-test-0123456789abcdef';
-const PROGRAM = new URL('../socket-server-program.mjs', import.meta.url).pathname;
+const PROGRAM = fileURLToPath(new URL('../socket-server-program.mjs', import.meta.url));
 const fast = { token: TOKEN, minBackoffMs: 5, maxBackoffMs: 20 };
 
 async function start(
