@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chown, mkdir, readdir, readFile, symlink, truncate, writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
-import { needs, skipUnless } from '@aepkit/testkit/system';
+import { createNamedPipe, needs, skipUnless } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { hasLines, openSpool } from '../src/index.js';
@@ -79,7 +79,7 @@ it.each<[string, (path: string, elsewhere: string) => unknown]>([
   ['a folder', (path) => mkdir(path)],
   ['a link to a file elsewhere', (path, elsewhere) => symlink(elsewhere, path)],
   ['a link that leads nowhere', (path) => symlink('nowhere', path)],
-  ['a pipe that nobody writes to', (path) => execFileSync('mkfifo', [path])],
+  ['a pipe that nobody writes to', (path) => createNamedPipe(path)],
 ])('spool moves %s away without reading it', async (_, plant) => {
   needs('symbolic links');
   await using dir = await tempDir();

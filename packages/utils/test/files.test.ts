@@ -153,10 +153,9 @@ describe('readPrivateFile', () => {
     await expect(readPrivateFile(dir.file('secret'), 3)).rejects.toThrow('larger than 3 bytes');
     await chmod(dir.file('secret'), 0o640);
     await expect(readPrivateFile(dir.file('secret'))).rejects.toThrow('chmod 600');
-    execFileSync('mkfifo', [dir.file('pipe')]);
-    for (const path of [dir.path, dir.file('pipe')]) {
-      await expect(readPrivateFile(path)).rejects.toThrow('is not a file');
-    }
+    await expect(readPrivateFile(dir.path)).rejects.toThrow('is not a file');
+    createNamedPipe(dir.file('pipe'));
+    await expect(readPrivateFile(dir.file('pipe'))).rejects.toThrow('is not a file');
     await expect(readPrivateFile(dir.file('none'))).rejects.toMatchObject({ code: 'ENOENT' });
   });
 });

@@ -4,7 +4,7 @@ import { chmod, mkdir, realpath, rm, symlink, truncate, writeFile } from 'node:f
 import { dirname, join, relative } from 'node:path';
 
 import { tempDir } from '@aepkit/testkit';
-import { needs, skipUnless, stubHome } from '@aepkit/testkit/system';
+import { createNamedPipe, needs, skipUnless, stubHome } from '@aepkit/testkit/system';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import {
@@ -192,10 +192,7 @@ describe('repositories written by hand', () => {
   });
 
   const traps: Record<string, (path: string) => unknown> = {
-    'a named pipe': (path) => {
-      skipUnless(spawnSync('mkfifo').error === undefined, 'needs mkfifo');
-      execFileSync('mkfifo', [path]);
-    },
+    'a named pipe': createNamedPipe,
     'an endless device': (path) => symlink('/dev/zero', path),
     'a file of 8 GiB': (path) => writeFile(path, '').then(() => truncate(path, 2 ** 33)),
   };
