@@ -3,7 +3,8 @@ import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { parseEvent, sourceUri, wireEvent } from '@aepkit/envelope';
+import { createEmitter, memoryTransport } from '@aepkit/emitter';
+import { parseEvent } from '@aepkit/envelope';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { lines } from '@aepkit/testkit/commands';
 import { describe, expect, it } from 'vitest';
@@ -13,45 +14,22 @@ import { aepIn, startEndpoint } from '../support.js';
 describe('emit', () => {
   it('flags and the emitter library create the same envelope [E-108]', async () => {
     await using home = await tempDir();
-    const args = [
-      'emit',
-      '--type',
-      'progress.status',
-      '--session',
-      's',
-      '--agent',
-      'a',
-      '--subject',
-      'build',
-      '--run',
-      'r',
-      '--severity',
-      'notice',
-      '--seq',
-      '7',
-      '--epoch',
-      '2',
-      '--data',
-      '{"percent":50}',
-      '--dry-run',
+    const transport = memoryTransport();
+    const emitter = createEmitter({ agent: 'a', host: 'localhost', transport, epochs: 'clock' });
+    const session = await emitter.session('s');
+    const run = session.startRun('Build it');
+    const emission = { subject: 'build', severity: 'notice', data: { percent: 50 } } as const;
+    const id = session.emit('progress.status', { ...emission, run: run.id });
+    await emitter.close();
+    const { event } = transport.events.find((each) => each.event.id === id)!;
+
+    const flags = [
+      '--type progress.status --session s --agent a --subject build --severity notice',
+      `--run ${run.id} --seq ${event.seq} --epoch ${event.epoch} --data {"percent":50}`,
     ];
+    const args = ['emit', '--dry-run', ...flags.join(' ').split(' ')];
     const made = parseEvent((await aepIn(home.path).run(args)).stdout).event;
-    const { event } = wireEvent({
-      aep: '0.1',
-      id: made.id,
-      type: 'progress.status',
-      subject: 'build',
-      time: made.time,
-      source: sourceUri({ host: 'localhost', agent: 'a', session: 's' }),
-      agent: 'a',
-      session: 's',
-      run: 'r',
-      seq: 7,
-      epoch: 2,
-      severity: 'notice',
-      data: { percent: 50 },
-    });
-    expect(made).toEqual(event);
+    expect({ ...made, id, time: event.time }).toEqual(event);
   });
 
   it.each([

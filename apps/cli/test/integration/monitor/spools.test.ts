@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 
+import type { HookRecord } from '@aepkit/adapters/kit';
 import { hasLines } from '@aepkit/spool';
 import { reservePort, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
@@ -14,34 +15,38 @@ import {
 } from '../../monitor/spool-support.js';
 import { launchCollector } from '../../monitor/support.js';
 
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await setImmediate();
-}
+/** Kills that must come after the first call is stored, and before the last. */
+const INTERRUPTIONS = 3;
+const MAX_ROUNDS = 8;
 
 it('a collector that is killed while it reads a spool loses and repeats no call', async () => {
   await using dir = await tempDir();
   const port = await reservePort();
-  const records = recordsOf(60);
   const spool = await hookSpool(dir.file('spool'), port);
-  await spool.append(linesOf(records));
+  const hasCalls = () => hasLines(`${dir.file('spool')}/hooks/local-${port}`);
   const flags = {
     data: dir.file('data'),
     spool: dir.file('spool'),
     port: String(port),
     'log-level': 'info',
   };
-  for (const lines of [0, 1, 2]) {
+  let records: HookRecord[] = [];
+  let interruptions = 0;
+  // A kill can come too late, so each round adds more calls.
+  for (let round = 1; round <= MAX_ROUNDS && interruptions < INTERRUPTIONS; round += 1) {
+    const { length } = records;
+    records = recordsOf(round * 30);
+    await spool.append(linesOf(records.slice(length)));
     const collector = await launchCollector(flags);
-    await until(
-      () =>
-        (collector.process.stderr().match(/stored spooled/g) ?? []).length >= lines ||
-        !hasLines(`${dir.file('spool')}/hooks/local-${port}`),
-    );
-    for (let turn = 0; turn < lines * 10; turn += 1) await setImmediate();
+    await collector.process.output(/stored spooled/);
+    for (let turn = 0; turn < interruptions * 10; turn += 1) await setImmediate();
     await collector.process.stop('SIGKILL');
+    if (hasCalls()) interruptions += 1;
   }
+  expect(interruptions).toBe(INTERRUPTIONS);
+
   const collector = await launchCollector(flags);
-  await until(() => !hasLines(`${dir.file('spool')}/hooks/local-${port}`));
+  await expect.poll(hasCalls, { timeout: 60_000 }).toBe(false);
   const kept = await keptBy(collector.url);
   expect(storiesIn(kept)).toEqual(storyOf(records));
   expect(new Set(kept.map(({ id }) => id)).size).toBe(kept.length);
