@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { chmod, chown, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 
 import { describe, expect, it, vi } from 'vitest';
@@ -154,8 +154,11 @@ describe('readPrivateFile', () => {
     await chmod(dir.file('secret'), 0o640);
     await expect(readPrivateFile(dir.file('secret'))).rejects.toThrow('chmod 600');
     await expect(readPrivateFile(dir.path)).rejects.toThrow('is not a file');
-    createNamedPipe(dir.file('pipe'));
-    await expect(readPrivateFile(dir.file('pipe'))).rejects.toThrow('is not a file');
     await expect(readPrivateFile(dir.file('none'))).rejects.toMatchObject({ code: 'ENOENT' });
+    skip(
+      spawnSync('mkfifo', [dir.file('pipe')]).error !== undefined,
+      'needs mkfifo, from coreutils',
+    );
+    await expect(readPrivateFile(dir.file('pipe'))).rejects.toThrow('is not a file');
   });
 });
