@@ -50,7 +50,10 @@ function verdicts(event: unknown): { schema: boolean; value: boolean; text: bool
 
 function expectAgreement(event: unknown): boolean {
   const { schema, value, text } = verdicts(event);
-  expect({ value, text }, JSON.stringify(event)).toEqual({ value: schema, text: schema });
+  // Tens of thousands of calls of `expect` would take longer than the checks.
+  if (value !== schema || text !== schema) {
+    expect({ value, text }, JSON.stringify(event)).toEqual({ value: schema, text: schema });
+  }
   return schema;
 }
 

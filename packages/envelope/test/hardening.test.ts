@@ -158,9 +158,10 @@ describe('hostile texts', () => {
 
   it.each(HOSTILE)('parseEvent accepts or rejects with a code: %s', (_, make) => {
     for (const size of [1, 100, 30_000]) {
-      const outcome = survive(() => parseEvent(make(size)));
-      expect(survive(() => parseEvent(new TextEncoder().encode(make(size))))).toBe(outcome);
-      survive(() => parseJson(make(size), { bigints: true }));
+      const text = make(size);
+      const outcome = survive(() => parseEvent(text));
+      expect(survive(() => parseEvent(new TextEncoder().encode(text)))).toBe(outcome);
+      survive(() => parseJson(text, { bigints: true }));
     }
   });
 

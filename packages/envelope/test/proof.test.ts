@@ -14,8 +14,6 @@ interface Written {
   readonly broken: boolean;
 }
 
-const gap = fc.constantFrom('', '', '', ' ', '\n', '\t \r\n');
-
 /** One form of a character: itself, an escape, or the short escape. */
 function spell(unit: string, how: number): string {
   const code = unit.charCodeAt(0);
@@ -105,26 +103,29 @@ const scalar: fc.Arbitrary<Written> = fc.oneof(
   string.map(({ text, broken }) => ({ text, twice: false, broken })),
 );
 
-const written = fc.letrec<{ value: Written; list: Written; object: Written }>((tie) => ({
-  value: fc.oneof({ maxDepth: 4 }, scalar, tie('object'), tie('list')),
-  list: fc.array(fc.tuple(gap, tie('value'), gap), { maxLength: 3 }).map((items) => ({
-    text: `[${items.map(([before, item, after]) => before + item.text + after).join(',')}]`,
-    twice: items.some(([, item]) => item.twice),
-    broken: items.some(([, item]) => item.broken),
-  })),
-  object: fc
-    .array(fc.tuple(gap, name, gap, gap, tie('value'), gap), { maxLength: 4 })
-    .map((members) => ({
-      text: `{${members.map(([a, key, b, c, item, d]) => a + key.text + b + ':' + c + item.text + d).join(',')}}`,
-      twice:
-        members.some(([, , , , item]) => item.twice) ||
-        new Set(members.map(([, key]) => key.value)).size < members.length,
-      broken: members.some(([, key, , , item]) => key.broken || item.broken),
+/** Returns objects with a `gap` around each token. */
+const writtenWith = (gap: fc.Arbitrary<string>) =>
+  fc.letrec<{ value: Written; list: Written; object: Written }>((tie) => ({
+    value: fc.oneof({ maxDepth: 4 }, scalar, tie('object'), tie('list')),
+    list: fc.array(fc.tuple(gap, tie('value'), gap), { maxLength: 3 }).map((items) => ({
+      text: `[${items.map(([before, item, after]) => before + item.text + after).join(',')}]`,
+      twice: items.some(([, item]) => item.twice),
+      broken: items.some(([, item]) => item.broken),
     })),
-})).object;
+    object: fc
+      .array(fc.tuple(gap, name, gap, gap, tie('value'), gap), { maxLength: 4 })
+      .map((members) => ({
+        text: `{${members.map(([a, key, b, c, item, d]) => a + key.text + b + ':' + c + item.text + d).join(',')}}`,
+        twice:
+          members.some(([, , , , item]) => item.twice) ||
+          new Set(members.map(([, key]) => key.value)).size < members.length,
+        broken: members.some(([, key, , , item]) => key.broken || item.broken),
+      })),
+  })).object;
 
+const written = writtenWith(fc.constantFrom('', '', '', ' ', '\n', '\t \r\n'));
 /** The same without white space, so that the proof by length can succeed. */
-const compactWritten = written.filter(({ text }) => !/[ \t\r\n]/.test(text));
+const compactWritten = writtenWith(fc.constant('')).filter(({ text }) => !/[ \t\r\n]/.test(text));
 
 describe('the cheap proofs', () => {
   const check = ({ text, twice, broken }: Written): { byLength: boolean; byCount: boolean } => {

@@ -30,6 +30,7 @@ describe('wireEvent', () => {
   });
 
   it('wireEvent rejects every Event that the envelope rules reject [E-111]', () => {
+    const outcomes = new Set<string>();
     for (const event of Object.values(minimal)) {
       for (const name of [...Object.keys(full), ...ODD_NAMES]) {
         for (const value of ODD_VALUES) {
@@ -39,11 +40,13 @@ describe('wireEvent', () => {
             configurable: true,
             writable: true,
           });
-          const left = emit(changed);
-          if (left.startsWith('{')) expect(parseEvent(left).json).toBe(left);
-          else expect(left).toMatch(/^[a-z0-9-]+ \$/);
+          outcomes.add(emit(changed));
         }
       }
+    }
+    for (const left of outcomes) {
+      if (left.startsWith('{')) expect(parseEvent(left).json).toBe(left);
+      else expect(left).toMatch(/^[a-z0-9-]+ \$/);
     }
   });
 

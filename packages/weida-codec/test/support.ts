@@ -17,7 +17,7 @@ export function hex(text: string): Uint8Array {
 }
 
 export function toHex(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  return Buffer.from(bytes).toString('hex');
 }
 
 /** Returns the bytes of a stream with one frame, from its kind and its header in hex. */

@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
+import { systemTimers } from '@aepkit/utils';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { followLogs } from '../../src/logs/index.js';
@@ -27,6 +28,9 @@ async function createFolder() {
 
 /** Follows a folder until the test ends. `take` waits for the next ids. */
 function follow(root: string) {
+  // Poll again right away, instead of after half a second.
+  const timers = vi.spyOn(systemTimers, 'setTimeout').mockImplementation((run) => setTimeout(run));
+  onTestFinished(() => timers.mockRestore());
   const notes: string[][] = [];
   const events = followLogs(root, {
     from: 'oldest',

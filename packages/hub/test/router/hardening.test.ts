@@ -1,5 +1,4 @@
-import type { WireEvent } from '@aepkit/envelope';
-import { buildWire, withoutHanging } from '@aepkit/testkit';
+import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { createRouter } from '../../src/index.js';
@@ -87,25 +86,51 @@ describe('memory', () => {
 });
 
 describe('large inputs', () => {
-  it('router finds the owner of a session without searching all connections', () => {
+  /** Returns the total size of the maps and sets that `run` iterates over. */
+  function countVisited(run: () => void): number {
+    type Method = (this: { size: number }, ...args: unknown[]) => unknown;
+    let visited = 0;
+    const restorers: (() => unknown)[] = [];
+    for (const { prototype } of [Map, Set]) {
+      for (const name of ['keys', 'values', 'entries', 'forEach', Symbol.iterator]) {
+        const original = Reflect.get(prototype, name) as Method;
+        const counted: Method = function (...args) {
+          visited += this.size;
+          return original.apply(this, args);
+        };
+        Reflect.set(prototype, name, counted);
+        restorers.push(() => Reflect.set(prototype, name, original));
+      }
+    }
+    try {
+      run();
+    } finally {
+      for (const restore of restorers) restore();
+    }
+    return visited;
+  }
+
+  function visitedPerSession(count: number): number {
     const router = createRouter();
-    const sessions = Array.from({ length: 150_000 }, (_, i) => `s${String(i)}`);
-    const [event, command, from] = [buildWire(), commandOf(), desk()];
-    const within = (wire: WireEvent, session: string): WireEvent => ({
-      ...wire,
-      event: { ...wire.event, id: session, session },
-    });
-    const handed = withoutHanging(() => {
-      for (const session of sessions) {
+    const from = desk();
+    const sessions = Array.from({ length: count }, (_, i) => ({ session: `s${String(i)}` }));
+    const events = sessions.map((each) => buildWire(each));
+    const commands = sessions.map((each) => commandOf(each));
+    let handed: unknown[] = [];
+    const visited = countVisited(() => {
+      for (const event of events) {
         const target = peer();
         router.hello(target);
-        router.seen(target, within(event, session));
+        router.seen(target, event);
       }
-      return sessions.filter(
-        (session) => hand(router, within(command, session), from).type === 'handed',
-      );
+      handed = commands.filter((command) => hand(router, command, from).type === 'handed');
     });
-    expect(handed.length).toBe(sessions.length);
+    expect(handed).toHaveLength(count);
+    return visited / count;
+  }
+
+  it('router finds the owner of a session without searching all connections', () => {
+    expect(visitedPerSession(1000)).toBeLessThanOrEqual(visitedPerSession(10));
   });
 });
 
