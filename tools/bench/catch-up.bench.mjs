@@ -41,7 +41,7 @@ async function catchUp({ port }, cursor = '') {
   return result;
 }
 
-/** Sends Events while a consumer is away, restarts the collector, and lets the consumer catch up. */
+/** Sends Events while a consumer is away, restarts the collector, and lets it catch up. */
 async function stayAway(variables, events, perSession) {
   const before = await startProgram('collector', variables);
   const { cursor } = await catchUp(before);

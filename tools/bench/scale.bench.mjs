@@ -1,5 +1,6 @@
-// What happens as a shared log grows: PostgreSQL as it fills, and JetStream with more collectors, with
-// more partitions and without its leader. Neither engine waits for its disk, since NATS 2.9 can't.
+// What happens as a shared log grows: PostgreSQL as it fills, and JetStream with more collectors,
+// with more partitions and without its leader. Neither engine waits for its disk, since NATS 2.9
+// can't.
 // It needs Linux, PostgreSQL and nats-server.
 //
 //   node tools/bench/scale.bench.mjs [full] [commits] [partitions] [failover]
@@ -53,8 +54,8 @@ async function inRounds(...sides) {
 }
 
 /**
- * Loads all the collectors at once. Returns Events a second, and µs of processor time per Event: of the
- * engine's processes in `pids`, of the collectors, and of the busiest one of either.
+ * Loads all the collectors at once. Returns Events a second, and µs of processor time per Event: of
+ * the engine's processes in `pids`, of the collectors, and of the busiest one of either.
  */
 async function measure(collectors, shape, pids = [], ms = ROUND_MS) {
   const before = pids.map(readTreeCpu);

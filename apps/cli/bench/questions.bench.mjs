@@ -10,9 +10,9 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 import { args, median, openBench, size } from '@aepkit/bench-kit';
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { historyFile } from '@aepkit/history/storage/data-folder';
 import { openData } from '@aepkit/history/storage/maintenance';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 
 const { row, done } = openBench('questions');
 const AEP = fileURLToPath(new URL('../bin/aep.js', import.meta.url));

@@ -42,9 +42,18 @@ describe('aep collector --store', () => {
   });
 
   it.each([
-    ...['status', 'sessions', 'search word', 'usage', 'open', 'access pair', 'agents list'],
+    ...[
+      'status',
+      'sessions',
+      'search word',
+      'usage',
+      'open',
+      'access pair',
+      'access move a b',
+      'agents list',
+    ],
     ...['history export', 'history prune', 'history backup file', 'history repair'],
-    ...['setup', 'doctor', 'collector start', 'collector autostart on'],
+    ...['setup', 'doctor', 'collector start', 'collector flush', 'collector autostart on'],
   ])('makes aep %s say that it needs the monitor', async (line) => {
     const { code, stdout, stderr } = await aep.call(line.split(' '));
     expect([code, stdout + stderr]).toEqual([
@@ -53,11 +62,35 @@ describe('aep collector --store', () => {
     ]);
   });
 
+  it('has tokens to list, but no browsers', async () => {
+    const { code, stderr } = await aep.call(['access', 'list']);
+    expect([code, stderr]).toEqual([0, expect.not.stringContaining('Browsers')]);
+  });
+
   it("isn't taken for a running or outdated monitor", async () => {
-    const { code, stderr } = await aep.run(['collector', '--port', '0']);
+    const { code, stderr } = await aep.run(['collector', '--port', collector.port]);
     expect([code, stderr]).toEqual([1, expect.stringContaining('without the monitor is using')]);
     expect((await fetch(`${collector.url}/healthz`)).status).toBe(200);
   });
+});
+
+it('commands find a plain collector after a monitor has crashed, until the next one starts', async () => {
+  await using other = await tempDir();
+  const user = aepIn(other.path);
+  async function start(...args: string[]) {
+    const server = await startCollector(user, args);
+    onTestFinished(async () => void (await server.process.stop('SIGKILL')));
+    return server;
+  }
+  const status = async () => (await user.call(['collector', 'status'])).stderr;
+
+  await (await start()).process.stop('SIGKILL');
+  const plain = await start('--store', other.file('events'));
+  expect(await status()).toContain(`running at ${plain.url}, without the monitor`);
+  const monitor = await start();
+  expect(await status()).toContain(`running at ${monitor.url}\n`);
+  expect((await fetch(`${plain.url}/healthz`)).status).toBe(200);
+  await Promise.all([plain, monitor].map(({ process }) => process.stop()));
 });
 
 const STORE = 'store = "events"';

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 
-import { ConfigError, type Settings, settingsList,type SettingSources } from '@aepkit/config';
+import { ConfigError, type Settings, settingsList, type SettingSources } from '@aepkit/config';
 import { errorMessage } from '@aepkit/utils';
 
 import { collectSettings, resolvePlugins } from './configuration.js';
@@ -8,6 +8,7 @@ import type { EndpointDefinition } from './definition.js';
 import { VERSION } from './router.js';
 import { runEndpoint } from './run-endpoint.js';
 
+const OLDEST_NODE = '22.16';
 const EXIT_USAGE = 2;
 /** Force an exit after this long, in case a plugin leaked a handle. */
 const FORCE_EXIT_MS = 1000;
@@ -33,6 +34,11 @@ export async function runCommandLine(definition: EndpointDefinition): Promise<vo
 }
 
 async function run(definition: EndpointDefinition): Promise<number> {
+  // npm only warns about `engines`, and an older Node would fail with an obscure error.
+  const { node } = process.versions;
+  if (node.localeCompare(OLDEST_NODE, 'en', { numeric: true }) < 0) {
+    throw new Error(`needs Node.js ${OLDEST_NODE} or later; this is ${node}`);
+  }
   // Plugins bring flags of their own, so the first pass only finds out which ones to load.
   const first = readFlags(collectSettings(definition), { strict: false });
   const settings = collectSettings(await resolvePlugins({ ...definition, sources: first.sources }));
@@ -60,7 +66,8 @@ function readFlags(settings: Settings, { strict }: { readonly strict: boolean })
   // If a list's flag is repeated, its values are joined.
   for (const [key, value] of Object.entries(flags)) {
     if (!Array.isArray(value)) continue;
-    flags[key] = value.flatMap((text) => settings[key]?.parseText(String(text)));
+    const texts = value.filter((each) => typeof each === 'string');
+    flags[key] = texts.flatMap((text) => settings[key]?.parseText(text));
   }
   const sources: SettingSources = {
     env: process.env,

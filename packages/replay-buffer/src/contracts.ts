@@ -9,7 +9,8 @@ import type { Position, SeqPosition, WireEvent } from '@aepkit/envelope';
  * - `unbuffered`: it has no session, or is larger than the buffer. An Event without a position,
  *   such as a command, also gets this if its session is unknown or there's no room for it.
  *
- * A buffer drops `late` and `unbuffered` Events. A durable log stores them, but needn't replay them.
+ * A buffer drops `late` and `unbuffered` Events. A durable log stores them, but needn't replay
+ * them.
  */
 export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
 

@@ -8,6 +8,7 @@ import {
   configPath,
   endpointSettings,
   loadSomeSettings,
+  type Settings,
   type SettingSources,
   variableName,
 } from '@aepkit/config';
@@ -80,6 +81,8 @@ export async function checkSettings(
       (await checkScratch(context, data, agentChoices))
     );
   }
+  // A relative path in the user's own file would lead into the agent's project.
+  if (findStore(choices) !== undefined) return 'start their collector if it has a store';
   return (
     checkLocations(context, data, agentChoices) ??
     checkChoices(context, choices, COLLECTOR_SETTINGS) ??
@@ -134,7 +137,10 @@ function resolveDataFolder(collector: Server, flags: Readonly<Record<string, unk
 }
 
 function listChoices(server: Server, flags: Readonly<Record<string, unknown>>): Choice[] {
-  const settings = collectSettings(server);
+  // A relay would throw at a store, which may well be meant for the collector.
+  const { store, ...others } = collectSettings(server);
+  const settings: Settings =
+    server.role === 'relay' || store === undefined ? others : { ...others, store };
   const { values, origins } = loadSomeSettings(settings, { ...server.sources, options: {}, flags });
   return Object.entries(settings).flatMap(([key, setting]) => {
     const origin = origins[key] ?? 'default';

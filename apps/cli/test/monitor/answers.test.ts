@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import {
   buildEvent,
   ENDPOINT_REQUESTS,
@@ -10,7 +11,6 @@ import {
 } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { recordsOf } from './spool-support.js';
 
 const TOKEN = 'secret-secret-secret-secret-0001';

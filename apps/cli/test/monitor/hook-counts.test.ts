@@ -1,10 +1,9 @@
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { type Client, createClient } from '@aepkit/model/api/client';
+import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-
-import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 
 let dir: TempDir;
 let collector: Monitor;

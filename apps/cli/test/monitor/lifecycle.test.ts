@@ -4,11 +4,11 @@ import { get } from 'node:https';
 
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { stopCollector } from '@aepkit/history/storage/running-collector';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildSession, rawClient, selfSigned, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it, vi } from 'vitest';
 
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { launchCollector, ndjson, post, readReplay } from './support.js';
 
 const { cert: CERT, key: KEY } = selfSigned();

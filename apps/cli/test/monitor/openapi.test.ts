@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { formatMarkdown } from '@aepkit/testkit/markdown';
 import { stubHome } from '@aepkit/testkit/system';
@@ -11,7 +12,6 @@ import { Validator } from '@seriousme/openapi-schema-validator';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
-import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { receiver } from './notify-support.js';
 import { asOwner, ndjson, post } from './support.js';
 

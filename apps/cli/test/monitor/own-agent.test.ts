@@ -11,11 +11,10 @@ import { type AgentKey, MAX_PREVIEW_BYTES } from '@aepkit/emitter/agent-key';
 import { createLocalEmitter } from '@aepkit/emitter/local';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';
-
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 
 const data = await tempDir();
 const start = () => startMonitor({ port: 0, data: data.path, spool: 'off', 'shutdown-ms': 0 });

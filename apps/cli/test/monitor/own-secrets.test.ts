@@ -1,10 +1,9 @@
 import { createSecret, tokenLine } from '@aepkit/access';
 import { variableName } from '@aepkit/config';
 import { collectSettings } from '@aepkit/endpoint';
+import { MONITOR } from '@aepkit/monitor-plugins/monitor';
 import { createRedactor } from '@aepkit/redaction';
 import { expect, it } from 'vitest';
-
-import { MONITOR } from '@aepkit/monitor-plugins/monitor';
 
 const { text } = createRedactor();
 

@@ -4,11 +4,11 @@ import { LISTEN_TYPE } from '@aepkit/agents/hook-client/protocol';
 import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
 import { createClient } from '@aepkit/model/api/client';
 import { pageAddress } from '@aepkit/monitor-plugins/core';
+import { type MonitorSettings, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { tempDir } from '@aepkit/testkit';
 import { createBrowser } from '@aepkit/testkit/browser-keys';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { type MonitorSettings, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { asOwner } from './support.js';
 
 const READ = 'GET /api/sessions/{sessionId}/replies';

@@ -1,9 +1,9 @@
 import { gzipSync } from 'node:zlib';
 
+import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildSession, buildWire, rawClient, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { recordsOf } from './spool-support.js';
 import { ndjson, post, readReplay } from './support.js';
 

@@ -14,11 +14,11 @@ import { createDispatcher } from '@aepkit/client/control';
 import type { AepEvent } from '@aepkit/envelope';
 import { ROUTES } from '@aepkit/model/api';
 import { createClient } from '@aepkit/model/api/client';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, expect, it, vi } from 'vitest';
 
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { readReplay } from './support.js';
 
 needs('Unix sockets');

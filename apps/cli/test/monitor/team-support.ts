@@ -4,10 +4,10 @@ import { connect } from '@aepkit/client';
 import { RESPOND } from '@aepkit/client/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { createClient } from '@aepkit/model/api/client';
+import { type MonitorValues, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildWire, type EventOverrides, tempDir } from '@aepkit/testkit';
 import { onTestFinished } from 'vitest';
 
-import { type MonitorValues, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { asOwner, ndjson, post } from './support.js';
 
 const TOKENS = {

@@ -1,10 +1,10 @@
 import { chmod, writeFile } from 'node:fs/promises';
 
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { rawClient, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { post } from './support.js';
 
 const TOKEN = 'a-long-enough-token-for-tests-0123456789';

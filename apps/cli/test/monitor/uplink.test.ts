@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 
 import { createClient } from '@aepkit/model/api/client';
+import { type MonitorSettings, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { type MonitorSettings, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { asOwner } from './support.js';
 
 const TOKEN = 'token-of-the-laptop-0123456789abcdefghijkl';

@@ -1,16 +1,16 @@
 import { createRequire } from 'node:module';
 import { relative, resolve } from 'node:path';
 
-import {
-  type MonitorSettings,
-  defineProgram,
-  startMonitor as start,
-} from '@aepkit/monitor-plugins/monitor';
 import { COLLECTOR } from '@aepkit/collector';
 import { type Host, runProgram } from '@aepkit/commands';
 import { startInProcess, type TestHostOptions } from '@aepkit/commands/testing';
 import { dataFolder, settingsFile } from '@aepkit/config/folders';
 import { consoleFolder, renderSessionHtml } from '@aepkit/console';
+import {
+  defineProgram,
+  type MonitorSettings,
+  startMonitor as start,
+} from '@aepkit/monitor-plugins/monitor';
 import { RELAY } from '@aepkit/relay';
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
 import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';

@@ -9,9 +9,9 @@ import { gzipSync } from 'node:zlib';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { args, median, openBench, size } from '@aepkit/bench-kit';
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { pageAddress } from '@aepkit/monitor-plugins/core';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 
 import { consoleFolder } from '../dist/files.js';

@@ -9,10 +9,10 @@ import { join } from 'node:path';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { createClient } from '@aepkit/model/api/client';
 import { pageAddress } from '@aepkit/monitor-plugins/core';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { launchBrowser } from '@aepkit/testkit/browser';
 
 import { consoleFolder } from '../dist/files.js';

@@ -1,7 +1,7 @@
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildSession, tempDir, watchLog } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { ndjson, post, readLive, readReplay } from '../../monitor/support.js';
 
 it('a collector stores the Events of another one byte for byte, and gets none twice after a restart [E-002]', async () => {

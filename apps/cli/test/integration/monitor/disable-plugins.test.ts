@@ -1,10 +1,10 @@
 import { createRequire } from 'node:module';
 
 import { loadConfiguration } from '@aepkit/endpoint';
+import { MONITOR, type MonitorSettings, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { MONITOR, type MonitorSettings, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { asOwner, ndjson, post, readReplay } from '../../monitor/support.js';
 
 const { optional } = MONITOR;

@@ -1,8 +1,8 @@
 import { loadAgent } from '@aepkit/agents';
+import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 
-import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { asOwner, ndjson, post } from '../../monitor/support.js';
 
 let dir: TempDir;

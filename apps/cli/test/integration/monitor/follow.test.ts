@@ -1,9 +1,9 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildSession, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { launchCollector, ndjson, readReplay } from '../../monitor/support.js';
 
 it('a collector that is killed while it follows a log loses no Event', async () => {

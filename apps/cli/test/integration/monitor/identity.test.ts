@@ -1,7 +1,7 @@
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { rawClient, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { post, readLive, readReplay } from '../../monitor/support.js';
 
 const LINES = [

@@ -6,11 +6,11 @@ import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
 import { writeHookFolder } from '@aepkit/agents/hooks';
 import { createId } from '@aepkit/envelope';
 import { createClient } from '@aepkit/model/api/client';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { afterAll, expect, it } from 'vitest';
 
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { receiver } from '../../monitor/notify-support.js';
 import { asOwner } from '../../monitor/support.js';
 

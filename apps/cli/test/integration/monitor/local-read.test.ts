@@ -1,10 +1,10 @@
 import { proveOwner } from '@aepkit/access/owner-token';
 import { connect } from '@aepkit/client';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { post, readReplay } from '../../monitor/support.js';
 
 const SECRET = 'please fix the login page';

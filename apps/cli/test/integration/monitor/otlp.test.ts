@@ -5,11 +5,11 @@ import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 
 import { createClient } from '@aepkit/model/api/client';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { decodeTraces } from '@aepkit/monitor-plugins/otlp';
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { asOwner, launchCollector } from '../../monitor/support.js';
 
 const SECRET = 'kumquat';

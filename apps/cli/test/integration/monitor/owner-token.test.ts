@@ -3,11 +3,11 @@ import { mkdir, readdir, rmdir, stat } from 'node:fs/promises';
 import { proveOwner } from '@aepkit/access/owner-token';
 import { connect } from '@aepkit/client';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it } from 'vitest';
 
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { launchCollector, post, readReplay } from '../../monitor/support.js';
 
 describe('a collector without configured tokens', () => {

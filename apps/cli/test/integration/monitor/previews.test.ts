@@ -10,10 +10,10 @@ import { createLocalEmitter } from '@aepkit/emitter/local';
 import type { JsonObject } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { openData } from '@aepkit/history/storage/maintenance';
+import { type Monitor, type MonitorSettings, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 
-import { type Monitor, type MonitorSettings, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { type Receiver, receiver } from '../../monitor/notify-support.js';
 
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });

@@ -5,11 +5,10 @@ import { fileURLToPath } from 'node:url';
 import { proveOwner } from '@aepkit/access/owner-token';
 import type { AepEvent } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { tempDir } from '@aepkit/testkit';
 import { formatMarkdown } from '@aepkit/testkit/markdown';
 import { expect, it } from 'vitest';
-
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 
 const PASSWORD = 'hunter2hunter2';
 const TOOL = { tool_name: 'Bash', tool_input: { command: `DB_PASSWORD=${PASSWORD} ./deploy.sh` } };

@@ -1,7 +1,7 @@
+import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildSession, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { ndjson, post, readLive, readReplay } from '../../monitor/support.js';
 
 describe('--buffer', () => {

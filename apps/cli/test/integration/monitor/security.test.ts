@@ -8,11 +8,11 @@ import { gzipSync } from 'node:zlib';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { needs, stubHome } from '@aepkit/testkit/system';
 import { afterAll, expect, it, vi } from 'vitest';
 
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { ndjson, post } from '../../monitor/support.js';
 
 // These tests attack every route in the description of the API, so they also cover routes that are

@@ -4,9 +4,9 @@ import { RESPOND } from '@aepkit/client/control';
 import { type AepEvent, createId } from '@aepkit/envelope';
 import { ROUTES } from '@aepkit/model/api';
 import { createClient } from '@aepkit/model/api/client';
+import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 
-import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { asOwner, ndjson, post, readLive, readReplay } from '../../monitor/support.js';
 import {
   as,

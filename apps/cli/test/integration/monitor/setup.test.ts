@@ -2,11 +2,10 @@ import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 
 import { proveOwner } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
+import { type Monitor, type MonitorProgram, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { needs, stubHome } from '@aepkit/testkit/system';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-
-import { type Monitor, type MonitorProgram, startMonitor } from '@aepkit/monitor-plugins/monitor';
 
 let home: TempDir;
 let collector: Monitor;

@@ -7,11 +7,11 @@ import { buffer } from 'node:stream/consumers';
 import { proveOwner } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { createClient } from '@aepkit/model/api/client';
+import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { decodeTraces } from '@aepkit/monitor-plugins/otlp';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { launchCollector } from '../../monitor/support.js';
 import { startTeam, tokenOf } from '../../monitor/team-support.js';
 

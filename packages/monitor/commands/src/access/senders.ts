@@ -39,7 +39,9 @@ export function moveCommand(context: MonitorContext) {
     .option('--session <session...>', 'Only these sessions (full ids)')
     .addHelpText('after', '\nExample: aep access move kim-old-laptop kim-laptop')
     .action(async (from, to, flags) => {
-      const api = connect(context, await findEndpoint(context, flags));
+      const api = connect(context, await findEndpoint(context, flags), {
+        missing: "can't move sessions",
+      });
       const body = defined({ from, to, sessions: flags.session });
       const result = await api.call('POST /api/senders/move', { body });
       const text = `Moved ${formatCount(result.sessions, 'session')} to ${escapeText(to)}.`;

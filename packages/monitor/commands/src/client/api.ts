@@ -81,7 +81,8 @@ function describeFailure(
       ? describeUnreachable(context, origin, describeCause(error.cause))
       : `${origin} is not a collector. Check --url`;
   }
-  if (status === 404 && missing !== undefined) {
+  // If the route exists, its 404 names what's unknown, such as `unknown-sender`.
+  if (status === 404 && missing !== undefined && !code.startsWith('unknown-')) {
     return `${origin} ${missing}. ${NEEDS_MONITOR}`;
   }
   return describeResponse(origin, status, body);

@@ -15,8 +15,8 @@ export function findLocalCollector(context: MonitorContext): LocalCollector {
   return {
     ownerTokenFile: getTokenFile,
     async findOwner(url) {
-      const { port } = context.settings();
-      const socket = await socketState(context.hookSocket());
+      const { data, port } = context.settings();
+      const socket = await socketState(context.hookSocket(), data);
       // After a crash, the process id in the file may belong to another program by now.
       if (socket === 'abandoned') return undefined;
       // A sandbox can hide the process, but only the user can have opened that socket.
@@ -36,7 +36,7 @@ export function findLocalCollector(context: MonitorContext): LocalCollector {
     unreachableAdvice: () =>
       mayBeSandboxed(context)
         ? SANDBOX_ADVICE
-        : 'Is the collector running? Start it with: aep collector',
+        : 'Is the collector running? If it has its own --data, set AEP_DATA or AEP_URL. Otherwise, start it with: aep collector',
     async expandId(id, flags) {
       const { HistoryClient } = await import('./history-client.js');
       return await new HistoryClient(context, flags).expandId(id);

@@ -23,6 +23,7 @@ import { Command } from '@commander-js/extra-typings';
 
 import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
 import type { MonitorContext } from '../context.js';
+import { hasStore, requireMonitor } from './choose.js';
 
 export function collectorStatusCommand(context: MonitorContext) {
   return new Command('status')
@@ -58,10 +59,12 @@ const ANY_AGENT = EXAMPLE_AGENT.name;
 
 async function describeCollector(context: MonitorContext): Promise<string> {
   const collector = await findCollector(context.settings().data);
-  if (collector !== undefined) return `The collector is running at ${collector.url}`;
+  const kind =
+    collector?.isPlain === true ? ', without the monitor, so it takes no hook calls' : '';
+  if (collector !== undefined) return `The collector is running at ${collector.url}${kind}`;
   return mayBeSandboxed(context)
     ? SANDBOX_ADVICE
-    : "The collector isn't running. To start it, run: aep collector start";
+    : `The collector isn't running. To start it, run: aep collector${hasStore(context.sources) ? '' : ' start'}`;
 }
 
 /** Prints how many calls are queued for each collector. */
@@ -90,6 +93,7 @@ async function flushSpool(
   context: MonitorContext,
   options: { readonly url?: string },
 ): Promise<void> {
+  if (context.usesOwnCollector(options)) await requireMonitor(context);
   const configuredUrl = options.url ?? context.getEnv('AEP_URL');
   const url =
     configuredUrl === undefined ? 'your collector' : resolveEndpoint(context, configuredUrl).url;

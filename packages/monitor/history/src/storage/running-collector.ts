@@ -47,7 +47,7 @@ export async function findCollector(
   const owner = await readOwnerToken(ownerTokenFile(data));
   if (owner === undefined) return undefined;
   // After a crash or reboot, the pid in the token file may belong to another program.
-  const socket = await socketState(join(hookFolder(data), 'socket'));
+  const socket = await socketState(join(hookFolder(data), 'socket'), data);
   if (socket === 'abandoned') return undefined;
   const version = await fetchVersion(owner.url);
   // Only this user can create the socket, so an open one proves that the collector is running, even
@@ -68,7 +68,7 @@ export async function findCollector(
 
 /** Explains why the monitor can't start on a data folder that a plain collector is using. */
 export function describePlainCollector({ url }: RunningCollector, data: string): string {
-  return `a collector without the monitor is using ${data}, at ${url}. Give it another folder with --data, or stop it: aep collector stop`;
+  return `a collector without the monitor is using ${data}, at ${url}. Give it its own --data and --port, or stop it: aep collector stop`;
 }
 
 /** Waits up to 30 seconds for a collector to start, and returns whether it did. */
@@ -145,14 +145,25 @@ function modifiedAt(file: string): Promise<number> {
   );
 }
 
-/** `abandoned` means that the file exists, but nothing is listening. Windows has no socket. */
-export function socketState(path: string): Promise<'open' | 'abandoned' | 'missing'> {
+/**
+ * `abandoned` means that the monitor that wrote the owner token in `data` has crashed. Windows and
+ * plain collectors have no socket.
+ */
+export async function socketState(
+  path: string,
+  data: string,
+): Promise<'open' | 'abandoned' | 'missing'> {
   const socket = connect(path);
-  const stateAfter = (error: unknown) =>
-    errorCode(error) === 'ECONNREFUSED' ? 'abandoned' : 'missing';
-  return once(socket, 'connect')
-    .then(() => 'open' as const, stateAfter)
-    .finally(() => socket.destroy());
+  try {
+    await once(socket, 'connect');
+    return 'open';
+  } catch (error) {
+    // A monitor writes its token before it opens the socket, so a newer token is someone else's.
+    const isReplaced = (await modifiedAt(ownerTokenFile(data))) > (await modifiedAt(path));
+    return errorCode(error) === 'ECONNREFUSED' && !isReplaced ? 'abandoned' : 'missing';
+  } finally {
+    socket.destroy();
+  }
 }
 
 /**

@@ -19,11 +19,12 @@ import {
   findCollector,
   stopCollector,
 } from '@aepkit/history/storage/running-collector';
-import { pageAddress } from '../core/index.js';
-import { hookFolders } from '../live/index.js';
 import { definePlugin, type Plugin } from '@aepkit/plugin';
 import { quoteWord } from '@aepkit/utils';
 
+import { pageAddress } from '../core/index.js';
+import { hookFolders } from '../live/index.js';
+import { formatNextSteps, formatPairingHint } from './greeting.js';
 import {
   MONITOR,
   type MonitorOptions,
@@ -31,7 +32,6 @@ import {
   withPage,
   withProgram,
 } from './monitor.js';
-import { formatNextSteps, formatPairingHint } from './greeting.js';
 import { openBrowser } from './open-browser.js';
 
 export interface RunMonitorOptions extends Pick<MonitorOptions, 'page'> {
@@ -69,9 +69,11 @@ export async function runMonitor(
 
   const existingCollector = await findCollector(data, hookCommand);
   if (existingCollector?.isPlain === true) {
-    throw new EndpointError('data-unusable', describePlainCollector(existingCollector, data));
-  }
-  if (existingCollector !== undefined) {
+    // On another port, it keeps running, and only loses the owner token to the monitor.
+    if (new URL(existingCollector.url).port === String(port)) {
+      throw new EndpointError('data-unusable', describePlainCollector(existingCollector, data));
+    }
+  } else if (existingCollector !== undefined) {
     // Don't stop the running collector if the new settings are invalid.
     await checkConfiguration({ ...definition, sources });
     if (!existingCollector.isOutdated) {

@@ -1,10 +1,10 @@
 import { proveOwner } from '@aepkit/access/owner-token';
 import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
-import { type Monitor, type MonitorSettings, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { digest } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { type Client, createClient } from '@aepkit/model/api/client';
 import { pageAddress } from '@aepkit/monitor-plugins/core';
+import { type Monitor, type MonitorSettings, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildEvent, type EventOverrides, reservePort, type TempDir } from '@aepkit/testkit';
 import { vi } from 'vitest';
 
