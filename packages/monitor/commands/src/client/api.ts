@@ -16,7 +16,7 @@ import type { MonitorContext } from '../context.js';
 
 /** Follows what a server turned out to lack. */
 export const NEEDS_MONITOR =
-  "That takes the monitor with its plugins, which is aep collector without a store. A relay or a plain collector can't do it";
+  "That takes the monitor and its plugins, which a relay or a collector with a store doesn't have";
 
 export interface ConnectOptions {
   /** What the error says about an endpoint that lacks the route, such as `has no search`. */

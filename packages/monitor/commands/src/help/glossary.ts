@@ -32,10 +32,9 @@ export const WORDS: Readonly<Record<string, string>> = {
   hook: 'A command that an agent runs at each step. Hooks tell aepkit what the agent does. To check them, run: aep agents list',
   launcher:
     'The small script that hooks run. Its path stays the same when you upgrade or move aepkit.',
-  collector:
-    'A server that stores Events. Unless you give it a --store, aep adds the monitor to it.',
+  collector: 'A server that stores Events. Unless you give it a --store, it also runs the monitor.',
   monitor:
-    'The part of aep that watches your coding agents, keeps their history and serves the page.',
+    'The part of aepkit that watches your coding agents, keeps their history and serves the page.',
   relay: 'A program that forwards Events to more readers. It keeps them only in memory.',
   history:
     'All stored Events, in one SQLite file in your data folder. To back it up, run: aep history backup FILE',
