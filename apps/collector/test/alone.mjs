@@ -1,6 +1,8 @@
 // Runs where only this package is installed; see tools/packaging/README.md.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
 
 const EVENT =
   '{"aep":"0.1","id":"e0","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s","seq":0}';
@@ -8,11 +10,18 @@ const EVENT =
 export const expected = [true, 202, true];
 
 async function startBin() {
-  const bin = 'node_modules/@aepkit/collector/bin/aep-collector.js';
+  const require = createRequire(import.meta.url);
+  const manifest = require.resolve('@aepkit/collector/package.json');
+  const bin = join(manifest, '..', require(manifest).bin['aep-collector']);
   const child = spawn(process.execPath, [bin, '--port', '0', '--data', './from-bin']);
-  const [line] = await once(child.stderr, 'data');
   const kill = () => child.kill('SIGKILL') && once(child, 'exit');
-  return { url: /ready at ([^,]+)/.exec(line)[1], kill };
+  let output = '';
+  for await (const chunk of child.stderr.iterator({ destroyOnReturn: false })) {
+    output += chunk;
+    const url = /ready at (.+?),/.exec(output)?.[1];
+    if (url !== undefined) return { url, kill };
+  }
+  throw new Error(`aep-collector didn't start: ${output}`);
 }
 
 export async function run({ logged }) {
