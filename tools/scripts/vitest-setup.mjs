@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 
+import { forgetBorrowers } from '@aepkit/testkit/commands';
 import { trackTest } from '@aepkit/testkit/fake-clock';
 import { afterAll, aroundEach, expect, vi } from 'vitest';
 
@@ -9,6 +10,7 @@ aroundEach((run) => trackTest(run));
 // `Request` and `Response`, and restoring a spy on a fake timer puts the fake back for good.
 const globals = Object.getOwnPropertyDescriptors(globalThis);
 afterAll(() => {
+  forgetBorrowers();
   vi.useRealTimers().restoreAllMocks().unstubAllEnvs().unstubAllGlobals();
   for (const [name, descriptor] of Object.entries(globals)) {
     Reflect.defineProperty(globalThis, name, descriptor);

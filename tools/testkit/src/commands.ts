@@ -19,7 +19,12 @@ export function cleanEnv(home: string, more: Environment = {}): Record<string, s
   return { ...Object.fromEntries(cleared), ...own, ...more };
 }
 
-let borrowers = 0;
+const borrowers = new Set<object>();
+
+/** Runs after each file, since a leftover borrower would keep the next file's variables set. */
+export function forgetBorrowers(): void {
+  borrowers.clear();
+}
 
 /**
  * Applies variables to this process, for libraries that read `process.env` themselves. They replace
@@ -28,14 +33,14 @@ let borrowers = 0;
 export function borrowEnv(variables: Environment): Disposable & { readonly env: Environment } {
   vi.unstubAllEnvs();
   for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
-  borrowers += 1;
-  return {
+  const borrower = {
     env: { ...process.env },
     [Symbol.dispose]() {
-      borrowers -= 1;
-      if (borrowers === 0) vi.unstubAllEnvs();
+      if (borrowers.delete(borrower) && borrowers.size === 0) vi.unstubAllEnvs();
     },
   };
+  borrowers.add(borrower);
+  return borrower;
 }
 
 /** Splits output into its non-empty lines. */

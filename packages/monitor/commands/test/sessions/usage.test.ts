@@ -59,7 +59,7 @@ it.each([
 it('usage marks the cost of a new model as a guess, and names its stand-in', async () => {
   await using home = await tempDir();
   const aep = aepIn(home.path);
-  const collector = await startCollector(aep, { data: home.file('data') });
+  await using collector = await startCollector(aep, { data: home.file('data') });
   const env = { AEP_URL: collector.url, AEP_DATA: home.file('data') };
   const models = [{ model: 'gpt-9-mini', requests: 1, input: 100_000, output: 0 }];
   const time = new Date().toISOString();
