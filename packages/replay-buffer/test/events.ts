@@ -9,14 +9,14 @@ export const ALL = { type: 'all' } as const;
 
 let made = 0;
 
-/** A numbered Event of session `s`, with a new id. */
+/** A numbered Event of session `s`, with a new id of a fixed length, since tests count bytes. */
 export function wire(members: Members = {}): WireEvent {
   made += 1;
   const { session = 's' } = members;
   return parseEvent(
     JSON.stringify({
       aep: '0.1',
-      id: `e${made}`,
+      id: `e${String(made).padStart(8, '0')}`,
       type: 'tool.completed',
       time: '2026-01-01T00:00:00Z',
       source: `aep://h/${session}`,
