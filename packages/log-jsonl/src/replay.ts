@@ -5,9 +5,6 @@ import { type ReplayBuffer, ReplayEvictedError } from '@aepkit/replay-buffer';
 
 import type { Segments } from './segments.js';
 
-/** A page ends after this much text, in UTF-16 units. A larger block is read again for the rest. */
-const PAGE_LENGTH = 1_048_576;
-
 type OffsetFrom = Omit<Extract<ReplayFrom, { type: 'offset' }>, 'type'>;
 type Step = Required<Extract<Replayed, { type: 'event' }>>;
 
@@ -104,7 +101,7 @@ async function readPage(
       if (offset <= after || offset > end) continue;
       steps.push({ type: 'event', wire, offset });
       length += wire.json.length;
-      if (length >= PAGE_LENGTH) return { steps, end: offset };
+      if (length >= segments.pageSizes.pageLength) return { steps, end: offset };
     }
   }
   return { steps, end };

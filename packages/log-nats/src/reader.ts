@@ -14,17 +14,17 @@ export class Reader {
   view: View;
   readonly stream: Stream;
   readonly entries: Entries;
+  readonly settings: Settings;
   /** Called synchronously after each entry has been applied. */
   readonly entryListeners: Set<(entry: Entry) => void> = new Set<(entry: Entry) => void>();
   readonly resetListeners: Set<() => void> = new Set<() => void>();
-  readonly #settings: Settings;
   readonly #progress = new Wakeup();
 
   private constructor(stream: Stream, entries: Entries, view: View, settings: Settings) {
     this.stream = stream;
     this.entries = entries;
     this.view = view;
-    this.#settings = settings;
+    this.settings = settings;
     const { connection } = stream;
     void connection.repeat(() => this.#read());
     // The last message that was republished may not have arrived.
@@ -123,7 +123,7 @@ export class Reader {
   async #reset(): Promise<void> {
     this.stream.doubt();
     this.entries.forget();
-    this.view = await loadView(this.stream, this.entries, this.#settings);
+    this.view = await loadView(this.stream, this.entries, this.settings);
     for (const listener of [...this.resetListeners]) listener();
   }
 }

@@ -5,9 +5,7 @@ import { evictedError } from '@aepkit/hub/durable';
 import { SLOTS, toRows } from './format.js';
 import type { Reader } from './reader.js';
 
-/** A chunk ends after this much text, in UTF-16 units. */
-const CHUNK_LENGTH = 262_144;
-/** Or after this many messages, even if it's empty, so that the hub can end the replay. */
+/** A chunk ends after this many messages, even if it's empty, so that the hub can end the replay. */
 const CHUNK_MESSAGES = 256;
 
 type OffsetFrom = Omit<Extract<ReplayFrom, { type: 'offset' }>, 'type'>;
@@ -54,7 +52,7 @@ async function* readStream(
       if (hint?.sessions?.has(wire.event.session ?? '') === false) continue;
       chunk.push({ type: 'event', wire, offset });
       length += wire.json.length;
-      if (length < CHUNK_LENGTH) continue;
+      if (length < reader.settings.pageLength) continue;
       yield chunk;
       [chunk, length] = [[], 0];
     }

@@ -14,6 +14,8 @@ export interface Settings {
   readonly windowBytes: number;
   readonly buffer: number;
   readonly bufferBytes: number;
+  /** A chunk of a replay ends after this much text, in UTF-16 units. */
+  readonly pageLength: number;
 }
 
 const URL_PATTERN = /^(nats|tls):\/\/(?:([^:@/,]+)@)?([^@/]+)(?:\/([a-z\d-]{1,64})?)?$/i;
@@ -39,6 +41,7 @@ export function resolveOptions(options: NatsLogOptions): Settings {
     windowBytes: checkInteger('windowBytes', options.windowBytes ?? 64_000_000, 1),
     buffer: checkLimit('buffer', options.buffer ?? 10_000),
     bufferBytes: checkLimit('bufferBytes', options.bufferBytes ?? 268_435_456),
+    pageLength: options.pageLength ?? 262_144,
   };
 }
 

@@ -25,6 +25,7 @@ export async function writeReference(folder, site) {
     readme: join(import.meta.dirname, 'reference.md'),
     navigationLinks: { Documentation: site.pathname },
     excludePrivate: true,
+    excludeInternal: true,
     excludeExternals: true,
     disableSources: true,
     // TypeDoc links some types to anchors that this summary lacks.

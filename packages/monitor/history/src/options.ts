@@ -1,6 +1,8 @@
 import { REPLAY_LIMITS } from '@aepkit/hub/durable';
 import { checkLimit, resolveLimits } from '@aepkit/utils';
 
+import { PAGE_SIZES, type PageSizes } from './page-sizes.js';
+
 const MIN_MAX_BYTES = 1024 ** 2;
 
 export interface HistoryOptions {
@@ -26,13 +28,15 @@ export interface HistoryOptions {
    * @defaultValue Infinity
    */
   readonly maxBytes?: number;
+  /** @internal Lets a test spread a few Events over several pages. */
+  readonly pageSizes?: PageSizes;
 }
 
 export type ResolvedOptions = Required<HistoryOptions>;
 
 /** Validates the options and applies defaults. */
 export function resolveOptions(options: HistoryOptions): ResolvedOptions {
-  const { path, synchronous = 'NORMAL', maxBytes = Infinity } = options;
+  const { path, synchronous = 'NORMAL', maxBytes = Infinity, pageSizes = PAGE_SIZES } = options;
   // SQLite treats an empty path or `:memory:` as a temporary database, and a `file:` URI or an
   // embedded NUL would open a different file.
   if (
@@ -52,5 +56,6 @@ export function resolveOptions(options: HistoryOptions): ResolvedOptions {
     path,
     synchronous,
     maxBytes: checkLimit('maxBytes', maxBytes, MIN_MAX_BYTES),
+    pageSizes,
   };
 }

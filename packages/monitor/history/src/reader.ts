@@ -2,9 +2,9 @@ import { setImmediate } from 'node:timers/promises';
 
 import type { Database } from './database.js';
 import { closedError, type HistoryError, isSqliteError, toHistoryError } from './errors.js';
+import { PAGE_SIZES } from './page-sizes.js';
 
-/** Long reads run in steps, each limited to this many items or characters. */
-export const STEP_ITEMS = 256;
+/** Long reads run in steps, each limited to this many characters. */
 export const STEP_CHARS: number = 256 * 1024;
 /** Time limit for a step that finds few items. */
 const STEP_MS = 2;
@@ -24,10 +24,12 @@ export class Reader {
   damage: HistoryError | undefined;
   readonly db: Database;
   readonly #path: string;
+  readonly #stepItems: number;
 
-  constructor(path: string, db: Database) {
+  constructor(path: string, db: Database, stepItems: number = PAGE_SIZES.stepItems) {
     this.#path = path;
     this.db = db;
+    this.#stepItems = stepItems;
   }
 
   /** Runs a short read in a transaction, converting SQLite errors to HistoryErrors. */
@@ -54,7 +56,7 @@ export class Reader {
     countChars?: (item: Item) => number,
   ): AsyncGenerator<readonly Item[], Result, void> {
     for (;;) {
-      const { items, end } = this.readSync(() => runStep(read, countChars));
+      const { items, end } = this.readSync(() => runStep(read, this.#stepItems, countChars));
       if (items.length > 0) yield items;
       // Yield after the last step too, so a series of short reads can't starve other work.
       await setImmediate();
@@ -77,12 +79,13 @@ export class Reader {
 
 function runStep<Item, Result>(
   read: Read<Item, Result>,
+  maxItems: number,
   countChars?: (item: Item) => number,
 ): { items: Item[]; end?: IteratorReturnResult<Result> } {
   const deadline = performance.now() + STEP_MS;
   const items: Item[] = [];
   let chars = 0;
-  while (items.length < STEP_ITEMS && chars < STEP_CHARS) {
+  while (items.length < maxItems && chars < STEP_CHARS) {
     const next = read.next();
     if (next.done === true) return { items, end: next };
     if (next.value !== undefined) {

@@ -19,10 +19,11 @@ import {
 } from '@aepkit/hub/durable';
 
 import { conditions, type Database, IN_LIST } from './database.js';
+import type { PageSizes } from './page-sizes.js';
 import { deletedPosition, findSessionIds, nthHighest } from './positions.js';
 import type { Read } from './reader.js';
 import { NO_SOURCE } from './schema.js';
-import { Merge, type SortedRow, sortedRun } from './sorted-run.js';
+import { Merge, type ReadRows, type SortedRow, sortedRun } from './sorted-run.js';
 
 interface SessionSource {
   readonly session: number;
@@ -31,9 +32,7 @@ interface SessionSource {
   readonly startKnown: 0 | 1;
 }
 
-/** A scan of this many offsets is too short to be worth an index. */
-const SHORT_SCAN = 1000;
-const PAGE_SESSIONS = 200;
+type PagedBounds = ReplayBounds & { readonly pageSizes: PageSizes };
 
 /** A deleted session's Events stay in the table until they're erased. */
 const IS_REPLAYED = `kind IN (${SEQUENCED}, ${ANCHORED}) AND session NOT IN (SELECT session FROM deleted WHERE erased = 0)`;
@@ -41,13 +40,13 @@ const BY_TYPE =
   'json_each(?) CROSS JOIN events ON events.type >= value AND events.type < value || char(0x10ffff)';
 /** Lists each name under its first id. Names are read as JSON, as Node 22 truncates at U+0000. */
 const NEXT_SESSIONS = `SELECT session, json_quote(name) AS name FROM sessions AS s WHERE session > ? AND source <> ${NO_SOURCE} AND first_offset <= ?
-  AND session = (SELECT min(session) FROM sessions WHERE name = s.name AND source <> ${NO_SOURCE}) ORDER BY session LIMIT ${PAGE_SESSIONS}`;
+  AND session = (SELECT min(session) FROM sessions WHERE name = s.name AND source <> ${NO_SOURCE}) ORDER BY session LIMIT ?`;
 const SOURCES = `SELECT session, uri AS source, events, start_known AS startKnown FROM sessions JOIN sources USING (source)
   WHERE name = ? AND sessions.source <> ${NO_SOURCE} AND first_offset <= ? ORDER BY session`;
 const EARLIEST = `SELECT epoch, seq, offset FROM events WHERE session = ? AND kind = ${SEQUENCED} AND offset <= ? ORDER BY epoch, seq, offset LIMIT 1`;
 
 /** Implements `EventLog.replay` (AEP-0003 §5). Throws `replay-evicted` if Events were deleted. */
-export function replay(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
+export function replay(db: Database, from: ReplayFrom, bounds: PagedBounds): Read<Replayed> {
   return from.type === 'offset' ? replayLog(db, from, bounds) : replaySessions(db, from, bounds);
 }
 
@@ -58,7 +57,7 @@ export function replay(db: Database, from: ReplayFrom, bounds: ReplayBounds): Re
 function* replayLog(
   db: Database,
   { offset: after, skipEvicted = false }: Extract<ReplayFrom, { type: 'offset' }>,
-  { upTo, wanted, typePrefixes }: ReplayBounds,
+  { upTo, wanted, typePrefixes, pageSizes }: PagedBounds,
 ): Read<Replayed> {
   const sessionIds =
     wanted === undefined ? undefined : [...wanted].flatMap((name) => findSessionIds(db, name));
@@ -70,8 +69,10 @@ function* replayLog(
   };
   const range = { after, upTo, checkAfter };
   const candidates =
-    upTo - after > SHORT_SCAN ? findCandidates(db, sessionIds, typePrefixes) : undefined;
-  const rows = candidates ? lookUpRows(db, range, candidates) : scanRows(db, range, sessionIds);
+    upTo - after > pageSizes.shortScan ? findCandidates(db, sessionIds, typePrefixes) : undefined;
+  const rows = candidates
+    ? lookUpRows(db, range, candidates)
+    : scanRows(db, range, sessionIds, pageSizes);
   for (const { json, offset, type } of rows) {
     const isSkipped = json === null || !hasPrefix(type, typePrefixes);
     yield isSkipped ? undefined : { type: 'event', wire: new LogEvent(json, offset), offset };
@@ -91,15 +92,17 @@ function scanRows(
   db: Database,
   { after, upTo, checkAfter }: LogRange,
   sessionIds: readonly number[] | undefined,
+  { stepItems }: PageSizes,
 ): Iterable<LogRow> {
   const where = conditions({ [`session ${IN_LIST}`]: sessionIds });
   // Unwanted Events are returned without `json`, so the caller can pause. Filtering in WHERE could
   // make SQLite scan the whole log in one go.
   const sql = `SELECT offset, iif(${IS_REPLAYED} AND ${where.sql}, json, NULL), '', 0, 0, type FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
-  return sortedRun({ ...MIN_POSITION, offset: after }, 1, ({ offset }) => {
+  const read: ReadRows = ({ offset }) => {
     checkAfter(offset);
     return db.arrays(sql, ...where.values, offset, upTo);
-  });
+  };
+  return sortedRun({ ...MIN_POSITION, offset: after }, 1, read, stepItems);
 }
 
 function* lookUpRows(
@@ -130,7 +133,7 @@ function findCandidates(
 }
 
 /** Replays one session at a time, each in position order. */
-function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
+function* replaySessions(db: Database, from: ReplayFrom, bounds: PagedBounds): Read<Replayed> {
   const positions = from.type === 'positions' ? lowestPositions(from.positions) : undefined;
   const names = positions === undefined ? yield* namesByType(db, bounds) : undefined;
   for (const session of positions?.keys() ?? bounds.wanted ?? allNames(db, bounds)) {
@@ -183,10 +186,10 @@ interface SessionReplay {
 function* openSession(
   db: Database,
   { session, sources, after }: SessionReplay,
-  { buffer, upTo }: ReplayBounds,
+  { buffer, upTo, pageSizes: { stepItems } }: PagedBounds,
 ): Read<Replayed, Merge> {
   const read = (run: ReplayRun): Iterator<SortedRow> =>
-    readRun(db, run, { runs: sources.length, upTo });
+    readRun(db, run, { runs: sources.length, upTo, stepItems });
   const merge = new Merge();
   const anchoredRuns: ReplayRun[] = [];
   let hasGap = false;
@@ -234,17 +237,18 @@ function findWindow(
 function readRun(
   db: Database,
   { session, kind, ...start }: ReplayRun,
-  { runs, upTo }: { readonly runs: number; readonly upTo: LogOffset },
+  { runs, upTo, stepItems }: Readonly<{ runs: number; upTo: LogOffset; stepItems: number }>,
 ): Iterator<SortedRow> {
   // A replay needs no sender, and reading it would cost time.
   const sql = `SELECT offset, json, '', epoch, seq, type FROM events
     WHERE session = ? AND kind = ? AND (epoch, seq, offset) > (?, ?, ?) AND offset <= ? ORDER BY epoch, seq, offset`;
-  return sortedRun(start, runs, ({ epoch, seq, offset }) => {
+  const read: ReadRows = ({ epoch, seq, offset }) => {
     if (db.value('SELECT 1 FROM deleted WHERE session = ?', session) !== undefined) {
       throw evictedError();
     }
     return db.arrays(sql, session, kind, epoch, seq, offset, upTo);
-  });
+  };
+  return sortedRun(start, runs, read, stepItems);
 }
 
 /** Returns the sessions with any of the wanted types, if that's all there is to select them by. */
@@ -269,11 +273,16 @@ function* namesByType(
 }
 
 /** Yields every session's name, in the order in which they began. */
-function* allNames(db: Database, { upTo }: ReplayBounds): Generator<string> {
+function* allNames(db: Database, { upTo, pageSizes }: PagedBounds): Generator<string> {
   let after: number | undefined = 0;
   while (after !== undefined) {
-    const rows: { session: number; name: string }[] = db.all(NEXT_SESSIONS, after, upTo);
+    const rows: { session: number; name: string }[] = db.all(
+      NEXT_SESSIONS,
+      after,
+      upTo,
+      pageSizes.sessions,
+    );
     for (const { name } of rows) yield JSON.parse(name) as string;
-    after = rows[PAGE_SESSIONS - 1]?.session;
+    after = rows[pageSizes.sessions - 1]?.session;
   }
 }

@@ -4,7 +4,8 @@ import type { StoredPosition } from '@aepkit/envelope';
 import { compareStored } from '@aepkit/envelope/helpers';
 import { lowerBound } from '@aepkit/utils';
 
-import { STEP_CHARS, STEP_ITEMS } from './reader.js';
+import { PAGE_SIZES } from './page-sizes.js';
+import { STEP_CHARS } from './reader.js';
 
 /** One Event in the order of its session, or of the log. */
 export interface SortedRow extends StoredPosition {
@@ -23,16 +24,19 @@ type Columns = readonly [
   type?: string,
 ];
 
+/** Returns the rows after a given one, in order. */
+export type ReadRows = (after: StoredPosition) => Iterable<Columns>;
+
 /**
  * Yields the rows after `after`, with bounded read-ahead and without leaving a statement open.
  *
  * @param runs how many runs are being merged, which share one step's read-ahead budget
- * @param read returns the rows after a given one, in order
  */
 export function* sortedRun(
   after: StoredPosition,
   runs: number,
-  read: (after: StoredPosition) => Iterable<Columns>,
+  read: ReadRows,
+  stepItems: number = PAGE_SIZES.stepItems,
 ): Generator<SortedRow, void, void> {
   let rows: SortedRow[] = [];
   let isFull = true;
@@ -44,7 +48,7 @@ export function* sortedRun(
     for (const [offset, json, sender = '', epoch = 0, seq = 0, type = ''] of read(last)) {
       rows.push({ epoch, seq, offset, json, sender, type });
       chars += json?.length ?? 0;
-      isFull = rows.length * runs >= STEP_ITEMS || chars * runs >= STEP_CHARS;
+      isFull = rows.length * runs >= stepItems || chars * runs >= STEP_CHARS;
       if (isFull) break;
     }
     yield* rows;

@@ -9,6 +9,7 @@ import { findStoredIds } from '../src/event-queries.js';
 import { toBatch } from '../src/group-commit.js';
 import { migrate } from '../src/migrations.js';
 import { resolveOptions } from '../src/options.js';
+import { PAGE_SIZES } from '../src/page-sizes.js';
 import { createQueries } from '../src/read-history.js';
 import { Reader } from '../src/reader.js';
 import { replay } from '../src/replay.js';
@@ -52,6 +53,7 @@ it('no query scans all Events or sessions to find a few', async () => {
         upTo: 10_000,
         wanted: undefined,
         typePrefixes: ['run.'],
+        pageSizes: PAGE_SIZES,
       }),
     );
   }

@@ -1,0 +1,10 @@
+export interface PageSizes {
+  /** Long reads run in steps, each limited to this many items. */
+  readonly stepItems: number;
+  /** A scan of this many offsets is too short to be worth an index. */
+  readonly shortScan: number;
+  /** Number of sessions that a replay lists with one query. */
+  readonly sessions: number;
+}
+
+export const PAGE_SIZES: PageSizes = { stepItems: 256, shortScan: 1000, sessions: 200 };
