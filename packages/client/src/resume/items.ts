@@ -12,7 +12,7 @@ import type { ResumeMode } from './resume-plan.js';
  * - `not-listed`: the request could not name every session, and the endpoint rejected `all`. Events
  *   of other sessions may be missing.
  * - `stale-cursor`: the endpoint has lost or dropped Events since the cursor, and sends the rest.
- *   If it doesn't know the cursor at all, the subscription resumes by position instead.
+ *   If the cursor is from an unrelated log, the subscription resumes by position instead.
  */
 export type GapReason = 'exhausted' | 'not-stored' | 'not-listed' | 'stale-cursor';
 

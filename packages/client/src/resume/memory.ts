@@ -129,12 +129,16 @@ export class Memory {
    * out of order.
    */
   #repeatsUntil: string | undefined;
+  /** How many Events were handled up to `#lastKey`, or `Infinity` if an earlier process did that. */
+  #sinceCursor = 0;
+  readonly #maxSeen: number;
   /** Whether Events were dropped as repeats before the replay reached `#repeatsUntil`. */
   #hasUnverifiedRepeats = false;
 
   /** @throws RangeError if a limit is invalid */
   constructor(options: MemoryOptions = {}) {
     const { maxSeen, maxSessions } = resolveLimits(options, MEMORY_LIMITS);
+    this.#maxSeen = maxSeen;
     this.#seen = new BoundedMap(maxSeen, { onEvict: markForgotten });
     this.#seenWithoutPosition = new BoundedMap(maxSeen);
     this.#sessions = new BoundedMap(maxSessions);
@@ -146,6 +150,7 @@ export class Memory {
    */
   restore(saved: readonly SavedPosition[], lastKey?: string): void {
     this.#lastKey = lastKey;
+    this.#sinceCursor = lastKey === undefined ? 0 : Infinity;
     for (const { source, session, epoch, seq } of saved) {
       const reached = { epoch, seq };
       const existing = this.#sessions.get(sessionKey({ source, session }));
@@ -215,6 +220,7 @@ export class Memory {
       this.#repeatsUntil = undefined;
     }
     this.#lastKey = this.#repeatsUntil;
+    if (this.#lastKey === undefined) this.#sinceCursor = 0;
     if (!this.#hasUnverifiedRepeats || this.#repeatsUntil !== undefined) return true;
     this.#hasUnverifiedRepeats = false;
     return false;
@@ -242,6 +248,7 @@ export class Memory {
     const key = dedupeKey(event);
     const rank = Math.max(captureRank(captureOf(event)), seen.get(key)?.rank ?? 0);
     const connection = this.#connectionNumber;
+    this.#sinceCursor += 1;
     if (event.session !== undefined && seen.get(key) === undefined) {
       this.#lastKey = key;
       this.#repeatsUntil = undefined;
@@ -299,7 +306,10 @@ export class Memory {
       seen.connection = this.#connectionNumber;
       return isRedelivery ? 'redelivered' : 'duplicate';
     }
-    if (isRepeat && (position === undefined || isForgotten(position, progress))) {
+    // While the ids of all the repeats are known, any other Event is new. That matters if the
+    // endpoint no longer has the last of them.
+    const mayBeRepeat = isRepeat && this.#sinceCursor >= this.#maxSeen;
+    if (mayBeRepeat && (position === undefined || isForgotten(position, progress))) {
       this.#hasUnverifiedRepeats = this.#repeatsUntil !== undefined;
       return 'duplicate';
     }

@@ -29,10 +29,24 @@ class Scripted extends Subscription {
 const [first, second, third] = [0, 1, 2].map((seq) => buildWire({ seq }));
 
 it.each([
-  ['keeps its cursor if they bring nothing', [], ['c', 'c', 'c', 'c']],
-  ['gives up its cursor if three bring only duplicates', [first!, second!], ['c', 'c', 'c', '']],
-])('a subscription whose connections are cut %s', (_, repeats, cursors) => {
+  ['nothing', []],
+  ['only duplicates', [first!, second!]],
+])('a subscription keeps its cursor through connections that bring %s', (_, repeats) => {
+  const cursors = ['c', 'c', 'c', 'c', 'c'];
   const subscription = new Scripted({});
   subscription.play('c', first!, second!, third!);
   expect(cursors.map(() => subscription.play('c', ...repeats))).toEqual(cursors);
+});
+
+it('a subscription takes a new Event without a position, though its last one is never repeated', async () => {
+  const routed = (id: string) => buildWire({ id, type: 'attention.routed', seq: undefined });
+  const subscription = new Scripted({});
+  subscription.play('c', routed('evicted'));
+  subscription.play('c', '', routed('new'), 'd', first!);
+  const ids = [];
+  for await (const { id, seq } of subscription) {
+    if (seq === 0) break;
+    ids.push(id);
+  }
+  expect(ids).toEqual(['evicted', 'new']);
 });
