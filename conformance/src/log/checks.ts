@@ -12,6 +12,8 @@ const SESSION_TAKEN = { code: 'session-taken' };
 const seqs = (events: readonly WireEvent[]) => events.map(({ event }) => event.seq);
 const committedSeqs = (batches: readonly CommittedBatch[]) =>
   batches.flatMap(({ events }) => seqs(events));
+const lossesOf = (batches: readonly CommittedBatch[]) =>
+  batches.flatMap(({ loss, offset }) => (loss === undefined ? [] : [{ loss, offset }]));
 
 async function resolve(log: EventLog, cursor: string): Promise<ResolvedCursor> {
   const resolved = await log.resolveCursor(cursor);
@@ -161,20 +163,43 @@ export const CHECKS: readonly LogCheck[] = [
   },
   {
     name: 'missed',
-    rule: "An upstream's loss gives earlier cursors a gap for good, but not later ones",
+    rule: "An upstream's loss is a commit with an offset of its own, for good",
     async run(first, trial) {
       let log = first;
       await log.append(trial.events(0));
       for (const earliest of [{ session: trial.session, epoch: 0, seq: 5 }, undefined]) {
-        const earlier = log.cursor();
-        const gap = { offset: log.offset(), hasGap: true };
+        const before = log.offset();
+        const batches = trial.watch(log);
         await log.missed(earliest);
-        await log.append(trial.events(earliest?.seq ?? 6));
-        const later = log.cursor();
-        deepStrictEqual(await resolve(log, earlier), gap);
+        const offset = log.offset();
+        const cursor = log.cursor();
+        ok(offset > before, "the offset didn't grow");
+        deepStrictEqual(lossesOf(batches), [{ loss: earliest ?? 'unknown', offset }]);
         if (log.durable === true) log = await trial.restart();
-        deepStrictEqual(await resolve(log, earlier), gap, 'a restart forgot the loss');
-        deepStrictEqual(await resolve(log, later), { offset: log.offset(), hasGap: false });
+        deepStrictEqual(await log.findLoss(before), offset);
+        deepStrictEqual(await log.findLoss(offset), undefined);
+        deepStrictEqual(await resolve(log, cursor), { offset, hasGap: false });
+        const seq = earliest?.seq ?? 6;
+        await log.append(trial.events(seq));
+        deepStrictEqual(seqs(await trial.replay(log, { type: 'offset', offset: before })), [seq]);
+      }
+    },
+  },
+  {
+    name: 'shared-missed',
+    rule: 'Every process gets each loss, in its place among the Events',
+    needs: 'shared',
+    async run(log, trial) {
+      const other = await trial.open();
+      const watched = [log, other].map((each) => trial.watch(each));
+      await log.append(trial.events(0));
+      await log.missed();
+      await other.missed();
+      await log.append(trial.events(1));
+      await other.shared?.sync();
+      for (const batches of watched) {
+        const entries = batches.flatMap(({ loss, events }) => loss ?? (seqs(events) as unknown[]));
+        deepStrictEqual(entries, [0, 'unknown', 'unknown', 1]);
       }
     },
   },

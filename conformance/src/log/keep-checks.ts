@@ -32,6 +32,11 @@ function toHeartbeat({ event: { session: _session, seq: _seq, ...event } }: Wire
   return wireEvent({ ...event, id: `${event.id}-heartbeat`, type: 'agent.heartbeat' });
 }
 
+/** An Event about a session, which has no position in it (AEP-0003 §5). */
+function toRouted({ event: { seq: _seq, ...event } }: WireEvent): WireEvent {
+  return wireEvent({ ...event, type: 'attention.routed' });
+}
+
 async function appendAll(log: EventLog, events: readonly WireEvent[]): Promise<void> {
   for (let from = 0; from < events.length; from += BATCH_EVENTS) {
     await log.append(events.slice(from, from + BATCH_EVENTS));
@@ -166,6 +171,16 @@ export const KEEP_CHECKS: readonly LogCheck[] = [
       const stale = trial.events(1);
       await first.append(stale);
       deepStrictEqual(await readAfter(await trial.restart(), offset), idsOf(stale));
+    },
+  },
+  {
+    name: 'unanchored',
+    rule: 'A cursor gets an Event without a position, even if its session has no other',
+    async run(log, trial) {
+      const cursor = log.cursor();
+      const events = trial.events(0).map(toRouted);
+      deepStrictEqual(await log.append(events), ['admitted']);
+      deepStrictEqual(await readFromCursor(log, cursor), idsOf(events));
     },
   },
   {

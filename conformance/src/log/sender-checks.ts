@@ -146,10 +146,10 @@ export const SENDER_CHECKS: readonly LogCheck[] = [
     rule: "Behind a hub, an upstream can't report a loss in another sender's session",
     async run(log, trial) {
       const { hub } = await openHub(log, trial);
-      const cursor = log.cursor();
+      const offset = log.offset();
       await hub.missed(principalOf('upstream'), { session: trial.session, epoch: 0, seq: 50 });
       await expectKept(log, trial);
-      deepStrictEqual((await log.resolveCursor(cursor))?.hasGap, false);
+      deepStrictEqual(await log.findLoss(offset), undefined);
     },
   },
 ];

@@ -8,7 +8,14 @@ import { expect, it, onTestFinished } from 'vitest';
 
 import { checkLog, type LogTarget } from '../../src/log.js';
 
-const SHARED = ['shared', 'shared-cursor', 'shared-offsets', 'shared-senders', 'shared-follow'];
+const SHARED = [
+  'shared',
+  'shared-cursor',
+  'shared-offsets',
+  'shared-senders',
+  'shared-follow',
+  'shared-missed',
+];
 const ROUTER = ['router', 'router-claims', 'router-owner', 'router-leave'];
 const DURABLE = [
   'restart',
@@ -93,7 +100,7 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
   ['command-ids', () => ({ findOriginal: async () => undefined })],
   ['cursor', (log) => ({ resolveCursor: async () => ({ offset: log.offset(), hasGap: false }) })],
   ['forged-cursor', () => ({ resolveCursor: async () => ({ offset: 0, hasGap: true }) })],
-  ['missed', () => ({ missed: () => undefined })],
+  ['missed', () => ({ missed: async () => undefined })],
   [
     'many-sessions',
     (log) => ({
@@ -109,6 +116,12 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
   [
     'first-cursor',
     (log) => ({ resolveCursor: async () => ({ offset: log.offset(), hasGap: true }) }),
+  ],
+  [
+    'unanchored',
+    (log) => ({
+      append: (batch) => log.append(batch.filter(({ event }) => event.seq !== undefined)),
+    }),
   ],
   ['bookmarks', () => ({ setBookmark: async () => undefined })],
   [

@@ -73,7 +73,7 @@ export class Metrics {
 /** Callers can't influence label values, so cardinality is bounded. */
 function hubMetrics(hub: EndpointHub): Metric[] {
   const readOutcomes = () => {
-    // `late` and `unbuffered` Events are new and delivered live, but never replayed.
+    // Only a cursor replays `late` Events, and nothing replays `unbuffered` ones.
     const { admitted, duplicates, late, unbuffered } = hub.stats();
     return {
       stored: admitted,

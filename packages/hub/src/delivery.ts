@@ -38,7 +38,7 @@ export class SharedDelivery implements Delivery {
 
   constructor(event: WireEvent, admission: Admission | undefined, number = 0) {
     this.wire = event;
-    this.isInLog = admission === 'admitted';
+    this.isInLog = admission === 'admitted' || admission === 'late';
     this.number = number;
   }
 

@@ -7,6 +7,7 @@ import { SharedBatch, SharedDelivery } from './delivery.js';
 import {
   type EventLog,
   type LogOffset,
+  type Loss,
   type Replayed,
   type ReplayFrom,
   type ReplayHint,
@@ -26,8 +27,17 @@ import { needsPipeline } from './redaction.js';
 /** `from: 'all'` in log order, which unlike the order of sessions can be resumed at any point. */
 export const EVERYTHING: ReplayFrom = { type: 'offset', offset: 0, skipEvicted: true };
 
-/** Part of a `ConsumerQueue`: live Events held in memory, or a range to read from the log. */
-export type Segment = LiveSegment | ReplaySegment;
+/** Part of a `ConsumerQueue`: live Events held in memory, a range to read from the log, or a loss. */
+export type Segment = LiveSegment | ReplaySegment | LossSegment;
+
+/** A loss that has yet to be reported to subscriptions with cursors. */
+export interface LossSegment {
+  readonly type: 'loss';
+  readonly subscriptions: readonly LiveSubscription[];
+  readonly loss: Loss;
+  /** The cursor just after it. */
+  readonly cursor: string | undefined;
+}
 
 /** A requested replay, or a catch-up on the Events that a live segment dropped. */
 export interface ReplaySegment {
@@ -162,10 +172,16 @@ function withoutSubscription(
   return { batch: subset, sole, matched: remainingMatches.filter(({ length }) => length > 0) };
 }
 
+/** Events are missing here. If there's an `offset`, the report covers the log up to it. */
+interface Gap {
+  readonly type: 'gap';
+  readonly offset?: LogOffset;
+}
+
 /** Events for one write, or a marker from the log. `offset` tracks an offset replay's progress. */
 export type ReplayStep =
   | (QueuedBatch & { readonly type: 'events'; readonly offset: LogOffset | undefined })
-  | { readonly type: 'gap' }
+  | Gap
   | Exclude<Replayed, { readonly type: 'event' }>;
 
 /**
@@ -232,22 +248,60 @@ export async function* readReplay(
 async function* readLog(
   log: EventLog,
   { type, from, upTo, subscriptions }: ReplaySegment,
-): AsyncGenerator<readonly (Replayed | { readonly type: 'gap' })[]> {
+): AsyncGenerator<readonly (Replayed | Gap)[]> {
   // A cursor issued by another process can be ahead of this one.
   if (from === undefined || (from.type === 'offset' && from.offset >= upTo)) return;
   const hint = subscriptions.some(isLimitedToSenders)
     ? await limitToSenders(log, subscriptions)
     : toReplayHint(subscriptions);
-  const chunks =
-    type === 'replay' && from.type === 'offset'
-      ? replayRemaining(log, from.offset, upTo, { ...hint, skipEvicted: from.skipEvicted })
-      : log.replay(from, upTo, hint);
+  if (type === 'replay' && from.type === 'offset') {
+    yield* readFromCursor(log, from, upTo, hint);
+    return;
+  }
   const agents = subscriptions[0]?.consumer.principal.only?.agent;
   const hideMarkers = agents && markerFilter(agents);
-  for await (const chunk of chunks) {
-    if (chunk === 'gap') yield [{ type: 'gap' }];
-    else yield hideMarkers === undefined ? chunk : chunk.flatMap(hideMarkers);
+  for await (const chunk of log.replay(from, upTo, hint)) {
+    yield hideMarkers === undefined ? chunk : chunk.flatMap(hideMarkers);
   }
+}
+
+/**
+ * Reads what's left after a cursor, with a gap in the place of each loss. Gaps that have no Event
+ * between them are reported as one.
+ */
+async function* readFromCursor(
+  log: EventLog,
+  from: Extract<ReplayFrom, { type: 'offset' }>,
+  upTo: LogOffset,
+  hint: ReplayHint,
+): AsyncGenerator<readonly (Replayed | Gap)[]> {
+  const { offset: start, skipEvicted = false } = from;
+  // A first replay isn't told of what was missing before it began.
+  let loss = from === EVERYTHING ? undefined : await log.findLoss(start);
+  // A cursor that skips evicted Events has just been told of a gap.
+  let isAfterGap = skipEvicted;
+  let askedAt = start;
+
+  /** Reports the losses up to an offset. One that the log can't place covers the whole replay. */
+  async function passLosses(offset: LogOffset): Promise<Gap[]> {
+    loss = loss === askedAt ? undefined : await log.findLoss(offset);
+    askedAt = offset;
+    return isAfterGap ? [] : [{ type: 'gap', offset }];
+  }
+
+  for await (const chunk of replayRemaining(log, start, upTo, { ...hint, skipEvicted })) {
+    const steps: (Replayed | Gap)[] = [];
+    for (const step of chunk === 'gap' ? [{ type: 'gap' } as const] : chunk) {
+      const offset = step.type === 'event' ? step.offset : undefined;
+      if (loss !== undefined && offset !== undefined && loss < offset) {
+        steps.push(...(await passLosses(offset - 1)));
+      }
+      steps.push(step);
+      isAfterGap = step.type === 'gap';
+    }
+    yield steps;
+  }
+  if (loss !== undefined && loss <= upTo && !isAfterGap) yield [{ type: 'gap' }];
 }
 
 /**

@@ -6,7 +6,6 @@ import { expect, it, vi } from 'vitest';
 
 import {
   createHub,
-  type EventLog,
   type Hub,
   memoryLog,
   replayRemaining,
@@ -20,13 +19,18 @@ const emit = (hub: Hub, session: string, more = {}) =>
 
 async function subscribe(hub: Hub, request: Partial<SubscribeRequest>, principal = EVERYTHING) {
   const cursors: string[] = [];
-  const sink = Object.assign(new TestSink(), {
+  /** How many Events had been written at each gap. */
+  const gaps: number[] = [];
+  const sink: TestSink = Object.assign(new TestSink(), {
     cursor: (cursor: string) => cursors.push(cursor),
-    gap: () => cursors.push(''),
+    gap() {
+      cursors.push('');
+      gaps.push(sink.events.length);
+    },
   });
   hub.connect({ sink, principal }).subscribe({ id: 's', ...request });
   await settle();
-  return { sink, cursors, sessions: () => sink.events.map(({ event }) => event.session) };
+  return { sink, cursors, gaps, sessions: () => sink.events.map(({ event }) => event.session) };
 }
 
 const takeCursor = async (hub: Hub) => (await subscribe(hub, { cursor: '' })).cursors[0]!;
@@ -49,7 +53,7 @@ it('a cursor replaces from, and is repeated to say so', async () => {
 
 it.each<[string, (hub: Hub, cursor: string) => Promise<string>]>([
   ['is malformed', async () => 'a\nb'],
-  ['is from another log', () => takeCursor(createHub())],
+  ['is from a durable log', async () => '0a1b2c3d:0'],
   ['has a malformed checkpoint', async (_, cursor) => `${cursor}~x`],
   ['lies ahead', async (_, cursor) => `${cursor}9`],
 ])('a cursor that %s is refused, and from applies', async (_, spoil) => {
@@ -85,18 +89,90 @@ it('a cursor gets the Events on both sides of a gap, once each', async () => {
   ]);
 });
 
-it("an upstream's loss is reported, and costs a cursor nothing else", async () => {
+it('a cursor from before a restart gets a gap, and all that has arrived since', async () => {
+  const before = createHub();
+  for (const session of 'abc') await emit(before, session);
+  const cursor = await takeCursor(before);
   const hub = createHub();
-  await emit(hub, 'before');
+  await emit(hub, 'question');
+  const { sessions, cursors } = await subscribe(hub, { cursor });
+  expect([sessions(), cursors]).toEqual([['question'], [cursor, '', await takeCursor(hub)]]);
+});
+
+it('a cursor gets a late Event, and one without a position in an unknown session', async () => {
+  const hub = createHub({ log: memoryLog(new ReplayBuffer({ perSession: 2 })) });
+  for (const seq of [1, 2]) await emit(hub, 'known', { id: `e${seq}`, seq });
   const cursor = await takeCursor(hub);
-  await emit(hub, 'a');
-  await hub.missed(EVERYTHING);
-  await emit(hub, 'b');
-  const { sessions, cursors } = await subscribe(hub, { from: 'all', cursor });
-  expect([sessions(), cursors.slice(0, -1)]).toEqual([
-    ['a', 'b'],
-    [cursor, ''],
-  ]);
+  await emit(hub, 'known', { seq: 0 });
+  await emit(hub, 'unknown', { type: 'attention.routed', seq: undefined });
+  const { sessions, gaps } = await subscribe(hub, { cursor });
+  expect([sessions(), gaps]).toEqual([['known', 'unknown'], []]);
+});
+
+/** Emits a session for each letter, and records a loss for each `!`. */
+async function play(hub: Hub, steps: string) {
+  for (const step of steps) await (step === '!' ? hub.missed(EVERYTHING) : emit(hub, step));
+}
+
+it.each([
+  ['a!b!c', [1, 2]],
+  ['!a!', [0, 1]],
+  ['a!!!b', [1]],
+])('a replay of %s reports the losses in their places', async (steps, expected) => {
+  const hub = createHub();
+  const cursor = await takeCursor(hub);
+  await play(hub, steps);
+  const { sessions, gaps } = await subscribe(hub, { cursor });
+  expect([sessions().join(''), gaps]).toEqual([steps.replaceAll('!', ''), expected]);
+});
+
+it("the cursor that follows a loss's report doesn't get it again", async () => {
+  const hub = createHub();
+  const start = await takeCursor(hub);
+  const live = await subscribe(hub, { cursor: '' });
+  await play(hub, 'a!');
+  const afterLive = live.cursors.at(-1)!;
+  expect((await subscribe(hub, { cursor: afterLive })).gaps).toEqual([]);
+  await play(hub, 'b');
+  const { cursors } = await subscribe(hub, { cursor: start });
+  const resumed = await subscribe(hub, { cursor: cursors[cursors.indexOf('') + 1] });
+  expect([resumed.sessions(), resumed.gaps]).toEqual([['b'], []]);
+});
+
+it("a first replay isn't told of an earlier loss", async () => {
+  const hub = createHub();
+  await play(hub, 'a!b');
+  expect((await subscribe(hub, { from: 'all', cursor: '' })).gaps).toEqual([]);
+});
+
+it("one report covers a replay if the log can't place its losses", async () => {
+  const hub = createHub({ log: { ...memoryLog(), findLoss: async (offset) => offset } });
+  const cursor = await takeCursor(hub);
+  await play(hub, 'abc');
+  expect((await subscribe(hub, { cursor })).gaps).toEqual([0]);
+});
+
+it.each([
+  ['in its queue', Infinity],
+  ['in the log', 2000],
+])('a busy consumer hears of a loss between the Events that wait %s', async (_, queueBytes) => {
+  const hub = createHub({ queueBytes });
+  const { sink, sessions, gaps } = await subscribe(hub, { cursor: '' });
+  sink.room = 0;
+  await play(hub, 'ab!cdefghij!k');
+  sink.drain(Infinity);
+  await settle();
+  expect([sessions().join(''), gaps]).toEqual(['abcdefghijk', [2, 10]]);
+});
+
+it('a stalled consumer is disconnected once hundreds of losses wait for it', async () => {
+  const hub = createHub();
+  const { sink } = await subscribe(hub, { cursor: '' });
+  sink.room = 0;
+  await play(hub, `a${'!'.repeat(200)}`);
+  expect(sink.closing).toBeUndefined();
+  await play(hub, '!'.repeat(100));
+  expect(sink.closing?.reason).toBe('slow-consumer');
 });
 
 it('a slow consumer gets a marker for each gap in a session', async () => {
@@ -246,43 +322,29 @@ it('a resent Event reaches a consumer with a cursor only on request, unless it i
   ]);
 });
 
-it("a session's loss is reported at once if a filter could hold back its marker", async () => {
+it("a session's loss is reported once and at once to the cursors that it may concern", async () => {
   const hub = createHub();
+  const restricted = { ...EVERYTHING, only: { agent: ['other'] } };
   const filters = [{ type: 'attention.*' }, { session: 'other' }, {}];
-  const consumers = await Promise.all(
-    filters.map((value) => subscribe(hub, { cursor: '', filter: { value } })),
-  );
+  const consumers = await Promise.all([
+    ...filters.map((value) => subscribe(hub, { cursor: '', filter: { value } })),
+    subscribe(hub, { cursor: '' }, restricted),
+  ]);
+  const reports = () =>
+    consumers.map(({ sink, gaps }) => ({
+      markers: sink.seen.filter(({ type }) => type === 'exhausted').length,
+      gaps: gaps.length,
+    }));
   await hub.missed(EVERYTHING, { session: 's', epoch: 0, seq: 5 });
-  expect(consumers.map(({ cursors }) => cursors.includes(''))).toEqual([true, false, false]);
-});
-
-it('a loss is reported once, also one that another process has recorded', async () => {
-  const clock = fakeClock();
-  const log = memoryLog();
-  const onCommit: EventLog['onCommit'] = (listener) =>
-    log.onCommit((batch) => listener({ ...batch, followsLoss: batch.offset === 1 }));
-  const hub = createHub({ log: { ...log, onCommit } });
-  const { cursors } = await subscribe(hub, { cursor: '' });
-  for (const session of 'ab') {
-    await emit(hub, session);
-    await clock.advance(1000);
-  }
-  expect(cursors.filter((cursor) => cursor === '')).toHaveLength(1);
-});
-
-it('onLoss reports a loss before and after it is recorded, and one of another process', async () => {
-  const log = memoryLog();
-  const calls: string[] = [];
-  const onCommit: EventLog['onCommit'] = (listener) =>
-    log.onCommit((batch) => listener({ ...batch, followsLoss: true }));
-  const hub = createHub({ log: { ...log, onCommit, missed: () => void calls.push('record') } });
-  const remove = hub.onLoss(() => calls.push('loss'));
-  await hub.missed(EVERYTHING, { session: 's', epoch: 0, seq: 5 });
-  expect(calls.splice(0)).toEqual(['loss', 'record', 'loss']);
-  await emit(hub, 'a');
-  remove();
-  await emit(hub, 'b');
-  expect(calls).toEqual(['loss']);
+  const expected = [
+    { markers: 1, gaps: 0 },
+    { markers: 0, gaps: 0 },
+    { markers: 1, gaps: 0 },
+    { markers: 0, gaps: 1 },
+  ];
+  expect(reports()).toEqual(expected);
+  await emit(hub, 's', { seq: 5 });
+  expect(reports()).toEqual(expected);
 });
 
 it("no cursor is sent for Events that the log has, but the hub hasn't delivered yet", async () => {

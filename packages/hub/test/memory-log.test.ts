@@ -68,7 +68,7 @@ describe('a log in memory', () => {
     expect(batches.map(({ events }) => events)).toEqual([[first], [second]]);
   });
 
-  it('memoryLog reports duplicates, late and unbuffered Events, and does not store them', async () => {
+  it('memoryLog leaves duplicates, late Events and those without an anchor out of a replay of all', async () => {
     const { log } = logOf({ perSession: 1 });
     const [old, ...events] = buildSession(3);
     const routed = buildWire({
@@ -82,7 +82,7 @@ describe('a log in memory', () => {
       'admitted',
       'duplicate',
       'late',
-      'unbuffered',
+      'admitted',
     ]);
     const steps = await read(log, { type: 'all' });
     expect(steps.flatMap((step) => (step.type === 'event' ? [step.wire.json] : []))).toEqual([

@@ -11,7 +11,7 @@ const [a, b] = [{ id: 'a' }, { id: 'b' }] as unknown as [LiveSubscription, LiveS
 function queued(events: readonly WireEvent[], admitted = true): QueuedBatch {
   return {
     batch: new SharedBatch(
-      events.map((event) => new SharedDelivery(event, admitted ? 'admitted' : 'late')),
+      events.map((event) => new SharedDelivery(event, admitted ? 'admitted' : 'duplicate')),
     ),
     sole: a,
     matched: [],

@@ -13,6 +13,7 @@ import {
   type HubOptions,
   type Ingress,
   type LogOffset,
+  type Loss,
   type Replayed,
   type ReplayFrom,
   type ReplayHint,
@@ -139,7 +140,11 @@ export class TestLog implements EventLog {
   // The tests of cursors, bookmarks and retried commands use `memoryLog`.
   cursor = (): string => `test:${this.#order}`;
   resolveCursor = (): Promise<undefined> => Promise.resolve(undefined);
-  missed = (): void => undefined;
+  missed = async (loss: Loss = 'unknown'): Promise<void> => {
+    const offset = ++this.#order;
+    for (const listener of this.#listeners) listener({ events: [], admissions: [], offset, loss });
+  };
+  findLoss = (): Promise<undefined> => Promise.resolve(undefined);
   bookmark = (): Promise<undefined> => Promise.resolve(undefined);
   setBookmark = (): Promise<void> => Promise.resolve();
   findOriginal = (): Promise<undefined> => Promise.resolve(undefined);

@@ -56,7 +56,7 @@ async function* replayLog(
   try {
     // With a hint, the buffer would pass over Events that it has never seen.
     for (const chunk of buffer.replay({ type: 'offset', offset }, upTo)) {
-      offset += chunk.length;
+      offset = chunk.findLast((step) => step.type === 'event')?.offset ?? offset;
       yield chunk;
     }
   } catch (error) {
@@ -76,10 +76,13 @@ async function* readFiles(
     const { steps, end } = await readPage(segments, offset, upTo);
     // Checked after the read, since the file may have been deleted during it.
     if (offset < segments.start) throw new ReplayEvictedError();
-    const before = offset;
-    const page = skipEvicted ? steps : steps.filter((step, i) => step.offset === before + i + 1);
-    yield page;
-    if (!skipEvicted && before + page.length < end) throw new ReplayEvictedError();
+    // Any offset that has neither an Event nor a loss is a damaged line.
+    const offsets = [offset, ...steps.map((step) => step.offset), end + 1];
+    const damage = skipEvicted
+      ? -1
+      : offsets.slice(1).findIndex((next, i) => !segments.losses.fill(offsets[i] ?? 0, next - 1));
+    yield damage < 0 ? steps : steps.slice(0, damage);
+    if (damage >= 0) throw new ReplayEvictedError();
     offset = end;
   }
 }

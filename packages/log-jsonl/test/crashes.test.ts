@@ -91,7 +91,7 @@ describe('a power failure', () => {
   });
 
   it.each([1, 5, 400])(
-    'that tears %i bytes off a batch costs the batch, and gives its cursor a gap',
+    'that tears %i bytes off a batch costs the batch, and is a loss, recorded once',
     async (bytes) => {
       const { open, files, size } = await setup();
       const before = await open();
@@ -111,6 +111,7 @@ describe('a power failure', () => {
       expect(await read(log)).toEqual([0, 3, 4, 5]);
       expect(await log.resolveCursor(kept)).toEqual({ offset: 1, hasGap: false });
       expect(await log.resolveCursor(lost)).toEqual({ offset: 1, hasGap: true });
+      expect([await log.findLoss(1), await log.findLoss(2)]).toEqual([2, undefined]);
       expect(onError).not.toHaveBeenCalled();
     },
   );
@@ -127,7 +128,7 @@ describe('a power failure', () => {
     truncateSync(files()[1]!, 0);
     const log = await open();
     expect(await log.resolveCursor(lost)).toEqual({ offset: 1, hasGap: true });
-    expect(await log.resolveCursor(log.cursor())).toEqual({ offset: 1, hasGap: false });
+    expect(await log.resolveCursor(log.cursor())).toEqual({ offset: 2, hasGap: false });
   });
 
   it('that undoes a batch also undoes the bookmark after it', async () => {
@@ -191,27 +192,24 @@ describe.each([
     },
   );
 
-  it.each(['?', '  '])(
-    'that turns the last marker into %j gives earlier cursors a gap',
-    async (text) => {
-      const { log, cursors } = await damage((lines) => lines.with(11, text));
-      await log.append([event(9)]);
-      expect(await log.resolveCursor(cursors[1]!)).toEqual({ offset: 6, hasGap: true });
-      expect(await read(log, 6)).toEqual([9]);
-      expect(await log.resolveCursor(log.cursor())).toEqual({ offset: 7, hasGap: false });
-    },
-  );
+  it.each(['?', '  '])('that turns the last marker into %j is a loss', async (text) => {
+    const { log } = await damage((lines) => lines.with(11, text));
+    await log.append([event(9)]);
+    expect(await log.findLoss(6)).toBe(7);
+    expect(await read(log, 6)).toEqual([9]);
+    expect(await log.resolveCursor(log.cursor())).toEqual({ offset: 8, hasGap: false });
+  });
 
   it("that a replay comes across doesn't hide a later loss", async () => {
-    const { log, cursors } = await damage((lines) => lines.with(1, '?'));
+    const { log } = await damage((lines) => lines.with(1, '?'));
     await log.missed();
     expect(await read(log)).toEqual(['gap', ...range(2, 9)]);
-    expect(await log.resolveCursor(cursors[2]!)).toEqual({ offset: 9, hasGap: true });
+    expect(await log.findLoss(9)).toBe(10);
   });
 
   it('in two places of a file is logged once, but each gives cursors a gap', async () => {
-    const { log, cursors, onError } = await damage((lines) => lines.with(11, '?').toSpliced(1, 1));
-    expect(await log.resolveCursor(cursors[1]!)).toEqual({ offset: 6, hasGap: true });
+    const { log, onError } = await damage((lines) => lines.with(11, '?').toSpliced(1, 1));
+    expect([await read(log), await log.findLoss(6)]).toEqual([['gap', 3, 4, 5], 7]);
     expect(onError).toHaveBeenCalledOnce();
   });
 
@@ -221,7 +219,13 @@ describe.each([
   });
 
   it("to the marker of an upstream's loss doesn't hide the loss", async () => {
-    const { log, cursors } = await damage((lines) => lines.toSpliced(4, 0, '?'));
-    expect(await log.resolveCursor(cursors[0]!)).toEqual({ offset: 3, hasGap: true });
+    const { open, edit } = await setup();
+    const before = await open();
+    await before.append([event(0)]);
+    await before.missed();
+    await before.append([event(1)]);
+    await before.close();
+    edit((lines) => lines.with(2, '?'));
+    expect(await read(await open(options))).toEqual([0, 'gap', 1]);
   });
 });

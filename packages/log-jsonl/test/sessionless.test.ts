@@ -91,14 +91,13 @@ it("a torn batch's Events without a session are no damage, and can be sent again
   expect(onError).not.toHaveBeenCalled();
 });
 
-it('a last marker that has run into an indented line gives earlier cursors a gap', async () => {
+it('a last marker that has run into an indented line is a loss', async () => {
   const { open, edit } = await setup();
   const before = await open();
-  const cursor = before.cursor();
   await before.append([event(0), heartbeat(0)]);
   await before.close();
   edit((lines) => lines.toSpliced(1, 2, lines.slice(1, 3).join('?')));
-  expect(await (await open()).resolveCursor(cursor)).toEqual({ offset: 0, hasGap: true });
+  expect(await (await open()).findLoss(0)).toBe(1);
 });
 
 it("an Event that the buffer can't take is stored anyway, and a cursor gets it", async () => {

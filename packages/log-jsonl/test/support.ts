@@ -27,10 +27,11 @@ export async function setup(name = 'events') {
     path,
     files,
     size: () => files().reduce((sum, file) => sum + statSync(file).size, 0),
-    /** Rewrites the lines of the oldest file. */
+    /** Rewrites the lines of the oldest file, after the marker that the log began with. */
     edit(change: (lines: string[]) => string[]) {
       const [file = ''] = files();
-      writeFileSync(file, change(readFileSync(file, 'utf8').split('\n')).join('\n'));
+      const [first = '', ...lines] = readFileSync(file, 'utf8').split('\n');
+      writeFileSync(file, [first, ...change(lines)].join('\n'));
     },
     async open(options: Partial<FileLogOptions> = {}) {
       const log = await openFileLog({ path, ...options });

@@ -29,6 +29,8 @@ const NO_JETSTREAM =
 export interface StoredMessage {
   readonly seq: number;
   readonly data: Buffer;
+  /** When the server stored it, in Unix milliseconds. */
+  readonly time: number;
 }
 
 /** A connection that never gives up, and the requests that both streams need. */
@@ -137,11 +139,12 @@ export class Connection {
     const reply = await this.nats.request(subject, JSON.stringify(query), options);
     const { error, message } = reply.json<{
       error?: ApiError;
-      message: { seq: number; data: string };
+      message: { seq: number; data: string; time: string };
     }>();
     if (error?.err_code === JetStreamApiCodes.NoMessageFound) return undefined;
     if (error !== undefined) throw new JetStreamApiError(error);
-    return { seq: message.seq, data: Buffer.from(message.data, 'base64') };
+    const { seq, data, time } = message;
+    return { seq, data: Buffer.from(data, 'base64'), time: Date.parse(time) };
   }
 
   async close(): Promise<void> {

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 
 import type { WireEvent } from '@aepkit/envelope';
-import type { Admission, Exhausted } from '@aepkit/hub';
+import type { Admission, Loss } from '@aepkit/hub';
 import { LogEvent } from '@aepkit/hub/durable';
 import { isObject, tryParseJson } from '@aepkit/utils';
 
@@ -16,10 +16,11 @@ export const SLOTS = 10_000;
 export const NO_TAG = '0';
 
 const NEWLINE = 10;
+const TIME_DIGITS = 12;
 
 export interface Label {
   readonly type: Subject;
-  /** Random. A sequence number can be reused after a power failure, but a tag can't. */
+  /** A time and random digits. A power failure can reuse a sequence number, but not a tag. */
   readonly tag: string;
   /** Whether the content is a list of parts. */
   readonly hasParts?: boolean;
@@ -40,7 +41,7 @@ export interface Commit {
   /** The first message that retention had left, as far as the writer knew. */
   readonly first: number;
   readonly batches: readonly Batch[];
-  readonly missed?: Exhausted | 'unknown' | undefined;
+  readonly missed?: Loss | undefined;
 }
 
 /** An Event of a commit. */
@@ -52,7 +53,12 @@ export interface Row {
 }
 
 export function createTag(): string {
-  return randomBytes(12).toString('hex');
+  return Date.now().toString(16).padStart(TIME_DIGITS, '0') + randomBytes(12).toString('hex');
+}
+
+/** Returns when a tag was created, in Unix milliseconds. */
+export function timeOfTag(tag: string): number {
+  return Number.parseInt(tag.slice(0, TIME_DIGITS), 16);
 }
 
 /** Returns the sequence number of the message that counts. */

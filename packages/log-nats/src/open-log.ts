@@ -68,7 +68,7 @@ function createLog(reader: Reader, state: State, settings: Settings): NatsLog {
 
   // Every message moves the offset, so listeners get an empty batch for one without Events.
   reader.entryListeners.add((entry) => {
-    const batch = toBatch(entry, entries.own.has(entry.tag));
+    const batch = toBatch(entry);
     for (const listener of [...listeners]) listener(batch);
   });
 
@@ -89,7 +89,7 @@ function createLog(reader: Reader, state: State, settings: Settings): NatsLog {
   async function bookmark(name: string): Promise<string | undefined> {
     const { value } = await connection.retry(() => state.get(`bookmark ${name}`));
     const saved = value as Bookmark | undefined;
-    return saved && (await reader.resolveCursor(saved.cursor)) && saved.text;
+    return saved !== undefined && (await reader.isIntact(saved.cursor)) ? saved.text : undefined;
   }
 
   async function close(): Promise<void> {
@@ -108,6 +108,7 @@ function createLog(reader: Reader, state: State, settings: Settings): NatsLog {
     resolveCursor: (cursor) => reader.resolveCursor(cursor),
     append: (events, sender) => writer.append(events, sender),
     missed: (earliest) => writer.missed(earliest),
+    findLoss: (offset) => Promise.resolve(reader.view.losses.find(offset)),
     replay: (from, upTo, hint) => replay(reader, from, upTo, hint),
     onCommit: (listener) => addListener(listeners, listener),
     findOriginal,
@@ -147,7 +148,7 @@ function createLog(reader: Reader, state: State, settings: Settings): NatsLog {
   return log;
 }
 
-function toBatch({ seq, type, commit }: Entry, isOwn: boolean): CommittedBatch {
+function toBatch({ seq, type, commit }: Entry): CommittedBatch {
   const valid = type === 'commit' ? commit : undefined;
   const rows = valid === undefined ? [] : toRows(seq, valid);
   return {
@@ -156,6 +157,6 @@ function toBatch({ seq, type, commit }: Entry, isOwn: boolean): CommittedBatch {
     senders: rows.map(({ sender }) => sender),
     offsets: rows.map(({ offset }) => offset),
     offset: seq * SLOTS,
-    followsLoss: valid?.missed !== undefined && !isOwn,
+    ...(valid?.missed && { loss: valid.missed }),
   };
 }

@@ -1,11 +1,12 @@
 // Keeps a view in step with the stream, and starts over if the stream has lost what it had read.
 import { type ResolvedCursor, splitCursor } from '@aepkit/hub';
+import { findLast } from '@aepkit/hub/durable';
 import { coalesced, delay, systemTimers, Wakeup, within } from '@aepkit/utils';
 
 import { PATIENCE_MS, POLL_MS } from './connection.js';
 import { Entries, type Entry } from './entries.js';
 import { closedError, unavailable } from './errors.js';
-import { NO_TAG, readContent, readLabel, SLOTS } from './format.js';
+import { NO_TAG, readContent, readLabel, SLOTS, timeOfTag } from './format.js';
 import type { Settings } from './settings.js';
 import type { Stream } from './stream.js';
 import { NO_SNAPSHOT, type Snapshot, View } from './view.js';
@@ -67,8 +68,18 @@ export class Reader {
     // It may be from a process that's ahead.
     await this.sync();
     const seq = offset / SLOTS;
-    if (streamId !== this.view.streamId || !(await this.#has(seq, tag))) return undefined;
-    return { offset, hasGap: seq + 1 < this.stream.first || seq < this.view.lastLoss };
+    if (streamId !== this.view.streamId) return undefined;
+    if (await this.#has(seq, tag)) return { offset, hasGap: seq + 1 < this.stream.first };
+    // Its message has been undone, and those that took its place are newer.
+    const isShared = async (each: number): Promise<boolean> =>
+      ((await this.stream.getTime(each)) ?? 0) <= timeOfTag(tag);
+    const last = await findLast(this.stream.first - 1, Math.min(seq - 1, this.view.seq), isShared);
+    return { offset: last * SLOTS, hasGap: true };
+  }
+
+  /** Whether a cursor is of this stream, and hasn't been undone. */
+  async isIntact(cursor: string): Promise<boolean> {
+    return (await this.resolveCursor(cursor))?.offset === splitCursor(cursor).offset;
   }
 
   /** Whether a message has this tag. One that has expired gets the benefit of the doubt. */

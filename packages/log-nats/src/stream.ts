@@ -126,6 +126,11 @@ export class Stream {
     return recent ?? (await this.#fetch({ seq }))?.data;
   }
 
+  /** Returns when a message was stored, in Unix milliseconds, unless the stream doesn't have it. */
+  async getTime(seq: number): Promise<number | undefined> {
+    return (await this.#fetch({ seq }))?.time;
+  }
+
   getLatest(subject: Subject): Promise<StoredMessage | undefined> {
     return this.#fetch({ last_by_subj: `${this.#name}.log.${subject}` });
   }

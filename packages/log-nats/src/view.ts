@@ -3,7 +3,7 @@
 import { dedupeKey, type WireEvent } from '@aepkit/envelope';
 import { type Admission, findWrittenSessions, sessionTakenError, toKey } from '@aepkit/hub';
 import { FairMap, type PendingBatch } from '@aepkit/hub/durable';
-import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { Losses, ReplayBuffer } from '@aepkit/replay-buffer';
 import { BoundedMap, Fifo } from '@aepkit/utils';
 
 import type { Entry } from './entries.js';
@@ -24,19 +24,18 @@ interface Owner {
 export interface Snapshot {
   readonly seq: number;
   readonly windowStart: number;
-  readonly lastLoss: number;
+  readonly losses?: readonly number[];
   readonly owners: readonly (readonly [key: string, sender: string, seq: number])[];
 }
 
-export const NO_SNAPSHOT: Snapshot = { seq: 0, windowStart: 1, lastLoss: 0, owners: [] };
+export const NO_SNAPSHOT: Snapshot = { seq: 0, windowStart: 1, owners: [] };
 
 export class View {
   readonly streamId: string;
   /** The last message that has been applied. */
   seq: number;
   tag: string = NO_TAG;
-  /** The last message that reported a loss. */
-  lastLoss: number;
+  readonly losses: Losses;
   /** The weight of the messages since the last snapshot. */
   unsavedWeight = 0;
   /** Serves replays by position. It has no say in verdicts. */
@@ -59,7 +58,7 @@ export class View {
     const { buffer: perSession, bufferBytes: bytes } = settings;
     this.streamId = streamId;
     this.seq = Math.max(snapshot.windowStart, first) - 1;
-    this.lastLoss = snapshot.lastLoss;
+    this.losses = new Losses(snapshot.losses);
     this.buffer = new ReplayBuffer({ perSession, bytes, sessions: Infinity });
     this.#windowBytes = settings.windowBytes;
     this.#snapshotSeq = snapshot.seq;
@@ -126,7 +125,7 @@ export class View {
     if (type === 'commit' && commit !== undefined) {
       this.#cache(commit);
       this.#pruneOwners(commit.first);
-      if (commit.missed !== undefined) this.lastLoss = Math.max(this.lastLoss, seq);
+      if (commit.missed !== undefined) this.losses.add(seq * SLOTS);
       for (const [session, sender] of seq > this.#snapshotSeq ? claims : []) {
         this.#owners.set(toKey(session), { sender, seq }, sender);
       }
@@ -138,7 +137,7 @@ export class View {
     return {
       seq: this.seq,
       windowStart: this.#window.first?.seq ?? this.seq + 1,
-      lastLoss: this.lastLoss,
+      losses: this.losses.list(),
       owners: Array.from(this.#owners.entries(), ([key, { sender, seq }]) => [key, sender, seq]),
     };
   }

@@ -1,10 +1,4 @@
-import {
-  comparePositions,
-  isCommand,
-  type Position,
-  positionOf,
-  type WireEvent,
-} from '@aepkit/envelope';
+import { comparePositions, type Position, positionOf, type WireEvent } from '@aepkit/envelope';
 
 import type { Contents } from './contents.js';
 import type { Admission } from './contracts.js';
@@ -22,7 +16,11 @@ export function admitEvent(contents: Contents, wire: WireEvent, sender: string):
   if (contents.ids.has(event.source, event.id)) return 'duplicate';
   const position = positionOf(event);
   return position === undefined
-    ? admitForeign(contents, wire, { session, sender })
+    ? admitForeign(contents, wire, {
+        session,
+        sender,
+        buffer: findHighest(contents.groups.get(session)),
+      })
     : admitNumbered(contents, wire, { position, sender });
 }
 
@@ -91,20 +89,26 @@ function createOwner({ groups }: Contents, { session, source }: Owner): Owner {
   };
 }
 
+/** Stores a late Event for replays from an offset. Returns whether there was room for it. */
+export function keepLateEvent(contents: Contents, wire: WireEvent, sender: string): boolean {
+  const { session, source, id } = wire.event;
+  if (session === undefined || contents.ids.has(source, id)) return false;
+  return admitForeign(contents, wire, { session, sender, buffer: undefined }) === 'admitted';
+}
+
 /**
- * Stores an Event without a position after the session's highest Event. An agent outlives the
- * eviction of its session, so a command for it is stored anyway, for a replay from an offset.
+ * Stores an Event after the highest one in `buffer`. Without that anchor, only a replay from an
+ * offset includes it.
  */
 function admitForeign(
   contents: Contents,
   wire: WireEvent,
-  { session, sender }: { session: string; sender: string },
+  {
+    session,
+    sender,
+    buffer,
+  }: { session: string; sender: string; buffer: SessionBuffer | undefined },
 ): Admission {
-  const { type } = wire.event;
-  const buffer = findHighest(contents.groups.get(session));
-  const mayBeEvicted = isCommand(type) && contents.evicted.mayInclude(session);
-  if (buffer === undefined && !mayBeEvicted) return 'unbuffered';
-
   // Even an Event that's too large is added, since evicting it is what releases a new share.
   const share = contents.senders.ensureShare(sender);
   const event = new ForeignEvent(wire, {
@@ -115,7 +119,7 @@ function admitForeign(
     copy: contents.options.copy,
   });
   contents.addForeign(event);
-  makeRoomForForeign(contents, event, type);
+  makeRoomForForeign(contents, event, wire.event.type);
   if (!event.isStored) return 'unbuffered';
   contents.commit(event);
   return 'admitted';

@@ -3,6 +3,7 @@ import { BoundedMap } from '@aepkit/utils';
 
 import { AdmissionLog } from './admission-log.js';
 import { EvictedSessions } from './evicted-sessions.js';
+import { Losses } from './losses.js';
 import type { ResolvedOptions } from './options.js';
 import { isBelow } from './positions.js';
 import { SeenIds } from './seen-ids.js';
@@ -33,6 +34,7 @@ export class Contents {
   readonly ids: SeenIds = new SeenIds();
   readonly types: TypeNames = new TypeNames();
   readonly evicted: EvictedSessions;
+  readonly losses: Losses = new Losses();
   #offset = 0;
   /** Caches the last lookup, since consecutive Events usually share a session. */
   #cachedBuffer: SessionBuffer | undefined;
@@ -46,7 +48,7 @@ export class Contents {
     });
   }
 
-  /** The offset of the last admitted Event. */
+  /** The offset of the last stored Event or loss. */
   get offset(): number {
     return this.#offset;
   }

@@ -6,11 +6,10 @@ import type { Position, SeqPosition, WireEvent } from '@aepkit/envelope';
  * - `admitted`: it's stored, and will be included in replays.
  * - `duplicate`: an Event with the same `(source, id)` is already stored.
  * - `late`: it's at or below its session's highest evicted position, or was evicted immediately.
- * - `unbuffered`: it has no session, or is larger than the buffer. An Event without a position,
- *   such as a command, also gets this if its session is unknown or there's no room for it.
+ * - `unbuffered`: it has no session, or there's no room for it.
  *
- * A buffer drops `late` and `unbuffered` Events. A durable log stores them, but needn't replay
- * them.
+ * A buffer drops `late` and `unbuffered` Events. A log keeps `late` ones for replays from an
+ * offset, and a durable log stores `unbuffered` ones too, but never replays them.
  */
 export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
 

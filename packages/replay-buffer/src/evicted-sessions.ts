@@ -34,7 +34,6 @@ export class EvictedSessions {
   bytes = 0;
   /** Highest offset among the sessions that were dropped from this list. */
   #forgottenOffset = 0;
-  #hasForgotten = false;
 
   constructor({ maxSessions, maxBytes }: { maxSessions: number; maxBytes: number }) {
     this.#maxSessions = maxSessions;
@@ -59,16 +58,11 @@ export class EvictedSessions {
     return Math.max(this.#sessions.get(session)?.offset ?? 0, this.#forgottenOffset);
   }
 
-  /** Records the eviction of a command that arrived after its session had been evicted. */
+  /** Records the eviction of an Event whose session has no buffer. */
   raiseOffset(session: string, offset: number): void {
     const entry = this.#sessions.get(session);
     if (entry === undefined) this.#forgottenOffset = Math.max(this.#forgottenOffset, offset);
     else entry.offset = Math.max(entry.offset, offset);
-  }
-
-  /** Whether a session has been evicted, or could be one of those that were forgotten. */
-  mayInclude(session: string): boolean {
-    return this.#sessions.has(session) || this.#hasForgotten;
   }
 
   /** Remembers a position, unless a higher one is known. `offset` is that of its last Event. */
@@ -112,7 +106,6 @@ export class EvictedSessions {
     if (session === undefined) return;
     const [source] = this.#sessions.get(session)?.bySource.keys() ?? [];
     this.#forgottenOffset = this.offset(session);
-    this.#hasForgotten = true;
     this.take({ session, source });
   }
 }

@@ -30,11 +30,9 @@ export class Replay {
     this.#sessions = sessions;
   }
 
-  /**
-   * Yields Events in arrival order. Offsets are consecutive, so a missing one means an eviction.
-   */
+  /** Yields Events in arrival order. An offset with neither an Event nor a loss was evicted. */
   *byArrival(from: OffsetStart): Chunks {
-    const { log } = this.#contents;
+    const { log, losses } = this.#contents;
     let last = from.offset;
     let maySkip = from.skipEvicted ?? false;
     // Only what was gone before the replay may be skipped.
@@ -46,7 +44,8 @@ export class Replay {
     try {
       while (last < this.#upTo) {
         const event = log.after(last, this.#upTo);
-        const hasHole = event?.offset !== last + 1;
+        const end = event === undefined ? this.#upTo : event.offset - 1;
+        const hasHole = end > last && !losses.fill(last, end);
         if (hasHole && !maySkip && this.#mayHaveLost(last)) break;
         last = event?.offset ?? this.#upTo;
         if (event !== undefined && this.#isWanted(event.owner.session)) {

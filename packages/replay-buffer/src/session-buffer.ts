@@ -32,7 +32,7 @@ export interface Share {
   readonly sessions: BoundedMap<SessionBuffer>;
   /** Its Events without a position, in any session, oldest first. */
   readonly foreign: SortedList<ForeignEvent>;
-  /** Those of them that arrived after their session had been evicted. */
+  /** Those of them that have no anchor, along with the late Events that were kept. */
   readonly unanchored: SortedList<ForeignEvent>;
 }
 

@@ -39,9 +39,9 @@ async function drain(buffer: ReplayBuffer, items: Items): Promise<string> {
   return words.join(' ');
 }
 
-/** Only a follower reads the text of a command for an unknown session. */
+/** Only a follower reads the text of an Event without a session. */
 function isFollowed(buffer: ReplayBuffer): boolean {
-  const { event, json } = command({ session: 'other' });
+  const { event, json } = wire({ type: 'agent.started', session: undefined, seq: undefined });
   const getJson = vi.fn(() => json);
   buffer.admit({
     event,
@@ -94,7 +94,7 @@ it('a waiting follower receives Events whatever their admission', async () => {
   const stored = wire({ seq: 5 });
   const events = [stored, stored, wire({ seq: 1 }), command({ id: 'c', session: 'other' })];
   const admissions = events.map((event) => buffer.admit(event));
-  expect(admissions).toEqual(['admitted', 'duplicate', 'late', 'unbuffered']);
+  expect(admissions).toEqual(['admitted', 'duplicate', 'late', 'admitted']);
   expect(await words).toBe('0:5 0:5 0:1 c');
 });
 

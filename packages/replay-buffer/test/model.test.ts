@@ -129,6 +129,7 @@ function bySession(queue: [string, Position | undefined][], upTo: number): Expec
 function byOrder(after: number, upTo: number): Expectation {
   let given = after;
   return (model) => {
+    while (model.losses.includes(given + 1)) given += 1;
     if (given >= upTo) return 'done';
     given += 1;
     const one = model.isHeld(given);
@@ -246,7 +247,10 @@ describe('a replay buffer', () => {
             if (each.kind === 'pull') {
               if (replay === undefined) {
                 wanted = model.held
-                  .filter(({ order, wire: { event } }) => order > after && event.session === 'a')
+                  .filter(
+                    ({ order, wire: { event } }) =>
+                      order > after && hint.sessions.has(event.session!),
+                  )
                   .map(({ wire: { event } }) => event.id);
                 const complete =
                   model.held.filter(({ order }) => order > after).length ===

@@ -53,7 +53,7 @@ export class Model {
   buffers: Buffer[] = [];
   /** The first evicted session comes first. A session that is evicted again moves to the end. */
   gone: { readonly session: string; readonly source: string; readonly place: Pair }[] = [];
-  hasForgotten = false;
+  readonly losses: number[] = [];
   order = 0;
   evicted = 0;
 
@@ -103,8 +103,6 @@ export class Model {
       .flatMap((buffer) => this.sequenced(buffer))
       .sort((a, b) => cmp(b, a) || a.buffer!.born - b.buffer!.born);
     const cost = wire.json.length + EVENT_OVERHEAD_BYTES + foreignBytes(wire.event);
-    const mayBeEvicted = this.hasForgotten || this.gone.some((each) => each.session === session);
-    if (anchor === undefined && !mayBeEvicted) return 'unbuffered';
     if (cost > this.#options.bytes * 0.875) return 'unbuffered';
     const one: Held = { epoch: 0, seq: 0, buffer: undefined, ...anchor, wire, order };
     this.held.push(one);
@@ -190,6 +188,7 @@ export class Model {
   }
 
   missed({ session, epoch, seq }: Position): void {
+    this.losses.push(++this.order);
     if (epoch === 0 && seq === 0) return;
     const place =
       seq > 0 ? { epoch, seq: seq - 1 } : { epoch: epoch - 1, seq: Number.MAX_SAFE_INTEGER };
@@ -347,7 +346,6 @@ export class Model {
       (cost() > this.#options.bytes / 8 && this.gone.length > 1)
     ) {
       this.gone.shift();
-      this.hasForgotten = true;
     }
   }
 }

@@ -30,7 +30,7 @@ describe('a replay in order of admission', () => {
       wire({ id: 'x' }),
       wire({ id: 'y', seq: 1 }),
       wire({ type: 'agent.started', session: undefined, seq: undefined }),
-      command({ session: 'none' }),
+      command({ id: 'n', session: 'none' }),
       command({ id: 'c' }),
     ];
     const orders = came.map((each) => [buffer.admit(each), buffer.offset]);
@@ -39,10 +39,35 @@ describe('a replay in order of admission', () => {
       ['duplicate', 1],
       ['admitted', 2],
       ['unbuffered', 2],
-      ['unbuffered', 2],
       ['admitted', 3],
+      ['admitted', 4],
     ]);
-    expect(ids(buffer, { type: 'offset', offset: 0 })).toEqual(['x', 'y', 'c']);
+    expect(ids(buffer, { type: 'offset', offset: 0 })).toEqual(['x', 'y', 'n', 'c']);
+  });
+
+  it("a loss takes an offset, which doesn't count as evicted", () => {
+    const buffer = new ReplayBuffer();
+    buffer.admit(wire({ id: 'x' }));
+    buffer.markLoss();
+    buffer.missed({ session: 'other', epoch: 0, seq: 5 });
+    buffer.admit(wire({ id: 'y', seq: 1 }));
+    buffer.markLoss();
+    expect([0, 1, 2, 3, 4, 5].map((offset) => buffer.findLoss(offset))).toEqual([
+      2,
+      2,
+      3,
+      5,
+      5,
+      undefined,
+    ]);
+    expect(ids(buffer, { type: 'offset', offset: 0 })).toEqual(['x', 'y']);
+    expect(buffer.stats().evicted).toBe(0);
+  });
+
+  it("a loss that's been forgotten is reported at once", () => {
+    const buffer = new ReplayBuffer();
+    for (let count = 0; count < 1010; count += 1) buffer.markLoss();
+    expect([5, 500].map((offset) => buffer.findLoss(offset))).toEqual([5, 501]);
   });
 
   it('replay ends where it was requested while Events are added', () => {

@@ -61,12 +61,22 @@ describe('what has no place in a history', () => {
     expect(buffer.stats().events).toBe(0);
   });
 
-  it('buffer does not store a command about a session without Events', () => {
+  it('only a replay from an offset has a command about a session without Events', () => {
     const buffer = new ReplayBuffer();
-    expect(buffer.admit(command())).toBe('unbuffered');
+    expect(buffer.admit(command({ id: 'c' }))).toBe('admitted');
     fill(buffer, [0]);
-    expect(buffer.admit(command({ session: 'other' }))).toBe('unbuffered');
     expect(words(buffer, ALL)).toBe('0:0 .s');
+    expect(words(buffer, { type: 'offset', offset: 0 })).toBe('c 0:0');
+  });
+
+  it('only a replay from an offset has a late Event that was kept', () => {
+    const buffer = new ReplayBuffer({ perSession: 2 });
+    fill(buffer, [1, 2]);
+    const late = wire({ seq: 0 });
+    expect([buffer.admit(late), buffer.keepLate(late)]).toEqual(['late', true]);
+    expect([buffer.admit(late), buffer.keepLate(late)]).toEqual(['duplicate', false]);
+    expect(words(buffer, ALL)).toBe('0:1 0:2 .s');
+    expect(words(buffer, { type: 'offset', offset: 0 })).toBe('0:1 0:2 0:0');
   });
 });
 

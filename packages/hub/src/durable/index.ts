@@ -2,6 +2,7 @@
 export { evictedError, LogError, type LogErrorCode } from '../errors.js';
 export { FairMap } from '../fair-map.js';
 export { BatchQueue, DEFAULT_SENDER, type PendingBatch } from './batch-queue.js';
+export { findLast } from './find-last.js';
 export { holdLease, type Lease, LEASE_MS, repeat } from './lease.js';
 export { LogEvent } from './log-event.js';
 export {

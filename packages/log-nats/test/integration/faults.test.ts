@@ -135,8 +135,9 @@ describe('when servers fail', { timeout: 240_000 }, () => {
 
     await log.shared.sync();
     expect(onReset).toHaveBeenCalledOnce();
-    expect(await log.resolveCursor(undone)).toBeUndefined();
-    expect(await log.resolveCursor(kept)).toMatchObject({ hasGap: false });
+    const { offset, hasGap } = (await log.resolveCursor(kept))!;
+    expect(hasGap).toBe(false);
+    expect(await log.resolveCursor(undone)).toEqual({ offset, hasGap: true });
     expect(await log.append([wire('s', 1)])).toEqual(['admitted']);
     expect(await readIds(log)).toEqual(['s-0', 'other-0', 's-1']);
   });

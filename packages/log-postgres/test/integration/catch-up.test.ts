@@ -175,61 +175,39 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     expect(here.offset()).toBe(1);
   });
 
-  it('a loss is reported once, and only in the other processes', async () => {
-    const [here, there] = [await open(), await open()];
-    await here.missed();
-    for (const session of ['a', 'b']) {
-      await (await open()).append([at(session)]);
-      await Promise.all([here.shared.sync(), there.shared.sync()]);
-    }
-    const losses = [here, there].map(({ commits }) =>
-      commits.map((each) => each.followsLoss === true),
-    );
-    expect(losses).toEqual([
-      [false, false],
-      [true, false],
-    ]);
-  });
-
   it('a loss is reported in a process whose own commit is the first to follow it', async () => {
     const [here, there] = [await open(), await open()];
     await there.missed();
     await here.append([at('a')]);
     await here.append([at('b')]);
-    expect(here.commits.map((each) => each.followsLoss === true)).toEqual([true, false]);
+    expect(here.commits.map(({ loss }) => loss)).toEqual(['unknown', undefined, undefined]);
   });
 
-  it('each loss is reported, though a poll finds it before any commit follows', async () => {
-    const [here, there] = [await open(), await open()];
-    for (const session of ['a', 'b']) {
-      await there.missed();
-      await here.shared.sync();
-      await there.append([at(session)]);
-      await here.shared.sync();
-    }
-    expect(here.commits.map((each) => each.followsLoss)).toEqual([true, true]);
-  });
-
-  it('a loss is reported after a failover has undone one at a higher offset', async () => {
-    const here = await open();
-    await here.append([at('a'), at('b')]);
-    await here.missed();
-    await db.read('UPDATE aepkit.retention SET missed = -1');
-    await failOver(0);
-    await here.shared.sync();
-    await (await open()).missed();
-    await here.append([at('c')]);
-    expect(here.commits.at(-1)?.followsLoss).toBe(true);
-  });
-
-  it('a cursor that a failover has undone is refused, though no commit ends at its offset', async () => {
+  it("a loss isn't acknowledged if a failover undoes it before it's read back", async () => {
     const log = await open();
-    await log.append([at('a')]);
+    log.intercept('(pos, loss)', async (run) => {
+      const rows = await run();
+      await failOver(0);
+      return rows;
+    });
+    await expect(log.missed()).rejects.toMatchObject({ code: 'unavailable' });
+  });
+
+  it('a cursor that a failover has undone continues after the last commit that survived', async () => {
+    const log = await open();
+    for (const session of 'abc') await log.append([at(session)]);
     const lost = log.cursor();
-    await failOver(0);
-    expect(await log.resolveCursor(lost)).toBeUndefined();
-    await log.append([at('b'), at('c')]);
-    expect(await log.resolveCursor(lost)).toBeUndefined();
+    await failOver(1);
+    expect(await log.resolveCursor(lost)).toEqual({ offset: 1, hasGap: true });
+    for (const session of 'def') await log.append([at(session)]);
+    await db.read("UPDATE aepkit.commits SET at = at + '10 seconds' WHERE pos > 1");
+    expect(await log.resolveCursor(lost)).toEqual({ offset: 1, hasGap: true });
+  });
+
+  it("another database's cursor is refused", async () => {
+    const cursor = (await open()).cursor();
+    await db.read('UPDATE aepkit.head SET id = gen_random_uuid()');
+    expect(await (await open()).resolveCursor(cursor)).toBeUndefined();
   });
 
   it('a process notices a lost commit, even if its offset has been given again', async () => {
@@ -355,14 +333,6 @@ describe('catching up in PostgreSQL (needs an installed server)', { timeout: 120
     });
     log.shared.lead('task', task);
     expect(await callsBeforeRenewal.promise).toBe(0);
-  });
-
-  it("a process's own loss doesn't hide another's", async () => {
-    const [here, there] = [await open(), await open()];
-    await there.missed();
-    await here.missed();
-    await here.append([at('a')]);
-    expect(here.commits).toMatchObject([{ followsLoss: true }]);
   });
 
   it.each([

@@ -167,17 +167,17 @@ describe('a replay in PostgreSQL (needs an installed server)', { timeout: 240_00
     expect(await told(log, after('a', -1))).toBe('a0 a1 y z /a');
   });
 
-  it('an Event without a session, or a command before its session, is stored but never replayed', async () => {
+  it('only a cursor replays a command before its session, and nothing replays an Event without one', async () => {
     const log = await open();
     const idle = buildWire({ type: 'agent.idle', session: undefined, seq: undefined });
     const loose = [idle, command('a', 'early')];
-    expect(await log.append(loose)).toEqual(['unbuffered', 'unbuffered']);
+    expect(await log.append(loose)).toEqual(['unbuffered', 'admitted']);
     expect(await log.append([...loose, at('a', 0)])).toEqual([
       'duplicate',
       'duplicate',
       'admitted',
     ]);
-    expect([await told(log, ALL), await told(log, START)]).toEqual(['a0 /a', 'a0']);
+    expect([await told(log, ALL), await told(log, START)]).toEqual(['a0 /a', 'early a0']);
   });
 
   it('a replay of everything has each session once, in the order in which they began [B-105]', async () => {

@@ -1,26 +1,77 @@
-// Includes a digest of the last Event, so a cursor is invalid if a restore reuses its offset.
-import { hash } from 'node:crypto';
+// A cursor is `ID.TIME.DIGEST:OFFSET`. The time and the digest are those of the last Event or loss,
+// which tells whether a restore has reused the offset, and about where the two histories parted.
+import { hash, randomInt } from 'node:crypto';
 
 import { type LogOffset, type ResolvedCursor, splitCursor } from '@aepkit/hub';
+import { findLast } from '@aepkit/hub/durable';
 
 import type { Database } from './database.js';
+import { setCheckpoint } from './marks.js';
+import type { Reader } from './reader.js';
 
-export function toCursor(db: Database, offset: LogOffset): string {
-  const sql =
-    'SELECT json_array(offset, source, id, time) FROM events WHERE offset <= ? ORDER BY offset DESC LIMIT 1';
-  return `${hash('sha256', db.value<string>(sql, offset) ?? '').slice(0, 16)}:${offset}`;
+const TAG = /^(\d{1,15})\.(\d{1,15})\.[\da-f]{16}$/;
+
+/** Each loss is a checkpoint with its time. The names sort by offset. */
+const lossName = (offset: LogOffset): string => `loss ${String(offset).padStart(15, '0')}`;
+const LOSSES = `SELECT CAST(substr(name, 6) AS INTEGER) AS offset, value AS time, '' AS key FROM checkpoints WHERE name GLOB 'loss *'`;
+
+/** An Event or a loss. */
+interface Entry {
+  readonly offset: LogOffset;
+  /** When it arrived, in Unix milliseconds. */
+  readonly time: number;
+  readonly key: string;
 }
 
-/** `end` is the log's offset, and `missed` its offset when an upstream last reported a loss. */
-export function resolveCursor(
-  db: Database,
+/** Gives a history the id that tells its cursors from another's, unless it has one. */
+export function ensureId(db: Database): void {
+  if (readId(db) === 0) setCheckpoint(db, 'id', randomInt(1, 2 ** 48));
+}
+
+export function addLoss(db: Database, offset: LogOffset): void {
+  setCheckpoint(db, lossName(offset), Date.now());
+  db.run('UPDATE state SET lastOffset = ?, deletedEvents = deletedEvents + 1', offset);
+}
+
+export function findLoss(db: Database, after: LogOffset): LogOffset | undefined {
+  return db.get<Entry>(`${LOSSES} AND name > ? ORDER BY name LIMIT 1`, lossName(after))?.offset;
+}
+
+export function toCursor(db: Database, offset: LogOffset): string {
+  const { time, ...entry } = findEntry(db, offset);
+  const digest = hash('sha256', `${entry.offset} ${entry.key}`).slice(0, 16);
+  return `${readId(db)}.${time}.${digest}:${offset}`;
+}
+
+/** `end` is the log's offset. */
+export async function resolveCursor(
+  reader: Reader,
   cursor: string,
-  { end, missed }: { readonly end: LogOffset; readonly missed: LogOffset },
-): ResolvedCursor | undefined {
+  end: LogOffset,
+): Promise<ResolvedCursor | undefined> {
+  const { db } = reader;
   const { tag, offset } = splitCursor(cursor);
-  if (offset > end || !/^[\da-f]{16}$/.test(tag)) return undefined;
-  if (toCursor(db, offset) === cursor) return { offset, hasGap: offset <= missed };
-  // Once its Event is deleted, there's no telling whether a restore has happened too.
-  const isDeleted = db.value('SELECT 1 FROM events WHERE offset = ?', offset) === undefined;
-  return isDeleted ? { offset, hasGap: true } : undefined;
+  const [, id, time = 0] = TAG.exec(tag)?.map(Number) ?? [];
+  if (id !== reader.readSync(() => readId(db))) return undefined;
+  if (offset <= end && reader.readSync(() => toCursor(db, offset)) === cursor) {
+    return { offset, hasGap: false };
+  }
+  // Its Event has been deleted or undone. Whatever has arrived since a restore is newer.
+  const isShared = (each: LogOffset): boolean =>
+    reader.readSync(() => findEntry(db, each)).time <= time;
+  return { offset: await findLast(0, Math.min(offset, end), isShared), hasGap: true };
+}
+
+function readId(db: Database): number {
+  return db.value("SELECT value FROM checkpoints WHERE name = 'id'") ?? 0;
+}
+
+/** Returns the last entry up to an offset. */
+function findEntry(db: Database, upTo: LogOffset): Entry {
+  const event = db.get<Entry>(
+    'SELECT offset, ifnull(arrived_at, 0) AS time, json_array(source, id, events.time) AS key FROM events WHERE offset <= ? ORDER BY offset DESC LIMIT 1',
+    upTo,
+  ) ?? { offset: 0, time: 0, key: '' };
+  const loss = db.get<Entry>(`${LOSSES} AND name <= ? ORDER BY name DESC LIMIT 1`, lossName(upTo));
+  return loss !== undefined && loss.offset > event.offset ? loss : event;
 }

@@ -7,6 +7,7 @@ import {
   type CommittedBatch,
   findWrittenSessions,
   type LogOffset,
+  type Loss,
   type Sender,
   sessionTakenError,
 } from '@aepkit/hub';
@@ -49,6 +50,19 @@ export class GroupCommit {
     const admissions = this.#queue.add(events, sender);
     this.#sendGroups();
     return admissions;
+  }
+
+  /** @param commit stores the loss in order with the groups, and returns its offset */
+  async addLoss(loss: Loss, commit: () => Promise<LogOffset>): Promise<void> {
+    this.#inFlight += 1;
+    try {
+      this.offset = await commit();
+      this.#emitCommit({ events: [], admissions: [], offset: this.offset, loss });
+    } finally {
+      this.#inFlight -= 1;
+      this.#sendGroups();
+      this.#settled.wake();
+    }
   }
 
   /** Resolves once every append has settled. */

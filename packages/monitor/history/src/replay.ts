@@ -35,7 +35,7 @@ interface SessionSource {
 type PagedBounds = ReplayBounds & { readonly pageSizes: PageSizes };
 
 /** A deleted session's Events stay in the table until they're erased. */
-const IS_REPLAYED = `kind IN (${SEQUENCED}, ${ANCHORED}) AND session NOT IN (SELECT session FROM deleted WHERE erased = 0)`;
+const IS_REPLAYED = `kind IS NOT NULL AND session NOT IN (SELECT session FROM deleted WHERE erased = 0)`;
 const BY_TYPE =
   'json_each(?) CROSS JOIN events ON events.type >= value AND events.type < value || char(0x10ffff)';
 /** Lists each name under its first id. Names are read as JSON, as Node 22 truncates at U+0000. */
@@ -50,10 +50,7 @@ export function replay(db: Database, from: ReplayFrom, bounds: PagedBounds): Rea
   return from.type === 'offset' ? replayLog(db, from, bounds) : replaySessions(db, from, bounds);
 }
 
-/**
- * Replays everything after an offset, regardless of `buffer`. Skips Events that have no session or
- * no anchor.
- */
+/** Replays every Event with a session after an offset, regardless of `buffer`. */
 function* replayLog(
   db: Database,
   { offset: after, skipEvicted = false }: Extract<ReplayFrom, { type: 'offset' }>,

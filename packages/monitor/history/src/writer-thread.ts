@@ -48,6 +48,8 @@ export type WriterNotice = 'changed' | Failure;
 export interface WriterTasks {
   offset(): number;
   commit(group: Group): Outcome;
+  /** Returns the offset that the loss has taken. */
+  addLoss(): number;
   addContent(copies: readonly string[]): number;
   caughtUp(goal: DeriveGoal): Promise<void>;
   delete(sessions: readonly number[]): Promise<Deleted>;
@@ -197,6 +199,10 @@ function openTasks(): WriterTasks {
     commit(group) {
       committed.wake();
       return mutate(() => writer.commit(group));
+    },
+    addLoss() {
+      committed.wake();
+      return mutate(() => writer.addLoss());
     },
     addContent(copies) {
       committed.wake();

@@ -1,11 +1,13 @@
 // Each Event gets an `Admission`. `admitted` Events are stored and replayed, and a `duplicate`
-// isn't stored. `unbuffered` Events (with no place in a session) are stored, but never replayed.
+// isn't stored. `unbuffered` Events (those without a session) are stored, but never replayed.
 import { UNKNOWN } from '@aepkit/access/principal';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import type { Admission, LogOffset } from '@aepkit/hub';
 import { ANCHORED, MIN_POSITION, SEQUENCED, UNANCHORED } from '@aepkit/hub/durable';
 import { MAX_CLOCK_SKEW_MS, vendorName } from '@aepkit/model/activity';
+import { ignoreErrors } from '@aepkit/utils';
 
+import { addLoss, ensureId } from './cursor.js';
 import type { Database } from './database.js';
 import { deriveCommit, type SessionEvent } from './derive.js';
 import { type Failure, toFailure } from './errors.js';
@@ -105,6 +107,8 @@ export class Writer {
     this.#path = path;
     this.#sessions = new SessionCache(db);
     this.offset = readState(db).offset;
+    // A history has to open on a full disk, or nothing could be deleted from it.
+    ignoreErrors(() => ensureId(db));
   }
 
   /**
@@ -126,6 +130,18 @@ export class Writer {
           : group.flatMap((batch) => this.commit([batch]).batches);
       return { batches, offset: this.offset };
     }
+  }
+
+  /** Records a loss, and returns its offset. */
+  addLoss(): LogOffset {
+    const before = this.offset;
+    const after = before + 1;
+    this.#db.transaction('write', () => {
+      addLoss(this.#db, after);
+      deriveCommit(this.#db, [], { before, after });
+    });
+    this.offset = after;
+    return after;
   }
 
   /** Clears the cache. Call it after deleting or moving sessions or sources. */
@@ -226,8 +242,8 @@ export class Writer {
 
   /**
    * Stores an Event about another source's session, such as a command. It has no position, so it's
-   * anchored at the session's current highest one (AEP-0003 §5). Without an anchor, it's stored but
-   * never replayed.
+   * anchored at the session's current highest one (AEP-0003 §5). Without an anchor, only a cursor
+   * replays it.
    */
   #addForeign(row: EventRow, source: number, name: string): Admission {
     const [id] = row;
@@ -252,7 +268,7 @@ export class Writer {
       });
     const position = { epoch: 0, seq: 0 };
     this.#insert(row, source, { session, kind: UNANCHORED, position });
-    return 'unbuffered';
+    return 'admitted';
   }
 
   #updateDelta(session: Session, [_id, type, time, json]: EventRow): void {

@@ -34,14 +34,14 @@ it('replayLog returns the Events between two offsets in the order of the log', a
   expect(await told(store.history, { type: 'offset', offset: newer }, newer)).toEqual([]);
 });
 
-it('replayLog returns Events older than the buffer, but no duplicate or unanchored ones', async () => {
+it('replayLog returns Events older than the buffer or without an anchor, but no duplicates', async () => {
   await using store = await testStore({ buffer: 2 });
   const first = at(5);
   await store.history.append([first, at(6), at(7), at(8)]);
   expect(await store.history.append([at(4), first, command('nobody')])).toEqual([
     'admitted',
     'duplicate',
-    'unbuffered',
+    'admitted',
   ]);
   expect(await told(store.history, { type: 'offset', offset: 0 })).toEqual([
     's1 0:5',
@@ -49,6 +49,7 @@ it('replayLog returns Events older than the buffer, but no duplicate or unanchor
     's1 0:7',
     's1 0:8',
     's1 0:4',
+    'nobody control.cancel',
   ]);
 });
 

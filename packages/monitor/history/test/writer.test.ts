@@ -71,7 +71,7 @@ describe('a group', () => {
     expect(
       store.commit([at(5, other), at(6, other), at(7, other), large(8, TOO_LARGE_CHARS)]).failed,
     ).toEqual([0]);
-    expect(store.commit([command('s9')]).admissions).toEqual(['unbuffered']);
+    expect(store.commit([command('s9')]).admissions).toEqual(['admitted']);
     expect(store.commit([at(0, other)]).admissions).toEqual(['admitted']);
   });
 });

@@ -62,11 +62,15 @@ export class Streams {
   #create(view: LogView): SharedStream {
     const { store, log } = this.#host;
     const readers = new Set<Reader>();
-    const onError = (error: unknown): void => {
-      if (readers.size > 0) log.error({ err: error }, 'a consumer could not be served');
+    const disconnect = (): void => {
       for (const reader of [...readers]) reader.onFailure();
     };
-    const stream = new LogStream({ log: store.events, view, onError });
+    const onError = (error: unknown): void => {
+      if (readers.size > 0) log.error({ err: error }, 'a consumer could not be served');
+      disconnect();
+    };
+    // The protocol can only report a gap by rejecting a cursor, so make the consumers resume.
+    const stream = new LogStream({ log: store.events, view, onError, onLoss: disconnect });
     return { stream, readers };
   }
 }

@@ -134,7 +134,7 @@ export function testDurableLog(create: Create): void {
 
     const third = await start(storage);
     await third.add(['a', 'b']);
-    expect(await third.replay(late)).toEqual(['gap', 'kept', 'a', 'b']);
+    expect(await third.replay(late)).toEqual(['gap', 'a', 'b']);
   });
 }
 

@@ -192,7 +192,7 @@ it('a cursor outlives the deletion of its last Event, with a gap', async () => {
   expect(await history.resolveCursor(`${'0'.repeat(16)}:2`)).toBeUndefined();
 });
 
-it('a cursor is refused by a log that is shorter, or has another Event at its offset', async () => {
+it('a cursor is refused by another history', async () => {
   let cursor;
   {
     await using original = await testStore();

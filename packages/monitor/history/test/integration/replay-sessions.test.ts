@@ -351,10 +351,10 @@ describe('Events without a position', () => {
     expect(await told(store.history, from(position(2)))).toEqual(['s1 0:4', 's1 0:5', '/s1']);
   });
 
-  it('Events without a position are only sent live if their session is unknown, and do not create it', async () => {
+  it('Events without a position do not create an unknown session', async () => {
     await using store = await testStore();
     const early = command();
-    expect(await store.history.append([early])).toEqual(['unbuffered']);
+    expect(await store.history.append([early])).toEqual(['admitted']);
     expect(await told(store.history, ALL)).toEqual([]);
     expect(await store.history.append([early, at(0), command()])).toEqual([
       'duplicate',
