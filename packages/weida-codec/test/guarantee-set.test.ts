@@ -116,6 +116,13 @@ describe('a guarantee set', () => {
     expect(offered('a205010600')).toEqual({ deduplication: 1, dedupWindowMs: 0 });
   });
 
+  it('a HELLO may offer Durable deduplication and require Bounded', () => {
+    expect(header('HELLO', 'a70080010002000380048005a1050206a205010600')).toMatchObject({
+      guaranteesOffered: { deduplication: DEDUPLICATION.durable },
+      guaranteesRequired: { deduplication: DEDUPLICATION.bounded },
+    });
+  });
+
   it('missing dimensions and empty guarantee sets mean core levels [W-297, W-298]', () => {
     expect(offered('a0')).toEqual({});
     expect(guaranteeIssue({})).toBeUndefined();

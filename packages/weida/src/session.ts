@@ -141,7 +141,8 @@ export class Session {
    */
   async untilReceived(stream: Stream): Promise<void> {
     try {
-      if (await stream.hasResponse()) await this.readReply(stream);
+      const hasResponse = await stream.hasResponse();
+      if (hasResponse && !stream.isReplyDeclined) await this.readReply(stream);
       else if (stream.failure !== undefined) throw toError(stream.failure);
     } finally {
       // Discard any unread reply. This is a no-op on a closed stream.

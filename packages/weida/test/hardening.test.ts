@@ -1,5 +1,5 @@
-import { hello } from '@aepkit/weida-codec';
-import { describe, expect, it } from 'vitest';
+import { APPLICATION_CODE, hello } from '@aepkit/weida-codec';
+import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { consume } from '../src/broker/index.js';
 import { WeidaError } from '../src/index.js';
@@ -19,10 +19,12 @@ import {
   rawClient,
   rawServer,
   reset,
+  SERVER_KEY,
   settle,
   stopTimers,
   take,
   textOf,
+  TRANSPORTS,
   until,
   whole,
 } from './support.js';
@@ -175,6 +177,27 @@ describe('hostile clients after HELLO', () => {
     expect(request.bytes.length).toBe(0);
     parked[0]!.socket.destroy();
     expect(String((await request.decoded()).payload)).toBe('x');
+  });
+
+  it('server resets a push with SHUTDOWN if its link ends while it waits for a slot (NOTE-29)', async () => {
+    const { path, server } = await pair('unix', { maxLocalStreams: 1 });
+    stopTimers();
+    const seen = collect(server.pull('/j'));
+    const raw = await rawClient(path);
+    raw.park();
+    const push = raw.open(whole(data('/j')));
+    await settle();
+    raw.control.socket.destroy();
+    expect([await push.ended(), seen]).toEqual([plain(reset(APPLICATION_CODE.shutdown)), []]);
+  });
+
+  it('server keeps an idle client that never finishes its HELLO stream (NOTE-20)', async () => {
+    const { path, errors } = await pair('unix', { idleTimeoutMs: 100 });
+    const advance = stopTimers();
+    const raw = await rawClient(path, chunk(hello()));
+    await advance(60_000);
+    const reply = await raw.open(whole(data('/echo'), 'x')).decoded();
+    expect([String(reply.payload), raw.control.isEnded, errors]).toEqual(['x', false, []]);
   });
 
   it('server closes with LIMIT_EXCEEDED at one filter too many, and answers no SUBSCRIBE [W-279, W-283, W-284, W-438]', async () => {
@@ -352,7 +375,7 @@ describe('bytes of the server', () => {
 });
 
 describe('hostile servers', () => {
-  it('client sends HELLO first, and each push on a new connection without waiting for a reply [W-018, W-048, W-393, W-437]', async () => {
+  it('client sends HELLO first, without a FIN (NOTE-20), and each push on a new connection without waiting for a reply [W-018, W-048, W-393, W-437]', async () => {
     const { path, client } = await place();
     const raw = await rawServer(path);
     const peer = client();
@@ -362,7 +385,7 @@ describe('hostile servers', () => {
         plain(hex('02'), Buffer.alloc(16, 1), whole(data('/j', { contentLen: 1 }), 'x')),
       );
       expect(raw.controls).toMatchObject([
-        { bytes: plain(hex('01'), whole(hello())), isEnded: false },
+        { bytes: plain(hex('01'), chunk(hello())), isEnded: false },
       ]);
     }
   });
@@ -464,6 +487,31 @@ describe('hostile servers', () => {
       ]);
     },
   );
+
+  it.each(TRANSPORTS)('%s: a push fails if the server cancels it midway', async (transport) => {
+    const { address, client } = await place(transport);
+    const settings = resolveSettings({ identity: SERVER_KEY }, {});
+    const listener = await listenAt(address, settings, (link) => {
+      new Session(link, { onTransfer: ({ stream }) => stream.cancel() });
+    });
+    const peer = client();
+    onTestFinished(() => listener.stop());
+    expect(await codeOf(peer.push('/j', Buffer.alloc(4_000_000)))).toBe(
+      transport === 'unix' ? 'connection-lost' : 'canceled',
+    );
+  });
+
+  it('only on a socket does a reset with CANCELED acknowledge a push (NOTE-29)', async () => {
+    const { address, client } = await place('inproc');
+    const listener = await listenAt(address, resolveSettings({}, {}), (link) => {
+      new Session(link, { onTransfer: ({ stream }) => stream.reset() });
+    });
+    onTestFinished(() => listener.stop());
+    const errors: string[] = [];
+    await client({ onError: ({ code }) => errors.push(code) }).push('/j', 'a');
+    await settle();
+    expect(errors).toEqual(['canceled']);
+  });
 
   it.each([
     ['restarting', 2],

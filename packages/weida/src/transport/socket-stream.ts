@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 
 import { after, backgroundTimers } from '@aepkit/utils';
-import type { StreamRole } from '@aepkit/weida-codec';
+import { APPLICATION_CODE, type StreamRole, type Uint } from '@aepkit/weida-codec';
 import { encodePipeChunk, PipeReader } from '@aepkit/weida-codec/local';
 
 import { fromWire, toWeidaError } from '../errors.js';
@@ -28,8 +28,8 @@ export const detectFraming = (bytes: Uint8Array): Framing =>
 const PROBE_INTERVAL_MS = 1000;
 
 /**
- * Calls back when a control socket's peer disconnects. With plain framing, a peer may half-close
- * just to finish its HELLO (weida §2.2), after which only a failed write reveals that it's gone.
+ * Calls back when a control socket's peer disconnects. A peer may half-close just to finish its
+ * HELLO (weida §2.2), after which only a failed write reveals that it's gone.
  */
 export function onPeerGone(socket: Socket, mayBeFin: () => boolean, callback: () => void): void {
   const probe = (): void => {
@@ -72,6 +72,7 @@ export class SocketStream extends Stream {
   readonly #socket: Socket;
   readonly #reader = new PipeReader();
   #hasBytes = false;
+  #payloadBytes = 0;
 
   constructor(socket: Socket, role: StreamRole, settings: Settings, framing?: Framing) {
     super(role, settings.idleTimeoutMs);
@@ -95,10 +96,11 @@ export class SocketStream extends Stream {
       const parts = events.filter((event) => event.type === 'payload').map((event) => event.bytes);
       const payload = parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? EMPTY);
       const hasSpace = this.receive(payload, bytes.length);
+      this.#payloadBytes += payload.length;
 
       const last = events.at(-1);
       if (last?.type === 'fin') this.receiveEnd('fin');
-      else if (last?.type === 'reset') this.receiveEnd(fromWire('application', last.code));
+      else if (last?.type === 'reset') this.#receiveReset(last.code);
       else if (!hasSpace) this.#socket.pause();
     } catch (error) {
       this.abort(toWeidaError(error));
@@ -155,5 +157,11 @@ export class SocketStream extends Stream {
     // Closing is slower than writing, so handle this tick's messages first.
     else if (this.closeAfter === undefined) setImmediate(() => this.#socket.destroy());
     else void this.closeAfter.then(() => this.#socket.destroy());
+  }
+
+  #receiveReset(code: Uint): void {
+    // The Rust server resets the unused direction of each one-way transfer it accepts (NOTE-29).
+    this.isReplyDeclined = code === APPLICATION_CODE.canceled && this.#payloadBytes === 0;
+    this.receiveEnd(fromWire('application', code));
   }
 }

@@ -30,6 +30,8 @@ export abstract class Stream {
   failure: Failure | undefined;
   /** True if the transport cannot tell whether the sender finished or died. */
   isEndUncertain = false;
+  /** True if the peer's reset only says that no reply will come, which is fine for a push. */
+  isReplyDeclined = false;
   /** True once the whole payload was sent, even if it hasn't been acknowledged. */
   mayHaveArrived = false;
   /** Maximum time that a read or write waits, in milliseconds. */
@@ -139,8 +141,8 @@ export abstract class Stream {
   }
 
   /** Abandons our payload, unless it's complete (weida §9.3). */
-  reset(): void {
-    if (!this.#isWriteEnded) this.sendReset(APPLICATION_CODE.canceled);
+  reset(code: number = APPLICATION_CODE.canceled): void {
+    if (!this.#isWriteEnded) this.sendReset(code);
     this.endWriting();
   }
 

@@ -43,7 +43,8 @@ export function startHandshake(control: Connection, options: HandshakeOptions): 
     const serverFraming = helloBytes.length === 0 ? undefined : detectFraming(helloBytes);
     if (sentFraming === undefined) {
       sentFraming = serverFraming ?? options.defaultFraming;
-      socket.write(toWire(sentFraming, [options.hello], 'fin'));
+      // No FIN, although weida §2.2 asks for one: the Rust server would end the link (NOTE-20).
+      socket.write(toWire(sentFraming, [options.hello], 'more'));
     }
     if (serverFraming === 'plain' && sentFraming === 'chunks') {
       abandon();
@@ -60,6 +61,6 @@ export function startHandshake(control: Connection, options: HandshakeOptions): 
   }
 
   control.onBytes = onBytes;
-  onPeerGone(socket, () => state === 'established' && sentFraming === 'plain', onHangUp);
+  onPeerGone(socket, () => state === 'established', onHangUp);
   socket.write(encodeLocalPreamble({ role: 'control' }));
 }

@@ -299,7 +299,9 @@ class ServerLink extends Link implements LocalGroup {
       pipeToStream(stream, pending);
       this.handler?.onStream(this.track(stream));
     } else {
-      stream.cancel();
+      // Not `CANCELED`, which the sender of a one-way transfer takes for success (NOTE-29).
+      stream.reset(APPLICATION_CODE.shutdown);
+      stream.abort('shutdown');
     }
   }
 
