@@ -4,7 +4,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { CodedError, errorMessage } from '@aepkit/utils';
-import { errorCode, readPrivateFile, replaceFile } from '@aepkit/utils/files';
+import { errorCode, readPrivateFile, replaceFile, resolveLinks } from '@aepkit/utils/files';
 
 import { NO_TOKENS_LINE, parseTokenFile, tokenLine } from './token-file.js';
 import type { TokenEntry } from './tokens.js';
@@ -88,16 +88,24 @@ async function readTokenFile(file: string): Promise<TokenFile> {
     return { text, entries: parseTokenFile(text) };
   } catch (cause) {
     if (errorCode(cause) === 'ENOENT') return { text: '', entries: [] };
-    const message = `cannot use ${file}: ${errorMessage(cause)}`;
-    throw new TokenStoreError('unusable-file', message, { cause });
+    throw unusableFile(file, cause);
   }
+}
+
+function unusableFile(file: string, cause: unknown): TokenStoreError {
+  const message = `cannot use ${file}: ${errorMessage(cause)}`;
+  return new TokenStoreError('unusable-file', message, { cause });
 }
 
 /** Without the lock, a process could write back a token that another one has just removed. */
 async function changeTokenFile(
-  file: string,
+  path: string,
   change: (content: TokenFile) => string,
 ): Promise<number> {
+  // Replacing a link would leave a removed token valid for a server that reads its target.
+  const file = await resolveLinks(path).catch((cause: unknown) => {
+    throw unusableFile(path, cause);
+  });
   const lock = `${file}.lock`;
   await acquireLock(lock);
   try {

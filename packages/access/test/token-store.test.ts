@@ -1,6 +1,7 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, symlink, writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
+import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
 import { addToken, createToken, listTokens, removeToken } from '../src/token-store.js';
@@ -20,6 +21,18 @@ it('parallel changes of a token file lose no token and no comment, and store onl
 
   expect((await listTokens(file)).map(({ name }) => name).sort()).toEqual(['b', 'c']);
   expect(await readFile(file, 'utf8')).toMatch(/^# ours\n(?:\w emit sha256:\w+\n){2}$/);
+});
+
+it('a token is added to and removed from the target of a link', async () => {
+  needs('symbolic links');
+  await using dir = await tempDir();
+  await symlink('target', dir.file('link'));
+  for (const name of ['a', 'b']) await addToken(dir.file('link'), entry(name));
+  await removeToken(dir.file('link'), 'a');
+  expect(await listTokens(dir.file('target'))).toMatchObject([{ name: 'b' }]);
+
+  await symlink('loop', dir.file('loop'));
+  await expect(removeToken(dir.file('loop'), 'a')).rejects.toMatchObject({ code: 'unusable-file' });
 });
 
 it('a name is added once, and removed once', async () => {

@@ -39,7 +39,8 @@ export class JsonlWriter implements JsonlAppender {
 
   /**
    * Renames the file and returns its new path, so that the next append creates a new file. Returns
-   * `undefined` if the file is empty or missing, or if another process has just renamed it.
+   * `undefined` if the file is empty or missing, or if another process has just renamed it. If the
+   * path is a symlink, its target is renamed.
    *
    * @throws {@link JsonlWriteError} `rotate-failed` if the path is a folder or the rename fails, or
    * `closed` after `close()`

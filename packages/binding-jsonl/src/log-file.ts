@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { rename } from 'node:fs/promises';
 
-import { orMissing } from '@aepkit/utils/files';
+import { orMissing, resolveLinks } from '@aepkit/utils/files';
 
 import { JsonlWriteError, writeError } from './errors.js';
 import { rotatedPath } from './file-names.js';
@@ -69,15 +69,18 @@ export class LogFile {
   /**
    * Renames the file, unless it is empty or missing. If another writer has just rotated, this
    * renames the new, small file. No Events are lost, because names of rotated files are unique and
-   * every writer checks before each write which file is at the path.
+   * every writer checks before each write which file is at the path. A symlink stays where it is,
+   * and the next write recreates its target.
    */
   async rotate(): Promise<string | undefined> {
-    const newPath = rotatedPath(this.#path, Date.now(), randomBytes(SUFFIX_BYTES).toString('hex'));
+    let newPath: string;
     try {
-      const stats = await statPath(this.#path);
+      const file = await resolveLinks(this.#path);
+      const stats = await statPath(file);
       if (stats?.isDirectory() === true) throw new Error('the path must be a regular file');
       if (stats === undefined || stats.size === 0n) return undefined;
-      const isRenamed = await orMissing(rename(this.#path, newPath).then(() => true));
+      newPath = rotatedPath(file, Date.now(), randomBytes(SUFFIX_BYTES).toString('hex'));
+      const isRenamed = await orMissing(rename(file, newPath).then(() => true));
       if (!isRenamed) return undefined;
     } catch (error) {
       throw writeError(error, { path: this.#path, code: 'rotate-failed' });

@@ -1,7 +1,7 @@
 import { type FileHandle, open as openFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 
-import { makeFolder, orMissing, syncFolder } from '@aepkit/utils/files';
+import { makeFolder, orMissing, resolveLinks, syncFolder } from '@aepkit/utils/files';
 
 import { JsonlWriteError } from './errors.js';
 import { fileId, LF, readRange } from './file-system.js';
@@ -37,7 +37,7 @@ export async function openForAppend(
       throw new JsonlWriteError('unwritable', 'the path must be a regular file', { path });
     }
     if (fsync !== 'never' && (stats.size === 0n || newFolder !== undefined)) {
-      await syncParents(resolve(path), newFolder);
+      await syncParents(resolve(await resolveLinks(path)), newFolder);
     }
     return { file, id: fileId(stats) };
   } catch (error) {

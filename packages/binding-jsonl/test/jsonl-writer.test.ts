@@ -5,8 +5,11 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  readlinkSync,
+  realpathSync,
   renameSync,
   statSync,
+  symlinkSync,
   unlinkSync,
   writeFileSync,
 } from 'node:fs';
@@ -365,6 +368,25 @@ describe('writer and rotation', () => {
       writeFileSync(path, '');
       expect(await writer.rotate()).toBeUndefined();
     });
+  });
+
+  it('writer rotates the target of a symbolic link, and keeps writing through the link', async () => {
+    needs('symbolic links');
+    await using dir = await tempDir();
+    const [link, volume] = [dir.file('link.jsonl'), dir.file('volume')];
+    mkdirSync(volume);
+    symlinkSync('volume/a.jsonl', link);
+    await withWriter({ path: link, rotateBytes: 10, fsync: 'always' }, async (at) => {
+      for (const id of ['a', 'b', 'c']) await at.writer.append(buildWire({ id }));
+      expect(at.errors).toEqual([]);
+      expect(at.faults.log.filter((entry) => entry === `dir ${realpathSync(volume)}`)).toHaveLength(
+        3,
+      );
+    });
+    expect([readdirSync(dir.path).length, readlinkSync(link)]).toEqual([2, 'volume/a.jsonl']);
+    expect(ids(items(link))).toEqual(['c']);
+    const stored = readdirSync(volume).map((name) => ids(items(join(volume, name))).join());
+    expect(stored.sort()).toEqual(['a', 'b', 'c']);
   });
 
   it('writer refuses to rotate a folder', async () => {

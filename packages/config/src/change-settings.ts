@@ -1,10 +1,10 @@
 // Changes a settings file that people also edit by hand.
-import { access, constants, readFile, realpath, stat } from 'node:fs/promises';
+import { access, constants, readFile, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 
 import { errorMessage } from '@aepkit/utils';
-import { makeFolder, orMissing, replaceFile } from '@aepkit/utils/files';
+import { makeFolder, orMissing, replaceFile, resolveLinks } from '@aepkit/utils/files';
 import { parse, stringify } from 'smol-toml';
 
 import { ConfigError } from './errors.js';
@@ -104,7 +104,7 @@ async function replaceText(
   name: string,
   { before, after, hasSecret }: { before: string; after: string; hasSecret: boolean },
 ): Promise<void> {
-  const target = (await orMissing(realpath(name))) ?? name;
+  const target = await resolveLinks(name);
   const stats = await orMissing(stat(target));
   // `replaceFile` would succeed even for a read-only file.
   if (stats !== undefined) await access(target, constants.W_OK);

@@ -70,3 +70,12 @@ it('saving follows a link, and keeps the permissions until the file gets a secre
   expect(await readFile(file, 'utf8')).toBe('port = 1\ntoken = "secret"\n');
   expect((await lstat(link)).isSymbolicLink()).toBe(true);
 });
+
+it('saving creates the missing target of a link', async () => {
+  needs('symbolic links');
+  const folder = await mkdtemp(join(tmpdir(), 'aepkit-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  await symlink('dotfile', join(folder, 'config.toml'));
+  await saveSettings(collectorSettings, join(folder, 'config.toml'), { port: 1 });
+  expect(await readFile(join(folder, 'dotfile'), 'utf8')).toBe('port = 1\n');
+});

@@ -10,7 +10,7 @@ import {
   type Stats,
   statSync,
 } from 'node:fs';
-import { open, rename, rm } from 'node:fs/promises';
+import { open, readlink, realpath, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 
 import { CodedError } from './errors.js';
@@ -19,6 +19,8 @@ import { CodedError } from './errors.js';
 const IN_USE_CODES = ['EPERM', 'EACCES', 'EBUSY'];
 const RENAME_ATTEMPTS = 40;
 const RENAME_RETRY_MS = 50;
+/** The most links in a row that Linux follows. */
+const MAX_LINKS = 40;
 
 /** Returns the code of a system error, such as `ENOENT`. */
 export function errorCode(error: unknown): string | undefined {
@@ -76,6 +78,23 @@ export function realPath(path: string): string {
 }
 
 /**
+ * Returns the file that a symlink points to, even if it doesn't exist yet, and any other path
+ * unchanged. Call it before renaming or replacing a file that the user named, since both would act
+ * on the link itself. File system errors are passed on.
+ */
+export async function resolveLinks(path: string): Promise<string> {
+  let file = path;
+  for (let links = 0; links <= MAX_LINKS; links += 1) {
+    const target = await readlink(file).catch(() => undefined);
+    if (target === undefined) return file;
+    // Fail if the system wouldn't follow the link, such as one that another user planted in /tmp.
+    await orMissing(stat(file));
+    file = resolve(await realpath(dirname(file)), target);
+  }
+  throw new Error(`${path} is a loop of symbolic links`);
+}
+
+/**
  * Renames a file or folder. On Windows that fails while a program has it or the target open, as
  * editors and virus scanners briefly do, so it retries there for two seconds. File system errors
  * are passed on.
@@ -120,8 +139,8 @@ interface ReplaceFileOptions {
  * Writes a file atomically, so a crash leaves either the old content or the new. File system errors
  * are passed on.
  *
- * It replaces a symlink instead of following it. The README explains why this isn't left to a
- * library.
+ * It replaces a symlink instead of following it, unless you call {@link resolveLinks} first. The
+ * README explains why this isn't left to a library.
  */
 export async function replaceFile(
   path: string,

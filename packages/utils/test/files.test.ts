@@ -3,7 +3,7 @@ import { chmod, chown, mkdir, readdir, readFile, stat, symlink, writeFile } from
 
 import { describe, expect, it, vi } from 'vitest';
 
-import { makeFolder, readPrivateFile, replaceFile } from '../src/files.js';
+import { makeFolder, readPrivateFile, realPath, replaceFile, resolveLinks } from '../src/files.js';
 import { tempDir } from './temp-dir.js';
 
 // The testkit depends on this package, so its `needs` cannot be used here.
@@ -161,4 +161,34 @@ describe('readPrivateFile', () => {
     );
     await expect(readPrivateFile(dir.file('pipe'))).rejects.toThrow('is not a file');
   });
+});
+
+describe('resolveLinks', () => {
+  it('resolveLinks follows a chain to a missing file, from the real folder of each link', async ({
+    skip,
+  }) => {
+    skip(isWindows, 'needs POSIX file modes and links');
+    await using dir = await tempDir();
+    await mkdir(dir.file('a', 'b'), { recursive: true });
+    await symlink('a/b', dir.file('folder'));
+    await symlink('../second', dir.file('a', 'b', 'first'));
+    await symlink('missing', dir.file('a', 'second'));
+    expect(await resolveLinks(dir.file('folder', 'first'))).toBe(
+      realPath(dir.file('a', 'missing')),
+    );
+    expect(await resolveLinks(dir.file('folder', 'other'))).toBe(dir.file('folder', 'other'));
+  });
+
+  it.for([
+    ['loop', 'ELOOP'],
+    ['missing/../loop', 'a loop of symbolic links'],
+  ] as const)(
+    'resolveLinks rejects a link to itself as %s',
+    async ([target, message], { skip }) => {
+      skip(isWindows, 'needs POSIX file modes and links');
+      await using dir = await tempDir();
+      await symlink(target, dir.file('loop'));
+      await expect(resolveLinks(dir.file('loop'))).rejects.toThrow(message);
+    },
+  );
 });

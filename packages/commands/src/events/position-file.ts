@@ -6,7 +6,7 @@ import type { PositionStore, SavedPosition } from '@aepkit/client/http';
 import { stateFolder } from '@aepkit/config/folders';
 import type { CursorStore } from '@aepkit/subscription-model/client';
 import { errorMessage, ignoreErrors, isNonEmptyString, isObject, own } from '@aepkit/utils';
-import { makeFolder, replaceFile } from '@aepkit/utils/files';
+import { makeFolder, replaceFile, resolveLinks } from '@aepkit/utils/files';
 
 import { CliError, EXIT, UsageError } from '../command.js';
 import type { Context } from '../context.js';
@@ -101,8 +101,9 @@ async function readField<T>(
 
 async function writePositions(path: string, content: object): Promise<void> {
   try {
-    makeFolder(dirname(path));
-    await replaceFile(path, JSON.stringify({ version: 1, ...content }));
+    const file = await resolveLinks(path);
+    makeFolder(dirname(file));
+    await replaceFile(file, JSON.stringify({ version: 1, ...content }));
   } catch (error) {
     throw new CliError(
       `cannot write the positions to ${path}: ${errorMessage(error)}. Use --state or --no-resume`,

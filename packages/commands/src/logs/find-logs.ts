@@ -1,6 +1,6 @@
 import { type Dirent, statSync } from 'node:fs';
 import { readdir, realpath, stat } from 'node:fs/promises';
-import { basename, join, sep } from 'node:path';
+import { basename, dirname, join, sep } from 'node:path';
 
 import { AGENT_LOG_NAME, isRotatedName, LOG_EXTENSION } from '@aepkit/binding-jsonl/writer';
 import { groupBy, ignoreErrors } from '@aepkit/utils';
@@ -85,6 +85,7 @@ export async function* walkLogs(root: string, options: WalkOptions = {}): AsyncG
   });
   const seen = new Set<string>();
   const links: string[] = [];
+  const findFiles = linkedFileFinder();
 
   function isNew({ realPath }: ResolvedPath): boolean {
     if (seen.has(realPath)) return false;
@@ -117,13 +118,30 @@ export async function* walkLogs(root: string, options: WalkOptions = {}): AsyncG
     const target = { path: realPath, realPath };
     // Anything else may be a pipe or a device, which never ends.
     if (stats?.isFile() === true && logNameOf(basename(link)) !== undefined) {
-      if (isNew(target)) yield { ...target, files: [realPath] };
+      if (isNew(target)) yield { ...target, files: await findFiles(realPath) };
     } else if (stats?.isDirectory() === true && !realRoot.startsWith(join(realPath, sep))) {
       yield* walkSubfolder(target);
     } else {
       onLeftOut?.(link);
     }
   }
+}
+
+/**
+ * Returns a function that lists the files of a linked log, which is rotated next to its target.
+ * Many links can point into one folder, so it reads each folder only once.
+ */
+function linkedFileFinder(): (target: string) => Promise<LogFiles> {
+  const folders = new Map<string, Map<string, LogFiles>>();
+  return async (target) => {
+    const path = dirname(target);
+    if (!folders.has(path)) {
+      // A file can be readable even if its folder can't be listed.
+      const listing = await listFolder({ path, realPath: path }, undefined).catch(() => undefined);
+      folders.set(path, new Map(listing?.logs.map((log) => [log.path, log.files])));
+    }
+    return folders.get(path)?.get(target) ?? [target];
+  };
 }
 
 /** Partitions a folder's entries into logs, symlinks and subfolders. */

@@ -1,4 +1,4 @@
-import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, stat, symlink, writeFile } from 'node:fs/promises';
 
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
@@ -27,6 +27,15 @@ it('a position file keeps the latest position of each session of each source acr
   ]);
   expect((await stat(path)).mode & 0o777).toBe(0o600);
   expect(await readdir(dir.file('deep'))).toEqual(['positions.json']);
+});
+
+it('positions are saved in the target of a link', async () => {
+  needs('symbolic links');
+  await using dir = await tempDir();
+  await symlink('target', dir.file('link'));
+  await (await openSessionStore({ path: dir.file('link'), isResumed: false })).save([position]);
+  const target = await openSessionStore({ path: dir.file('target'), isResumed: true });
+  expect(await target.load()).toEqual([position]);
 });
 
 it.each([

@@ -1,4 +1,4 @@
-import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, realpathSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
@@ -53,6 +53,16 @@ describe('findLogs', () => {
       paths.slice(0, 1),
       paths.slice(1),
     ]);
+  });
+
+  it("findLogs includes the rotated files next to a link's target, but not its neighbors", async () => {
+    needs('symbolic links');
+    await using dir = await tempDir();
+    for (const name of ['logs', 'volume']) mkdirSync(dir.file(name));
+    const files = ['a.jsonl.1', 'a.jsonl'].map((name) => dir.file('volume', name));
+    for (const path of [...files, dir.file('volume', 'b.jsonl')]) writeFileSync(path, '');
+    symlinkSync('../volume/a.jsonl', dir.file('logs', 'link.jsonl'));
+    expect(await findLogs([dir.file('logs')])).toEqual([[files.map((path) => realpathSync(path))]]);
   });
 
   it('findLogs skips links to pipes and devices, which never end', async () => {

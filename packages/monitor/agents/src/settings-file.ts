@@ -1,10 +1,10 @@
 // Reads and replaces settings files. Callers prefix errors with the file's path.
 import { constants } from 'node:fs';
-import { access, chown, readFile, readlink, realpath, rm, stat } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { access, chown, readFile, rm, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
 
 import { errorMessage } from '@aepkit/utils';
-import { errorCode, makeFolder, replaceFile } from '@aepkit/utils/files';
+import { errorCode, makeFolder, replaceFile, resolveLinks } from '@aepkit/utils/files';
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 
 import { HookError } from './errors.js';
@@ -80,17 +80,6 @@ export async function replaceSettings(
     if (error instanceof HookError) throw error;
     const message = `cannot be written: ${errorMessage(error)}`;
     throw new HookError('unwritable', message, { cause: error });
-  }
-}
-
-/** Like `realpath`, but the final target doesn't have to exist. */
-async function resolveLinks(path: string): Promise<string> {
-  try {
-    return await realpath(path);
-  } catch (error) {
-    if (errorCode(error) !== 'ENOENT') throw error;
-    const link = await readlink(path).catch(() => undefined);
-    return link === undefined ? path : resolveLinks(resolve(dirname(path), link));
   }
 }
 
