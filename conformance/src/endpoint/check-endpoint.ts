@@ -1,4 +1,4 @@
-import { checkDuration } from '@aepkit/utils';
+import { checkDuration, ownString, sanitizeLine } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 import { CONTROL_CHECKS } from './control-checks.js';
@@ -21,6 +21,7 @@ const CHECKS = [
 ].flat();
 
 const DEFAULT_TIMEOUT_MS = 10_000;
+const MAX_DETAIL_LENGTH = 1_000;
 
 /**
  * Runs the checks in order and yields their results. They leave Events from the agent
@@ -88,7 +89,9 @@ async function discover(target: ResolvedTarget): Promise<Message | undefined> {
 
   // A missing permission would fail almost every check without saying anything about conformance.
   if (post.status === 401 || post.status === 403) {
-    throw new ConformanceError('not-admitted', `${target.url} answered ${post.status}`);
+    const summary = `${target.url} answered ${post.status}`;
+    const detail = sanitizeLine(ownString(post.body, 'detail') ?? '', MAX_DETAIL_LENGTH);
+    throw new ConformanceError('not-admitted', detail === '' ? summary : `${summary}: ${detail}`);
   }
   return document.body;
 }

@@ -178,6 +178,7 @@ it('a missing token, an unknown check and a silent server are errors, not result
   using toy = await toyEndpoint();
   await expect(check(toy.url, { token: undefined })).rejects.toMatchObject({
     code: 'not-admitted',
+    message: expect.stringMatching(/answered 401: who are you\?$/) as string,
   });
   await expect(check(toy.url, { only: ['helo'] })).rejects.toMatchObject({ code: 'unknown-check' });
 

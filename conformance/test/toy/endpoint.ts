@@ -118,7 +118,7 @@ class Toy {
     const route = `${request.method} ${url.pathname}`;
     const body = await readText(request).catch(() => '');
     if (this.identify(request, request.method === 'POST' ? 'for POST' : 'for SSE') === 'refused') {
-      answer(response, 401);
+      answer(response, 401, { detail: 'who\u001bare you?' });
     } else if (route === 'POST /events') {
       answer(response, ...this.#post(request, body));
     } else if (route === 'GET /stream' && !has('has no SSE')) {

@@ -64,6 +64,21 @@ it('discover resolves the routes of a document, and throws if there is none', as
   await expect(discover(`${at.url}/nowhere`)).rejects.toMatchObject({ status: 404 });
 });
 
+it.each([
+  ['its explanation', 'add the host', 'add the host'],
+  ['no control characters', 'a\u001b[2J\r\nb\u202e', 'a [2J b '],
+  ['at most 1,000 characters', 'x'.repeat(2000), 'x'.repeat(1000)],
+  ['nothing from a body above 64 KiB', 'x'.repeat(65_536), 'the endpoint responded with 429'],
+])("discover throws the endpoint's refusal with %s", async (_, detail, message) => {
+  const init = { status: 429, headers: { 'retry-after': '2' } };
+  const fetch = () => Promise.resolve(Response.json({ detail }, init));
+  await expect(discover('http://test/events', { fetch })).rejects.toMatchObject({
+    status: 429,
+    message,
+    retryAfterMs: 2000,
+  });
+});
+
 it.each(['http://test/aep', 'http://test/', 'http://test//other'])(
   'discover keeps the host and the prefix of %s/events',
   async (root) => {

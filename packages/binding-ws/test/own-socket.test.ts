@@ -117,6 +117,16 @@ describe('the handshake', () => {
     await expect(open(CONSUMER)).rejects.toMatchObject({ code: 'not-opened', status: 401 });
   });
 
+  it.each([
+    ['a\u001b[2Jb', /WebSocket: a \[2Jb$/],
+    ['x'.repeat(65_536), /WebSocket$/],
+  ])('a refused upgrade quotes a short explanation safely (%#)', async (detail, message) => {
+    const { server, open } = await listen({});
+    server.options.verifyClient = (_: unknown, done: (...args: [false, number, string]) => void) =>
+      done(false, 403, JSON.stringify({ detail }));
+    await expect(open(CONSUMER)).rejects.toThrow(message);
+  });
+
   it('acceptSocket gives up on a silent peer, and pings one that said hello', async () => {
     const clock = fakeClock();
     const silent = new StandardSocket();

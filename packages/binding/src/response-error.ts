@@ -1,4 +1,4 @@
-import { CodedError, ownString } from '@aepkit/utils';
+import { CodedError, ownString, sanitizeLine } from '@aepkit/utils';
 
 import type { EndpointResponse } from './transport.js';
 
@@ -7,7 +7,8 @@ const MAX_QUOTED_CHARS = 1_000;
 
 /**
  * Thrown by a binding's client half if the endpoint refuses. `code` is the response's `error`, or
- * `rejected` if it has none. Treat strings from the endpoint as untrusted.
+ * `rejected` if it has none. `code` and `message` are safe to print in a terminal, but `body` is
+ * exactly what the endpoint sent.
  */
 export class ResponseError extends CodedError<string> implements EndpointResponse {
   override readonly name = 'ResponseError';
@@ -17,10 +18,17 @@ export class ResponseError extends CodedError<string> implements EndpointRespons
   readonly retryAfterMs: number | undefined;
 
   constructor({ status, body, retryAfterMs }: EndpointResponse) {
-    const quote = (name: string) => ownString(body, name)?.slice(0, MAX_QUOTED_CHARS);
-    super(quote('error') ?? 'rejected', quote('detail') ?? `the endpoint responded with ${status}`);
+    super(
+      quote(body, 'error') ?? 'rejected',
+      quote(body, 'detail') ?? `the endpoint responded with ${status}`,
+    );
     this.status = status;
     this.body = body;
     this.retryAfterMs = retryAfterMs;
   }
+}
+
+function quote(body: EndpointResponse['body'], name: string): string | undefined {
+  const text = ownString(body, name);
+  return text === undefined ? undefined : sanitizeLine(text, MAX_QUOTED_CHARS);
 }

@@ -11,6 +11,17 @@ export function cutText(text: string, maxLength: number): string {
   return text.slice(0, characters.containing(maxLength)?.index);
 }
 
+/**
+ * Turns untrusted text into one line of at most `maxLength` UTF-16 units that's safe to print in a
+ * terminal. Control and invisible characters become spaces.
+ */
+export function sanitizeLine(text: string, maxLength: number): string {
+  return text
+    .replaceAll(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, ' ')
+    .slice(0, maxLength)
+    .toWellFormed();
+}
+
 /** Quotes a word for sh, bash, zsh and fish, if necessary. */
 export function quoteWord(word: string): string {
   if (/^[\w./-][\w./:@%+=,-]*$/.test(word)) return word;

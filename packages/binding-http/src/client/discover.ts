@@ -10,7 +10,13 @@ import {
   systemTimers,
   withDeadline,
 } from '@aepkit/utils';
-import { requestHeaders, type RequestOptions, responseText } from '@aepkit/utils/http';
+import {
+  parseRetryAfter,
+  requestHeaders,
+  type RequestOptions,
+  responseObject,
+  responseText,
+} from '@aepkit/utils/http';
 
 const LIMITS = {
   /**
@@ -59,7 +65,8 @@ export interface DiscoverOptions extends RequestOptions, Partial<Readonly<typeof
  * Fetches a discovery document (AEP-0003 §3.4), given the URL of an endpoint's `/events` or
  * `/.well-known/aep`. Unknown members are ignored.
  *
- * @throws {@link ResponseError} if the status isn't 200, or with the code `invalid-document`
+ * @throws {@link ResponseError} with the endpoint's refusal if the status isn't 200, or with the
+ * code `invalid-document`
  * @throws RangeError or TypeError, synchronously, if an option is invalid
  * @throws the error of `fetch` if there is no response in time
  * @example
@@ -81,8 +88,8 @@ export function discover(url: string | URL, options: DiscoverOptions = {}): Prom
     });
     const { status } = response;
     if (status !== 200) {
-      await response.body?.cancel();
-      throw new ResponseError({ status, body: {} });
+      const retryAfterMs = parseRetryAfter(response.headers.get('retry-after'));
+      throw new ResponseError({ status, body: await responseObject(response), retryAfterMs });
     }
     const text = await responseText(response, maxMessageBytes);
     if (text === undefined) throw invalidDocument('it is too large');

@@ -99,7 +99,7 @@ export interface ClientSocketInit {
 /** Reported when the endpoint sent no close code (RFC 6455 §7.4.1). */
 const MISSING_CLOSE_CODES: ReadonlySet<number> = new Set([1005, 1006]);
 /** Text from the endpoint is truncated to this length. */
-const MAX_DETAIL_LENGTH = 1_000;
+export const MAX_DETAIL_LENGTH = 1_000;
 /** The `t` of automatic pings. It distinguishes their pongs from those that confirm Events. */
 const KEEPALIVE_PING = 'alive';
 /** Pings are not answered above this number of unsent bytes. */

@@ -1,7 +1,7 @@
-import { CodedError } from '@aepkit/utils';
+import { CodedError, ownString, sanitizeLine } from '@aepkit/utils';
 
 import type { ErrorFrame } from '../frame.js';
-import type { SocketFailure } from './client-socket.js';
+import { MAX_DETAIL_LENGTH, type SocketFailure } from './client-socket.js';
 
 /**
  * The endpoint has refused something, or the socket has ended. `code` is that of an `error` frame,
@@ -40,12 +40,12 @@ export function toSocketError(failure: SocketFailure): SocketError {
   if (failure.reason !== 'not-opened') {
     return new SocketError(failure.reason, `the socket ended: ${failure.detail ?? failure.reason}`);
   }
-  const { status } = failure.end;
-  return new SocketError(
-    failure.reason,
+  const { status, body } = failure.end;
+  const summary =
     status === undefined
       ? 'the socket closed before the handshake. Check the URL and the token'
-      : `the server responded with ${status} instead of opening a WebSocket`,
-    { status },
-  );
+      : `the server responded with ${status} instead of opening a WebSocket`;
+  const detail = sanitizeLine(ownString(body, 'detail') ?? '', MAX_DETAIL_LENGTH);
+  const message = detail === '' ? summary : `${summary}: ${detail}`;
+  return new SocketError(failure.reason, message, { status });
 }

@@ -1,6 +1,6 @@
 // Smooths over the differences between browser WebSockets and the `ws` package.
 import { systemTimers, within } from '@aepkit/utils';
-import { parseRetryAfter } from '@aepkit/utils/http';
+import { parseRetryAfter, responseObject } from '@aepkit/utils/http';
 
 import { closeWithCode } from '../close-codes.js';
 
@@ -16,6 +16,8 @@ export interface SocketEnd {
   readonly reason?: unknown;
   /** HTTP status of a rejected upgrade. */
   readonly status?: number | undefined;
+  /** Its JSON object, which is untrusted. Empty if there's none, or it's larger than 64 KiB. */
+  readonly body?: Readonly<Record<string, unknown>> | undefined;
   /** Its `Retry-After`, in milliseconds. */
   readonly retryAfterMs?: number | undefined;
   /** The last error, if the platform reveals it. Its message can contain the URL with the token. */
@@ -40,7 +42,7 @@ export interface WebSocketLike {
     name: 'unexpected-response',
     listener: (
       request: unknown,
-      response: {
+      response: AsyncIterable<Uint8Array> & {
         readonly statusCode?: number | undefined;
         readonly headers?: { readonly 'retry-after'?: string | undefined };
       },
@@ -75,18 +77,23 @@ export type WebSocketConstructor = new (
 /** Takes over `onerror` and `onclose`. When the socket ends, detaches it and calls back once. */
 export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) => void): void {
   let status: number | undefined;
+  let body: SocketEnd['body'];
   let retryAfterMs: number | undefined;
   let error: unknown;
   const end = ({ code, reason }: SocketEnd = {}): void => {
     detach(socket);
-    callback({ status, retryAfterMs, error, code, reason });
+    callback({ status, body, retryAfterMs, error, code, reason });
   };
   // Browsers do not reveal the status of a rejected upgrade.
   socket.on?.('unexpected-response', (_request, response) => {
     status = response.statusCode;
     retryAfterMs = parseRetryAfter(response.headers?.['retry-after'] ?? null);
-    // With this listener, `ws` no longer ends the handshake itself.
-    socket.terminate?.();
+    // Wherever `ws` runs, `Response` accepts a Node stream. The connect timeout bounds the wait.
+    void responseObject(new Response(response as never)).then((object) => {
+      body = object;
+      // With this listener, `ws` no longer ends the handshake itself.
+      socket.terminate?.();
+    });
   });
   socket.onerror = (event?: { readonly error?: unknown }) => {
     error = event?.error;

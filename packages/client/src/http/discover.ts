@@ -7,7 +7,7 @@ import {
 import { endpointUrl, isTemporaryStatus } from '@aepkit/utils/http';
 
 import { Diagnosis } from '../diagnosis.js';
-import { abortedError, ClientError, describeStatus } from '../errors.js';
+import { abortedError, ClientError, readRefusal } from '../errors.js';
 import { routeUrl } from '../route-url.js';
 
 const WELL_KNOWN = '/.well-known/aep';
@@ -17,7 +17,8 @@ const WELL_KNOWN = '/.well-known/aep';
  * `/.well-known/aep`. Unknown members are ignored.
  *
  * @throws {@link ClientError} if there's no valid document: `network`, `unauthorized`,
- * `unavailable`, `not-found`, `invalid-document` or `aborted`
+ * `unavailable`, `not-found`, `invalid-document` or `aborted`. For a refusal, `reason` and
+ * `detail` have the endpoint's explanation
  * @throws TypeError if the URL or token is invalid
  * @example
  * ```ts
@@ -35,7 +36,7 @@ export async function discover(
   try {
     return await document;
   } catch (error) {
-    if (error instanceof ResponseError) throw toClientError(error);
+    if (error instanceof ResponseError) throw toClientError(error, options.token);
     if (options.signal?.aborted === true) throw abortedError(options.signal);
     const diagnosis = new Diagnosis(options.fetch);
     const { detail } = await diagnosis.explain(error, href.replace(WELL_KNOWN, ''));
@@ -43,9 +44,11 @@ export async function discover(
   }
 }
 
-function toClientError({ status, message }: ResponseError): ClientError {
-  if (status === 200) return new ClientError('invalid-document', message, { status });
+function toClientError(response: ResponseError, token: string | undefined): ClientError {
+  const { status, retryAfterMs } = response;
+  if (status === 200) return new ClientError('invalid-document', response.message, { status });
   const otherCode = isTemporaryStatus(status) ? 'unavailable' : 'not-found';
   const code = status === 401 || status === 403 ? 'unauthorized' : otherCode;
-  return new ClientError(code, describeStatus(status), { status });
+  const { message, reason, detail } = readRefusal(response, token);
+  return new ClientError(code, message, { status, reason, detail, retryAfterMs });
 }

@@ -126,6 +126,17 @@ describe('discover', () => {
     expect(await failure(discover('http://h/events', { fetch }))).toMatchObject({ code, status });
   });
 
+  it("discover reports the endpoint's refusal, without the token or control characters", async () => {
+    const body = { error: 'forbidden', detail: 'SECRET\u001b[2J is not allowed' };
+    const fetch = (): Promise<Response> => Promise.resolve(Response.json(body, { status: 403 }));
+    expect(await failure(discover('http://h/events', { token: 'SECRET', fetch }))).toMatchObject({
+      code: 'unauthorized',
+      reason: 'forbidden',
+      detail: '[token] [2J is not allowed',
+      message: 'the endpoint responded with 403, forbidden: [token] [2J is not allowed',
+    });
+  });
+
   it('discover limits the size of the document', async () => {
     const size = JSON.stringify(DOCUMENT).length;
     await read(DOCUMENT, undefined, { maxMessageBytes: size + 1 });

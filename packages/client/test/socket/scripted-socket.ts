@@ -1,3 +1,5 @@
+import { Readable } from 'node:stream';
+
 import type { WireEvent } from '@aepkit/envelope';
 import { tick } from '@aepkit/testkit';
 import { type FakeClock, fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
@@ -93,12 +95,13 @@ export class ScriptedSocket implements WebSocketLike {
     this.#call(this.onmessage, { data: new ArrayBuffer(2) });
   }
 
-  on(_name: string, listener: (request: unknown, response: { statusCode: number }) => void): void {
-    this.rejectUpgrade = (statusCode) => listener(undefined, { statusCode });
+  on(_name: string, listener: (request: unknown, response: Readable) => void): void {
+    this.rejectUpgrade = (statusCode, body = '') =>
+      listener(undefined, Object.assign(Readable.from([Buffer.from(body)]), { statusCode }));
   }
 
   /** Responds to the upgrade with this status, as `ws` reports it. */
-  rejectUpgrade: (status: number) => void = () => undefined;
+  rejectUpgrade: (status: number, body?: string) => void = () => undefined;
 
   error(event: object): void {
     this.#call(this.onerror, event);

@@ -168,6 +168,18 @@ describe('opening of a connection', () => {
     await client.close();
   });
 
+  it('client reports why its upgrade was refused, without control characters', async () => {
+    const { client, socket } = scripted();
+    const read = collect(client.subscribe());
+    socket().terminate = () => socket().end();
+    socket().rejectUpgrade(403, JSON.stringify({ error: 'forbidden', detail: 'a\u001bb' }));
+    await read.done;
+    expect(read.items).toMatchObject([
+      { type: 'rejected', detail: 'the endpoint responded with 403, forbidden: a b' },
+    ]);
+    await client.close();
+  });
+
   it('client with retryRejected reconnects after a rejection', async () => {
     const { client, socket, sockets, clock } = scripted({ ...peer, retryRejected: true });
     socket().rejectUpgrade(401);
