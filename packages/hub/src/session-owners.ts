@@ -1,7 +1,7 @@
 import type { WireEvent } from '@aepkit/envelope';
 
 import type { Commands } from './contracts.js';
-import type { Owners, Sender } from './event-log.js';
+import type { Sender } from './event-log.js';
 import { FairMap, toKey } from './fair-map.js';
 import { findWrittenSessions, sessionTakenError } from './sender.js';
 
@@ -18,7 +18,7 @@ const MAX_ENDED_SESSIONS = 20_000;
  * open ones, eviction hits the sender with the most sessions, and a connected agent keeps its
  * claim.
  */
-export class SessionOwners implements Owners {
+export class SessionOwners {
   readonly #openSessions: FairMap<string>;
   readonly #endedSessions: FairMap<string>;
 
@@ -27,6 +27,7 @@ export class SessionOwners implements Owners {
     this.#endedSessions = new FairMap(maxEnded);
   }
 
+  /** Returns the owner of a session, or else the sender of a connection that claims it. */
   find(session: string, claims?: Claims): string | undefined {
     const key = toKey(session);
     return (
@@ -34,17 +35,21 @@ export class SessionOwners implements Owners {
     );
   }
 
+  /**
+   * Assigns a batch's sessions to its sender.
+   *
+   * @throws `HubError` `session-taken` if any belongs to another sender
+   */
   admit(events: readonly WireEvent[], sender: Sender, claims?: Claims): void {
     const { name } = sender;
     const conflicts = findWrittenSessions(events, sender).filter(
       (session) => (this.find(session, claims) ?? name) !== name,
     );
     if (conflicts.length > 0) throw sessionTakenError(conflicts, events);
-    this.record(events, name);
+    this.#record(events, name);
   }
 
-  /** Records the sessions of Events that were admitted earlier, such as before a restart. */
-  record(events: readonly WireEvent[], name: string): void {
+  #record(events: readonly WireEvent[], name: string): void {
     let lastOpen: string | undefined;
     for (const { event } of events) {
       if (event.session === undefined || event.seq === undefined) continue;

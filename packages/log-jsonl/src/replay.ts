@@ -1,9 +1,13 @@
-// The files hold everything, in log order. The buffer is a cache of them, which also sorts each
-// session by position.
+// The files hold everything, in log order, and the buffer is a cache of their end. A replay that
+// names its sessions reads only their lines, which the index finds.
+import { lowestPositions } from '@aepkit/envelope/helpers';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { type ReplayBuffer, ReplayEvictedError } from '@aepkit/replay-buffer';
 
+import { keyOfSession, type Part, type Row } from './index-part.js';
 import type { Segments } from './segments.js';
+import type { SessionIndex } from './session-index.js';
+import { replaySession } from './session-replay.js';
 
 type OffsetFrom = Omit<Extract<ReplayFrom, { type: 'offset' }>, 'type'>;
 type Step = Required<Extract<Replayed, { type: 'event' }>>;
@@ -11,6 +15,7 @@ type Step = Required<Extract<Replayed, { type: 'event' }>>;
 export interface Contents {
   readonly segments: Segments;
   readonly buffer: ReplayBuffer;
+  readonly index: SessionIndex;
 }
 
 /** Implements `EventLog.replay`. */
@@ -20,30 +25,107 @@ export async function* replay(
   upTo: LogOffset,
   hint: ReplayHint | undefined,
 ): AsyncGenerator<readonly Replayed[]> {
-  if (from.type === 'offset') yield* replayLog(contents, from, upTo);
-  else if (from.type === 'all') yield* replayAll(contents, upTo, hint);
-  else yield* contents.buffer.replay(from, upTo, hint);
+  const view = { index: contents.index, upTo, depth: contents.buffer.perSession };
+  const sessions = hint?.sessions;
+  if (from.type === 'positions') {
+    for (const [session, after] of lowestPositions(from.positions)) {
+      if (sessions?.has(session) === false) yield [{ type: 'session-end', session }];
+      else yield* replaySession({ ...view, session }, after);
+    }
+  } else if (sessions === undefined) {
+    yield* from.type === 'all' ? replayAll(contents, upTo) : replayLog(contents, from, upTo);
+  } else if (from.type === 'all') {
+    for (const session of sessions) yield* replaySession({ ...view, session }, undefined);
+  } else {
+    yield* replaySessions(contents, from, upTo, sessions);
+  }
+}
+
+/** Replays some sessions in log order, and scans any range that the index can't vouch for. */
+async function* replaySessions(
+  contents: Contents,
+  { offset: after, skipEvicted = false }: OffsetFrom,
+  upTo: LogOffset,
+  sessions: ReadonlySet<string>,
+): AsyncGenerator<readonly Replayed[]> {
+  const { segments, index } = contents;
+  let offset = skipEvicted ? Math.max(after, segments.start) : after;
+  async function* scanTo(end: LogOffset): AsyncGenerator<readonly Replayed[]> {
+    if (offset >= end) return;
+    if (skipEvicted && offset < segments.start) throw new ReplayEvictedError();
+    for await (const page of replayLog(contents, { offset, skipEvicted }, end)) {
+      yield page.filter((step) => step.type !== 'event' || sessions.has(sessionOf(step)));
+    }
+    offset = end;
+  }
+
+  const keys = Array.from(sessions, keyOfSession);
+  for (const part of index.parts) {
+    if (part.end <= offset || part.after >= upTo) continue;
+    yield* scanTo(part.after);
+    const end = Math.min(part.end, upTo);
+    const rows = await findRows(part, keys, offset, end);
+    if (!part.isComplete) continue;
+    const { lastRead } = yield* readRows(index, rows, sessions);
+    offset = lastRead === rows.at(-1) ? end : (lastRead?.offset ?? offset);
+  }
+  yield* scanTo(upTo);
+}
+
+function sessionOf({ wire }: Pick<Step, 'wire'>): string {
+  return wire.event.session ?? '';
+}
+
+async function findRows(
+  part: Part,
+  keys: readonly string[],
+  after: LogOffset,
+  upTo: LogOffset,
+): Promise<Row[]> {
+  const rows: Row[] = [];
+  for (const key of keys) {
+    const entry = part.mayHave(key) ? await part.find(key) : undefined;
+    for (const row of entry === undefined ? [] : part.rowsOf(entry)) {
+      if (row.offset > after && row.offset <= upTo) rows.push(row);
+    }
+  }
+  return rows.sort((a, b) => a.offset - b.offset);
+}
+
+/** Stops before the first page with an unreadable line. */
+async function* readRows(
+  index: SessionIndex,
+  rows: readonly Row[],
+  sessions: ReadonlySet<string>,
+): AsyncGenerator<readonly Step[], { readonly lastRead: Row | undefined }> {
+  let lastRead: Row | undefined;
+  for await (const page of index.read(rows)) {
+    const steps = page.flatMap(({ row: { offset }, wire }): Step[] =>
+      wire && sessions.has(sessionOf({ wire })) ? [{ type: 'event', wire, offset }] : [],
+    );
+    if (steps.length < page.length) break;
+    yield steps;
+    lastRead = page.at(-1)?.row;
+  }
+  return { lastRead };
 }
 
 /** Reads from the buffer if it has everything, and otherwise from the files. */
 async function* replayAll(
   { segments, buffer }: Contents,
   upTo: LogOffset,
-  hint: ReplayHint | undefined,
 ): AsyncGenerator<readonly Replayed[]> {
   if (buffer.stats().evicted === 0) {
-    yield* buffer.replay({ type: 'all' }, upTo, hint);
+    yield* buffer.replay({ type: 'all' }, upTo);
     // The buffer passes over what a session has lost before its turn.
     if (buffer.stats().evicted > 0) throw new ReplayEvictedError();
     return;
   }
   // A quiet session can stay in the buffer after its file has been deleted.
   const { start } = segments;
-  if (start > 0) yield* buffer.replay({ type: 'all' }, Math.min(start, upTo), hint);
+  if (start > 0) yield* buffer.replay({ type: 'all' }, Math.min(start, upTo));
   if (start < Math.min(segments.start, upTo)) throw new ReplayEvictedError();
-  for await (const page of readFiles(segments, { offset: start, skipEvicted: true }, upTo)) {
-    yield page.filter(({ wire }) => hint?.sessions?.has(wire.event.session ?? '') !== false);
-  }
+  yield* readFiles(segments, { offset: start, skipEvicted: true }, upTo);
 }
 
 /** Reads from the buffer until it lacks an Event, and from the files from there on. */
@@ -54,7 +136,6 @@ async function* replayLog(
 ): AsyncGenerator<readonly Replayed[]> {
   let offset = skipEvicted ? Math.max(after, segments.start) : after;
   try {
-    // With a hint, the buffer would pass over Events that it has never seen.
     for (const chunk of buffer.replay({ type: 'offset', offset }, upTo)) {
       offset = chunk.findLast((step) => step.type === 'event')?.offset ?? offset;
       yield chunk;

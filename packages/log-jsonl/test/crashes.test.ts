@@ -186,7 +186,7 @@ describe.each([
       const { log, cursors, onError } = await damage(change);
       expect(await read(log)).toEqual(expected);
       expect(onError.mock.calls).toMatchObject([[{ code: 'damaged' }]]);
-      expect(log.owners.find('ada')).not.toBe('kim');
+      expect(await log.findOwner('ada')).not.toBe('kim');
       expect(await log.resolveCursor(cursors[1]!)).toEqual({ offset: 6, hasGap: false });
       expect(await read(log, 6)).toEqual([6, 7, 8]);
     },

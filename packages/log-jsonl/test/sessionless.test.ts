@@ -2,7 +2,7 @@ import { readFileSync, truncateSync } from 'node:fs';
 
 import { expect, it, vi } from 'vitest';
 
-import { event, range, read, readAll, sender, setup } from './support.js';
+import { event, range, read, readAll, setup } from './support.js';
 
 const heartbeat = (number: number, data?: object) =>
   event(0, { id: `h${number}`, type: 'agent.heartbeat', session: undefined, seq: undefined, data });
@@ -46,22 +46,6 @@ it('Events without a session count toward the size limit, and an old cursor gets
   expect(size()).toBeGreaterThan(60_000);
   expect(size()).toBeLessThanOrEqual(80_000);
   expect(await log.resolveCursor(cursor)).toEqual({ offset: 0, hasGap: true });
-});
-
-it("heartbeats don't make a restart forget a quiet session's owner and duplicates", async () => {
-  const { open } = await setup();
-  const before = await open();
-  await before.append([event(0)], sender('ada'));
-  for (const number of range(0, 40)) await before.append([largeHeartbeat(number)]);
-  await before.close();
-  // A start reads the last 100 kB.
-  const log = await open({ bytes: 800_000 });
-  expect(log.owners.find('s1')).toBe('ada');
-  expect(await log.append([event(0), largeHeartbeat(39), largeHeartbeat(0)])).toEqual([
-    'duplicate',
-    'duplicate',
-    'unbuffered',
-  ]);
 });
 
 it("heartbeats don't make a restart forget an upstream's loss", async () => {

@@ -115,7 +115,7 @@ export type UpgradeHandler = (
 ) => void | Promise<void>;
 
 /** A log without the methods that add Events or gaps, which go through the hub. */
-export type ReadableLog = Omit<EventLog, 'append' | 'missed' | 'owners' | 'shared'> & {
+export type ReadableLog = Omit<EventLog, 'append' | 'missed' | 'shared'> & {
   readonly shared?: Omit<Sharing, 'createRouter'>;
 };
 

@@ -1,0 +1,169 @@
+// The format of an index file: the header's checksum and size, the header, and pages of entries
+// that are sorted by key. It's never flushed, since whatever fails its checksum is rebuilt.
+import { open, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { crc32 } from 'node:zlib';
+
+import type { SeqPosition } from '@aepkit/envelope';
+import { makeFolder } from '@aepkit/utils/files';
+
+import { FileLogError } from './errors.js';
+import { createFilter, type KeyHash, mayInclude } from './key-filter.js';
+import { readInto } from './segments.js';
+
+const PREAMBLE_BYTES = 8;
+const PAGE_BYTES = 8192;
+/** Each page's first key stays in memory, so a page is at least this many times as large. */
+const PAGE_TO_KEY = 128;
+
+/** A row is an Event's offset, epoch and seq, and its line's position and size in the log file. */
+export const ROW_LENGTH = 5;
+/** The epoch and seq in the row of an Event that has none. */
+export const NONE = -1;
+
+/** What one part of the log has under a key. */
+export interface Entry {
+  readonly key: string;
+  /** Who sent the latest Event. In a session, only those with a position count. */
+  sender?: string;
+  /** An upstream has reported the loss of the session's Events before this position. */
+  lostBefore?: SeqPosition;
+  /** In log order, and flat, since there's one for every Event. */
+  readonly rows: number[];
+}
+
+export type SeqRange = readonly [min: number, max: number];
+
+interface Page {
+  readonly firstKey: string;
+  /** Counted from the end of the header. */
+  readonly position: number;
+  readonly size: number;
+  readonly checksum: number;
+  /** Lets the search for a resent Event skip most of a long session. */
+  readonly seqs: SeqRange;
+}
+
+interface Header {
+  /** Identifies what the entries were made from. */
+  readonly signature: string;
+  readonly pages: readonly Page[];
+  readonly filter: string;
+}
+
+/** Finds an entry with a single read. Only a filter and each page's first key are in memory. */
+export class IndexFile {
+  readonly #path: string;
+  readonly #pages: readonly Page[];
+  readonly #pagesStart: number;
+  readonly #filter: Buffer;
+
+  private constructor(path: string, { pages, filter }: Header, headerBytes: number) {
+    this.#path = path;
+    this.#pages = pages;
+    this.#pagesStart = PREAMBLE_BYTES + headerBytes;
+    this.#filter = Buffer.from(filter, 'base64');
+  }
+
+  /** Returns undefined if the file is unreadable, or has another signature. */
+  static async open(path: string, signature: string): Promise<IndexFile | undefined> {
+    const bytes = await readHeader(path).catch(() => undefined);
+    const header = bytes && (JSON.parse(bytes.toString()) as Header);
+    if (bytes === undefined || header?.signature !== signature) return undefined;
+    return new IndexFile(path, header, bytes.length);
+  }
+
+  /** Always returns a file. If it couldn't be written, its `find` fails. */
+  static async write(
+    path: string,
+    { signature, entries }: { signature: string; entries: ReadonlyMap<string, Entry> },
+    onError: (error: unknown) => void,
+  ): Promise<IndexFile> {
+    const keys = [...entries.keys()].sort();
+    const pages: Page[] = [];
+    const contents: Buffer[] = [];
+    let position = 0;
+    for (const page of paginate(keys.map((key) => entries.get(key) as Entry))) {
+      const bytes = Buffer.from(JSON.stringify(page));
+      const firstKey = page[0]?.key ?? '';
+      const size = bytes.length;
+      pages.push({ firstKey, position, size, checksum: crc32(bytes), seqs: findSeqRange(page) });
+      contents.push(bytes);
+      position += size;
+    }
+    const header = { signature, pages, filter: createFilter(keys).toString('base64') };
+    const headerBytes = Buffer.from(JSON.stringify(header));
+    const preamble = Buffer.alloc(PREAMBLE_BYTES);
+    preamble.writeUInt32LE(crc32(headerBytes), 0);
+    preamble.writeUInt32LE(headerBytes.length, 4);
+    try {
+      makeFolder(dirname(path));
+      await writeFile(path, Buffer.concat([preamble, headerBytes, ...contents]), { mode: 0o600 });
+    } catch (error) {
+      onError(error);
+    }
+    return new IndexFile(path, header, headerBytes.length);
+  }
+
+  mayHave(hash: KeyHash): boolean {
+    return mayInclude(this.#filter, hash);
+  }
+
+  /**
+   * @param seqs if given, an entry without a seq in this range may be left out
+   * @throws if the file is missing or damaged
+   */
+  async find(key: string, seqs?: SeqRange): Promise<Entry | undefined> {
+    const page = this.#pages.findLast(({ firstKey }) => firstKey <= key);
+    if (page === undefined) return undefined;
+    if (seqs !== undefined && (seqs[1] < page.seqs[0] || seqs[0] > page.seqs[1])) return undefined;
+    const space = Buffer.allocUnsafe(page.size);
+    const bytes = await readInto(space, this.#path, this.#pagesStart + page.position);
+    if (crc32(bytes) !== page.checksum) {
+      throw new FileLogError('damaged', `${this.#path} is damaged, and will be rebuilt`);
+    }
+    return (JSON.parse(bytes.toString()) as Entry[]).find((entry) => entry.key === key);
+  }
+}
+
+async function readHeader(path: string): Promise<Buffer | undefined> {
+  const file = await open(path);
+  try {
+    const { buffer: preamble } = await file.read(Buffer.alloc(PREAMBLE_BYTES));
+    const size = Math.min(preamble.readUInt32LE(4), (await file.stat()).size);
+    const { buffer } = await file.read(Buffer.alloc(size), { position: PREAMBLE_BYTES });
+    return size > 0 && crc32(buffer) === preamble.readUInt32LE(0) ? buffer : undefined;
+  } finally {
+    await file.close();
+  }
+}
+
+/** A large entry gets a page of its own, so that it doesn't slow down its neighbors. */
+function* paginate(entries: readonly Entry[]): Generator<Entry[]> {
+  let page: Entry[] = [];
+  let room = 0;
+  for (const entry of entries) {
+    const estimatedBytes = 40 + entry.key.length + 5 * entry.rows.length;
+    if (estimatedBytes > room) {
+      if (page.length > 0) yield page;
+      page = [];
+      room = Math.max(PAGE_BYTES, PAGE_TO_KEY * entry.key.length);
+    }
+    page.push(entry);
+    room -= estimatedBytes;
+  }
+  if (page.length > 0) yield page;
+}
+
+function findSeqRange(entries: readonly Entry[]): SeqRange {
+  let min = Number.MAX_SAFE_INTEGER;
+  let max = NONE;
+  for (const { rows } of entries) {
+    for (let index = 0; index < rows.length; index += ROW_LENGTH) {
+      const seq = rows[index + 2] ?? NONE;
+      if (seq !== NONE) min = Math.min(min, seq);
+      max = Math.max(max, seq);
+    }
+  }
+  return [min, max];
+}

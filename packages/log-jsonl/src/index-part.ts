@@ -1,0 +1,203 @@
+import { hash } from 'node:crypto';
+import { rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+
+import { type AepEvent, comparePositions, dedupeKey, type StoredPosition } from '@aepkit/envelope';
+import { type LogOffset, toKey } from '@aepkit/hub';
+import { serial } from '@aepkit/utils';
+
+import { type Entry, IndexFile, NONE, ROW_LENGTH, type SeqRange } from './index-file.js';
+import { hashKey, type KeyHash } from './key-filter.js';
+import type { Block, LocatedBatch, Segments } from './segments.js';
+
+/** Raise it when the format, the keys or the hash change. Files of other versions are rebuilt. */
+const VERSION = 1;
+/** A part ends with the block that takes it to this size. A start after a crash reads one again. */
+const PART_BYTES = 16_777_216;
+
+/** Where an Event is. Its epoch and seq may be `NONE`. */
+export interface Row extends StoredPosition {
+  readonly part: Part;
+  readonly position: number;
+  readonly size: number;
+}
+
+export interface PartContext {
+  readonly folder: string;
+  readonly segments: Segments;
+  readonly onError: (error: unknown) => void;
+}
+
+export function keyOfSession(session: string): string {
+  return `s${session}`;
+}
+
+/** Only an Event without a position is listed under this key. */
+export function keyOfEvent(event: AepEvent): string {
+  return `e${toKey(dedupeKey(event))}`;
+}
+
+/**
+ * The index of consecutive blocks of one log file. It depends on nothing but those blocks, so it
+ * stays right whichever other files are deleted or restored.
+ */
+export class Part {
+  readonly blocks: [Block, ...Block[]];
+  readonly name: string;
+  readonly #context: PartContext;
+  /** In memory until the part is saved. */
+  #entries: Map<string, Entry> | IndexFile = new Map();
+  readonly #writes = serial();
+  /** Some of its lines were unreadable, and so are missing from the entries. */
+  #isDamaged = false;
+  #repair: Promise<ReadonlyMap<string, Entry>> | undefined;
+
+  constructor(first: Block, context: PartContext) {
+    this.blocks = [first];
+    this.name = `${basename(first.segment.path, '.jsonl')}-${first.position}.index`;
+    this.#context = context;
+  }
+
+  get after(): LogOffset {
+    return this.blocks[0].after;
+  }
+
+  get end(): LogOffset {
+    return this.#lastBlock.end;
+  }
+
+  /** Whether retention has deleted its log file. */
+  get isExpired(): boolean {
+    const oldest = this.#context.segments.blocks[0]?.segment.number ?? Infinity;
+    return this.blocks[0].segment.number < oldest;
+  }
+
+  /** Whether the entries account for every offset from `after` to `end`. */
+  get isComplete(): boolean {
+    return !this.#isDamaged && this.blocks[0].segment.isDamaged !== true && !this.isExpired;
+  }
+
+  get #lastBlock(): Block {
+    return this.blocks.at(-1) ?? this.blocks[0];
+  }
+
+  get #path(): string {
+    return join(this.#context.folder, this.name);
+  }
+
+  /** Changes if the log file is cut short, extended or replaced by another state of itself. */
+  get #signature(): string {
+    const extents = this.blocks.map(({ size, after, end }) => [size, after, end]);
+    return hash('sha256', JSON.stringify([VERSION, this.name, extents]));
+  }
+
+  /** Includes the log's latest block, unless that has to start a new part. */
+  extend(block: Block): boolean {
+    if (block === this.#lastBlock) return true;
+    const [{ segment, position }] = this.blocks;
+    const isNext = block.segment === segment && block.after === this.end;
+    if (!isNext || block.position - position >= PART_BYTES) return false;
+    this.blocks.push(block);
+    return true;
+  }
+
+  add(batch: LocatedBatch): void {
+    if (this.#entries instanceof Map) addBatch(this.#entries, batch);
+  }
+
+  mayHave(key: string, keyHash: KeyHash = hashKey(key)): boolean {
+    return this.#entries instanceof Map ? this.#entries.has(key) : this.#entries.mayHave(keyHash);
+  }
+
+  /** @param seqs if given, an entry without a seq in this range may be left out */
+  async find(key: string, seqs?: SeqRange): Promise<Entry | undefined> {
+    if (this.#entries instanceof Map) return this.#entries.get(key);
+    try {
+      return await this.#entries.find(key, seqs);
+    } catch (error) {
+      if (this.isExpired) return undefined;
+      if (this.#repair === undefined) this.#context.onError(error);
+      this.#repair ??= this.#rebuild().finally(() => {
+        this.#repair = undefined;
+      });
+      return (await this.#repair).get(key);
+    }
+  }
+
+  *rowsOf({ rows }: Entry): Generator<Row> {
+    for (let index = 0; index < rows.length; index += ROW_LENGTH) {
+      const row = rows.slice(index, index + ROW_LENGTH);
+      const [offset = 0, epoch = NONE, seq = NONE, position = 0, size = 0] = row;
+      yield { part: this, offset, epoch, seq, position, size };
+    }
+  }
+
+  /** Opens the part's file, or rebuilds it from the log. */
+  async load(): Promise<void> {
+    const file = await IndexFile.open(this.#path, this.#signature);
+    if (file === undefined) await this.#rebuild();
+    else this.#entries = file;
+  }
+
+  /** Moves the entries to the disk. Nothing may be added afterwards. */
+  async save(): Promise<void> {
+    if (this.#entries instanceof Map) await this.#write(this.#entries);
+  }
+
+  remove(): Promise<void> {
+    return this.#writes(() => rm(this.#path, { force: true }).catch(this.#context.onError));
+  }
+
+  async #rebuild(): Promise<ReadonlyMap<string, Entry>> {
+    const entries = new Map<string, Entry>();
+    for (const block of this.blocks) {
+      const { batches, isIntact } = await this.#context.segments.locate(block);
+      for (const batch of batches) addBatch(entries, batch);
+      this.#isDamaged ||= !isIntact;
+    }
+    await this.#write(entries);
+    return entries;
+  }
+
+  #write(entries: ReadonlyMap<string, Entry>): Promise<void> {
+    return this.#writes(async () => {
+      if (this.isExpired) return;
+      // The next start mustn't trust this file, since a backup may have mended the damage by then.
+      const signature = this.#isDamaged ? '' : this.#signature;
+      const { onError } = this.#context;
+      this.#entries = await IndexFile.write(this.#path, { signature, entries }, onError);
+    });
+  }
+}
+
+function addBatch(entries: Map<string, Entry>, { lines, sender, missed }: LocatedBatch): void {
+  const entryOf = (key: string): Entry => {
+    let entry = entries.get(key);
+    if (entry === undefined) {
+      entry = { key, rows: [] };
+      entries.set(key, entry);
+    }
+    return entry;
+  };
+
+  // Consecutive Events usually share a session.
+  let last: { readonly session: string; readonly entry: Entry } | undefined;
+  for (const { event, offset, position, size } of lines) {
+    const { session, epoch = 0, seq } = event;
+    const hasPosition = session !== undefined && seq !== undefined;
+    if (!hasPosition) {
+      const entry = entryOf(keyOfEvent(event));
+      entry.sender = sender;
+      entry.rows.push(offset, NONE, NONE, position, size);
+    }
+    if (session === undefined) continue;
+    if (last?.session !== session) last = { session, entry: entryOf(keyOfSession(session)) };
+    if (hasPosition) last.entry.sender = sender;
+    last.entry.rows.push(offset, hasPosition ? epoch : NONE, seq ?? NONE, position, size);
+  }
+
+  if (typeof missed !== 'object') return;
+  const { session, ...earliest } = missed;
+  const entry = entryOf(keyOfSession(session));
+  if (comparePositions(earliest, entry.lostBefore ?? earliest) >= 0) entry.lostBefore = earliest;
+}

@@ -1,0 +1,178 @@
+// Finds a session's Events in the log files. The files are the truth: the index is derived from
+// them, and each line that it points to is checked when it's read.
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { comparePositions, type SeqPosition, type WireEvent } from '@aepkit/envelope';
+import { toKey } from '@aepkit/hub';
+import { BoundedMap } from '@aepkit/utils';
+
+import { type Entry, NONE, type SeqRange } from './index-file.js';
+import { keyOfSession, Part, type PartContext, type Row } from './index-part.js';
+import { hashKey } from './key-filter.js';
+import type { Block, LocatedBatch } from './segments.js';
+
+/** This many sessions can be active at once before their commits have to read the index files. */
+const MAX_HEADS = 100_000;
+/** A page of Events ends at either limit. */
+const PAGE_ROWS = 256;
+const PAGE_BYTES = 1_048_576;
+
+/** What a commit needs to know about a session that has an Event with a position. */
+export interface Head {
+  owner: string;
+  /** No stored Event has a higher position, so one above it can't be a resend. */
+  peak: SeqPosition;
+  /** Where the latest of those Events is. */
+  part: Part;
+}
+
+export interface Found {
+  readonly part: Part;
+  readonly entry: Entry;
+}
+
+/** `wire` is undefined if the line is damaged or gone. */
+export interface ReadRow {
+  readonly row: Row;
+  readonly wire: WireEvent | undefined;
+}
+
+export class SessionIndex {
+  /** Oldest first. Only the last one grows. */
+  parts: readonly Part[] = [];
+  readonly #context: PartContext;
+  readonly #heads = new BoundedMap<Head>(MAX_HEADS);
+  #upkeep: Promise<unknown> = Promise.resolve();
+
+  constructor(context: PartContext) {
+    this.#context = context;
+  }
+
+  /** Opens or rebuilds the index of each log file, and deletes what belongs to none. */
+  async load(): Promise<void> {
+    const { folder, segments, onError } = this.#context;
+    for (const block of segments.blocks) this.#partFor(block);
+    const names = new Set(this.parts.map(({ name }) => name));
+    for (const name of await readdir(folder).catch(() => [])) {
+      if (name.endsWith('.index') && !names.has(name)) await rm(join(folder, name)).catch(onError);
+    }
+    for (const part of this.parts) await part.load();
+  }
+
+  /** Records what has just been appended. Files are written and deleted in the background. */
+  add(batches: readonly LocatedBatch[]): void {
+    const before = Math.max(0, this.parts.length - 1);
+    for (const batch of batches) {
+      const part = this.#partFor(batch.block);
+      part.add(batch);
+      this.#updateHeads(batch, part);
+    }
+    const tasks = this.parts.slice(before, -1).map((part) => part.save());
+    if (this.parts[0]?.isExpired === true) {
+      tasks.push(...this.parts.filter((part) => part.isExpired).map((part) => part.remove()));
+      this.parts = this.parts.filter((part) => !part.isExpired);
+    }
+    if (tasks.length > 0) this.#upkeep = Promise.all(tasks);
+  }
+
+  /** Await it before each `add`, so that unsaved parts can't pile up. */
+  async settled(): Promise<void> {
+    await this.#upkeep;
+  }
+
+  async close(): Promise<void> {
+    await this.#upkeep;
+    await this.parts.at(-1)?.save();
+  }
+
+  /** Returns the parts that may have a key, without reading the disk. */
+  partsWith(key: string): Part[] {
+    const hash = hashKey(key);
+    return this.parts.filter((part) => part.mayHave(key, hash));
+  }
+
+  /** Yields a key's entries, oldest first. Those without a seq in `seqs` may be left out. */
+  async *find(key: string, seqs?: SeqRange): AsyncGenerator<Found> {
+    for (const part of this.partsWith(key)) {
+      const entry = await part.find(key, seqs);
+      if (entry !== undefined && !part.isExpired) yield { part, entry };
+    }
+  }
+
+  /** Returns the heads of the sessions that have one. It must not overlap with `add`. */
+  async loadHeads(sessions: Iterable<string>): Promise<Map<string, Head>> {
+    const heads = new Map<string, Head>();
+    for (const session of sessions) {
+      let head = this.#cachedHead(session);
+      if (head === undefined && this.partsWith(keyOfSession(session)).length > 0) {
+        head = await this.#readHead(session);
+        if (head !== undefined) this.#heads.set(toKey(session), head);
+      }
+      if (head !== undefined) heads.set(session, head);
+    }
+    return heads;
+  }
+
+  /** Doesn't cache what it reads, which a commit may have made stale in the meantime. */
+  async findOwner(session: string): Promise<string | undefined> {
+    return (this.#cachedHead(session) ?? (await this.#readHead(session)))?.owner;
+  }
+
+  /** Reads the Events of rows, in that order, and in pages that are bounded in bytes. */
+  async *read(rows: readonly Row[]): AsyncGenerator<readonly ReadRow[]> {
+    let page: Row[] = [];
+    let bytes = 0;
+    for (const [index, row] of rows.entries()) {
+      page.push(row);
+      bytes += row.size;
+      const hasRoom = page.length < PAGE_ROWS && bytes < PAGE_BYTES;
+      if (hasRoom && rows[index + 1]?.part === row.part) continue;
+      const wires = await this.#context.segments.readLines(row.part.blocks[0].segment, page);
+      yield page.map((each, line) => ({ row: each, wire: wires[line] }));
+      [page, bytes] = [[], 0];
+    }
+  }
+
+  #partFor(block: Block): Part {
+    const last = this.parts.at(-1);
+    if (last?.extend(block) === true) return last;
+    const part = new Part(block, this.#context);
+    this.parts = [...this.parts, part];
+    return part;
+  }
+
+  #cachedHead(session: string): Head | undefined {
+    const head = this.#heads.touch(toKey(session));
+    return head?.part.isExpired === false ? head : undefined;
+  }
+
+  async #readHead(session: string): Promise<Head | undefined> {
+    let head: Head | undefined;
+    let peak = { epoch: NONE, seq: NONE };
+    for await (const { part, entry } of this.find(keyOfSession(session))) {
+      for (const { epoch, seq } of part.rowsOf(entry)) peak = higher(peak, { epoch, seq });
+      if (entry.sender !== undefined) head = { owner: entry.sender, peak, part };
+    }
+    return head;
+  }
+
+  #updateHeads({ lines, sender }: LocatedBatch, part: Part): void {
+    let lastSession: string | undefined;
+    let head: Head | undefined;
+    for (const { event } of lines) {
+      const { session, epoch = 0, seq } = event;
+      if (session === undefined || seq === undefined) continue;
+      if (session !== lastSession) head = this.#heads.get(toKey(session));
+      lastSession = session;
+      if (head === undefined) continue;
+      head.owner = sender;
+      head.peak = higher(head.peak, { epoch, seq });
+      head.part = part;
+    }
+  }
+}
+
+export function higher(a: SeqPosition, b: SeqPosition): SeqPosition {
+  return comparePositions(a, b) < 0 ? b : a;
+}

@@ -1,0 +1,143 @@
+// Replays one session from the index, in position order (AEP-0003 §5).
+import {
+  comparePositions,
+  positionOf,
+  type SeqPosition,
+  type StoredPosition,
+} from '@aepkit/envelope';
+import { compareStored } from '@aepkit/envelope/helpers';
+import type { LogOffset, Replayed } from '@aepkit/hub';
+import { MIN_POSITION, unknownSessionEnd } from '@aepkit/hub/durable';
+import { hasGapBefore, ReplayEvictedError } from '@aepkit/replay-buffer';
+
+import { NONE } from './index-file.js';
+import { keyOfSession, type Part, type Row } from './index-part.js';
+import { higher, type SessionIndex } from './session-index.js';
+
+/** A replay sorts this many rows at a time, and reads the session's entries again for the next. */
+const MAX_SORTED_ROWS = 50_000;
+
+/** A row at its place in a replay. An Event without a position takes that of its anchor. */
+interface Placed extends StoredPosition {
+  readonly row: Row;
+}
+
+/** One session's Events, up to an offset. */
+interface View {
+  readonly index: SessionIndex;
+  readonly session: string;
+  readonly upTo: LogOffset;
+  /** How many Events a replay by position can have. */
+  readonly depth: number;
+}
+
+/** Where a replay starts. */
+interface Start {
+  readonly isDue: (row: Placed) => boolean;
+  readonly hasGap: boolean;
+  /** The consumer's position, if it's below all that's stored. The next Event then decides. */
+  readonly unconfirmed?: SeqPosition | undefined;
+}
+
+const EVERYTHING: Start = { isDue: () => true, hasGap: false };
+
+/** @param after undefined to replay all that's stored, without gap markers */
+export async function* replaySession(
+  view: View,
+  after: SeqPosition | undefined,
+): AsyncGenerator<readonly Replayed[]> {
+  const { index, session } = view;
+  const [oldest] = index.partsWith(keyOfSession(session));
+  const start = after === undefined ? EVERYTHING : await findStart(view, after);
+  let { hasGap, unconfirmed } = start;
+  for await (const page of readInOrder(view, start.isDue, oldest)) {
+    const steps: Replayed[] = [];
+    for (const { row, wire } of page) {
+      if (wire?.event.session !== session) {
+        if (row.part.isExpired) throw new ReplayEvictedError();
+        hasGap = after !== undefined;
+        continue;
+      }
+      const position = positionOf(wire.event);
+      if (position !== undefined) {
+        hasGap ||= unconfirmed !== undefined && hasGapBefore(wire.event, unconfirmed);
+        if (hasGap) steps.push({ type: 'exhausted', ...position });
+        [hasGap, unconfirmed] = [false, undefined];
+      }
+      steps.push({ type: 'event', wire });
+    }
+    yield steps;
+  }
+
+  if (hasGap) yield [{ type: 'session-end', session, gap: true }];
+  else if (unconfirmed !== undefined) yield [unknownSessionEnd(session, unconfirmed)];
+  else yield [{ type: 'session-end', session }];
+}
+
+/**
+ * Events beyond the announced depth count as evicted (AEP-0003 §5). So do those before an
+ * upstream's loss, since a marker has to come before all of its session's Events.
+ */
+async function findStart(view: View, after: SeqPosition): Promise<Start> {
+  const { depth } = view;
+  const latest: Row[] = [];
+  let isKnown = false;
+  let lostBefore: SeqPosition = MIN_POSITION;
+  for await (const { part, entry } of view.index.find(keyOfSession(view.session))) {
+    lostBefore = higher(lostBefore, entry.lostBefore ?? MIN_POSITION);
+    for (const row of part.rowsOf(entry)) {
+      if (row.seq === NONE || row.offset > view.upTo) continue;
+      if (comparePositions(row, after) > 0) latest.push(row);
+      else isKnown = true;
+    }
+    latest.sort(compareStored).splice(0, latest.length - (depth + 1));
+  }
+  const tooOld = latest.length > depth;
+  const earliest = higher(lostBefore, (tooOld ? latest[1] : undefined) ?? MIN_POSITION);
+  if (tooOld || comparePositions({ ...after, seq: after.seq + 1 }, earliest) < 0) {
+    return { isDue: (row) => comparePositions(row, earliest) >= 0, hasGap: true };
+  }
+  const unconfirmed = isKnown ? undefined : after;
+  return { isDue: (row) => comesAfter(row, after), hasGap: false, unconfirmed };
+}
+
+/** An Event without a position follows its anchor, so one that's anchored at `after` is due. */
+function comesAfter(placed: Placed, after: SeqPosition): boolean {
+  return comparePositions(placed, after) >= (placed.row.seq === NONE ? 0 : 1);
+}
+
+/** @param oldest the session's first part when the replay was planned */
+async function* readInOrder(
+  view: View,
+  isDue: Start['isDue'],
+  oldest: Part | undefined,
+): ReturnType<SessionIndex['read']> {
+  let last: Placed | undefined;
+  do {
+    const after = last;
+    const rows = await findFirstRows(view, after ? (row) => compareStored(row, after) > 0 : isDue);
+    // Checked after the lookup, which passes over the parts that have expired.
+    if (oldest?.isExpired === true) throw new ReplayEvictedError();
+    yield* view.index.read(rows.map(({ row }) => row));
+    last = rows[MAX_SORTED_ROWS - 1];
+  } while (last !== undefined);
+}
+
+/** Returns the first rows that are due, in order. */
+async function findFirstRows(
+  { index, session, upTo }: View,
+  isDue: Start['isDue'],
+): Promise<Placed[]> {
+  const rows: Placed[] = [];
+  let anchor: SeqPosition = MIN_POSITION;
+  for await (const { part, entry } of index.find(keyOfSession(session))) {
+    for (const row of part.rowsOf(entry)) {
+      anchor = higher(anchor, row);
+      const { epoch, seq } = row.seq === NONE ? anchor : row;
+      const placed = { epoch, seq, offset: row.offset, row };
+      if (row.offset <= upTo && isDue(placed)) rows.push(placed);
+    }
+    rows.sort(compareStored).splice(MAX_SORTED_ROWS);
+  }
+  return rows;
+}
