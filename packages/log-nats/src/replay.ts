@@ -1,4 +1,6 @@
 // The stream holds everything, in log order. The buffer has the latest Events, sorted by position.
+import { comparePositions, type Position, positionOf, type SeqPosition } from '@aepkit/envelope';
+import { lowestPositions } from '@aepkit/envelope/helpers';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { evictedError } from '@aepkit/hub/durable';
 
@@ -24,13 +26,41 @@ export async function* replay(
     yield* readStream(reader, from, end, hint);
   } else if (from.type === 'positions') {
     if (bufferEnd === undefined) throw evictedError();
-    yield* view.buffer.replay(from, bufferEnd, hint);
+    const findPeak = (session: string) =>
+      hint?.sessions?.has(session) === false ? undefined : view.findPeak(session, end);
+    yield* markMissingEnds(view.buffer.replay(from, bufferEnd, hint), from.positions, findPeak);
   } else if (bufferEnd !== undefined && view.isComplete && stream.first === 1) {
     yield* view.buffer.replay(from, bufferEnd, hint);
     // The buffer passes over what a session has lost before its turn.
     if (view.buffer.stats().evicted > 0) throw evictedError();
   } else {
     yield* readStream(reader, { offset: 0, skipEvicted: true }, end, hint);
+  }
+}
+
+/**
+ * Adds a gap marker if a session's last Events aren't in the buffer. The hub would hold it back
+ * until the session's next Event, which a finished session never has.
+ */
+function* markMissingEnds(
+  chunks: Iterable<readonly Replayed[]>,
+  positions: readonly Position[],
+  findPeak: (session: string) => SeqPosition | undefined,
+): Generator<readonly Replayed[]> {
+  const reached = lowestPositions(positions);
+  for (const chunk of chunks) {
+    yield chunk.flatMap((step): Replayed | Replayed[] => {
+      const position = step.type === 'event' ? positionOf(step.wire.event) : undefined;
+      if (position !== undefined) reached.set(position.session, position);
+      if (step.type !== 'session-end') return step;
+      const { session } = step;
+      const peak = findPeak(session);
+      if (peak === undefined || comparePositions(peak, reached.get(session) ?? peak) <= 0) {
+        return step;
+      }
+      const marker = { type: 'exhausted', session, epoch: peak.epoch, seq: peak.seq + 1 } as const;
+      return [marker, step.after === undefined ? step : { ...step, after: peak }];
+    });
   }
 }
 

@@ -1,6 +1,12 @@
 // What a process knows of the stream. The window is simply its last messages, and the rest is in
 // each snapshot, so a process that has just started knows the same as one that has always run.
-import { dedupeKey, type WireEvent } from '@aepkit/envelope';
+import {
+  comparePositions,
+  dedupeKey,
+  positionOf,
+  type SeqPosition,
+  type WireEvent,
+} from '@aepkit/envelope';
 import { type Admission, findWrittenSessions, sessionTakenError, toKey } from '@aepkit/hub';
 import { FairMap, type PendingBatch } from '@aepkit/hub/durable';
 import { Losses, ReplayBuffer } from '@aepkit/replay-buffer';
@@ -18,14 +24,18 @@ interface Owner {
   readonly sender: string;
   /** The last message that added to the session. */
   readonly seq: number;
+  /** The session's highest position. Snapshots from before it was recorded lack it. */
+  readonly peak: SeqPosition | undefined;
 }
+
+type SavedOwner = readonly [key: string, sender: string, seq: number, ...peak: number[]];
 
 /** What can't be learned from the window, as of the message `seq`. */
 export interface Snapshot {
   readonly seq: number;
   readonly windowStart: number;
   readonly losses?: readonly number[];
-  readonly owners: readonly (readonly [key: string, sender: string, seq: number])[];
+  readonly owners: readonly SavedOwner[];
 }
 
 export const NO_SNAPSHOT: Snapshot = { seq: 0, windowStart: 1, owners: [] };
@@ -64,8 +74,9 @@ export class View {
     this.#snapshotSeq = snapshot.seq;
     this.#hasSkipped = this.seq > 0;
     this.#marks.set(String(this.seq), 0);
-    for (const [key, sender, seq] of snapshot.owners) {
-      this.#owners.set(key, { sender, seq }, sender);
+    for (const [key, sender, seq, epoch, peakSeq] of snapshot.owners) {
+      const peak = peakSeq === undefined ? undefined : { epoch: epoch ?? 0, seq: peakSeq };
+      this.#owners.set(key, { sender, seq, peak }, sender);
     }
   }
 
@@ -82,6 +93,12 @@ export class View {
   findOwner(session: string, first: number): string | undefined {
     const owner = this.#owners.get(toKey(session));
     return owner !== undefined && owner.seq >= first ? owner.sender : undefined;
+  }
+
+  /** Returns a session's highest position, unless that may have been stored after an offset. */
+  findPeak(session: string, upTo: number): SeqPosition | undefined {
+    const owner = this.#owners.get(toKey(session));
+    return owner !== undefined && owner.seq * SLOTS <= upTo ? owner.peak : undefined;
   }
 
   /** Returns the message that has stored an Event, if that's in the window. */
@@ -126,9 +143,7 @@ export class View {
       this.#cache(commit);
       this.#pruneOwners(commit.first);
       if (commit.missed !== undefined) this.losses.add(seq * SLOTS);
-      for (const [session, sender] of seq > this.#snapshotSeq ? claims : []) {
-        this.#owners.set(toKey(session), { sender, seq }, sender);
-      }
+      if (seq > this.#snapshotSeq) this.#recordOwners(seq, claims, commit);
     }
     this.#marks.set(String(seq), this.buffer.offset);
   }
@@ -138,8 +153,30 @@ export class View {
       seq: this.seq,
       windowStart: this.#window.first?.seq ?? this.seq + 1,
       losses: this.losses.list(),
-      owners: Array.from(this.#owners.entries(), ([key, { sender, seq }]) => [key, sender, seq]),
+      owners: Array.from(this.#owners.entries(), ([key, { sender, seq, peak }]) =>
+        peak === undefined ? [key, sender, seq] : [key, sender, seq, peak.epoch, peak.seq],
+      ),
     };
+  }
+
+  #recordOwners(seq: number, claims: Entry['claims'], { batches }: Commit): void {
+    const peaks = new Map<string, SeqPosition>();
+    for (const { event } of batches.flatMap(({ events }) => events)) {
+      const position = positionOf(event);
+      if (position === undefined) continue;
+      const { session } = position;
+      const peak = peaks.get(session) ?? this.#owners.get(toKey(session))?.peak ?? position;
+      peaks.set(session, comparePositions(peak, position) > 0 ? peak : position);
+    }
+    for (const [session, sender] of claims) {
+      const key = toKey(session);
+      const peak = peaks.get(session) ?? this.#owners.get(key)?.peak;
+      this.#owners.set(
+        key,
+        { sender, seq, peak: peak && { epoch: peak.epoch, seq: peak.seq } },
+        sender,
+      );
+    }
   }
 
   /** Only a commit may trigger this, or processes would differ in whom a full map evicts. */
