@@ -1,5 +1,5 @@
 // Checks that one sender can't harm another, or act in its name.
-import { deepStrictEqual, rejects } from 'node:assert';
+import { deepStrictEqual, ok, rejects } from 'node:assert';
 
 import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { callbackSink, createHub, createRouter, type EventLog, MAX_SOURCES } from '@aepkit/hub';
@@ -74,6 +74,35 @@ export const SENDER_CHECKS: readonly LogCheck[] = [
       await first.append(flood(trial));
       const log = first.durable === true ? await trial.restart() : first;
       deepStrictEqual(await log.append(trial.events(0)), ['duplicate']);
+    },
+  },
+  {
+    name: 'late-duplicates',
+    rule: 'A log with deduplicatesAll recognizes an Event from beyond its depth, or before a loss',
+    needs: 'deduplicatesAll',
+    async run(log, trial) {
+      const depth = Math.min(log.buffer, MAX_DEPTH);
+      await log.append(trial.events(...Array.from({ length: depth + 1 }, (_, i) => i + 1)));
+      await log.append(trial.events(0));
+      deepStrictEqual(await log.append(trial.events(0, 1)), ['duplicate', 'duplicate']);
+      await log.missed({ session: trial.session, epoch: 0, seq: depth + 5 });
+      deepStrictEqual(await log.append(trial.events(depth)), ['duplicate']);
+    },
+  },
+  {
+    name: 'old-session',
+    rule: 'After its own flood and a restart, a session has its owner, and its Events or a marker',
+    needs: 'durable',
+    async run(first, trial) {
+      const { session } = trial;
+      await (await openHub(first, trial)).send('ada', flood(trial));
+      const log = await trial.restart();
+      const positions = [{ session, epoch: 0, seq: 0 }];
+      const replay = log.replay({ type: 'positions', positions }, log.offset());
+      const [step] = (await Array.fromAsync(replay)).flat();
+      ok(step?.type === 'event' || step?.type === 'exhausted', 'it skipped an Event silently');
+      deepStrictEqual((await trial.replay(log, ALL)).length, 2);
+      if (log.findOwner !== undefined) deepStrictEqual(await log.findOwner(session), 'ada');
     },
   },
   {

@@ -26,7 +26,9 @@ const DURABLE = [
   'restart-follow',
   'restart-sessionless',
   'stale-epoch',
+  'old-session',
 ];
+const DUPLICATES = ['old-duplicates', 'late-duplicates'];
 
 const EXAMPLE = '../../../docs/examples/toy-log/index.js';
 const toy = (await import(/* @vite-ignore */ EXAMPLE)) as {
@@ -52,8 +54,13 @@ async function findResult(name: string, target: LogTarget) {
 }
 
 it.each([
-  ['memory', () => memoryLog(), [...DURABLE, ...SHARED, ...ROUTER, 'old-duplicates']],
-  ['files', openFileLog, [...SHARED, ...ROUTER, 'old-duplicates']],
+  ['memory', () => memoryLog(), [...DURABLE, ...SHARED, ...ROUTER, ...DUPLICATES]],
+  ['files', openFileLog, [...SHARED, ...ROUTER]],
+  [
+    'files, with a small buffer,',
+    ({ path }: { path: string }) => openFileLog({ path, perSession: 100, bytes: 100_000 }),
+    [...SHARED, ...ROUTER],
+  ],
   ['SQLite', openHistory, [...SHARED, ...ROUTER]],
 ])('the log in %s keeps the contract', async (_, open, skipped) => {
   await using dir = await tempDir();
@@ -67,7 +74,7 @@ it('the example of a shared log keeps the contract', async () => {
   const engine = toy.createEngine();
   expect(await check(() => toy.openToyLog(engine))).toEqual({
     failed: [],
-    skipped: [...DURABLE, 'old-duplicates'].sort(),
+    skipped: [...DURABLE, ...DUPLICATES].sort(),
   });
 });
 
@@ -133,6 +140,8 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
   ['restart', () => ({ durable: true })],
   ['restart-offsets', () => ({ durable: true })],
   ['old-duplicates', () => ({ deduplicatesAll: true })],
+  ['late-duplicates', () => ({ deduplicatesAll: true })],
+  ['old-session', () => ({ durable: true })],
   ['restart-cursor', () => ({ durable: true })],
 ])('the check %s catches a log that breaks its rule', async (name, mistake) => {
   const open = () => {

@@ -17,6 +17,7 @@ describe('a cluster of three servers', () => {
     const results = await Array.fromAsync(checkLog({ open: () => openNatsLog({ url: nats.url }) }));
     expect(results.filter(({ result }) => result !== 'passed')).toMatchObject([
       { name: 'old-duplicates', result: 'skipped' },
+      { name: 'late-duplicates', result: 'skipped' },
     ]);
     const { streams } = await administer(nats);
     for (const name of ['aepkit', 'aepkit_state']) {
