@@ -12,8 +12,6 @@ import type { Block, LocatedBatch, Segments } from './segments.js';
 
 /** Raise it when the format, the keys or the hash change. Files of other versions are rebuilt. */
 const VERSION = 1;
-/** A part ends with the block that takes it to this size. A start after a crash reads one again. */
-const PART_BYTES = 16_777_216;
 
 /** Where an Event is. Its epoch and seq may be `NONE`. */
 export interface Row extends StoredPosition {
@@ -48,7 +46,7 @@ export class Part {
   /** In memory until the part is saved. */
   #entries: Map<string, Entry> | IndexFile = new Map();
   readonly #writes = serial();
-  /** Some of its lines were unreadable, and so are missing from the entries. */
+  /** Some of its Events were unreadable, and so are missing from the entries. */
   #isDamaged = false;
   #repair: Promise<ReadonlyMap<string, Entry>> | undefined;
 
@@ -95,8 +93,8 @@ export class Part {
   extend(block: Block): boolean {
     if (block === this.#lastBlock) return true;
     const [{ segment, position }] = this.blocks;
-    const isNext = block.segment === segment && block.after === this.end;
-    if (!isNext || block.position - position >= PART_BYTES) return false;
+    const { partBytes } = this.#context.segments.pageSizes;
+    if (block.segment !== segment || block.position - position >= partBytes) return false;
     this.blocks.push(block);
     return true;
   }
@@ -150,11 +148,14 @@ export class Part {
 
   async #rebuild(): Promise<ReadonlyMap<string, Entry>> {
     const entries = new Map<string, Entry>();
+    let offset = this.after;
     for (const block of this.blocks) {
-      const { batches, isIntact } = await this.#context.segments.locate(block);
-      for (const batch of batches) addBatch(entries, batch);
-      this.#isDamaged ||= !isIntact;
+      for (const batch of await this.#context.segments.locate(block)) {
+        addBatch(entries, batch);
+        offset += batch.offsetCount;
+      }
     }
+    this.#isDamaged = offset < this.end;
     await this.#write(entries);
     return entries;
   }

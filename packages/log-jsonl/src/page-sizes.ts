@@ -7,6 +7,12 @@ export interface PageSizes {
   readonly scanBytes: number;
   /** A page ends after this many UTF-16 units. A larger block is read again for the rest. */
   readonly pageLength: number;
+  /** A page that's read through the index also ends after this many Events. */
+  readonly pageRows: number;
+  /** A part of the index ends with the block that takes it to this size. A crash costs one. */
+  readonly partBytes: number;
+  /** A replay sorts this many of a session's Events at a time, and looks it up again for more. */
+  readonly sortedRows: number;
 }
 
 export const PAGE_SIZES: PageSizes = {
@@ -14,4 +20,7 @@ export const PAGE_SIZES: PageSizes = {
   blockBytes: 131_072,
   scanBytes: 4_194_304,
   pageLength: 1_048_576,
+  pageRows: 256,
+  partBytes: 16_777_216,
+  sortedRows: 50_000,
 };

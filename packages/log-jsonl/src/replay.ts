@@ -25,7 +25,8 @@ export async function* replay(
   upTo: LogOffset,
   hint: ReplayHint | undefined,
 ): AsyncGenerator<readonly Replayed[]> {
-  const view = { index: contents.index, upTo, depth: contents.buffer.perSession };
+  const { index, buffer, segments } = contents;
+  const view = { index, upTo, depth: buffer.perSession, sortedRows: segments.pageSizes.sortedRows };
   const sessions = hint?.sessions;
   if (from.type === 'positions') {
     for (const [session, after] of lowestPositions(from.positions)) {

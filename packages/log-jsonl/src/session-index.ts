@@ -14,9 +14,6 @@ import type { Block, LocatedBatch } from './segments.js';
 
 /** This many sessions can be active at once before their commits have to read the index files. */
 const MAX_HEADS = 100_000;
-/** A page of Events ends at either limit. */
-const PAGE_ROWS = 256;
-const PAGE_BYTES = 1_048_576;
 
 /** What a commit needs to know about a session that has an Event with a position. */
 export interface Head {
@@ -121,14 +118,16 @@ export class SessionIndex {
 
   /** Reads the Events of rows, in that order, and in pages that are bounded in bytes. */
   async *read(rows: readonly Row[]): AsyncGenerator<readonly ReadRow[]> {
+    const { segments } = this.#context;
+    const { pageRows, pageLength } = segments.pageSizes;
     let page: Row[] = [];
     let bytes = 0;
     for (const [index, row] of rows.entries()) {
       page.push(row);
       bytes += row.size;
-      const hasRoom = page.length < PAGE_ROWS && bytes < PAGE_BYTES;
+      const hasRoom = page.length < pageRows && bytes < pageLength;
       if (hasRoom && rows[index + 1]?.part === row.part) continue;
-      const wires = await this.#context.segments.readLines(row.part.blocks[0].segment, page);
+      const wires = await segments.readLines(row.part.blocks[0].segment, page);
       yield page.map((each, line) => ({ row: each, wire: wires[line] }));
       [page, bytes] = [[], 0];
     }

@@ -14,9 +14,6 @@ import { NONE } from './index-file.js';
 import { keyOfSession, type Part, type Row } from './index-part.js';
 import { higher, type SessionIndex } from './session-index.js';
 
-/** A replay sorts this many rows at a time, and reads the session's entries again for the next. */
-const MAX_SORTED_ROWS = 50_000;
-
 /** A row at its place in a replay. An Event without a position takes that of its anchor. */
 interface Placed extends StoredPosition {
   readonly row: Row;
@@ -29,6 +26,7 @@ interface View {
   readonly upTo: LogOffset;
   /** How many Events a replay by position can have. */
   readonly depth: number;
+  readonly sortedRows: number;
 }
 
 /** Where a replay starts. */
@@ -119,13 +117,13 @@ async function* readInOrder(
     // Checked after the lookup, which passes over the parts that have expired.
     if (oldest?.isExpired === true) throw new ReplayEvictedError();
     yield* view.index.read(rows.map(({ row }) => row));
-    last = rows[MAX_SORTED_ROWS - 1];
+    last = rows[view.sortedRows - 1];
   } while (last !== undefined);
 }
 
 /** Returns the first rows that are due, in order. */
 async function findFirstRows(
-  { index, session, upTo }: View,
+  { index, session, upTo, sortedRows }: View,
   isDue: Start['isDue'],
 ): Promise<Placed[]> {
   const rows: Placed[] = [];
@@ -137,7 +135,7 @@ async function findFirstRows(
       const placed = { epoch, seq, offset: row.offset, row };
       if (row.offset <= upTo && isDue(placed)) rows.push(placed);
     }
-    rows.sort(compareStored).splice(MAX_SORTED_ROWS);
+    rows.sort(compareStored).splice(sortedRows);
   }
   return rows;
 }

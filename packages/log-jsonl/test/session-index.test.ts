@@ -98,29 +98,23 @@ it('a start reads the index instead of the Events, and keeps it private', async 
 
 it('each of many sessions is found, in a file that has several parts', async () => {
   const { open, path } = await setup();
-  const before = await open(UNCACHED);
-  const many = range(0, 1000).map((number) => other(number, 0));
+  const options = { ...UNCACHED, pageSizes: { blockBytes: 1, partBytes: 1 } };
+  const before = await open(options);
+  const many = range(0, 300).map((number) => other(number, 0));
   await before.append([event(0), ...many]);
-  await before.append(range(1000, 1017).map((number) => other(number, 1_000_000)));
   await before.append([event(1)]);
   expect(await replay(before, { type: 'all' })).toEqual([0, 1]);
   await before.close();
   expect(readdirSync(join(path, 'index'))).toHaveLength(2);
-  const log = await open(UNCACHED);
+  const log = await open(options);
   expect(new Set(await log.append([...many, event(0), event(1)]))).toEqual(new Set(['duplicate']));
 });
 
 it('a session with more Events than a replay sorts at once comes in order', async () => {
-  const log = await (await setup()).open(UNCACHED);
-  const seqs = range(0, 50_002);
-  const template = event(0).event;
-  await log.append(
-    seqs.toReversed().map((seq) => {
-      const copy = { ...template, id: `e${seq}`, seq };
-      return { event: copy, json: JSON.stringify(copy) };
-    }),
-  );
-  expect((await replay(log, { type: 'all' })).join()).toBe(seqs.join());
+  const log = await (await setup()).open({ pageSizes: { sortedRows: 2, pageRows: 1 } });
+  await log.append([event(4), event(1), command('a'), event(5), event(0), event(2)]);
+  expect(await replay(log, { type: 'all' })).toEqual([0, 1, 2, 4, 'a', 5]);
+  expect(await replay(log, after(0))).toEqual([1, 2, 4, 'a', 5]);
 });
 
 it('only the same source and id make a duplicate, with or without a position', async () => {
