@@ -61,7 +61,7 @@ it("a power failure that undoes a cursor's Event costs a gap, and repeats nothin
   await first.add(['undone']);
   const cursor = await first.head();
   await first.close();
-  const file = join(path, ...(await readdir(path)));
+  const file = join(path, ...(await readdir(path)).filter((name) => name.endsWith('.jsonl')));
   await truncate(file, (await stat(file)).size - 1);
 
   const second = await start(storage);
