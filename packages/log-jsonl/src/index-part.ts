@@ -130,8 +130,12 @@ export class Part {
     }
   }
 
-  /** Opens the part's file, or rebuilds it from the log. */
+  /** Opens the part's file, or rebuilds it from the log. A part that can grow stays in memory. */
   async load(): Promise<void> {
+    if (this.#context.segments.isOpen(this.blocks[0].segment)) {
+      this.#entries = await this.#scan();
+      return;
+    }
     const file = await IndexFile.open(this.#path, this.#signature);
     if (file === undefined) await this.#rebuild();
     else this.#entries = file;
@@ -147,16 +151,24 @@ export class Part {
   }
 
   async #rebuild(): Promise<ReadonlyMap<string, Entry>> {
+    const entries = await this.#scan();
+    await this.#write(entries);
+    return entries;
+  }
+
+  async #scan(): Promise<Map<string, Entry>> {
     const entries = new Map<string, Entry>();
     let offset = this.after;
+    let isDamaged = false;
     for (const block of this.blocks) {
       for (const batch of await this.#context.segments.locate(block)) {
         addBatch(entries, batch);
-        offset += batch.offsetCount;
+        const losses = batch.missed === undefined ? 0 : 1;
+        isDamaged ||= batch.end - offset > batch.events.length + losses;
+        offset = batch.end;
       }
     }
-    this.#isDamaged = offset < this.end;
-    await this.#write(entries);
+    this.#isDamaged = isDamaged || offset < this.end;
     return entries;
   }
 

@@ -28,7 +28,12 @@ export async function createJudge(
 ): Promise<Judge> {
   const all = group.flatMap(({ events }) => events);
   const sessions = new Set<string>();
-  for (const { event } of all) if (event.session !== undefined) sessions.add(event.session);
+  let last: string | undefined;
+  for (const { event } of all) {
+    // Consecutive Events usually share a session, and comparing beats hashing.
+    if (event.session !== undefined && event.session !== last) sessions.add(event.session);
+    last = event.session;
+  }
   const heads = await contents.index.loadHeads(sessions);
   const resent = await findResent(contents, all, heads);
 

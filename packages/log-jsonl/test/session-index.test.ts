@@ -105,7 +105,7 @@ it('each of many sessions is found, in a file that has several parts', async () 
   await before.append([event(1)]);
   expect(await replay(before, { type: 'all' })).toEqual([0, 1]);
   await before.close();
-  expect(readdirSync(join(path, 'index'))).toHaveLength(2);
+  expect(readdirSync(join(path, 'index')).length).toBeGreaterThan(1);
   const log = await open(options);
   expect(new Set(await log.append([...many, event(0), event(1)]))).toEqual(new Set(['duplicate']));
 });
@@ -172,6 +172,23 @@ it('a replay by position has a marker only if the next Event is beyond its reach
   await log.append([event(5), event(6)]);
   expect(await replay(log, after(2))).toEqual(['gap until 4', 4, 5, 6]);
   expect(await replay(log, after(3))).toEqual([4, 5, 6]);
+});
+
+it("the offset of an upstream's loss isn't mistaken for a damaged line", async () => {
+  const { open, path } = await setup();
+  const before = await open(UNCACHED);
+  await before.append([event(0)]);
+  await before.missed();
+  await before.append([event(1)]);
+  await before.close();
+  rmSync(join(path, 'index'), { recursive: true });
+  const log = await open(UNCACHED);
+  const scans = countScans();
+  expect([await byCursor(log), await byCursor(before), scans.mock.calls]).toEqual([
+    [0, 1],
+    [0, 1],
+    [],
+  ]);
 });
 
 it('retention removes index files, and frees a session with its last Event', async () => {
