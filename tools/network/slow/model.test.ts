@@ -1,0 +1,19 @@
+import { randomInt } from 'node:crypto';
+
+import { it } from 'vitest';
+
+import { checkModel, UNTIMED } from '../test/model/check.js';
+
+// Unlike our other uses of fast-check, this one tries new cases in every run.
+const { AEPKIT_SEED = 'random' } = process.env;
+
+it.for([
+  ['memory', 3000],
+  ['files', 1000],
+  ['SQLite', 200],
+  ['PostgreSQL', 300],
+  ['JetStream', 300],
+] as const)('the log keeps its promises in random scenarios: %s', UNTIMED, async ([log, count]) => {
+  const seed = AEPKIT_SEED === 'random' ? randomInt(2 ** 31) : Number(AEPKIT_SEED);
+  console.log(`${log}: ${await checkModel(log, count, seed)}`);
+});

@@ -1,0 +1,123 @@
+// Where the logs knowingly fall short of the oracle. An entry can hide other faults, so each is
+// only as wide as its reason.
+import {
+  caughtUpBefore,
+  commitsOf,
+  committedAt,
+  type Emitted,
+  type Gap,
+  haveSameEmitter,
+  type History,
+  isBelow,
+  isLostUpstream,
+  isShownByCursor,
+  requestAt,
+} from './history.js';
+import { type EventRule, type Violation, wasEverGone } from './oracle.js';
+import { AMPLE } from './scenario.js';
+
+export type Excuse = (violation: Violation, history: History) => boolean;
+
+export const UNTOLD: readonly EventRule[] = ['lost in silence', 'told of its loss too late'];
+export const REPEATED: readonly EventRule[] = ['delivered twice', 'delivered out of order'];
+
+/** Excuses the breach of some rules for the Events that pass a test. */
+export function forEvents(
+  rules: readonly EventRule[],
+  applies: (event: Emitted, history: History) => boolean,
+): Excuse {
+  return (violation, history) =>
+    'event' in violation && rules.includes(violation.rule) && applies(violation.event, history);
+}
+
+/** Excuses the needless gaps that pass a test. */
+export function forGaps(applies: (gap: Gap, history: History) => boolean): Excuse {
+  return (violation, history) => 'gap' in violation && applies(violation.gap, history);
+}
+
+export const TOLERATED: Readonly<Record<string, Excuse>> = {
+  // SQLite checks a cursor against the last Event before it. Once that's deleted, it can't rule out
+  // a restore, and reports a gap although nothing is lost.
+  'session deleted after reading': forGaps((gap, history) => {
+    const { origin } = requestAt(history, gap.at) ?? {};
+    if (history.log !== 'SQLite' || origin === undefined) return false;
+    // A cursor names the log's end, either when it's written or when its replay began.
+    return [origin.at, requestAt(history, origin.at)?.at ?? 0].some((moment) => {
+      const last = history.events.findLast(
+        (event) =>
+          event.at < moment && commitsOf(event).length > 0 && (event.doomedAt ?? Infinity) > moment,
+      );
+      return (last?.doomedAt ?? Infinity) < gap.at;
+    });
+  }),
+
+  // Likewise, a cursor names the newest file, which is deleted after all the files before it.
+  'file deleted after reading': forGaps((gap, history) => {
+    const { origin } = requestAt(history, gap.at) ?? {};
+    if (history.log !== 'files' || !history.evicts || origin === undefined) return false;
+    const connectedAt = requestAt(history, origin.at)?.at ?? 0;
+    const earlier = history.events.filter(
+      ({ id, at }) => at < connectedAt || origin.passed.includes(id),
+    );
+    return earlier.length > 0 && earlier.every((event) => wasEverGone(history, event));
+  }),
+
+  // A replay of everything skips what's gone. If it's interrupted, its cursor doesn't say so, and
+  // the rest of the replay reports a hole that's older than the subscription.
+  'old hole in a first replay': forGaps((gap, history) => {
+    const { began, consumer, events } = history;
+    const { origin } = requestAt(history, gap.at) ?? {};
+    if (consumer.from !== 'all' || origin === undefined) return false;
+    const isInFirstReplay =
+      caughtUpBefore(history, gap.at) === 0 && origin.passed.every((id) => began.ids.includes(id));
+    return isInFirstReplay && events.some(({ id, at }) => at < began.at && !began.ids.includes(id));
+  }),
+
+  // A restore, or a power failure that leaves no torn line, leaves no trace in the log. It can also
+  // take the record of an earlier loss. Only a cursor from the undone commits gives it away.
+  'undone without a trace': forEvents(UNTOLD, (event, history) =>
+    history.undos.some(
+      (undo) =>
+        (undo.cause === 'restore' || undo.cause === 'clean cut') &&
+        event.at < undo.at &&
+        committedAt(event, undo.at) > undo.partedAt &&
+        (isLostUpstream(event) || wasEverGone(history, event)) &&
+        !isShownByCursor(history, undo),
+    ),
+  ),
+
+  // A log only recognizes the Events that it still has.
+  'resent after it was gone': forEvents(REPEATED, (event) =>
+    commitsOf(event).some(({ wasGone }) => wasGone),
+  ),
+
+  // A consumer knows its position, and a log knows where a session starts. Neither shows that an
+  // Event is missing from the middle of a session, or from the end of an epoch.
+  'hole between positions': forEvents(UNTOLD, (event, history) => {
+    if (history.consumer.resumesBy !== 'positions' || !wasEverGone(history, event)) return false;
+    const others = history.events.filter(
+      (other) => other !== event && other.session === event.session && other.position !== undefined,
+    );
+    const higher = others.filter((other) => haveSameEmitter(other, event) && isBelow(event, other));
+    const restOfEpoch = higher.filter(({ position }) => position?.epoch === event.position?.epoch);
+
+    const isUndone = history.undos.some(
+      ({ cause, events }) => cause !== 'restart' && events.includes(event),
+    );
+    // A resend or another source has since started the session at or below its position.
+    const isAboveStart = others.some(
+      (other) => !isBelow(event, other) && committedAt(other, Infinity) > event.at,
+    );
+    const isAtEndOfEpoch =
+      higher.length > restOfEpoch.length &&
+      restOfEpoch.every((other) => wasEverGone(history, other));
+    return isUndone || isAboveStart || isAtEndOfEpoch;
+  }),
+
+  // JetStream only searches the end of its stream for duplicates (docs/reference/logs.md).
+  "resent beyond JetStream's window": forEvents(
+    ['stored twice', ...REPEATED],
+    (event, { log, limits }) =>
+      log === 'JetStream' && limits.room < AMPLE && commitsOf(event).length > 1,
+  ),
+};
