@@ -7,10 +7,9 @@ import { type Scenario, scenarios } from './scenario.js';
 import { LOGS } from './stores.js';
 import { Timeline } from './timeline.js';
 import { TOLERATED } from './tolerated.js';
-import { UNFIXED } from './unfixed.js';
 import { play } from './world.js';
 
-const EXCUSES = Object.entries({ ...TOLERATED, ...UNFIXED });
+const EXCUSES = Object.entries(TOLERATED);
 /** Only ends a scenario that hangs. */
 const SCENARIO_TIMEOUT_MS = 120_000;
 

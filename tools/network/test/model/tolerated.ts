@@ -16,13 +16,13 @@ import {
 import { type EventRule, type Violation, wasEverGone } from './oracle.js';
 import { AMPLE } from './scenario.js';
 
-export type Excuse = (violation: Violation, history: History) => boolean;
+type Excuse = (violation: Violation, history: History) => boolean;
 
-export const UNTOLD: readonly EventRule[] = ['lost in silence', 'told of its loss too late'];
-export const REPEATED: readonly EventRule[] = ['delivered twice', 'delivered out of order'];
+const UNTOLD: readonly EventRule[] = ['lost in silence', 'told of its loss too late'];
+const REPEATED: readonly EventRule[] = ['delivered twice', 'delivered out of order'];
 
 /** Excuses the breach of some rules for the Events that pass a test. */
-export function forEvents(
+function forEvents(
   rules: readonly EventRule[],
   applies: (event: Emitted, history: History) => boolean,
 ): Excuse {
@@ -31,7 +31,7 @@ export function forEvents(
 }
 
 /** Excuses the needless gaps that pass a test. */
-export function forGaps(applies: (gap: Gap, history: History) => boolean): Excuse {
+function forGaps(applies: (gap: Gap, history: History) => boolean): Excuse {
   return (violation, history) => 'gap' in violation && applies(violation.gap, history);
 }
 
