@@ -18,8 +18,10 @@ export type {
   SocketStatus,
 } from './socket/client-options.js';
 export type { SocketSubscription } from './socket/client-subscription.js';
+export type { Pending, SocketSubscribeOptions } from './socket/pending.js';
 export type { SocketSendOptions } from './socket/send-queue.js';
 export type { CommandReceipt, SocketClient, SocketClientStats } from './socket/socket-client.js';
+export type { Answer, SteerOptions } from './socket/steer.js';
 export type { Identity, Role, RosterEntry } from '@aepkit/binding';
 export type { Endpoints } from '@aepkit/binding-http/client';
 export type {

@@ -84,7 +84,6 @@ export function discover(url: string | URL, options: DiscoverOptions = {}): Prom
       method: 'GET',
       headers,
       signal,
-      credentials: 'omit',
     });
     const { status } = response;
     if (status !== 200) {

@@ -74,7 +74,6 @@ export async function postLines(
     signal,
     // A redirected POST becomes a GET, and its 200 would look like success.
     redirect: 'manual',
-    credentials: 'omit',
   });
   const { status } = response;
   if (response.ok && (await isWebPage(response))) {

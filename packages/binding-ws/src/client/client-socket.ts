@@ -176,6 +176,20 @@ export class ClientSocket {
     this.#socket?.resume?.();
   }
 
+  /**
+   * Checks that the endpoint is still there, without waiting for the next ping. The socket fails as
+   * `silent` unless something arrives within `timeoutMs`. That includes one that's still opening.
+   */
+  probe(timeoutMs: number): void {
+    if (this.#socket === undefined || this.#closing !== undefined) return;
+    this.#hasReceived = false;
+    this.#setTimer(timeoutMs, () => {
+      if (this.#hasReceived || this.#isPaused) this.#schedulePing();
+      else this.#fail({ reason: 'silent' });
+    });
+    if (this.#endpoint !== undefined) this.send({ type: 'ping', t: KEEPALIVE_PING });
+  }
+
   /** Says `closing` if the handshake is complete, and resolves when the socket has closed. */
   close(reason: string, code: number = CLOSE_CODES.normal): Promise<void> {
     // This side delivers no Events to subscriptions, so it has no positions (AEP-0003 §3.5).

@@ -6,7 +6,7 @@ import {
   positionOf,
   type WireEvent,
 } from '@aepkit/envelope';
-import { canonicalJson, captureRank } from '@aepkit/envelope/helpers';
+import { canonicalJson, captureRank, isWireEvent } from '@aepkit/envelope/helpers';
 import { gate } from '@aepkit/taxonomy';
 import { BoundedMap, ignoreErrors, own, ownString } from '@aepkit/utils';
 
@@ -38,8 +38,9 @@ export class OpenRequests {
   readonly #sources = new BoundedMap<string>(MAX_REQUESTS);
   readonly #disputedIds = new BoundedMap<true>(MAX_REQUESTS);
 
-  /** Takes the next Event. Types that are not in {@link REQUEST_TYPES} are ignored. */
-  push(wire: WireEvent): void {
+  /** Takes the next Event, with or without its JSON. It ignores all but {@link REQUEST_TYPES}. */
+  push(next: AepEvent | WireEvent): void {
+    const wire = isWireEvent(next) ? next : { event: next, json: JSON.stringify(next) };
     const { event } = wire;
     if (event.type === 'attention.requested') {
       // `idle_prompt` only means that the agent is waiting for its next prompt.

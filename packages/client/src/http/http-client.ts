@@ -1,3 +1,6 @@
+import { defined } from '@aepkit/utils';
+import type { FetchLike } from '@aepkit/utils/http';
+
 import type { AddressLookup } from '../address.js';
 import type { ClientOptions } from '../client.js';
 import { createClient, type RequestClient } from '../resume/request-client.js';
@@ -6,7 +9,19 @@ import { postTransport, type UploadOptions } from './post-transport.js';
 import { type SseLimits, sseTransport } from './sse-transport.js';
 
 /** Set a limit to `Infinity` to disable it. */
-export type HttpClientOptions = ClientOptions & UploadOptions & StreamLimits & SseLimits;
+export type HttpClientOptions = ClientOptions &
+  UploadOptions &
+  StreamLimits &
+  SseLimits &
+  CookieOptions;
+
+interface CookieOptions {
+  /**
+   * When a browser sends its cookies, as for `fetch`. A page on another origin needs `include`.
+   * @defaultValue `same-origin`
+   */
+  readonly credentials?: 'same-origin' | 'include' | 'omit';
+}
 
 /**
  * Creates a client for the endpoint at a base URL. It sends by POST (AEP-0003 §3.2) and reads
@@ -25,6 +40,9 @@ export function connect(
   url: string | URL | AddressLookup,
   options: HttpClientOptions = {},
 ): RequestClient {
-  const settings = { ...options, url };
+  const { credentials } = options;
+  const fetch: FetchLike = (input, init) =>
+    (options.fetch ?? globalThis.fetch)(input, { ...defined({ credentials }), ...init });
+  const settings = { ...options, url, fetch };
   return createClient({ ...sseTransport(settings), post: postTransport(settings) }, options);
 }

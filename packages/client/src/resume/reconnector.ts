@@ -28,7 +28,8 @@ export class Reconnector {
   readonly #timers: Timers;
   #failures = 0;
   #attemptStartedAt = performance.now();
-  #cancel: (() => void) | undefined;
+  /** Set while an attempt is scheduled. */
+  #next: { readonly cancel: () => void; readonly canSkip: boolean } | undefined;
 
   /** @throws RangeError if an option is invalid */
   constructor(options: ReconnectOptions, connect: () => void, timers: Timers = systemTimers) {
@@ -58,12 +59,30 @@ export class Reconnector {
     const delayMs = backoffMs(this.#failures, { minMs, maxMs }, retryAfterMs);
     this.#failures += 1;
     this.#attemptStartedAt = performance.now() + delayMs;
-    this.#cancel = after(this.#timers, delayMs, this.#connect);
+    const cancel = after(this.#timers, delayMs, () => this.#start());
+    this.#next = { cancel, canSkip: retryAfterMs === undefined };
     return delayMs;
   }
 
   /** Cancels the scheduled attempt. */
   cancel(): void {
-    this.#cancel?.();
+    this.#next?.cancel();
+    this.#next = undefined;
+  }
+
+  /**
+   * Starts afresh after the page has woken up: resets the backoff, and makes a scheduled attempt
+   * now, unless the endpoint asked for the delay. Returns false if none was scheduled.
+   */
+  wake(): boolean {
+    const next = this.#next;
+    this.reset();
+    if (next?.canSkip === true) this.#start();
+    return next !== undefined;
+  }
+
+  #start(): void {
+    this.cancel();
+    this.#connect();
   }
 }

@@ -1,4 +1,5 @@
 import type { PostBatch, StreamTransport } from '@aepkit/binding';
+import { own } from '@aepkit/utils';
 
 import type { Client, ClientOptions, Sendable, SendOptions } from '../client.js';
 import { ClientError, closedError } from '../errors.js';
@@ -72,6 +73,9 @@ export class RequestClient implements Client {
   subscribe(options?: StreamOptions): StreamSubscription;
   subscribe(options: StreamOptions = {}): StreamSubscription {
     if (this.#closed.aborted) throw closedError();
+    if (own(options, 'onPending') !== undefined) {
+      throw new TypeError('onPending needs the roster. Use the WebSocket client of @aepkit/client');
+    }
     return new StreamSubscription(this.#transport, {
       ...this.#options,
       ...options,

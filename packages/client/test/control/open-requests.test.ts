@@ -165,3 +165,10 @@ it.each([
   }
   expect([requests.list(), requests.has(request.event)]).toEqual([[], false]);
 });
+
+it('OpenRequests takes the Events that subscribe yields', () => {
+  const requests = new OpenRequests();
+  const [a, b] = [request('a'), request('b')];
+  for (const { event } of [a, b, make('attention.timeout', { subject: 'a' })]) requests.push(event);
+  expect(requests.list()).toMatchObject([{ event: b.event, json: b.json }]);
+});

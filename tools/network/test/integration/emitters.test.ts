@@ -1,6 +1,5 @@
 // What an emitter promises when things go wrong, with every transport that reaches an endpoint.
 import { connect } from '@aepkit/client';
-import { createDispatcher } from '@aepkit/client/control';
 import { createEmitter, type EmitterOptions, type Transport } from '@aepkit/emitter';
 import { httpTransport, type HttpTransportOptions } from '@aepkit/emitter/http';
 import { spoolTransport } from '@aepkit/emitter/spool';
@@ -114,11 +113,10 @@ describe.each(Object.entries(ASKERS))('an emitter that asks over %s', (_, create
 
   async function allow(session: string) {
     await using client = connect(endpoint.url, { token });
-    const dispatcher = createDispatcher({ source: 'aep://host/agent/kim', agent: 'kim' });
     const filter = { session, type: 'attention.requested' };
     for await (const question of client.subscribe({ filter, from: 'all' })) {
       await expect.poll(async () => JSON.stringify(await client.roster())).toContain(session);
-      await client.command(dispatcher.respond(question, { option: 'allow' }).wire);
+      await client.respond(question, { option: 'allow' });
       break;
     }
   }

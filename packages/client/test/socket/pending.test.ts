@@ -1,0 +1,153 @@
+import { expect, it, onTestFinished } from 'vitest';
+
+import { connect as connectHttp } from '../../src/http/index.js';
+import type { SocketSubscribeOptions } from '../../src/index.js';
+import { cursor, serve, sessionEvents } from './agent-script.js';
+import { collect, scripted, type ScriptedSocket, tick } from './scripted-socket.js';
+
+/** Subscribes with `onPending`, and records each call as `requests | runs | gone`. */
+function openPage(options: SocketSubscribeOptions = { from: 'all' }) {
+  const { client, clock, sockets, socket } = scripted();
+  onTestFinished(() => client.close());
+  const calls: string[] = [];
+  const subscription = client.subscribe({
+    onPending({ requests, runs, gone }) {
+      calls.push([requests, runs, gone].map((list) => list.map(({ id }) => id).join()).join('|'));
+    },
+    ...options,
+  });
+  const make = sessionEvents('s');
+  const turn = [make('run.started', { run: 'r' }), make('attention.requested', { run: 'r' })];
+  let control: ScriptedSocket | undefined;
+  return {
+    ...{ calls, clock, make, turn, socket, sockets, subscription },
+    polls: () => control?.frames('roster').length ?? 0,
+    /** Lets time pass, and answers the latest roster request with these sessions. */
+    async poll(ms: number, sessions: readonly string[], over = {}) {
+      const count = sockets.length;
+      await clock.advance(ms);
+      if (sockets.length > count) {
+        control = socket();
+        control.greet();
+      }
+      const { id } = control!.frames('roster').at(-1)!;
+      const entries = sessions.map((session) => ({ session }));
+      control!.say({ type: 'roster', id, entries, ...over });
+      await tick();
+    },
+  };
+}
+
+it('nothing is offered that the rest of the replay closes, and an idle page never polls', async () => {
+  const page = openPage();
+  const feed = serve(page.socket(), cursor('c9~0'), ...page.turn, cursor('c9~2'));
+  await page.clock.advance(10_000);
+  expect(page.calls).toEqual([]);
+  feed.say(page.make('run.cancelled', { run: 'r' }), cursor('c9'));
+  await page.clock.advance(10_000);
+  expect(page.calls).toEqual(['||']);
+  expect(page.sockets).toHaveLength(1);
+});
+
+it('each live change is reported once, and polling stops with the last end', async () => {
+  const page = openPage();
+  const feed = serve(page.socket(), cursor('c0'), ...page.turn, cursor('c1'));
+  await page.poll(2000, ['s']);
+  feed.say(
+    page.make('attention.requested', { data: { respond_via: ['terminal'] } }),
+    page.make('run.finished', { run: 'r', source: 'aep://other/agent/other' }),
+    page.make('attention.answered', { subject: 's-1' }),
+    page.make('session.ended'),
+  );
+  await page.clock.advance(20_000);
+  expect(page.calls).toEqual(['||', '|s-0|', 's-1|s-0|', '|s-0|', '||']);
+  expect(page.polls()).toBe(1);
+});
+
+it('an agent has gone after two rosters without it, and comes back', async () => {
+  const page = openPage();
+  serve(page.socket(), ...page.turn, cursor('c1'));
+  for (const sessions of [['s'], [], ['s'], []]) await page.poll(2000, sessions);
+  expect(page.calls).toEqual(['s-1|s-0|']);
+  await page.poll(2000, ['other']);
+  await page.poll(5000, ['s']);
+  expect(page.calls).toEqual(['s-1|s-0|', '||s-0,s-1', 's-1|s-0|']);
+});
+
+it('a request from before a restart is never offered', async () => {
+  const page = openPage();
+  serve(page.socket(), ...page.turn, cursor('c1'));
+  await page.poll(0, []);
+  await page.poll(2000, []);
+  expect(page.calls).toEqual(['||', '||s-0,s-1']);
+});
+
+it.each([{ truncated: true }, { type: 'error', code: 'unauthorized' }])(
+  'a roster with %o says nothing about who has gone',
+  async (over) => {
+    const page = openPage();
+    serve(page.socket(), ...page.turn, cursor('c1'));
+    for (const ms of [0, 2000, 2000]) await page.poll(ms, [], over);
+    expect(page.calls).toEqual(['s-1|s-0|']);
+  },
+);
+
+it('nothing changes while the page is offline or catching up', async () => {
+  const page = openPage();
+  const feed = serve(page.socket(), ...page.turn, cursor('c1'));
+  await page.poll(0, ['s']);
+  await page.poll(2000, []);
+  feed.end();
+  await page.clock.advance(10_000);
+  expect(page.polls()).toBe(2);
+
+  const next = serve(page.socket(), cursor('c1'), page.make('attention.requested'));
+  next.say(page.make('attention.timeout', { subject: 's-2' }), cursor('c2'));
+  await page.poll(2000, []);
+  expect(page.polls()).toBe(3);
+  expect(page.calls).toEqual(['s-1|s-0|']);
+});
+
+it.each<SocketSubscribeOptions>([
+  { from: 'all', filter: '{"session":"s","type":"attention.requested"}' },
+  { filter: { session: 's' } },
+])('with %j, a second subscription brings the starts and ends', async (options) => {
+  const page = openPage(options);
+  const feed = serve(page.sockets[0]!, ...page.turn, cursor('c1'));
+  expect(feed.frames('subscribe')).toMatchObject([
+    { from: 'all', filter: { session: 's', type: expect.arrayContaining(['run.failed']) as [] } },
+  ]);
+  await page.poll(0, ['s']);
+  expect(page.calls).toEqual(['s-1|s-0|']);
+  page.subscription.close();
+  expect(feed.closedWith).toBe(1000);
+});
+
+it('without cursors, a pause marks the end of the replay', async () => {
+  const page = openPage();
+  page.socket().greet();
+  page.socket().say({ type: 'subscribed', id: 'events' });
+  for (const event of [...page.turn, page.make('session.ended')]) {
+    await page.clock.advance(200);
+    page.socket().say(event);
+  }
+  expect(page.calls).toEqual([]);
+  await page.clock.advance(300);
+  expect(page.calls).toEqual(['||']);
+});
+
+it('an error in onPending ends the loop', async () => {
+  const page = openPage({
+    from: 'all',
+    onPending() {
+      throw new Error('no such element');
+    },
+  });
+  serve(page.socket(), cursor('c0'));
+  await expect(collect(page.subscription).done).rejects.toThrow('no such element');
+});
+
+it('the HTTP client says that onPending needs a WebSocket', () => {
+  const options = { from: 'all', onPending: () => undefined } as const;
+  expect(() => connectHttp('http://endpoint.test').subscribe(options)).toThrow(/WebSocket/);
+});

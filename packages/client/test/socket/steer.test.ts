@@ -1,0 +1,193 @@
+import type { AepEvent } from '@aepkit/envelope';
+import { validatePayload } from '@aepkit/taxonomy';
+import { expect, it, onTestFinished } from 'vitest';
+
+import type { ClientError, SocketClient } from '../../src/index.js';
+import { cursor, serve, sessionEvents } from './agent-script.js';
+import { scripted, tick } from './scripted-socket.js';
+
+type Call = (client: SocketClient, request: AepEvent) => Promise<void>;
+const allow: Call = (client, request) => client.respond(request, { option: 'allow' });
+const cancel: Call = (client, request) => client.cancel(request);
+const pause: Call = (client, request) => client.pause(request);
+
+/** Makes a call about an open request, and lets its first attempt reach the endpoint. */
+async function start(call: Call = allow, replay: readonly unknown[] = [cursor('c1')]) {
+  const { client, clock, sockets, socket } = scripted();
+  onTestFinished(() => client.close());
+  const make = sessionEvents('s');
+  const request = make('attention.requested', { run: 'r' });
+  let outcome = 'waiting';
+  call(client, request).then(
+    () => (outcome = 'accepted'),
+    (error: ClientError) => (outcome = error.code),
+  );
+  const feed = serve(socket(), ...replay);
+  await tick();
+  socket().greet();
+  await tick();
+
+  const commands = () =>
+    sockets.flatMap(({ sent }) => sent).filter((message) => 'aep' in message) as AepEvent[];
+  const cause = () => commands().at(-1)!.id;
+  return {
+    ...{ client, socket, feed, make, request, commands },
+    outcome: () => tick().then(() => outcome),
+    accept: (over = {}) => feed.say(make('control.accepted', { cause: cause(), ...over })),
+    reject: (reason: string) =>
+      feed.say(make('control.rejected', { cause: cause(), data: { reason } })),
+    /** Lets time pass, while the endpoint confirms each attempt or refuses it with a code. */
+    async pass(ms: number, code?: string) {
+      for (let left = ms; left > 0; left -= 250) {
+        if (code !== undefined) socket().say({ type: 'error', cause: cause(), code });
+        socket().confirm();
+        await tick();
+        await clock.advance(250);
+      }
+    },
+  };
+}
+
+it.each<[string, Call, object]>([
+  ['an answer', allow, { subject: 's-0', cause: 's-0', data: { answer: { option: 'allow' } } }],
+  [
+    'a denial with a reason',
+    (client, request) => client.respond(request, { option: 'deny', text: 'Too much' }),
+    { capture: 'full', data: { answer: { option: 'deny', text: 'Too much' } } },
+  ],
+  ['a cancel', cancel, { type: 'control.cancel', run: 'r', data: { scope: 'run' } }],
+  ['a pause', pause, { type: 'control.pause' }],
+  ['a resume', (client, request) => client.resume(request), { type: 'control.resume' }],
+])('%s resolves once the agent has accepted it, and unsubscribes', async (_, call, expected) => {
+  const page = await start(call);
+  await page.pass(250);
+  expect(page.commands()).toMatchObject([{ session: 's', ...expected }]);
+  expect(validatePayload(page.commands()[0]!)).toEqual([]);
+  expect(await page.outcome()).toBe('waiting');
+
+  page.accept();
+  page.feed.say(page.make('session.ended'));
+  expect(await page.outcome()).toBe('accepted');
+  expect(page.feed.closedWith).toBe(1000);
+});
+
+it("another source can't accept or end a request", async () => {
+  const page = await start();
+  const source = 'aep://other/agent/other';
+  page.accept({ source });
+  page.feed.say(page.make('attention.resolved', { source, subject: page.request.id }));
+  await page.pass(15_000);
+  expect(await page.outcome()).toBe('timeout');
+});
+
+it.each<[Call, string, string]>([
+  [allow, 'invalid', 'invalid-answer'],
+  [cancel, 'invalid', 'already-answered'],
+  [allow, 'refused', 'not-allowed'],
+  [allow, 'unauthorized', 'not-allowed'],
+])("an agent's rejection has a code that a page can show (%#)", async (call, reason, code) => {
+  const page = await start(call);
+  page.reject(reason);
+  expect(await page.outcome()).toBe(code);
+});
+
+it.each<[Call, string, object, string]>([
+  [allow, 'attention.answered', { subject: 's-0' }, 'already-answered'],
+  [allow, 'attention.answered', { subject: 'other' }, 'waiting'],
+  [allow, 'run.cancelled', { run: 'r' }, 'already-answered'],
+  [cancel, 'run.finished', { run: 'r' }, 'already-answered'],
+  [cancel, 'run.finished', { run: 'other' }, 'waiting'],
+  [cancel, 'attention.answered', { subject: 's-0' }, 'waiting'],
+  [pause, 'run.finished', { run: 'r' }, 'waiting'],
+  [pause, 'session.ended', {}, 'already-answered'],
+])('only the end of its own target makes a call too late (%#)', async (call, type, over, code) => {
+  const page = await start(call);
+  page.feed.say(page.make(type, over));
+  expect(await page.outcome()).toBe(code);
+});
+
+it('a session that has ended and started again can be paused', async () => {
+  const page = await start(pause, []);
+  page.feed.say(page.make('session.ended'));
+  await tick();
+  page.feed.say(page.make('session.started'), cursor('c1'));
+  expect(await page.outcome()).toBe('waiting');
+});
+
+it('a busy agent is asked again with a new id, until the other answer shows', async () => {
+  const page = await start();
+  await page.pass(250);
+  page.reject('busy');
+  await page.pass(750);
+  expect(new Set(page.commands().map(({ id }) => id)).size).toBe(2);
+  page.feed.say(page.make('attention.answered', { subject: page.request.id }));
+  page.reject('invalid');
+  expect(await page.outcome()).toBe('already-answered');
+});
+
+it.each([
+  ['ambiguous', 6000, 'waiting'],
+  ['no-route', 1500, 'waiting'],
+  ['no-route', 2500, 'agent-gone'],
+  ['unauthorized', 250, 'not-allowed'],
+  ['unsupported', 250, 'not-allowed'],
+  ['something-new', 250, 'rejected'],
+])('after %s for %d ms, the call is %s', async (code, ms, expected) => {
+  const page = await start();
+  await page.pass(ms, code);
+  expect(await page.outcome()).toBe(expected);
+  expect(new Set(page.commands().map(({ id }) => id)).size).toBe(1);
+  expect(page.commands().length > 1).toBe(ms > 250);
+});
+
+it("an agent hasn't gone if a slow replay shows that it has finished", async () => {
+  const page = await start(allow, []);
+  await page.pass(3000, 'no-route');
+  page.feed.say(page.make('session.ended'), cursor('c1'));
+  expect(await page.outcome()).toBe('already-answered');
+});
+
+it('an agent that dies with the command is reported as gone', async () => {
+  const page = await start();
+  await page.pass(250);
+  await page.pass(5000, 'no-route');
+  expect(await page.outcome()).toBe('agent-gone');
+});
+
+it('a command is resent unchanged after a reconnect', async () => {
+  const page = await start();
+  page.socket().end();
+  await page.pass(750);
+  page.socket().greet();
+  await tick();
+  const [first] = page.commands();
+  expect(page.commands()).toEqual([first, first]);
+  page.accept();
+  expect(await page.outcome()).toBe('accepted');
+});
+
+it('a call fails when its signal aborts, or the client closes', async () => {
+  const controller = new AbortController();
+  const aborted = await start((client, run) => client.cancel(run, controller));
+  controller.abort();
+  expect(await aborted.outcome()).toBe('aborted');
+
+  const closed = await start();
+  await closed.client.close();
+  expect(await closed.outcome()).toBe('closed');
+});
+
+it('a caller who may not subscribe is not allowed, and the wrong Event is a TypeError', async () => {
+  const { client, socket, sockets } = scripted();
+  onTestFinished(() => client.close());
+  const event = sessionEvents('s')('session.started');
+  await expect(allow(client, event)).rejects.toThrow(TypeError);
+  await expect(cancel(client, event)).rejects.toThrow(TypeError);
+  await expect(client.pause(undefined as never)).rejects.toThrow(/belongs to a session/);
+  expect(sockets).toEqual([]);
+
+  const paused = client.pause(event);
+  socket().rejectUpgrade(401);
+  socket().end();
+  await expect(paused).rejects.toMatchObject({ code: 'not-allowed' });
+});
