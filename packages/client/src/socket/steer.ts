@@ -105,7 +105,7 @@ export async function steer(link: Link, intent: Intent, options: SteerOptions = 
   const filter = { session, type: FOLLOWED_TYPES };
   const following = link.follow({ filter, from, signal: done.signal }, exchange).then(
     () => Promise.reject(closedError()),
-    (error: ClientError) => Promise.reject(toRefusal(error)),
+    (error: unknown) => Promise.reject(toRefusal(error as ClientError)),
   );
   try {
     const isAccepted = await withDeadline(systemTimers, timeoutMs, options.signal, (deadline) =>
@@ -236,8 +236,8 @@ class Exchange implements Feed {
     const { target, command } = this.#intent;
     const isAnswer = command.type === RESPOND;
     if (type === 'session.ended') return true;
-    if (RUN_ENDS.has(type))
-      return run === (isAnswer ? target.run : command.run) && run !== undefined;
+    const targetRun = isAnswer ? target.run : command.run;
+    if (RUN_ENDS.has(type)) return run !== undefined && run === targetRun;
     return isAnswer && subject === target.id && REQUEST_TYPES.includes(type);
   }
 
