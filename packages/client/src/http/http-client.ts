@@ -12,16 +12,13 @@ import { type SseLimits, sseTransport } from './sse-transport.js';
 export type HttpClientOptions = ClientOptions &
   UploadOptions &
   StreamLimits &
-  SseLimits &
-  CookieOptions;
-
-interface CookieOptions {
-  /**
-   * When a browser sends its cookies, as for `fetch`. A page on another origin needs `include`.
-   * @defaultValue `same-origin`
-   */
-  readonly credentials?: 'same-origin' | 'include' | 'omit';
-}
+  SseLimits & {
+    /**
+     * When a browser sends its cookies, as for `fetch`. A page on another origin needs `include`.
+     * @defaultValue `same-origin`
+     */
+    readonly credentials?: 'same-origin' | 'include' | 'omit';
+  };
 
 /**
  * Creates a client for the endpoint at a base URL. It sends by POST (AEP-0003 §3.2) and reads
