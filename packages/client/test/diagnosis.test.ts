@@ -8,7 +8,6 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { Diagnosis } from '../src/diagnosis.js';
 import { connect as connectHttp, discover } from '../src/http/index.js';
-import type { Client } from '../src/index.js';
 import { connect as connectSocket } from '../src/index-node.js';
 
 async function listen(scheme: string, server: Server): Promise<string> {
@@ -17,7 +16,7 @@ async function listen(scheme: string, server: Server): Promise<string> {
   return `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-async function firstDetail(client: Client) {
+async function firstDetail(client: ReturnType<typeof connectHttp | typeof connectSocket>) {
   onTestFinished(() => client.close());
   const { value } = await client.subscribe().items().next();
   return (value as { detail?: string }).detail;

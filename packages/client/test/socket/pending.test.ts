@@ -148,6 +148,6 @@ it('an error in onPending ends the loop', async () => {
 });
 
 it('the HTTP client says that onPending needs a WebSocket', () => {
-  const options = { from: 'all', onPending: () => undefined } as const;
+  const options = { from: 'all', onPending: () => undefined } as never;
   expect(() => connectHttp('http://endpoint.test').subscribe(options)).toThrow(/WebSocket/);
 });
