@@ -9,11 +9,12 @@ import type { SharedLog } from './shared-log.js';
 
 const HEARTBEAT_MS = 1000;
 /** Reading a message deletes it, so no command is delivered twice. */
-const TAKE_MESSAGES = `WITH taken AS (DELETE FROM aepkit.messages WHERE replica = $1 RETURNING *) SELECT sender, sealed FROM taken WHERE at > ${EXPIRY_CUTOFF}`;
+const TAKE_MESSAGES = `WITH taken AS (DELETE FROM aepkit.messages WHERE replica = $1 RETURNING *) SELECT sender, encode(sealed, 'hex') AS sealed FROM taken WHERE at > ${EXPIRY_CUTOFF}`;
 
 interface SealedMessage {
   readonly sender: string;
-  readonly sealed: Uint8Array;
+  /** In hex. */
+  readonly sealed: string;
 }
 
 /** Connects the replicas' routers through the tables `claims` and `messages`. */
@@ -31,7 +32,7 @@ export class PostgresTransport implements RouterTransport {
   readonly #exchange = coalesced(async () => {
     const messages = await this.#query<SealedMessage>(TAKE_MESSAGES, this.replica);
     for (const { sender, sealed } of messages) {
-      ignoreErrors(() => this.router.receive(this.#key.open(sender, sealed)));
+      ignoreErrors(() => this.router.receive(this.#key.open(sender, Buffer.from(sealed, 'hex'))));
     }
     if (!this.#isClosed) await this.sync();
   });
