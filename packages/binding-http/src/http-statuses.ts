@@ -36,7 +36,7 @@ export function rejection(
 export function bodyConsumed(): RouteError {
   return rejection(
     'body-consumed',
-    'server middleware has already read the body. Mount this route before body parsers such as express.json()',
+    'server middleware has already read the body. Mount this route before body parsers such as express.json(). In Fastify, use an onRequest hook, or a scope without parsers',
   );
 }
 

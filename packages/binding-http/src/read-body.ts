@@ -7,7 +7,7 @@ import type { BodyOwner } from './body-budget.js';
 import { parseContentEncoding } from './content-headers.js';
 import { bodyConsumed, bodyTooLarge, overloaded, rejection } from './http-statuses.js';
 import { inflate, inTurn } from './inflate.js';
-import type { RequestView } from './request.js';
+import { hasBody, type RequestView } from './request.js';
 
 export interface BodyLimits {
   readonly maxBytes: number;
@@ -58,9 +58,19 @@ async function readRaw(request: RequestView, limits: BodyLimits): Promise<Buffer
   if (incoming !== undefined && !incoming.readableDidRead) return readIncoming(incoming, limits);
   // If middleware has read from the Node request, only the web body can still be complete.
   const body = await readStream(request.body(), limits);
-  // Express leaves a body that looks unused, but is empty.
-  if (incoming !== undefined && body.length === 0) throw bodyConsumed();
+  if (isLeftByParser(request, body)) throw bodyConsumed();
   return body;
+}
+
+/**
+ * After a parser in Express or Fastify, the web body looks unused, but isn't what was sent. It's
+ * empty, or if the app kept it as `rawBody`, already inflated.
+ */
+function isLeftByParser(request: RequestView, { length }: Buffer): boolean {
+  const { incoming, header } = request;
+  if (length === 0) return incoming !== undefined || hasBody(request);
+  const sentBytes = Number(header('content-length') ?? length);
+  return header('content-encoding') !== undefined && length !== sentBytes;
 }
 
 /** Reads a Node stream to its end, and rejects as soon as it exceeds a limit. */

@@ -1,10 +1,12 @@
 import {
+  assertWebRequest,
   callbackFailure,
   type CallbackOptions,
   type Caller,
   type FairBudget,
   type Limits,
   OWNER,
+  reportFailure,
   type RouteError,
   toLimits,
   toRejection,
@@ -40,6 +42,10 @@ const budgets = new Map<number, FairBudget>();
  * If it throws a `RouteError`, that becomes the response. Any other error becomes a 503, after
  * which senders retry, so expect the same `source` and `id` again.
  *
+ * If a body parser has already read the body, the sender gets a 500 with `body-consumed`, and the
+ * error also goes to `onError`.
+ *
+ * @throws TypeError if `request` isn't a web-standard `Request`
  * @throws RangeError if a limit is invalid
  * @example
  * ```ts
@@ -51,6 +57,7 @@ export async function receiveEvents(
   handle: (events: WireEvent[]) => unknown,
   options: ReceiveOptions = {},
 ): Promise<Response> {
+  assertWebRequest('receiveEvents', request);
   const limits = toLimits(options);
   const view = requestView({ req: { raw: request }, env: undefined });
 
@@ -74,7 +81,10 @@ export async function receiveEvents(
     if (request.method !== 'POST') throw methodNotAllowed('POST');
     return receipt(await receive(view, caller, limits));
   } catch (error) {
-    return errorResponse(view, toRejection(error));
+    const refusal = toRejection(error);
+    // The sender can't fix these, so the app's developer has to see them.
+    if (['body-consumed', 'internal-error'].includes(refusal.code)) reportFailure(error, options);
+    return errorResponse(view, refusal);
   }
 }
 

@@ -20,6 +20,11 @@ export interface RequestView {
 
 const QUERY_TOKEN = /[?&]access_token=([^&#]*)/;
 
+/** Whether the headers announce a body. */
+export function hasBody({ header }: RequestView): boolean {
+  return header('transfer-encoding') !== undefined || Number(header('content-length') ?? 0) > 0;
+}
+
 export function requestView(c: RequestContext): RequestView {
   const { raw } = c.req;
   const incoming = (c.env as { readonly incoming?: IncomingMessage } | undefined)?.incoming;

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { RouteError } from '@aepkit/binding';
 import { systemTimers, within } from '@aepkit/utils';
 
-import type { RequestView } from './request.js';
+import { hasBody, type RequestView } from './request.js';
 
 /** Limits on draining the body of a rejected request. */
 const LINGER_BYTES = 64 * 1024 ** 2;
@@ -65,13 +65,9 @@ export async function errorResponse(
 }
 
 /** Returns the Node request, if its body is still arriving and would have to be cut off. */
-async function unfinishedUpload({
-  incoming,
-  header,
-}: RequestView): Promise<IncomingMessage | undefined> {
-  const hasBody =
-    header('transfer-encoding') !== undefined || Number(header('content-length') ?? 0) > 0;
-  if (!hasBody || incoming?.complete !== false) return undefined;
+async function unfinishedUpload(request: RequestView): Promise<IncomingMessage | undefined> {
+  const { incoming } = request;
+  if (!hasBody(request) || incoming?.complete !== false) return undefined;
   // A body that arrived with the headers completes a tick later, and the connection can stay open.
   await setImmediate();
   return needsDraining(incoming) ? incoming : undefined;

@@ -145,3 +145,29 @@ it.each([
   await client.until(new RegExp(`^HTTP/1.1 ${status} `));
   client.destroy();
 });
+
+it.each([
+  ['a length', { 'content-length': '300' }, 1],
+  ['chunks', { 'transfer-encoding': 'chunked' }, 1],
+  ['no content', { 'content-length': '0' }, 0],
+])(
+  'an empty body whose headers announce %s is reported only if it was consumed',
+  async (...row) => {
+    const [, headers, reports] = row;
+    const onError = vi.fn();
+    const empty = request('', { ...headers, 'content-type': 'application/json' });
+    expect(await outcomeOf(receiveEvents(empty, vi.fn(), { onError }))).toMatchObject(
+      reports === 0 ? { status: 400 } : { status: 500, error: 'body-consumed' },
+    );
+    expect(onError).toHaveBeenCalledTimes(reports);
+  },
+);
+
+it('an unexpected error goes to onError, since its 500 points to the log', async () => {
+  const onError = vi.fn();
+  const error = new Error('a faulty adapter');
+  const faulty = request(one.json);
+  vi.spyOn(faulty, 'body', 'get').mockThrow(error);
+  expect((await receiveEvents(faulty, vi.fn(), { onError })).status).toBe(500);
+  expect(onError.mock.calls).toEqual([[error]]);
+});

@@ -1,4 +1,5 @@
 import {
+  assertWebRequest,
   type Caller,
   requestInfo,
   type Source,
@@ -23,6 +24,7 @@ export type StreamOptions = HeartbeatOptions & SourceOptions;
  * or 421 always gets the code `unauthorized` (AEP-0003 §6.5). Any other error becomes a 503. An
  * error after that ends the stream with `: unavailable`.
  *
+ * @throws TypeError if `request` isn't a web-standard `Request`
  * @throws RangeError if an option is invalid
  * @example
  * ```ts
@@ -34,6 +36,7 @@ export async function streamEvents(
   source: Source,
   options: StreamOptions = {},
 ): Promise<Response> {
+  assertWebRequest('streamEvents', request);
   const heartbeatMs = resolveHeartbeat(options);
   const caller: Pick<Caller, 'subscribe'> = {
     subscribe: (interest, sink, signal) =>

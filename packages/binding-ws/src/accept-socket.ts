@@ -1,4 +1,5 @@
 import {
+  assertWebSocket,
   callbackFailure,
   type Connection,
   type Identity,
@@ -70,6 +71,7 @@ export interface AcceptOptions
  * Call it in the same tick as you accept the socket, or the `hello` is lost. It resolves with the
  * peer, or with `undefined` if the handshake fails, and never rejects.
  *
+ * @throws TypeError if `socket` isn't a WebSocket
  * @throws RangeError or TypeError if an option is invalid
  * @example
  * ```ts
@@ -82,6 +84,7 @@ export function acceptSocket(
   socket: AcceptedSocket,
   options: AcceptOptions,
 ): Promise<AcceptedPeer | undefined> {
+  assertWebSocket('acceptSocket', socket);
   const resolved = resolveBindingOptions(options, toLimits(options).maxEventBytes);
   const { capabilities = {} } = options;
   const info = { id: createId(), versions: SUPPORTED_VERSIONS, capabilities };

@@ -1,6 +1,6 @@
 import type { EventEmitter } from 'node:events';
 
-import { RouteError } from '@aepkit/binding';
+import { assertUpgrade, RouteError } from '@aepkit/binding';
 import { rejectUpgrade } from '@aepkit/utils/upgrade';
 
 import type { WebSocketBinding } from './web-socket-binding.js';
@@ -25,6 +25,7 @@ export function upgradeListener(
     socket,
     head,
   ) {
+    assertUpgrade(request, socket);
     const [pathname] = (request.url ?? '').split(/[?#]/, 1);
     if (pathname === path) {
       binding.handleUpgrade(request, socket, head);

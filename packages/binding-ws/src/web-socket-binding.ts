@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 import {
+  assertUpgrade,
   type Backend,
   type Caller,
   FairBudget,
@@ -92,6 +93,7 @@ export class WebSocketBinding {
    * upgrade gets an HTTP response: 400, 401, 403, 405, 414, 421, 501 or 503.
    */
   readonly handleUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
+    assertUpgrade(request, socket);
     // Without a listener, a connection reset would crash the process.
     socket.on('error', () => socket.destroy());
     void this.#upgrade(request, socket, head);

@@ -74,7 +74,7 @@ describe('the upgrade', () => {
     const { server, binding } = await endpoint();
     attachWebSocket(server, binding, { path: '/second' });
     const socket = new PassThrough();
-    server.emit('upgrade', { url: '/neither' }, socket, Buffer.alloc(0));
+    server.emit('upgrade', { url: '/neither', httpVersion: '1.1' }, socket, Buffer.alloc(0));
     expect(() => socket.emit('error', new Error('ECONNRESET'))).not.toThrow();
   });
 
@@ -248,7 +248,7 @@ describe('the upgrade', () => {
     ]) {
       const socket = new PassThrough();
       take(
-        { url: '/nowhere', headers: {}, headersDistinct: {}, socket } as never,
+        { url: '/nowhere', httpVersion: '1.1', headers: {}, headersDistinct: {}, socket } as never,
         socket,
         Buffer.alloc(0),
       );

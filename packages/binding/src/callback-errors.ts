@@ -5,7 +5,8 @@ import { RouteError } from '@aepkit/utils/http';
 export interface CallbackOptions {
   /**
    * Receives what your callback throws, while the peer is only told to try again. A
-   * {@link RouteError} that refuses the request goes to the peer instead.
+   * {@link RouteError} that refuses the request goes to the peer instead. `receiveEvents` also
+   * reports a body that a parser has consumed.
    * @defaultValue `console.error`
    */
   readonly onError?: ((error: unknown) => void) | undefined;

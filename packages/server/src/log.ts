@@ -18,6 +18,13 @@ export const SILENT_LOG: Readonly<Record<keyof Log | 'info', Log['warn']>> = {
   debug: noop,
 };
 
+/** The log of a server that was given none. Its 500s point to a log, so they have to show up. */
+export const FAILURES_ONLY: Log = {
+  ...SILENT_LOG,
+  // eslint-disable-next-line no-console -- nobody else would ever see the error
+  error: (info, message) => console.error(info, message),
+};
+
 const WARN_INTERVAL_MS = 60_000;
 const MAX_KINDS = 1000;
 

@@ -1,0 +1,71 @@
+// Every framework has its own kind of request, and JavaScript lets you pass any of them. These
+// checks go by shape, since frameworks and test tools replace the classes.
+
+function member(value: unknown, name: string): unknown {
+  return (value as Readonly<Record<string, unknown>> | null | undefined)?.[name];
+}
+
+const hasMethod = (value: unknown, name: string): boolean =>
+  typeof member(value, name) === 'function';
+
+const isNodeRequest = (value: unknown): boolean => typeof member(value, 'httpVersion') === 'string';
+
+const WRAP_HANDLER = 'wrap your handler in getRequestListener from @hono/node-server';
+
+/**
+ * Checks that the function `name` was given a web-standard `Request`.
+ *
+ * @param onNode what to do with a Node request instead
+ * @throws TypeError that says what to pass
+ */
+export function assertWebRequest(
+  name: string,
+  request: unknown,
+  onNode: string = WRAP_HANDLER,
+): void {
+  if (hasMethod(member(request, 'headers'), 'get')) return;
+  throw new TypeError(
+    `${name} takes a web-standard Request. In Hono, pass c.req.raw. In Express, Fastify or node:http, ${onNode}`,
+  );
+}
+
+/**
+ * Checks that the function `name` was given the arguments of a Node server's `request` event.
+ *
+ * @param onWeb what to do with a web-standard `Request` instead
+ * @throws TypeError that says what to pass
+ */
+export function assertNodeRequest(
+  name: string,
+  [request, response]: readonly unknown[],
+  onWeb: string,
+): void {
+  if (isNodeRequest(request) && hasMethod(response, 'writeHead')) return;
+  throw new TypeError(
+    `${name} takes Node's request and response. In Express, pass req and res. In Fastify, pass request.raw and reply.raw. In Hono, or with a web-standard Request, ${onWeb}`,
+  );
+}
+
+/**
+ * Checks that a listener was given the arguments of a Node server's `upgrade` event.
+ *
+ * @throws TypeError that says what to pass
+ */
+export function assertUpgrade(request: unknown, socket: unknown): void {
+  if (isNodeRequest(request) && hasMethod(socket, 'read')) return;
+  throw new TypeError(
+    "an upgrade takes Node's request, socket and head, so it can't be a route. Pass this function to server.on('upgrade', …). The server is what serve() returns in Hono, what app.listen() returns in Express, and app.server in Fastify",
+  );
+}
+
+/**
+ * Checks that the function `name` was given a WebSocket.
+ *
+ * @throws TypeError that says what to pass
+ */
+export function assertWebSocket(name: string, socket: unknown): void {
+  if (hasMethod(socket, 'send') && hasMethod(socket, 'addEventListener')) return;
+  throw new TypeError(
+    `${name} takes a WebSocket that you have accepted. In Hono, pass ws.raw in onOpen. In Express or node:http, pass the socket from handleUpgrade in ws. In Fastify, pass the first argument of a route with { websocket: true }`,
+  );
+}
