@@ -29,6 +29,7 @@ export function writeRecipes(lab: string): void {
   const binding = readManifest(join(ROOT, 'packages/binding-http'));
   const versions: Readonly<Record<string, string | undefined>> = {
     express: '5.3.0',
+    fastify: '5.12.10',
     ...binding.dependencies,
     ...binding.devDependencies,
   };

@@ -64,7 +64,7 @@ it('docs/README.md lists every page, so that each is in the sidebar of the site'
 
 /** Other people's packages that a page may tell its reader to install or run. */
 const THIRD_PARTY = new Set(
-  '@hono/node-server @langchain/core @langchain/langgraph @langchain/openai @nats-io/jetstream @nats-io/transport-node @openai/agents @types/ws ai express hono koffi node pnpm typebox vitest ws zod'.split(
+  '@hono/node-server @langchain/core @langchain/langgraph @langchain/openai @nats-io/jetstream @nats-io/transport-node @openai/agents @types/ws ai express fastify hono koffi node pnpm typebox vitest ws zod'.split(
     ' ',
   ),
 );

@@ -1,0 +1,263 @@
+// The server and each of its bindings, as a guest in Hono, Express and Fastify.
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { IncomingMessage, ServerResponse } from 'node:http';
+import { Socket } from 'node:net';
+import { gzipSync } from 'node:zlib';
+
+import { receiveEvents, type WireEvent } from '@aepkit/binding-http';
+import { type SourceQuery, streamEvents } from '@aepkit/binding-sse';
+import { readStream } from '@aepkit/binding-sse/client';
+import { acceptSocket, attachWebSocket, webSocketBinding } from '@aepkit/binding-ws';
+import { openSocket } from '@aepkit/binding-ws/client';
+import { buildWire } from '@aepkit/testkit';
+import express from 'express';
+import Fastify from 'fastify';
+import { Hono } from 'hono';
+import { WSContext } from 'hono/ws';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { WebSocket, WebSocketServer } from 'ws';
+
+import { type AepServer, createServer, type ServerOptions } from '../src/index.js';
+import { authorization, FRAMEWORKS, run, token } from './frameworks.js';
+
+const NAMES = Object.keys(FRAMEWORKS) as (keyof typeof FRAMEWORKS)[];
+const modules = {
+  '@aepkit/binding-http': { receiveEvents },
+  '@aepkit/binding-sse': { streamEvents },
+  '@aepkit/binding-ws': { acceptSocket, attachWebSocket },
+  '@aepkit/server': { createServer: create },
+};
+
+function create(options: ServerOptions = { basePath: '/aep', token }): AepServer {
+  const aep = createServer(options);
+  onTestFinished(aep.close);
+  return aep;
+}
+
+function snippet(page: string, heading: string): string {
+  const text = readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8');
+  return /```js\n([^]*?)```/.exec(text.split(`## ${heading}\n`)[1]!)![1]!;
+}
+
+const ENCODINGS = ['application/json', 'application/x-ndjson'].flatMap((type) =>
+  [false, true].flatMap((gzip) => [false, true].map((chunked) => ({ type, gzip, chunked }))),
+);
+
+async function post(url: string, json: string, { type, gzip, chunked } = ENCODINGS[0]!) {
+  const blob = new Blob([gzip ? new Uint8Array(gzipSync(json)) : json]);
+  const headers = { authorization, 'aep-version': '0.1', 'content-type': type };
+  const response = await fetch(url, {
+    method: 'POST',
+    headers: { ...headers, ...(gzip && { 'content-encoding': 'gzip' }) },
+    body: chunked ? blob.stream() : blob,
+    duplex: 'half',
+  } as RequestInit);
+  return { status: response.status, ...((await response.json()) as object) };
+}
+
+/** Posts an Event in each encoding, and returns them. */
+async function postAll(url: string): Promise<string[]> {
+  const sent = ENCODINGS.map((_, seq) => buildWire({ seq }).json);
+  for (const [index, json] of sent.entries()) {
+    expect(await post(url, json, ENCODINGS[index])).toEqual({ status: 202, accepted: 1 });
+  }
+  expect((await fetch(url, { method: 'POST' })).status).toBe(401);
+  return sent;
+}
+
+/** Reads Events from a stream, and leaves it open. */
+async function read(url: string, count: number): Promise<string[]> {
+  expect((await fetch(url)).status).toBe(401);
+  const items = readStream(url, { from: 'all', token })[Symbol.asyncIterator]();
+  const events: string[] = [];
+  while (events.length < count) {
+    const { value } = await items.next();
+    if (value === undefined) break;
+    if (value.type === 'event') events.push(value.wire.json);
+  }
+  return events;
+}
+
+/** Sends an Event over a socket, and leaves it open. */
+async function sendOverSocket(url: string): Promise<string> {
+  const hello = { role: 'emitter', identity: { agent: 'demo' } } as const;
+  await expect(openSocket(new WebSocket(url), hello)).rejects.toMatchObject({ status: 401 });
+  const peer = await openSocket(new WebSocket(url, { headers: { authorization } }), hello);
+  onTestFinished(() => peer.close());
+  const { json } = buildWire({ session: 'socket' });
+  await peer.send([json]);
+  return json;
+}
+
+async function expectOwnRoutes(origin: string): Promise<void> {
+  expect(await post(`${origin}/own`, '{"parsed":true}')).toEqual({ status: 200, parsed: true });
+  const socket = new WebSocket(`${origin}/own`, 'vite-hmr');
+  await once(socket, 'open');
+  socket.ping();
+  await once(socket, 'pong');
+  socket.close();
+  await once(socket, 'close');
+}
+
+describe.each(NAMES)('the snippet for %s', (name) => {
+  it.each(['docs/kit/recipes.md', 'packages/server/README.md'])(
+    'in %s serves POST, SSE and the WebSocket beside the app, and shuts down',
+    async (page) => {
+      const app = await run(name, snippet(page, name), { modules, aep: create() });
+      const sent = await postAll(`${app.origin}/aep/events`);
+      sent.push(await sendOverSocket(`${app.origin}/aep/socket`));
+      expect((await read(`${app.origin}/aep/stream`, sent.length)).sort()).toEqual(sent.sort());
+      expect((await fetch(`${app.origin}/aep/socket`)).status).toBe(426);
+      await expectOwnRoutes(app.origin);
+      await app.terminate();
+    },
+  );
+
+  async function runBinding(binding: string) {
+    const saved: string[] = [];
+    const save = (events: WireEvent[]) => saved.push(...events.map(({ json }) => json));
+    async function* source({ signal }: SourceQuery) {
+      yield* saved;
+      await once(signal, 'abort');
+    }
+    const code = snippet(`packages/${binding}/README.md`, name);
+    const app = await run(name, code, { modules, save, source });
+    await expectOwnRoutes(app.origin);
+    return { ...app, saved };
+  }
+
+  it('of binding-http receives Events in every encoding', async () => {
+    const { origin, saved } = await runBinding('binding-http');
+    expect(await postAll(`${origin}/events`)).toEqual(saved);
+  });
+
+  it('of binding-sse streams Events, and shuts down', async () => {
+    const { origin, saved, terminate } = await runBinding('binding-sse');
+    saved.push(buildWire().json);
+    expect(await read(`${origin}/stream`, 1)).toEqual(saved);
+    await terminate();
+  });
+
+  it('of binding-ws receives Events, and shuts down', async () => {
+    const { origin, saved, terminate } = await runBinding('binding-ws');
+    expect([await sendOverSocket(`${origin}/socket`)]).toEqual(saved);
+    await terminate();
+  });
+});
+
+it.each([
+  ['Hono', `import { serve } from '@hono/node-server';\nconst server = serve(app);`, '404'],
+  [
+    'Express',
+    `const server = app.listen();\nnew WebSocketServer({ server, path: '/own' });`,
+    '400',
+  ],
+] as const)(
+  'in %s, a WebSocket that expects to be alone still works',
+  async (name, setup, status) => {
+    const code =
+      setup + snippet('packages/server/README.md', 'Beside a WebSocket that expects to be alone');
+    const { origin } = await run(name, code, { aep: create(), WebSocketServer });
+    await sendOverSocket(`${origin}/aep/socket`);
+    await expect(once(new WebSocket(`${origin}/other`), 'open')).rejects.toThrow(status);
+  },
+);
+
+describe('a body that a parser has consumed', () => {
+  const LISTENER = `import { getRequestListener } from '@hono/node-server';
+    const receive = getRequestListener((request) => receiveEvents(request, () => {}), {
+      overrideGlobalObjects: false,
+    });`;
+  const inExpress = (parser: string) => `${LISTENER}
+    app.use(${parser}, aep.handle).post('/events', receive);`;
+  const MISTAKES = {
+    Hono: `app.use((c, next) => c.req.arrayBuffer().then(next));
+      app.post('/aep/events', (c) => aep.fetch(c.req.raw, c.env));
+      app.post('/events', (c) => receiveEvents(c.req.raw, () => {}));`,
+    Express: inExpress(`express.json({ type: '*/*' })`),
+    Fastify: `${LISTENER}
+      app.removeAllContentTypeParsers();
+      app.addContentTypeParser('*', { parseAs: 'buffer' }, async (request, body) => body);
+      app.post('/aep/events', (request, reply) => aep.handle(request.raw, reply.hijack().raw));
+      app.post('/events', (request, reply) => receive(request.raw, reply.hijack().raw));`,
+  };
+
+  async function expectConsumed(name: (typeof NAMES)[number], code: string, encodings = ENCODINGS) {
+    using logged = vi.spyOn(console, 'error').mockReturnValue();
+    const { origin } = await run(name, code, { aep: create(), express, receiveEvents });
+    for (const path of ['/events', '/aep/events']) {
+      for (const encoding of encodings) {
+        const outcome = await post(origin + path, buildWire().json, encoding);
+        expect(outcome, JSON.stringify(encoding)).toMatchObject({
+          status: 500,
+          error: 'body-consumed',
+        });
+        const [reported] = logged.mock.calls.pop() ?? [];
+        expect(String(reported.err ?? reported)).toContain('before body parsers');
+      }
+    }
+  }
+
+  it.each(NAMES)('in %s gets body-consumed, and the console says why', (name) =>
+    expectConsumed(name, MISTAKES[name]),
+  );
+
+  it('and kept inflated as rawBody gets body-consumed too', () => {
+    const parser = `express.json({ verify: (request, _, body) => { request.rawBody = body; } })`;
+    const gzipped = { type: 'application/json', gzip: true, chunked: false };
+    return expectConsumed('Express', inExpress(parser), [gzipped]);
+  });
+});
+
+describe('the wrong kind of request', () => {
+  /** Returns each framework's arguments of a route handler. */
+  async function collectArguments() {
+    const kinds: Record<string, unknown[]> = { web: [new Request('http://localhost/')] };
+    const request = Object.assign(new IncomingMessage(new Socket()), { httpVersion: '1.1' });
+    const response = new ServerResponse(request);
+    kinds.express = [
+      Object.setPrototypeOf(request, express.request),
+      Object.setPrototypeOf(response, express.response),
+    ];
+    await new Hono()
+      .get('/', (c, next) => {
+        Object.assign(kinds, { hono: [c, next], 'c.req': [c.req] });
+        return c.body(null);
+      })
+      .request('/');
+    await Fastify()
+      .get('/', async (own, reply) => {
+        Object.assign(kinds, { fastify: [own, reply], reply: [own.raw, reply] });
+        return '';
+      })
+      .inject('/');
+    return { ...kinds, nothing: [] };
+  }
+
+  const noop = () => [];
+  type Call = (aep: AepServer, ...given: [never, never, never]) => unknown;
+  it.each<[string, Call, string, RegExp]>([
+    ['receiveEvents', (_, first) => receiveEvents(first, noop), 'web', /c\.req\.raw.*getRequestL/],
+    ['streamEvents', (_, first) => streamEvents(first, noop), 'web', /c\.req\.raw.*getRequestL/],
+    ['aep.fetch', (aep, first) => aep.fetch(first), 'web', /c\.req\.raw.*aep\.handle/],
+    ['aep.handle', (aep, ...all) => aep.handle(...all), 'express', /reply\.raw.*aep\.fetch/],
+    ['aep.upgrade', (aep, ...all) => aep.upgrade(...all), '', /server\.on\('upgrade'/],
+    [
+      'handleUpgrade',
+      (aep, ...all) => webSocketBinding(aep.backend).handleUpgrade(...all),
+      '',
+      /server\.on\('upgrade'/,
+    ],
+    ['acceptSocket', (_, first) => acceptSocket(first, {}), '', /ws\.raw/],
+  ])('makes %s say what to pass', async (_name, call, rightKind, advice) => {
+    const aep = create();
+    const ws = [new WSContext({ send: noop, close: noop, readyState: 1 })];
+    for (const [kind, given] of Object.entries({ ...(await collectArguments()), ws })) {
+      if (kind === rightKind) continue;
+      const calling = (async () => call(aep, ...(given as [never, never, never])))();
+      await expect(calling, kind).rejects.toThrow(advice);
+      await expect(calling, kind).rejects.toBeInstanceOf(TypeError);
+    }
+  });
+});
