@@ -11,6 +11,7 @@ import {
 import { captureRank, isNextPosition, lowestPositions } from '@aepkit/envelope/helpers';
 import { BoundedMap, resolveLimits } from '@aepkit/utils';
 
+import { type Bookmark, digest } from './bookmark.js';
 import type { ResumeMode } from './resume-plan.js';
 
 /** The last position reached in a `(source, session)`. */
@@ -129,8 +130,10 @@ export class Memory {
    * out of order.
    */
   #repeatsUntil: string | undefined;
-  /** How many Events were handled up to `#lastKey`, or `Infinity` if an earlier process did that. */
+  /** How many Events were handled up to `#lastKey`, or `Infinity` if a bookmark doesn't say. */
   #sinceCursor = 0;
+  /** The digests of those that an earlier subscription handled. */
+  #restored: readonly string[] | undefined;
   readonly #maxSeen: number;
   /** Whether Events were dropped as repeats before the replay reached `#repeatsUntil`. */
   #hasUnverifiedRepeats = false;
@@ -144,13 +147,11 @@ export class Memory {
     this.#sessions = new BoundedMap(maxSessions);
   }
 
-  /**
-   * Resumes from the positions that an earlier subscription saved. `lastKey` names the last Event
-   * that it handled after its cursor.
-   */
-  restore(saved: readonly SavedPosition[], lastKey?: string): void {
+  /** Resumes from the positions and the bookmark that an earlier subscription saved. */
+  restore(saved: readonly SavedPosition[], { lastKey, digests }: Partial<Bookmark> = {}): void {
     this.#lastKey = lastKey;
-    this.#sinceCursor = lastKey === undefined ? 0 : Infinity;
+    this.#restored = digests;
+    this.#sinceCursor = lastKey === undefined || digests !== undefined ? 0 : Infinity;
     for (const { source, session, epoch, seq } of saved) {
       const reached = { epoch, seq };
       const existing = this.#sessions.get(sessionKey({ source, session }));
@@ -220,7 +221,10 @@ export class Memory {
       this.#repeatsUntil = undefined;
     }
     this.#lastKey = this.#repeatsUntil;
-    if (this.#lastKey === undefined) this.#sinceCursor = 0;
+    if (this.#lastKey === undefined) {
+      this.#sinceCursor = 0;
+      this.#restored = undefined;
+    }
     if (!this.#hasUnverifiedRepeats || this.#repeatsUntil !== undefined) return true;
     this.#hasUnverifiedRepeats = false;
     return false;
@@ -306,15 +310,25 @@ export class Memory {
       seen.connection = this.#connectionNumber;
       return isRedelivery ? 'redelivered' : 'duplicate';
     }
-    // While the ids of all the repeats are known, any other Event is new. That matters if the
-    // endpoint no longer has the last of them.
-    const mayBeRepeat = isRepeat && this.#sinceCursor >= this.#maxSeen;
-    if (mayBeRepeat && (position === undefined || isForgotten(position, progress))) {
-      this.#hasUnverifiedRepeats = this.#repeatsUntil !== undefined;
+    if (
+      isRepeat &&
+      this.#wasHandled(key, position === undefined || isForgotten(position, progress))
+    ) {
       return 'duplicate';
     }
     if (position === undefined || this.#resume !== 'all') return 'new';
     return this.#isBeforeStart(position, progress) ? 'duplicate' : 'new';
+  }
+
+  /**
+   * Judges an unknown id among the repeats of a replay. While all of their ids are known, any other
+   * Event is new, which matters if the endpoint no longer has the last of them.
+   */
+  #wasHandled(key: string, mayBeForgotten: boolean): boolean {
+    if (this.#restored?.includes(digest(key)) === true) return true;
+    if (this.#sinceCursor < this.#maxSeen || !mayBeForgotten) return false;
+    this.#hasUnverifiedRepeats = this.#repeatsUntil !== undefined;
+    return true;
   }
 
   /** Returns whether the replay is still among the Events that were handled after its cursor. */

@@ -1,4 +1,3 @@
-import { isCursor } from '@aepkit/binding';
 import {
   comparePositions,
   dedupeKey,
@@ -9,6 +8,7 @@ import {
 import { BoundedMap, isObject, resolveLimits } from '@aepkit/utils';
 
 import { ClientError } from '../errors.js';
+import { advance, type Bookmark, formatBookmark, parseBookmark } from './bookmark.js';
 import { MEMORY_LIMITS, type MemoryOptions, type SavedPosition } from './memory.js';
 
 /** Persists positions across restarts. Keep only the latest record per `(source, session)`. */
@@ -26,14 +26,6 @@ export interface PositionStore {
   saveCursor?(cursor: string): Promise<void> | void;
 }
 
-/** Where a reader is in the log. It's saved as its two parts, separated by a space. */
-export interface Bookmark {
-  /** Empty if there is none. */
-  readonly cursor: string;
-  /** The last Event processed since the cursor, as cursors only arrive periodically. */
-  readonly lastKey?: string | undefined;
-}
-
 /**
  * Tracks and saves the positions of processed Events, whereas `Memory` tracks received ones. That
  * way, Events still in the queue are redelivered after a restart. Beyond `maxSessions`, the least
@@ -44,7 +36,7 @@ export class ProcessedPositions {
   readonly #changed = new Map<string, SavedPosition>();
   readonly #store: PositionStore | undefined;
   bookmark: Bookmark = { cursor: '' };
-  #unsavedCursor: string | undefined;
+  #isBookmarkSaved = true;
   #saving: Promise<void> | undefined;
   /** Once the store has failed, nothing more is saved. */
   #failure: Error | undefined;
@@ -66,9 +58,7 @@ export class ProcessedPositions {
         throw new TypeError('load must return a list of saved positions');
       }
       for (const position of saved) this.#positions.set(sessionKey(position), position);
-      const text = (await this.#store?.loadCursor?.()) ?? '';
-      const [, cursor, lastKey] = /^(\S*)(?: (.+))?$/s.exec(text) ?? [];
-      if (isCursor(cursor)) this.bookmark = { cursor, lastKey };
+      this.bookmark = parseBookmark((await this.#store?.loadCursor?.()) ?? '');
       return saved;
     } catch (cause) {
       throw new ClientError('store-failed', 'cannot load positions. Repair or empty their store', {
@@ -80,9 +70,8 @@ export class ProcessedPositions {
   /** Saves an Event's position in the background. Throws if an earlier save failed. */
   processed({ event }: WireEvent, { isRepeat = false }: { isRepeat?: boolean } = {}): void {
     if (this.#failure !== undefined) throw this.#failure;
-    const { cursor } = this.bookmark;
-    if (cursor !== '' && event.session !== undefined && !isRepeat) {
-      this.reached({ cursor, lastKey: dedupeKey(event) });
+    if (this.bookmark.cursor !== '' && event.session !== undefined && !isRepeat) {
+      this.#mark(advance(this.bookmark, dedupeKey(event)));
     }
     const position = positionOf(event);
     if (position === undefined) return;
@@ -97,12 +86,10 @@ export class ProcessedPositions {
     if (this.#store !== undefined) this.#saving ??= this.#save(this.#store);
   }
 
-  /** Saves a bookmark in the background. All earlier Events must have been processed. */
+  /** Saves a cursor in the background. All earlier Events must have been processed. */
   reached({ cursor, lastKey }: Bookmark): void {
-    if (this.#store === undefined || this.#failure !== undefined) return;
-    this.bookmark = { cursor, lastKey };
-    this.#unsavedCursor = cursor === '' || lastKey === undefined ? cursor : `${cursor} ${lastKey}`;
-    this.#saving ??= this.#save(this.#store);
+    const digests = lastKey === this.bookmark.lastKey ? this.bookmark.digests : undefined;
+    this.#mark({ cursor, lastKey, digests });
   }
 
   list(): SavedPosition[] {
@@ -115,15 +102,22 @@ export class ProcessedPositions {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
+  #mark(bookmark: Bookmark): void {
+    if (this.#store === undefined || this.#failure !== undefined) return;
+    this.bookmark = bookmark;
+    this.#isBookmarkSaved = false;
+    this.#saving ??= this.#save(this.#store);
+  }
+
   /** Saves serially, batching any changes made in the meantime. */
   async #save(store: PositionStore): Promise<void> {
     // Wait for all changes of this tick. This also lets the caller assign `#saving` first, even if
     // `store.save` throws immediately and the last line clears it.
     await Promise.resolve();
     try {
-      while (this.#changed.size > 0 || this.#unsavedCursor !== undefined) {
-        const cursor = this.#unsavedCursor;
-        this.#unsavedCursor = undefined;
+      while (this.#changed.size > 0 || !this.#isBookmarkSaved) {
+        const cursor = this.#isBookmarkSaved ? undefined : formatBookmark(this.bookmark);
+        this.#isBookmarkSaved = true;
         const changed = [...this.#changed.values()];
         this.#changed.clear();
         if (changed.length > 0) await store.save(changed);

@@ -2,6 +2,12 @@ import { dedupeKey, type WireEvent } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
+import {
+  advance,
+  type Bookmark,
+  formatBookmark,
+  parseBookmark,
+} from '../../src/resume/bookmark.js';
 import { Memory } from '../../src/resume/memory.js';
 
 const at = (seq: number, source = 'aep://a') => buildWire({ id: `e${seq}`, seq, source });
@@ -16,7 +22,7 @@ function replay(last: WireEvent, events: readonly WireEvent[]) {
     epoch: 0,
     seq: 2,
   }));
-  memory.restore(saved, dedupeKey(last.event));
+  memory.restore(saved, { lastKey: dedupeKey(last.event) });
   memory.resumedAtCursor();
   const verdicts = events.map((wire) => memory.judge(wire).verdict);
   return { verdicts, isComplete: memory.reachedCursor({ isInReplay: false }) };
@@ -48,3 +54,21 @@ it.each([
   memory.lostEvents({ isFiltered });
   expect({ missing: memory.judge(at(7)).missing }).toMatchObject({ missing: expected });
 });
+
+it.each([
+  [3, ['duplicate', 'new', 'new'], true],
+  [100, ['duplicate', 'duplicate', 'duplicate'], false],
+])(
+  'after %i Events and a restart, a replay without the last one is judged',
+  (count, verdicts, isComplete) => {
+    let bookmark: Bookmark = { cursor: 'c' };
+    for (let seq = 1; seq <= count; seq += 1)
+      bookmark = advance(bookmark, dedupeKey(at(seq).event));
+    const memory = new Memory();
+    const saved = [{ source: 'aep://a', session: 's1', epoch: 0, seq: count }];
+    memory.restore(saved, parseBookmark(formatBookmark(bookmark)));
+    memory.resumedAtCursor();
+    expect([at(1), command, at(0)].map((wire) => memory.judge(wire).verdict)).toEqual(verdicts);
+    expect(memory.reachedCursor({ isInReplay: false })).toBe(isComplete);
+  },
+);

@@ -64,7 +64,7 @@ export class Progress implements PositionStore {
   async saveCursor(text: string): Promise<void> {
     const { log, flush, onError } = this.#options;
     this.#cursor = text;
-    // The rest of the text names the last Event. It isn't worth a write, as the log drops repeats.
+    // The rest of the text names later Events. It isn't worth a write, as the log drops repeats.
     const [cursor = ''] = text.split(' ');
     if (cursor === this.#storedCursor || !(await flush())) return;
     this.#storedCursor = cursor;
