@@ -66,8 +66,9 @@ const collectors = [await openStore(LARGE_BATCHES), await openStore(SMALL_BATCHE
 for (const [name, read] of Object.entries(READS)) {
   const times = collectors.map(() => []);
   for (let round = 0; round < ROUNDS; round += 1) {
-    for (const [at, collector] of collectors.entries())
+    for (const [at, collector] of collectors.entries()) {
       times[at].push(await measure(collector, read));
+    }
   }
   const [large, small] = times.map(median);
   bench.row(`${name}: CPU time from 500 MB, against 5 MB`, large / small, {

@@ -79,11 +79,11 @@ export class IndexFile {
     { signature, entries }: { signature: string; entries: ReadonlyMap<string, Entry> },
     onError: (error: unknown) => void,
   ): Promise<IndexFile> {
-    const keys = [...entries.keys()].sort();
+    const sorted = [...entries.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
     const pages: Page[] = [];
     const contents: Buffer[] = [];
     let position = 0;
-    for (const page of paginate(keys.map((key) => entries.get(key) as Entry))) {
+    for (const page of paginate(sorted)) {
       const bytes = Buffer.from(JSON.stringify(page));
       const firstKey = page[0]?.key ?? '';
       const size = bytes.length;
@@ -91,7 +91,11 @@ export class IndexFile {
       contents.push(bytes);
       position += size;
     }
-    const header = { signature, pages, filter: createFilter(keys).toString('base64') };
+    const header = {
+      signature,
+      pages,
+      filter: createFilter([...entries.keys()]).toString('base64'),
+    };
     const headerBytes = Buffer.from(JSON.stringify(header));
     const preamble = Buffer.alloc(PREAMBLE_BYTES);
     preamble.writeUInt32LE(crc32(headerBytes), 0);

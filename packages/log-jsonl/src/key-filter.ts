@@ -3,7 +3,7 @@ const BYTES_PER_KEY = 3;
 const PROBES = 12;
 
 /** Two independent hashes of a key, which serve for any number of filters. */
-export type KeyHash = readonly [number, number];
+export type KeyHash = readonly [start: number, step: number];
 
 export function hashKey(key: string): KeyHash {
   let first = 0x811c9dc5;
