@@ -12,11 +12,13 @@ import type { PayloadOf, PayloadType } from '@aepkit/taxonomy';
 export type EventOf<Type extends string> = Type extends PayloadType
   ? Attributes & { readonly type: Type; readonly data?: PayloadOf<Type> }
   : Type extends `${infer Prefix}.*`
-    ? OrAnyEvent<EventOf<Extract<PayloadType, `${Prefix}.${string}`>>>
+    ? OrAnyEvent<EventOf<Extract<PayloadType, `${Exclude<Prefix, OpenPrefix>}.${string}`>>>
     : AepEvent & { readonly type: Type };
 
 /** Unlike `Omit`, this keeps the named attributes beside the index signature for extensions. */
 type Attributes = { [Name in keyof AepEvent as Exclude<Name, 'type' | 'data'>]: AepEvent[Name] };
+/** These also match vendor types that have no schema. */
+type OpenPrefix = 'x' | 'x.aepkit';
 type OrAnyEvent<Event> = [Event] extends [never] ? AepEvent : Event;
 
 /** `subscribe` options whose filter narrows the Event type. */

@@ -4,7 +4,7 @@
 export function payloadsSource(schemas, registry) {
   const shared = new Map();
   const payloads = Object.entries(schemas).map(([type, schema]) => {
-    const { summary } = registry.find((entry) => entry.type === type);
+    const summary = registry.find((entry) => entry.type === type)?.summary ?? schema.description;
     return `  /** ${summary} */\n  readonly '${type}': ${objectType(schema, shared, '  ')};\n`;
   });
   const objects = [...shared].map(
@@ -23,7 +23,7 @@ ${payloads.join('')}}
 export type PayloadType = keyof Payloads;
 
 /** A registered type of AEP 0.1. Two of them are reserved and have no schema. */
-export type CoreType = PayloadType | ${reserved.join(' | ')};
+export type CoreType = Exclude<PayloadType, \`x.\${string}\`> | ${reserved.join(' | ')};
 
 /**
  * The payload of a type.

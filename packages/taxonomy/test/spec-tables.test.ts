@@ -108,7 +108,8 @@ describe('the payload schemas', () => {
   const tables = specRows();
 
   it('exactly the types with a schema in the specification have one', () => {
-    expect(Object.keys(payloadSchemas).sort()).toEqual([...tables.keys()].sort());
+    const coreTypes = Object.keys(payloadSchemas).filter((type) => !type.startsWith('x.'));
+    expect(coreTypes.sort()).toEqual([...tables.keys()].sort());
     expect(tables.size).toBe(44);
   });
 

@@ -44,7 +44,9 @@ export const gates: ReadonlyMap<string, GateTree> = /* @__PURE__ */ new Map<stri
   ["control.attention.respond",[["answer",{"members":[["text",2],["values","values"]]}]]],
   ["control.cancel",[["reason",2]]],
   ["control.rejected",[["detail",2]]],
+  ["x.aepkit.message.delta",[["text",3]]],
+  ["x.aepkit.message.replied",[["text",2]]],
 ]);
 
 /** Types whose schema has required members. */
-export const requiredMembers: ReadonlySet<string> = /* @__PURE__ */ new Set(["run.failed","tool.requested","tool.completed","tool.failed","tool.denied","attention.requested","attention.answered","attention.resolved","agent.presence","agent.health","control.attention.respond","control.cancel","control.rejected"]);
+export const requiredMembers: ReadonlySet<string> = /* @__PURE__ */ new Set(["run.failed","tool.requested","tool.completed","tool.failed","tool.denied","attention.requested","attention.answered","attention.resolved","agent.presence","agent.health","control.attention.respond","control.cancel","control.rejected","x.aepkit.message.replied"]);

@@ -48,4 +48,6 @@ export const listedMembers: ReadonlyMap<string, MemberTree> = /* @__PURE__ */ ne
   ["control.attention.respond",{"answer":{"option":0,"text":0,"values":0}}],
   ["control.cancel",{"scope":0,"reason":0}],
   ["control.rejected",{"reason":0,"detail":0}],
+  ["x.aepkit.message.delta",{"text":0,"chars":0}],
+  ["x.aepkit.message.replied",{"message_id":0,"text":0,"chars":0}],
 ]);

@@ -539,13 +539,29 @@ export interface Payloads {
     /** Needs capture level `redacted`. */
     readonly detail?: string;
   };
+  /** The next piece of the message in `subject` (AEP-0007 §4). */
+  readonly 'x.aepkit.message.delta': {
+    /** Needs capture level `full`. */
+    readonly text?: string;
+    /** The length of the text, in UTF-16 code units. A non-negative integer. */
+    readonly chars?: number;
+  };
+  /** A whole message from the agent, which replaces its pieces (AEP-0007 §2). */
+  readonly 'x.aepkit.message.replied': {
+    /** The same as `subject`. */
+    readonly message_id: string;
+    /** Needs capture level `redacted`. */
+    readonly text?: string;
+    /** The length of the original text, in UTF-16 code units. A non-negative integer. */
+    readonly chars?: number;
+  };
 }
 
 /** A type with a payload schema. */
 export type PayloadType = keyof Payloads;
 
 /** A registered type of AEP 0.1. Two of them are reserved and have no schema. */
-export type CoreType = PayloadType | 'message.user.submitted' | 'message.agent.replied';
+export type CoreType = Exclude<PayloadType, `x.${string}`> | 'message.user.submitted' | 'message.agent.replied';
 
 /**
  * The payload of a type.

@@ -16,6 +16,7 @@ import {
   type PayloadSchema,
   text,
   token,
+  verbatim,
   withDescription,
 } from './nodes.js';
 import {
@@ -268,14 +269,36 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
 };
 
 /**
- * JSON Schema 2020-12 for the `data` of the 44 types that have one, with `x-aep-capture` on every
- * member (AEP-0002 §5). Additional members are allowed, and count as `metadata`.
- * {@link validatePayload} uses code generated from these objects.
+ * The shapes of the draft AEP-0007, under our own names. A secret can span two pieces, where no
+ * redaction would find it, so a piece's text needs `full`. Every gate follows from this table.
+ */
+const messages = {
+  'x.aepkit.message.delta': withDescription(
+    payload({ text: verbatim(), chars: count('The length of the text, in UTF-16 code units.') }),
+    'The next piece of the message in `subject` (AEP-0007 §4).',
+  ),
+  'x.aepkit.message.replied': withDescription(
+    payload(
+      {
+        message_id: token('The same as `subject`.'),
+        text: text(),
+        chars: count('The length of the original text, in UTF-16 code units.'),
+      },
+      ['message_id'],
+    ),
+    'A whole message from the agent, which replaces its pieces (AEP-0007 §2).',
+  ),
+};
+
+/**
+ * JSON Schema 2020-12 for the `data` of the 44 core types that have one, and of
+ * `x.aepkit.message.*`, with `x-aep-capture` on every member (AEP-0002 §5). Additional members are
+ * allowed, and count as `metadata`. {@link validatePayload} uses code generated from these objects.
  *
  * Your validator has to check `format`. The `$id`s are names, not addresses.
  */
 export const payloadSchemas: Readonly<Record<PayloadType, PayloadSchema>> =
-  /* @__PURE__ */ withSchemaIds({ ...mandatory, ...optional });
+  /* @__PURE__ */ withSchemaIds({ ...mandatory, ...optional, ...messages });
 
 function withSchemaIds(
   schemas: Readonly<Record<string, PayloadSchema>>,
