@@ -1,5 +1,4 @@
 // Connects the SDK's hooks to turns. Whatever it can't match to an open turn, it refuses.
-import type { RunOptions } from '@aepkit/emitter';
 import {
   backgroundTimers,
   BoundedMap,
@@ -21,7 +20,7 @@ import {
 } from './approval.js';
 import { findShared, leaseSession, type Target, warn } from './lease.js';
 import { onAbort } from './on-abort.js';
-import { toDenial, Turn } from './turn.js';
+import { type ReportOptions, toDenial, Turn } from './turn.js';
 
 /**
  * Beyond this many calls in progress, the oldest is assumed to be an abandoned stream. It's below
@@ -66,7 +65,7 @@ interface ToolExecution<T> extends Execution<T> {
 export class Reporter implements Telemetry {
   readonly #target: Target;
   readonly #approval: ApprovalOptions | undefined;
-  readonly #runOptions: RunOptions;
+  readonly #runOptions: ReportOptions;
   /** `toolApproval` isn't given a call id, but it gets the same `messages` array as its step. */
   readonly #callIds = new WeakMap<ModelMessage[], string>();
   /** One for each call that is still running or delivering. */
@@ -78,7 +77,7 @@ export class Reporter implements Telemetry {
   #calls = 0;
   #activeFlushes = 0;
 
-  constructor(target: Target, approval: ApprovalOptions | undefined, runOptions: RunOptions) {
+  constructor(target: Target, approval: ApprovalOptions | undefined, runOptions: ReportOptions) {
     this.#target = target;
     this.#approval = approval;
     this.#runOptions = runOptions;
@@ -202,7 +201,8 @@ export class Reporter implements Telemetry {
     const { finishReason, text } = event.finalStep;
     findTurn(event.callId)?.end((run) => {
       if (finishReason === 'error') run.fail(new Error('the model stopped with an error'));
-      else run.finish(text);
+      // With `stream`, the answer has already been sent as a message.
+      else run.finish(this.#runOptions.stream === true ? undefined : text);
     });
     forgetReason(event.callId);
   }

@@ -11,13 +11,19 @@ import type {
 
 import type { Question, RequestedCall } from './approval.js';
 import { cutOnAbort } from './cut.js';
+import { Messages } from './messages.js';
 import { onAbort } from './on-abort.js';
 import { Timeouts } from './timeouts.js';
 
 type Part = ContentPart<ToolSet>;
 type ToolOutput = Extract<Part, { type: 'tool-result' | 'tool-error' }>;
 
-interface TurnOptions extends RunOptions {
+export interface ReportOptions extends RunOptions {
+  /** Whether to send the model's text as messages. */
+  readonly stream: boolean | undefined;
+}
+
+interface TurnOptions extends ReportOptions {
   readonly isStream: boolean;
   readonly timeout: TimeoutConfiguration<ToolSet> | undefined;
   readonly tools: ToolSet | undefined;
@@ -43,6 +49,7 @@ export class Turn {
   readonly #isStream: boolean;
   readonly #controller = new AbortController();
   readonly #timeouts: Timeouts;
+  readonly #messages: Messages | undefined;
   /** Not a map, because some providers give several calls of one response the same id. */
   readonly #openCalls = new Set<OpenCall>();
   /** Calls of the current step. Providers may use the same ids again in the next one. */
@@ -55,13 +62,14 @@ export class Turn {
 
   constructor(
     session: Session,
-    { isStream, timeout, tools, onEnd, signal, ...options }: TurnOptions,
+    { isStream, stream, timeout, tools, onEnd, signal, ...options }: TurnOptions,
   ) {
     this.#onEnd = onEnd;
     this.tools = tools;
     this.#isStream = isStream;
     this.#unfollow = onAbort(signal, (reason) => this.abort(reason));
     this.run = session.startRun({ ...options, signal: this.#controller.signal });
+    this.#messages = stream === true ? new Messages(session, this.run) : undefined;
     this.#timeouts = new Timeouts(timeout, (reason) => this.abort(reason));
     onAbort(this.run.signal, (reason) => {
       if (!this.hasEnded) this.abort(reason);
@@ -89,6 +97,7 @@ export class Turn {
     this.hasEnded = true;
     this.#timeouts.stop();
     this.#unfollow();
+    this.#messages?.close();
     for (const { call, state } of this.#openCalls) {
       if (state === 'waiting') call.fail(new DOMException('it never started', 'AbortError'));
     }
@@ -112,7 +121,9 @@ export class Turn {
 
   async callModel<Response>(execute: () => PromiseLike<Response>): Promise<Response> {
     await keepAlive(this.run.checkpoint());
-    return await cutOnAbort(Promise.resolve(execute()), this.signal);
+    const response = await cutOnAbort(Promise.resolve(execute()), this.signal);
+    this.#messages?.read(response as object);
+    return response;
   }
 
   addUsage(model: string, usage: LanguageModelUsage): void {

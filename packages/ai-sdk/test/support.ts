@@ -28,7 +28,7 @@ type Streamed = Awaited<ReturnType<MockLanguageModelV4['doStream']>>;
 type StreamPart = Streamed['stream'] extends ReadableStream<infer Part> ? Part : never;
 type Part = Extract<
   Generated['content'][number],
-  { type: 'text' | 'tool-call' | 'tool-result' | 'tool-approval-request' }
+  { type: 'text' | 'reasoning' | 'tool-call' | 'tool-result' | 'tool-approval-request' }
 >;
 
 const usage = {
@@ -44,11 +44,11 @@ export function call(toolName: string, input: object = {}, more: object = {}): P
 }
 
 function toStreamParts(part: Part): StreamPart[] {
-  if (part.type !== 'text') return [part];
+  if (part.type !== 'text' && part.type !== 'reasoning') return [part];
   return [
-    { type: 'text-start', id: 't' },
-    { type: 'text-delta', id: 't', delta: part.text },
-    { type: 'text-end', id: 't' },
+    { type: `${part.type}-start`, id: 't' },
+    { type: `${part.type}-delta`, id: 't', delta: part.text },
+    { type: `${part.type}-end`, id: 't' },
   ];
 }
 
@@ -69,6 +69,22 @@ export function mockModel(...responses: (Part[] | Error)[]): MockLanguageModelV4
       return Promise.resolve({ stream: ReadableStream.from(chunks) });
     },
   });
+}
+
+/** A model whose one response the test writes, and then ends. */
+export function typingModel() {
+  let controller: ReadableStreamDefaultController<StreamPart>;
+  const stream = new ReadableStream<StreamPart>({ start: (given) => void (controller = given) });
+  controller!.enqueue({ type: 'text-start', id: 't' });
+  return {
+    model: new MockLanguageModelV4({ doStream: { stream } }),
+    write: (delta: string) => controller.enqueue({ type: 'text-delta', id: 't', delta }),
+    push(type: 'finish' | 'error') {
+      if (type === 'error') return controller.error(new Error('the connection was reset'));
+      controller.enqueue({ type, usage, finishReason: { unified: 'stop', raw: undefined } });
+      controller.close();
+    },
+  };
 }
 
 export const inputSchema = z.object({ order: z.number() });

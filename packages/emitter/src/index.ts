@@ -1,6 +1,7 @@
 export { createEmitter } from './emitter.js';
 export { EmitterError, TransportError } from './errors.js';
 export { emitFromModel } from './emit-from-model.js';
+export { SESSION_COMMANDS } from './options.js';
 export { memoryTransport } from './transport.js';
 
 export type { AgentType, SessionType, VendorType } from '@aepkit/taxonomy/producer';

@@ -76,6 +76,8 @@ export interface Usage {
 export interface Run {
   /** The `run` attribute of its Events. */
   readonly id: string;
+  /** The trace context of its Events, if it was given a valid one. */
+  readonly traceparent: string | undefined;
   /**
    * Aborts when the turn is cut short: a person stops it or its session, the `signal` that you
    * passed aborts, the turn that it was started in is cut short, its session ends or its emitter
