@@ -140,6 +140,18 @@ describe.each(FUNCTIONS)('messages from %s', (name, run) => {
     expect(finished!.data).not.toHaveProperty('summary');
   });
 
+  it('messages can be full while tool results stay redacted', async () => {
+    const { session, find } = await openSession({ ceilings: { tool: 'redacted' } });
+    const model = mockModel([call('refund', { order: 7 })], [text('Sent to kim@shop.com')]);
+    await run({
+      ...refunding(() => 'kim@shop.com').settings,
+      model,
+      ...observe({ session, stream: true }),
+    });
+    expect((await find('tool.completed')).data?.result_redacted).toBe('[REDACTED:pii]');
+    expect((await find('x.aepkit.message.')).data?.text).toBe('Sent to kim@shop.com');
+  });
+
   it('reasoning and blank lines are not messages, and adjacent blocks are one', async () => {
     const { session, events } = await openSession();
     const thought = { type: 'reasoning', text: 'Hmm' } as const;
@@ -191,6 +203,12 @@ describe('transport', () => {
     const observed = observe({ agent: 'support', transport, ceiling: 'full' });
     await generateText({ model: mockModel([text('Hi')]), prompt: 'Hi', ...observed });
     expect((await until(() => transport.events[0])).event.data).not.toHaveProperty('cwd');
+  });
+
+  it('a transport that can fork serves several agents, but not one for each call', () => {
+    const transport = { ...memoryTransport(), fork: memoryTransport };
+    for (let count = 0; count < 200; count++) observe({ agent: `a${count % 100}`, transport });
+    expect(() => observe({ agent: 'one-more', transport })).toThrow(/100 different/);
   });
 
   it("a call is refused rather than reported under another call's ceiling", () => {
