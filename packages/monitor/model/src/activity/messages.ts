@@ -27,6 +27,11 @@ export function findMessageText(data: JsonValue | undefined): string | undefined
 /** Handles `x.*.message.replied` and `message.agent.replied` (AEP-0007 §2). */
 export function addAgentMessage(step: Step): void {
   addText(step, KINDS.get(stringAt(step.data, 'kind')) ?? 'text');
+  // A program that streams its text doesn't repeat the last message in `run.finished`.
+  const turn = step.event.type === 'x.aepkit.message.replied' ? findTurn(step) : undefined;
+  if (turn?.endEvent !== null) return;
+  turn.answer = stringAt(step.data, 'text');
+  step.changed({ kind: 'turn', row: turn });
 }
 
 /** Handles `x.*.message.submitted`, a prompt that the user typed during a turn. */

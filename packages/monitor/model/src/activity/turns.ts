@@ -121,8 +121,9 @@ export function endTurn(step: Step, outcome: FinalOutcome): void {
 /** Makes the step's Event the end of the turn, replacing any earlier end. */
 export function setTurnEnd(step: Step, turn: Turn, outcome: FinalOutcome): void {
   const { event, data } = step;
+  const lastMessage = turn.endEvent === null && outcome === 'finished' ? turn.answer : null;
   turn.endEvent = event.id;
-  turn.answer = stringAt(data, 'summary');
+  turn.answer = stringAt(data, 'summary') ?? lastMessage;
   turn.error = endedInError({ outcome })
     ? (stringAt(data, 'error', 'message') ?? stringAt(data, 'reason'))
     : null;

@@ -103,6 +103,8 @@ export class Exporter {
     const { event } = stored;
     // Re-exporting a received trace could create a loop, and its sender can export it directly.
     if (isFromTraces(event.source) || timeMs(event.time) < this.#since) return undefined;
+    // The whole message follows its pieces (AEP-0007 §7).
+    if (event.type === 'x.aepkit.message.delta') return undefined;
     if (capture === 'redacted' && captureOf(event) === 'full') this.#warnAboutFullCapture();
     const wire = gate(stored, capture);
     return filter?.matches(wire.event) === false ? undefined : wire;
