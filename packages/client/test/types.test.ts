@@ -33,6 +33,20 @@ it('a list or a pattern gives a union that event.type narrows', () => {
   }).toBeFunction();
 });
 
+it("aepkit's messages are typed, unless the pattern also matches other vendor types", () => {
+  expectTypeOf(async (client: SocketClient) => {
+    for await (const event of client.subscribe({ filter: { type: 'x.aepkit.message.*' } })) {
+      expectTypeOf(event.data?.text).toEqualTypeOf<string | undefined>();
+      if (event.type === 'x.aepkit.message.replied') {
+        expectTypeOf(event.data?.message_id).toEqualTypeOf<string | undefined>();
+      }
+    }
+    for await (const event of client.subscribe({ filter: { type: 'x.aepkit.*' } })) {
+      expectTypeOf(event).toEqualTypeOf<AepEvent>();
+    }
+  }).toBeFunction();
+});
+
 it('other filters leave the payload as it was', () => {
   expectTypeOf(async (client: SocketClient, type: string) => {
     for await (const event of client.subscribe({ filter: { type } })) {

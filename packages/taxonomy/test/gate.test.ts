@@ -396,6 +396,13 @@ describe('gate, by type', () => {
       { reason: 'busy', detail: secret },
       { reason: 'busy' },
     ],
+    ['the text of a piece', 'x.aepkit.message.delta', { text: secret, chars: 6 }, { chars: 6 }],
+    [
+      'the text of a message',
+      'x.aepkit.message.replied',
+      { message_id: 'm', text: secret },
+      { message_id: 'm' },
+    ],
   ];
 
   it.each(table)('gate removes %s', (_title, type, data, kept) => {

@@ -6,18 +6,22 @@ import { connect } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';
 import type { Emitter } from '@aepkit/emitter';
 import { createLocalEmitter, type LocalEmitterOptions } from '@aepkit/emitter/local';
+import { webSocketTransport } from '@aepkit/emitter/websocket';
 import type { AepEvent } from '@aepkit/envelope';
 import { createServer } from '@aepkit/server';
+import { shownIn } from '@aepkit/taxonomy';
 import * as ai from 'ai';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { z } from 'zod';
 
 import { observe } from '../../src/index.js';
-import { call, mockModel, refunding, text, until } from '../support.js';
+import { call, mockModel, refunding, text, typingModel, until } from '../support.js';
 
 const token = 'a-token-for-these-tests-only';
 const readme = await readFile(new URL('../../README.md', import.meta.url), 'utf8');
 const section = readme.slice(readme.indexOf('## In a web server'));
-const [route = '', agent = ''] = section.match(/(?<=^```js\n)[^]*?(?=^```$)/gm) ?? [];
+const [route = '', agent = '', streaming = '', chatPage = ''] =
+  section.match(/(?<=^```js\n)[^]*?(?=^```$)/gm) ?? [];
 
 /** Runs an example with these names in scope, and returns one of its variables. */
 function evaluate<Value>(code: string, scope: object, variable: string): Promise<Value> {
@@ -49,6 +53,7 @@ async function openPage() {
     return ack.type === 'control.accepted';
   }
   return {
+    url,
     find,
     allow: (request: AepEvent) => send(dispatcher.respond(request, { option: 'allow' })),
     stop: ({ session = '', run = '' }: AepEvent) =>
@@ -144,4 +149,65 @@ it('an agent asks with the settings that prepareCall gives it, and keeps its own
   const answer = evaluate<string>(agent, scope, 'result.text');
   await page.allow(await page.find('attention.requested'));
   expect([await answer, spy.mock.calls.length]).toEqual(['Done', 1]);
+});
+
+/** Starts the README's streaming route, and opens its page in as many tabs as a test wants. */
+async function openStreamingChat() {
+  const page = await openPage();
+  const aep = { transport: webSocketTransport({ url: page.url, token }) };
+  onTestFinished(() => aep.transport.close?.());
+  const spy = vi.fn(() => 'refunded');
+  const tools = { refund: ai.tool({ inputSchema: z.object({ to: z.string() }), execute: spy }) };
+  const shared = { observe, streamText: ai.streamText, stopWhen: ai.isStepCount(5), aep, tools };
+
+  function send(content: string, model: ai.LanguageModel) {
+    const scope = { ...shared, model, user: { id: 'kim' }, messages: [{ role: 'user', content }] };
+    return evaluate(streaming, scope, 'observed');
+  }
+  function openTab() {
+    const client = connect(page.url, { token });
+    let shown: string[] = [];
+    const render = (chat: { role: string; text: string }[]) => {
+      shown = chat.map(({ role, text }) => `${role}: ${text}`);
+    };
+    const reading = evaluate(chatPage, { client, render }, 'chat');
+    onTestFinished(async () => void (await Promise.all([client.close(), reading])));
+    return (...lines: string[]) => expect.poll(() => shown, { timeout: 10_000 }).toEqual(lines);
+  }
+  return { page, spy, send, openTab };
+}
+
+it('a tab that opens in mid-answer misses no word, and a stopped answer keeps its text', async () => {
+  const { page, send, openTab } = await openStreamingChat();
+  const { model, write } = typingModel();
+  const first = openTab();
+  await send('Hi', model);
+  for (const piece of ['One', ' two']) write(piece);
+  await first('user: Hi', 'assistant: One two');
+
+  const second = openTab();
+  write(' three');
+  await second('user: Hi', 'assistant: One two three');
+  expect(await page.stop(await page.find('run.started'))).toBe(true);
+  await page.find('session.ended');
+
+  await send('Again', mockModel([text('Four')]));
+  await page.find('session.ended', 1);
+  for (const shows of [first, second, openTab()]) {
+    await shows('user: Hi', 'assistant: One two three', 'user: Again', 'assistant: Four');
+  }
+});
+
+it('a refund to an email address is shown in full and allowed, between two messages', async () => {
+  const { page, spy, send, openTab } = await openStreamingChat();
+  const asking = [text('One moment'), call('refund', { to: 'kim@shop.com' })];
+  await send('Refund me', mockModel(asking, [text('Refunded')]));
+  const request = await page.find('attention.requested');
+  expect(request.data?.prompt).toContain('kim@shop.com');
+  expect(shownIn(request.data)).toBeUndefined();
+
+  expect(await page.allow(request)).toBe(true);
+  await page.find('session.ended');
+  await openTab()('user: Refund me', 'assistant: One moment', 'assistant: Refunded');
+  expect(spy).toHaveBeenCalledOnce();
 });
