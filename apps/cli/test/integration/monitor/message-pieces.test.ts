@@ -143,8 +143,9 @@ const PATHS: [string, string | undefined, () => Promise<string[]>][] = [
         onIssue: () => undefined,
       });
       const session = await emitter.session();
-      for (const { event } of TURN)
+      for (const { event } of TURN) {
         session.emit(event.type as never, { run: 'r', data: event.data } as never);
+      }
       await emitter.close();
       const files = await readdir(folder);
       const texts = await Promise.all(files.map((file) => readFile(join(folder, file), 'utf8')));
