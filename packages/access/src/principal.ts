@@ -1,5 +1,6 @@
 import { OWNER } from '@aepkit/binding';
 import type { Capture } from '@aepkit/envelope';
+import { hasSessionPrefix } from '@aepkit/envelope/helpers';
 
 /**
  * What a caller is allowed to do.
@@ -22,6 +23,8 @@ export const SCOPES: readonly Scope[] = Object.freeze(['emit', 'observe', 'contr
 export { OWNER };
 /** Sender name for Events from the owner's other programs. See {@link emitsAs}. */
 export const LOCAL_PROGRAMS = 'local:agents';
+/** Sender name for emitters in a server's own process. It's the same on every server. */
+export const SERVER_PROCESS = 'local:server';
 /** Name and sender of all callers without a token. */
 export const ANONYMOUS = 'anonymous';
 /** The sender of Events that were stored before the history recorded senders. */
@@ -39,11 +42,16 @@ export interface Restriction {
 export interface CallerRestriction extends Restriction {
   /** If set, the caller can only read and control these senders' sessions. */
   readonly sender?: readonly string[];
+  /**
+   * If set, the caller is limited to sessions under these prefixes: `kim` covers `kim` and `kim/…`.
+   * That excludes Events without a session.
+   */
+  readonly sessionPrefixes?: readonly string[];
 }
 
 /** The caller behind a request. It contains no secrets. */
 export interface Principal {
-  /** The token's name, or `anonymous`. */
+  /** The name of the token or user, or `anonymous`. */
   readonly name: string;
   /**
    * The sender that the caller acts for, as a browser does for its token.
@@ -52,7 +60,7 @@ export interface Principal {
   readonly sender?: string | undefined;
   /** The caller's rights. `control` needs a token (AEP-0004 §4.1). */
   readonly scopes: ReadonlySet<Scope>;
-  /** Whether the caller sent a known token. */
+  /** Whether the caller sent a known token, or has logged in. */
   readonly authenticated: boolean;
   /** The highest capture level the caller can read, if it's limited. */
   readonly ceiling?: Capture | undefined;
@@ -60,6 +68,8 @@ export interface Principal {
   readonly only?: CallerRestriction | undefined;
   /** Identifies the configured token. A new token with the same name gets a different id. */
   readonly tokenId?: string;
+  /** Set for a login: when it ends, in milliseconds since 1970, or `Infinity`. */
+  readonly loginExpiresAt?: number;
   /** Overrides the endpoint's rate limit, in Events or requests per second. */
   readonly rate?: number | undefined;
   /** Set for the limited owner token. Its holder gets all rights with `proveOwner`. */
@@ -79,13 +89,23 @@ export type CallerId = Pick<Principal, 'name' | 'tokenId'>;
  * `session`.
  */
 export function mayAccess(
-  { only }: Principal,
+  principal: Principal,
   {
     agent = '',
     session = '',
   }: { readonly agent?: string | undefined; readonly session?: string | undefined },
 ): boolean {
-  return (only?.agent?.includes(agent) ?? true) && (only?.session?.includes(session) ?? true);
+  const { only } = principal;
+  return (
+    (only?.agent?.includes(agent) ?? true) &&
+    (only?.session?.includes(session) ?? true) &&
+    !isOutsidePrefixes(principal, session)
+  );
+}
+
+/** Returns whether a caller is limited to some prefixes, and the session is under none of them. */
+export function isOutsidePrefixes({ only }: Principal, session: string | undefined): boolean {
+  return only?.sessionPrefixes !== undefined && !hasSessionPrefix(session, only.sessionPrefixes);
 }
 
 /**
@@ -129,14 +149,22 @@ export function findDeliverer(sender: string): string {
   return sender.slice(sender.indexOf('@') + 1);
 }
 
+/** Returns whether a sender name has a meaning of its own, so that no token or user may have it. */
+export function isReservedName(name: string): boolean {
+  return (
+    [OWNER, ANONYMOUS, UNKNOWN].includes(name) ||
+    name.startsWith('local:') ||
+    name.startsWith(toKeylessSender(''))
+  );
+}
+
 const TOKEN_NAME = /^[A-Za-z0-9._-]{1,64}$/;
 
 /**
  * Returns whether a value is a valid name for a token or a person. Reserved sender names aren't.
  */
 export function isTokenName(name: unknown): boolean {
-  const isReserved = name === OWNER || name === ANONYMOUS || name === UNKNOWN;
-  return typeof name === 'string' && TOKEN_NAME.test(name) && !isReserved;
+  return typeof name === 'string' && TOKEN_NAME.test(name) && !isReservedName(name);
 }
 
 /**
@@ -164,6 +192,7 @@ export function hasRightsOf(current: Principal | undefined, granted: Principal):
     [...granted.scopes].every((scope) => current.scopes.has(scope)) &&
     includesAll(current.only?.agent, granted.only?.agent) &&
     includesAll(current.only?.session, granted.only?.session) &&
+    includesAll(current.only?.sessionPrefixes, granted.only?.sessionPrefixes) &&
     includesAll(current.only?.sender, granted.only?.sender)
   );
 }

@@ -25,5 +25,6 @@ export {
   isNextPosition,
   lowestPositions,
 } from './position.js';
+export { hasSessionPrefix } from './session-prefix.js';
 export { isRfc3339 } from './time.js';
 export { toWireEvent, wireOwnEvent } from './wire-event.js';

@@ -14,11 +14,12 @@ import {
   type SeqPosition,
   type WireEvent,
 } from '@aepkit/envelope';
-import { epochOf } from '@aepkit/envelope/helpers';
+import { epochOf, hasSessionPrefix } from '@aepkit/envelope/helpers';
 import { BoundedMap, defined, ignoreErrors, own } from '@aepkit/utils';
 
 import type { Commands, PeerConnection, Refused, Target } from './contracts.js';
 import { declarationBytes } from './declaration.js';
+import { PrefixIndex, prefixKey, sessionKeys } from './prefix-index.js';
 
 /** Maximum claims per connection. The same limit applies to its ended sessions. */
 export const MAX_CLAIMS = 10_000;
@@ -117,6 +118,8 @@ export class Router implements Commands {
   readonly #peers = new Map<string, Peer>();
   /** The reverse index of `Peer.claims`. */
   readonly #claimants = new Map<string, Set<Peer>>();
+  /** The claimed sessions, by the prefixes that they're under besides their own name. */
+  readonly #nestedSessions = new PrefixIndex<string>();
   readonly #memory = new FairBudget(MAX_BYTES);
   #deliveryCount = 0;
 
@@ -228,12 +231,14 @@ export class Router implements Commands {
   }
 
   /**
-   * Lists claimed sessions with their agents' capabilities, optionally only for some senders. The
-   * senders take turns by size, so that cutting the list short only affects those with the most.
+   * Lists claimed sessions with their agents' capabilities, optionally only for some senders or
+   * under some prefixes. The senders take turns by size, so that cutting the list short only
+   * affects those with the most.
    */
-  roster(senders?: readonly string[]): readonly RosterEntry[] {
+  roster(senders?: readonly string[], prefixes?: readonly string[]): readonly RosterEntry[] {
     const listedBytes = new Map<string, number>();
-    const ranked = [...this.#peers.values()].flatMap(({ connection, claims, declaredBytes }) => {
+    const ranked = this.#findClaims(prefixes).flatMap(([peer, sessions]) => {
+      const { connection, claims, declaredBytes } = peer;
       const { agent, instance, capabilities } = connection;
       const declaration = defined({
         agent,
@@ -241,7 +246,7 @@ export class Router implements Commands {
         control: own(capabilities, 'control'),
         emits: own(capabilities, 'emits'),
       });
-      return [...claims.keys()].flatMap((session) => {
+      return sessions.flatMap((session) => {
         const sender = claims.get(session) ?? '';
         if (senders?.includes(sender) === false) return [];
         const rank = (listedBytes.get(sender) ?? 0) + declaredBytes + session.length;
@@ -250,6 +255,25 @@ export class Router implements Commands {
       });
     });
     return ranked.sort((a, b) => a.rank - b.rank).map(({ entry }) => entry);
+  }
+
+  /** With prefixes, the work doesn't depend on how many other sessions there are. */
+  #findClaims(prefixes: readonly string[] | undefined): (readonly [Peer, string[]])[] {
+    if (prefixes === undefined) {
+      return [...this.#peers.values()].map((peer) => [peer, [...peer.claims.keys()]]);
+    }
+    const candidates = new Set([
+      ...prefixes,
+      ...this.#nestedSessions.find(prefixes.map(prefixKey)),
+    ]);
+    return [...candidates]
+      .filter((session) => hasSessionPrefix(session, prefixes))
+      .flatMap((session) =>
+        [...(this.#claimants.get(session) ?? [])].map((peer): [Peer, string[]] => [
+          peer,
+          [session],
+        ]),
+      );
   }
 
   #startClaim(peer: Peer, session: string, sender: string): void {
@@ -295,13 +319,16 @@ export class Router implements Commands {
   #release(peer: Peer, session: string): void {
     const owners = this.#claimants.get(session);
     owners?.delete(peer);
-    if (owners?.size === 0) this.#claimants.delete(session);
+    if (owners?.size !== 0) return;
+    this.#claimants.delete(session);
+    this.#nestedSessions.delete(enclosingKeys(session), session);
   }
 
   #claim(peer: Peer, session: string, sender: string): boolean {
     if (!peer.claims.set(session, sender, session.length)) return false;
     const owners = this.#claimants.get(session) ?? new Set();
     this.#claimants.set(session, owners.add(peer));
+    this.#nestedSessions.add(enclosingKeys(session), session);
     return true;
   }
 
@@ -421,6 +448,10 @@ function checkTarget({ connection, accepts }: Peer, type: string): Refused | und
     return rejection('no-route', 'the target connection no longer accepts commands');
   }
   return undefined;
+}
+
+function enclosingKeys(session: string): string[] {
+  return sessionKeys(session).filter((key) => key !== session);
 }
 
 /** Includes the session, because a copy addressed to another session is a different command. */

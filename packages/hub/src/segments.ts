@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 
+import { isOutsidePrefixes, type Principal } from '@aepkit/access/principal';
 import type { WireEvent } from '@aepkit/envelope';
 import { defined, Fifo } from '@aepkit/utils';
 
@@ -196,8 +197,7 @@ export async function* readReplay(
   const { subscriptions } = segment;
   if (subscriptions.every(({ closed }) => closed)) return;
   const sole = soleElement(subscriptions);
-  // Logs may parse Events lazily, so skipping the empty filter avoids parsing altogether.
-  const wantsAll = sole?.filter.text === '{}';
+  const match = eventMatcher(subscriptions);
   const deliveries: SharedDelivery[] = [];
   const matched: (readonly LiveSubscription[])[] = [];
   let offset: LogOffset | undefined;
@@ -225,9 +225,7 @@ export async function* readReplay(
         offset = step.offset - 1;
         yield takeStep();
       }
-      const matching = wantsAll
-        ? subscriptions
-        : subscriptions.filter(({ closed, filter }) => !closed && filter.matches(step.wire.event));
+      const matching = match(step.wire);
       if (matching.length > 0) {
         deliveries.push(toDelivery(step.wire, widestRank(matching), fanout.redacts));
         if (sole === undefined) matched.push(matching);
@@ -244,6 +242,22 @@ export async function* readReplay(
   yield takeStep();
 }
 
+/** Returns a function that finds the subscriptions that want an Event, and may have it. */
+function eventMatcher(
+  subscriptions: readonly LiveSubscription[],
+): (wire: WireEvent) => readonly LiveSubscription[] {
+  const sole = soleElement(subscriptions);
+  // Logs may parse Events lazily, so skipping the empty filter avoids parsing altogether.
+  if (sole?.filter.text === '{}' && prefixesOf(subscriptions) === undefined) {
+    return () => subscriptions;
+  }
+  return ({ event }) =>
+    subscriptions.filter(
+      ({ closed, filter, consumer }) =>
+        !closed && !isOutsidePrefixes(consumer.principal, event.session) && filter.matches(event),
+    );
+}
+
 /** A replay from a cursor carries on after a gap. A catch-up throws, as it can't report one. */
 async function* readLog(
   log: EventLog,
@@ -258,11 +272,26 @@ async function* readLog(
     yield* readFromCursor(log, from, upTo, hint);
     return;
   }
-  const agents = subscriptions[0]?.consumer.principal.only?.agent;
+  const principal = principalOf(subscriptions);
+  const agents = principal?.only?.agent;
   const hideMarkers = agents && markerFilter(agents);
+  // A log may ignore the hint, and its markers would reveal other users' sessions.
+  const isVisible = (step: Replayed): boolean =>
+    step.type === 'event' ||
+    (principal !== undefined && !isOutsidePrefixes(principal, step.session));
   for await (const chunk of log.replay(from, upTo, hint)) {
-    yield hideMarkers === undefined ? chunk : chunk.flatMap(hideMarkers);
+    const visible = chunk.filter(isVisible);
+    yield hideMarkers === undefined ? visible : visible.flatMap(hideMarkers);
   }
+}
+
+/** The subscriptions of a segment all belong to one connection. */
+function principalOf(subscriptions: readonly LiveSubscription[]): Principal | undefined {
+  return subscriptions[0]?.consumer.principal;
+}
+
+function prefixesOf(subscriptions: readonly LiveSubscription[]): readonly string[] | undefined {
+  return principalOf(subscriptions)?.only?.sessionPrefixes;
 }
 
 /**
@@ -335,7 +364,8 @@ function toDelivery(stored: WireEvent, rank: number, redacts: boolean): SharedDe
 function toReplayHint(subscriptions: readonly LiveSubscription[]): ReplayHint {
   const sessions = union(subscriptions.map(({ filter }) => filter.sessions));
   const types = union(subscriptions.map(({ filter }) => toTypePrefixes(filter)));
-  return defined({ sessions, typePrefixes: types && [...types] });
+  const sessionPrefixes = prefixesOf(subscriptions);
+  return defined({ sessions, sessionPrefixes, typePrefixes: types && [...types] });
 }
 
 /** `undefined` stands for all values. */

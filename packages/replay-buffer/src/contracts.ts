@@ -28,6 +28,11 @@ export interface ReplayHint {
   /** The only sessions of interest. */
   readonly sessions?: ReadonlySet<string>;
   /**
+   * Only sessions under one of these prefixes are wanted, so a log may skip the others. `kim` covers
+   * `kim` and `kim/…`, but not `kimberly`: see `hasSessionPrefix` in `@aepkit/envelope/helpers`.
+   */
+  readonly sessionPrefixes?: readonly string[];
+  /**
    * Only Events whose type starts with one of these strings are wanted. A log may leave out other
    * Events, and in a replay of `all`, sessions without a wanted one. Gap markers and the replay
    * depth still count every Event. The strings are untrusted input.

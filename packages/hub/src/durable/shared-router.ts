@@ -120,8 +120,8 @@ export class SharedRouter implements Commands {
     if (this.#local.delete(id) && connection.role !== 'consumer') this.#transport.publish(id);
   }
 
-  roster(senders?: readonly string[]): readonly RosterEntry[] {
-    return this.#router.roster(senders);
+  roster(senders?: readonly string[], prefixes?: readonly string[]): readonly RosterEntry[] {
+    return this.#router.roster(senders, prefixes);
   }
 
   async route(command: WireEvent, from: PeerConnection, owner?: string): Promise<Result> {
