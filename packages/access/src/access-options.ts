@@ -157,6 +157,8 @@ export interface ResolvedAccess {
   /** The address and port, for error messages. */
   readonly address: string;
   readonly hasTlsProxy: boolean;
+  /** Whether the app's own login takes the place of tokens. */
+  readonly hasLogin: boolean;
   readonly publicHosts: ReadonlySet<string>;
   readonly publicOrigins: ReadonlySet<string>;
   readonly allowedOrigins: ReadonlySet<string>;
@@ -258,7 +260,10 @@ function formatAddress({ kind, name }: ParsedHost, port: number | undefined): st
  *
  * @throws {@link AccessConfigError} if they're invalid or unsafe
  */
-export function resolveAccess(options: CheckedOptions): ResolvedAccess {
+export function resolveAccess(
+  options: CheckedOptions,
+  { hasLogin = false }: { readonly hasLogin?: boolean } = {},
+): ResolvedAccess {
   const bound = typeof options.host === 'string' ? parseAddress(options.host) : undefined;
   if (bound === undefined) {
     throw new AccessConfigError(
@@ -267,9 +272,9 @@ export function resolveAccess(options: CheckedOptions): ResolvedAccess {
     );
   }
 
-  const anonymous = resolveAnonymousScopes(options);
+  const anonymous = hasLogin ? [] : resolveAnonymousScopes(options);
   // Anonymous access is only safe if other machines can't reach the endpoint (AEP-0003 §8.1).
-  const allowsRemote = options.tokens.length > 0 && anonymous.length === 0;
+  const allowsRemote = hasLogin || (options.tokens.length > 0 && anonymous.length === 0);
   const hasTlsProxy = options.tlsTerminatedByProxy === true;
   if (!isLoopback(bound)) checkExposure(options, allowsRemote);
 
@@ -282,6 +287,7 @@ export function resolveAccess(options: CheckedOptions): ResolvedAccess {
     bound,
     address: formatAddress(bound, options.port),
     hasTlsProxy,
+    hasLogin,
     publicHosts: new Set(urls.map((url) => url.host)),
     publicOrigins: new Set(urls.map((url) => url.origin)),
     allowedOrigins: new Set(toList(options.allowedOrigins).map(parseAllowedOrigin)),

@@ -13,6 +13,10 @@ import { CodedError, isStatusError } from '@aepkit/utils';
  * - `origin-not-allowed`: the request came from another website (403).
  * - `proxied-without-token`: the request came from another machine, but the endpoint allows
  *   anonymous callers and so only serves this one (403).
+ * - `not-logged-in`: a login returned no user, or one that has expired (401).
+ * - `reserved-name`: a login returned a name such as `owner` (403).
+ * - `login-failed`: a login threw, timed out, returned something invalid, or was overtaken by a
+ *   logout. Safe to retry (503).
  */
 export type AccessErrorCode = keyof typeof STATUS;
 
@@ -27,6 +31,9 @@ const STATUS = {
   'host-not-allowed': 421,
   'origin-not-allowed': 403,
   'proxied-without-token': 403,
+  'not-logged-in': 401,
+  'reserved-name': 403,
+  'login-failed': 503,
 } as const;
 
 /**

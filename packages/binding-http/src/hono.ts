@@ -96,7 +96,7 @@ async function respond(
   const { info } = request;
   const hasOrigin = request.header('origin') !== undefined;
   const allowedOrigin = hasOrigin ? backend.crossOrigin(info) : undefined;
-  const cors = corsHeaders(allowedOrigin);
+  const cors = corsHeaders(allowedOrigin, backend.allowsCookies);
 
   let caller: Caller | undefined;
   try {
@@ -117,7 +117,8 @@ async function respond(
 
     backend.checkOrigin(info);
     if (method === 'OPTIONS' && allowedOrigin !== undefined) {
-      return new Response(null, { status: 204, headers: preflightHeaders(allowedOrigin) });
+      const headers = preflightHeaders(allowedOrigin, backend.allowsCookies);
+      return new Response(null, { status: 204, headers });
     }
     throw methodNotAllowed(acceptsEvents ? 'GET, HEAD, POST' : 'GET, HEAD');
   } catch (error) {

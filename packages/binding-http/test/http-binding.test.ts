@@ -3,7 +3,7 @@ import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 
-import { singleToken } from '@aepkit/access';
+import { Access, singleToken } from '@aepkit/access';
 import { type Commands, createBackend, createHub, type EventLog, HubError } from '@aepkit/hub';
 import { buildEvent, buildSession, buildWire, FROM_LOOPBACK } from '@aepkit/testkit';
 import { getRequestListener } from '@hono/node-server';
@@ -424,7 +424,7 @@ describe('POST /events', () => {
     at.hub.ingest = () => Promise.reject(broken);
     const backend = createBackend({
       hub: at.hub,
-      access: () => ({ name: 'x', scopes: new Set(['emit']), authenticated: false }),
+      access: new Access({ host: '127.0.0.1' }),
       onRejection: (_binding, rejection) => {
         rejections.push(rejection);
         throw new Error('counter');
@@ -455,7 +455,7 @@ describe('POST /events', () => {
     const app = httpBinding(
       createBackend({
         hub,
-        access: () => ({ name: 'x', scopes: new Set(['emit']), authenticated: false }),
+        access: new Access({ host: '127.0.0.1' }),
       }),
     );
     const response = await app.request(

@@ -37,7 +37,7 @@ export function sseBinding(backend: Backend, options: SseBindingOptions = {}): H
   app.all('/stream', async (c) => {
     const info = honoRequestInfo(c);
     // Error responses need these headers too, or a cross-origin page couldn't read the status.
-    const cors = corsHeaders(backend.crossOrigin(info));
+    const cors = corsHeaders(backend.crossOrigin(info), backend.allowsCookies);
     if (cors !== undefined && c.req.method === 'OPTIONS') {
       return c.body(null, 204, { ...cors, ...PREFLIGHT_HEADERS });
     }
@@ -59,8 +59,14 @@ export function sseBinding(backend: Backend, options: SseBindingOptions = {}): H
   return app;
 }
 
-function corsHeaders(origin: string | undefined): Record<string, string> | undefined {
-  return origin === undefined
-    ? undefined
-    : { 'Access-Control-Allow-Origin': origin, Vary: 'Origin' };
+function corsHeaders(
+  origin: string | undefined,
+  allowsCookies = false,
+): Record<string, string> | undefined {
+  if (origin === undefined) return undefined;
+  return {
+    'Access-Control-Allow-Origin': origin,
+    ...(allowsCookies && { 'Access-Control-Allow-Credentials': 'true' }),
+    Vary: 'Origin',
+  };
 }

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { PassThrough } from 'node:stream';
 
+import { Access } from '@aepkit/access';
 import type { PeerConnection } from '@aepkit/hub';
 import { buildSession, buildWire, clientFrame, rawClient, upgradeRequest } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
@@ -259,9 +260,13 @@ describe('the upgrade', () => {
 
   it('server answers 500 after an internal error, and informs the app', async () => {
     const rejections: RejectedRequest[] = [];
+    const access = new Access({ host: '127.0.0.1' });
+    access.authenticate = () => {
+      throw new Error('odd');
+    };
     const { port } = await endpoint({
       ws: {
-        access: () => Promise.reject(new Error('odd')),
+        access,
         onRejection: (_binding, rejection) => rejections.push(rejection),
       },
     });

@@ -1,8 +1,14 @@
-import { AccessError } from '@aepkit/access';
+import { AccessError, type AccessErrorCode } from '@aepkit/access';
 import { RouteError } from '@aepkit/binding';
 import { defined } from '@aepkit/utils';
 
 import { HubError } from './errors.js';
+
+const WIRE_CODES: Partial<Record<AccessErrorCode, string>> = {
+  'insufficient-scope': 'forbidden',
+  'reserved-name': 'forbidden',
+  'login-failed': 'unavailable',
+};
 
 /**
  * Translates a hub or access error into the response of AEP-0003 §3.2, with its own code in
@@ -25,6 +31,5 @@ function fromAccess({ status, code, message, wwwAuthenticate }: AccessError): Ro
     const headers = defined({ 'www-authenticate': wwwAuthenticate });
     return new RouteError(status, 'unauthorized', message, { headers, members: { code } });
   }
-  const kind = code === 'insufficient-scope' ? 'forbidden' : code;
-  return new RouteError(status, kind, message, { members: { code } });
+  return new RouteError(status, WIRE_CODES[code] ?? code, message, { members: { code } });
 }

@@ -235,7 +235,7 @@ it('a stream ends when its token is replaced', async () => {
   const aep = create({ token });
   const headers = { authorization: `Bearer ${token}` };
   const response = await fetch(`${await aep.listen(0)}/stream`, { headers });
-  aep.access.setTokens([singleToken(`another-${token}`)]);
+  aep.access?.setTokens([singleToken(`another-${token}`)]);
   expect(await response.text()).toContain('revoked');
 });
 

@@ -1,0 +1,228 @@
+import type { IncomingMessage } from 'node:http';
+
+import type { RequestInfo } from '@aepkit/binding';
+import { backgroundTimers, BoundedMap, ignoreErrors, within } from '@aepkit/utils';
+
+import type { AdmitOptions } from './access.js';
+import {
+  type AccessOptions,
+  checkOptions,
+  resolveAccess,
+  type ResolvedAccess,
+} from './access-options.js';
+import { AccessConfigError, AccessError } from './errors.js';
+import { isReservedName, type Principal, type Scope } from './principal.js';
+import { checkHostAndOrigin, findAllowedOrigin, headerOf, isHttps } from './request-rules.js';
+import { isUserName, toPrincipal, type User } from './user.js';
+
+type MaybeUser = User | null | undefined | false;
+
+/**
+ * Your app's own login. It's called for each POST, stream and WebSocket, unless that comes from a
+ * page on another origin. Return the user, or nothing to refuse the caller with a 401. If it
+ * throws, takes over 10 seconds or returns something invalid, the caller gets a 503 and retries.
+ *
+ * @param request the URL and all headers, without the body
+ * @param incoming Node's own request, for libraries such as express-session. It's undefined on
+ * other runtimes
+ */
+export type Login = (
+  request: Request,
+  incoming: IncomingMessage | undefined,
+) => MaybeUser | Promise<MaybeUser>;
+
+const SHARED_OPTIONS = [
+  'host',
+  'tls',
+  'tlsTerminatedByProxy',
+  'publicUrls',
+  'allowedOrigins',
+] as const;
+
+/** Any other option is an error, including those for tokens. */
+export interface LoginAccessOptions extends Pick<AccessOptions, (typeof SHARED_OPTIONS)[number]> {
+  readonly login: Login;
+  /**
+   * Called when `login` fails, at most once a second, since anyone might be able to make it fail.
+   * @defaultValue prints the error to the console
+   */
+  readonly onError?: ((error: unknown) => void) | undefined;
+}
+
+const TIMEOUT_MS = 10_000;
+const REPORT_INTERVAL_MS = 1000;
+const MAX_LOGOUTS = 10_000;
+
+/**
+ * Lets your own login decide who gets in, in place of an `Access` with tokens. It serves any host
+ * name unless `publicUrls` is set, and refuses pages on other origins unless they're in
+ * `allowedOrigins`. The discovery document is public.
+ *
+ * @throws {@link AccessConfigError} if the options are invalid or unsafe
+ * @example
+ * ```ts
+ * const access = new LoginAccess({ host: '127.0.0.1', login });
+ * const hub = createHub({ isRevoked: (principal) => access.isRevoked(principal) });
+ * const backend = createBackend({ hub, access });
+ * ```
+ */
+export class LoginAccess {
+  readonly #login: Login;
+  readonly #onError: (error: unknown) => void;
+  readonly #settings: ResolvedAccess;
+  #reportedAt = -Infinity;
+  /** Logouts are numbered, and each ends the user's logins that began before it. */
+  #lastLogout = 0;
+  /** Once a logout is forgotten, it applies to every user, who then merely reconnects. */
+  #forgottenLogout = 0;
+  readonly #logouts = new BoundedMap<number>(MAX_LOGOUTS, {
+    onEvict: (logout) => {
+      this.#forgottenLogout = logout;
+    },
+  });
+  /** The last logout before each caller's login began. */
+  readonly #beganAfter = new WeakMap<Principal, number>();
+
+  constructor({ login, onError = printError, ...options }: LoginAccessOptions) {
+    if (typeof login !== 'function') {
+      throw new AccessConfigError('invalid-option', 'login must be a function');
+    }
+    const checked = checkOptions(options);
+    const conflict = Object.keys(options).find((name) => !SHARED_OPTIONS.some((n) => n === name));
+    if (conflict !== undefined) {
+      const message = `${conflict} can't be combined with login, which alone decides who gets in`;
+      throw new AccessConfigError('invalid-option', message);
+    }
+    this.#login = login;
+    this.#onError = onError;
+    this.#settings = resolveAccess(checked, { hasLogin: true });
+  }
+
+  /**
+   * Checks a request's `Host` and `Origin`, then its login, then the scope, and returns the caller.
+   *
+   * @throws {@link AccessError} (as a rejection) if access is denied
+   */
+  async admit(request: RequestInfo, scope: Scope, options?: AdmitOptions): Promise<Principal> {
+    const principal = await this.authenticate(request, options);
+    if (principal.scopes.has(scope)) return principal;
+    const message = `this user has no right to ${scope}`;
+    throw new AccessError('insufficient-scope', message, principal.name);
+  }
+
+  /** Like {@link LoginAccess.admit}, for a route that needs no scope. */
+  async authenticate(request: RequestInfo, options: AdmitOptions = {}): Promise<Principal> {
+    this.checkOrigin(request);
+    const beganAfter = this.#lastLogout;
+    const principal = await this.#logIn(request, options);
+    if (principal === undefined || hasExpired(principal)) {
+      throw new AccessError('not-logged-in', 'you are not logged in, or your login has expired');
+    }
+    if (isReservedName(principal.name)) {
+      throw new AccessError('reserved-name', "this user's name is reserved", principal.name);
+    }
+    this.#beganAfter.set(principal, beganAfter);
+    // The answer may predate a logout. Only asking again can tell whether it still holds.
+    if (this.isRevoked(principal)) throw loginFailed();
+    return principal;
+  }
+
+  /** @throws {@link AccessError} always, since a login needs a request */
+  admitPeer(): never {
+    throw new AccessError('not-logged-in', 'this endpoint accepts neither system users nor keys');
+  }
+
+  /**
+   * Revokes every login of a user so far, including those in flight. It doesn't keep them from
+   * logging in again. Follow it with `Hub.closeRevoked`.
+   *
+   * @throws TypeError if no user can have this name
+   */
+  logout(name: User['name']): void {
+    if (!isUserName(name)) throw new TypeError('logout needs the name that login has returned');
+    this.#lastLogout += 1;
+    this.#logouts.set(String(name), this.#lastLogout);
+  }
+
+  /** Returns whether a caller's login has expired or was logged out. Pass this to a hub. */
+  isRevoked(principal: Principal): boolean {
+    const beganAfter = this.#beganAfter.get(principal);
+    if (beganAfter === undefined) return false;
+    const logout = this.#logouts.get(principal.name) ?? this.#forgottenLogout;
+    return logout > beganAfter || hasExpired(principal);
+  }
+
+  /** @throws {@link AccessError} if the request comes from somewhere that isn't allowed */
+  checkOrigin(request: RequestInfo): void {
+    checkHostAndOrigin(request, this.#settings);
+  }
+
+  /** @throws {@link AccessError} if the request comes from somewhere that isn't allowed */
+  checkDiscovery(request: RequestInfo): void {
+    this.checkOrigin(request);
+  }
+
+  /** Returns the request's `Origin` if it's in `allowedOrigins`. */
+  crossOrigin(request: RequestInfo): string | undefined {
+    return findAllowedOrigin(request, this.#settings);
+  }
+
+  async #logIn(info: RequestInfo, options: AdmitOptions): Promise<Principal | undefined> {
+    const incoming = info.incoming as IncomingMessage | undefined;
+    const ask = async () => ({
+      user: await this.#login(toRequest(info, incoming, options), incoming),
+    });
+    try {
+      const answer = await within(backgroundTimers, TIMEOUT_MS, ask());
+      if (answer === undefined) throw new Error(`login took more than ${TIMEOUT_MS} ms`);
+      return answer.user ? toPrincipal(answer.user) : undefined;
+    } catch (error) {
+      this.#report(error);
+      throw loginFailed();
+    }
+  }
+
+  #report(error: unknown): void {
+    const now = performance.now();
+    if (now - this.#reportedAt < REPORT_INTERVAL_MS) return;
+    this.#reportedAt = now;
+    ignoreErrors(() => this.#onError(error));
+  }
+}
+
+function printError(error: unknown): void {
+  console.error('aepkit: login failed', error);
+}
+
+function loginFailed(): AccessError {
+  return new AccessError('login-failed', "the login couldn't be checked. Try again");
+}
+
+function hasExpired({ loginExpiresAt = Infinity }: Principal): boolean {
+  return Date.now() >= loginExpiresAt;
+}
+
+/** Builds the same bodiless request for every binding and runtime. */
+function toRequest(
+  info: RequestInfo,
+  incoming: (IncomingMessage & { readonly originalUrl?: string }) | undefined,
+  { queryToken = false }: AdmitOptions,
+): Request {
+  // Express strips the path that a handler is mounted at from `url`.
+  const target = info.request?.url ?? incoming?.originalUrl ?? incoming?.url ?? '/';
+  const origin = `${isHttps(info) ? 'https' : 'http'}://${headerOf(info, 'host') ?? ''}`;
+  const { pathname, search } = new URL(target, origin);
+  const url = new URL(origin + pathname + search);
+  // Only streams and sockets may have a token in the URL (AEP-0003 §8.1).
+  if (!queryToken && url.searchParams.has('access_token')) url.searchParams.delete('access_token');
+  const { method = 'GET' } = info.request ?? incoming ?? {};
+  return new Request(url, { method, headers: info.request?.headers ?? toHeaders(info, incoming) });
+}
+
+function toHeaders(info: RequestInfo, incoming: IncomingMessage | undefined): [string, string][] {
+  // A transport without headers, such as MQTT, has only its token.
+  const headers = incoming?.headers ?? { authorization: headerOf(info, 'authorization') };
+  return Object.entries({ ...headers, host: headerOf(info, 'host') })
+    .filter(([name]) => !name.startsWith(':'))
+    .flatMap(([name, values = []]) => [values].flat().map((v): [string, string] => [name, v]));
+}

@@ -1,0 +1,133 @@
+import { type Principal, SERVER_PROCESS } from '@aepkit/access/principal';
+import { createId, EnvelopeError, parseEvent, type WireEvent } from '@aepkit/envelope';
+import {
+  callbackSink,
+  type Connection,
+  type Hub,
+  HubError,
+  type PeerConnection,
+} from '@aepkit/hub';
+import { defined } from '@aepkit/utils';
+
+/** The parts of `TransportPeer` that we use. They're repeated so as not to install the emitter. */
+interface Emitter {
+  readonly agent: string;
+  readonly openSessions: Pick<ReadonlySet<string>, 'has' | 'size'>;
+  readonly control?: object;
+  readonly onCommand?: (command: WireEvent) => void;
+}
+
+/** A `Transport` for `@aepkit/emitter`, whose methods are for the emitter to call. */
+export interface ServerTransport {
+  fork(): ServerTransport;
+  attach(emitter: Emitter): void;
+  send(batch: readonly WireEvent[]): Promise<void>;
+  close(): Promise<void>;
+}
+
+const PRINCIPAL: Principal = {
+  name: SERVER_PROCESS,
+  scopes: new Set(['emit']),
+  authenticated: true,
+};
+
+/** Connects one emitter to a hub in the same process. Each emitter forks its own. */
+export class HubTransport implements ServerTransport {
+  readonly #hub: Hub;
+  readonly #maxEventBytes: number;
+  /** The last Event of each open session. Resending it claims the session (AEP-0003 §4.1). */
+  readonly #claims = new Map<string, WireEvent>();
+  #emitter: Emitter | undefined;
+  #link: { readonly peer: PeerConnection; readonly connection: Connection } | undefined;
+
+  constructor(hub: Hub, maxEventBytes: number) {
+    this.#hub = hub;
+    this.#maxEventBytes = maxEventBytes;
+  }
+
+  fork(): ServerTransport {
+    return new HubTransport(this.#hub, this.#maxEventBytes);
+  }
+
+  attach(emitter: Emitter): void {
+    if (this.#emitter !== undefined) {
+      throw new TypeError('this transport is in use. To wrap it, pass aep.transport.fork()');
+    }
+    this.#emitter = emitter;
+  }
+
+  async send(batch: readonly WireEvent[]): Promise<void> {
+    const events = batch.map((wire, index) => this.#parse(wire, index));
+    try {
+      const connection = this.#connect();
+      await this.#hub.ingest(events, { principal: PRINCIPAL, via: 'connection', connection });
+    } catch (error) {
+      throw error instanceof HubError ? toTransportError(error, error.index) : error;
+    }
+    this.#recordClaims(events);
+  }
+
+  close(): Promise<void> {
+    this.#link?.connection.close();
+    this.#link = undefined;
+    this.#claims.clear();
+    return Promise.resolve();
+  }
+
+  /** Events have to pass the same checks as those from the network. */
+  #parse({ json }: WireEvent, index: number): WireEvent {
+    try {
+      return parseEvent(json, { maxBytes: this.#maxEventBytes });
+    } catch (error) {
+      throw error instanceof EnvelopeError ? toTransportError(error, index) : error;
+    }
+  }
+
+  #connect(): PeerConnection {
+    if (this.#link !== undefined) return this.#link.peer;
+    if (this.#emitter === undefined) throw new TypeError('pass this transport to createEmitter');
+    const { agent, control, onCommand } = this.#emitter;
+    const id = createId();
+    const peer: PeerConnection = {
+      id,
+      principal: PRINCIPAL,
+      role: 'emitter',
+      agent,
+      instance: id,
+      capabilities: defined({ control }),
+      send: (command) => onCommand?.(command),
+    };
+    const sink = { ...callbackSink(() => undefined), close: () => this.#reconnect() };
+    this.#link = { peer, connection: this.#hub.connect({ sink, principal: PRINCIPAL, peer }) };
+    return peer;
+  }
+
+  /** After a database failover, an agent that's waiting for an answer has to stay reachable. */
+  #reconnect(): void {
+    this.#link = undefined;
+    this.#dropClosedClaims();
+    // Claims don't depend on the log, so this only fails for good if the hub is closing.
+    if (this.#claims.size > 0) this.send([...this.#claims.values()]).catch(() => undefined);
+  }
+
+  #recordClaims(events: readonly WireEvent[]): void {
+    for (const wire of events) {
+      const { session, seq } = wire.event;
+      if (session !== undefined && seq !== undefined) this.#claims.set(session, wire);
+    }
+    // Sweeping after every batch would be slow, so wait until most claims are stale.
+    if (this.#claims.size > 2 * (this.#emitter?.openSessions.size ?? 0)) this.#dropClosedClaims();
+  }
+
+  #dropClosedClaims(): void {
+    for (const session of this.#claims.keys()) {
+      if (this.#emitter?.openSessions.has(session) !== true) this.#claims.delete(session);
+    }
+  }
+}
+
+/** The emitter recognizes the error by name. It drops the Event at `index`, or else retries. */
+function toTransportError(cause: HubError | EnvelopeError, index: number | undefined): Error {
+  const info = { name: 'TransportError', code: cause.code, retryable: index === undefined, index };
+  return Object.assign(new Error(cause.message, { cause }), info);
+}
