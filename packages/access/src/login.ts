@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 
-import type { RequestInfo } from '@aepkit/binding';
-import { backgroundTimers, BoundedMap, ignoreErrors, within } from '@aepkit/utils';
+import { reportFailure, type RequestInfo } from '@aepkit/binding';
+import { backgroundTimers, BoundedMap, within } from '@aepkit/utils';
 
 import type { AdmitOptions } from './access.js';
 import {
@@ -44,7 +44,7 @@ export interface LoginAccessOptions extends Pick<AccessOptions, (typeof SHARED_O
   readonly login: Login;
   /**
    * Called when `login` fails, at most once a second, since anyone might be able to make it fail.
-   * @defaultValue prints the error to the console
+   * @defaultValue `console.error`
    */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
@@ -68,7 +68,7 @@ const MAX_LOGOUTS = 10_000;
  */
 export class LoginAccess {
   readonly #login: Login;
-  readonly #onError: (error: unknown) => void;
+  readonly #onError: LoginAccessOptions['onError'];
   readonly #settings: ResolvedAccess;
   #reportedAt = -Infinity;
   /** Logouts are numbered, and each ends the user's logins that began before it. */
@@ -83,7 +83,7 @@ export class LoginAccess {
   /** The last logout before each caller's login began. */
   readonly #beganAfter = new WeakMap<Principal, number>();
 
-  constructor({ login, onError = printError, ...options }: LoginAccessOptions) {
+  constructor({ login, onError, ...options }: LoginAccessOptions) {
     if (typeof login !== 'function') {
       throw new AccessConfigError('invalid-option', 'login must be a function');
     }
@@ -170,7 +170,7 @@ export class LoginAccess {
   async #logIn(info: RequestInfo, options: AdmitOptions): Promise<Principal | undefined> {
     const incoming = info.incoming as IncomingMessage | undefined;
     const ask = async () => ({
-      user: await this.#login(toRequest(info, incoming, options), incoming),
+      user: await this.#login(toRequest(info, options), incoming),
     });
     try {
       const answer = await within(backgroundTimers, TIMEOUT_MS, ask());
@@ -186,12 +186,8 @@ export class LoginAccess {
     const now = performance.now();
     if (now - this.#reportedAt < REPORT_INTERVAL_MS) return;
     this.#reportedAt = now;
-    ignoreErrors(() => this.#onError(error));
+    reportFailure(error, { onError: this.#onError });
   }
-}
-
-function printError(error: unknown): void {
-  console.error('aepkit: login failed', error);
 }
 
 function loginFailed(): AccessError {
@@ -203,26 +199,31 @@ function hasExpired({ loginExpiresAt = Infinity }: Principal): boolean {
 }
 
 /** Builds the same bodiless request for every binding and runtime. */
-function toRequest(
-  info: RequestInfo,
-  incoming: (IncomingMessage & { readonly originalUrl?: string }) | undefined,
-  { queryToken = false }: AdmitOptions,
-): Request {
-  // Express strips the path that a handler is mounted at from `url`.
-  const target = info.request?.url ?? incoming?.originalUrl ?? incoming?.url ?? '/';
+function toRequest(info: RequestInfo, { queryToken }: AdmitOptions): Request {
+  const { url: target, method, headers } = info.request ?? readNodeRequest(info);
   const origin = `${isHttps(info) ? 'https' : 'http'}://${headerOf(info, 'host') ?? ''}`;
   const { pathname, search } = new URL(target, origin);
   const url = new URL(origin + pathname + search);
   // Only streams and sockets may have a token in the URL (AEP-0003 §8.1).
-  if (!queryToken && url.searchParams.has('access_token')) url.searchParams.delete('access_token');
-  const { method = 'GET' } = info.request ?? incoming ?? {};
-  return new Request(url, { method, headers: info.request?.headers ?? toHeaders(info, incoming) });
+  if (queryToken !== true && url.searchParams.has('access_token')) {
+    url.searchParams.delete('access_token');
+  }
+  return new Request(url, { method, headers });
 }
 
-function toHeaders(info: RequestInfo, incoming: IncomingMessage | undefined): [string, string][] {
-  // A transport without headers, such as MQTT, has only its token.
-  const headers = incoming?.headers ?? { authorization: headerOf(info, 'authorization') };
-  return Object.entries({ ...headers, host: headerOf(info, 'host') })
-    .filter(([name]) => !name.startsWith(':'))
-    .flatMap(([name, values = []]) => [values].flat().map((v): [string, string] => [name, v]));
+function readNodeRequest(info: RequestInfo): Pick<Request, 'url' | 'method' | 'headers'> {
+  const {
+    method = 'GET',
+    url = '/',
+    // Express strips the path that a handler is mounted at from `url`.
+    originalUrl = url,
+    // A transport that isn't HTTP, such as MQTT, has only its token.
+    headers: fields = { authorization: headerOf(info, 'authorization') },
+  } = (info.incoming ?? {}) as Partial<IncomingMessage & { originalUrl: string }>;
+  const headers = new Headers();
+  for (const [name, value] of Object.entries({ ...fields, host: headerOf(info, 'host') })) {
+    // `Headers` rejects the pseudo-headers of HTTP/2.
+    if (value !== undefined && !name.startsWith(':')) headers.set(name, String(value));
+  }
+  return { url: originalUrl, method, headers };
 }

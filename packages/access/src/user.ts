@@ -5,7 +5,7 @@ import { defined } from '@aepkit/utils';
 import { type Principal, SCOPES } from './principal.js';
 import { isScopeList } from './tokens.js';
 
-/** Who a login has recognized. An unknown member is an error, since it could be a misspelled limit. */
+/** What a login returns. An unknown member is an error, since it could be a misspelled limit. */
 export interface User {
   /**
    * A stable id, such as a UUID, an email address or a number. The user's Events and commands are

@@ -12,6 +12,9 @@ it('AccessError has these codes and statuses', () => {
     'host-not-allowed': 421,
     'origin-not-allowed': 403,
     'proxied-without-token': 403,
+    'not-logged-in': 401,
+    'reserved-name': 403,
+    'login-failed': 503,
   };
   for (const [code, status] of Object.entries(statuses)) {
     const error = new AccessError(code as AccessErrorCode, 'why');

@@ -192,7 +192,8 @@ export async function machine(options: MachineOptions = {}): Promise<Machine> {
   const clock = fakeClock();
   const wire = new FakeWire();
   const calls = { opened: 0, closed: 0 };
-  const access = () => options.principal ?? principal();
+  const access = new Access({ host: '127.0.0.1' });
+  access.authenticate = () => options.principal ?? principal();
   const backend = createBackend({ hub, access, ...options.binding });
   const caller = await backend.admit({ header: () => undefined, encrypted: false });
   let peer: Peer | undefined;

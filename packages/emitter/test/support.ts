@@ -105,7 +105,7 @@ export async function bundle(name: string, folder: string): Promise<string> {
 }
 
 /** Delivers the Events in the spool of a transport. Returns whether none is left. */
-export async function drained(transport: Required<Transport>): Promise<boolean> {
+export async function drained(transport: Required<Omit<Transport, 'fork'>>): Promise<boolean> {
   // A delivery that began before may still fail.
   await vi.waitFor(() => transport.flush({ signal: new AbortController().signal }), {
     timeout: 50_000,

@@ -237,7 +237,7 @@ export class Router implements Commands {
    */
   roster(senders?: readonly string[], prefixes?: readonly string[]): readonly RosterEntry[] {
     const listedBytes = new Map<string, number>();
-    const ranked = this.#findClaims(prefixes).flatMap(([peer, sessions]) => {
+    const ranked = this.#findClaims(prefixes).flatMap(({ peer, sessions }) => {
       const { connection, claims, declaredBytes } = peer;
       const { agent, instance, capabilities } = connection;
       const declaration = defined({
@@ -258,21 +258,15 @@ export class Router implements Commands {
   }
 
   /** With prefixes, the work doesn't depend on how many other sessions there are. */
-  #findClaims(prefixes: readonly string[] | undefined): (readonly [Peer, string[]])[] {
+  #findClaims(prefixes: readonly string[] | undefined): { peer: Peer; sessions: string[] }[] {
     if (prefixes === undefined) {
-      return [...this.#peers.values()].map((peer) => [peer, [...peer.claims.keys()]]);
+      return [...this.#peers.values()].map((peer) => ({ peer, sessions: [...peer.claims.keys()] }));
     }
-    const candidates = new Set([
-      ...prefixes,
-      ...this.#nestedSessions.find(prefixes.map(prefixKey)),
-    ]);
-    return [...candidates]
+    const nested = this.#nestedSessions.find(prefixes.map(prefixKey));
+    return [...new Set([...prefixes, ...nested])]
       .filter((session) => hasSessionPrefix(session, prefixes))
       .flatMap((session) =>
-        [...(this.#claimants.get(session) ?? [])].map((peer): [Peer, string[]] => [
-          peer,
-          [session],
-        ]),
+        [...(this.#claimants.get(session) ?? [])].map((peer) => ({ peer, sessions: [session] })),
       );
   }
 

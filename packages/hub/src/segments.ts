@@ -28,7 +28,7 @@ import { needsPipeline } from './redaction.js';
 /** `from: 'all'` in log order, which unlike the order of sessions can be resumed at any point. */
 export const EVERYTHING: ReplayFrom = { type: 'offset', offset: 0, skipEvicted: true };
 
-/** Part of a `ConsumerQueue`: live Events held in memory, a range to read from the log, or a loss. */
+/** Part of a `ConsumerQueue`: live Events in memory, a range to read from the log, or a loss. */
 export type Segment = LiveSegment | ReplaySegment | LossSegment;
 
 /** A loss that has yet to be reported to subscriptions with cursors. */

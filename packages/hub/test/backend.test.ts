@@ -1,8 +1,7 @@
 import { Access, singleToken } from '@aepkit/access';
-import { connectionInfo, type Peer, type RequestInfo } from '@aepkit/binding';
+import { connectionInfo, type Peer } from '@aepkit/binding';
 import type { WireEvent } from '@aepkit/envelope';
 import { buildSession, buildWire, loneSharing } from '@aepkit/testkit';
-import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, vi } from 'vitest';
 
 import { type BackendOptions, createBackend, createHub, memoryLog } from '../src/index.js';
@@ -107,7 +106,8 @@ it.each([
 });
 
 it("a sender's requests share its part of the memory, and leave room for others", async () => {
-  const access = ({ header }: RequestInfo) => ({ ...EVERYTHING, name: header('x-user') ?? '' });
+  const access = new Access({ host: '127.0.0.1' });
+  access.authenticate = ({ header }) => ({ ...EVERYTHING, name: header('x-user') ?? '' });
   const { backend } = setUp({ access, maxPendingBytes: 100, maxBodyBytes: 10 });
   const admit = (user: string) =>
     backend.admit({ header: (name) => (name === 'x-user' ? user : undefined), encrypted: false });

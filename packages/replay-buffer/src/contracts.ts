@@ -28,8 +28,9 @@ export interface ReplayHint {
   /** The only sessions of interest. */
   readonly sessions?: ReadonlySet<string>;
   /**
-   * Only sessions under one of these prefixes are wanted, so a log may skip the others. `kim` covers
-   * `kim` and `kim/…`, but not `kimberly`: see `hasSessionPrefix` in `@aepkit/envelope/helpers`.
+   * Only sessions under one of these prefixes are wanted, so a log may skip the others. `kim`
+   * covers `kim` and `kim/…`, but not `kimberly`: see `hasSessionPrefix` in
+   * `@aepkit/envelope/helpers`.
    */
   readonly sessionPrefixes?: readonly string[];
   /**
