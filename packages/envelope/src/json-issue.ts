@@ -134,12 +134,13 @@ class IssueFinder {
   }
 }
 
+/** `Infinity` counts, because that's how a number such as 1e999 is parsed. */
 function isJsonScalar(value: unknown): boolean {
   return (
     typeof value === 'string' ||
     value === null ||
     typeof value === 'boolean' ||
-    (typeof value === 'number' && Number.isFinite(value))
+    (typeof value === 'number' && !Number.isNaN(value))
   );
 }
 

@@ -10,6 +10,7 @@ import {
   resolveParseLimits,
 } from './parse-json.js';
 import { envelopeIssue } from './validate-event.js';
+import { stringify } from './write-json.js';
 
 /**
  * Validates and serializes an Event that was built in code (AEP-0001 §10).
@@ -17,6 +18,8 @@ import { envelopeIssue } from './validate-event.js';
  * The result holds a copy of the Event as a receiver would see it, so later changes to the argument
  * have no effect. Defaults aren't filled in. Core attributes and members in `data` are omitted if
  * they're `undefined`, but an `undefined` extension attribute is invalid.
+ *
+ * `Infinity` in `data` is written as `1e999`, so that any parsed Event can be written again.
  *
  * @throws {@link EnvelopeError} if the Event is invalid, too large, or contains a non-JSON value
  * @throws RangeError if a limit is invalid
@@ -56,7 +59,7 @@ export function wireOwnEvent(event: AepEvent): WireEvent {
   const issue =
     envelopeIssue(event) ?? jsonIssue(event, { maxDepth: DEFAULT_MAX_DEPTH, origin: 'built' });
   if (issue === undefined) {
-    const json = JSON.stringify(event);
+    const json = stringify(event);
     if (!isLargerThan(json, DEFAULT_MAX_BYTES)) return { event, json };
   }
   // `wireEvent` throws the right error, or serializes a `bigint`, which `jsonIssue` rejects.
@@ -74,7 +77,7 @@ function serialize(event: AepEvent): string {
   const members: string[] = [];
   for (const [name, value] of Object.entries(event)) {
     if (value === undefined) continue;
-    const json = typeof value === 'bigint' ? String(value) : JSON.stringify(value);
+    const json = typeof value === 'bigint' ? String(value) : stringify(value);
     members.push(`${JSON.stringify(name)}:${json}`);
   }
   return `{${members.join(',')}}`;

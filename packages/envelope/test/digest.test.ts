@@ -20,6 +20,7 @@ describe('canonicalJson', () => {
       { '\u20ac': 1, '\r': 2, '\ufb33': 3, '1': 4, '\u{1f600}': 5, '\u0080': 6, ö: 7 },
       '{"\\r":2,"1":4,"\u0080":6,"ö":7,"\u20ac":1,"\u{1f600}":5,"\ufb33":3}',
     ],
+    [JSON.parse('[2e999,-1e400,null]') as JsonValue, '[1e999,-1e999,null]'],
     [true, 'true'],
     [null, 'null'],
     ['', '""'],
@@ -34,7 +35,7 @@ describe('canonicalJson', () => {
       [NaN, 'not-json $'],
       [1n, 'not-json $'],
       [{ a: [1n] }, 'not-json $.a[0]'],
-      [{ a: Infinity }, 'not-json $.a'],
+      [{ a: NaN }, 'not-json $.a'],
       [[undefined], 'not-json $[0]'],
       [new Date(0), 'not-json $'],
     ];

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { type AepEvent, createId, parseEvent, wireEvent } from '../src/index.js';
+import { wireOwnEvent } from '../src/wire-event.js';
 import { ODD_NAMES, ODD_VALUES, validEvent } from './arbitraries.js';
 import { brief, full, type Loose, minimal, runs, thrownBy, without } from './support.js';
 
@@ -217,12 +218,23 @@ describe('wireEvent', () => {
     expect(parseEvent(json)).toEqual({ event, json });
   });
 
+  it.each(Object.entries({ wireEvent, wireOwnEvent }))(
+    '%s writes a parsed number that has overflowed',
+    (_name, write) => {
+      const json = JSON.stringify({ ...minimal.session, data: {} }).replace(
+        '{}',
+        '{"z":[1e999,null],"a":-1e999}',
+      );
+      expect(write(parseEvent(json).event).json).toBe(json);
+    },
+  );
+
   it('wireEvent rejects values without a JSON form', () => {
     const cyclic: Loose = {};
     cyclic.again = cyclic;
     const cases: readonly (readonly [unknown, string])[] = [
       [{ a: NaN }, 'not-json $.data.a'],
-      [{ a: [Infinity] }, 'not-json $.data.a[0]'],
+      [{ a: [NaN] }, 'not-json $.data.a[0]'],
       [{ a: [undefined] }, 'not-json $.data.a[0]'],
       [{ a: 1n }, 'not-json $.data.a'],
       [{ a: () => 1 }, 'not-json $.data.a'],

@@ -1,3 +1,4 @@
+import { parseEvent } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
@@ -14,4 +15,12 @@ it('a stored answer keeps its option, but not its text', () => {
 it('a stored vendor command keeps its members', () => {
   const rewind = command('x.acme.control.rewind', { to: 'checkpoint-3', keep: ['notes'] });
   expect(withoutAnswerText(rewind)).toBe(rewind);
+});
+
+it('a stored answer keeps a number beyond the range of a double', () => {
+  const { json } = command('control.attention.respond', {
+    answer: { text: 'No', values: { n: 22 } },
+  });
+  const stored = withoutAnswerText(parseEvent(json.replace('"n":22', '"n":1e999')));
+  expect(stored.json).toContain('"answer":{"values":{"n":1e999}}');
 });

@@ -1,6 +1,6 @@
 import { createId, type JsonValue } from '@aepkit/envelope';
 import { canonicalJson, decodeUtf8 } from '@aepkit/envelope/helpers';
-import { BoundedMap, defined, ignoreErrors, own, ownString, Wakeup } from '@aepkit/utils';
+import { BoundedMap, defined, own, ownString, Wakeup } from '@aepkit/utils';
 
 import { compileFilter } from './compile-filter.js';
 import {
@@ -461,7 +461,7 @@ export class SubscriptionConsumer {
       ({ id, requestId }) => requestId !== undefined && id === undefined,
     );
     if (cause !== undefined) return pendingRequests.find(({ requestId }) => requestId === cause);
-    const echoedFilter = ignoreErrors(() => canonicalJson(own(payload, 'filter') ?? null));
+    const echoedFilter = canonicalJson(own(payload, 'filter') ?? null);
     return (
       pendingRequests.find((each) => canonicalJson(toRequestPayload(each)) === echoedFilter) ??
       pendingRequests[0]

@@ -8,7 +8,7 @@ import {
 } from '@aepkit/envelope';
 import { canonicalJson, captureRank, isWireEvent } from '@aepkit/envelope/helpers';
 import { gate } from '@aepkit/taxonomy';
-import { BoundedMap, ignoreErrors, own, ownString } from '@aepkit/utils';
+import { BoundedMap, own, ownString } from '@aepkit/utils';
 
 /** The Event types that open and close requests. */
 export const REQUEST_TYPES: readonly string[] = [
@@ -129,8 +129,7 @@ export function isSameRequest(a: WireEvent, b: WireEvent): boolean {
   const levelB = captureOf(b.event);
   const level = captureRank(levelA) < captureRank(levelB) ? levelA : levelB;
   const contentOf = (wire: WireEvent): string => serializeContent(gate(wire, level).event);
-  // A number such as 1e999 has no canonical form, and mustn't get a forgery past this check.
-  return ignoreErrors(() => contentOf(a) === contentOf(b)) ?? false;
+  return contentOf(a) === contentOf(b);
 }
 
 /** Returns everything that the user sees of a request. */

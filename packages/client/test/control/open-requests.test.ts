@@ -51,7 +51,7 @@ describe('OpenRequests', () => {
     expect(open(make('attention.timeout', { subject: 'a' }), late)).toEqual([]);
   });
 
-  it("a copy that can't be compared is disputed", () => {
+  it('a copy that differs in a number beyond the range of a double is disputed', () => {
     const requests = new OpenRequests();
     const original = request('a', { data: { kind: 'permission', prompt: 'Deploy?', n: 1 } });
     requests.push(original);

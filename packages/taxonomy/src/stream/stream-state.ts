@@ -1,6 +1,6 @@
 import { type AepEvent, digest, type JsonObject, type SeqPosition } from '@aepkit/envelope';
 import { CORE_ATTRIBUTES } from '@aepkit/envelope/helpers';
-import { BoundedMap, ignoreErrors, resolveLimits } from '@aepkit/utils';
+import { BoundedMap, resolveLimits } from '@aepkit/utils';
 
 import type { FormField } from '../form.js';
 import type { StreamIssue, StreamIssueCode } from './stream-issue.js';
@@ -217,10 +217,5 @@ export function computeFingerprint(event: AepEvent, { merged }: Required<StreamO
   const comparable = Object.fromEntries(
     members.map(([name, value]) => [name, typeof value === 'bigint' ? [String(value)] : value]),
   ) as JsonObject;
-  // `digest` throws for a number such as 1e999, which was parsed as Infinity.
-  const numberAsString = (_name: string, value: unknown): unknown =>
-    typeof value === 'number' ? String(value) : value;
-  const hex =
-    ignoreErrors(() => digest(comparable)) ?? digest(JSON.stringify(comparable, numberAsString));
-  return Number.parseInt(hex.slice(0, FINGERPRINT_HEX_DIGITS), 16);
+  return Number.parseInt(digest(comparable).slice(0, FINGERPRINT_HEX_DIGITS), 16);
 }

@@ -7,15 +7,7 @@ import {
   SHOWN_IN,
   shownIn,
 } from '@aepkit/taxonomy';
-import {
-  elementsOf,
-  ignoreErrors,
-  isObject,
-  JsonEditor,
-  own,
-  ownString,
-  utf8Length,
-} from '@aepkit/utils';
+import { elementsOf, isObject, JsonEditor, own, ownString, utf8Length } from '@aepkit/utils';
 
 /** Headroom for the members that are added after the payload is truncated. */
 const RESERVED_BYTES = 64;
@@ -48,9 +40,7 @@ export function redactEvent(wire: WireEvent, redactor: Redactor, maxBytes: numbe
 
   const room = maxBytes - utf8Length(gate(wire, 'none').json) - RESERVED_BYTES;
   const context = { agent, subject, redactor, maxBytes: room };
-  // This throws if the content can't be digested, as with the number 1e999.
-  const lowered = ignoreErrors(() => lowerData(type, data, 'redacted', context));
-  if (lowered === undefined) return gate(wire, 'metadata').json;
+  const lowered = lowerData(type, data, 'redacted', context);
   const payload = flagHiddenPrompt(wire.event, lowered);
   const editor = new JsonEditor(wire.json);
   editor.filter('{', (name) => {

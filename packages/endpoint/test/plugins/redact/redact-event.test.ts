@@ -76,11 +76,10 @@ it('a question can be allowed only in the terminal if redaction hides a part of 
   expect(place('cat /home/kim/notes')).toBeUndefined();
 });
 
-it('content that has no digest is dropped, without failing the rest of its batch', () => {
+it("a number beyond the range of a double doesn't cost a copy its text", () => {
   const { json } = full('tool.requested', { tool: { name: 'a' }, args: { n: 22, text: SECRET } });
   const wire = parseEvent(json.replace('"n":22', '"n":1e999'));
-  const { capture, data } = parseEvent(redactEvent(wire, redactor, 4096)).event;
-  expect({ capture, data }).toEqual({ capture: 'metadata', data: { tool: { name: 'a' } } });
+  expect(redactEvent(wire, redactor, 4096)).toContain('"text":"password=[REDACTED:secret]"');
 });
 
 it("a copy keeps the members that its schema doesn't list, but not their secrets", () => {
