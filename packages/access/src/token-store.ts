@@ -4,7 +4,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { CodedError, errorMessage } from '@aepkit/utils';
-import { errorCode, readPrivateFile, replaceFile, resolveLinks } from '@aepkit/utils/files';
+import { errorCode, readSecretFile, replaceFile, resolveLinks } from '@aepkit/utils/files';
 
 import { NO_TOKENS_LINE, parseTokenFile, tokenLine } from './token-file.js';
 import type { TokenEntry } from './tokens.js';
@@ -84,7 +84,7 @@ interface TokenFile {
 
 async function readTokenFile(file: string): Promise<TokenFile> {
   try {
-    const text = await readPrivateFile(file);
+    const text = await readSecretFile(file);
     return { text, entries: parseTokenFile(text) };
   } catch (cause) {
     if (errorCode(cause) === 'ENOENT') return { text: '', entries: [] };

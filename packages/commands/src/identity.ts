@@ -8,7 +8,7 @@ import {
   signCard,
 } from '@aepkit/identity';
 import { errorMessage } from '@aepkit/utils';
-import { readPrivateFile } from '@aepkit/utils/files';
+import { readSecretFile } from '@aepkit/utils/files';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, positive, UsageError } from './command.js';
@@ -52,7 +52,7 @@ export function identityCommand(context: Context) {
       if (days > MAX_DAYS) throw new UsageError(`--days must be at most ${MAX_DAYS}`);
       const validUntil = new Date(Date.now() + days * DAY_MS).toISOString();
       const card = await withErrorPrefix(`cannot sign with ${file}`, async () => {
-        const [key] = parseKeys(await readPrivateFile(file));
+        const [key] = parseKeys(await readSecretFile(file));
         return await signCard({ ...claims, valid_until: validUntil }, key);
       });
       await context.print(card);

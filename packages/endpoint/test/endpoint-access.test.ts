@@ -1,8 +1,8 @@
 import { once } from 'node:events';
-import { chmod, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 
 import { buildWire, tempDir } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { needs, skipUnless } from '@aepkit/testkit/system';
 import { replaceFile } from '@aepkit/utils/files';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -43,13 +43,38 @@ it('a token file that others can read, a folder, and a missing file are rejected
   needs('file modes');
   await using dir = await tempDir();
   await writeFile(dir.file('tokens'), '');
-  await chmod(dir.file('tokens'), 0o640);
+  await chmod(dir.file('tokens'), 0o644);
   for (const file of [dir.file('tokens'), dir.file('none'), dir.path]) {
     await expect(readTokenFile(file)).rejects.toMatchObject({
       code: 'token-file-unusable',
       message: expect.stringContaining(file) as string,
     });
   }
+});
+
+it('a Secret that Kubernetes mounts can be the token file, and its updates take effect', async () => {
+  skipUnless(process.getuid?.() === 0, 'needs root');
+  await using dir = await tempDir();
+  /** As the kubelet does, writes a new folder, and then swaps the link to it. */
+  async function mount(name: string): Promise<void> {
+    await mkdir(dir.file(`..${name}`));
+    await writeFile(dir.file(`..${name}`, 'tokens'), line(name, 'emit'));
+    await chmod(dir.file(`..${name}`, 'tokens'), 0o440);
+    await symlink(`..${name}`, dir.file('..data_tmp'));
+    await rename(dir.file('..data_tmp'), dir.file('..data'));
+  }
+  await mount('old');
+  await symlink('..data/tokens', dir.file('tokens'));
+  await using server = await serve([], { 'token-file': dir.file('tokens') });
+  expect((await server.post('old')).status).toBe(202);
+
+  await mount('new');
+  await rm(dir.file('..old'), { recursive: true });
+  await server.until(/loaded the new tokens/);
+  const event = buildWire({ session: 'another' });
+  expect([(await server.post('old')).status, (await server.post('new', [event])).status]).toEqual([
+    401, 202,
+  ]);
 });
 
 it('the first token takes effect without a signal, and removing the last one does not open the endpoint', async () => {

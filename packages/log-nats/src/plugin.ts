@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 
 import { integer, string } from '@aepkit/config';
 import { definePlugin, type LogOptions, type PluginValues } from '@aepkit/plugin';
-import { readPrivateFile } from '@aepkit/utils/files';
+import { readSecretFile } from '@aepkit/utils/files';
 
 import { SLOTS } from './format.js';
 import { openNatsLog } from './open-log.js';
@@ -52,7 +52,7 @@ async function toOptions(
     throw new RangeError(`nats-max-mb must be at least ${minMb}, or four times max-body-bytes`);
   }
   const readPublic = async (file?: string) => file && (await readFile(file, 'utf8'));
-  const readSecret = async (file?: string) => file && (await readPrivateFile(file));
+  const readSecret = async (file?: string) => file && (await readSecretFile(file));
   return {
     ...options,
     credentials: await readSecret(values['nats-creds-file']),

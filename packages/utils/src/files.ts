@@ -179,15 +179,42 @@ function isTrustedOwner(uid: number): boolean {
   return user === undefined || uid === user || uid === 0;
 }
 
+const MAX_SECRET_BYTES = 1_048_576;
+
 /**
- * Reads a file that holds secrets. File system errors propagate.
+ * Reads a file in which aepkit keeps secrets of its own. File system errors propagate.
  *
  * @param maxBytes the size limit, 1 MiB by default
  * @throws {@link CodedError} `not-a-file`, `wrong-owner`, `not-private` or `too-large` if the file
  * can't be trusted
  */
+export function readPrivateFile(
+  path: string,
+  maxBytes: number = MAX_SECRET_BYTES,
+): Promise<string> {
+  return readGuardedFile(path, maxBytes, isPrivate);
+}
+
+/**
+ * Reads a secret from a file that an operator has named. Unlike {@link readPrivateFile}, it also
+ * accepts one that belongs to root and that its group can read, which is how Kubernetes mounts a
+ * Secret. PostgreSQL has the same rule for its key.
+ */
+export function readSecretFile(path: string): Promise<string> {
+  const isSharedByRoot = ({ mode, uid }: Stats): boolean => uid === 0 && (mode & 0o037) === 0;
+  return readGuardedFile(
+    path,
+    MAX_SECRET_BYTES,
+    (stats) => isPrivate(stats) || isSharedByRoot(stats),
+  );
+}
+
 // eslint-disable-next-line @typescript-eslint/require-await -- see the first comment below
-export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promise<string> {
+async function readGuardedFile(
+  path: string,
+  maxBytes: number,
+  isGuarded: (stats: Stats) => boolean,
+): Promise<string> {
   // Read synchronously, because starting the thread pool would cost each hook command 4 ms.
   // `O_NONBLOCK` keeps a pipe from blocking; on Windows, it's undefined and acts as 0.
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
@@ -200,8 +227,13 @@ export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promi
         `${path} belongs to another user. Run as that user, or use a file of your own`,
       );
     }
-    if (!isPrivate(stats)) {
-      throw new CodedError('not-private', `other users can read ${path}. Run: chmod 600 ${path}`);
+    if (!isGuarded(stats)) {
+      // With mode 600, this user could no longer read a file of root's.
+      const remedy =
+        stats.uid === process.getuid?.()
+          ? `Run: chmod 600 ${path}`
+          : "Give it this user's group and the mode 0440. In Kubernetes, set fsGroup and defaultMode";
+      throw new CodedError('not-private', `other users can read ${path}. ${remedy}`);
     }
     if (stats.size > maxBytes) {
       throw new CodedError('too-large', `${path} is larger than ${String(maxBytes)} bytes`);

@@ -3,7 +3,14 @@ import { chmod, chown, mkdir, readdir, readFile, stat, symlink, writeFile } from
 
 import { describe, expect, it, vi } from 'vitest';
 
-import { makeFolder, readPrivateFile, realPath, replaceFile, resolveLinks } from '../src/files.js';
+import {
+  makeFolder,
+  readPrivateFile,
+  readSecretFile,
+  realPath,
+  replaceFile,
+  resolveLinks,
+} from '../src/files.js';
 import { tempDir } from './temp-dir.js';
 
 // The testkit depends on this package, so its `needs` cannot be used here.
@@ -191,4 +198,34 @@ describe('resolveLinks', () => {
       await expect(resolveLinks(dir.file('loop'))).rejects.toThrow(message);
     },
   );
+});
+
+describe('readSecretFile', () => {
+  it("readSecretFile also accepts a file of root's that only its group can read", async ({
+    skip,
+  }) => {
+    skip(process.getuid?.() !== 0, 'needs root');
+    await using dir = await tempDir();
+    const file = dir.file('secret');
+    await writeFile(file, 'text');
+    using _user = vi.spyOn(process as { getuid(): number }, 'getuid').mockReturnValue(1000);
+    await chmod(file, 0o440);
+    expect(await readSecretFile(file)).toBe('text');
+    await expect(readPrivateFile(file)).rejects.toMatchObject({ code: 'not-private' });
+    for (const mode of [0o644, 0o460]) {
+      await chmod(file, mode);
+      await expect(readSecretFile(file)).rejects.toThrow('In Kubernetes, set fsGroup');
+    }
+  });
+
+  it("readSecretFile rejects a user's own file if its group can read it", async ({ skip }) => {
+    skip(isWindows, 'needs POSIX file modes and links');
+    await using dir = await tempDir();
+    await writeFile(dir.file('secret'), 'text');
+    await chmod(dir.file('secret'), 0o440);
+    const uid = process.getuid?.() || 1000;
+    await chown(dir.file('secret'), uid, -1);
+    using _user = vi.spyOn(process as { getuid(): number }, 'getuid').mockReturnValue(uid);
+    await expect(readSecretFile(dir.file('secret'))).rejects.toThrow('chmod 600');
+  });
 });

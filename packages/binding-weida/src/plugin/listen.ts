@@ -4,7 +4,7 @@ import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import type { Finding, Host } from '@aepkit/plugin';
-import { readPrivateFile } from '@aepkit/utils/files';
+import { readSecretFile } from '@aepkit/utils/files';
 import {
   checkAddress,
   createIdentity,
@@ -75,5 +75,5 @@ function toAddresses({ weida }: WeidaValues): string[] {
 async function readKey(values: WeidaValues): Promise<Identity | undefined> {
   const file = serverKeyPath(values);
   if (file === undefined || !existsSync(file)) return undefined;
-  return createIdentity(await readPrivateFile(file));
+  return createIdentity(await readSecretFile(file));
 }
