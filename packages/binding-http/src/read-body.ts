@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 
 import type { RouteError } from '@aepkit/binding';
-import { after, systemTimers } from '@aepkit/utils';
+import { after, LineBuffer, systemTimers } from '@aepkit/utils';
 
 import type { BodyOwner } from './body-budget.js';
 import { parseContentEncoding } from './content-headers.js';
@@ -79,19 +79,27 @@ export function readIncoming(
   { maxBytes, timeoutMs, reserve }: BodyLimits,
 ): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    const chunks: Buffer[] = [];
+    // Grow a single buffer, because a list of tiny chunks would use far more memory than we charge.
+    // The latest chunk stays out of it, so that a body of only one is never copied.
+    const earlier = new LineBuffer(maxBytes);
+    let latest: Uint8Array = new Uint8Array(0);
     let size = 0;
     const finish = (error?: RouteError): void => {
       cancelTimeout();
       incoming.off('data', onData).off('close', onClose).off('end', finish);
-      if (error === undefined) resolve(joinChunks(chunks));
+      if (error === undefined) resolve(toBuffer(earlier.finish(latest).bytes));
       else reject(error);
     };
     const onData = (chunk: Buffer): void => {
       size += chunk.length;
-      if (size > maxBytes) finish(bodyTooLarge(maxBytes));
-      else if (reserve(chunk.length)) chunks.push(chunk);
-      else finish(overloaded());
+      if (size > maxBytes) {
+        finish(bodyTooLarge(maxBytes));
+      } else if (reserve(chunk.length)) {
+        earlier.append(latest);
+        latest = chunk;
+      } else {
+        finish(overloaded());
+      }
     };
     const onClose = (): void =>
       finish(rejection('invalid-event', 'the body is incomplete', { code: 'body-aborted' }));
@@ -107,10 +115,8 @@ export function readIncoming(
   });
 }
 
-/** Avoids copying a single chunk. Otherwise empties `chunks`, so that they can be collected. */
-function joinChunks(chunks: Buffer[]): Buffer {
-  if (chunks.length > 1) return Buffer.concat(chunks.splice(0));
-  return chunks[0] ?? Buffer.alloc(0);
+function toBuffer({ buffer, byteOffset, length }: Uint8Array): Buffer {
+  return Buffer.from(buffer, byteOffset, length);
 }
 
 /** Like {@link readIncoming}, for a web stream. Cancels whatever is left unread. */

@@ -3,12 +3,16 @@
 // it.
 import { Transform } from 'node:stream';
 
+import { LineBuffer } from '@aepkit/utils';
+
 /** The topic of the empty message that stands in for one that was too large. */
 export const OVERSIZED_TOPIC = 'aep/too-large';
 
 const PUBLISH = 3;
 const QOS_BITS = 0b0110;
 const MAX_LENGTH_BYTES = 4;
+/** The broker's parser keeps an object for each chunk of a packet, so smaller ones are joined. */
+const MIN_CHUNK_BYTES = 4096;
 
 interface PacketHeader {
   /** Size of the whole packet in bytes. */
@@ -22,13 +26,15 @@ interface PacketHeader {
  */
 export function skipOversized(maxBytes: number): Transform {
   let buffered: Buffer = Buffer.alloc(0);
+  const tinyChunks = new LineBuffer(Infinity);
   let remaining = 0;
   let isSkipping = false;
   return new Transform({
     transform(chunk: Buffer, _encoding, done) {
       buffered = buffered.length === 0 ? chunk : Buffer.concat([buffered, chunk]);
       while (buffered.length > 0) {
-        if (remaining === 0) {
+        const isStart = remaining === 0;
+        if (isStart) {
           const header = readHeader(buffered, maxBytes);
           if (header === undefined) break;
           remaining = header.size;
@@ -36,9 +42,14 @@ export function skipOversized(maxBytes: number): Transform {
           if (isSkipping) this.push(header.placeholder);
         }
         const part = buffered.subarray(0, remaining);
-        if (!isSkipping) this.push(part);
         remaining -= part.length;
         buffered = buffered.subarray(part.length);
+        if (isSkipping) continue;
+        // A packet's start never waits, so that the broker can hang up on a malformed one.
+        const isDue =
+          isStart || remaining === 0 || tinyChunks.size + part.length >= MIN_CHUNK_BYTES;
+        if (isDue) this.push(tinyChunks.finish(part).bytes);
+        else tinyChunks.append(part);
       }
       done();
     },

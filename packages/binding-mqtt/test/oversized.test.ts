@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 
+import { tick } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { OVERSIZED_TOPIC, skipOversized } from '../src/oversized.js';
@@ -18,4 +19,17 @@ it('replaces only the oversized message, wherever the input is split', async () 
     const output = await buffer(Readable.from(chunks).pipe(skipOversized(129)));
     expect([...output]).toEqual([...SMALL, ...STAND_IN, ...PING]);
   }
+});
+
+it('joins the tiny chunks of a packet, but passes on its start and its end at once', async () => {
+  // A length of 16,384 in three bytes.
+  const input = [0x30, 0x80, 0x80, 0x01, 0, 1, 0x74, ...Buffer.alloc(16_381, 0x78)];
+  const stream = skipOversized(20_000);
+  const chunks: Buffer[] = [];
+  stream.on('data', (chunk: Buffer) => chunks.push(chunk));
+  await tick();
+  for (const byte of input) stream.write(Buffer.of(byte));
+  await tick();
+  expect(chunks.map(({ length }) => length)).toEqual([4, 4096, 4096, 4096, 4096]);
+  expect(Buffer.concat(chunks).equals(Buffer.from(input))).toBe(true);
 });

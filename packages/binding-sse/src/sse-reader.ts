@@ -1,5 +1,5 @@
 import { decodeUtf8 } from '@aepkit/envelope/helpers';
-import { type BufferedLine, ignoreErrors, LineBuffer, utf8Length } from '@aepkit/utils';
+import { type BufferedLine, ignoreErrors, LineBuffer } from '@aepkit/utils';
 
 type DamageCode = 'invalid-utf8' | 'too-large';
 
@@ -16,6 +16,8 @@ const LF = 0x0a;
 const LINE_END = /\r\n?|\n/;
 const LEADING_BOM = /^\ufeff/;
 const DIGITS = /^\d+$/;
+
+const encoder = /* @__PURE__ */ new TextEncoder();
 
 /**
  * Creates an incremental parser for one SSE response (HTML §9.2.6). A `data` line that's too long
@@ -73,14 +75,15 @@ class MessageParser {
   readonly #maxBytes: number;
   readonly #callbacks: SseCallbacks;
   #data: string | undefined;
-  /** The size of `#data`. It's only counted from the second line on, which is rare. */
-  #dataBytes: number | undefined;
+  /** All of the data, once it has a second line. As a string, each line would cost an object. */
+  readonly #lines: LineBuffer;
   #damage: DamageCode | undefined;
   #isFirstLine = true;
 
   constructor(maxBytes: number, callbacks: SseCallbacks) {
     this.#maxBytes = maxBytes;
     this.#callbacks = callbacks;
+    this.#lines = new LineBuffer(maxBytes);
   }
 
   addLine(text: string): void {
@@ -114,9 +117,9 @@ class MessageParser {
       this.#data = value;
       return;
     }
-    this.#dataBytes = (this.#dataBytes ?? utf8Length(this.#data)) + utf8Length(`\n${value}`);
-    this.#data += `\n${value}`;
-    if (this.#dataBytes > this.#maxBytes) {
+    const start = this.#lines.size === 0 ? this.#data : '';
+    this.#lines.append(encoder.encode(`${start}\n${value}`));
+    if (this.#lines.size > this.#maxBytes) {
       throw new RangeError(
         `a message is larger than ${this.#maxBytes} bytes. Raise maxMessageBytes`,
       );
@@ -124,11 +127,11 @@ class MessageParser {
   }
 
   #endMessage(): void {
+    if (this.#lines.size > 0) this.#data = decodeUtf8(this.#lines.finish().bytes);
     if (this.#damage !== undefined) this.#callbacks.onDamage(this.#damage);
     else if (this.#data !== undefined) this.#callbacks.onMessage(this.#data);
     this.#damage = undefined;
     this.#data = undefined;
-    this.#dataBytes = undefined;
   }
 }
 

@@ -23,7 +23,7 @@ export async function readBody<T>(
       reservedBytes += chunk.length;
       body.append(chunk);
     });
-    return await use(body.finish(new Uint8Array(0)).bytes);
+    return await use(body.finish().bytes);
   } finally {
     caller.release(reservedBytes);
   }

@@ -25,8 +25,9 @@ const CONTROL_HEADER_BYTES = 6;
  * Wraps a `ws` WebSocket as a {@link Wire}, writing frames directly to its socket. With compression
  * off, `ws` writes its own control frames in one piece, so the two never interleave.
  *
- * `unfinished` counts the bytes received since the last complete message, excluding control frames
- * and the remainder of the chunk that completed it.
+ * `unfinished` counts the chunks received since a message began, except for one that completed the
+ * previous message. Each counts in full, even if it's mostly control frames, because `ws` retains a
+ * whole chunk for the smallest fragment in it.
  */
 export class NodeWire implements Wire {
   unfinished: Wire['unfinished'];
@@ -102,6 +103,8 @@ export class NodeWire implements Wire {
     // What `ws` has found so far in the chunk that is being read.
     let hasCompletedMessage = false;
     let controlBytes = 0;
+    // Received since the last complete message, excluding control frames.
+    let messageBytes = 0;
 
     ws.on('message', (data, isBinary) => {
       hasCompletedMessage = true;
@@ -114,9 +117,11 @@ export class NodeWire implements Wire {
     }
     // Runs after `ws` has emitted all the messages in this chunk.
     this.#socket.on('data', (chunk: Uint8Array) => {
-      const bytes = (this.unfinished?.bytes ?? 0) + chunk.length - controlBytes;
+      messageBytes = hasCompletedMessage
+        ? 0
+        : Math.max(0, messageBytes + chunk.length - controlBytes);
       if (!this.#socket.destroyed) {
-        this.#setUnfinished(hasCompletedMessage ? 0 : Math.max(0, bytes));
+        this.#setUnfinished(messageBytes === 0 ? 0 : (this.unfinished?.bytes ?? 0) + chunk.length);
       }
       hasCompletedMessage = false;
       controlBytes = 0;

@@ -288,6 +288,19 @@ describe('a message in parts', () => {
     await again.until(({ type }) => type === 'pong');
   });
 
+  it('server counts the control frames between fragments, since each fragment retains its chunk', async () => {
+    const server = await endpoint({ ws: { maxUnfinishedBytes: 300_000 } });
+    const raw = await server.raw();
+    raw.write(hello);
+    await raw.until(/"hello"/);
+    const pongs = Array.from({ length: 400 }, () => clientFrame('x'.repeat(125), { opcode: 10 }));
+    for (let count = 0; count < 10; count++) {
+      const fragment = clientFrame('x', { opcode: count === 0 ? 1 : 0, fin: false });
+      raw.write(Buffer.concat([fragment, ...pongs]));
+    }
+    expect(await raw.closed()).toContain('limit-exceeded');
+  });
+
   it("one token's many incomplete messages don't cost another its larger one", async () => {
     const tokenOf = (name: string) => name.repeat(12);
     const tokens = ['ada', 'kim'].map((name) => ({

@@ -32,10 +32,12 @@ export interface WebSocketOptions {
 const LIMITS = { maxMessageBytes: DEFAULT_MAX_DELIVERY_BYTES, idleTimeoutMs: 45_000 };
 
 /**
- * Each fragment costs an object, so a flood of tiny ones could exhaust memory within the size
- * limit.
+ * `ws` keeps an object for each fragment and each chunk, and a tiny fragment can retain a whole
+ * chunk. So those of a full-size message must average this much.
  */
-const MAX_FRAGMENTS = 4096;
+const MIN_PIECE_BYTES = 512;
+const MIN_PIECES = 256;
+const MAX_INT32 = 0x7fff_ffff;
 const CLOSE_PROTOCOL_ERROR = 1002;
 
 export interface OpenOptions extends WebSocketOptions {
@@ -126,10 +128,13 @@ export async function openWebSocket(
 }
 
 function toSocketOptions(maxMessageBytes: number) {
+  // ws truncates its limits to signed 32-bit integers, and treats 0 as unlimited.
+  const maxPayload = maxMessageBytes > MAX_INT32 ? 0 : maxMessageBytes;
+  const maxPieces = Math.max(MIN_PIECES, Math.ceil((maxPayload || MAX_INT32) / MIN_PIECE_BYTES));
   return {
-    // ws truncates this to a signed 32-bit integer, and treats 0 as unlimited.
-    maxPayload: maxMessageBytes > 0x7fff_ffff ? 0 : maxMessageBytes,
-    maxFragments: MAX_FRAGMENTS,
+    maxPayload,
+    maxFragments: maxPieces,
+    maxBufferedChunks: maxPieces,
     perMessageDeflate: false,
     autoPong: false,
   };

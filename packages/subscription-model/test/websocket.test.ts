@@ -120,6 +120,14 @@ describe('a WebSocket', () => {
     expect((await once(socket, 'close'))[0]).toBe(1009);
   });
 
+  it('server closes a socket whose message comes in tiny fragments', async () => {
+    const one = await serve({ maxMessageBytes: 1000 });
+    const socket = new WebSocket(one.url, 'aep-0.1');
+    await once(socket, 'open');
+    for (let count = 0; count < 300; count++) socket.send('x', { fin: false });
+    expect((await once(socket, 'close'))[0]).toBe(1008);
+  });
+
   it('server drops a peer that does not read', async () => {
     const one = await serve({ idleTimeoutMs: 30 });
     const socket = new WebSocket(one.url, 'aep-0.1');

@@ -4,7 +4,10 @@ export interface BufferedLine {
   readonly size: number;
 }
 
-/** Assembles a line from chunks. Bytes beyond the limit are counted but not kept. */
+/**
+ * Assembles a line or a body from chunks. It takes at most twice their size, however small they
+ * are. Bytes beyond the limit are counted but not kept.
+ */
 export class LineBuffer {
   /** Size of the incomplete line in bytes. */
   size = 0;
@@ -32,7 +35,7 @@ export class LineBuffer {
    * Returns the line that ends with these bytes, and empties the buffer. A line from a single chunk
    * is not copied, so read it before the chunk is reused.
    */
-  finish(last: Uint8Array): BufferedLine {
+  finish(last: Uint8Array = new Uint8Array(0)): BufferedLine {
     if (this.size === 0) return { bytes: last, size: last.length };
     this.append(last);
     const line = { bytes: this.#bytes.subarray(0, this.size), size: this.size };

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 
 import { isLoopbackHost } from '@aepkit/access';
-import { parseBoundedJson } from '@aepkit/utils';
+import { LineBuffer, parseBoundedJson } from '@aepkit/utils';
 
 import type { FetchInit, FetchResponse } from './client/client.js';
 
@@ -59,12 +59,10 @@ export async function nodeFetch(address: string, init: NodeFetchInit): Promise<B
 }
 
 async function readBody(response: AsyncIterable<Buffer>): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
+  const body = new LineBuffer(MAX_RESPONSE_BYTES);
   for await (const chunk of response) {
-    bytes += chunk.length;
-    if (bytes > MAX_RESPONSE_BYTES) throw new Error('the response is too long');
-    chunks.push(chunk);
+    body.append(chunk);
+    if (body.size > MAX_RESPONSE_BYTES) throw new Error('the response is too long');
   }
-  return Buffer.concat(chunks);
+  return Buffer.from(body.finish().bytes);
 }

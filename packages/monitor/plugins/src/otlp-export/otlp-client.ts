@@ -1,5 +1,5 @@
 import type { Log } from '@aepkit/plugin';
-import { CodedError, systemTimers, withDeadline } from '@aepkit/utils';
+import { CodedError, LineBuffer, systemTimers, withDeadline } from '@aepkit/utils';
 import { parseRetryAfter } from '@aepkit/utils/http';
 
 import {
@@ -157,12 +157,10 @@ export class OtlpClient {
 
 /** Reads the start of a body and cancels the rest. */
 async function readBodyPrefix(response: Response): Promise<Uint8Array> {
-  const chunks: Uint8Array[] = [];
-  let size = 0;
+  const body = new LineBuffer(MAX_RESPONSE_BYTES);
   for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
-    chunks.push(chunk);
-    size += chunk.length;
-    if (size > MAX_RESPONSE_BYTES) break;
+    body.append(chunk);
+    if (body.size > MAX_RESPONSE_BYTES) break;
   }
-  return Buffer.concat(chunks);
+  return body.finish().bytes;
 }
