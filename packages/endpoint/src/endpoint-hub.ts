@@ -95,7 +95,7 @@ export class EndpointHub extends Hub {
       return receipt;
     } catch (error) {
       this.rejectedEvents += events.length;
-      if (error instanceof HubError && error.code === 'unavailable') this.#recordFailure(error);
+      if (error instanceof HubError && error.isLogFailure) this.#recordFailure(error);
       throw error;
     }
   }

@@ -60,8 +60,8 @@ export async function serve(
         body: batch.map(({ json }) => json).join('\n'),
       });
     },
-    connect: (name: string, agent = 'a1') =>
-      connect(`${endpoint.url}/socket?access_token=${secret(name)}`, agent),
+    connect: (name: string, agent = 'a1', hello?: object) =>
+      connect(`${endpoint.url}/socket?access_token=${secret(name)}`, agent, hello),
     async change(changed: Readonly<Record<string, unknown>>) {
       Object.assign(options, changed);
       await endpoint.reload();
@@ -74,7 +74,7 @@ export async function serve(
   };
 }
 
-async function connect(url: string, agent: string) {
+async function connect(url: string, agent: string, hello?: object) {
   const socket = new WebSocket(url);
   const messages = on(socket, 'message');
   const send = (message: object): void => socket.send(JSON.stringify(message));
@@ -85,6 +85,6 @@ async function connect(url: string, agent: string) {
     return next();
   };
   await once(socket, 'open');
-  await ask({ type: 'hello', versions: ['0.1'], role: 'both', identity: { agent } });
+  await ask({ type: 'hello', versions: ['0.1'], role: 'both', identity: { agent }, ...hello });
   return { socket, send, next, ask };
 }

@@ -27,8 +27,8 @@ const STATUS = {
  * - `invalid-filter`: a subscription's `filter`, `from`, `capture` or `id` is invalid (AEP-0003
  *   §6.5).
  * - `limit-exceeded`: a limit was reached, and `detail` says which (AEP-0003 §6.5).
- * - `unavailable`: the log didn't confirm the batch, though a shared log may have stored it. Safe
- *   to retry.
+ * - `unavailable`: the log didn't confirm the batch, though a shared log may have stored it, or
+ *   the redaction pipeline failed. Safe to retry.
  * - `overloaded`: too much data is waiting to be committed. Retry later.
  * - `closing`: the endpoint is shutting down.
  */
@@ -41,6 +41,7 @@ export interface HubErrorContext {
   readonly sessions?: readonly string[];
   /** Why a command wasn't delivered. */
   readonly refusal?: Refused;
+  readonly isLogFailure?: boolean;
   readonly cause?: unknown;
 }
 
@@ -62,6 +63,8 @@ export class HubError extends CodedError<HubErrorCode> {
   readonly sessions: readonly string[];
   /** Why a command wasn't delivered. */
   readonly refusal: Refused | undefined;
+  /** Whether the log itself failed, so that other batches would probably fail too. */
+  readonly isLogFailure: boolean;
 
   constructor(code: HubErrorCode, detail: string, context: HubErrorContext = {}) {
     super(code, `${code}: ${detail}`, context);
@@ -70,6 +73,7 @@ export class HubError extends CodedError<HubErrorCode> {
     this.index = context.index;
     this.sessions = context.sessions ?? [];
     this.refusal = context.refusal;
+    this.isLogFailure = context.isLogFailure ?? false;
   }
 
   static override [Symbol.hasInstance](value: unknown): value is HubError {
@@ -77,13 +81,21 @@ export class HubError extends CodedError<HubErrorCode> {
   }
 }
 
-/** A log's message can name files and hosts, so clients get only its advice. */
-export function fromLogError(error: unknown): HubError {
-  if (error instanceof HubError && error.code === 'session-taken') return error;
-  const advice = ownString(error, 'advice');
-  const reason = advice === undefined ? '' : `: ${advice}`;
-  const detail = `the log could not store the batch${reason}. Send it again`;
-  return new HubError('unavailable', detail, { cause: error });
+/**
+ * Calls the log, and treats whatever that throws as the log's failure. Keep our own code out of
+ * `call`, or a message that trips it could take an endpoint out of its load balancer.
+ */
+export async function callLog<T>(call: () => T | Promise<T>): Promise<T> {
+  try {
+    return await call();
+  } catch (error) {
+    if (error instanceof HubError && error.code === 'session-taken') throw error;
+    // A log's message can name files and hosts, so clients get only its advice.
+    const advice = ownString(error, 'advice');
+    const reason = advice === undefined ? '' : `: ${advice}`;
+    const detail = `the log could not store the batch${reason}. Send it again`;
+    throw new HubError('unavailable', detail, { cause: error, isLogFailure: true });
+  }
 }
 
 /**

@@ -112,7 +112,7 @@ it('a batch whose redaction fails at ingest is not stored, and its sender can tr
   const receipt = hub.ingest([prompt(0, 'full')], POST);
   await settle();
   calls[0]?.fail();
-  await expect(receipt).rejects.toMatchObject({ code: 'unavailable' });
+  await expect(receipt).rejects.toMatchObject({ code: 'unavailable', isLogFailure: false });
   expect([log.waiting, hub.stats().uncommittedBytes]).toEqual([0, 0]);
 });
 

@@ -6,6 +6,7 @@ import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import { systemTimers, within } from '@aepkit/utils';
 
 import type { Commands, PeerConnection, Refused, Routed } from '../contracts.js';
+import { callLog } from '../errors.js';
 import { type Claims, Router, type RouterOptions } from '../router.js';
 import { type CommandLog, storeCommand } from '../stored-command.js';
 import { decodePeer, encodePeer } from './peer-json.js';
@@ -183,7 +184,7 @@ export class SharedRouter implements Commands {
     from: PeerConnection,
     owner: string | undefined,
   ): Promise<Result | { readonly type: 'remote'; readonly replica: string }> {
-    await this.#transport.sync();
+    await callLog(() => this.#transport.sync());
     const target = this.#router.route(command, from, owner);
     if (target.type === 'refused') return target;
     if (!this.#local.has(this.#idOf(target.connection))) {
