@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
+import { gzipSync } from 'node:zlib';
 
-import { launchNode, tempDir } from '@aepkit/testkit';
+import { buildSession, launchNode, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { BIN, launchBin, replay } from './support.js';
@@ -21,6 +22,24 @@ it('aep-collector replays what it acknowledged before kill -9', async () => {
 
   const [, nextUrl = ''] = await launch().output(READY);
   expect(await replay(nextUrl)).toEqual(body.trim().split('\n'));
+});
+
+it('aep-collector accepts more Events than its heap could hold, even from a little gzip', async () => {
+  await using home = await tempDir();
+  const env = { HOME: home.path, NODE_OPTIONS: '--max-old-space-size=64' };
+  const [, url = ''] = await launchBin(['--port', '0'], env).output(READY);
+  const headers = {
+    'aep-version': '0.1',
+    'content-type': 'application/x-ndjson',
+    'content-encoding': 'gzip',
+  };
+  const events = buildSession(96, { data: { text: 'TEXT' } });
+  const megabyte = gzipSync('x'.repeat(1_000_000));
+  for (const { json } of events) {
+    const [start = '', end = ''] = json.split('TEXT');
+    const body = Buffer.concat([gzipSync(start), megabyte, gzipSync(end)]);
+    expect((await fetch(`${url}/events`, { method: 'POST', headers, body })).status).toBe(202);
+  }
 });
 
 it("aep-collector takes flags, variables and a file, also for a plugin's settings", async () => {

@@ -1,4 +1,4 @@
-import { resolveLimits } from '@aepkit/utils';
+import { fitToHeap, resolveLimits } from '@aepkit/utils';
 
 const LIMITS = {
   /**
@@ -50,7 +50,8 @@ const FIXED_LIMITS = {
   maxBufferedBytes: 1_048_576,
   /**
    * Combined size of all partially received messages. Beyond it, the sender that holds the most
-   * bytes loses a connection, even if its message is within `maxMessageBytes`.
+   * bytes loses a connection, even if its message is within `maxMessageBytes`. It shrinks with a
+   * small heap.
    */
   maxUnfinishedBytes: 67_108_864,
   /** A larger roster is cut short, and marked as `truncated`. */
@@ -87,5 +88,6 @@ export function resolveBindingOptions(
     );
   }
   if (options.identity?.agent === '') throw new TypeError('identity.agent must not be empty');
-  return { ...options, ...limits, ...FIXED_LIMITS, maxEventBytes };
+  const maxUnfinishedBytes = fitToHeap(FIXED_LIMITS.maxUnfinishedBytes, 2 * limits.maxMessageBytes);
+  return { ...options, ...limits, ...FIXED_LIMITS, maxUnfinishedBytes, maxEventBytes };
 }

@@ -1,4 +1,4 @@
-import { resolveLimits } from '@aepkit/utils';
+import { defaultBufferBytes, resolveLimits } from '@aepkit/utils';
 
 /**
  * The default limits on incoming Events, for every binding. If an endpoint has a setting of the
@@ -27,9 +27,9 @@ export const LIMITS = {
   maxBatchSessions: 500,
   /**
    * Maximum combined size of all bodies in flight, in bytes. Beyond it, requests get a 503.
-   * @defaultValue 256 MiB
+   * @defaultValue 256 MiB, or a quarter of a smaller heap, though it leaves room for two bodies
    */
-  maxPendingBytes: 268_435_456,
+  maxPendingBytes: /* @__PURE__ */ defaultBufferBytes() as number,
   /**
    * Timeout for receiving a body, in milliseconds. Slower requests get a 408.
    * @defaultValue 60_000
@@ -46,7 +46,10 @@ export type Limits = Readonly<typeof LIMITS>;
  * @throws RangeError if one is invalid
  */
 export function toLimits(options: Partial<Limits>): Limits {
-  const limits = resolveLimits(options, LIMITS);
+  const { maxBodyBytes } = resolveLimits(options, LIMITS);
+  // A compressed body is charged twice. If it could never fit, its sender would retry for ever.
+  const maxPendingBytes = defaultBufferBytes(2 * maxBodyBytes);
+  const limits = resolveLimits(options, { ...LIMITS, maxPendingBytes });
   // The budget only has to fit one Event, so you can disable `maxBodyBytes` and still bound memory
   // with `maxPendingBytes`.
   if (limits.maxPendingBytes < Math.min(limits.maxBodyBytes, limits.maxEventBytes)) {

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
 import { LIMITS, type Limits, toLimits } from '../src/index.js';
 
@@ -22,4 +22,11 @@ it.each<[Partial<Limits>]>([
   [{ bodyTimeoutMs: 2_147_483_648 }],
 ])('toLimits rejects %j', (options) => {
   expect(() => toLimits(options)).toThrow(RangeError);
+});
+
+it('in a small container, the default for pending bodies shrinks, but still fits a compressed body', () => {
+  const MIB = 1024 ** 2;
+  using _container = vi.spyOn(process, 'constrainedMemory').mockReturnValue(512 * MIB);
+  expect(toLimits({}).maxPendingBytes).toBe(64 * MIB);
+  expect(toLimits({ maxBodyBytes: 100 * MIB }).maxPendingBytes).toBe(200 * MIB);
 });

@@ -1,12 +1,13 @@
 import { readFile, statfs } from 'node:fs/promises';
 import { totalmem } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
 
 import { MAX_TOKENS, type Principal } from '@aepkit/access';
 import { LIMITS, type Limits } from '@aepkit/binding';
 import { endpointSettings, type EndpointValues } from '@aepkit/config';
 import { HubError, type Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
-import { BoundedMap, own } from '@aepkit/utils';
+import { BoundedMap, heapLimit, own, systemTimers, within } from '@aepkit/utils';
 import { type RouteError } from '@aepkit/utils/http';
 
 import { httpError } from './http-statuses.js';
@@ -16,8 +17,11 @@ const BURST_SECONDS = 10;
 const MB = 1024 ** 2;
 /** The default memory limit, as a fraction of what's available. */
 const MEMORY_SHARE = 0.9;
-/** Minimum interval between forced garbage collections. */
+/** Above this fraction of its heap, V8 may end a process whose collections free too little. */
+const HEAP_SHARE = 0.8;
+/** Minimum interval between forced garbage collections while Events are being rejected. */
 const GC_INTERVAL_MS = 10_000;
+const GC_TIMEOUT_MS = 1000;
 
 /** Returns the limits that have a setting of the same name, such as `max-batch` for `maxBatch`. */
 export function limitsFromSettings(values: EndpointValues): Partial<Limits> {
@@ -96,8 +100,8 @@ function rateLimited(retryAfterSeconds: number): RouteError {
 type WatermarkValues = Pick<EndpointValues, 'max-memory-mb' | 'data' | 'min-free-mb'>;
 
 /**
- * Watches disk and memory, so that the endpoint rejects Events before a write fails or the system
- * kills the process. Senders keep rejected Events.
+ * Watches disk and memory, so that the endpoint rejects Events before a write fails, the heap runs
+ * out or the system kills the process. Senders keep rejected Events.
  */
 export class Watermarks {
   /** Why Events are being rejected. It omits figures, because `/readyz` is public. */
@@ -123,11 +127,7 @@ export class Watermarks {
     const disk = data === undefined ? undefined : await statfs(data).catch(() => undefined);
     // Some network file systems report no size.
     this.freeBytes = disk === undefined || disk.blocks === 0 ? undefined : disk.bavail * disk.bsize;
-    let problem: string | undefined;
-    if (await this.#exceedsMemory()) {
-      problem =
-        'memory is almost used up. Raise max-memory-mb, or lower max-connections and queue-bytes';
-    }
+    let problem = await this.#findMemoryProblem();
     if ((this.freeBytes ?? Infinity) < minFreeMb * MB) {
       problem = 'the disk is almost full. Free some space, or lower min-free-mb';
     }
@@ -143,18 +143,27 @@ export class Watermarks {
     }
   }
 
-  async #exceedsMemory(): Promise<boolean> {
+  /** Garbage is no reason to reject Events, so it's collected before that begins. */
+  async #findMemoryProblem(): Promise<string | undefined> {
+    const problem = await this.#checkMemory();
+    const isDue =
+      this.problem === undefined || performance.now() - this.#lastGcAt >= GC_INTERVAL_MS;
+    if (problem === undefined || !isDue) return problem;
+    this.#lastGcAt = performance.now();
+    // Node can be built without the inspector.
+    await within(systemTimers, GC_TIMEOUT_MS, collectGarbage()).catch(() => undefined);
+    return await this.#checkMemory();
+  }
+
+  async #checkMemory(): Promise<string | undefined> {
     // Reading `/proc` fails if no file descriptor is left.
     this.memoryBytes = await readMemoryBytes().catch(() => this.memoryBytes);
-    if (this.memoryBytes <= (this.#values['max-memory-mb'] * MB || this.#defaultMemoryBytes)) {
-      return false;
+    if (this.memoryBytes > (this.#values['max-memory-mb'] * MB || this.#defaultMemoryBytes)) {
+      return 'memory is almost used up. Raise max-memory-mb, or lower max-connections and queue-bytes';
     }
-    if (performance.now() - this.#lastGcAt >= GC_INTERVAL_MS) {
-      this.#lastGcAt = performance.now();
-      // Node can be built without the inspector.
-      collectGarbage().catch(() => undefined);
-    }
-    return true;
+    return getHeapStatistics().used_heap_size > HEAP_SHARE * heapLimit()
+      ? "the heap is almost full. Add memory or raise Node's --max-old-space-size, or lower buffer-bytes and max-connections"
+      : undefined;
   }
 }
 

@@ -1,11 +1,13 @@
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { connect } from 'node:tls';
+import v8 from 'node:v8';
 
 import type { Principal } from '@aepkit/access';
 import { memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildSession, buildWire, selfSigned, tempDir } from '@aepkit/testkit';
+import { replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it, vi } from 'vitest';
 
 import { RateLimits } from '../src/limits.js';
@@ -89,6 +91,82 @@ it.each([
     expect([await statuses(), server.stats().ingested]).toEqual([[200, 503, 200], 0]);
     await server.change({ [key]: 0 });
     expect([await statuses(), (await server.post()).status]).toEqual([[200, 200, 200], 202]);
+  },
+);
+
+it('an endpoint rejects Events while its heap is almost full, but not because of garbage', async () => {
+  const statistics = v8.getHeapStatistics();
+  const used = vi.fn(() => 0);
+  replaceBuiltins(v8, { getHeapStatistics: () => ({ ...statistics, used_heap_size: used() }) });
+  await using server = await serve();
+  used.mockReturnValueOnce(statistics.heap_size_limit);
+  await server.change({});
+  expect((await server.post()).status).toBe(202);
+
+  used.mockReturnValue(statistics.heap_size_limit);
+  await server.change({});
+  const rejected = await server.post();
+  expect([rejected.status, await rejected.text()]).toEqual([503, expect.stringContaining('heap')]);
+
+  used.mockReturnValue(0);
+  await server.change({});
+  expect((await server.post()).status).toBe(202);
+});
+
+type Server = Awaited<ReturnType<typeof serve>>;
+
+/** Connects an agent that can be told to cancel the session `s1`. */
+async function connectAgent(server: Server) {
+  const capabilities = { control: { accepts: ['control.cancel'] } };
+  const agent = await server.connect('dan', 'a1', { capabilities });
+  agent.send(buildWire({ session: 's1' }).event);
+  await agent.ask({ type: 'ping' });
+  return agent;
+}
+
+/** Has an agent send itself the same command twice, and returns what it receives. */
+async function sendCommandTwice(server: Server, data: string) {
+  const agent = await connectAgent(server);
+  const { json } = buildWire({ type: 'control.cancel', session: 's1', seq: undefined, data: {} });
+  const replies: unknown[] = [];
+  for (let count = 0; count < 2; count++) {
+    agent.socket.send(json.replace('"data":{}', `"data":${data}`));
+    replies.push(await agent.next());
+  }
+  return replies;
+}
+
+it('a command with a number beyond the range of a double can be resent', async () => {
+  await using server = await serve([line('dan', 'all')]);
+  const delivered = { type: 'control.cancel', data: { n: Infinity } };
+  expect(await sendCommandTwice(server, '{"n":1e999}')).toMatchObject([delivered, delivered]);
+  expect((await server.get('/readyz')).status).toBe(200);
+});
+
+it('an endpoint stays ready if its own code fails on a command, and refuses only that', async () => {
+  const events = memoryLog();
+  // Comparing this with the command throws, although the log has answered.
+  const wire = { json: '', event: { ...buildWire().event, data: { n: NaN } } };
+  vi.spyOn(events, 'findOriginal').mockResolvedValueOnce({ wire, sender: 'dan' });
+  await using server = await serve([line('dan', 'all')], {}, events);
+  expect(await sendCommandTwice(server, '{}')).toMatchObject([
+    { code: 'no-route' },
+    { type: 'control.cancel' },
+  ]);
+  expect((await server.get('/readyz')).status).toBe(200);
+});
+
+it.each(['append', 'findOriginal', 'findOwner'] as const)(
+  "an endpoint is not ready after its log's %s has failed on a command, whatever the error",
+  async (method) => {
+    const events = { ...memoryLog(), findOwner: () => Promise.resolve(undefined) };
+    await using server = await serve([line('dan', 'all')], {}, events);
+    const agent = await connectAgent(server);
+    vi.spyOn(events, method).mockRejectedValue(new TypeError('fetch failed'));
+    await agent.ask(
+      buildWire({ type: 'control.cancel', session: 's1', seq: undefined, data: {} }).event,
+    );
+    expect((await server.get('/readyz')).status).toBe(503);
   },
 );
 

@@ -15,7 +15,7 @@ import {
   type WireEvent,
 } from '@aepkit/envelope';
 import { epochOf, hasSessionPrefix } from '@aepkit/envelope/helpers';
-import { BoundedMap, defined, ignoreErrors, own } from '@aepkit/utils';
+import { BoundedMap, defined, fitToHeap, ignoreErrors, own } from '@aepkit/utils';
 
 import type { Commands, PeerConnection, Refused, Target } from './contracts.js';
 import { declarationBytes } from './declaration.js';
@@ -28,7 +28,7 @@ export const MAX_HANDED = 10_000;
 /** Maximum combined key length in each of a connection's maps, in UTF-16 code units. */
 export const MAX_LENGTH: number = 1024 * 1024;
 /** Maximum memory for the maps of all connections, of which each sender gets a share. */
-export const MAX_BYTES: number = 64 * 1024 * 1024;
+export const MAX_BYTES: number = fitToHeap(64 * 1024 * 1024);
 const ENTRY_BYTES = 200;
 
 /** What the `allow` policy decides on (AEP-0004 §4.3). */

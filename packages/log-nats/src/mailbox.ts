@@ -1,13 +1,12 @@
 // Messages between processes use plain NATS, which stores nothing: a command can hold a password.
 import { randomUUID } from 'node:crypto';
 
-import { BoundedMap } from '@aepkit/utils';
+import { BoundedMap, defaultBufferBytes } from '@aepkit/utils';
 import { type Msg, RequestError, type Subscription } from '@nats-io/transport-node';
 
 import { type Connection, REQUEST_TIMEOUT_MS } from './connection.js';
 
 const MAX_UNFINISHED = 100;
-const MAX_UNFINISHED_BYTES = 256 * 1024 ** 2;
 
 /** Sends and receives JSON of any size, in frames that are acknowledged one by one. */
 export class Mailbox<Message> {
@@ -17,7 +16,7 @@ export class Mailbox<Message> {
   readonly #handle: (message: Message) => unknown;
   readonly #subscriptions: readonly Subscription[];
   readonly #unfinished = new BoundedMap<Buffer[]>(MAX_UNFINISHED, {
-    maxSize: MAX_UNFINISHED_BYTES,
+    maxSize: defaultBufferBytes(),
   });
 
   constructor(connection: Connection, prefix: string, handle: (message: Message) => unknown) {

@@ -1,5 +1,5 @@
 // Apart from the options, so that the public declarations don't depend on the NATS client's.
-import { checkInteger, checkLimit, defined } from '@aepkit/utils';
+import { checkInteger, checkLimit, defaultBufferBytes, defined } from '@aepkit/utils';
 import { credsAuthenticator, type NodeConnectionOptions } from '@nats-io/transport-node';
 
 import type { NatsLogOptions } from './options.js';
@@ -40,7 +40,7 @@ export function resolveOptions(options: NatsLogOptions): Settings {
     maxBytes: checkLimit('maxBytes', options.maxBytes ?? Infinity),
     windowBytes: checkInteger('windowBytes', options.windowBytes ?? 64_000_000, 1),
     buffer: checkLimit('buffer', options.buffer ?? 10_000),
-    bufferBytes: checkLimit('bufferBytes', options.bufferBytes ?? 268_435_456),
+    bufferBytes: checkLimit('bufferBytes', options.bufferBytes ?? defaultBufferBytes()),
     pageLength: options.pageLength ?? 262_144,
   };
 }

@@ -1,9 +1,9 @@
-import { checkLimit, resolveLimits } from '@aepkit/utils';
+import { checkLimit, defaultBufferBytes, resolveLimits } from '@aepkit/utils';
 
 const DEFAULT_LIMITS = {
   perSession: 10_000,
   sessions: 1_000,
-  bytes: 256 * 1024 * 1024,
+  bytes: /* @__PURE__ */ defaultBufferBytes(),
   chunk: 256,
 };
 const DEFAULT_EVICTED_SESSIONS = 10_000;
@@ -26,7 +26,7 @@ export interface ReplayBufferOptions {
   /**
    * Maximum memory for the Events and everything stored with them, in bytes.
    *
-   * @defaultValue 268_435_456 (256 MiB)
+   * @defaultValue 256 MiB, or a quarter of a smaller heap
    */
   readonly bytes?: number;
   /**

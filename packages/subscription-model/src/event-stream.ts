@@ -1,5 +1,5 @@
 import { createId } from '@aepkit/envelope';
-import { addListener, BoundedMap, checkLimit } from '@aepkit/utils';
+import { addListener, BoundedMap, checkLimit, fitToHeap } from '@aepkit/utils';
 
 import { StreamError } from './errors.js';
 import type { Message } from './message.js';
@@ -69,7 +69,7 @@ export interface EventStream {
 }
 
 const DEFAULT_MAX_EVENTS = 10_000;
-const DEFAULT_MAX_BYTES = 67_108_864;
+const DEFAULT_MAX_BYTES = /* @__PURE__ */ fitToHeap(67_108_864);
 /** Maximum number of entries per read. */
 const CHUNK_EVENTS = 256;
 /** Estimated memory of an entry without its message, in bytes. */
@@ -91,7 +91,7 @@ export interface MemoryStreamOptions {
   /**
    * Maximum size of all stored events in bytes, as JSON text plus a constant per event.
    *
-   * @defaultValue 64 MiB
+   * @defaultValue 64 MiB, or a sixteenth of a smaller heap
    */
   readonly maxBytes?: number;
 }

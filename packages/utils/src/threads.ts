@@ -3,6 +3,7 @@ import { realpathSync } from 'node:fs';
 import { isMainThread, parentPort, Worker, type WorkerOptions } from 'node:worker_threads';
 
 import { CodedError } from './errors.js';
+import { heapLimit } from './heap.js';
 import { type Resolvers, withResolvers } from './tasks.js';
 
 /** Functions by name. Their arguments and results must be cloneable, as for `postMessage`. */
@@ -29,7 +30,7 @@ const MAX_HEAP_MB = 1024;
 
 /**
  * `Worker` options, plus a listener. `resourceLimits.maxOldGenerationSizeMb` is 1024 unless you set
- * it, and a thread that exceeds it is terminated.
+ * it, but never more than the caller's own heap. A thread that exceeds it is terminated.
  */
 export interface ThreadOptions<Notice> extends WorkerOptions {
   /** Called with each value that the thread passes to {@link sendNotice}. */
@@ -111,7 +112,11 @@ export class Thread<Tasks extends TaskTable<Tasks>, Notice = never> {
   #start(): ActiveWorker {
     ensureValidCwd();
     const { onNotice, ...options } = this.#options;
-    const resourceLimits = { maxOldGenerationSizeMb: MAX_HEAP_MB, ...options.resourceLimits };
+    const maxOldGenerationSizeMb = Math.min(
+      options.resourceLimits?.maxOldGenerationSizeMb ?? MAX_HEAP_MB,
+      heapLimit() / 1024 ** 2,
+    );
+    const resourceLimits = { ...options.resourceLimits, maxOldGenerationSizeMb };
     const worker = new Worker(this.#url, { ...options, resourceLimits });
     const running: ActiveWorker = { worker, calls: new Map() };
     let cause: unknown = 'it was stopped';

@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { Thread, type ThreadOptions } from '../src/threads.js';
 
@@ -72,4 +72,10 @@ it('every thread has a memory limit, and one that exceeds it is replaced', async
     cause: { code: 'ERR_WORKER_OUT_OF_MEMORY' },
   });
   expect(await thread.call('count')).toBe(1);
+});
+
+it("a thread's heap is no larger than its caller's", async () => {
+  vi.stubEnv('NODE_OPTIONS', '--max-old-space-size=200');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(await createThread({ env: {} }).call('heapLimit')).toBe(200);
 });

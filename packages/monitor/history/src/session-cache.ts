@@ -3,12 +3,13 @@
 import { UNKNOWN } from '@aepkit/access/principal';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import { MIN_POSITION, SEQUENCED } from '@aepkit/hub/durable';
+import { fitToHeap } from '@aepkit/utils';
 
 import type { Database } from './database.js';
 import { hashName, nthHighest } from './positions.js';
 import { NO_SOURCE } from './schema.js';
 
-const CACHE_CHARS = 32 * 1024 ** 2;
+const CACHE_CHARS = fitToHeap(32 * 1024 ** 2);
 /** The estimated overhead per entry, on top of its name. */
 const ENTRY_CHARS = 400;
 

@@ -2,7 +2,7 @@ import { type AepEvent, type Capture, sessionKey } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import type { Outgoing } from '@aepkit/history/storage/forwarder';
 import { gate } from '@aepkit/taxonomy';
-import { BoundedMap } from '@aepkit/utils';
+import { BoundedMap, fitToHeap } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
 
 import { SessionSpans } from '../otlp/genai.js';
@@ -10,7 +10,7 @@ import type { Span } from '../otlp/index.js';
 
 /** Evicted sessions are rebuilt from the history. */
 const MAX_SESSIONS = 1000;
-const MAX_BUFFERED_CHARS = 16 * 1024 ** 2;
+const MAX_BUFFERED_CHARS = fitToHeap(16 * 1024 ** 2);
 
 interface SessionBatch {
   readonly source: string;

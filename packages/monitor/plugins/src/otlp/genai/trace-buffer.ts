@@ -1,3 +1,5 @@
+import { fitToHeap } from '@aepkit/utils';
+
 import type { AgentSpan } from './read-span.js';
 
 /** How long to wait after a root span for others sent in concurrent requests. */
@@ -8,7 +10,7 @@ const AFTER_AGENT_MS = 30_000;
 const IDLE_MS = 600_000;
 const MAX_SPANS = 10_000;
 /** Across all spans, at up to two bytes per character. */
-const MAX_CHARS = 32 * 1024 ** 2;
+const MAX_CHARS = fitToHeap(32 * 1024 ** 2);
 
 /** A trace that's ready to read. It may have been returned before, with fewer spans. */
 export interface DueTrace<Caller> {
@@ -42,7 +44,7 @@ interface SenderTraces<Caller> {
  * Collects spans into traces. Spans are sent as they end, so children arrive before their parents,
  * often in earlier requests. A trace is kept after it's due, so that late spans find their turn.
  *
- * Beyond 10,000 spans or 64 MB, the largest sender's oldest trace is evicted. There's no timer, so
+ * Beyond either limit, the largest sender's oldest trace is evicted. There's no timer, so
  * poll {@link takeDue}. All times are in milliseconds.
  */
 export class TraceBuffer<Caller> {
