@@ -1,11 +1,13 @@
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import { fitToHeap } from '@aepkit/utils';
 
 import { HubError } from './errors.js';
 import { FairMap, toKey } from './fair-map.js';
 
 /** Maximum number of sources that write to one session name. */
 export const MAX_SOURCES = 16;
-const MAX_SESSIONS = 50_000;
+/** 50,000, or fewer with a small heap. A session with one source takes about 400 bytes. */
+const MAX_SESSIONS = Math.floor(fitToHeap(20_000_000) / 400);
 /** Sources up to this length are compared as they are, which saves hashing each one. */
 const MAX_PLAIN_LENGTH = 160;
 

@@ -6,7 +6,7 @@
 // raw messages, and every reader gets the same result, wherever in the stream it starts.
 import { dedupeKey } from '@aepkit/envelope';
 import { LogError } from '@aepkit/hub/durable';
-import { BoundedMap } from '@aepkit/utils';
+import { BoundedMap, fitToHeap } from '@aepkit/utils';
 
 import { type Commit, decodeCommit, NO_TAG, readContent, readLabel } from './format.js';
 import type { Stream } from './stream.js';
@@ -51,7 +51,7 @@ export class Entries {
   readonly own: Map<string, Commit> = new Map<string, Commit>();
   readonly #stream: Stream;
   readonly #footprints = new BoundedMap<Footprint>(2 * MAX_LAG_MESSAGES, {
-    maxSize: 2 * MAX_LAG_WEIGHT,
+    maxSize: fitToHeap(2 * MAX_LAG_WEIGHT),
   });
 
   constructor(stream: Stream) {
