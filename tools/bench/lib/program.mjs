@@ -49,21 +49,37 @@ export function readTreeCpu(pid) {
   }
 }
 
-/** Starts `aep collector` or `aep relay`, and resolves when it listens. */
-export async function startProgram(role, variables = {}) {
+/** Returns the flags that give a program the heap and the limit of a container. */
+function imitateContainer(memoryMb) {
+  return [
+    `--max-old-space-size=${memoryMb / 2}`,
+    `--max-semi-space-size=${memoryMb > 512 ? 16 : 1}`,
+    `--import=data:text/javascript,process.constrainedMemory = () => ${memoryMb * 2 ** 20}`,
+  ];
+}
+
+/**
+ * Starts `aep collector` or `aep relay`, and resolves when it listens. With `memoryMb`, it runs as
+ * in a container of that size, except that nothing kills it for using more.
+ */
+export async function startProgram(role, variables = {}, { memoryMb } = {}) {
   const env = { HOME: variables.HOME ?? createHome(), PATH: process.env.PATH, ...variables };
   const data = join(env.HOME, '.local/share/aepkit');
-  const child = spawn(process.execPath, ['--import', METER, AEP, role, '--port', '0'], {
+  const flags = memoryMb === undefined ? [] : imitateContainer(memoryMb);
+  const child = spawn(process.execPath, [...flags, '--import', METER, AEP, role, '--port', '0'], {
     env,
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
   process.once('exit', () => child.kill('SIGKILL'));
-  const url = await untilReady(child);
+  const messages = [];
+  const url = await untilReady(child, messages);
   const owner = role === 'collector' ? await proveOwner(join(data, 'owner-token')) : undefined;
 
   return {
     env,
     data,
+    /** The lines that it has written to standard error. */
+    messages,
     port: Number(new URL(url).port),
     used: () => readCpu(child),
     /** Returns its memory in bytes, without mapped files. Only Linux can tell. */
@@ -91,9 +107,8 @@ export async function startProgram(role, variables = {}) {
   };
 }
 
-function untilReady(child) {
+function untilReady(child, lines) {
   return new Promise((resolve, reject) => {
-    const lines = [];
     createInterface(child.stderr).on('line', (line) => {
       const url = /ready at ([^\s,]+)/.exec(line)?.[1];
       if (url === undefined) lines.push(line);

@@ -12,7 +12,11 @@ const RUN = join(import.meta.dirname, '../run.mjs');
 const CAN_SCALE = process.platform === 'linux' && hasPostgres && hasNats;
 const HAS_QUIC = existsSync(join(import.meta.dirname, '../../../packages/quic/wasm/quinn.wasm'));
 /** Benchmarks that have no rows on this machine. */
-const IDLE = [...(CAN_SCALE ? [] : ['scale']), ...(HAS_QUIC ? [] : ['weida/quic'])];
+const IDLE = [
+  ...(process.platform === 'linux' ? [] : ['memory']),
+  ...(CAN_SCALE ? [] : ['scale']),
+  ...(HAS_QUIC ? [] : ['weida/quic']),
+];
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
 /** Ends a run that hangs. */
 const ending = new AbortController();
