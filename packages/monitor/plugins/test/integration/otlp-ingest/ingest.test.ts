@@ -2,12 +2,14 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gzipSync } from 'node:zlib';
 
+import { AdapterError } from '@aepkit/adapters/kit';
 import type { TestEndpoint } from '@aepkit/endpoint/testing';
 import type { JsonObject } from '@aepkit/envelope';
 import { HISTORY } from '@aepkit/history/storage';
 import { tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
+import { LargeCalls } from '../../../src/live/ingest/large-calls.js';
 import {
   CONTENT_TYPES,
   decodeResponse,
@@ -103,6 +105,22 @@ it('counts tokens once, in whichever pieces their trace arrives', async () => {
   }
 });
 
+it('a collector keeps a turn although one of its steps cannot be stored, and says so', async () => {
+  await using collector = await startIngest();
+  const { readStep } = LargeCalls.prototype;
+  using reading = vi.spyOn(LargeCalls.prototype, 'readStep');
+  reading.mockImplementation(function (this: LargeCalls, step, options) {
+    return JSON.stringify(step).includes('PostToolUse')
+      ? Promise.reject(new AdapterError('invalid-payload', '$', 'is unreadable'))
+      : readStep.call(this, step, options);
+  });
+  await send(collector, buildTrace('odd', { attributes: AGENT }, { attributes: TOOL }));
+  await expect.poll(() => summarize(collector, 'odd')).toMatchObject([{ turns: 1 }]);
+  await expect
+    .poll(() => collector.host.ignored.list())
+    .toMatchObject([{ unit: 'turn', count: 1 }]);
+});
+
 describe('a collector that gets traces', { concurrent: true }, () => {
   let collector: TestEndpoint;
   beforeAll(async () => {
@@ -138,15 +156,6 @@ describe('a collector that gets traces', { concurrent: true }, () => {
         .toMatchObject([{ outcomes: ['denied'], openRequests: 0 }]);
     },
   );
-
-  it('keeps a turn although one of its calls cannot be stored, and says so', async ({ expect }) => {
-    const call = { attributes: { ...TOOL, 'gen_ai.tool.call.arguments': '[1e999]' } };
-    const name = 'claude_code.tool.blocked_on_user';
-    const denial = { name, attributes: { decision: 'reject' } };
-    await send(collector, buildTrace('odd', { attributes: AGENT }, call, denial));
-    await expect.poll(() => summarize(collector, 'odd')).toMatchObject([{ turns: 1 }]);
-    await expect.poll(() => ignoredOf('odd')).toMatchObject([{ unit: 'turn', count: 1 }]);
-  });
 
   it('removes a secret from a result that is large enough for a thread', async ({ expect }) => {
     const result = `password=not-a-real-password\n${'word '.repeat(40_000)}`;
