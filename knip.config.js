@@ -68,6 +68,10 @@ export default {
     '{apps,packages,tools}/*': workspace(),
     'packages/monitor/*': workspace(),
     conformance: workspace(),
+    'docs/examples/support-chat': {
+      entry: ['{server,page}.js!', 'test/**/*.mjs'],
+      project: ['*.js!', 'test/**'],
+    },
 
     // The programs choose the version of Hono, which is a peer of their packages.
     'apps/{collector,relay}': workspace({ ignoreDependencies: ['hono'] }),
@@ -122,7 +126,7 @@ export default {
     'tools/bench': workspace({ entry: ['*.mjs', 'lib/{bare-server,sse-reader}.mjs'] }),
     'tools/e2e': {
       entry: [
-        '{run,cost}.mjs',
+        '{run,cost,two-tabs}.mjs',
         'scenarios/*.mjs',
         'test/*.test.mjs',
         'lib/reaper.mjs',

@@ -4,6 +4,7 @@ packages:
   - apps/*
   - tools/*
   - conformance
+  - docs/examples/support-chat
 pmOnFail: ignore
 nodeVersion: 24.21.0
 updateNotifier: false

@@ -42,6 +42,16 @@ export function runScript(path) {
   return succeed(spawn(findNode(), [path], QUIET));
 }
 
+/** Runs the workspace's Node in a folder of the clone, and exits as it does. */
+export function runInForeground(args, folder = '.') {
+  const child = spawn(findNode(), args, { cwd: join(ROOT, folder), stdio: 'inherit' });
+  // The terminal sends Ctrl-C to the child too, so ignore it and wait for that to exit.
+  process.on('SIGINT', () => undefined).on('SIGTERM', () => child.kill('SIGTERM'));
+  child.on('close', (code) => {
+    process.exitCode = code ?? 1;
+  });
+}
+
 function prepare(step, label, work) {
   return runUnlessCurrent(step, () => withProgress(process.stderr, label, work));
 }

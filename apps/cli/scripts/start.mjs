@@ -1,11 +1,11 @@
 // `npm start`: installs and builds whatever is out of date, starts the collector and opens the
 // page. This file and its imports must run on Node 20, without any dependency.
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
 import { isCurrent } from '../../../packages/quic/scripts/sources.mjs';
-import { findNode, install, quickBuild, ROOT, runScript } from './prepare.mjs';
+import { findNode, install, quickBuild, ROOT, runInForeground, runScript } from './prepare.mjs';
 import { withProgress } from './progress.mjs';
 
 /** The address can come from a flag, or from settings that only `aep` knows how to read. */
@@ -24,16 +24,6 @@ async function buildQuic() {
   await runScript('apps/cli/scripts/copy-quic.mjs');
 }
 
-function startCollector() {
-  const args = ['apps/cli/bin/aep.js', 'collector', '--open', ...process.argv.slice(2)];
-  const child = spawn(findNode(), args, { cwd: ROOT, stdio: 'inherit' });
-  // The terminal sends Ctrl-C to the collector too, so ignore it and wait for that to exit.
-  process.on('SIGINT', () => undefined).on('SIGTERM', () => child.kill('SIGTERM'));
-  child.on('close', (code) => {
-    process.exitCode = code ?? 1;
-  });
-}
-
 try {
   await install();
   await quickBuild();
@@ -41,7 +31,7 @@ try {
     const label = 'Building QUIC, which downloads 350 MB and takes about 3 minutes';
     await withProgress(process.stderr, label, buildQuic);
   }
-  startCollector();
+  runInForeground(['apps/cli/bin/aep.js', 'collector', '--open', ...process.argv.slice(2)]);
 } catch (error) {
   console.error(`\n${error.message.trim()}\n`);
   console.error("aepkit couldn't start. Fix the error above, then run npm start again.");

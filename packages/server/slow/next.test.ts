@@ -1,4 +1,4 @@
-// The route handler and the React view of docs/kit/recipes.md, in a real Next.js app.
+// The route handler of docs/kit/recipes.md and a client component, in a real Next.js app.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
@@ -16,7 +16,24 @@ const dependencies = { next: '16.5.3', react: '19.3.1', 'react-dom': '19.3.1', a
 const FILES = {
   'package.json': JSON.stringify({ dependencies }),
   'app/aep/[...path]/route.js': recipe('A route handler'),
-  'app/calls.jsx': recipe('A live React view'),
+  'app/calls.jsx': `'use client';
+    import { connect } from '@aepkit/client/http';
+    import { useEffect, useState } from 'react';
+
+    export function Calls({ token }) {
+      const [calls, setCalls] = useState({});
+      useEffect(() => {
+        const client = connect('/aep', { token });
+        (async () => {
+          for await (const event of client.subscribe({ filter: { type: 'tool.*' }, from: 'all' })) {
+            const text = event.subject + ': ' + event.type.replace('tool.', '');
+            setCalls((known) => ({ ...known, [event.session]: text }));
+          }
+        })();
+        return () => void client.close();
+      }, [token]);
+      return <ul>{Object.entries(calls).map(([key, text]) => <li key={key}>{text}</li>)}</ul>;
+    }`,
   'app/layout.jsx': 'export default ({ children }) => <html><body>{children}</body></html>;',
   'app/page.jsx': `import { Calls } from './calls';
     export default () => <Calls token={process.env.PAGE_TOKEN} />;`,

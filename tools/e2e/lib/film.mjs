@@ -106,7 +106,7 @@ async function render(shots) {
 }
 
 /** All frames share one palette, and each stores only what has changed. */
-function toGif(frames) {
+export function toGif(frames, { width, height } = SIZE) {
   const stills = frames.filter(({ ms }) => ms >= 1000).map(({ pixels }) => pixels);
   const palette = choosePalette(new Uint8Array(Buffer.concat(stills)));
   // `applyPalette` of gifenc would round white and light gray to the same color.
@@ -120,7 +120,7 @@ function toGif(frames) {
   for (const { ms, pixels } of frames) {
     const colors = new Uint8Array(new Int32Array(pixels.buffer).map(toIndex));
     const changes = colors.map((color, at) => (color === previous?.[at] ? UNCHANGED : color));
-    gif.writeFrame(changes, SIZE.width, SIZE.height, {
+    gif.writeFrame(changes, width, height, {
       palette: previous === undefined ? [...palette, [0, 0, 0]] : undefined,
       delay: ms,
       transparent: true,

@@ -7,9 +7,9 @@ const TOKEN = 'a-token-for-the-recipes';
 /** The server of a recipe. `await using` stops it. */
 export interface RecipeServer extends AsyncDisposable {
   /** Sends the Event of the page. Returns the status. */
-  send(cookie?: string): Promise<number>;
+  send(): Promise<number>;
   /** Returns the stream of all stored Events. */
-  read(cookie?: string): Promise<string>;
+  read(): Promise<string>;
 }
 
 /**
@@ -30,19 +30,16 @@ export async function startRecipe(
   const url = `http://127.0.0.1:${port}/aep`;
   const authorization = `Bearer ${TOKEN}`;
   return {
-    async send(cookie = 'login=cookie-of-kim') {
+    async send() {
       const headers = {
-        cookie,
         authorization,
         'aep-version': '0.1',
         'content-type': 'application/json',
       };
       return (await fetch(`${url}/events`, { method: 'POST', headers, body: SAMPLE_EVENT })).status;
     },
-    async read(cookie = 'login=cookie-of-kim') {
-      return (
-        await fetch(`${url}/stream?from=all&live=0`, { headers: { cookie, authorization } })
-      ).text();
+    async read() {
+      return (await fetch(`${url}/stream?from=all&live=0`, { headers: { authorization } })).text();
     },
     async [Symbol.asyncDispose]() {
       await server.stop('SIGKILL');

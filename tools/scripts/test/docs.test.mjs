@@ -7,7 +7,7 @@ const ROOT = join(import.meta.dirname, '../../..');
 const pages = globSync(
   [
     '*.md',
-    '{docs,docs/*,spec,conformance}/*.md',
+    '{docs,docs/*,docs/examples/*,spec,conformance}/*.md',
     '{apps,packages,packages/monitor,packages/monitor/plugins,tools}/*/{.,docs}/*.md',
   ],
   { cwd: ROOT },
@@ -64,7 +64,7 @@ it('docs/README.md lists every page, so that each is in the sidebar of the site'
 
 /** Other people's packages that a page may tell its reader to install or run. */
 const THIRD_PARTY = new Set(
-  '@hono/node-server @langchain/core @langchain/langgraph @langchain/openai @nats-io/jetstream @nats-io/transport-node @openai/agents @types/ws ai express fastify hono koffi node pnpm typebox vitest ws zod'.split(
+  '@hono/node-server @langchain/core @langchain/langgraph @langchain/openai @nats-io/jetstream @nats-io/transport-node @openai/agents @types/ws ai esbuild express fastify hono koffi node pnpm typebox vitest ws zod'.split(
     ' ',
   ),
 );

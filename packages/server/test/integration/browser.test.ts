@@ -1,5 +1,3 @@
-import { readFile } from 'node:fs/promises';
-
 import { connect } from '@aepkit/client/http';
 import { buildEvent, reservePort } from '@aepkit/testkit';
 import { hasChromium, launchBrowser, NO_CHROMIUM, openBlankPage } from '@aepkit/testkit/browser';
@@ -11,10 +9,27 @@ import { createServer } from '../../src/index.js';
 
 const token = 'a-token-of-the-tests';
 const inRepository = (path: string) => new URL(`../../../../${path}`, import.meta.url);
-const recipes = await readFile(inRepository('docs/kit/recipes.md'), 'utf8');
-const [, RECIPE = ''] = /^## A web page$[^]*?^```js\n([^]*?)^```$/m.exec(recipes) ?? [];
 
-/** Runs the recipe, and returns the page's text once it matches `until`. */
+const PROGRAM = `
+  import { connect } from '@aepkit/client/http';
+
+  async function showEvents(url, token) {
+    const show = (text) => document.body.append(text + ' ');
+    function onStatus({ type, detail, reason }) {
+      if (type === 'open') show('Live');
+      if (type === 'closed') show('Offline: ' + (detail ?? reason));
+    }
+    try {
+      for await (const event of connect(url, { token }).subscribe({ from: 'all', onStatus })) {
+        show(event.agent + ': ' + event.data.message);
+      }
+    } catch (error) {
+      show('Refused: ' + error.message);
+    }
+  }
+`;
+
+/** Runs the program, and returns the page's text once it matches `until`. */
 const MAIN = `
   export async function main({ url, token, until }) {
     document.body.replaceChildren();
@@ -26,7 +41,7 @@ const MAIN = `
   }
 `;
 
-/** Bundles a program, with a client's source in place of the one that the recipe imports. */
+/** Bundles a program, with a client's source in place of the one that it imports. */
 async function bundle(contents: string, entry: string): Promise<string> {
   const { outputFiles } = await build({
     stdin: { contents, resolveDir: import.meta.dirname },
@@ -49,7 +64,7 @@ describe('in Chromium', () => {
   describe.each([
     ['HTTP', 'http/index.ts'],
     ['WebSocket', 'index.ts'],
-  ])('the recipe for a web page, over %s', (_transport, entry) => {
+  ])('a page on another origin, over %s', (_transport, entry) => {
     async function show(given: { allows?: boolean; url?: string; token?: string; until: string }) {
       await using page = await openBlankPage(browser);
       const allowedOrigins = given.allows === false ? [] : [page.origin];
@@ -60,7 +75,7 @@ describe('in Chromium', () => {
       await connect(base, { token }).send(event);
 
       const url = new URL(given.url ?? base, base).href;
-      const text = await page.run(await bundle(RECIPE + MAIN, entry), { token, ...given, url });
+      const text = await page.run(await bundle(PROGRAM + MAIN, entry), { token, ...given, url });
       return String(text).replace(page.origin, 'ORIGIN');
     }
 

@@ -1,0 +1,23 @@
+// Preloaded into the app, so that the test sets the scripted model's pace instead of the clock.
+// Each line on standard input is how many more chunks the model may write.
+import { createInterface } from 'node:readline';
+
+const WORD_MS = 120;
+const waiting = [];
+let allowance = 0;
+
+function release() {
+  for (; allowance > 0 && waiting.length > 0; allowance -= 1) waiting.shift()();
+}
+
+const { setTimeout } = globalThis;
+globalThis.setTimeout = (callback, ms, ...rest) => {
+  if (ms !== WORD_MS) return setTimeout(callback, ms, ...rest);
+  waiting.push(callback);
+  return setTimeout(release);
+};
+
+createInterface({ input: process.stdin }).on('line', (count) => {
+  allowance += Number(count);
+  release();
+});
