@@ -31,8 +31,9 @@ const MB = 2 ** 20;
 const TOTAL_BYTES = Number(options['events-mb']) * 1e6;
 const MEMORY_MB = Number(options['memory-mb']);
 const BATCH_EVENTS = Number(options.batch);
-if (![TOTAL_BYTES, MEMORY_MB, BATCH_EVENTS].every((value) => value > 0))
+if (![TOTAL_BYTES, MEMORY_MB, BATCH_EVENTS].every((value) => value > 0)) {
   throw new RangeError('sizes must be positive numbers');
+}
 
 const EMITTERS = 16;
 const SAMPLE_MS = 100;

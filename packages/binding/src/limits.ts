@@ -29,6 +29,7 @@ export const LIMITS = {
    * Maximum combined size of all bodies in flight, in bytes. Beyond it, requests get a 503.
    * @defaultValue 256 MiB, or a quarter of a smaller heap, though it leaves room for two bodies
    */
+  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-assertion -- for the .d.ts
   maxPendingBytes: /* @__PURE__ */ defaultBufferBytes() as number,
   /**
    * Timeout for receiving a body, in milliseconds. Slower requests get a 408.
