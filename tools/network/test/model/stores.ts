@@ -100,7 +100,15 @@ async function inFiles({ depth, room }: Limits): Promise<Store> {
         bytes: depth ** 2 * 800,
         chunk: 2,
         fsync: DAY_MS,
-        pageSizes: { minFileBytes: 1, blockBytes: 800, scanBytes: 1500, pageLength: 400 },
+        pageSizes: {
+          minFileBytes: 1,
+          blockBytes: 800,
+          scanBytes: 1500,
+          pageLength: 400,
+          pageRows: 2,
+          partBytes: 1500,
+          sortedRows: 2,
+        },
       }),
     cutTail(bytes) {
       const newest = globSync(join(path, '*.jsonl')).sort().at(-1);
