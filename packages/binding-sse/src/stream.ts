@@ -28,7 +28,9 @@ export type StreamOptions = HeartbeatOptions & SourceOptions;
  * @throws RangeError if an option is invalid
  * @example
  * ```ts
- * app.get('/stream', login, (c) => streamEvents(c.req.raw, (query) => table.read(query)));
+ * app.get('/stream', login, (c) =>
+ *   streamEvents(c.req.raw, (query) => table.read(c.get('user').sessions, query)),
+ * );
  * ```
  */
 export async function streamEvents(

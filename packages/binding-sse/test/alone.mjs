@@ -12,7 +12,7 @@ export const expected = {
 
 export async function run({ programs: [{ GET, table }, { print }], logged }) {
   const url = 'http://127.0.0.1/stream';
-  table.push(row(0), row(1));
+  table.push(row(0), row(1), { ...row(5), session: 'theirs' });
   // The two programs need no server between them.
   globalThis.fetch = (...request) => GET(new Request(...request));
   await print(url);

@@ -58,6 +58,12 @@ export class EvictedSessions {
     return Math.max(this.#sessions.get(session)?.offset ?? 0, this.#forgottenOffset);
   }
 
+  /** Whether a wanted session may have lost an Event after an offset. A forgotten one counts. */
+  mayHaveLost(isWanted: (session: string) => boolean, after: number): boolean {
+    if (this.#forgottenOffset > after) return true;
+    return [...this.#sessions.keys()].some((name) => this.offset(name) > after && isWanted(name));
+  }
+
   /** Records the eviction of an Event whose session has no buffer. */
   raiseOffset(session: string, offset: number): void {
     const entry = this.#sessions.get(session);

@@ -5,9 +5,9 @@ import {
   type SeqPosition,
   type WireEvent,
 } from '@aepkit/envelope';
-import { Fifo, resolveLimits, Wakeup } from '@aepkit/utils';
+import { defined, Fifo, resolveLimits, Wakeup } from '@aepkit/utils';
 
-import type { Replayed } from './contracts.js';
+import type { Replayed, ReplayHint } from './contracts.js';
 import { ReplayEvictedError } from './errors.js';
 import { hasGapBefore } from './positions.js';
 
@@ -21,6 +21,14 @@ const MAX_GAPS_PER_SESSION = 100;
 
 /** Options for `ReplayBuffer.follow`. */
 export interface FollowOptions {
+  /**
+   * The names of the only sessions to follow. Nothing else is yielded: no Events or gap markers of
+   * other sessions, and no Events without a session. An empty list follows nothing. Passing
+   * `undefined` is an error, so that a failed lookup can't reveal everyone's Events.
+   *
+   * @defaultValue all sessions
+   */
+  readonly sessions?: readonly string[];
   /** Aborting ends the iteration without an error, even while it's waiting for an Event. */
   readonly signal?: AbortSignal | undefined;
   /**
@@ -71,6 +79,7 @@ type Chunks = Iterator<readonly Replayed[], void>;
  */
 export class Follower implements AsyncIterableIterator<FollowItem> {
   readonly #followers: Set<Follower>;
+  readonly #sessions: ReadonlySet<string> | undefined;
   readonly #signal: AbortSignal | undefined;
   readonly #isLive: boolean;
   readonly #maxQueuedBytes: number;
@@ -84,11 +93,17 @@ export class Follower implements AsyncIterableIterator<FollowItem> {
   #state: 'open' | 'closed' | 'overflowed' = 'open';
 
   /** @param followers the buffer's live followers, which this one joins until it's closed */
-  constructor(replay: Chunks, followers: Set<Follower>, options: FollowOptions) {
+  constructor(
+    startReplay: (hint: ReplayHint) => Chunks,
+    followers: Set<Follower>,
+    options: FollowOptions,
+  ) {
     this.#maxQueuedBytes = resolveLimits(options, DEFAULT_LIMITS).maxQueuedBytes;
     this.#followers = followers;
+    this.#sessions = readSessions(options);
     this.#signal = options.signal;
     this.#isLive = options.live ?? true;
+    const replay = startReplay(defined({ sessions: this.#sessions }));
     // Take the first chunk now, so that evictions before the first read don't move the start.
     this.#output = this.#read(this.#items(replay.next(), replay));
     if (!this.#isLive || this.#isAborted()) return;
@@ -110,6 +125,7 @@ export class Follower implements AsyncIterableIterator<FollowItem> {
   }
 
   push(entry: LiveEntry): void {
+    if (!this.#follows(entry)) return;
     // Checked before adding, so that one huge Event doesn't cut off a follower that's keeping up.
     if (this.#queuedBytes >= this.#maxQueuedBytes + this.#creditBytes) {
       this.#overflow();
@@ -198,6 +214,12 @@ export class Follower implements AsyncIterableIterator<FollowItem> {
     return due;
   }
 
+  #follows(entry: LiveEntry): boolean {
+    if (this.#sessions === undefined) return true;
+    const { session } = entry.type === 'event' ? entry.wire.event : entry.from;
+    return session !== undefined && this.#sessions.has(session);
+  }
+
   #isAborted(): boolean {
     return this.#signal?.aborted === true;
   }
@@ -215,6 +237,15 @@ export class Follower implements AsyncIterableIterator<FollowItem> {
     this.#gaps.clear();
     this.#wakeup.wake();
   };
+}
+
+function readSessions(options: FollowOptions): ReadonlySet<string> | undefined {
+  if (!('sessions' in options)) return undefined;
+  const sessions: unknown = options.sessions;
+  if (Array.isArray(sessions) && sessions.every((name) => typeof name === 'string')) {
+    return new Set(sessions);
+  }
+  throw new TypeError('sessions must be a list of names. Leave it out to follow every session');
 }
 
 function entryBytes(entry: LiveEntry): number {

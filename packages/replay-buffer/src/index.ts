@@ -1,4 +1,5 @@
 export { ReplayEvictedError } from './errors.js';
+export { wantsSession } from './hint.js';
 export { Losses } from './losses.js';
 export { hasGapBefore } from './positions.js';
 export { ReplayBuffer } from './replay-buffer.js';

@@ -3,6 +3,7 @@ import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import type { Contents } from './contents.js';
 import type { Replayed, ReplayFrom, ReplayHint } from './contracts.js';
 import { ReplayEvictedError } from './errors.js';
+import { wantsSession } from './hint.js';
 import { isBelow } from './positions.js';
 import { lowestRun, SortedRun } from './sorted-run.js';
 import type { StoredEvent } from './stored-event.js';
@@ -20,21 +21,23 @@ type Chunks = Generator<readonly Replayed[], void, void>;
 export class Replay {
   readonly #contents: Contents;
   readonly #upTo: number;
-  readonly #sessions: ReadonlySet<string> | undefined;
+  readonly #hint: ReplayHint;
   readonly #steps: Replayed[] = [];
   #textLength = 0;
+  /** The holes ahead are known to be other sessions'. That holds until the chunk ends. */
+  #isIntact = false;
 
-  constructor(contents: Contents, upTo: number, { sessions }: ReplayHint) {
+  constructor(contents: Contents, upTo: number, hint: ReplayHint) {
     this.#contents = contents;
     this.#upTo = upTo;
-    this.#sessions = sessions;
+    this.#hint = hint;
   }
 
   /** Yields Events in arrival order. An offset with neither an Event nor a loss was evicted. */
   *byArrival(from: OffsetStart): Chunks {
     const { log, losses } = this.#contents;
     let last = from.offset;
-    let maySkip = from.skipEvicted ?? false;
+    let maySkip = from.skipEvicted === true;
     // Only what was gone before the replay may be skipped.
     const onEvict = ({ offset, owner }: StoredEvent): void => {
       const isAhead = offset > last && offset <= this.#upTo;
@@ -46,7 +49,7 @@ export class Replay {
         const event = log.after(last, this.#upTo);
         const end = event === undefined ? this.#upTo : event.offset - 1;
         const hasHole = end > last && !losses.fill(last, end);
-        if (hasHole && !maySkip && this.#mayHaveLost(last)) break;
+        if (hasHole && !maySkip && !this.#isIntactAfter(last)) break;
         last = event?.offset ?? this.#upTo;
         if (event !== undefined && this.#isWanted(event.owner.session)) {
           this.#pushEvent(event, event.offset);
@@ -127,16 +130,27 @@ export class Replay {
     }
   }
 
+  #isIntactAfter(offset: number): boolean {
+    this.#isIntact ||= !this.#mayHaveLost(offset);
+    return this.#isIntact;
+  }
+
   /** Whether a requested session may have lost an Event after an offset. Errs toward true. */
   #mayHaveLost(after: number): boolean {
     const { groups, evicted } = this.#contents;
+    const { sessions, sessionPrefixes } = this.#hint;
+    const isWanted = (session: string): boolean => this.#isWanted(session);
     const hasLost = (session: string): boolean =>
       (groups.get(session)?.evictedOffset ?? evicted.offset(session)) > after;
-    return this.#sessions === undefined || [...this.#sessions].some(hasLost);
+    if (sessions !== undefined) return [...sessions].filter(isWanted).some(hasLost);
+    if (sessionPrefixes === undefined) return true;
+    return (
+      [...groups.keys()].filter(isWanted).some(hasLost) || evicted.mayHaveLost(isWanted, after)
+    );
   }
 
   #isWanted(session: string): boolean {
-    return this.#sessions?.has(session) ?? true;
+    return wantsSession(this.#hint, session);
   }
 
   #pushEvent(stored: StoredEvent, offset?: number): void {
@@ -158,6 +172,7 @@ export class Replay {
 
   #takeChunk(): readonly Replayed[] {
     this.#textLength = 0;
+    this.#isIntact = false;
     return this.#steps.splice(0);
   }
 }

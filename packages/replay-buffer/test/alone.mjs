@@ -16,7 +16,8 @@ export async function run({ programs: [{ publish, feed }] }) {
     if (text === line(9)) controller.abort();
   };
   publish(line(8));
-  const done = feed([{ session: 's1', epoch: 0, seq: 3 }], send, controller.signal);
+  const done = feed(['s1'], [{ session: 's1', epoch: 0, seq: 3 }], send, controller.signal);
+  publish(line(7).replace('s1', 's2'));
   publish(line(9));
   await done;
   return sent;

@@ -1,4 +1,5 @@
 import { getEventListeners } from 'node:events';
+import { setImmediate } from 'node:timers/promises';
 
 import type { Position } from '@aepkit/envelope';
 import { expect, it, vi } from 'vitest';
@@ -237,4 +238,37 @@ it('follow rejects an invalid limit without leaving a follower behind', () => {
   expect(isFollowed(buffer)).toBe(false);
   buffer.follow();
   expect(isFollowed(buffer)).toBe(true);
+});
+
+it("a follower of some sessions gets no one else's Events or gap markers", async () => {
+  const buffer = new ReplayBuffer({ perSession: 1 });
+  fill(buffer, [0, 1, 2]);
+  fill(buffer, [5, 6, 7], { session: 'theirs' });
+  const options = { sessions: ['s', 'other'], ...SMALL };
+  const all = buffer.follow('all', options);
+  const resumed = buffer.follow([position(0, 'theirs'), position(0)], options);
+
+  // These would overflow the queue if they counted.
+  for (const seq of range(10, 30)) buffer.missed(position(seq, 'theirs'));
+  fill(buffer, range(30, 60), { session: 'theirs' });
+  buffer.admit(wire({ type: 'agent.started', session: undefined, seq: undefined }));
+  buffer.missed(position(4));
+  fill(buffer, [4]);
+  expect(await drain(buffer, all)).toBe('0:2 !s 0:4 0:4');
+  expect(await drain(buffer, resumed)).toBe('!s 0:2 0:2 !s 0:4 0:4');
+});
+
+it('an empty list of sessions follows none, and anything but a list is refused', async () => {
+  const buffer = new ReplayBuffer();
+  fill(buffer, [0]);
+  const items = buffer.follow('all', { sessions: [] });
+  const first = items.next();
+  fill(buffer, [1]);
+  await setImmediate();
+  await items.return?.();
+  expect(await first).toEqual(DONE);
+  for (const sessions of [undefined, null, 's', [1]]) {
+    expect(() => buffer.follow('all', { sessions: sessions as never })).toThrow(TypeError);
+  }
+  expect(isFollowed(buffer)).toBe(false);
 });
