@@ -9,6 +9,7 @@ import {
   type ReplayFrom,
   type ReplayHint,
   replayRemaining,
+  wantsSession,
 } from '@aepkit/hub';
 
 import type { LogCheck, LogTrial } from './trial.js';
@@ -18,9 +19,12 @@ const MANY_SESSIONS = 1001;
 /** Deeper sessions aren't filled. */
 const MAX_DEPTH = 10_000;
 const BATCH_EVENTS = 500;
+/** Names that a pattern, a collation or an index may get wrong. Some are under others. */
+const AWKWARD_NAMES = ['', '/1', '/a/b/c/d', '%_', `'"\\`, '\0', 'É😀', 'x'.repeat(700)];
 
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 const idsOf = (events: readonly WireEvent[]): string[] => events.map(({ event }) => event.id);
+const sessionOf = ({ event }: WireEvent): string => event.session ?? '';
 const eventsOf = (steps: readonly Replayed[]) => steps.filter((step) => step.type === 'event');
 
 function variant(wire: WireEvent, changes: Partial<AepEvent>): WireEvent {
@@ -104,6 +108,37 @@ export const KEEP_CHECKS: readonly LogCheck[] = [
       deepStrictEqual(await readOwn(log, trial, start, { sessions: new Set(ids) }), ids);
       deepStrictEqual(await readOwn(log, trial, start, { typePrefixes: ['progress.'] }), ids);
       deepStrictEqual(await log.append(events.slice(0, 1)), ['duplicate']);
+    },
+  },
+  {
+    name: 'session-prefixes',
+    rule: 'A replay that is given prefixes leaves out no Event of the sessions under them',
+    async run(first, trial) {
+      const offset = first.offset();
+      const prefixes = AWKWARD_NAMES.map((name) => `${trial.session}${name}`);
+      const events = prefixes
+        .flatMap((prefix) =>
+          ['', '-1', '/', '/1', '0', '/1/2/3', '/\u{10ffff}'].map((end) => prefix + end),
+        )
+        .flatMap((session, index) =>
+          trial.events(index).map((wire) => variant(wire, { session, seq: 0 })),
+        );
+      await first.append(events);
+      const log = first.durable === true ? await trial.restart() : first;
+      const sessions = new Set(events.filter((_, index) => index % 2 === 0).map(sessionOf));
+      const hints = [
+        ...prefixes.map((prefix) => ({ sessionPrefixes: [prefix] })),
+        { sessionPrefixes: prefixes },
+        { sessionPrefixes: prefixes, sessions },
+      ];
+      for (const hint of hints) {
+        const wanted = idsOf(events.filter((wire) => wantsSession(hint, sessionOf(wire))));
+        // A log may ignore the hint.
+        const read = async (from: ReplayFrom) =>
+          (await readOwn(log, trial, from, hint)).filter((id) => wanted.includes(id));
+        deepStrictEqual(await read({ type: 'offset', offset }), wanted);
+        deepStrictEqual((await read({ type: 'all' })).sort(), wanted.sort());
+      }
     },
   },
   {

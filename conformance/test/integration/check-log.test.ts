@@ -119,6 +119,13 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
     'depth',
     (log) => ({ append: (batch) => log.append(batch.filter(({ event }) => event.seq !== 2)) }),
   ],
+  [
+    'session-prefixes',
+    (log) => ({
+      replay: (from, upTo, { sessionPrefixes = [] } = {}) =>
+        log.replay(from, upTo, { sessions: new Set(sessionPrefixes) }),
+    }),
+  ],
   ['overlapping-replay', (log) => ({ replay: (from, upTo) => log.replay(from, upTo - 1) })],
   [
     'first-cursor',

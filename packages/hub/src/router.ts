@@ -19,7 +19,7 @@ import { BoundedMap, defined, fitToHeap, ignoreErrors, own } from '@aepkit/utils
 
 import type { Commands, PeerConnection, Refused, Target } from './contracts.js';
 import { declarationBytes } from './declaration.js';
-import { PrefixIndex, prefixKey, sessionKeys } from './prefix-index.js';
+import { enclosingKeys, PrefixIndex, prefixKey } from './prefix-index.js';
 
 /** Maximum claims per connection. The same limit applies to its ended sessions. */
 export const MAX_CLAIMS = 10_000;
@@ -442,10 +442,6 @@ function checkTarget({ connection, accepts }: Peer, type: string): Refused | und
     return rejection('no-route', 'the target connection no longer accepts commands');
   }
   return undefined;
-}
-
-function enclosingKeys(session: string): string[] {
-  return sessionKeys(session).filter((key) => key !== session);
 }
 
 /** Includes the session, because a copy addressed to another session is a different command. */

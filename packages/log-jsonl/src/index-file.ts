@@ -5,10 +5,12 @@ import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 
 import type { SeqPosition } from '@aepkit/envelope';
+import { hasSessionPrefix } from '@aepkit/envelope/helpers';
+import { enclosingKeys, PrefixIndex, prefixKey } from '@aepkit/hub/durable';
 import { makeFolder } from '@aepkit/utils/files';
 
 import { FileLogError } from './errors.js';
-import { createFilter, type KeyHash, mayInclude } from './key-filter.js';
+import { createFilter, hashKey, type KeyHash, mayInclude } from './key-filter.js';
 import { readInto } from './segments.js';
 
 const PREAMBLE_BYTES = 8;
@@ -32,6 +34,35 @@ export interface Entry {
   readonly rows: number[];
 }
 
+/** The entries of a part that's in memory. */
+export class Entries {
+  readonly byKey: Map<string, Entry> = new Map<string, Entry>();
+  readonly #nested = new PrefixIndex<Entry>();
+
+  /** Returns the entry of a key, which it adds if necessary. */
+  ensure(key: string): Entry {
+    let entry = this.byKey.get(key);
+    if (entry === undefined) {
+      entry = { key, rows: [] };
+      this.byKey.set(key, entry);
+      if (key.includes('/')) this.#nested.add(enclosingKeys(key), entry);
+    }
+    return entry;
+  }
+
+  find(key: string): Entry | undefined {
+    return this.byKey.get(key);
+  }
+
+  /** Returns the entries of `prefix` and `prefix/…`. */
+  findUnder(prefix: string): Entry[] {
+    const candidates = new Set(
+      [this.find(prefix) ?? [], this.#nested.find([prefixKey(prefix)])].flat(),
+    );
+    return [...candidates].filter(({ key }) => hasSessionPrefix(key, [prefix]));
+  }
+}
+
 export type SeqRange = readonly [min: number, max: number];
 
 interface Page {
@@ -48,6 +79,7 @@ interface Header {
   /** Identifies what the entries were made from. */
   readonly signature: string;
   readonly pages: readonly Page[];
+  /** Has the keys, and the prefixes that enclose them. */
   readonly filter: string;
 }
 
@@ -91,11 +123,9 @@ export class IndexFile {
       contents.push(bytes);
       position += size;
     }
-    const header = {
-      signature,
-      pages,
-      filter: createFilter([...entries.keys()]).toString('base64'),
-    };
+    const keys = [...entries.keys()];
+    const filter = createFilter([...keys, ...new Set(keys.flatMap(enclosingKeys))]);
+    const header = { signature, pages, filter: filter.toString('base64') };
     const headerBytes = Buffer.from(JSON.stringify(header));
     const preamble = Buffer.alloc(PREAMBLE_BYTES);
     preamble.writeUInt32LE(crc32(headerBytes), 0);
@@ -121,12 +151,38 @@ export class IndexFile {
     const page = this.#pages.findLast(({ firstKey }) => firstKey <= key);
     if (page === undefined) return undefined;
     if (seqs !== undefined && (seqs[1] < page.seqs[0] || seqs[0] > page.seqs[1])) return undefined;
+    return (await this.#read(page)).find((entry) => entry.key === key);
+  }
+
+  /**
+   * Returns the entries of `prefix` and `prefix/…`.
+   *
+   * @throws if the file is missing or damaged
+   */
+  async findUnder(prefix: string): Promise<Entry[]> {
+    if (!this.mayHave(hashKey(prefixKey(prefix)))) return [];
+    // `0` follows the slash. Any number of keys like `prefix-1` can lie between the two ranges.
+    const from = `${prefix}/`;
+    const to = `${prefix}0`;
+    const pages = this.#pages.filter(({ firstKey }, index) => {
+      const nextKey = this.#pages[index + 1]?.firstKey;
+      const lowestWanted = firstKey <= prefix ? prefix : from;
+      return firstKey < to && (nextKey === undefined || nextKey > lowestWanted);
+    });
+    const found: Entry[][] = [];
+    for (const page of pages) {
+      found.push((await this.#read(page)).filter(({ key }) => hasSessionPrefix(key, [prefix])));
+    }
+    return found.flat();
+  }
+
+  async #read(page: Page): Promise<Entry[]> {
     const space = Buffer.allocUnsafe(page.size);
     const bytes = await readInto(space, this.#path, this.#pagesStart + page.position);
     if (crc32(bytes) !== page.checksum) {
       throw new FileLogError('damaged', `${this.#path} is damaged, and will be rebuilt`);
     }
-    return (JSON.parse(bytes.toString()) as Entry[]).find((entry) => entry.key === key);
+    return JSON.parse(bytes.toString()) as Entry[];
   }
 }
 

@@ -6,12 +6,12 @@ import { type AepEvent, comparePositions, dedupeKey, type StoredPosition } from 
 import { type LogOffset, toKey } from '@aepkit/hub';
 import { serial } from '@aepkit/utils';
 
-import { type Entry, IndexFile, NONE, ROW_LENGTH, type SeqRange } from './index-file.js';
+import { Entries, type Entry, IndexFile, NONE, ROW_LENGTH, type SeqRange } from './index-file.js';
 import { hashKey, type KeyHash } from './key-filter.js';
 import type { Block, LocatedBatch, Segments } from './segments.js';
 
 /** Raise it when the format, the keys or the hash change. Files of other versions are rebuilt. */
-const VERSION = 1;
+const VERSION = 2;
 
 /** Where an Event is. Its epoch and seq may be `NONE`. */
 export interface Row extends StoredPosition {
@@ -30,6 +30,10 @@ export function keyOfSession(session: string): string {
   return `s${session}`;
 }
 
+export function sessionOfKey(key: string): string {
+  return key.slice(1);
+}
+
 /** Only an Event without a position is listed under this key. */
 export function keyOfEvent(event: AepEvent): string {
   return `e${toKey(dedupeKey(event))}`;
@@ -44,11 +48,11 @@ export class Part {
   readonly name: string;
   readonly #context: PartContext;
   /** In memory until the part is saved. */
-  #entries: Map<string, Entry> | IndexFile = new Map();
+  #entries: Entries | IndexFile = new Entries();
   readonly #writes = serial();
   /** Some of its Events were unreadable, and so are missing from the entries. */
   #isDamaged = false;
-  #repair: Promise<ReadonlyMap<string, Entry>> | undefined;
+  #repair: Promise<Entries> | undefined;
 
   constructor(first: Block, context: PartContext) {
     this.blocks = [first];
@@ -100,26 +104,37 @@ export class Part {
   }
 
   add(batch: LocatedBatch): void {
-    if (this.#entries instanceof Map) addBatch(this.#entries, batch);
+    if (this.#entries instanceof Entries) addBatch(this.#entries, batch);
   }
 
   mayHave(key: string, keyHash: KeyHash = hashKey(key)): boolean {
-    return this.#entries instanceof Map ? this.#entries.has(key) : this.#entries.mayHave(keyHash);
+    return this.#entries instanceof Entries
+      ? this.#entries.byKey.has(key)
+      : this.#entries.mayHave(keyHash);
   }
 
   /** @param seqs if given, an entry without a seq in this range may be left out */
   async find(key: string, seqs?: SeqRange): Promise<Entry | undefined> {
-    if (this.#entries instanceof Map) return this.#entries.get(key);
     try {
       return await this.#entries.find(key, seqs);
     } catch (error) {
-      if (this.isExpired) return undefined;
-      if (this.#repair === undefined) this.#context.onError(error);
-      this.#repair ??= this.#rebuild().finally(() => {
-        this.#repair = undefined;
-      });
-      return (await this.#repair).get(key);
+      return (await this.#recover(error)).find(key);
     }
+  }
+
+  /** Returns the entries of the sessions under any of the prefixes, once each. */
+  async findUnder(prefixes: readonly string[]): Promise<Entry[]> {
+    const found = new Map<string, Entry>();
+    for (const key of prefixes.map(keyOfSession)) {
+      let entries: Entry[];
+      try {
+        entries = await this.#entries.findUnder(key);
+      } catch (error) {
+        entries = (await this.#recover(error)).findUnder(key);
+      }
+      for (const entry of entries) found.set(entry.key, entry);
+    }
+    return [...found.values()];
   }
 
   *rowsOf({ rows }: Entry): Generator<Row> {
@@ -143,21 +158,31 @@ export class Part {
 
   /** Moves the entries to the disk. Nothing may be added afterwards. */
   async save(): Promise<void> {
-    if (this.#entries instanceof Map) await this.#write(this.#entries);
+    if (this.#entries instanceof Entries) await this.#write(this.#entries);
   }
 
   remove(): Promise<void> {
     return this.#writes(() => rm(this.#path, { force: true }).catch(this.#context.onError));
   }
 
-  async #rebuild(): Promise<ReadonlyMap<string, Entry>> {
+  /** Rebuilds a file that couldn't be read, unless retention has deleted it. */
+  async #recover(error: unknown): Promise<Entries> {
+    if (this.isExpired) return new Entries();
+    if (this.#repair === undefined) this.#context.onError(error);
+    this.#repair ??= this.#rebuild().finally(() => {
+      this.#repair = undefined;
+    });
+    return await this.#repair;
+  }
+
+  async #rebuild(): Promise<Entries> {
     const entries = await this.#scan();
     await this.#write(entries);
     return entries;
   }
 
-  async #scan(): Promise<Map<string, Entry>> {
-    const entries = new Map<string, Entry>();
+  async #scan(): Promise<Entries> {
+    const entries = new Entries();
     let offset = this.after;
     let isDamaged = false;
     for (const block of this.blocks) {
@@ -172,7 +197,7 @@ export class Part {
     return entries;
   }
 
-  #write(entries: ReadonlyMap<string, Entry>): Promise<void> {
+  #write({ byKey: entries }: Entries): Promise<void> {
     return this.#writes(async () => {
       if (this.isExpired) return;
       // The next start mustn't trust this file, since a backup may have mended the damage by then.
@@ -183,34 +208,25 @@ export class Part {
   }
 }
 
-function addBatch(entries: Map<string, Entry>, { lines, sender, missed }: LocatedBatch): void {
-  const entryOf = (key: string): Entry => {
-    let entry = entries.get(key);
-    if (entry === undefined) {
-      entry = { key, rows: [] };
-      entries.set(key, entry);
-    }
-    return entry;
-  };
-
+function addBatch(entries: Entries, { lines, sender, missed }: LocatedBatch): void {
   // Consecutive Events usually share a session.
   let last: { readonly session: string; readonly entry: Entry } | undefined;
   for (const { event, offset, position, size } of lines) {
     const { session, epoch = 0, seq } = event;
     const hasPosition = session !== undefined && seq !== undefined;
     if (!hasPosition) {
-      const entry = entryOf(keyOfEvent(event));
+      const entry = entries.ensure(keyOfEvent(event));
       entry.sender = sender;
       entry.rows.push(offset, NONE, NONE, position, size);
     }
     if (session === undefined) continue;
-    if (last?.session !== session) last = { session, entry: entryOf(keyOfSession(session)) };
+    if (last?.session !== session) last = { session, entry: entries.ensure(keyOfSession(session)) };
     if (hasPosition) last.entry.sender = sender;
     last.entry.rows.push(offset, hasPosition ? epoch : NONE, seq ?? NONE, position, size);
   }
 
   if (typeof missed !== 'object') return;
   const { session, ...earliest } = missed;
-  const entry = entryOf(keyOfSession(session));
+  const entry = entries.ensure(keyOfSession(session));
   if (comparePositions(earliest, entry.lostBefore ?? earliest) >= 0) entry.lostBefore = earliest;
 }

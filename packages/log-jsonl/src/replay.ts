@@ -1,9 +1,10 @@
 // The files hold everything, in log order, and the buffer is a cache of their end. A replay that
-// names its sessions reads only their lines, which the index finds.
+// names its sessions, or their prefixes, reads only their lines, which the index finds.
 import { lowestPositions } from '@aepkit/envelope/helpers';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
-import { type ReplayBuffer, ReplayEvictedError } from '@aepkit/replay-buffer';
+import { type ReplayBuffer, ReplayEvictedError, wantsSession } from '@aepkit/replay-buffer';
 
+import type { Entry } from './index-file.js';
 import { keyOfSession, type Part, type Row } from './index-part.js';
 import type { Segments } from './segments.js';
 import type { SessionIndex } from './session-index.js';
@@ -23,22 +24,25 @@ export async function* replay(
   contents: Contents,
   from: ReplayFrom,
   upTo: LogOffset,
-  hint: ReplayHint | undefined,
+  hint: ReplayHint = {},
 ): AsyncGenerator<readonly Replayed[]> {
   const { index, buffer, segments } = contents;
   const view = { index, upTo, depth: buffer.perSession, sortedRows: segments.pageSizes.sortedRows };
-  const sessions = hint?.sessions;
+  const { sessions, sessionPrefixes } = hint;
   if (from.type === 'positions') {
     for (const [session, after] of lowestPositions(from.positions)) {
-      if (sessions?.has(session) === false) yield [{ type: 'session-end', session }];
-      else yield* replaySession({ ...view, session }, after);
+      if (wantsSession(hint, session)) yield* replaySession({ ...view, session }, after);
+      else yield [{ type: 'session-end', session }];
     }
-  } else if (sessions === undefined) {
+  } else if (sessions === undefined && sessionPrefixes === undefined) {
     yield* from.type === 'all' ? replayAll(contents, upTo) : replayLog(contents, from, upTo);
   } else if (from.type === 'all') {
-    for (const session of sessions) yield* replaySession({ ...view, session }, undefined);
+    const named = sessions && Array.from(sessions, (session) => ({ session }));
+    for await (const found of named ?? index.sessionsUnder(sessionPrefixes ?? [])) {
+      if (wantsSession(hint, found.session)) yield* replaySession({ ...view, ...found }, undefined);
+    }
   } else {
-    yield* replaySessions(contents, from, upTo, sessions);
+    yield* replaySessions(contents, from, upTo, hint);
   }
 }
 
@@ -47,7 +51,7 @@ async function* replaySessions(
   contents: Contents,
   { offset: after, skipEvicted = false }: OffsetFrom,
   upTo: LogOffset,
-  sessions: ReadonlySet<string>,
+  hint: ReplayHint,
 ): AsyncGenerator<readonly Replayed[]> {
   const { segments, index } = contents;
   let offset = skipEvicted ? Math.max(after, segments.start) : after;
@@ -55,19 +59,22 @@ async function* replaySessions(
     if (offset >= end) return;
     if (skipEvicted && offset < segments.start) throw new ReplayEvictedError();
     for await (const page of replayLog(contents, { offset, skipEvicted }, end)) {
-      yield page.filter((step) => step.type !== 'event' || sessions.has(sessionOf(step)));
+      yield page.filter((step) => step.type !== 'event' || wantsSession(hint, sessionOf(step)));
     }
     offset = end;
   }
 
-  const keys = Array.from(sessions, keyOfSession);
+  const findEntries = entryFinder(hint);
   for (const part of index.parts) {
     if (part.end <= offset || part.after >= upTo) continue;
     yield* scanTo(part.after);
     const end = Math.min(part.end, upTo);
-    const rows = await findRows(part, keys, offset, end);
+    const rows = (await findEntries(part))
+      .flatMap((entry) => [...part.rowsOf(entry)])
+      .filter((row) => row.offset > offset && row.offset <= end)
+      .sort((a, b) => a.offset - b.offset);
     if (!part.isComplete) continue;
-    const { lastRead } = yield* readRows(index, rows, sessions);
+    const { lastRead } = yield* readRows(index, rows, hint);
     offset = lastRead === rows.at(-1) ? end : (lastRead?.offset ?? offset);
   }
   yield* scanTo(upTo);
@@ -77,32 +84,31 @@ function sessionOf({ wire }: Pick<Step, 'wire'>): string {
   return wire.event.session ?? '';
 }
 
-async function findRows(
-  part: Part,
-  keys: readonly string[],
-  after: LogOffset,
-  upTo: LogOffset,
-): Promise<Row[]> {
-  const rows: Row[] = [];
-  for (const key of keys) {
-    const entry = part.mayHave(key) ? await part.find(key) : undefined;
-    for (const row of entry === undefined ? [] : part.rowsOf(entry)) {
-      if (row.offset > after && row.offset <= upTo) rows.push(row);
+/** Returns a function that finds the entries of the wanted sessions in a part. */
+function entryFinder(hint: ReplayHint): (part: Part) => Promise<Entry[]> {
+  const { sessions, sessionPrefixes = [] } = hint;
+  if (sessions === undefined) return (part) => part.findUnder(sessionPrefixes);
+  const keys = [...sessions].filter((session) => wantsSession(hint, session)).map(keyOfSession);
+  return async (part) => {
+    const entries: Entry[] = [];
+    for (const key of keys) {
+      const entry = part.mayHave(key) ? await part.find(key) : undefined;
+      if (entry !== undefined) entries.push(entry);
     }
-  }
-  return rows.sort((a, b) => a.offset - b.offset);
+    return entries;
+  };
 }
 
 /** Stops before the first page with an unreadable line. */
 async function* readRows(
   index: SessionIndex,
   rows: readonly Row[],
-  sessions: ReadonlySet<string>,
+  hint: ReplayHint,
 ): AsyncGenerator<readonly Step[], { readonly lastRead: Row | undefined }> {
   let lastRead: Row | undefined;
   for await (const page of index.read(rows)) {
     const steps = page.flatMap(({ row: { offset }, wire }): Step[] =>
-      wire && sessions.has(sessionOf({ wire })) ? [{ type: 'event', wire, offset }] : [],
+      wire && wantsSession(hint, sessionOf({ wire })) ? [{ type: 'event', wire, offset }] : [],
     );
     if (steps.length < page.length) break;
     yield steps;

@@ -5,10 +5,11 @@ import { join } from 'node:path';
 
 import { comparePositions, type SeqPosition, type WireEvent } from '@aepkit/envelope';
 import { toKey } from '@aepkit/hub';
+import { ReplayEvictedError } from '@aepkit/replay-buffer';
 import { BoundedMap } from '@aepkit/utils';
 
 import { type Entry, NONE, type SeqRange } from './index-file.js';
-import { keyOfSession, Part, type PartContext, type Row } from './index-part.js';
+import { keyOfSession, Part, type PartContext, type Row, sessionOfKey } from './index-part.js';
 import { hashKey } from './key-filter.js';
 import type { Block, LocatedBatch } from './segments.js';
 
@@ -89,11 +90,32 @@ export class SessionIndex {
     return this.parts.filter((part) => part.mayHave(key, hash));
   }
 
-  /** Yields a key's entries, oldest first. Those without a seq in `seqs` may be left out. */
-  async *find(key: string, seqs?: SeqRange): AsyncGenerator<Found> {
+  /**
+   * Yields a key's entries, oldest first. Those without a seq in `seqs` may be left out, and one
+   * that's already `known` isn't read again.
+   */
+  async *find(key: string, seqs?: SeqRange, known?: Found): AsyncGenerator<Found> {
     for (const part of this.partsWith(key)) {
-      const entry = await part.find(key, seqs);
+      const entry = part === known?.part ? known.entry : await part.find(key, seqs);
       if (entry !== undefined && !part.isExpired) yield { part, entry };
+    }
+  }
+
+  /** Yields the sessions under some prefixes in the order they began, with their first entries. */
+  async *sessionsUnder(
+    prefixes: readonly string[],
+  ): AsyncGenerator<{ session: string; known: Found }> {
+    const seen = new Set<string>();
+    for (const part of this.parts.filter(({ isExpired }) => !isExpired)) {
+      const entries = await part.findUnder(prefixes);
+      // An entry has no rows if it only records a loss.
+      const begun = entries.filter(({ key, rows }) => rows.length > 0 && !seen.has(key));
+      for (const entry of begun.sort((a, b) => (a.rows[0] ?? 0) - (b.rows[0] ?? 0))) {
+        seen.add(entry.key);
+        yield { session: sessionOfKey(entry.key), known: { part, entry } };
+      }
+      // Both this lookup and a session's replay pass over a part that has expired.
+      if (part.isExpired) throw new ReplayEvictedError();
     }
   }
 

@@ -12,7 +12,7 @@ import { hasGapBefore, ReplayEvictedError } from '@aepkit/replay-buffer';
 
 import { NONE } from './index-file.js';
 import { keyOfSession, type Part, type Row } from './index-part.js';
-import { higher, type SessionIndex } from './session-index.js';
+import { type Found, higher, type SessionIndex } from './session-index.js';
 
 /** A row at its place in a replay. An Event without a position takes that of its anchor. */
 interface Placed extends StoredPosition {
@@ -27,6 +27,7 @@ interface View {
   /** How many Events a replay by position can have. */
   readonly depth: number;
   readonly sortedRows: number;
+  readonly known?: Found;
 }
 
 /** Where a replay starts. */
@@ -123,12 +124,12 @@ async function* readInOrder(
 
 /** Returns the first rows that are due, in order. */
 async function findFirstRows(
-  { index, session, upTo, sortedRows }: View,
+  { index, session, upTo, sortedRows, known }: View,
   isDue: Start['isDue'],
 ): Promise<Placed[]> {
   const rows: Placed[] = [];
   let anchor: SeqPosition = MIN_POSITION;
-  for await (const { part, entry } of index.find(keyOfSession(session))) {
+  for await (const { part, entry } of index.find(keyOfSession(session), undefined, known)) {
     for (const row of part.rowsOf(entry)) {
       anchor = higher(anchor, row);
       const { epoch, seq } = row.seq === NONE ? anchor : row;

@@ -3,11 +3,12 @@ import { comparePositions, type Position, positionOf, type SeqPosition } from '@
 import { lowestPositions } from '@aepkit/envelope/helpers';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { evictedError } from '@aepkit/hub/durable';
+import { wantsSession } from '@aepkit/replay-buffer';
 
 import { SLOTS, toRows } from './format.js';
 import type { Reader } from './reader.js';
 
-/** A chunk ends after this many messages, even if it's empty, so that the hub can end the replay. */
+/** A chunk ends after this many messages, even if it's empty, so the hub can end the replay. */
 const CHUNK_MESSAGES = 256;
 
 type OffsetFrom = Omit<Extract<ReplayFrom, { type: 'offset' }>, 'type'>;
@@ -17,7 +18,7 @@ export async function* replay(
   reader: Reader,
   from: ReplayFrom,
   upTo: LogOffset,
-  hint: ReplayHint | undefined,
+  hint: ReplayHint = {},
 ): AsyncGenerator<readonly Replayed[]> {
   const { view, stream } = reader;
   const end = Math.min(upTo, view.seq * SLOTS);
@@ -27,7 +28,7 @@ export async function* replay(
   } else if (from.type === 'positions') {
     if (bufferEnd === undefined) throw evictedError();
     const findPeak = (session: string) =>
-      hint?.sessions?.has(session) === false ? undefined : view.findPeak(session, end);
+      wantsSession(hint, session) ? view.findPeak(session, end) : undefined;
     yield* markMissingEnds(view.buffer.replay(from, bufferEnd, hint), from.positions, findPeak);
   } else if (bufferEnd !== undefined && view.isComplete && stream.first === 1) {
     yield* view.buffer.replay(from, bufferEnd, hint);
@@ -68,8 +69,10 @@ async function* readStream(
   reader: Reader,
   from: OffsetFrom,
   upTo: LogOffset,
-  hint: ReplayHint | undefined,
+  hint: ReplayHint,
 ): AsyncGenerator<readonly Replayed[]> {
+  // Events are parsed lazily.
+  const isSelective = hint.sessions !== undefined || hint.sessionPrefixes !== undefined;
   let chunk: Replayed[] = [];
   let length = 0;
   for await (const { seq, rows } of readRows(reader, from, upTo)) {
@@ -79,7 +82,7 @@ async function* readStream(
     }
     for (const { wire, offset, admission } of rows) {
       if (admission !== 'admitted' || offset <= from.offset || offset > upTo) continue;
-      if (hint?.sessions?.has(wire.event.session ?? '') === false) continue;
+      if (isSelective && !wantsSession(hint, wire.event.session ?? '')) continue;
       chunk.push({ type: 'event', wire, offset });
       length += wire.json.length;
       if (length < reader.settings.pageLength) continue;

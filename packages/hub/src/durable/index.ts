@@ -1,6 +1,7 @@
 // `@aepkit/hub/durable`: building blocks for database-backed logs.
 export { evictedError, LogError, type LogErrorCode } from '../errors.js';
 export { FairMap } from '../fair-map.js';
+export { enclosingKeys, PrefixIndex, prefixKey } from '../prefix-index.js';
 export { BatchQueue, DEFAULT_SENDER, type PendingBatch } from './batch-queue.js';
 export { findLast } from './find-last.js';
 export { holdLease, type Lease, LEASE_MS, repeat } from './lease.js';

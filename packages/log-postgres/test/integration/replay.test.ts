@@ -62,6 +62,22 @@ const round = fc.record({
 describe('a replay in PostgreSQL (needs an installed server)', { timeout: 240_000 }, () => {
   useDatabase();
 
+  it('a replay by prefix reads only the sessions under it, unless there are too many', async () => {
+    const log = await open({ pageSizes: { scanRows: 4 } });
+    const long = 'é'.repeat(700);
+    const names = ['k_m/2', 'k_m-1', 'kim/1', 'K_m/1', 'k_m', 'k_m0', `${long}a/1`, `${long}b/1`];
+    await log.append(names.map((session, index) => at(session, 0, { id: String(index) })));
+    const under = (from: ReplayFrom, ...sessionPrefixes: string[]) =>
+      told(log, from, log.offset(), { sessionPrefixes });
+
+    expect(await under(START, 'k_m', 'k%')).toBe('0 4');
+    expect(await under(ALL, 'k_m')).toBe('0 /k_m/2 4 /k_m');
+    expect(await under(START, `${long}b`)).toBe('7');
+    expect(await under(START)).toBe('');
+    expect(await under(after('kim/1', -1), 'k_m')).toBe('/kim/1');
+    expect(await under(START, 'k_m', 'kim', 'K_m')).toBe('0 1 2 3 4 5 6 7');
+  });
+
   // Logs may differ if a source reuses a position, or a session with two sources gets a command.
   it('a replay has the same Events and markers as the log in memory [B-165, B-213]', async () => {
     const rounds = fc.array(round, { maxLength: 10 });
