@@ -28,7 +28,8 @@ const app = launch(process.execPath, {
 const [url] = await app.output(/http:\S+/);
 const context = await browser.newContext({ viewport: TAB });
 await context.addCookies([{ name: 'user', value: 'kim', url }]);
-const [left, right] = [await context.newPage(), await context.newPage()];
+const left = await context.newPage();
+const right = await context.newPage();
 await Promise.all([left.goto(url), right.goto(url)]);
 const scene = await browser.newPage({ viewport: SIZE });
 await scene.setContent(SCENE);

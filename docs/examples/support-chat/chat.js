@@ -1,18 +1,29 @@
 import { connect } from '@aepkit/client';
 
-/** Keeps a chat up to date, and calls `onChange` with `{ items, pending }`. */
+const NOTHING = { requests: [], runs: [], gone: [] };
+
+/** Keeps a chat up to date, and calls `onChange` with `{ items, pending, isOnline }`. */
 export function openChat(onChange, onError) {
   const client = connect('/aep');
   const items = new Map();
-  let pending = { requests: [], runs: [], gone: [] };
+  let pending = NOTHING;
+  let isOnline = true;
 
-  function onPending(next = pending) {
+  function update() {
+    onChange({ items: [...items.values()], pending: isOnline ? pending : NOTHING, isOnline });
+  }
+  function onPending(next) {
     pending = next;
-    onChange({ items: [...items.values()], pending });
+    update();
+  }
+  function onStatus({ type }) {
+    if (type === 'open' || type === 'closed') isOnline = type === 'open';
+    update();
   }
 
   async function follow() {
-    for await (const { type, id, subject, data } of client.subscribe({ from: 'all', onPending })) {
+    const events = client.subscribe({ from: 'all', onPending, onStatus });
+    for await (const { type, id, subject, data } of events) {
       const put = (id, role, content) => items.set(id, { id, role, content });
       const soFar = items.get(subject)?.content ?? '';
       if (type === 'run.started') put(id, 'user', data.prompt);
@@ -22,7 +33,7 @@ export function openChat(onChange, onError) {
       if (type === 'attention.answered') put(subject, data.answer.option, soFar);
       if (type === 'run.cancelled') put(id, 'note', 'Stopped');
       if (type === 'run.failed') put(id, 'note', 'Something went wrong');
-      onPending();
+      update();
     }
   }
   follow().catch(onError);
@@ -30,9 +41,10 @@ export function openChat(onChange, onError) {
   const stop = () => Promise.all(pending.runs.map((run) => client.cancel(run)));
 
   async function send(content) {
+    if (!isOnline) throw new Error("You're offline. Try again in a moment.");
     await stop().catch(() => undefined); // the turn may have just ended by itself
     const history = [...items.values()].filter(({ role }) => /user|assistant/.test(role));
-    const body = JSON.stringify([...history, { role: 'user', content }]);
+    const body = JSON.stringify([...history.slice(-20), { role: 'user', content }]);
     const headers = { 'content-type': 'application/json' };
     const response = await fetch('/chat', { method: 'POST', headers, body });
     if (!response.ok) throw new Error(`Your message wasn't sent: ${response.statusText}`);

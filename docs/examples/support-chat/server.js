@@ -20,7 +20,7 @@ const aep = createServer({
 });
 app.use(aep.handle);
 
-app.post('/chat', express.json(), (request, response) => {
+app.post('/chat', express.json({ limit: '1mb' }), (request, response) => {
   const user = findUser(request.headers.cookie);
   const { data: messages } = History.safeParse(request.body);
   if (!user || !messages) return response.sendStatus(user ? 400 : 401);

@@ -5,6 +5,7 @@ import type { Replayed, ReplayFrom, ReplayHint } from './contracts.js';
 import { ReplayEvictedError } from './errors.js';
 import { wantsSession } from './hint.js';
 import { isBelow } from './positions.js';
+import type { SessionBuffer } from './session-buffer.js';
 import { lowestRun, SortedRun } from './sorted-run.js';
 import type { StoredEvent } from './stored-event.js';
 
@@ -82,8 +83,18 @@ export class Replay {
     const buffers = this.#contents.buffersOf(session);
     const isDelivered = (event: SeqPosition): boolean =>
       after !== undefined && comparePositions(event, after) <= 0;
+    // A marker comes before all of its session's Events, so a resume leaves out those before a loss.
+    const isLost = (event: SeqPosition, { lostBefore }: SessionBuffer): boolean =>
+      after !== undefined && isBelow(event, lostBefore);
     const eventRuns = (upTo: number): SortedRun[] =>
-      buffers.map((buffer) => new SortedRun(buffer.events, isDelivered, upTo));
+      buffers.map(
+        (buffer) =>
+          new SortedRun(
+            buffer.events,
+            (event) => isDelivered(event) || isLost(event, buffer),
+            upTo,
+          ),
+      );
 
     const hasGap = after !== undefined && this.#contents.hasGapAfter(session, after);
     // The gap marker names the first Event after the gap, even if that arrived after `#upTo`.
@@ -95,9 +106,14 @@ export class Replay {
     }
 
     // A foreign Event comes after its anchor, so one that's anchored at `after` is still due.
-    const foreignRuns = buffers
-      .flatMap(({ foreign }) => [...(foreign?.values() ?? [])])
-      .map((list) => new SortedRun(list, (event) => isBelow(event, after), this.#upTo));
+    const foreignRuns = buffers.flatMap((buffer) => {
+      const isPast = (event: SeqPosition): boolean =>
+        isBelow(event, after) || isLost(event, buffer);
+      return Array.from(
+        buffer.foreign?.values() ?? [],
+        (list) => new SortedRun(list, isPast, this.#upTo),
+      );
+    });
     yield* this.#merge([...eventRuns(this.#upTo), ...foreignRuns]);
 
     const isGapUnreported = hasGap && first === undefined;

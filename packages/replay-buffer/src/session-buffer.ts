@@ -62,6 +62,8 @@ export class SessionBuffer {
   foreign: Map<Share, SortedList<ForeignEvent>> | undefined;
   /** The highest evicted position. */
   evictedTo: SeqPosition | undefined;
+  /** An upstream has lost Events before this position. */
+  lostBefore: SeqPosition | undefined;
   readonly #isStartKnown: boolean;
 
   constructor({ group, owner, share, evictedTo, isStartKnown }: BufferOptions) {
@@ -84,6 +86,13 @@ export class SessionBuffer {
     const list = this.foreign?.get(event.share);
     list?.remove(event);
     if (list?.size === 0) this.foreign?.delete(event.share);
+  }
+
+  /** Records an upstream's loss. `evictedTo` is the position just before `earliest`. */
+  lose(earliest: SeqPosition, evictedTo: SeqPosition): void {
+    if (!isBelow(earliest, this.lostBefore))
+      this.lostBefore = { epoch: earliest.epoch, seq: earliest.seq };
+    this.raiseEvicted(evictedTo);
   }
 
   /** Marks everything up to a position as evicted. The mark never moves backwards. */

@@ -28,6 +28,7 @@ interface Buffer {
   readonly startKnown: boolean;
   readonly born: number;
   evictedTo: Pair | undefined;
+  lostBefore?: Pair;
 }
 
 interface Pair {
@@ -196,11 +197,10 @@ export class Model {
       .filter((buffer) => buffer.session === session)
       .sort((a, b) => a.born - b.born);
     for (const buffer of buffers) {
-      while (this.sequenced(buffer).some((each) => less(each, { epoch, seq }))) {
-        this.#evictLowest(buffer);
-      }
+      const { lostBefore } = buffer;
+      if (lostBefore === undefined || less(lostBefore, { epoch, seq }))
+        buffer.lostBefore = { epoch, seq };
       this.#raise(buffer, place);
-      if (this.sequenced(buffer).length === 0) this.#evictWhole(buffer);
     }
     const known = this.gone.find((each) => each.session === session && each.source === '');
     if (buffers.length === 0 && (known === undefined || less(known.place, place))) {
@@ -226,6 +226,7 @@ export class Model {
     const buffers = this.buffers.filter((buffer) => buffer.session === session);
     const follows = this.held
       .filter(({ buffer }) => buffer?.session === session)
+      .filter((one) => after === undefined || !less(one, one.buffer!.lostBefore ?? one))
       .sort((a, b) => cmp(a, b) || a.order - b.order)
       .map((one) => ({ one, foreign: one.wire.event.seq === undefined }))
       .filter(

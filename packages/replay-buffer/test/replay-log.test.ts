@@ -64,6 +64,14 @@ describe('a replay in order of admission', () => {
     expect(buffer.stats().evicted).toBe(0);
   });
 
+  it("a session's loss doesn't cost it the earlier Events that are stored", () => {
+    const buffer = new ReplayBuffer();
+    buffer.admit(wire({ id: 'x' }));
+    buffer.missed({ session: 's', epoch: 0, seq: 5 });
+    buffer.admit(wire({ id: 'y', seq: 5 }));
+    expect(ids(buffer, { type: 'offset', offset: 0 })).toEqual(['x', 'y']);
+  });
+
   it("a loss that's been forgotten is reported at once", () => {
     const buffer = new ReplayBuffer();
     for (let count = 0; count < 1010; count += 1) buffer.markLoss();

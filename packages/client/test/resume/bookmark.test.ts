@@ -62,8 +62,9 @@ it.each([
   'after %i Events and a restart, a replay without the last one is judged',
   (count, verdicts, isComplete) => {
     let bookmark: Bookmark = { cursor: 'c' };
-    for (let seq = 1; seq <= count; seq += 1)
+    for (let seq = 1; seq <= count; seq += 1) {
       bookmark = advance(bookmark, dedupeKey(at(seq).event));
+    }
     const memory = new Memory();
     const saved = [{ source: 'aep://a', session: 's1', epoch: 0, seq: count }];
     memory.restore(saved, parseBookmark(formatBookmark(bookmark)));

@@ -110,8 +110,9 @@ describe('the support chat in Chromium', () => {
       for (const tab of tabs) await tab.shows('li', ['Hello', words(5), 'Stopped']);
       app.write();
       await tabs[1].send('Again');
-      for (const tab of tabs)
+      for (const tab of tabs) {
         await tab.shows('li', ['Hello', words(5), 'Stopped', 'Again', GREETING]);
+      }
     });
   });
 
@@ -137,9 +138,15 @@ describe('the support chat in Chromium', () => {
     await waiting.send(REFUND);
     await waiting.shows('li button', ['Allow', 'Deny']);
     await app.kill();
+    await waiting.page.getByRole('status').waitFor();
+    await waiting.shows('li button', []);
     await app.start();
     for (const tab of [waiting, await openTab()]) {
-      await tab.shows('li', [REFUND, OFFER, `${QUESTION}The agent has gone. Please ask again.`]);
+      await tab.shows('li', [
+        `${REFUND}Interrupted`,
+        OFFER,
+        `${QUESTION}The agent has gone. Please ask again.`,
+      ]);
       expect(await tab.button('Stop').isVisible()).toBe(false);
     }
     app.write();
@@ -210,6 +217,21 @@ describe('the support chat in Chromium', () => {
     await tab.button('Allow').click();
     expect(await response.text()).toContain('"delta":"Done!"');
     await tab.shows('button', []);
+  });
+
+  it('a logout ends an open tab, instead of leaving it to retry', async () => {
+    const server = `${readFileSync(join(FOLDER, 'server.js'), 'utf8')}
+      app.post('/logout', (request, response) => {
+        response.cookie('user', 'kim-has-left').end(() => aep.logout('kim'));
+      });`;
+    const app = await startApp({}, ['--input-type=module', '--eval', server]);
+    const tab = await (await logIn(browser, app.origin, 'kim'))();
+    app.write();
+    await tab.send('Hello');
+    await tab.shows('li', ['Hello', GREETING]);
+    await tab.page.evaluate(() => fetch('/logout', { method: 'POST' }));
+    await tab.shows('[role=alert]', ['Log in to start chatting.']);
+    await tab.shows('li', []);
   });
 
   it('a visitor is asked to log in, and can then chat', async () => {
