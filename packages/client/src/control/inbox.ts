@@ -1,4 +1,4 @@
-import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
+import { DEFAULT_ACK_WINDOW_MS, FairBudget } from '@aepkit/binding';
 import {
   type AepEvent,
   type Capture,
@@ -7,7 +7,7 @@ import {
   type WireEvent,
 } from '@aepkit/envelope';
 import { captureRank, isAck } from '@aepkit/envelope/helpers';
-import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/utils';
+import { after, BoundedMap, checkInteger, Fifo, MAX_TIMER_MS, systemTimers } from '@aepkit/utils';
 
 import type { RejectReason } from './acks.js';
 import { checkCommand } from './command.js';
@@ -70,7 +70,8 @@ export type Received =
   | 'not-owned'
   | 'not-a-command'
   /**
-   * The inbox is full, so there's no ack. Evicting a recent decision could run its command twice.
+   * The inbox is full, or the sessions under one prefix have used up their share of it, so there's
+   * no ack. Evicting a recent decision could run its command twice.
    */
   | 'overloaded'
   | 'closed';
@@ -157,6 +158,9 @@ export class Inbox {
   readonly #entries: BoundedMap<Entry>;
   /** For each pending decision, the function that cancels its timeout. */
   readonly #pending = new Set<() => void>();
+  /** The room that recent commands take, by the first part of their session's name. */
+  readonly #shares = new FairBudget(MAX_DECISIONS);
+  readonly #charges = new Fifo<{ prefix: string; amount: number; until: number }>();
   #closed = false;
 
   constructor(options: InboxOptions) {
@@ -193,7 +197,8 @@ export class Inbox {
       return 'duplicate';
     }
     if (!this.#options.owns(session)) return 'not-owned';
-    if (!this.#entries.set(key, 'pending', key.length)) return 'overloaded';
+    const hasRoom = this.#charge(session, key) && this.#entries.set(key, 'pending', key.length);
+    if (!hasRoom) return 'overloaded';
     return this.#decide(key, event);
   }
 
@@ -210,6 +215,26 @@ export class Inbox {
   close(): void {
     this.#closed = true;
     for (const cancelTimeout of this.#pending) cancelTimeout();
+  }
+
+  /**
+   * One target can serve many users, each under a prefix such as `kim/`. Without shares, a flood
+   * from one of them would block everyone's answers.
+   */
+  #charge(session: string, key: string): boolean {
+    const now = performance.now();
+    while ((this.#charges.first?.until ?? Infinity) <= now) {
+      const expired = this.#charges.shift();
+      if (expired !== undefined) this.#shares.release(expired.prefix, expired.amount);
+    }
+    const prefix = session.slice(0, session.indexOf('/') + 1);
+    if (prefix === '') return true;
+    // The ack repeats the command's id, so a long one counts twice.
+    const amount = 1 + Math.floor((2 * key.length * MAX_DECISIONS) / MAX_DECISION_LENGTH);
+    if (!this.#shares.take(prefix, amount)) return false;
+    const until = now + RETENTION_WINDOWS * this.control.ack_window_ms;
+    this.#charges.push({ prefix, amount, until });
+    return true;
   }
 
   /** Runs a user callback, reporting any failure as an incident. Returns undefined if it throws. */
