@@ -4,6 +4,12 @@ import express from 'express';
 
 export const app = express();
 
+// Another site mustn't frame the page, or it could trick a user into clicking Allow.
+app.use((request, response, next) => {
+  response.set('content-security-policy', "frame-ancestors 'self'");
+  next();
+});
+
 // In this demo, anyone can be Kim or Ada. Your own login checks a session here.
 export const findUser = (cookies) => /(?:^|; )user=(kim|ada)(?:;|$)/.exec(cookies ?? '')?.[1];
 

@@ -42,7 +42,7 @@ export function openChat(onChange, onError) {
 
   async function send(content) {
     if (!isOnline) throw new Error("You're offline. Try again in a moment.");
-    await stop().catch(() => undefined); // the turn may have just ended by itself
+    await stop().catch(() => undefined); // the open turn may be on another server
     const history = [...items.values()].filter(({ role }) => /user|assistant/.test(role));
     const body = JSON.stringify([...history.slice(-20), { role: 'user', content }]);
     const headers = { 'content-type': 'application/json' };

@@ -8,6 +8,7 @@ const form = document.forms.message;
 const EXPLANATIONS = {
   'already-answered': 'That was already settled, perhaps in another tab.',
   'agent-gone': 'The agent has gone. Please ask again.',
+  'not-allowed': "You aren't allowed to do that. Try logging in again.",
   unauthorized: 'Log in to start chatting.',
 };
 const OUTCOMES = {

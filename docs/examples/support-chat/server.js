@@ -20,10 +20,14 @@ const aep = createServer({
 });
 app.use(aep.handle);
 
+const turns = new Map();
+
 app.post('/chat', express.json({ limit: '1mb' }), (request, response) => {
   const user = findUser(request.headers.cookie);
   const { data: messages } = History.safeParse(request.body);
   if (!user || !messages) return response.sendStatus(user ? 400 : 401);
+  turns.get(user)?.abort(); // a new message cancels the open turn
+  turns.set(user, new AbortController());
   const observed = observe({
     agent: 'support',
     transport: aep.transport,
@@ -32,6 +36,7 @@ app.post('/chat', express.json({ limit: '1mb' }), (request, response) => {
     ceilings: { tool: 'redacted' },
     stream: true,
     ask,
+    abortSignal: turns.get(user).signal,
   });
   streamText({ ...agent, ...observed, messages, abortSignal: observed.signal }).consumeStream();
   response.sendStatus(202);

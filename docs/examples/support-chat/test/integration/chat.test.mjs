@@ -130,6 +130,17 @@ describe('the support chat in Chromium', () => {
     expect(app.refunds()).toEqual([]);
   });
 
+  it("the server cancels the open turn even if the page doesn't", async () => {
+    const app = await startApp();
+    const tab = await (await logIn(browser, app.origin, 'kim'))();
+    app.write();
+    await tab.send(REFUND);
+    await tab.shows('li button', ['Allow', 'Deny']);
+    await tab.page.request.post(`${app.origin}/chat`, { data: [{ role: 'user', content: 'Hi' }] });
+    await tab.shows('.note', ['Stopped']);
+    await tab.shows('li button', []);
+  });
+
   it('after a crash, the chat is still there, and its open request shows as gone', async () => {
     const app = await startApp();
     const openTab = await logIn(browser, app.origin, 'kim');
