@@ -83,7 +83,7 @@ export class Replay {
     const buffers = this.#contents.buffersOf(session);
     const isDelivered = (event: SeqPosition): boolean =>
       after !== undefined && comparePositions(event, after) <= 0;
-    // A marker comes before all of its session's Events, so a resume leaves out those before a loss.
+    // A marker comes before all of its session's Events, so a resume skips those before a loss.
     const isLost = (event: SeqPosition, { lostBefore }: SessionBuffer): boolean =>
       after !== undefined && isBelow(event, lostBefore);
     const eventRuns = (upTo: number): SortedRun[] =>

@@ -90,8 +90,9 @@ export class SessionBuffer {
 
   /** Records an upstream's loss. `evictedTo` is the position just before `earliest`. */
   lose(earliest: SeqPosition, evictedTo: SeqPosition): void {
-    if (!isBelow(earliest, this.lostBefore))
+    if (!isBelow(earliest, this.lostBefore)) {
       this.lostBefore = { epoch: earliest.epoch, seq: earliest.seq };
+    }
     this.raiseEvicted(evictedTo);
   }
 

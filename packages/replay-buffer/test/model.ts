@@ -198,8 +198,9 @@ export class Model {
       .sort((a, b) => a.born - b.born);
     for (const buffer of buffers) {
       const { lostBefore } = buffer;
-      if (lostBefore === undefined || less(lostBefore, { epoch, seq }))
+      if (lostBefore === undefined || less(lostBefore, { epoch, seq })) {
         buffer.lostBefore = { epoch, seq };
+      }
       this.#raise(buffer, place);
     }
     const known = this.gone.find((each) => each.session === session && each.source === '');

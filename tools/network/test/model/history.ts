@@ -142,6 +142,16 @@ export function isShownByCursor(history: History, undo: Undo): boolean {
   const request = history.requests.find(({ at }) => at > undo.at);
   if (history.consumer.resumesBy !== 'cursor' || request?.cursor === '') return false;
   if (undo.cause === 'restart') return request !== undefined;
+  // A restore can bring the commits back before the consumer returns.
+  const isReverted = history.undos.some(
+    ({ cause, at, partedAt }) =>
+      cause === 'restore' &&
+      partedAt < undo.at &&
+      at > undo.at &&
+      at < (request?.at ?? Infinity) &&
+      undo.events.every((event) => committedAt(event, undo.at) <= partedAt),
+  );
+  if (isReverted) return false;
   // A consumer on another replica can stay connected, and get a newer cursor.
   const isOlder = (request?.origin?.at ?? Infinity) < undo.at;
   const reach = Math.max(isOlder ? reachOf(history, request) : 0, caughtUpBefore(history, undo.at));
