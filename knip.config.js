@@ -71,6 +71,8 @@ export default {
     'docs/examples/support-chat': {
       entry: ['{server,page}.js!', 'test/**/*.mjs'],
       project: ['*.js!', 'test/**'],
+      // A test bundles the tutorial's hook.
+      ignoreDependencies: ['react', 'react-dom'],
     },
 
     // The programs choose the version of Hono, which is a peer of their packages.
@@ -123,7 +125,7 @@ export default {
     'packages/weida': workspace({
       ignoreDependencies: ['koffi', '@nats-io/transport-node', 'zeromq'],
     }),
-    'tools/bench': workspace({ entry: ['*.mjs', 'lib/{bare-server,sse-reader}.mjs'] }),
+    'tools/bench': workspace({ entry: ['*.mjs', 'lib/{bare-server,chat-server,sse-reader}.mjs'] }),
     'tools/e2e': {
       entry: [
         '{run,cost,two-tabs}.mjs',

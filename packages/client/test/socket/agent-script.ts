@@ -4,7 +4,7 @@ import { buildEvent } from '@aepkit/testkit';
 import type { ScriptedSocket } from './scripted-socket.js';
 
 /** The `hello` of an endpoint with a roster and cursors. */
-export const WITH_CURSORS = {
+const WITH_CURSORS = {
   capabilities: { roster: {}, replay: { all: true }, experimental: { 'aepkit.cursor': {} } },
 };
 
