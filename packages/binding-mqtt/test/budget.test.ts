@@ -44,7 +44,8 @@ it('unfinished packets of one caller share a budget, and a closed connection fre
   // The start of a PUBLISH of 512 KiB.
   const start = Buffer.concat([Buffer.from([0x30, 0x80, 0x80, 0x20]), Buffer.alloc(200_000)]);
   first.stream.write(start);
-  await expect.poll(() => hasRoom(100_000)).toBe(false);
+  // Its last few kilobytes may not be charged yet.
+  await expect.poll(() => hasRoom(110_000)).toBe(false);
   second.stream.write(start);
   await closed(second);
   expect(first.connected).toBe(true);

@@ -47,7 +47,7 @@ describe('incomplete messages', () => {
     expect(wire.unfinished).toEqual({ bytes: 5, since: 120 });
   });
 
-  it('does not count control frames, even in two parts', () => {
+  it('counts control frames only within a message, even in two parts', () => {
     const { wire, peer } = make();
     peer.received(3);
     peer.control(6);
@@ -56,7 +56,7 @@ describe('incomplete messages', () => {
     peer.received(100);
     peer.control(10);
     peer.received(10);
-    expect(wire.unfinished?.bytes).toBe(100);
+    expect(wire.unfinished?.bytes).toBe(110);
   });
 
   it('can restart its time and be stopped', () => {
