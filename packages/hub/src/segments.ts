@@ -211,6 +211,9 @@ export async function* readReplay(
 
   // An empty step gives the consumer a checkpoint before its first Event.
   let needsStart = segment.from === EVERYTHING;
+  // A checkpoint follows each step. A resumed replay starts with short ones, so that it gets
+  // somewhere even if each connection breaks after a few Events.
+  let maxDeliveries = segment.type === 'replay' && isResumed(segment.from) ? 1 : Infinity;
   let scannedChars = 0;
   for await (const chunk of readLog(options.log, segment)) {
     for (const step of chunk) {
@@ -233,7 +236,8 @@ export async function* readReplay(
       offset = step.offset;
       // Unmatched Events count too, so a batch can be empty.
       scannedChars += step.wire.json.length;
-      if (scannedChars < options.replayWriteBytes) continue;
+      if (scannedChars < options.replayWriteBytes && deliveries.length < maxDeliveries) continue;
+      maxDeliveries *= 4;
       scannedChars = 0;
       yield takeStep();
       await setImmediate();
@@ -256,6 +260,10 @@ function eventMatcher(
       ({ closed, filter, consumer }) =>
         !closed && !isOutsidePrefixes(consumer.principal, event.session) && filter.matches(event),
     );
+}
+
+function isResumed(from: ReplayFrom | undefined): boolean {
+  return from?.type === 'offset' && from !== EVERYTHING;
 }
 
 /** A replay from a cursor carries on after a gap. A catch-up throws, as it can't report one. */

@@ -33,6 +33,7 @@ async function subscribe(hub: Hub, request: Partial<SubscribeRequest>, principal
   return { sink, cursors, gaps, sessions: () => sink.events.map(({ event }) => event.session) };
 }
 
+const withoutCheckpoints = (cursors: string[]) => cursors.filter((each) => !each.includes('~'));
 const takeCursor = async (hub: Hub) => (await subscribe(hub, { cursor: '' })).cursors[0]!;
 
 it("a sink that can't report a gap gets no cursors", async () => {
@@ -74,7 +75,7 @@ it.each([
   for (const session of missed) await emit(hub, session);
   const { sessions, cursors } = await subscribe(hub, { cursor });
   expect(sessions().join('')).toBe(missed.slice(-3));
-  expect(cursors).toEqual([cursor, ...gaps, await takeCursor(hub)]);
+  expect(withoutCheckpoints(cursors)).toEqual([cursor, ...gaps, await takeCursor(hub)]);
 });
 
 it('a cursor gets the Events on both sides of a gap, once each', async () => {
@@ -247,6 +248,14 @@ it('a catch-up that breaks off continues where it was', async () => {
   expect((await subscribe(hub, { cursor: cursors[1]! })).sessions()).toEqual(['b', 'c']);
 });
 
+it('a resumed replay has a checkpoint after its first Event, and then fewer and fewer', async () => {
+  const hub = createHub();
+  const cursor = await takeCursor(hub);
+  await play(hub, 'abcdefghijklmnopqrstuvwxyz');
+  const { cursors } = await subscribe(hub, { cursor });
+  expect(cursors.flatMap((each) => each.split('~').slice(1))).toEqual(['1', '5', '21']);
+});
+
 it('a checkpoint still reports a later loss, and never leads past its cursor', async () => {
   const hub = createHub();
   await emit(hub, 'a');
@@ -367,7 +376,7 @@ it('all comes by arrival, after a cursor from which it can be resumed without a 
     [`${end}~1`, end],
   ]);
   const resumed = await subscribe(hub, { cursor: first.cursors[0] });
-  expect([resumed.sessions(), resumed.cursors]).toEqual([first.sessions(), first.cursors]);
+  expect([resumed.sessions(), resumed.gaps]).toEqual([first.sessions(), []]);
 });
 
 it.each([
