@@ -9,6 +9,7 @@ const EXPLANATIONS = {
   'already-answered': 'That was already settled, perhaps in another tab.',
   'agent-gone': 'The agent has gone. Please ask again.',
   'not-allowed': "You aren't allowed to do that. Try logging in again.",
+  timeout: "The agent hasn't answered yet. Please try again.",
   unauthorized: 'Log in to start chatting.',
 };
 const OUTCOMES = {
@@ -37,7 +38,9 @@ form.onsubmit = (event) => {
 };
 
 function render({ items, pending, isOnline }) {
-  document.querySelector('[role=status]').hidden = isOnline;
+  const status = document.querySelector('[role=status]');
+  if (isOnline && !status.hidden) notice.textContent = '';
+  status.hidden = isOnline;
   form.stop.hidden = pending.runs.length === 0;
   for (const { id, role, content } of items) {
     const item = document.getElementById(id) ?? list.appendChild(create('li', { id }));
