@@ -211,10 +211,11 @@ describe('relay with an upstream', () => {
     await Promise.all([without.close(), relay.close(), top.close()]);
   });
 
-  it('relay continues at its position after the upstream has rejected it for a while', async () => {
+  it('relay carries on after the upstream has rejected it for a while', async () => {
     const port = await reservePort();
     let top = await startRelay({ port });
-    await post(top.url, buildSession(3));
+    const events = buildSession(4);
+    await post(top.url, events.slice(0, 3));
     const { relay, until } = await reading([top.url]);
     const lines = await stream(relay.url, { from: 'all' });
     await lines.until((all) => all.length === 3);
@@ -226,7 +227,7 @@ describe('relay with an upstream', () => {
     });
     await top.close();
     top = await startRelay({ port });
-    await post(top.url, buildSession(4));
+    await post(top.url, events.slice(3));
     await until(/^reading from upstream/, 2);
     expect(seqs(await lines.until((all) => all.length === 4))).toEqual([0, 1, 2, 3]);
     await Promise.all([relay.close(), top.close()]);
