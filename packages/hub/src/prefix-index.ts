@@ -7,12 +7,12 @@ export function sessionKeys(session: string): string[] {
   return segments.map((_, index) => segments.slice(0, index + 1).join('/'));
 }
 
-/** Returns the {@link sessionKeys} other than the session's own name. */
+/** Returns the `sessionKeys` other than the session's own name. */
 export function enclosingKeys(session: string): string[] {
   return sessionKeys(session).filter((key) => key !== session);
 }
 
-/** Returns a prefix's key, which is among the {@link sessionKeys} of every session under it. */
+/** Returns a prefix's key, which is among the `sessionKeys` of every session under it. */
 export function prefixKey(prefix: string): string {
   return prefix.split('/', MAX_SEGMENTS).join('/');
 }
