@@ -213,7 +213,7 @@ export async function* readReplay(
   let needsStart = segment.from === EVERYTHING;
   // A checkpoint follows each step. A resumed replay starts with short ones, so that it gets
   // somewhere even if each connection breaks after a few Events.
-  let maxDeliveries = segment.type === 'replay' && isResumed(segment.from) ? 1 : Infinity;
+  let maxDeliveries = isResumed(segment) ? 1 : Infinity;
   let scannedChars = 0;
   for await (const chunk of readLog(options.log, segment)) {
     for (const step of chunk) {
@@ -262,8 +262,8 @@ function eventMatcher(
     );
 }
 
-function isResumed(from: ReplayFrom | undefined): boolean {
-  return from?.type === 'offset' && from !== EVERYTHING;
+function isResumed({ type, from }: ReplaySegment): boolean {
+  return type === 'replay' && from?.type === 'offset' && from !== EVERYTHING;
 }
 
 /** A replay from a cursor carries on after a gap. A catch-up throws, as it can't report one. */
