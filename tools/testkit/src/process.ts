@@ -88,7 +88,8 @@ export type TempDir = Awaited<ReturnType<typeof tempDir>>;
 export async function tempDir() {
   // No prefix, to leave room for the path of a socket.
   const path = await mkdtemp(tmpdir() + sep);
-  const remove = (): Promise<void> => rm(path, { recursive: true, force: true });
+  // Retries, since a child process that was just told to exit may still be writing.
+  const remove = (): Promise<void> => rm(path, { recursive: true, force: true, maxRetries: 5 });
   return {
     path,
     file: (...parts: string[]) => join(path, ...parts),
