@@ -142,13 +142,14 @@ export function isShownByCursor(history: History, undo: Undo): boolean {
   const request = history.requests.find(({ at }) => at > undo.at);
   if (history.consumer.resumesBy !== 'cursor' || request?.cursor === '') return false;
   if (undo.cause === 'restart') return request !== undefined;
-  // A restore can bring the commits back before the consumer returns.
+  // A restore can bring the commits back before the consumer has read far enough to be told.
+  const caughtUpAt = history.caughtUp.find((at) => at > undo.at) ?? Infinity;
   const isReverted = history.undos.some(
     ({ cause, at, partedAt }) =>
       cause === 'restore' &&
       partedAt < undo.at &&
       at > undo.at &&
-      at < (request?.at ?? Infinity) &&
+      at < caughtUpAt &&
       undo.events.every((event) => committedAt(event, undo.at) <= partedAt),
   );
   if (isReverted) return false;

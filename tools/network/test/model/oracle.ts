@@ -77,11 +77,23 @@ function* checkDelivery(history: History): Generator<Violation> {
     if (second !== undefined && history.consumer.resumesBy === 'cursor') {
       yield { rule: 'delivered twice', event };
     }
-    if (first !== undefined && nextAt < first.at) yield { rule: 'delivered out of order', event };
+    if (first !== undefined && nextAt < first.at && !isSkippedAndResent(history, event, first)) {
+      yield { rule: 'delivered out of order', event };
+    }
     if (first === undefined && event.at < history.end.at) {
       yield* checkUndelivered(history, event, nextAt);
     }
   }
+}
+
+/** Without a cursor, a consumer also gets resends, even of an Event that a marker has skipped. */
+function isSkippedAndResent(history: History, event: Emitted, receipt: Receipt): boolean {
+  const isBetween = ({ at }: { at: Moment }): boolean => at > event.at && at < receipt.at;
+  return (
+    history.consumer.resumesBy === 'positions' &&
+    history.gaps.some((gap) => gap.session === event.session && isBetween(gap)) &&
+    event.attempts.some((attempt) => attempt.admission === 'duplicate' && isBetween(attempt))
+  );
 }
 
 /** `nextAt` is when the consumer got the next Event of the same emitter. */

@@ -86,6 +86,18 @@ export const TOLERATED: Readonly<Record<string, Excuse>> = {
     ),
   ),
 
+  // An Event that was lost can be in a backup. Once that's restored, it comes after newer ones.
+  'brought back by a restore': forEvents(['delivered out of order'], (event, { undos }) =>
+    undos.some(
+      (loss) =>
+        loss.events.includes(event) &&
+        undos.some(
+          ({ cause, at, partedAt }) =>
+            cause === 'restore' && event.at < partedAt && partedAt < loss.at && loss.at < at,
+        ),
+    ),
+  ),
+
   // A log only recognizes the Events that it still has.
   'resent after it was gone': forEvents(REPEATED, (event) =>
     commitsOf(event).some(({ wasGone }) => wasGone),
