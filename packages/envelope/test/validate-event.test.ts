@@ -310,6 +310,7 @@ describe('validateEvent', () => {
 
   it('validateEvent finds lone surrogates and too many levels, like parseEvent', () => {
     expect(brief(validateEvent({ ...full, subject: '\ud83d' }))).toBe('lone-surrogate $.subject');
+    expect(validateEvent({ ...full, '\ud83d': 1 })?.code).toBe('lone-surrogate');
     expect(validateEvent({ ...full, data: { a: [{ '\ude00': 1 }] } })).toBeUndefined();
     const nest = (levels: number): object =>
       JSON.parse(`${'{"a":'.repeat(levels)}1${'}'.repeat(levels)}`) as object;
