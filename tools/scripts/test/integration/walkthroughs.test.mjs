@@ -102,9 +102,10 @@ it.each(READERS)(
   },
 );
 
-it('the README shows the program that it runs', async () => {
-  const programs = codeBlocks(await readPage('README.md'), 'js');
-  expect(programs).toEqual([await readPage('docs/examples/failures.mjs')]);
+it('the list of packages shows a program, and what it prints', async () => {
+  const page = await readPage('docs/kit/packages.md');
+  expect(codeBlocks(page, 'js')).toEqual([await readPage('docs/examples/failures.mjs')]);
+  await follow(findSteps(page), { folder: ROOT, variables: [`PATH=${SYSTEM_PATH}`] });
 });
 
 it('the programs of the first steps print what the page shows', async () => {
