@@ -1,11 +1,14 @@
 // Builds the whole site below a base path, as on GitHub Pages, and uses it in a browser.
 import { globSync, readFileSync } from 'node:fs';
 
+import { eventSchema } from '@aepkit/envelope';
+import { payloadSchemas } from '@aepkit/taxonomy';
 import { tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
+import { OPENAPI } from '../src/openapi.mjs';
 import { serveSite } from '../src/serve.mjs';
 import { buildSite } from '../src/site.mjs';
 
@@ -33,6 +36,18 @@ it('the references are generated from the TSDoc, the routes and the help', () =>
   expect(read('api/classes/*ReplayBuffer.html')).toMatch(/href="[^"]*envelope\.WireEvent\.html"/);
   expect(read('reference/openapi.md')).toContain('### GET /api/sessions\n');
   expect(read('reference/commands.md')).toMatch(/#### aep history import\n[^#]*--from/);
+});
+
+it("the home page has the README's example", () => {
+  expect(read('index.md')).toContain('client.respond(');
+});
+
+it('the schemas are served as files', async () => {
+  const get = async (file) => (await fetch(`${server.url}schemas/0.1/${file}`)).json();
+  expect(await get('aep-event.schema.json')).toEqual(eventSchema);
+  expect(await get('types/tool.failed.schema.json')).toEqual(payloadSchemas['tool.failed']);
+  expect(await get('openapi.json')).toEqual(OPENAPI);
+  expect(read('reference/schemas.html')).toContain('schemas/0.1/types/tool.failed.schema.json');
 });
 
 it('every link in llms.txt leads to the Markdown of a page', async () => {

@@ -1,5 +1,5 @@
-// Builds the site from four parts: the Markdown pages, the TypeDoc reference, the OpenAPI document
-// and the demo. The workspace must be built first.
+// Builds the site from four parts: the Markdown pages, the TypeDoc reference, the schemas with the
+// OpenAPI documents, and the demo. The workspace must be built first.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -22,6 +22,7 @@ import {
   toRoute,
 } from './pages.mjs';
 import { writeReference } from './reference.mjs';
+import { describeSchemaFiles, listSchemaFiles } from './schemas.mjs';
 
 const VITEPRESS = join(ROOT, 'tools/site/vitepress');
 /** Holds what VitePress reads (`pages` and `site.json`) and what it writes (`html`). */
@@ -72,9 +73,18 @@ async function writePages(repository) {
   const commands = await describeCommands();
   for (const file of sources) {
     const text = readSource(file).replace(/<!-- .* every command here\. -->[^]*/, () => commands);
-    write(join(PAGES, toRoute(file)), toPage(file, text, { sources, repository }));
+    const downloads = /<!-- .* every file here\. -->/.test(text) ? describeSchemaFiles() : '';
+    write(join(PAGES, toRoute(file)), toPage(file, text, { sources, repository }) + downloads);
   }
-  cpSync(join(VITEPRESS, 'home.md'), join(PAGES, 'index.md'));
+  const [example] = /^```js\n[^]*?^```$/m.exec(readSource('README.md'));
+  const home = readSource('tools/site/vitepress/home.md');
+  write(
+    join(PAGES, 'index.md'),
+    home.replace(/<!-- The README's example .*/, () => example),
+  );
+  for (const [file, schema] of Object.entries(listSchemaFiles())) {
+    write(join(PAGES, file), JSON.stringify(schema, undefined, 2));
+  }
   cpSync(join(ROOT, 'docs/images'), join(PAGES, 'images'), { recursive: true });
 
   const { version } = JSON.parse(readSource('apps/cli/package.json'));
