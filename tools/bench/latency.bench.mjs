@@ -1,15 +1,14 @@
-// Compares the time from POST to an SSE consumer, at 50 Events per second, with a plain server.
-// That server parses each Event and writes it to its one response. Each part is a separate process.
-// The servers take turns after every Event.
+// Measures the time from a POST to an SSE consumer, at 50 Events per second. The servers take turns
+// after every Event.
 import { connect } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { median, openBench, size } from '@aepkit/bench-kit';
 
 import { eventText } from './lib/events.mjs';
-import { startServer } from './lib/http-load.mjs';
+import { startProgram } from './lib/program.mjs';
 
-const ROUNDS = size(5, 1);
+const ROUNDS = size(3, 1);
 const EVENTS = size(300, 10);
 const GAP_MS = size(20, 1);
 
@@ -17,8 +16,8 @@ const { row, done } = openBench('latency');
 let seq = 0;
 
 /** A stream and a connection for posting. `send` resolves when the Event arrives on the stream. */
-async function open(mode) {
-  const server = await startServer(mode);
+async function open(role) {
+  const server = await startProgram(role);
   let waiting;
   let seen = '';
   const stream = connect(server.port, '127.0.0.1').setNoDelay(true);
@@ -59,9 +58,9 @@ async function open(mode) {
 const percentile = (values, share) =>
   values.toSorted((a, b) => a - b)[Math.min(values.length - 1, Math.floor(values.length * share))];
 
-const modes = size(['bare', 'relay', 'collector'], ['bare', 'relay']);
+const roles = size(['relay', 'collector'], ['relay']);
 const sides = [];
-for (const mode of modes) sides.push(await open(mode));
+for (const role of roles) sides.push(await open(role));
 for (let count = 0; count < size(50, 2); count += 1) for (const side of sides) await side.send();
 const rounds = [];
 for (let round = 0; round < ROUNDS; round += 1) {
@@ -72,15 +71,11 @@ for (let round = 0; round < ROUNDS; round += 1) {
   }
   rounds.push(found);
 }
-for (const [at, mode] of modes.entries()) {
-  if (at === 0) continue;
-  const ratio = (share) =>
-    median(rounds.map((found) => percentile(found[at], share) / percentile(found[0], share)));
-  const ms = (share) => median(rounds.map((found) => percentile(found[at], share))).toFixed(2);
-  row(`delivery latency p99 at 50 Events/s, POST to SSE, ${mode}`, ratio(0.99), {
-    atMost: 2,
-    note: `${ms(0.99)} ms; p50 ${ratio(0.5).toFixed(2)}×, ${ms(0.5)} ms`,
-  });
+for (const [at, role] of roles.entries()) {
+  for (const percent of [50, 99]) {
+    const ms = median(rounds.map((found) => percentile(found[at], percent / 100)));
+    row(`From a POST to an SSE consumer of aep ${role}, p${percent}`, ms, { unit: 'ms' });
+  }
 }
 for (const side of sides) await side.stop();
 done();

@@ -18,7 +18,7 @@ profiler.secretLintProfiler.setEnabled(false);
 const { say, row, compare, done } = openBench('redaction');
 
 const CLEAN = [
-  '2026-11-30T12:30:00.123Z info request 7d3f0f0e-1b1a-4a3c-9a57-6f3d7b8f1c2e done in 12 ms\n',
+  '2026-11-30T12:30:00.123Z info request 7d3f0f0e-1b1a-4a3c-9a57-6f3d7b8f1c2e done in 12 ms ✓\n',
   'export function parse(input: string): Result { return reader.read(input, { strict: true }); }\n',
   'The collector keeps what it was given, and lowers it for each consumer to the ceiling that was agreed on.\n',
   '{"id":"a1","kind":"span","name":"build","attributes":{"files":12,"cached":true},"parent":null}\n',

@@ -1,7 +1,7 @@
 // Runs all benchmarks, or those whose name contains an argument, and prints a table at the end.
 //
 //   npm run bench -- [NAME…] [--json FILE] [--smoke] [--list]
-//   npm run bench -- --docs            runs what the performance page shows, and rewrites it
+//   npm run bench -- --docs            runs what results.md shows, and rewrites it and the page
 //   npm run bench -- --docs NAME…      repeats only these, and keeps the other saved results
 //   npm run bench -- --render          rewrites the page from the saved results
 import { spawn } from 'node:child_process';
@@ -17,10 +17,13 @@ import { hasNats } from '@aepkit/testkit/nats';
 import { hasPostgres } from '@aepkit/testkit/postgres';
 import { format, resolveConfig } from 'prettier';
 
+import { pickJobs } from './lib/jobs.mjs';
+import { hasNchan } from './lib/relays.mjs';
 import { listBenchmarks, renderChart, renderPage } from './lib/report.mjs';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const PAGE = join(ROOT, 'docs/reference/performance.md');
+const DETAILS = join(import.meta.dirname, 'results.md');
 const CHART = join(ROOT, 'docs/images/performance.svg');
 const PATTERNS = [
   'tools/bench/*.bench.mjs',
@@ -46,21 +49,18 @@ const resultsFile =
   options.json ?? join(import.meta.dirname, isForPage ? 'results-docs.json' : 'results.json');
 
 /**
- * Describes a benchmark. Its name is `hub/fanout` for `packages/hub/bench/fanout.bench.mjs`, and
- * `ingest` for `tools/bench/ingest.bench.mjs`.
+ * Describes a benchmark. Its name is `weida/quic` for `packages/weida/bench/quic.bench.mjs`, and
+ * `relays` for `tools/bench/relays.bench.mjs`.
  */
 function describeBenchmark(path) {
   const file = join(ROOT, path);
   const folder = join(file, '../..');
   const own = basename(file, '.bench.mjs');
   const name = path.startsWith('tools') ? own : `${basename(folder)}/${own}`;
-  // Only benchmarks that use bench-kit have rows and tiny sizes. The others only print text.
-  const hasRows = readFileSync(file, 'utf8').includes('@aepkit/bench-kit');
-  return { file, folder, name, hasRows };
+  return { file, folder, name };
 }
 
-function isWanted({ name, hasRows }) {
-  if (options.smoke && !hasRows) return false;
+function isWanted({ name }) {
   return words.length === 0 || words.some((word) => name.includes(word));
 }
 
@@ -72,7 +72,7 @@ process.once('SIGTERM', () => {
 });
 
 /** Runs one benchmark, and passes its text on. Returns its rows, or `undefined` if it fails. */
-async function run({ file, folder, name, hasRows }) {
+async function run({ file, folder, name }) {
   process.stderr.write(`\n── ${name} (load ${loadavg()[0].toFixed(1)})\n`);
   const args = ['--expose-gc', '--no-warnings', file, '--json'];
   if (options.smoke) args.push('--smoke');
@@ -88,10 +88,7 @@ async function run({ file, folder, name, hasRows }) {
   running.delete(child);
   process.stderr.write(`${name} took ${Math.round((performance.now() - start) / 1000)} s\n`);
   if (child.exitCode !== 0) return undefined;
-  if (hasRows) return JSON.parse(output).rows.map((row) => ({ ...row, bench: name }));
-
-  process.stderr.write(output);
-  return [];
+  return JSON.parse(output).rows.map((row) => ({ ...row, bench: name }));
 }
 
 /** Replaces the benchmarks' rows in `results`, which are saved after each one. */
@@ -154,9 +151,9 @@ function printSummary(rows) {
 }
 
 function findDocumented(benchmarks) {
-  return listBenchmarks(readFileSync(PAGE, 'utf8')).map((wanted) => {
+  return listBenchmarks(readFileSync(DETAILS, 'utf8')).map((wanted) => {
     const found = benchmarks.find(({ name }) => name === wanted);
-    if (found === undefined) throw new Error(`${PAGE} names an unknown benchmark: ${wanted}`);
+    if (found === undefined) throw new Error(`${DETAILS} names an unknown benchmark: ${wanted}`);
     return found;
   });
 }
@@ -165,25 +162,24 @@ function findDocumented(benchmarks) {
 function listMissingPeers() {
   const has = (path) => existsSync(join(ROOT, path));
   const steps = {
-    'npm --prefix tools/bench/peers install': has('tools/bench/peers/node_modules/socket.io'),
+    'npm --prefix tools/bench/peers install': has('tools/bench/peers/node_modules/better-sse'),
     'npm --prefix packages/weida/bench/peers install': has(
       'packages/weida/bench/peers/node_modules',
     ),
     'npm run build:quic': has('packages/quic/wasm/quinn.wasm'),
     'install nats-server': hasNats,
     'install PostgreSQL': hasPostgres,
+    'install nginx and libnginx-mod-nchan': hasNchan,
   };
   return Object.keys(steps).filter((step) => !steps[step]);
 }
 
 async function writeDocs(results) {
-  const page = readFileSync(PAGE, 'utf8');
-  const config = { ...(await resolveConfig(PAGE)), filepath: PAGE };
-  writeFileSync(PAGE, await format(renderPage(page, results), config));
-  const rows = listBenchmarks(page).flatMap((name) =>
-    results.rows.filter(({ bench }) => bench === name),
-  );
-  writeFileSync(CHART, renderChart(rows));
+  for (const file of [PAGE, DETAILS]) {
+    const config = { ...(await resolveConfig(file)), filepath: file };
+    writeFileSync(file, await format(renderPage(readFileSync(file, 'utf8'), results), config));
+  }
+  writeFileSync(CHART, renderChart(pickJobs(results.rows)));
 }
 
 function readResults() {

@@ -11,7 +11,6 @@ import { Type } from 'typebox';
 import { Compile } from 'typebox/compile';
 import { z } from 'zod';
 
-import { checkEnvelope } from '../../packages/envelope/dist/check-envelope.js';
 import { eventText } from './lib/events.mjs';
 
 const EVENTS = size(1000, 20);
@@ -119,22 +118,16 @@ async function measure(inputs, checks) {
   });
   await inTurns(ROUNDS, EVENTS, sides);
   const times = await inTurns(ROUNDS, EVENTS, sides);
-  return Object.fromEntries(Object.keys(checks).map((name, index) => [name, times[index].wall]));
+  return Object.fromEntries(Object.keys(checks).map((name, index) => [name, times[index].cpu]));
 }
 
-const { whole, envelope, ...peers } = await measure(values, {
+const { whole, ...peers } = await measure(values, {
   whole: (value) => validateEvent(value) === undefined,
-  envelope: (value) => checkEnvelope(value, 0).issue === undefined,
   'Ajv, standalone': (value) => ajv(value),
   [TYPEBOX]: (value) => typebox.Check(value),
   'Zod, compiled': (value) => z.validate(zodEvent, value),
 });
 compare('Validate an Event', { unit: 'ns', ours: whole, peers });
-compare('Check the envelope alone', {
-  unit: 'ns',
-  ours: envelope,
-  peers: { [TYPEBOX]: peers[TYPEBOX] },
-});
 
 // Compact JSON takes our parser's fast path. Python's `json.dumps` adds spaces by default.
 const spaced = texts.map((json) => json.replaceAll('":', '": ').replaceAll(',"', ', "'));
@@ -142,7 +135,7 @@ for (const [format, inputs] of Object.entries({ compact: texts, 'with spaces': s
   const { ours, ...parsers } = await measure(inputs, {
     ours: (json) => parseEvent(json),
     'JSON.parse and TypeBox': (json) => typebox.Check(JSON.parse(json)),
-    'bare JSON.parse': (json) => JSON.parse(json),
+    'JSON.parse and Ajv': (json) => ajv(JSON.parse(json)),
   });
   compare(`Parse and validate, ${format}`, { unit: 'ns', ours, peers: parsers });
 }

@@ -1,4 +1,4 @@
-// Prints ratios and asserts nothing. Run after a build: node bench/attr-match.bench.mjs
+// Measures how long an index takes to match an Event against many filters.
 import { openBench, size } from '@aepkit/bench-kit';
 
 import { compileFilter, FilterIndex } from '../dist/index.js';
@@ -126,54 +126,4 @@ for (const count of size([100, 1000, 10_000], [100])) {
   row(`match an Event against ${count.toLocaleString('en')} filters`, indexed.ns, { unit: 'ns' });
 }
 
-/**
- * Growth with the same number of matches: each Event matches `matching` subscriptions. All others
- * name sessions that are silent.
- */
-function growth(small, large, matching, make) {
-  const cost = (count) => {
-    const filters = Array.from({ length: count }, (_, i) => (i < matching ? {} : make(i)));
-    return setUp(filters);
-  };
-  const a = cost(small);
-  const b = cost(large);
-  let [na, nb] = [Infinity, Infinity];
-  let found = [0, 0];
-  for (let round = 0; round < size(25, 1); round += 1) {
-    const ra = measure(events, a.byIndex, 1);
-    const rb = measure(events, b.byIndex, 1);
-    na = Math.min(na, ra.ns);
-    nb = Math.min(nb, rb.ns);
-    found = [ra.found, rb.found];
-  }
-  if (found[0] !== found[1]) throw new Error(`unequal matches: ${found}`);
-  return [
-    nb / na,
-    `${na.toFixed(0)} to ${nb.toFixed(0)} ns, ${(found[0] / events.length).toFixed(2)} matches per event`,
-  ];
-}
-
-const silent = {
-  'one session each': (i) => ({ session: `silent-${i}` }),
-  'session and kind': (i) => ({
-    session: `silent-${i}`,
-    type: 'tool.*',
-    severity: { gte: 'info' },
-  }),
-  'agent and subject': (i) => ({ agent: `agent-${i % AGENTS}`, subject: `silent-${i}` }),
-  'one busy session, subjects': (i) => ({ session: 'session-1', subject: `silent-${i}` }),
-};
-say('growth at equal matches per event');
-for (const [name, make] of Object.entries(silent)) {
-  for (const [small, large, matching] of size(
-    [
-      [20, 2000, 2],
-      [100, 10_000, 5],
-    ],
-    [[20, 40, 2]],
-  )) {
-    const [ratio, note] = growth(small, large, matching, make);
-    say(`  ${name}, ${large} filters against ${small}: ${ratio.toFixed(2)}× (${note})`);
-  }
-}
 done();

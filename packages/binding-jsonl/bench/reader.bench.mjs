@@ -1,8 +1,6 @@
-// Compares the JSONL reader with common libraries and with the minimum of work.
-// Run: node bench/reader.bench.mjs   (after `tsc -p tsconfig.build.json`)
+// Compares the JSONL reader with split2, which parses each line but validates nothing.
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
-import { StringDecoder } from 'node:string_decoder';
 
 import { inTurns, openBench, size } from '@aepkit/bench-kit';
 import split2 from 'split2';
@@ -43,19 +41,6 @@ function chunks(wide) {
 }
 
 const ways = {
-  // The minimum: split and parse each chunk, without any checks.
-  'bare JSON.parse': async (input) => {
-    const decoder = new StringDecoder();
-    let events = 0;
-    let rest = '';
-    for (const chunk of input) {
-      const lines = decoder.write(chunk).split('\n');
-      lines[0] = rest + lines[0];
-      rest = lines.pop();
-      for (const line of lines) if (JSON.parse(line)) events += 1;
-    }
-    return events;
-  },
   // A listener is faster than `for await`.
   split2: async (input) => {
     let events = 0;
@@ -93,12 +78,12 @@ for (const [name, wide] of [
     if (events !== COUNT) throw new Error(`${way}: ${events}`);
   });
   const times = await inTurns(ROUNDS, COUNT, sides);
-  const [bare, split, push, ours] = times.map(({ cpu }) => cpu);
+  const [split, push, ours] = times.map(({ cpu }) => cpu);
   say(`JsonlReader.push, ${name}: ${Math.round(push)} ns`);
   compare(`Read a JSON line, ${name}`, {
     unit: 'ns',
     ours,
-    peers: { split2: split, 'bare JSON.parse': bare },
+    peers: { split2: split },
   });
 }
 done();

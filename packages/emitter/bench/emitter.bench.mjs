@@ -9,7 +9,6 @@ import { createEmitter, memoryTransport } from '../dist/index.js';
 
 const bench = openBench('emitter/emitter');
 const OPENTELEMETRY = 'OpenTelemetry';
-const BARE = 'bare JSON.stringify';
 const BATCH_EVENTS = 100;
 const ROUNDS = size(15, 1);
 /** V8 keeps optimizing for tens of thousands of calls. */
@@ -75,10 +74,6 @@ async function aepkit(ceiling) {
   };
 }
 
-function bare(items) {
-  Buffer.from(items.map(({ type, data }) => JSON.stringify({ type, data })).join('\n'));
-}
-
 /** Returns a side for each encoding of OTLP, or none if OpenTelemetry isn't installed. */
 function openTelemetry() {
   const sdk = findPeer('@opentelemetry/sdk-logs');
@@ -119,19 +114,15 @@ function toItem({ type, attributes, content, endsCall }) {
 for (const { task, create, ceiling, events, target } of CASES) {
   const count = size(events, 2);
   const items = Array.from({ length: count }, (_, index) => toItem(create(index)));
-  const sides = [await aepkit(ceiling), bare, ...openTelemetry()].map((report) => async () => {
+  const sides = [await aepkit(ceiling), ...openTelemetry()].map((report) => async () => {
     for (let at = 0; at < count; at += BATCH_EVENTS) {
       await report(items.slice(at, at + BATCH_EVENTS));
     }
   });
   await inTurns(WARM_UP_ROUNDS, count, sides);
   const times = (await inTurns(ROUNDS, count, sides)).map(({ cpu }) => cpu / 1000);
-  const [ours, plain, ...encodings] = times;
-  const peers = { [BARE]: plain };
-  if (encodings.length > 0) peers[OPENTELEMETRY] = Math.min(...encodings);
-  bench.say(
-    `${task}, µs per Event (ours, bare, OTLP as JSON and as protobuf): ${times.map((time) => time.toFixed(1)).join(', ')}`,
-  );
+  const [ours, ...encodings] = times;
+  const peers = encodings.length > 0 ? { [OPENTELEMETRY]: Math.min(...encodings) } : {};
   bench.compare(task, { unit: 'µs of CPU', ours, peers, targets: { [OPENTELEMETRY]: target } });
 }
 

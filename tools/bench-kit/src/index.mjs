@@ -50,9 +50,10 @@ export function openBench(name) {
 
   /**
    * Records our speed relative to each of `peers`, which maps names to results in `unit`. `targets`
-   * maps some of the names to the lowest speed that we accept.
+   * maps some of the names to the lowest speed that we accept. Without peers, it records our result.
    */
   function compare(task, { unit, ours, peers, targets, ...details }) {
+    if (Object.keys(peers).length === 0) row(task, ours, { unit, ...details });
     for (const [peer, theirs] of Object.entries(peers)) {
       const comparison = { task, peer, unit, ours, theirs };
       const all = { atLeast: targets?.[peer], ...details, comparison };

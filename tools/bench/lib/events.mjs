@@ -1,12 +1,26 @@
-// Events of 650 bytes, the size in the targets of the design.
+// Events of 650 bytes, a typical size for a tool call without its text.
+import { createExcerpts } from './transcripts.mjs';
+
 const NOTE = 'x'.repeat(650);
+
+/** Every id starts with this, so that a consumer can count Events without parsing them. */
+export const ID_PREFIX = '01J9ZK3V5M';
+
+/**
+ * Returns a function that picks a tool's output, which brings an Event to about 4 KB. Most real
+ * output has a character beyond Latin-1, and that makes a string much slower to encode.
+ */
+export function createOutputs() {
+  const excerpt = createExcerpts(3300, 'packages/hub');
+  return () => `✓ ${excerpt()}`;
+}
 
 /** Returns the JSON text of an Event of about 650 bytes, plus its searchable `result`, if any. */
 export function eventText(
   seq,
   {
     session = 's1',
-    id = `01J9ZK3V5M${String(seq).padStart(16, '0')}`,
+    id = `${ID_PREFIX}${String(seq).padStart(16, '0')}`,
     severity = 'info',
     type = 'tool.completed',
     bytes = 650,

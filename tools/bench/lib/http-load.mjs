@@ -1,69 +1,80 @@
 // Creates load on an HTTP server with plain sockets. They cost less than a client library, which
 // matters because the generator runs on the same machine.
-import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 
-import { eventText } from './events.mjs';
-import { readCpu, startProgram } from './program.mjs';
+import { eventText, ID_PREFIX } from './events.mjs';
 
 const CONNECTIONS = 16;
 const DIFFERENT_EVENTS = 100;
+/** Positions have a fixed length, so that a prepared request can get new ones in place. */
 const FIRST = 100_000_000;
-let counter = FIRST;
+/** An Event's id, its `seq` and its call's id all contain its position. */
+const PLACES_PER_EVENT = 3;
 
-/**
- * Each connection is an emitter with its own session, because Events of a session must arrive in
- * order.
- */
-function prepare({ perBatch, createText }, session) {
-  const body = Array.from({ length: perBatch }, () =>
+/** The next position of each session, which outlasts a sender. */
+const positions = new Map();
+
+const toAepPost = (_session, lines) => ({
+  path: '/events',
+  type: lines.length === 1 ? 'application/json' : 'application/x-ndjson',
+  body: lines.join('\n'),
+});
+
+function prepare({ toPost = toAepPost }, session, { perBatch, createText }) {
+  const lines = Array.from({ length: perBatch }, () =>
     eventText(FIRST, {
       session,
-      id: `01J9ZK3V5M0000000${FIRST}`,
-      result: createText?.().replaceAll(FIRST, ''),
+      id: `${ID_PREFIX}0000000${FIRST}`,
+      result: createText?.().replaceAll(FIRST, '').replaceAll(ID_PREFIX, ''),
     }),
-  ).join('\n');
-  const type = perBatch === 1 ? 'application/json' : 'application/x-ndjson';
-  const head = `POST /events HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-type: ${type}\r\naep-version: 0.1\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n`;
+  );
+  const { path, type, body } = toPost(session, lines);
+  const head = `POST ${path} HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-type: ${type}\r\naep-version: 0.1\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n`;
   const bytes = Buffer.from(head + body);
-  const places = [];
-  const mark = String(FIRST);
-  // Id and position. The third field is a call id.
-  for (let at = bytes.indexOf(mark), nth = 0; at >= 0; at = bytes.indexOf(mark, at + 1), nth += 1) {
-    if (nth % 3 < 2) places.push(at);
-  }
-  return { bytes, places, perBatch };
+  const places = Array.from(bytes.latin1Slice().matchAll(FIRST), ({ index }) => index);
+  return { bytes, places };
 }
 
 /**
- * Replaces ids and positions in an earlier request. Repeated ids would measure the detection of
- * duplicates, and new bodies the generator.
+ * Opens a connection that posts the Events of one session. `send` posts one request, and resolves
+ * once it's accepted.
+ *
+ * @param server has a `port`, and `toPost(session, lines)` unless it speaks AEP
+ * @param shape `perBatch` Events go into each request. With `createText`, each has a tool's output.
  */
-function renew({ bytes, places, perBatch }) {
-  for (let at = 0; at < places.length; at += 2) {
-    const text = String(counter + 1 + (at >> 1));
-    bytes.latin1Write(text, places[at]);
-    bytes.latin1Write(text, places[at + 1]);
-  }
-  counter += perBatch;
-  return bytes;
-}
+export async function openSender(server, session, shape) {
+  // It cycles through as many different Events, whatever the size of a request. Repeated ids would
+  // measure the detection of duplicates, and new bodies the generator.
+  const requests = Array.from({ length: Math.ceil(DIFFERENT_EVENTS / shape.perBatch) }, () =>
+    prepare(server, session, shape),
+  );
+  const socket = connect(server.port, '127.0.0.1').setNoDelay(true);
+  await once(socket, 'connect');
+  let response;
+  socket.on('close', () => response?.reject(new Error('the server closed the connection')));
+  socket.on('error', (error) => response?.reject(error));
+  socket.on('data', (chunk) => {
+    const status = /^HTTP\/1.1 (\d)/.exec(chunk.latin1Slice(0, Math.min(10, chunk.length)))?.[1];
+    if (status === '2') response.resolve();
+    else if (status !== undefined) response.reject(new Error(chunk.toString()));
+  });
 
-/**
- * Starts a server in a separate process: `bare`, or the program `relay` or `collector`. Its
- * `finishWork` waits for the work that it has put off.
- */
-export async function startServer(mode) {
-  if (mode === 'bare') {
-    const child = fork(new URL('./bare-server.mjs', import.meta.url), { execArgv: [] });
-    const [port] = await once(child, 'message');
-    return { mode, port, stop: () => child.disconnect(), used: () => readCpu(child) };
-  }
-  const program = await startProgram(mode);
-  // A search waits until the rows and the index have all Events. This one must find none of them.
-  const finishWork = () => program.ask('api/search?text=qzxjqz');
-  return { ...program, mode, finishWork: mode === 'collector' ? finishWork : undefined };
+  let sent = 0;
+  return {
+    send() {
+      const { bytes, places } = requests[sent++ % requests.length];
+      const position = positions.get(session) ?? FIRST;
+      positions.set(session, position + shape.perBatch);
+      for (const [index, place] of places.entries()) {
+        bytes.latin1Write(String(position + Math.floor(index / PLACES_PER_EVENT)), place);
+      }
+      response = Promise.withResolvers();
+      socket.write(bytes);
+      return response.promise;
+    },
+    close: () => socket.destroy(),
+  };
 }
 
 /**
@@ -78,54 +89,30 @@ export async function warmUp(server, shape, { events, ms }) {
 }
 
 /**
- * Posts for the given time, with one request at a time per connection. Returns Events per second,
- * per second of processor time of the server, and per second of that time without the system's
- * part. All include the work that the server has put off.
+ * Posts for the given time, with one request at a time per connection. Returns the number of
+ * Events, and their rate by the clock and by the server's processor time. Both include the work
+ * that the server has put off, if it has a `finishWork` to wait for that.
  *
- * @param shape `perBatch` Events go into each request. With `createText`, each has text to index.
- * It has 16 `connections` by default, whose sessions' names start with `prefix`.
+ * @param shape as for {@link openSender}. It has 16 `connections` by default, whose sessions' names
+ * start with `prefix`.
  */
 export async function load(server, shape, ms) {
   const { connections = CONNECTIONS, prefix = 'session' } = shape;
-  // Each connection cycles through as many different Events, whatever the size of a request.
-  const requests = Array.from({ length: connections }, (_, number) =>
-    Array.from({ length: Math.ceil(DIFFERENT_EVENTS / shape.perBatch) }, () =>
-      prepare(shape, `${prefix}-${number}`),
-    ),
+  const senders = await Promise.all(
+    Array.from({ length: connections }, (_, n) => openSender(server, `${prefix}-${n}`, shape)),
   );
   const before = await server.used();
   const start = performance.now();
-  let done = 0;
-  let stop = false;
-  const posting = requests.map(
-    (prepared) =>
-      new Promise((resolve, reject) => {
-        const socket = connect(server.port, '127.0.0.1').setNoDelay(true);
-        let sent = 0;
-        const next = () => socket.write(renew(prepared[sent++ % prepared.length]));
-        socket.on('connect', next);
-        socket.on('error', reject);
-        socket.on('data', (chunk) => {
-          if (chunk.latin1Slice(9, 12) !== '202') return reject(new Error(chunk.toString()));
-          done += 1;
-          if (!stop) return next();
-          socket.destroy();
-          resolve();
-        });
-      }),
-  );
-  setTimeout(() => {
-    stop = true;
-  }, ms);
-  await Promise.all(posting);
+  let events = 0;
+  async function keepSending({ send, close }) {
+    do {
+      await send();
+      events += shape.perBatch;
+    } while (performance.now() < start + ms);
+    close();
+  }
+  await Promise.all(senders.map(keepSending));
   await server.finishWork?.();
-  const events = done * shape.perBatch;
   const seconds = (performance.now() - start) / 1000;
-  const after = await server.used();
-  return {
-    events,
-    wall: events / seconds,
-    cpu: events / (after.cpu - before.cpu),
-    user: events / (after.user - before.user),
-  };
+  return { events, wall: events / seconds, cpu: events / ((await server.used()).cpu - before.cpu) };
 }

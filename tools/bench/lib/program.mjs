@@ -19,21 +19,29 @@ const METER = `data:text/javascript,
 
 const TICK_SECONDS = 0.01;
 
+const cleanups = [];
+process.once('exit', () => {
+  for (const cleanup of cleanups.toReversed()) cleanup();
+});
+
+/** Calls a function when this process ends, before those that were added earlier. */
+export const onExit = (cleanup) => cleanups.push(cleanup);
+
 /** Returns a new folder, which is removed when this process ends. */
 export function createHome() {
   const home = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
-  process.once('exit', () => rmSync(home, { recursive: true, force: true }));
+  onExit(() => rmSync(home, { recursive: true, force: true }));
   return home;
 }
 
 /**
- * Returns the processor time of all threads of a child so far, in seconds: in total, and of its own
- * code. The child has to reply to a message with `process.cpuUsage()`.
+ * Returns the processor time of all threads of a child so far, in seconds. The child has to
+ * reply to a message with `process.cpuUsage()`.
  */
 export async function readCpu(child) {
   child.send('cpu');
   const [{ user, system }] = await once(child, 'message');
-  return { cpu: (user + system) / 1e6, user: user / 1e6 };
+  return { cpu: (user + system) / 1e6 };
 }
 
 /** Returns the processor time of a Linux process and its children, living or ended, in seconds. */
@@ -70,7 +78,7 @@ export async function startProgram(role, variables = {}, { memoryMb } = {}) {
     env,
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
-  process.once('exit', () => child.kill('SIGKILL'));
+  onExit(() => child.kill('SIGKILL'));
   const messages = [];
   const url = await untilReady(child, messages);
   const owner = role === 'collector' ? await proveOwner(join(data, 'owner-token')) : undefined;
@@ -80,6 +88,7 @@ export async function startProgram(role, variables = {}, { memoryMb } = {}) {
     data,
     /** The lines that it has written to standard error. */
     messages,
+    pid: child.pid,
     port: Number(new URL(url).port),
     used: () => readCpu(child),
     /** Returns its memory in bytes, without mapped files. Only Linux can tell. */

@@ -1,18 +1,20 @@
-// Turns the rows of one run into the tables and the chart of docs/reference/performance.md.
+// Turns the rows of one run into the chart and the tables of the performance page and results.md.
 import { formatValue } from '@aepkit/bench-kit';
 
-/** A generated block names its kind and its benchmarks: `<!-- comparisons: ingest replay -->`. */
-const BLOCK = /(<!-- (comparisons|figures|machine):(.*?) -->)[^]*?(<!-- end -->)/g;
+import { pickJobs } from './jobs.mjs';
+
+/** A generated block names its kind and its benchmarks: `<!-- comparisons: relays durable -->`. */
+const BLOCK = /(<!-- (jobs|comparisons|figures|machine):(.*?) -->)[^]*?(<!-- end -->)/g;
 
 /** Separate runs of the same code differ by about this factor. */
 const NOISE = 1.3;
 
-const CHART_WIDTH = 860;
-const ROW_HEIGHT = 22;
-const HEADER_HEIGHT = 40;
-const PEER_COLUMN_X = 315;
-const AXIS_X = 675;
-const LONGEST_BAR = 120;
+const CHART_WIDTH = 660;
+const ROW_HEIGHT = 21;
+const HEADER_HEIGHT = 38;
+const PEER_COLUMN_X = 218;
+const AXIS_X = 530;
+const LONGEST_BAR = 140;
 const CHART_STYLE = `
   text { font: 12px system-ui, sans-serif; fill: #1f2328; dominant-baseline: central }
   .muted { fill: #59636e }
@@ -43,6 +45,7 @@ export function renderPage(page, results) {
     );
     const renderers = {
       machine: () => describeRun(results),
+      jobs: () => renderJobs(pickJobs(results.rows)),
       comparisons: () => renderComparisons(rows.filter(isComparison)),
       figures: () => renderFigures(rows.filter((row) => !isComparison(row))),
     };
@@ -60,6 +63,15 @@ function describeSpeed(speed) {
   if (factor === '1×') return 'a tie';
   const verdict = `${factor} ${speed > 1 ? 'faster' : 'slower'}`;
   return isTie(speed) ? `a tie (${verdict})` : verdict;
+}
+
+function renderJobs(jobs) {
+  const body = jobs.map(({ title, peer, omits, speed }) => [
+    title,
+    `${peer}: ${omits}`,
+    isTie(speed) ? 'level' : describeSpeed(speed),
+  ]);
+  return renderTable(['Job', 'The peer, and what it leaves out', 'aepkit is'], body);
 }
 
 function renderComparisons(rows) {
@@ -82,24 +94,22 @@ function renderTable(head, body) {
   return [head, head.map(() => '-'), ...body].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
-/** Returns an SVG chart with a bar for every comparison, on a logarithmic scale. */
-export function renderChart(rows) {
-  const comparisons = rows.filter(isComparison);
-  const height = HEADER_HEIGHT + (comparisons.length + 0.5) * ROW_HEIGHT;
-  const scale =
-    LONGEST_BAR / Math.max(1, ...comparisons.map((row) => Math.abs(Math.log(row.value))));
-  const bars = comparisons.map((row, index) => {
+/** Returns an SVG chart with a bar for every job, on a logarithmic scale. */
+export function renderChart(jobs) {
+  const height = HEADER_HEIGHT + (jobs.length + 0.5) * ROW_HEIGHT;
+  const scale = LONGEST_BAR / Math.max(1, ...jobs.map(({ speed }) => Math.abs(Math.log(speed))));
+  const bars = jobs.map((job, index) => {
     const y = HEADER_HEIGHT + (index + 0.5) * ROW_HEIGHT;
-    return `<g transform="translate(0 ${y})">${renderBar(row, comparisons[index - 1], scale)}</g>`;
+    return `<g transform="translate(0 ${y})">${renderBar(job, jobs[index - 1], scale)}</g>`;
   });
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${CHART_WIDTH}" viewBox="0 0 ${CHART_WIDTH} ${height}">
 <style>${CHART_STYLE}</style>
 <rect width="100%" height="100%" rx="8" fill="#fff"/>
 <g font-weight="600" transform="translate(0 22)">
-<text x="16">Task</text>
-<text x="${PEER_COLUMN_X}">Compared with</text>
+<text x="16">Job</text>
+<text x="${PEER_COLUMN_X}">Peer</text>
 <text x="${AXIS_X - 8}" text-anchor="end" class="slower">aepkit is slower</text>
-<text x="${AXIS_X + 8}" class="faster">aepkit is faster (log scale)</text>
+<text x="${AXIS_X + 8}" class="faster">aepkit is faster</text>
 </g>
 <line x1="${AXIS_X}" x2="${AXIS_X}" y1="12" y2="${height - 12}"/>
 ${bars.join('\n')}
@@ -107,19 +117,19 @@ ${bars.join('\n')}
 `;
 }
 
-function renderBar({ value, bench, comparison: { task, peer } }, previous, scale) {
-  const length = Math.round(Math.abs(Math.log(value)) * scale);
+function renderBar({ group, title, peer, speed }, previous, scale) {
+  const length = Math.round(Math.abs(Math.log(speed)) * scale);
   const side =
-    value >= 1
+    speed >= 1
       ? { name: 'faster', barX: AXIS_X, labelX: AXIS_X + length + 6, anchor: 'start' }
       : { name: 'slower', barX: AXIS_X - length, labelX: AXIS_X - length - 6, anchor: 'end' };
   const top = -ROW_HEIGHT / 2;
   const divider = `<line x1="16" x2="${CHART_WIDTH - 16}" y1="${top}" y2="${top}"/>`;
   return [
-    bench === previous?.bench ? '' : divider,
-    task === previous?.comparison.task ? '' : `<text x="16">${escapeXml(task)}</text>`,
+    group === previous?.group ? '' : divider,
+    `<text x="16">${escapeXml(title)}</text>`,
     `<text x="${PEER_COLUMN_X}" class="muted">${escapeXml(peer)}</text>`,
-    `<rect x="${side.barX}" y="-6" width="${length}" height="12" class="${isTie(value) ? 'tie' : side.name}"/>`,
-    `<text x="${side.labelX}" text-anchor="${side.anchor}">${formatFactor(value)}</text>`,
+    `<rect x="${side.barX}" y="-6" width="${length}" height="12" class="${isTie(speed) ? 'tie' : side.name}"/>`,
+    `<text x="${side.labelX}" text-anchor="${side.anchor}">${formatFactor(speed)}</text>`,
   ].join('');
 }

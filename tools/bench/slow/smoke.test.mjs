@@ -13,7 +13,7 @@ const CAN_SCALE = process.platform === 'linux' && hasPostgres && hasNats;
 const HAS_QUIC = existsSync(join(import.meta.dirname, '../../../packages/quic/wasm/quinn.wasm'));
 /** Benchmarks that have no rows on this machine. */
 const IDLE = [
-  ...(process.platform === 'linux' ? [] : ['memory']),
+  ...(process.platform === 'linux' ? [] : ['memory', 'relays']),
   ...(CAN_SCALE ? [] : ['scale']),
   ...(HAS_QUIC ? [] : ['weida/quic']),
 ];
@@ -55,7 +55,7 @@ describe('npm run bench', { timeout: 300_000 }, () => {
   it('npm run bench lists the benchmarks if no name matches', async () => {
     await expect(run('nothing-of-this-name')).rejects.toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('hub/fanout'),
+      stderr: expect.stringContaining('weida/quic'),
     });
   });
 });

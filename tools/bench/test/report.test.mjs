@@ -1,6 +1,7 @@
 import { relativeSpeed } from '@aepkit/bench-kit';
 import { expect, it } from 'vitest';
 
+import { pickJobs } from '../lib/jobs.mjs';
 import { listBenchmarks, renderChart, renderPage } from '../lib/report.mjs';
 
 const PAGE = 'Intro\n<!-- comparisons: parse -->\nstale\n<!-- end -->\nOutro';
@@ -28,8 +29,26 @@ it('a block is replaced with the rows of the benchmarks that it names', () => {
 });
 
 it('the chart shows a loss as a loss, and escapes its labels', () => {
-  const chart = renderChart([toRow({ unit: 'ns', ours: 400, theirs: 100 })]);
+  const chart = renderChart([{ title: 'Parse <b>', peer: 'peer', speed: 0.25 }]);
 
   expect(chart).toMatch(/<rect [^>]*class="slower"/);
   expect(chart).toContain('Parse &lt;b>');
+});
+
+const JOBS = { Libraries: [{ title: 'Parse', task: 'Parse <b>', peers: { a: 'x', b: 'y' } }] };
+
+it('a job is shown against whichever of its peers did best', () => {
+  const rows = [300, 50].map((theirs, at) =>
+    toRow({ unit: 'ns', ours: 100, theirs, peer: 'ab'[at] }),
+  );
+
+  expect(pickJobs(rows, JOBS)).toEqual([
+    { group: 'Libraries', title: 'Parse', peer: 'b', omits: 'y', speed: 0.5 },
+  ]);
+});
+
+it("the page isn't written without a peer, since that might have been the best", () => {
+  const rows = [toRow({ unit: 'ns', ours: 100, theirs: 300, peer: 'a' })];
+
+  expect(() => pickJobs(rows, JOBS)).toThrow('"Parse <b>" has no result for b');
 });
