@@ -56,6 +56,21 @@ it('every link in llms.txt leads to the Markdown of a page', async () => {
   for (const link of links) expect(await (await fetch(link)).text(), link).toMatch(/^# /);
 });
 
+it('80 columns of code fit on a screen of 1,280 pixels', async () => {
+  skipUnless(hasChromium, NO_CHROMIUM);
+  await using browser = await launchBrowser();
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  await page.goto(`${server.url}packages/envelope/`, { waitUntil: 'networkidle' });
+  const overflow = await page
+    .locator('.vp-doc pre')
+    .first()
+    .evaluate((pre) => {
+      pre.firstChild.textContent = 'x'.repeat(80);
+      return pre.scrollWidth - pre.clientWidth;
+    });
+  expect(overflow).toBe(0);
+});
+
 it('a visitor searches the site and answers a request in the demo, with no collector', async () => {
   skipUnless(hasChromium, NO_CHROMIUM);
   await using browser = await launchBrowser();
