@@ -11,6 +11,7 @@ import { describe, expect, inject, it } from 'vitest';
 import { installedFolder, tarballPath } from '../src/lab-paths.js';
 import { findInstalledNames, findPrograms } from '../src/readme.js';
 import { listFiles, readInstalledTree } from '../src/tarball.js';
+import { readOpening } from '../src/walkthrough.js';
 import { readManifest, readReadme } from '../src/workspace.js';
 
 /** Matches the package names in calls of `require`, as esbuild writes them. */
@@ -152,7 +153,7 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
   it('README says how to install the package and starts with a program', () => {
     const readme = readReadme(each);
     expect(findInstalledNames(readme)).toContain(each.name);
-    if (isLibrary) expect(findPrograms(readme).length).toBeGreaterThan(0);
+    if (isLibrary) expect(readOpening(readme) ?? findPrograms(readme)[0]).toBeDefined();
     else expect(readme).toContain('```sh');
   });
 });

@@ -45,9 +45,10 @@ export async function startFakeOpenAi(replies: readonly Reply[]): Promise<FakeOp
 const toCall = (args: object) => ({ name: 'refund', arguments: JSON.stringify(args) });
 
 function toResponse(reply: NonNullable<Reply>): object {
+  const content = [{ type: 'output_text', text: reply, annotations: [] }];
   const item =
     typeof reply === 'string'
-      ? { type: 'message', role: 'assistant', content: [{ type: 'output_text', text: reply }] }
+      ? { type: 'message', role: 'assistant', id: 'message-1', content }
       : { type: 'function_call', call_id: 'call-1', ...toCall(reply) };
   return {
     output: [{ ...item, status: 'completed' }],

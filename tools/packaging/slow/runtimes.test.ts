@@ -9,15 +9,18 @@ import { createDispatcher } from '@aepkit/client/control';
 import { checkEndpoint } from '@aepkit/conformance/endpoint';
 import { createServer, type ServerOptions } from '@aepkit/server';
 import { launch, type Launched, reservePort } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { needsCurl } from '@aepkit/testkit/system';
 import semver from 'semver';
 import { afterAll, beforeAll, describe, expect, inject, it, vi } from 'vitest';
 
+import { projectFolder } from '../src/lab-paths.js';
 import { RECIPES } from '../src/recipes.js';
 import { matrixFolder, prepareRuntimes, runtimeCommands } from '../src/runtimes.js';
 import { tryOn } from '../src/try.js';
 import { startRecipe } from '../src/try-recipe.js';
-import { ROOT, specifier } from '../src/workspace.js';
+import { readOpening } from '../src/walkthrough.js';
+import { readReadme, ROOT, specifier } from '../src/workspace.js';
+import { follow } from './terminal.js';
 
 const lab = inject('lab');
 const nodes = inject('nodes');
@@ -65,7 +68,7 @@ const plainServer = createHttpServer(plain.handle).listen(plainPort, '127.0.0.1'
 const withoutSocket = `http://127.0.0.1:${plainPort}`;
 await once(plainServer, 'listening');
 
-needs('sh');
+needsCurl();
 beforeAll(() => prepareRuntimes(lab), 600_000);
 afterAll(async () => {
   await Promise.all([full.close(), plain.close()]);
@@ -160,6 +163,9 @@ describe.each(Object.entries({ Bun, Deno }))('%s', (_name, runtime) => {
       each.entries.map((entry) => specifier(each.name, entry)),
     );
     expect(tried.result).toEqual(tried.expected);
+
+    const opening = readOpening(readReadme(each));
+    if (opening !== undefined) await follow(opening, projectFolder(lab, each), runtime);
   });
 
   it.each([...RECIPES.keys()])('the recipe %s takes an Event, and streams it', async (name) => {

@@ -57,6 +57,8 @@ function writeWorkspace(packages: readonly Published[], lab: string): void {
     engineStrict: true,
     fetchRetries: 5,
     fetchTimeout: 60_000,
+    // Its types extend those of Fastify, which it expects to be hoisted.
+    packageExtensions: { '@fastify/websocket': { peerDependencies: { fastify: '*' } } },
     allowBuilds: { koffi: false },
     overrides: Object.fromEntries(
       packages.map((each) => [each.name, `file:${tarballPath(lab, each)}`]),

@@ -7,9 +7,24 @@ import { transform } from 'esbuild';
 import { HONO_OF_PROGRAMS } from './hono.js';
 import { projectFolder, tarballPath } from './lab-paths.js';
 import { findInstalledNames, findPrograms } from './readme.js';
-import { type Published, readGuides, readReadme, specifier } from './workspace.js';
+import { readOpening, readWalkthrough } from './walkthrough.js';
+import {
+  type Published,
+  readGuides,
+  readManifest,
+  readReadme,
+  ROOT,
+  specifier,
+} from './workspace.js';
 
 const DRIVERS = join(import.meta.dirname, '../drivers');
+
+/** The versions of what READMEs install besides their own package's development dependencies. */
+const EXAMPLE_VERSIONS: Readonly<Record<string, string>> = {
+  ...readManifest(join(ROOT, 'packages/server')).devDependencies,
+  '@ai-sdk/openai': '4.0.133',
+  '@hono/node-server': '2.1.9',
+};
 
 /** The modules that a main program loads. */
 interface Modules {
@@ -29,7 +44,7 @@ export async function writeProject(each: Published, lab: string): Promise<void> 
   const exports = entries.map((name, index) => `export * as entry${index} from '${name}';\n`);
   writeFileSync(join(folder, 'entries.ts'), `${exports.join('')}export {};\n`);
 
-  const programs = await writeReadmePrograms(each, folder);
+  const programs = [...(await writeReadmePrograms(each, folder)), ...writeExamples(each, folder)];
   const driver = existsSync(join(folder, 'alone.mjs')) ? './alone.mjs' : undefined;
   const onNode = { entries, driver, programs };
   writeFileSync(join(folder, 'main.js'), mainProgram(onNode));
@@ -38,10 +53,13 @@ export async function writeProject(each: Published, lab: string): Promise<void> 
 
 /** Asks for the packages that the README says to install, in the versions used for development. */
 function writeManifest(each: Published, lab: string): void {
-  const versions = { ...each.manifest.devDependencies, ...each.manifest.dependencies };
+  const { devDependencies, dependencies: own } = each.manifest;
+  const versions = { ...EXAMPLE_VERSIONS, ...devDependencies, ...own };
   const dependencies: Record<string, string> = {};
   for (const name of findInstalledNames(readReadme(each))) {
     dependencies[name] = name.startsWith('@aepkit/') ? '*' : (versions[name] ?? '*');
+    const types = versions[`@types/${name}`];
+    if (types !== undefined) dependencies[`@types/${name}`] = types;
   }
   // All projects are compiled together, so they need the same version of this peer.
   if (!each.pure) dependencies.hono = HONO_OF_PROGRAMS;
@@ -77,6 +95,23 @@ async function writeReadmePrograms(each: Published, folder: string): Promise<str
     specifiers.push(`./${name}.js`);
   }
   return specifiers;
+}
+
+/**
+ * Writes the files of a walkthrough, for the type check. Returns the specifier of a pure package's
+ * opening program, so that it also runs in a browser.
+ */
+function writeExamples(each: Published, folder: string): string[] {
+  const readme = readReadme(each);
+  mkdirSync(join(folder, 'examples'));
+  for (const [name, code] of readWalkthrough(readme)?.files ?? []) {
+    writeFileSync(join(folder, 'examples', name), code);
+  }
+
+  const opening = readOpening(readme)?.files.get('example.mjs');
+  if (!each.pure || opening === undefined) return [];
+  writeFileSync(join(folder, 'opening.mjs'), opening);
+  return ['./opening.mjs'];
 }
 
 /** A page runs its own driver if it has one. Otherwise a pure package runs as on Node. */

@@ -27,11 +27,10 @@ export function typeScriptConfigs(
   lab: string,
 ): Record<string, Config> {
   const configs: Record<string, Config> = {};
+  const nodeTypes = { types: ['node'], typeRoots: [join(lab, 'types/node_modules/@types')] };
   for (const pure of [true, false]) {
     const group = packages.filter((each) => each.pure === pure);
-    const environment = pure
-      ? { types: [] }
-      : { types: ['node'], typeRoots: [join(lab, 'types/node_modules/@types')] };
+    const environment = pure ? { types: [] } : nodeTypes;
     const findFiles = (pattern: string): string[] =>
       globSync(
         group.map(({ short }) => `projects/${short}/${pattern}`),
@@ -63,5 +62,18 @@ export function typeScriptConfigs(
       files: findFiles('entries.ts'),
     };
   }
+  configs['tsconfig.examples.json'] = {
+    // The walkthroughs are in JavaScript, so their own functions have no parameter types.
+    compilerOptions: {
+      ...STRICT,
+      ...nodeTypes,
+      module: 'nodenext',
+      target: 'esnext',
+      checkJs: true,
+      noImplicitAny: false,
+      skipLibCheck: true,
+    },
+    files: globSync('projects/*/examples/*.mjs', { cwd: lab }),
+  };
   return configs;
 }
