@@ -57,7 +57,7 @@ function toPublishedManifest(manifest, { repository, tag, directory }) {
 /** Returns a README that installs our packages from the registry, instead of from a clone. */
 export function withRegistryInstalls(readme) {
   return readme.replace(
-    /npm --prefix \S+ run pack:kit((?: [\w-]+)+)(?: && npm install)?/g,
+    /npm --prefix \S+ run pack:kit((?: [\w-]+)+)(?: && npm install|\n# then run .*)?/g,
     (_line, names) => `npm install${names.replaceAll(' ', ' @aepkit/')}`,
   );
 }

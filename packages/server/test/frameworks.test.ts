@@ -5,7 +5,7 @@ import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
 
-import { receiveEvents, type WireEvent } from '@aepkit/binding-http';
+import { receiveEvents } from '@aepkit/binding-http';
 import { type SourceQuery, streamEvents } from '@aepkit/binding-sse';
 import { readStream } from '@aepkit/binding-sse/client';
 import { acceptSocket, attachWebSocket, webSocketBinding } from '@aepkit/binding-ws';
@@ -40,6 +40,8 @@ function snippet(page: string, heading: string): string {
   return /```js\n([^]*?)```/.exec(text.split(`## ${heading}\n`)[1]!)![1]!;
 }
 
+const hello = { role: 'emitter', identity: { agent: 'demo' } } as const;
+
 const ENCODINGS = ['application/json', 'application/x-ndjson'].flatMap((type) =>
   [false, true].flatMap((gzip) => [false, true].map((chunked) => ({ type, gzip, chunked }))),
 );
@@ -62,13 +64,11 @@ async function postAll(url: string): Promise<string[]> {
   for (const [index, json] of sent.entries()) {
     expect(await post(url, json, ENCODINGS[index])).toEqual({ status: 202, accepted: 1 });
   }
-  expect((await fetch(url, { method: 'POST' })).status).toBe(401);
   return sent;
 }
 
 /** Reads Events from a stream, and leaves it open. */
 async function read(url: string, count: number): Promise<string[]> {
-  expect((await fetch(url)).status).toBe(401);
   const items = readStream(url, { from: 'all', token })[Symbol.asyncIterator]();
   const events: string[] = [];
   while (events.length < count) {
@@ -81,13 +81,18 @@ async function read(url: string, count: number): Promise<string[]> {
 
 /** Sends an Event over a socket, and leaves it open. */
 async function sendOverSocket(url: string): Promise<string> {
-  const hello = { role: 'emitter', identity: { agent: 'demo' } } as const;
-  await expect(openSocket(new WebSocket(url), hello)).rejects.toMatchObject({ status: 401 });
   const peer = await openSocket(new WebSocket(url, { headers: { authorization } }), hello);
   onTestFinished(() => peer.close());
   const { json } = buildWire({ session: 'socket' });
   await peer.send([json]);
   return json;
+}
+
+async function expectTokenRequired(base: string): Promise<void> {
+  expect((await fetch(`${base}/events`, { method: 'POST' })).status).toBe(401);
+  expect((await fetch(`${base}/stream`)).status).toBe(401);
+  const opening = openSocket(new WebSocket(`${base}/socket`), hello);
+  await expect(opening).rejects.toMatchObject({ status: 401 });
 }
 
 async function expectOwnRoutes(origin: string): Promise<void> {
@@ -104,11 +109,12 @@ describe.each(NAMES)('the snippet for %s', (name) => {
   it.each(['docs/kit/recipes.md', 'packages/server/README.md'])(
     'in %s serves POST, SSE and the WebSocket beside the app, and shuts down',
     async (page) => {
-      const app = await run(name, snippet(page, name), { modules, aep: create() });
+      const app = await run(name, snippet(page, name), { modules });
       const sent = await postAll(`${app.origin}/aep/events`);
       sent.push(await sendOverSocket(`${app.origin}/aep/socket`));
       expect((await read(`${app.origin}/aep/stream`, sent.length)).sort()).toEqual(sent.sort());
       expect((await fetch(`${app.origin}/aep/socket`)).status).toBe(426);
+      await expectTokenRequired(`${app.origin}/aep`);
       await expectOwnRoutes(app.origin);
       await app.terminate();
     },
@@ -116,13 +122,14 @@ describe.each(NAMES)('the snippet for %s', (name) => {
 
   async function runBinding(binding: string) {
     const saved: string[] = [];
-    const save = (events: WireEvent[]) => saved.push(...events.map(({ json }) => json));
-    async function* source({ signal }: SourceQuery) {
+    async function* follow(_from: unknown, { signal }: SourceQuery) {
       yield* saved;
       await once(signal, 'abort');
     }
-    const code = snippet(`packages/${binding}/README.md`, name);
-    const app = await run(name, code, { modules, save, source });
+    const app = await run(name, snippet(`packages/${binding}/README.md`, name), {
+      modules: { ...modules, './events.mjs': { buffer: { follow } } },
+      console: { log: (json: string) => saved.push(json) },
+    });
     await expectOwnRoutes(app.origin);
     return { ...app, saved };
   }
@@ -157,7 +164,8 @@ it.each([
   'in %s, a WebSocket that expects to be alone still works',
   async (name, setup, status) => {
     const code =
-      setup + snippet('packages/server/README.md', 'Beside a WebSocket that expects to be alone');
+      setup +
+      snippet('packages/server/docs/reference.md', 'Beside a WebSocket that expects to be alone');
     const { origin } = await run(name, code, { aep: create(), WebSocketServer });
     await sendOverSocket(`${origin}/aep/socket`);
     await expect(once(new WebSocket(`${origin}/other`), 'open')).rejects.toThrow(status);

@@ -1,18 +1,14 @@
 // Runs a snippet of the docs as printed, in a real app that has a route with a JSON body, and a
 // WebSocket of its own at `/own`.
 import { EventEmitter, once } from 'node:events';
-import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import websocket from '@fastify/websocket';
 import * as nodeServer from '@hono/node-server';
-import express, { type RequestHandler } from 'express';
-import Fastify, {
-  type FastifyInstance,
-  type FastifyServerOptions,
-  type preHandlerAsyncHookHandler,
-} from 'fastify';
-import { Hono, type MiddlewareHandler } from 'hono';
+import express from 'express';
+import Fastify, { type FastifyInstance, type FastifyServerOptions } from 'fastify';
+import { Hono } from 'hono';
 import { createServer as createVite } from 'vite';
 import { onTestFinished } from 'vitest';
 import { WebSocketServer } from 'ws';
@@ -26,7 +22,6 @@ interface Framework {
   readonly modules: Readonly<Record<string, object>>;
   /** Creates the `app` of a snippet that doesn't have one. */
   createApp(): unknown;
-  readonly login: unknown;
   /** Returns the app's server, and starts it if the snippet hasn't. */
   listen(): Promise<Server>;
 }
@@ -51,12 +46,9 @@ function withHono(): Framework {
     server = nodeServer.serve({ websocket: own, ...options, ...LOOPBACK } as never) as Server;
     return server;
   }
-  const login: MiddlewareHandler = async (c, next) =>
-    c.req.header('authorization') === authorization ? next() : c.body(null, 401);
   return {
     modules: { hono: { Hono: createApp }, '@hono/node-server': { ...nodeServer, serve } },
     createApp,
-    login,
     listen: async () => server ?? serve(app),
   };
 }
@@ -73,12 +65,9 @@ function withExpress(): Framework {
     app = Object.assign(express(), { listen });
     return app;
   }
-  const login: RequestHandler = ({ headers }, response, next) =>
-    headers.authorization === authorization ? next() : void response.sendStatus(401);
   return {
     modules: { express: { default: Object.assign(createApp, { json: express.json }) } },
     createApp,
-    login,
     async listen() {
       app.post('/own', express.json(), ({ body }, response) => void response.json(body));
       const vite = await createVite({
@@ -114,12 +103,9 @@ function withFastify(code: string): Framework {
     app = created;
     return created;
   }
-  const login: preHandlerAsyncHookHandler = async ({ headers }, reply) =>
-    headers.authorization === authorization ? undefined : reply.code(401).send();
   return {
     modules: { fastify: { default: createApp } },
     createApp,
-    login,
     async listen() {
       if (!app.server.listening) await app.listen();
       return app.server;
@@ -135,7 +121,7 @@ export interface RunningApp {
   terminate(): Promise<unknown>;
 }
 
-/** Runs a snippet with `app`, `login`, `isAllowed` and the given names in scope. */
+/** Runs a snippet with `app` and the given names in scope. */
 export async function run(
   name: keyof typeof FRAMEWORKS,
   code: string,
@@ -144,6 +130,7 @@ export async function run(
   const framework = FRAMEWORKS[name](code);
   const process = Object.assign(new EventEmitter(), { env: { AEP_TOKEN: token } });
   const scope = {
+    console: { log: () => undefined },
     ...given,
     modules: {
       '@fastify/websocket': { default: websocket },
@@ -153,10 +140,7 @@ export async function run(
       ...framework.modules,
     },
     process,
-    console: { log: () => undefined },
     app: code.includes('const app') ? undefined : await framework.createApp(),
-    login: framework.login,
-    isAllowed: async ({ headers }: IncomingMessage) => headers.authorization === authorization,
   };
   const body = code
     .replaceAll(/^import (\w+) from/gm, 'import { default: $1 } from')

@@ -62,9 +62,20 @@ it('docs/README.md lists every page, so that each is in the sidebar of the site'
   expect(guides.filter((page) => !contents.includes(`](${page.replace(sep, '/')})`))).toEqual([]);
 });
 
+// Prettier doesn't wrap comments, strings, commands or output.
+it("the examples of a README that shows output fit the site's 80 columns", () => {
+  const read = (page) => readFileSync(join(ROOT, page), 'utf8');
+  const readmes = globSync('{apps,packages}/*/README.md', { cwd: ROOT }).filter((page) =>
+    /^```(?:text|console)$/m.test(read(page)),
+  );
+  expect(readmes).toContain(join('packages', 'envelope', 'README.md'));
+  const code = readmes.flatMap((page) => read(page).match(/^```[^]*?^```/gm));
+  expect(code.join('\n').match(/^.{81,}/gm)).toBeNull();
+});
+
 /** Other people's packages that a page may tell its reader to install or run. */
 const THIRD_PARTY = new Set(
-  '@hono/node-server @langchain/core @langchain/langgraph @langchain/openai @nats-io/jetstream @nats-io/transport-node @openai/agents @types/ws ai esbuild express fastify hono koffi node pnpm typebox vitest ws zod'.split(
+  '@ai-sdk/openai @fastify/websocket @hono/node-server @langchain/core @langchain/langgraph @langchain/openai @nats-io/jetstream @nats-io/transport-node @openai/agents @opentelemetry/api @opentelemetry/sdk-trace-base @types/ws ai esbuild express fastify hono koffi node pino pnpm typebox vitest winston ws zod'.split(
     ' ',
   ),
 );

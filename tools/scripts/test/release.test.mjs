@@ -35,6 +35,9 @@ it.each([
 it('a published README installs from the registry', () => {
   const line = '`npm --prefix PATH/TO/aepkit run pack:kit binding-sse hub && npm install hono`';
   expect(withRegistryInstalls(line)).toBe('`npm install @aepkit/binding-sse @aepkit/hub hono`');
+
+  const block = 'npm --prefix PATH/TO/aepkit run pack:kit hub\n# then run the install command\n';
+  expect(withRegistryInstalls(block)).toBe('npm install @aepkit/hub\n');
 });
 
 const WORKFLOWS = join(import.meta.dirname, '../../../.github/workflows');

@@ -18,15 +18,20 @@ import { observe } from '../../src/index.js';
 import { call, mockModel, refunding, text, typingModel, until } from '../support.js';
 
 const token = 'a-token-for-these-tests-only';
-const readme = await readFile(new URL('../../README.md', import.meta.url), 'utf8');
-const section = readme.slice(readme.indexOf('## In a web server'));
-const [route = '', agent = '', streaming = '', chatPage = ''] =
-  section.match(/(?<=^```js\n)[^]*?(?=^```$)/gm) ?? [];
+const [route = '', streaming = '', chatPage = ''] = await readExamples('README.md');
+const [agent = ''] = await readExamples('docs/reference.md');
 
-/** Runs an example with these names in scope, and returns one of its variables. */
-function evaluate<Value>(code: string, scope: object, variable: string): Promise<Value> {
+/** Returns the examples of a page, from its section on web servers onward. */
+async function readExamples(page: string): Promise<string[]> {
+  const text = await readFile(new URL(`../../${page}`, import.meta.url), 'utf8');
+  const section = text.slice(text.indexOf('## In a web server'));
+  return section.match(/(?<=^```js\n)[^]*?(?=^```$)/gm) ?? [];
+}
+
+/** Runs an example with these names in scope, and returns the value of an expression. */
+function evaluate<Value>(code: string, scope: object, expression: string): Promise<Value> {
   const body = code.replaceAll(/^import [^;]*;$|^export /gm, '');
-  const program = `return (async () => { ${body}; return ${variable}; })()`;
+  const program = `return (async () => { ${body}; return ${expression}; })()`;
   return new Function(...Object.keys(scope), program)(...Object.values(scope)) as Promise<Value>;
 }
 
@@ -158,11 +163,11 @@ async function openStreamingChat() {
   onTestFinished(() => aep.transport.close?.());
   const spy = vi.fn(() => 'refunded');
   const tools = { refund: ai.tool({ inputSchema: z.object({ to: z.string() }), execute: spy }) };
-  const shared = { observe, streamText: ai.streamText, stopWhen: ai.isStepCount(5), aep, tools };
+  const shared = { observe, streamText: ai.streamText, isStepCount: ai.isStepCount, aep, tools };
 
   function send(content: string, model: ai.LanguageModel) {
     const scope = { ...shared, model, user: { id: 'kim' }, messages: [{ role: 'user', content }] };
-    return evaluate(streaming, scope, 'observed');
+    return evaluate(streaming, scope, 'answer(aep, user, messages)');
   }
   function openTab() {
     const client = connect(page.url, { token });
@@ -170,7 +175,7 @@ async function openStreamingChat() {
     const render = (chat: { role: string; text: string }[]) => {
       shown = chat.map(({ role, text }) => `${role}: ${text}`);
     };
-    const reading = evaluate(chatPage, { client, render }, 'chat');
+    const reading = evaluate(chatPage, { client, render }, 'showChat(client, render)');
     onTestFinished(async () => void (await Promise.all([client.close(), reading])));
     return (...lines: string[]) => expect.poll(() => shown, { timeout: 10_000 }).toEqual(lines);
   }

@@ -24,20 +24,29 @@ const parseLines = (output: string): unknown[] =>
     .map((line) => JSON.parse(line) as unknown);
 
 const LOG_ERROR = "logger.error(new Error('cannot reach redis://kim:maple-42@cache'));";
+const CHILD = "logger.child({ apiKey: 'tiger-42' })";
 
 it("the pino recipe redacts messages, members, a child's bindings and errors", async () => {
-  const output = await runRecipe('pino', LOG_ERROR);
+  const output = await runRecipe(
+    'pino',
+    `${CHILD}.info({ user: 'kim' }, 'retrying with token=rose-42'); ${LOG_ERROR}`,
+  );
   expect(parseLines(output)).toMatchObject([
-    { apiKey: SECRET, password: SECRET, user: 'kim', msg: `retrying with token=${SECRET}` },
+    { password: SECRET },
+    { apiKey: SECRET, user: 'kim', msg: `retrying with token=${SECRET}` },
     { err: { message: `cannot reach redis://kim:${SECRET}@cache` } },
   ]);
   expect(output).not.toContain('-42');
 });
 
 it("the winston recipe redacts messages, members, a child's bindings and errors", async () => {
-  const output = await runRecipe('winston', LOG_ERROR);
+  const output = await runRecipe(
+    'winston',
+    `${CHILD}.info('retrying with token=rose-42', { user: 'kim' }); ${LOG_ERROR}`,
+  );
   expect(parseLines(output)).toMatchObject([
-    { apiKey: SECRET, password: SECRET, user: 'kim', message: `retrying with token=${SECRET}` },
+    { password: SECRET },
+    { apiKey: SECRET, user: 'kim', message: `retrying with token=${SECRET}` },
     { message: `cannot reach redis://kim:${SECRET}@cache` },
   ]);
   expect(output).not.toContain('-42');
