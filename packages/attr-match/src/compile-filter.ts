@@ -81,10 +81,10 @@ function compileMember(
   const path = memberPath(key);
   budget.spendBytes(key, path);
   if (NOT_FILTERABLE.has(key)) {
-    reject('not-filterable', path, 'this core attribute is not filterable');
+    reject('not-filterable', path, `this attribute is not filterable. ${listKeys()}`);
   }
   if (!CORE_ATTRIBUTES.includes(key) && !isExtensionName(key)) {
-    reject('invalid-key', path, 'neither a filterable core attribute nor a valid extension name');
+    reject('invalid-key', path, `this is not a valid attribute name. ${listKeys()}`);
   }
   return compilePredicate(filter[key], { key, path, budget });
 }
@@ -166,7 +166,9 @@ function readBounds(range: Record<string, unknown>, path: string): SeverityRange
       reject('invalid-comparison', operatorPath, 'the operator must be gte or lte');
     }
     const level = range[operator];
-    if (!isSeverity(level)) reject('invalid-comparison', operatorPath, 'unknown severity');
+    if (!isSeverity(level)) {
+      reject('invalid-comparison', operatorPath, `must be one of ${SEVERITIES.join(', ')}`);
+    }
     bounds[operator] = level;
   }
   if (operators.length === 0) {
@@ -202,6 +204,11 @@ function misplacedObjectCode(value: object): FilterErrorCode {
   return Object.hasOwn(value, 'gte') || Object.hasOwn(value, 'lte')
     ? 'comparison-not-allowed'
     : 'invalid-predicate';
+}
+
+function listKeys(): string {
+  const keys = CORE_ATTRIBUTES.filter((key) => !NOT_FILTERABLE.has(key));
+  return `Use ${keys.join(', ')} or an extension`;
 }
 
 function reject(code: FilterErrorCode, path: string, detail: string): never {

@@ -18,5 +18,7 @@ it('a misspelt key or level does not compile', () => {
   // @ts-expect-error -- for JavaScript, `tpye` is an extension attribute
   expect(compileFilter({ tpye: 'tool.failed' }).matches(record)).toBe(false);
   // @ts-expect-error -- the level is `warning`
-  expect(() => compileFilter({ severity: { gte: 'warn' } })).toThrow('unknown severity');
+  expect(() => compileFilter({ severity: { gte: 'warn' } })).toThrow(
+    'one of debug, info, notice, warning, error, critical',
+  );
 });

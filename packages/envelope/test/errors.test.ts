@@ -4,10 +4,10 @@ import { EnvelopeError, parseEvent, validateEvent } from '../src/index.js';
 import { minimal, thrownBy } from './support.js';
 
 describe('EnvelopeError', () => {
-  it('the message for an invalid type names both grammars', () => {
+  it('the message for an invalid type names both grammars, and the categories', () => {
     for (const type of ['x.acme.hello', 'hello']) {
       const { message } = thrownBy(() => parseEvent(JSON.stringify({ ...minimal.agent, type })));
-      expect(message).toContain(', {category}.{name}');
+      expect(message).toMatch(/ \{category\}\.\{name\} .* agent, session, run, .*, control/);
       expect(message).toContain('x.{vendor}.{category}.{name}');
     }
   });

@@ -315,7 +315,9 @@ describe('parseEvent', () => {
     const error = thrownBy(() =>
       parseEvent(JSON.stringify({ ...minimal.session, severity: 'top-secret' })),
     );
-    expect(error.message).toBe('$.severity: must be one of the six severities (AEP-0001 §5.1)');
+    expect(error.message).toBe(
+      '$.severity: must be one of debug, info, notice, warning, error, critical (AEP-0001 §5.1)',
+    );
     expect(thrownBy(() => parseEvent('{"token":"hunter2"')).message).not.toContain('hunter2');
     expect(thrownBy(() => parseEvent('{"token":"hunter2"')).cause).toBeUndefined();
   });

@@ -12,7 +12,7 @@ import {
   type PayloadIssue,
   report,
 } from './payload-issue.js';
-import { typeEntry } from './registry.js';
+import { registry, typeEntry } from './registry.js';
 
 /**
  * Checks the emitter rules that go beyond the envelope and the payload schema (AEP-0002 §5, §15).
@@ -33,11 +33,21 @@ export function checkEmission(event: AepEvent, options?: IssueOptions): readonly
   return list.issues;
 }
 
+/** Lists only the types in the same category, since all of them would fill a screen. */
+function describeUnregistered(type: string): string {
+  const prefix = type.slice(0, type.indexOf('.') + 1);
+  const siblings = registry
+    .filter((entry) => entry.status !== 'reserved' && entry.type.startsWith(prefix))
+    .map((entry) => entry.type);
+  const choices = siblings.length === 0 ? '' : `${siblings.join(', ')} or `;
+  return `is not a registered type of AEP 0.1. Use ${choices}a vendor type`;
+}
+
 function checkAttributes(list: IssueList, event: AepEvent): void {
   const { type } = event;
   const entry = typeEntry(type);
   if (entry === undefined && !isVendorType(type)) {
-    report(list, 'unregistered-type', '$.type', 'is not a registered type of AEP 0.1');
+    report(list, 'unregistered-type', '$.type', describeUnregistered(type));
   }
   if (entry?.status === 'reserved') {
     report(list, 'reserved-type', '$.type', 'is reserved. Use a vendor type instead', 'warning');

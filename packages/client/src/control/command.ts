@@ -66,7 +66,7 @@ export function draftCommand(
   if (!isCommand(type)) {
     throw new ControlError(
       'not-a-command',
-      `type: ${JSON.stringify(type.slice(0, 100))} is not a command. Use one such as control.cancel`,
+      `type: ${JSON.stringify(type.slice(0, 100))} is not a command. Use control.attention.respond, control.cancel, control.pause, control.resume or x.{vendor}.control.{verb}`,
     );
   }
 

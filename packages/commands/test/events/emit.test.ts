@@ -193,7 +193,9 @@ describe('emit --dry-run', () => {
     ]);
     expect([code, stderr]).toEqual([
       2,
-      'aep: type: is not a registered type of AEP 0.1. Check --type\n',
+      expect.stringMatching(
+        /^aep: type: is not a registered type of AEP 0\.1\. Use tool\.requested, .* or a vendor type\. Check --type\n$/,
+      ),
     ]);
   });
 
