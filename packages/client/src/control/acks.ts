@@ -31,3 +31,30 @@ export type CommandOutcome =
     }
   | { readonly type: 'refused'; readonly code: string; readonly detail?: string }
   | { readonly type: 'timeout' };
+
+/** For an agent that gives no `detail`, or whose `detail` is above the reader's ceiling. */
+const REJECTIONS: Readonly<Record<RejectReason, string>> = {
+  unsupported: "it can't do that in this session",
+  unauthorized: "it doesn't take commands from you",
+  busy: "it's busy. Try again later",
+  refused: "it can't do that right now. Its turn may have ended",
+  invalid: 'the command is invalid, or its request or turn is already over',
+};
+
+/**
+ * Says why a command wasn't accepted, in the words of the endpoint or the agent if they gave any.
+ * The result starts in lowercase, has no final period, and must be escaped like any untrusted text.
+ *
+ * @example
+ * ```ts
+ * const outcome = await client.cancel(session);
+ * if (outcome.type !== 'accepted') status.textContent = explainOutcome(outcome);
+ * ```
+ */
+export function explainOutcome(outcome: Exclude<CommandOutcome, { type: 'accepted' }>): string {
+  if (outcome.type === 'timeout') return "the agent hasn't responded, but may still act on this";
+  const detail = outcome.detail?.replace(/\.$/, '') ?? '';
+  if (outcome.type === 'refused') return `not sent: ${detail === '' ? outcome.code : detail}`;
+  const fallback = outcome.reason === undefined ? 'no reason given' : REJECTIONS[outcome.reason];
+  return `the agent rejected this: ${detail === '' ? fallback : detail}`;
+}

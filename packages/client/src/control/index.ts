@@ -1,4 +1,5 @@
 // `@aepkit/client/control`: create, check and answer commands, independent of any transport.
+export { explainOutcome } from './acks.js';
 export { checkAnswer } from './check-answer.js';
 export { createCorrelation } from './correlation.js';
 export { ControlError } from './errors.js';

@@ -4,6 +4,7 @@ import {
   type CommandOutcome,
   createDispatcher,
   type Dispatcher,
+  explainOutcome,
   type SentCommand,
 } from '@aepkit/client/control';
 import { connect as connectHttp } from '@aepkit/client/http';
@@ -14,12 +15,22 @@ import { CliError, EXIT } from '../command.js';
 import { closedError } from '../connection-errors.js';
 import type { Context } from '../context.js';
 import type { Endpoint } from '../endpoint.js';
+import { escapeText } from '../terminal.js';
 
 /** Fixed, because a retried command must have the same source as the original. */
-const CONTROL_AGENT = 'aep-cli';
-const SOURCE = sourceUri({ host: 'localhost', agent: CONTROL_AGENT });
+export const CLI_AUTHOR = {
+  source: sourceUri({ host: 'localhost', agent: 'aep-cli' }),
+  agent: 'aep-cli',
+};
 /** How many times to resend a command that isn't acknowledged in time. */
 const RETRIES = 1;
+/** What only `aep` can add to an endpoint's reason, by error code (AEP-0004 §4.2). */
+const REFUSAL_ADVICE = new Map([
+  ['no-route', 'To list the connected sessions, run: aep roster'],
+  ['unsupported', 'To see what it accepts, run: aep roster'],
+  // The code doesn't say whether it's you or the agent who lacks a token.
+  ['unauthorized', 'Your own token comes from AEP_TOKEN or --token-file'],
+]);
 
 interface LinkOptions {
   /** Must match the agent's acks, `control.accepted` and `control.rejected`. */
@@ -57,8 +68,7 @@ export async function openLink(
   { filter, onEvent, onStopped, id }: LinkOptions,
 ) {
   const dispatcher = createDispatcher({
-    source: SOURCE,
-    agent: CONTROL_AGENT,
+    ...CLI_AUTHOR,
     createId: () => id ?? createId(),
   });
   const opened = Promise.withResolvers<SocketStatus>();
@@ -147,6 +157,13 @@ export async function openLink(
     await close();
     throw error;
   }
+}
+
+/** Explains why a command wasn't accepted, in a line that's safe to print. */
+export function outcomeText(outcome: Exclude<CommandOutcome, { type: 'accepted' }>): string {
+  const advice = outcome.type === 'refused' ? REFUSAL_ADVICE.get(outcome.code) : undefined;
+  const reason = escapeText(explainOutcome(outcome));
+  return advice === undefined ? reason : `${reason}. ${advice}`;
 }
 
 /** @throws {@link CliError} if the WebSocket failed to open */

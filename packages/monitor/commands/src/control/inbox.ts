@@ -13,7 +13,7 @@ import {
   TOKEN_FLAG,
   UsageError,
 } from '@aepkit/commands';
-import { openLink } from '@aepkit/commands/control';
+import { openLink, outcomeText } from '@aepkit/commands/control';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
 import { findAllowProblem, withRealText } from '@aepkit/model/preview';
 import { shownIn } from '@aepkit/taxonomy';
@@ -25,7 +25,6 @@ import { terminalWidth } from '../sessions/table.js';
 import { openInput } from './answer-input.js';
 import { askAnswer, type Dialogue, type RequestView } from './ask-answer.js';
 import { allowCommand, answerCommand, denyCommand } from './inbox-answer.js';
-import { outcomeText } from './outcome-text.js';
 import { loadPreview } from './preview-text.js';
 import { loadContext } from './request-context.js';
 import { formatAnswerCommand, requestLines } from './request-text.js';

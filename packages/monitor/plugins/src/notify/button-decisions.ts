@@ -1,12 +1,13 @@
 // A phone reports success as soon as ntfy or the collector receives a button press, so a decision
 // that doesn't take effect needs a follow-up message.
 import { OWNER } from '@aepkit/access';
+import type { CommandOutcome } from '@aepkit/client/control';
 import type { History } from '@aepkit/history';
 import { CONFIRM_WITHIN_MS } from '@aepkit/model/activity';
 import { RouteError } from '@aepkit/plugin';
-import { backgroundTimers, capitalize, delay } from '@aepkit/utils';
+import { backgroundTimers, capitalize, delay, own } from '@aepkit/utils';
 
-import type { Decide } from '../core/index.js';
+import { type Decide, explainFailure } from '../core/index.js';
 import { createMessage, type Message } from './message.js';
 import type { ButtonAction } from './sent-log.js';
 
@@ -35,8 +36,12 @@ export function sendDecision(
 
 /** Returns the message for a decision that could not be sent. */
 export function createFailureMessage(error: unknown): Message {
+  if (!(error instanceof RouteError))
+    return createTooLateMessage('the collector ran into an error');
+  // An agent's own words are content, which this channel may not be allowed to show.
+  const outcome = own(error.members, 'outcome') as CommandOutcome | undefined;
   return createTooLateMessage(
-    error instanceof RouteError ? error.message : 'the collector ran into an error',
+    outcome?.type === 'rejected' ? explainFailure({ ...outcome, detail: '' }) : error.message,
   );
 }
 

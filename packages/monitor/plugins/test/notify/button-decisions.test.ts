@@ -49,6 +49,14 @@ it('tells why a decision was refused, but keeps the text of other errors private
   expect(failure).not.toContain('secret');
 });
 
+it("gives an agent's reason for a rejection, but not its own words", () => {
+  const members = { outcome: { type: 'rejected', reason: 'busy', detail: 'the secret plan' } };
+  const rejection = new RouteError(409, 'not-accepted', 'the secret plan', { members });
+  const message = JSON.stringify(createFailureMessage(rejection));
+  expect(message).toContain("it's busy");
+  expect(message).not.toContain('secret');
+});
+
 it.each([
   [{}, undefined],
   [{ answeredVia: 'oob' }, "Your answer didn't count"],

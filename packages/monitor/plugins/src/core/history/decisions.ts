@@ -5,6 +5,7 @@ import {
   type CommandOutcome,
   createDispatcher,
   type Dispatcher,
+  explainOutcome,
 } from '@aepkit/client/control';
 import { type AepEvent, createId, type JsonObject, sourceUri } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
@@ -74,14 +75,13 @@ export async function decideRequest(input: DecisionInput): Promise<CommandOutcom
   });
 }
 
-function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepted' }>): string {
-  if (outcome.type === 'timeout') {
-    return "the agent hasn't responded, but may still get the answer. Check its terminal";
-  }
-  if (outcome.type === 'refused' && outcome.code === 'no-route') {
-    return "the agent isn't connected right now. Try again in a moment, or answer in its terminal";
-  }
-  return "the agent didn't accept the answer. The request may have been answered in the terminal or elsewhere";
+/** Says why an answer or a command wasn't accepted, and what to do about it. */
+export function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepted' }>): string {
+  const needsToken = outcome.type === 'refused' && outcome.code === 'unauthorized';
+  const advice = needsToken
+    ? 'To create a token, use aep access create-token'
+    : 'If the agent has a terminal, check there';
+  return `${explainOutcome(outcome)}. ${advice}`;
 }
 
 /** Rejects with an `unknown-request` or `settled` RouteError unless the request is open. */
@@ -177,7 +177,8 @@ export async function sendCommand(
       await hub.ingest([wire], { principal, via: 'connection', connection: peer });
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
-      dispatcher.refused({ cause: id, code: error.code, detail: error.message });
+      const { code, detail } = error.refusal ?? error;
+      dispatcher.refused({ cause: id, code, detail });
     }
     return await outcome;
   } finally {

@@ -1,14 +1,13 @@
 // Commands over HTTP, since the page has no WebSocket. They go through the hub like any other.
 import { OWNER, type Principal } from '@aepkit/access';
 import { parseAccepts } from '@aepkit/binding';
-import type { CommandOutcome } from '@aepkit/client/control';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import { callbackSink, type Hub } from '@aepkit/hub';
 import { type Abilities, ROUTES } from '@aepkit/model/api';
 import type { AddRoute } from '@aepkit/model/api/server';
 import { RouteError } from '@aepkit/plugin';
 
-import { sendCommand } from '../../core/index.js';
+import { explainFailure, sendCommand } from '../../core/index.js';
 import type { SessionName } from '../shared/session-name.js';
 import { requireSummary } from '../shared/summaries.js';
 import type { Channels } from './channels.js';
@@ -73,12 +72,4 @@ async function readSessionAbilities(
     stop: accepts?.has(COMMAND_TYPES.stop) === true ? 'now' : null,
     pause: accepts?.has(COMMAND_TYPES.pause) === true,
   };
-}
-
-function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepted' }>): string {
-  if (outcome.type === 'timeout') return "the agent hasn't responded. Check its terminal";
-  if (outcome.type === 'refused') {
-    return "the agent can't take this command right now. Use its terminal";
-  }
-  return "the agent didn't accept this. Its turn may have ended. Check its terminal";
 }

@@ -29,7 +29,7 @@ interface Decision {
 }
 
 /** Starts the routes, and connects an agent that acknowledges each command with `agent.ack`. */
-async function start() {
+async function start({ hasToken = true } = {}) {
   let service!: Decide;
   const user = definePlugin({
     name: 'user',
@@ -40,7 +40,7 @@ async function start() {
   onTestFinished(() => endpoint.close());
   const { hub } = endpoint.host;
   const scopes = new Set(['emit'] as const);
-  const principal: Principal = { name: 'agent', sender: OWNER, scopes, authenticated: true };
+  const principal: Principal = { name: 'agent', sender: OWNER, scopes, authenticated: hasToken };
   const agent = { ack: 'control.accepted' as string | undefined, commands: [] as AepEvent[] };
   const peer: PeerConnection = {
     id: 'agent',
@@ -246,6 +246,15 @@ describe('a late decision', () => {
     expect(await decide(request)).toMatchObject({
       ...refusal(409, 'not-accepted'),
       outcome: { type: 'refused' },
+      detail: expect.stringContaining('no agent is connected') as string,
+    });
+  });
+
+  it('says that an agent without a token needs one, and how to create it', async () => {
+    const { ask, decide } = await start({ hasToken: false });
+    expect(await decide(await ask())).toMatchObject({
+      ...refusal(409, 'not-accepted'),
+      detail: expect.stringMatching(/without a token.*aep access create-token/) as string,
     });
   });
 
