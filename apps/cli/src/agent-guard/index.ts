@@ -78,7 +78,7 @@ export async function logChange(
 async function checkRule(
   context: MonitorContext,
   command: CommandUnknownOpts,
-  { flags, args: kinds = [], settings, isLocal }: Rule,
+  { flags, args: kinds = [], check, settings, isLocal }: Rule,
 ): Promise<string | undefined> {
   const flagValues: Record<string, unknown> = {};
   for (const option of command.options) {
@@ -98,6 +98,8 @@ async function checkRule(
     if (problem !== undefined) return problem;
   }
 
+  const problem = check?.(flagValues);
+  if (problem !== undefined) return problem;
   if (isLocal === true) return await checkCollector(context, ownString(flagValues, 'url'));
   if (settings === undefined) return undefined;
   const { checkSettings } = await import('./settings.js');

@@ -10,7 +10,7 @@ import {
   type WireEvent,
   wireEvent,
 } from '@aepkit/envelope';
-import { isAgentScoped, isForeignEmitter, isVendorType } from '@aepkit/envelope/helpers';
+import { isAgentScoped, isForeignEmitter } from '@aepkit/envelope/helpers';
 import { checkEmission, hasContent } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 import { Command, Option } from '@commander-js/extra-typings';
@@ -21,6 +21,7 @@ import {
   type FlagsOf,
   jsonObjectFlag,
   nonNegative,
+  TOKEN_FLAG,
   URL_FLAG,
   UsageError,
 } from '../command.js';
@@ -30,13 +31,21 @@ import { EventLines } from './event-lines.js';
 import { eventIssues, issueText, unknownMembers } from './event-text.js';
 import { EVENTS_URL_HELP, WEIDA_KEY_FLAG } from './weida-endpoint.js';
 
+/** A command comes from `aep` itself, has no position, and doesn't travel over weida. */
+const EVENT_FLAGS = ['agent', 'seq', 'epoch', 'key'] as const;
+
 export function emitCommand(context: Context) {
   const command = new Command('emit')
-    .description('Send one Event built from flags, or stream Events from a file or pipe.')
+    .description(
+      'Send one Event or command built from flags, or stream Events from a file or pipe.',
+    )
     .argument('[file]', 'File of Events (JSONL), or - for standard input')
-    .option('--type <type>', 'Event type, such as progress.status')
+    .option(
+      '--type <type>',
+      'Event type, such as progress.status, or a command, such as control.pause',
+    )
     .option('--session <session>', 'Session id')
-    .option('--agent <agent>', 'Name of the agent that reports it', 'aep-cli')
+    .option('--agent <agent>', 'Name of the agent that reports it (default: aep-cli)')
     .option('--subject <subject>', 'Subject, such as a tool name')
     .option('--run <run>', 'Turn id')
     .addOption(new Option('--severity <level>', 'Severity').choices(SEVERITIES))
@@ -59,10 +68,11 @@ export function emitCommand(context: Context) {
     )
     .option('--dry-run', 'Print the Events instead of sending them')
     .option(URL_FLAG[0], EVENTS_URL_HELP)
+    .option(...TOKEN_FLAG)
     .option(...WEIDA_KEY_FLAG)
     .addHelpText(
       'after',
-      '\nExamples: aep emit --type progress.status --session example --data \'{"message":"Hello"}\'\n          my-agent | aep emit -',
+      '\nExamples: aep emit --type progress.status --session example --data \'{"message":"Hello"}\'\n          my-agent | aep emit -\n          aep emit --type x.acme.control.retry --session example\n\nExit codes for a command: 0 accepted; 1 no collector; 2 usage error; 3 rejected; 4 timed out.',
     );
   command.action((file, flags) => emit(context, file, flags));
   return command;
@@ -74,9 +84,22 @@ async function emit(context: Context, file: string | undefined, flags: EmitFlags
   if ((file === undefined) === (flags.type === undefined)) {
     throw new UsageError('specify either a file of Events, or --type to send one Event');
   }
-  await (file === undefined
-    ? emitOne(context, createEvent(context, flags), flags)
-    : emitFile(context, file, flags));
+  if (file !== undefined) return await emitFile(context, file, flags);
+  if (isCommand(flags.type ?? '')) return await emitAsCommand(context, flags);
+  await emitOne(context, createEvent(context, flags), flags);
+}
+
+async function emitAsCommand(context: Context, flags: EmitFlags): Promise<void> {
+  const { type = '', session, run, subject, severity, capture } = flags;
+  if (session === undefined) throw new UsageError('a command needs --session');
+  const misplaced = EVENT_FLAGS.find((name) => flags[name] !== undefined);
+  if (misplaced !== undefined) throw new UsageError(`--${misplaced} doesn't apply to a command`);
+
+  const data = flags.data === undefined ? undefined : jsonObjectFlag('data', flags.data);
+  const request = defined({ session, run, subject, severity, capture, data });
+  // Only a command needs the WebSocket client.
+  const { sendCommand } = await import('../control/emit-command.js');
+  await sendCommand(context, type, request, flags);
 }
 
 function emitOne(context: Context, event: WireEvent, flags: EmitFlags): Promise<void> {
@@ -140,14 +163,14 @@ async function withDestination(
  */
 function createEvent(
   context: Context,
-  { type = '', session, agent, subject, run, severity, ...flags }: EmitFlags,
+  { type = '', session, agent = 'aep-cli', subject, run, severity, ...flags }: EmitFlags,
 ): WireEvent {
   const source = sourceUri(
     defined({ host: 'localhost', agent, session: isAgentScoped(type) ? undefined : session }),
   );
   // No counter persists between runs, so each one starts a new epoch (AEP-0001 §7.1). Agent-scoped
-  // Events have no position, and neither do commands or `attention.routed`, which don't come from
-  // the session's owner.
+  // Events have no position, and neither does `attention.routed`, which doesn't come from the
+  // session's owner.
   const position =
     isAgentScoped(type) || isForeignEmitter(type)
       ? {}
@@ -184,9 +207,7 @@ function createEvent(
 /** Content is sent exactly as it was typed, so it counts as `full`, never as `redacted`. */
 function withCapture(event: AepEvent): AepEvent {
   const { type, capture, data = {} } = event;
-  // An endpoint would store a vendor command at `full` without its payload.
-  if (capture !== undefined || (isVendorType(type) && isCommand(type))) return event;
-  return hasContent(type, data) ? { ...event, capture: 'full' } : event;
+  return capture === undefined && hasContent(type, data) ? { ...event, capture: 'full' } : event;
 }
 
 /** Validates an Event, blaming the flag with the same name as the invalid attribute. */

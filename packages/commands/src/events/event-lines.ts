@@ -1,3 +1,4 @@
+import { isCommand } from '@aepkit/envelope';
 import { formatCount } from '@aepkit/utils';
 
 import { CliError } from '../command.js';
@@ -58,6 +59,11 @@ export class EventLines {
       if (line.type === 'bad') this.skip(line, issueText(line));
       if (line.type === 'skipped') this.skipped += line.count;
       if (line.type !== 'event') continue;
+      // Replaying a log must not stop an agent, or allow a call, all over again.
+      if (isCommand(line.event.type)) {
+        this.skip(line, 'commands are never sent from a file or pipe. Send one with --type');
+        continue;
+      }
 
       const issues = eventIssues(line.event);
       if (issues.length > 0) this.#report(line, issues.map(issueText).join('; '));

@@ -8,7 +8,7 @@ import { errorMessage } from '@aepkit/utils';
 
 import { UsageError } from '../command.js';
 import type { Context } from '../context.js';
-import { type Endpoint, findEndpoint } from '../endpoint.js';
+import { type Endpoint, type EndpointFlags, findEndpoint } from '../endpoint.js';
 
 /** The `--url` help for commands that also support weida. */
 export const EVENTS_URL_HELP =
@@ -18,8 +18,7 @@ export const WEIDA_KEY_FLAG = [
   'Your key for a weida:// address, from aep weida key',
 ] as const;
 
-export interface EventsEndpointFlags {
-  readonly url?: string | undefined;
+export interface EventsEndpointFlags extends EndpointFlags {
   readonly key?: string | undefined;
 }
 
@@ -31,8 +30,9 @@ export function isWeida(url: string): boolean {
 /** Like `findEndpoint`, but also accepts addresses for {@link connectWeida}. */
 export async function findEventsEndpoint(
   context: Context,
-  { url, key }: EventsEndpointFlags,
+  flags: EventsEndpointFlags,
 ): Promise<Endpoint> {
+  const { url, key } = flags;
   const needsKey = url?.startsWith('weida://') === true;
   if (needsKey && key === undefined) {
     throw new UsageError('weida:// needs --key. To create a key, run: aep weida key FILE');
@@ -40,7 +40,7 @@ export async function findEventsEndpoint(
   if (!needsKey && key !== undefined) {
     throw new UsageError('--key needs a weida:// address in --url');
   }
-  if (url === undefined || !isWeida(url)) return await findEndpoint(context, { url });
+  if (url === undefined || !isWeida(url)) return await findEndpoint(context, flags);
   return { url: url.includes('://') ? url : resolve(url), token: undefined };
 }
 
