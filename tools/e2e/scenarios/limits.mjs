@@ -57,7 +57,7 @@ async function readReset(t) {
 
 const LIMITS = 'role=region[name="Usage limits"]';
 
-/** Usage limits, context and cache. */
+/** Usage limits and context. */
 export const scenarios = [
   {
     name: 'limits-equal-the-terminal',
@@ -94,9 +94,6 @@ export const scenarios = [
 
       await openSession(t);
       await t.shows('the context', DETAILS, [new RegExp(`Context\\s+${shown.context}%`)]);
-      if (t.agent.name !== 'claude') return;
-      const { sessions } = await t.aep.call('GET /api/limits');
-      t.expectNow('the end of the cache has a price', sessions[0].cache.extraUsd > 0, true);
     },
   },
 ];

@@ -2,10 +2,8 @@
 import {
   clampPercent,
   own,
-  ownCount,
   ownNumber,
   ownString,
-  type PromptCache,
   type ReadStatusLine,
   sanitizeLimits,
 } from '../kit/index.js';
@@ -14,7 +12,7 @@ const HOUR_MS = 3_600_000;
 /** Keyed by the fields of `rate_limits`. */
 const WINDOWS_MS = { five_hour: 5 * HOUR_MS, seven_day: 7 * 24 * HOUR_MS };
 
-/** Reads usage limits, context usage and the prompt cache from the status line's input. */
+/** Reads usage limits and context usage from the status line's input. */
 export const readStatusLine: ReadStatusLine = (input) => {
   const session = ownString(input, 'session_id');
   if (session === undefined) return undefined;
@@ -27,15 +25,6 @@ export const readStatusLine: ReadStatusLine = (input) => {
   const contextPercent = clampPercent(ownNumber(own(input, 'context_window'), 'used_percentage'));
   return {
     session,
-    gauges: { limits: sanitizeLimits(limits), contextPercent, cache: readCache(input) },
+    gauges: { limits: sanitizeLimits(limits), contextPercent },
   };
 };
-
-function readCache(input: unknown): PromptCache | undefined {
-  const cache = own(input, 'prompt_cache');
-  const endsAt = 1000 * ownCount(cache, 'expires_at');
-  const tokens = ownCount(cache, 'recache_tokens_if_cold');
-  const model = ownString(own(input, 'model'), 'id');
-  if (endsAt === 0 || tokens === 0 || model === undefined) return undefined;
-  return { endsAt, lastsAnHour: ownString(cache, 'ttl') === '1h', tokens, model };
-}

@@ -9,17 +9,6 @@ export interface UsageLimit {
   readonly resetsAt: number;
 }
 
-/** A session's prompt cache. */
-export interface PromptCache {
-  /** When the cache expires unless it's used again, in milliseconds since 1970. */
-  readonly endsAt: number;
-  /** Whether the agent requests the more expensive one-hour cache. */
-  readonly lastsAnHour: boolean;
-  /** How many tokens have to be cached again once it expires. */
-  readonly tokens: number;
-  readonly model: string;
-}
-
 /** The readings that an agent reports for a session. Never estimate a missing one. */
 export interface Gauges {
   /** When the agent took the readings, if known, in milliseconds since 1970. */
@@ -28,7 +17,6 @@ export interface Gauges {
   readonly limits: readonly UsageLimit[];
   /** How full the context window is, from 0 to 100, as shown in the agent's terminal. */
   readonly contextPercent?: number | undefined;
-  readonly cache?: PromptCache | undefined;
 }
 
 /**

@@ -125,7 +125,7 @@ export type {
 } from './agent-info.js';
 export { parseAllowRules } from './allow-rules.js';
 export { sanitizeLimits, clampPercent } from './gauges.js';
-export type { Gauges, PromptCache, ReadStatusLine, UsageLimit } from './gauges.js';
+export type { Gauges, ReadStatusLine, UsageLimit } from './gauges.js';
 export {
   denyCall,
   END_TURN,

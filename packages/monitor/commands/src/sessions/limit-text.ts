@@ -1,13 +1,10 @@
-// Usage limits, context and cache in `aep status` and `aep usage`.
+// Usage limits and context in `aep status` and `aep usage`.
 import { clipOrPad, oneLine, paint } from '@aepkit/commands';
 import {
   findFullestLimit,
   formatAge,
-  formatClock,
-  formatCost,
   formatReset,
   formatWindow,
-  isCacheEnding,
   NEARLY_FULL_PERCENT,
   NOTABLE_CONTEXT_PERCENT,
   roundPercent,
@@ -58,24 +55,12 @@ export function findGauges(
   return sessions.find((each) => each.agent === agent && each.session === session);
 }
 
-/** Returns a line for each session whose context is filling up or whose cache expires soon. */
+/** Returns a line for each session whose context is filling up. */
 export function limitHintLines(limits: Limits, sessions: readonly Session[]): string[] {
   const lines = sessions.flatMap((session) => {
-    const gauges = session.state === 'ended' ? undefined : findGauges(limits, session);
-    const remarks = gauges === undefined ? [] : formatGauges(gauges, session, limits.now);
-    const name = oneLine(`${session.sessionId}  ${session.name}`);
-    return remarks.length === 0 ? [] : `${name}: ${remarks.join(', ')}`;
+    const percent = roundPercent(findGauges(limits, session)?.contextPercent ?? 0);
+    if (session.state === 'ended' || percent < NOTABLE_CONTEXT_PERCENT) return [];
+    return `${oneLine(`${session.sessionId}  ${session.name}`)}: context ${percent}%`;
   });
   return lines.length === 0 ? [] : ['', ...lines];
-}
-
-function formatGauges({ contextPercent, cache }: SessionGauges, { state }: Session, now: number) {
-  const remarks: string[] = [];
-  const percent = roundPercent(contextPercent ?? 0);
-  if (percent >= NOTABLE_CONTEXT_PERCENT) remarks.push(`context ${percent}%`);
-  if (cache !== null && state !== 'working' && isCacheEnding(cache, now)) {
-    const cost = formatCost({ ...cache, usd: cache.extraUsd });
-    remarks.push(`reply by ${formatClock(cache.endsAt)} to save ${cost}`);
-  }
-  return remarks;
 }

@@ -1,4 +1,4 @@
-// Usage limits, context size and prompt cache status, as reported by the agents.
+// Usage limits and context size, as reported by the agents.
 import type { Limits, Session, SessionGauges } from '@aepkit/model/api';
 import { coalesced, delay, systemTimers } from '@aepkit/utils';
 import { signal } from '@preact/signals';

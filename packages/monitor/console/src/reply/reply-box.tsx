@@ -1,14 +1,12 @@
 // The input for a session's next prompt, which explains up front how the reply will be delivered.
 import './reply.css';
 
-import { isCacheEnding } from '@aepkit/model/activity';
 import type { Reply, ReplyObstacle, ReplyState, Session } from '@aepkit/model/api';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { findGauges } from '../data/limits.js';
-import { agentName, connection, minute, now, offlineReason } from '../data/live.js';
+import { agentName, connection, minute, offlineReason } from '../data/live.js';
 import { isPaired } from '../data/source.js';
-import { formatClock, formatCost, formatTime, visible } from '../lib/format.js';
+import { formatTime, visible } from '../lib/format.js';
 import { isTouch } from '../lib/hooks.js';
 import { OpenTerminal, useTerminal } from '../steering/terminal.js';
 import { useAction } from '../ui/action.js';
@@ -127,7 +125,7 @@ function ReplyField(props: ReplyFieldProps) {
           onBlur={() => onFocus(false)}
         />
         <span id={`${id}-when`} class="when not-phone small dim">
-          {getTimingHint(state, session)}
+          {getTimingHint(state)}
         </span>
         <Button
           variant="primary"
@@ -137,7 +135,7 @@ function ReplyField(props: ReplyFieldProps) {
           onClick={send}
         />
       </div>
-      {text !== '' && <p class="warning phone-only small dim">{getTimingHint(state, session)}</p>}
+      {text !== '' && <p class="warning phone-only small dim">{getTimingHint(state)}</p>}
       <p id={`${id}-warning`} class="warning small dim">
         {getWarning(state)}
       </p>
@@ -145,18 +143,8 @@ function ReplyField(props: ReplyFieldProps) {
   );
 }
 
-/**
- * Returns a timing hint: that the reply will be queued, or that the prompt cache is about to
- * expire.
- */
-function getTimingHint({ channel }: ReplyState, session: Session): string | undefined {
-  if (channel?.when === 'after-turn') return 'Sent when this turn ends';
-  const cache = findGauges(session)?.cache;
-  if (channel && cache && isCacheEnding(cache, now.value)) {
-    const saving = formatCost({ ...cache, usd: cache.extraUsd });
-    return `Reply by ${formatClock(cache.endsAt)} to save ${saving}`;
-  }
-  return undefined;
+function getTimingHint({ channel }: ReplyState): string | undefined {
+  return channel?.when === 'after-turn' ? 'Sent when this turn ends' : undefined;
 }
 
 function getWarning({ channel, obstacle, latest }: ReplyState): string {

@@ -17,30 +17,14 @@ import { Meter } from '../ui/marks.js';
 
 type Limit = AgentLimits['limits'][number];
 
-/** The fraction of a limit's window that has to pass before we extrapolate from its usage. */
-const MIN_ELAPSED_FRACTION = 0.2;
-
 /** After its reset, a limit is unknown until the agent reports again. */
 function getUsedPercent({ usedPercent, resetsAt }: Limit): number | undefined {
   return resetsAt > minute.value ? roundPercent(usedPercent) : undefined;
 }
 
-/** Predicts when a limit will be reached at the current rate, unless it resets first. */
-function predictExhaustion({ windowMs, usedPercent, resetsAt }: Limit, updatedAt: number) {
-  const start = resetsAt - windowMs;
-  const elapsed = updatedAt - start;
-  if (elapsed < MIN_ELAPSED_FRACTION * windowMs || usedPercent >= 100) return undefined;
-  const fullAt = start + (elapsed * 100) / usedPercent;
-  return fullAt > minute.value && fullAt < resetsAt ? fullAt : undefined;
-}
-
-function formatForecast(agent: AgentLimits): string | undefined {
+function describeReset(agent: AgentLimits): string | undefined {
   const activeLimits = agent.limits.filter((limit) => getUsedPercent(limit) !== undefined);
   const { blockedUntil } = findQuota(agent.agent, [agent], minute.value);
-  const fullAt = Math.min(
-    ...activeLimits.map((each) => predictExhaustion(each, agent.updatedAt) ?? Infinity),
-  );
-  if (!blockedUntil && fullAt < Infinity) return `full by ${formatReset(fullAt, minute.value)}`;
   const resetsAt = blockedUntil ?? activeLimits[0]?.resetsAt;
   return resetsAt === undefined ? undefined : `resets ${formatReset(resetsAt, minute.value)}`;
 }
@@ -56,7 +40,7 @@ export function Limits() {
             <Agent agent={each.agent} isDecorative />
             <b class="cut">{each.title}</b>
             <span class={classes('number end', each.limits.some(isFull) ? 'bad' : 'dim')}>
-              {formatForecast(each)}
+              {describeReset(each)}
             </span>
           </p>
           {each.limits.map((limit) => (

@@ -186,12 +186,12 @@ it('limits are in the sidebar, and in the header on a phone', async ({ collector
   await open();
   const limits = role(page, 'region', 'Usage limits');
   expect(await limits.innerText()).toMatch(
-    /Slow\s+resets \d\d:\d\d\s+5h\s+22%[^]*Fast\s+full by 00:3\d\s+5h\s+82%/,
+    /Slow\s+resets \d\d:\d\d\s+5h\s+22%[^]*Fast\s+resets \d\d:\d\d\s+5h\s+82%/,
   );
 
   await page.setViewportSize({ width: 390, height: 844 });
   await button(page, /^Usage limits.*82%/).click();
-  await page.getByRole('dialog').getByText('full by').waitFor();
+  await page.getByRole('dialog').getByText('resets').first().waitFor();
 });
 
 it('the palette opens a session by its title, and lists a request without answering it', async ({

@@ -6,17 +6,6 @@ export const NEARLY_FULL_PERCENT = 80;
 /** The threshold at which lists show a session's context usage. */
 export const NOTABLE_CONTEXT_PERCENT = 60;
 
-/** Lists mention a cache in its last ten minutes, if losing it would cost at least $0.25. */
-const CACHE_NOTICE = { ms: 600_000, usd: 0.25 };
-
-/** Returns whether a cache is about to expire and valuable enough to mention. */
-export function isCacheEnding(
-  { endsAt, extraUsd }: { readonly endsAt: number; readonly extraUsd: number | null },
-  now: number,
-): boolean {
-  return endsAt > now && endsAt - now <= CACHE_NOTICE.ms && (extraUsd ?? 0) >= CACHE_NOTICE.usd;
-}
-
 /** Formats a limit's period: `5h`, `Week`, `30d`. */
 export function formatWindow(ms: number): string {
   // Vendors have reported periods that are a minute short.

@@ -1,8 +1,8 @@
-// Subscription limits and per-session context and cache usage, as reported by agents.
+// Subscription limits and per-session context usage, as reported by agents.
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
-import { type Data, METADATA, nullable, NUMBER, NUMBER_OR_NULL } from '../schema.js';
+import { type Data, METADATA, NUMBER, NUMBER_OR_NULL } from '../schema.js';
 
 const AGENT_LIMITS = Type.Object({
   agent: METADATA,
@@ -19,15 +19,8 @@ const SESSION_GAUGES = Type.Object({
   agent: METADATA,
   session: METADATA,
   contextPercent: NUMBER_OR_NULL,
-  cache: nullable(
-    Type.Object({ endsAt: NUMBER, tokens: NUMBER, extraUsd: NUMBER_OR_NULL, guessedUsd: NUMBER }),
-  ),
 });
-/**
- * How full a session's context is, and when its prompt cache expires. After that, the next request
- * rewrites `tokens` to the cache, which costs `extraUsd` more at list prices. `guessedUsd` repeats
- * that amount if the model is unlisted and priced like a related one.
- */
+/** How full a session's context is. */
 export type SessionGauges = Data<typeof SESSION_GAUGES>;
 
 const LIMITS = Type.Object({
@@ -40,7 +33,7 @@ export type Limits = Data<typeof LIMITS>;
 
 export const LIMIT_ROUTES = routeTable(
   defineRoute('GET /api/limits', {
-    summary: 'the usage limits of each agent, and the context and cache of recent sessions',
+    summary: 'the usage limits of each agent, and the context size of recent sessions',
     scope: 'observe',
     response: LIMITS,
   }),

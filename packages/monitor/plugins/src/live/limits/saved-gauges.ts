@@ -16,14 +16,6 @@ const GAUGES = Type.Object({
   time: Type.Optional(Type.Number()),
   limits: Type.Array(Type.Object(LIMIT)),
   contextPercent: Type.Optional(Type.Number()),
-  cache: Type.Optional(
-    Type.Object({
-      endsAt: Type.Number(),
-      lastsAnHour: Type.Boolean(),
-      tokens: Type.Number(),
-      model: Type.String(),
-    }),
-  ),
 });
 
 /** The figures and warnings that survive a restart. They contain only numbers and ids. */

@@ -32,9 +32,7 @@ function createFigures(session: string, percent: number) {
   const nowS = Date.now() / 1000;
   return {
     session_id: session,
-    model: { id: 'claude-sonnet-4-5' },
     context_window: { used_percentage: 62 },
-    prompt_cache: { ttl: '1h', expires_at: nowS + 3600, recache_tokens_if_cold: 100_000 },
     rate_limits: { five_hour: { used_percentage: percent, resets_at: nowS + 9000 } },
   };
 }
@@ -78,7 +76,7 @@ async function start(asking: () => readonly FakeSummary[] = () => []) {
   };
 }
 
-it('the status line reports limits, context and cache, which notify and outlast a restart', async () => {
+it('the status line reports limits and context, which notify and outlast a restart', async () => {
   const { report, read, notify, restart } = await start();
   await report(createFigures('s', 81));
   await restart();
@@ -87,8 +85,7 @@ it('the status line reports limits, context and cache, which notify and outlast 
   await restart();
   expect(await read()).toMatchObject({
     agents: [{ title: 'Claude Code', limits: [{ windowMs: 18_000_000, usedPercent: 82 }] }],
-    // Writing for an hour costs $6 per million tokens, and reading $0.30.
-    sessions: [{ session: 's', contextPercent: 62, cache: { extraUsd: expect.closeTo(0.57) } }],
+    sessions: [{ session: 's', contextPercent: 62 }],
   });
   expect(await read({ scopes: ['observe'], ownSessions: true })).toMatchObject(EMPTY);
 });
