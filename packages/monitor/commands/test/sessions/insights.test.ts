@@ -5,7 +5,7 @@ import { aepIn, postEvents, startCollector } from '../support.js';
 
 const home = await tempDir();
 const aep = aepIn(home.path);
-const collector = await startCollector(aep, { prices: ['one input=1 output=1'] });
+const collector = await startCollector(aep);
 afterAll(async () => {
   await collector.close();
   await home.remove();
@@ -19,13 +19,12 @@ const failure = {
   error: { message: `Exit code 1\nError: \u202edatabase is down ${'again and '.repeat(20)}` },
 };
 
-async function addSession(session: string, daysAgo: number, call: object, model = 'one') {
+async function addSession(session: string, daysAgo: number, call: object) {
   const time = new Date(Date.now() - daysAgo * 86_400_000 - 1000).toISOString();
   const events = [
     { type: 'session.started', data: { cwd: `~/${session.replace(/\d$/, '')}` } },
     { type: 'run.started', data: { prompt: `Task of ${session}` } },
     { type: 'tool.failed', data: call },
-    { type: 'x.a.run.usage', data: { models: [{ model, input: 1e6 }] } },
   ];
   await postEvents(
     collector,
@@ -34,7 +33,7 @@ async function addSession(session: string, daysAgo: number, call: object, model 
 }
 for (const session of ['shop1', 'shop2', 'shop3']) await addSession(session, 0, failure);
 await addSession('shop4', 40, failure);
-await addSession('blog', 70, { tool }, 'unheard-of');
+await addSession('blog', 70, { tool });
 
 const run = async (line: string, env = {}) => (await aep.run(line.split(' '), { env })).stdout;
 
@@ -42,7 +41,6 @@ it('insights name each cause, and end with a command that lists its sessions', a
   const text = await run('insights --project shop');
   expect(text).toContain('One error accounts for 3 of 3 failed tool calls.');
   expect(text).toMatch(/npm run e2e +Error: \\u202edatabase is down .* shop +3 +3/);
-  expect(text).toContain('$3.00, up 200% from $1.00.');
   expect(text).not.toMatch(/\bu[0-9a-f]{7}\b/);
 
   const listed = await run(/aep (sessions --finding .*--project shop)/.exec(text)?.[1] ?? '');
@@ -69,13 +67,11 @@ it('insights keep their tables within a narrow terminal', async () => {
   expect(rows.join('\n')).toMatch(/npm run e2e +Error/);
 });
 
-it('insights say what missing prices and missing text leave out', async () => {
+it('insights say what missing text leaves out', async () => {
   const text = await run('insights --since all');
-  expect(text).toContain('At least $4.00. ');
-  expect(text).toMatch(/unheard-of +no price/);
   expect(text).toContain('Recurring failures leave out 1 session');
 });
 
 it('insights say so if no session fits', async () => {
-  expect(await run('insights --project blog --since 2d')).toMatch(/^Nothing to report/);
+  expect(await run('insights --project blog --since 2d')).toMatch(/^No recurring failures/);
 });
