@@ -25,11 +25,13 @@ export type SessionActions = ReturnType<typeof useSessionActions>;
  */
 export function useSessionActions(session: Session) {
   const { outcome, continuedIn } = session;
-  const { canEnd, successors } = useAvailableActions(session);
+  const available = useAvailableActions(session);
+  const { canEnd = false, otherAgents = [] } = available ?? {};
   const [openDialog, setOpenDialog] = useState<'continue' | 'end'>();
 
-  const quotas = rankByQuota(successors, limits.value?.agents ?? [], minute.value);
-  const canHandOff = quotas.length > 0 && !isMidTurn(session);
+  const quotas = rankByQuota(otherAgents, limits.value?.agents ?? [], minute.value);
+  // Without another connected agent, there's still the handoff to copy.
+  const canHandOff = available !== undefined && session.turn !== null && !isMidTurn(session);
   const needsHandoff = canHandOff && outcome === 'limited' && continuedIn === undefined;
   const props = { session, onClose: () => setOpenDialog(undefined) };
   return {
@@ -48,7 +50,7 @@ function useAvailableActions({ sessionId, state }: Session) {
   const { data, isStale } = useLoad('GET /api/sessions/{sessionId}/actions', input, {
     revision: state,
   });
-  return data === undefined || isStale ? { canEnd: false, successors: [] } : data;
+  return isStale ? undefined : data;
 }
 
 export function RowButton({ session }: { session: Session }) {

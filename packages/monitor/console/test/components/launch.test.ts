@@ -7,6 +7,7 @@ import { limits } from '../../src/data/limits.js';
 import { agents } from '../../src/data/live.js';
 import { EndDialog } from '../../src/launch/end.js';
 import { Interrupted, RowHandoffButton } from '../../src/launch/entry.js';
+import { useSessionActions } from '../../src/launch/session-actions.js';
 import { buildAgent, buildSession, NOW } from './support/builders.js';
 import {
   click,
@@ -20,7 +21,7 @@ import {
 } from './support/fixtures.js';
 
 const TITLES = { 'claude-code': 'Claude Code', codex: 'Codex', opencode: 'OpenCode' };
-const ACTIONS = { canEnd: false, folder: '/code/shop', successors: ['codex', 'opencode'] };
+const ACTIONS = { canEnd: false, folder: '/code/shop', otherAgents: ['codex', 'opencode'] };
 const LIMITED = { state: 'failed', outcome: 'limited' } as const;
 
 afterEach(() => {
@@ -48,7 +49,7 @@ const showRow = (session: Session) => show(RowHandoffButton, { session });
 
 it.for([
   ['a crash', { state: 'ended', outcome: 'crashed' }, {}],
-  ['a limit without a successor', LIMITED, { successors: [] }],
+  ['a limit without another agent', LIMITED, { otherAgents: [] }],
   [
     'a limit that was handed off',
     { ...LIMITED, continuedIn: { sessionId: 9, agent: 'codex' } },
@@ -101,6 +102,18 @@ it.for([
     expect(collector.writes).toEqual([]);
   },
 );
+
+it('the handoff can be copied even if no other agent is connected', async ({ collector }) => {
+  prepare(collector, { folder: null, otherAgents: [] });
+  function Menu({ session }: { session: Session }) {
+    const { handOff, dialog } = useSessionActions(session);
+    return [handOff && h('button', { onClick: handOff }, 'Continue'), dialog];
+  }
+  await show(Menu, { session: buildSession(LIMITED) });
+  await click('Continue');
+  expect(enabledButtons()).toContain('Copy handoff');
+  expect(pageText()).not.toContain('aep resume');
+});
 
 it('a session ends only after a confirmation', async ({ collector }) => {
   const route = 'POST /api/sessions/{sessionId}/end';

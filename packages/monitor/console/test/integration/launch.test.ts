@@ -15,7 +15,7 @@ skipUnless(hasChromium, NO_CHROMIUM);
 async function standIn(page: Page, sessionIds: readonly number[]): Promise<void> {
   await page.route('**/api/interrupted', (route) => route.fulfill({ json: { sessionIds } }));
   await page.route('**/api/sessions/*/actions', (route) =>
-    route.fulfill({ json: { canEnd: false, folder: '/code/shop', successors: ['codex'] } }),
+    route.fulfill({ json: { canEnd: false, folder: '/code/shop', otherAgents: ['codex'] } }),
   );
 }
 

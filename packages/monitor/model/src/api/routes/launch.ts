@@ -20,14 +20,14 @@ export const LAUNCH_ROUTES = routeTable(
 
   defineRoute('GET /api/sessions/{sessionId}/actions', {
     summary:
-      'whether aepkit can end a session, and which agents could take over in which folder. ' +
+      'whether aepkit can end a session, the other connected agents, and the folder where one could take over. ' +
       "`canEnd` is false if `agent` isn't connected",
     scope: 'control',
     parameters: { sessionId: SESSION_ID, agent: string('the agent that would take over') },
     response: Type.Object({
       canEnd: Type.Boolean(),
       folder: nullable(Type.String()),
-      successors: Type.Array(METADATA),
+      otherAgents: Type.Array(METADATA),
     }),
   }),
 

@@ -1,6 +1,9 @@
+import { OWNER } from '@aepkit/access/principal';
 import type { Startup } from '@aepkit/adapters/kit';
 import { type Agent, isPlainId } from '@aepkit/agents';
+import { isConnected } from '@aepkit/agents/hooks';
 import { type Environment, findProgram } from '@aepkit/agents/installation/programs';
+import type { SessionSummary } from '@aepkit/history';
 
 import { loadAgents } from '../shared/agents.js';
 import { openPrivateTerminal, type TerminalPurpose } from '../terminal/private-terminal.js';
@@ -27,6 +30,17 @@ export async function loadStartableAgents(): Promise<StartableAgent[]> {
     const names = { name: agent.adapter.agent, title: agent.hookSettings.title };
     return { ...agent, ...names, startup, file: findProgram(startup.program) };
   });
+}
+
+/** Returns the connected agents that `aep resume --in` could hand one of the owner's sessions to. */
+export async function listOtherAgents({ agent, sender }: SessionSummary): Promise<string[]> {
+  if (sender !== OWNER) return [];
+  const names: string[] = [];
+  for (const { adapter, startup } of await loadAgents()) {
+    const name = adapter.agent;
+    if (name !== agent && startup !== undefined && (await isConnected(name))) names.push(name);
+  }
+  return names;
 }
 
 interface StartOptions extends Omit<TerminalPurpose, 'agent'> {

@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import { LOCAL_PROGRAMS, OWNER } from '@aepkit/access';
+import { installHooks } from '@aepkit/agents/hooks';
 import { sourceUri } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
@@ -27,7 +28,15 @@ it("a teammate's token learns nothing about the owner's folders or agents", SLOW
   const { live, report } = await prepare();
   const as = { scopes: ['observe', 'control'] } as const;
   const { body } = await live.call(`GET /api/sessions/${await report()}/actions`, { as });
-  expect(body).toEqual({ canEnd: false, folder: null, successors: [] });
+  expect(body).toEqual({ canEnd: false, folder: null, otherAgents: [] });
+});
+
+it('the other connected agents are offered, whatever the folder', SLOW, async () => {
+  const { home, data, report, actions } = await prepare();
+  const sessionId = await report(join(home, 'deleted'));
+  expect(await actions(sessionId)).toMatchObject({ otherAgents: [] });
+  await installHooks('codex', { program: import.meta.filename, data });
+  expect(await actions(sessionId)).toMatchObject({ folder: null, otherAgents: ['codex'] });
 });
 
 it("only this machine's own sessions have a folder to continue in", SLOW, async () => {
