@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
 
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -75,6 +76,19 @@ it('a handoff ends the old agent, but only once the new one works', SLOW, async 
   await beginTurn();
   await expect.poll(() => agent.signalCode, SLOW).toBe('SIGTERM');
   expect(await listPrivateTerminals(machine.data)).toHaveLength(1);
+});
+
+it('a shutdown waits for a handoff that is ending the old agent', SLOW, async () => {
+  const program = `process.stdin.pipe(process.stdout);
+    process.on("SIGTERM", () => console.log(setTimeout(process.exit, 500)));`;
+  const lingering = `exec '${process.execPath}' -e '${program}'`;
+  const { machine, agent, handOff } = await startByHand('old', lingering);
+  const beginTurn = await handOff();
+  const signalled = once(agent.stdout, 'data');
+  await beginTurn();
+  await signalled;
+
+  await machine.restart(() => expect(agent.exitCode).toBe(0));
 });
 
 it("a handoff warns if it can't end the old agent", SLOW, async () => {
