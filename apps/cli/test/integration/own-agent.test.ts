@@ -2,20 +2,22 @@
 import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 
+import { parseEvent } from '@aepkit/envelope';
 import { launch, type Launched, tempDir } from '@aepkit/testkit';
 import { cleanEnv } from '@aepkit/testkit/commands';
 import { skipUnless } from '@aepkit/testkit/system';
-import { afterAll, expect, it, vi } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 
 import { aepIn, startCollector } from '../support.js';
 
 const PATIENT = { timeout: 60_000, interval: 200 };
+const PYTHON = process.env.AEPKIT_PYTHON ?? 'python3';
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 
 const page = await readFile(new URL('../../../../docs/kit/own-agent.md', import.meta.url), 'utf8');
 // `tools/packaging` runs the recipes for other frameworks.
 const [asking = '', working = '', aiSdk = ''] = page.match(/(?<=^```js\n)[^]*?(?=^```$)/gm) ?? [];
-const python = /(?<=^```python\n)[^]*?(?=^```$)/m.exec(page)?.[0] ?? '';
+const [python = '', askingPython = ''] = page.match(/(?<=^```python\n)[^]*?(?=^```$)/gm) ?? [];
 
 const home = await tempDir();
 const aep = aepIn(home.path);
@@ -131,4 +133,36 @@ it('the Python program prints valid Events (needs python3)', async () => {
   const { stdout: input } = await launch('python3', { args: ['-c', python] }).exit;
   expect(await aep.call(['emit', '--strict', '-'], { input })).toMatchObject({ code: 0 });
   expect(await waitFor('run.finished')).toMatchObject({ agent: 'night-shift' });
+});
+
+it('the Python program that asks gets its answer (needs websockets)', async () => {
+  skipUnless(
+    spawnSync(PYTHON, ['-c', 'import websockets.sync.client']).status === 0,
+    'needs websockets 11 or later. Install it, and set AEPKIT_PYTHON to its Python',
+  );
+  // Once a collector has a token, the other tests could no longer read it without one.
+  const ownHome = await tempDir();
+  const aep = aepIn(ownHome.path);
+  const { url, process: ownCollector } = await startCollector(aep);
+  onTestFinished(async () => {
+    await ownCollector.stop();
+    await ownHome.remove();
+  });
+  const token = await aep.run(['access', 'create-token', 'cleanup', '--scope', 'emit']);
+  const env = cleanEnv(ownHome.path, { AEP_URL: url, AEP_TOKEN: token.stdout.trim() });
+  const program = launch(PYTHON, { args: ['-c', askingPython], env });
+  const first = async (type: string) =>
+    (await aep.run(['tail', '--json', '--from-start', '--count', '1', '--type', type])).stdout;
+  const { id, session = '' } = parseEvent(await first('attention.requested')).event;
+
+  // The answer to another request must not count.
+  const stray = ['--subject', 'another', '--data', '{"answer":{"option":"deny"}}'];
+  const type = ['--type', 'control.attention.respond', '--session', session];
+  expect(await aep.run(['emit', ...type, ...stray])).toMatchObject({ code: 3 });
+  expect(await aep.run(['inbox', 'allow', id, '--wait', '60'])).toMatchObject({ code: 0 });
+  expect(await program.exit).toMatchObject({ code: 0, stdout: 'Deleting them.\n', stderr: '' });
+
+  await first('session.ended');
+  const events = await aep.run(['tail', '--json', '--no-follow', '--session', session]);
+  expect(await aep.run(['validate', '-'], { input: events.stdout })).toMatchObject({ code: 0 });
 });
