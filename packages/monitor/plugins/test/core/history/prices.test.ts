@@ -187,7 +187,10 @@ it.each([
   expect(PRICE_SETTINGS.prices.isValid([entry])).toBe(false);
 });
 
-it("Claude Code's default model costs what Claude Code itself reports, and is no guess", () => {
-  const usage = { model: 'claude-opus-5-6', time: TIME, inputTokens: 1e6, outputTokens: 1e6 };
-  expect(listPrices(usage)).toEqual({ usd: 4 + 20 });
+it.each([
+  ['claude-opus-5-6', 4 + 20],
+  ['claude-sonnet-5-6', 2 + 10],
+  ['gpt-6.3-astra', 8 + 40],
+])("the price of %s, an agent's default model, is no guess", (model, usd) => {
+  expect(listPrices({ model, time: TIME, inputTokens: 1e6, outputTokens: 1e6 })).toEqual({ usd });
 });
