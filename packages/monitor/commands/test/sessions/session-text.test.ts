@@ -6,7 +6,7 @@ import { buildEvent } from '@aepkit/testkit';
 import stringWidth from 'string-width';
 import { expect, it } from 'vitest';
 
-import { sessionTable } from '../../src/sessions/session-text.js';
+import { sessionTable, teamColumns } from '../../src/sessions/session-text.js';
 import { createContext } from '../support.js';
 
 const context = createContext(createTestHost());
@@ -56,4 +56,13 @@ it('the list of sessions does not treat localhost as another machine', async () 
 it('long text is cut between characters', () => {
   expect(clip('代码审查', 5)).toBe('代码…');
   expect(clipOrPad('ab', 4)).toBe('ab  ');
+});
+
+it.each([
+  ['local:agents', []],
+  ['kim-laptop', ['SENDER', 'MACHINE']],
+])('beside your own session, one from %s on another host adds the columns %j', (sender, added) => {
+  const mine = { ...session('mine'), source: 'aep://desk/agent/a' };
+  const other = { ...mine, sender, source: 'aep://laptop/agent/a' };
+  expect(teamColumns([mine, other]).map(({ heading }) => heading)).toEqual(added);
 });

@@ -1,5 +1,6 @@
 // Sender names and the person filter, for collectors with more than one sender.
 import { ANONYMOUS, findDeliverer, LOCAL_PROGRAMS, OWNER, UNKNOWN } from '@aepkit/access/principal';
+import { isOwnSender } from '@aepkit/model/activity';
 import type { SenderInfo } from '@aepkit/model/api';
 import { signal } from '@preact/signals';
 
@@ -14,9 +15,6 @@ const LABELS = new Map([
   ['plugin:uplink', 'your team'],
   ['plugin:upstream', 'an upstream'],
 ]);
-
-/** Senders that stand for the owner's own machine, and so don't make a team. */
-const OWN_SENDERS = new Set([OWNER, UNKNOWN, 'plugin:follow', LOCAL_PROGRAMS]);
 
 const senders = signal<readonly SenderInfo[]>([]);
 /** Senders that were already looked up, including revoked tokens, which are never listed. */
@@ -68,7 +66,7 @@ export function PersonFilter() {
   const selectedPerson = preferences.value.person;
   const withSessions = senders.value.filter(({ sessions }) => sessions > 0);
   const people = new Set(withSessions.map(({ sender, person }) => person ?? sender));
-  const isAlone = people.size < 2 || withSessions.every(({ sender }) => OWN_SENDERS.has(sender));
+  const isAlone = people.size < 2 || withSessions.every(({ sender }) => isOwnSender(sender));
   if (selectedPerson !== '') people.add(selectedPerson);
   else if (isAlone) return null;
 

@@ -1,12 +1,13 @@
 // @vitest-environment happy-dom
+import { fireEvent, screen } from '@testing-library/dom';
 import { expect } from 'vitest';
 
 import { limits } from '../../src/data/limits.js';
-import { agents, hasLoaded } from '../../src/data/live.js';
+import { agents, hasLoaded, sessions } from '../../src/data/live.js';
 import { Now } from '../../src/views/now/now.js';
 import { SessionRow } from '../../src/views/now/session-row.js';
 import { buildAgent, buildSession, buildTurn, NOW } from './support/builders.js';
-import { it, pageText, show } from './support/fixtures.js';
+import { it, pageText, settle, show } from './support/fixtures.js';
 
 const HOUR_MS = 3_600_000;
 
@@ -49,3 +50,21 @@ it.for([
     expect(pageText().includes('still importing')).toBe(hasNote);
   },
 );
+
+it('a pointer holds a row in its group, but only until it has come to rest', async () => {
+  const session = buildSession({
+    state: 'working',
+    lastAt: NOW,
+    turn: { ...buildTurn(1), calls: 0 },
+  });
+  sessions.value = new Map([[session.sessionId, session]]);
+  await show(Now, {});
+  fireEvent.pointerMove(screen.getByRole('region', { name: /^Working/ }));
+  await settle();
+
+  sessions.value = new Map([[session.sessionId, { ...session, state: 'your-turn' }]]);
+  await settle();
+  expect(screen.queryByRole('region', { name: /^Your turn/ })).toBeNull();
+  await settle(5000);
+  expect(screen.queryByRole('region', { name: /^Your turn/ })).not.toBeNull();
+});

@@ -199,6 +199,13 @@ describe('the capture level', () => {
     expect([saved, radio(label).checked]).toEqual([[{ capture }], true]);
   });
 
+  it('clicking a level’s name chooses it', async ({ collector }) => {
+    const saved = withSettings(collector, { capture: buildSetting('redacted') });
+    await showTab('privacy');
+    await click(screen.getByText('Don’t save conversations'));
+    expect(saved).toEqual([{ capture: 'default' }]);
+  });
+
   it('a level that the collector refuses isn’t checked', async ({ collector }) => {
     withSettings(collector, { capture: buildSetting('full') });
     collector.refuse(SAVE, 'the file is read-only');

@@ -4,7 +4,8 @@ import { screen } from '@testing-library/dom';
 import { expect } from 'vitest';
 
 import { loadPeople, PersonFilter } from '../../src/data/team.js';
-import { it, show } from './support/fixtures.js';
+import { FacetFilter } from '../../src/views/sessions/filter-menus.js';
+import { it, pageText, show } from './support/fixtures.js';
 
 it.for([
   { other: LOCAL_PROGRAMS, hasFilter: false },
@@ -16,4 +17,13 @@ it.for([
   await loadPeople(names);
   await show(PersonFilter, {});
   expect(screen.queryByLabelText('Show the sessions of') !== null).toBe(row.hasFilter);
+});
+
+it.for([
+  { other: LOCAL_PROGRAMS, hasFilter: false },
+  { other: 'kim', hasFilter: true },
+])('lists of the owner and $other have a Person menu: $hasFilter', async ({ other, hasFilter }) => {
+  const facets = { person: [OWNER, other].map((value) => ({ value, sessions: 1 })) } as never;
+  await show(FacetFilter, { name: 'person', facets });
+  expect(pageText().includes('Person')).toBe(hasFilter);
 });

@@ -27,6 +27,7 @@ it.each<[string, Partial<Session>, number, Group | undefined]>([
   ['a coding agent waits for its first prompt', { ...NEW, agent: 'codex' }, 1, 'your-turn'],
   ['another program without turns waits for nobody', NEW, 1, 'programs'],
   ['a program that asks needs you', { ...NEW, state: 'asks-you' }, 1, 'needs-you'],
+  ["the checker's sessions are never listed", { agent: 'aep-conformance' }, 1, undefined],
   ['a silent program leaves after 30 minutes', NEW, 31, undefined],
 ])('%s', (_title, given, minutes, expected) => {
   expect(findGroup({ ...DONE, ...given }, minutes * MINUTE_MS, new Set(['codex']))).toBe(expected);

@@ -27,12 +27,14 @@ import { RowActions } from './row-actions.js';
 import { SessionRow } from './session-row.js';
 
 const COST_RELOAD_MS = 5000;
+/** After this long, a pointer has been left on the list rather than aimed at a row. */
+const POINTER_REST_MS = 5000;
 
 const LimitsSheet = lazy(async () => (await import('./limits-sheet.js')).LimitsSheet);
 
 export function Now() {
   const slots = useSlots();
-  const { isHoveredOrFocused, handlers } = useHoverOrFocus();
+  const { isHoveredOrFocused, handlers } = useHoverOrFocus(POINTER_REST_MS);
   const queuedIds = new Set(slots.map(({ request }) => request.sessionId));
   const { yourTurn, working, programs } = useGroups(queuedIds, isHoveredOrFocused);
   const isClear = slots.length + yourTurn.length + working.length === 0;

@@ -1,6 +1,7 @@
 // The filters above Sessions and Insights. They offer only values that exist, with counts.
 import './filter-menus.css';
 
+import { isOwnSender } from '@aepkit/model/activity';
 import type { Facets } from '@aepkit/model/api';
 import { NO_PROJECT, PLACE_NAMES, PLACES } from '@aepkit/model/api/client';
 import { ownString } from '@aepkit/utils';
@@ -111,7 +112,8 @@ export function FacetFilter(props: FacetProps & { name: keyof typeof FACETS }) {
   const { name, facets, hasCounts = true } = props;
   const { label, name: toName } = FACETS[name];
   const choices = (facets?.[name] ?? []).map((each) => (hasCounts ? each : { value: each.value }));
-  return <ListFilter name={name} label={label} toName={toName} choices={choices} />;
+  const isAlone = name === 'person' && choices.every(({ value }) => isOwnSender(value));
+  return <ListFilter name={name} label={label} toName={toName} choices={isAlone ? [] : choices} />;
 }
 
 export function PlaceFilter() {

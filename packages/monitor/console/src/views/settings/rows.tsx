@@ -50,8 +50,9 @@ interface RowProps {
   readonly children?: ComponentChildren;
 }
 
-/** ARIA attributes that link a control to its row's label and hint. */
+/** Attributes that link a control to its row's label and hint. */
 interface AriaProps {
+  readonly id: string;
   readonly 'aria-labelledby': string;
   readonly 'aria-describedby': string;
 }
@@ -75,7 +76,9 @@ export function Row(
   return (
     <div class="setting" aria-busy={saving?.isBusy} {...useTarget<HTMLDivElement>(label)}>
       <div>
-        <b id={`${id}-label`}>{label}</b>
+        <label id={`${id}-label`} for={id}>
+          {label}
+        </label>
         <p id={`${id}-hint`} class="dim">
           {children}
         </p>
@@ -84,7 +87,7 @@ export function Row(
       <span class="with-icon small good" role="status">
         {saving?.message && [<Icon svg={icons.check} />, saving.message]}
       </span>
-      {control?.({ 'aria-labelledby': `${id}-label`, 'aria-describedby': `${id}-hint` })}
+      {control?.({ id, 'aria-labelledby': `${id}-label`, 'aria-describedby': `${id}-hint` })}
     </div>
   );
 }
