@@ -77,11 +77,11 @@ export async function decideRequest(input: DecisionInput): Promise<CommandOutcom
 
 /** Says why an answer or a command wasn't accepted, and what to do about it. */
 export function explainFailure(outcome: Exclude<CommandOutcome, { type: 'accepted' }>): string {
-  const needsToken = outcome.type === 'refused' && outcome.code === 'unauthorized';
-  const advice = needsToken
-    ? 'To create a token, use aep access create-token'
-    : 'If the agent has a terminal, check there';
-  return `${explainOutcome(outcome)}. ${advice}`;
+  const reason = explainOutcome(outcome);
+  if (outcome.type !== 'refused') return `${reason}. Check its terminal`;
+  return outcome.code === 'unauthorized'
+    ? `${reason}. To create a token, use aep access create-token`
+    : `${reason}. You can also use the agent's terminal`;
 }
 
 /** Rejects with an `unknown-request` or `settled` RouteError unless the request is open. */
