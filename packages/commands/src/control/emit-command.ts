@@ -26,7 +26,10 @@ export async function sendCommand(
   const drafts = createDispatcher(CLI_AUTHOR);
   const { wire } = drafts.command(type, command);
   drafts.close();
-  if (flags.dryRun === true) return await context.print(wire.json);
+  if (flags.dryRun === true) {
+    await context.print(wire.json);
+    return;
+  }
 
   const endpoint = await findEndpoint(context, flags);
   await using link = await openLink(context, endpoint, { filter: { session } });

@@ -84,9 +84,9 @@ async function emit(context: Context, file: string | undefined, flags: EmitFlags
   if ((file === undefined) === (flags.type === undefined)) {
     throw new UsageError('specify either a file of Events, or --type to send one Event');
   }
-  if (file !== undefined) return await emitFile(context, file, flags);
-  if (isCommand(flags.type ?? '')) return await emitAsCommand(context, flags);
-  await emitOne(context, createEvent(context, flags), flags);
+  if (file !== undefined) await emitFile(context, file, flags);
+  else if (isCommand(flags.type ?? '')) await emitAsCommand(context, flags);
+  else await emitOne(context, createEvent(context, flags), flags);
 }
 
 async function emitAsCommand(context: Context, flags: EmitFlags): Promise<void> {

@@ -106,8 +106,9 @@ function formatError({ error, otherErrors }: FailureFinding): string {
 function describeIncomplete({ incomplete }: Insights): string[] {
   if (incomplete === null) return [];
   const { reason, sessions } = incomplete;
-  if (reason === 'key')
+  if (reason === 'key') {
     return ['To see recurring failures, use a token that can read conversations.'];
+  }
   return [
     `Recurring failures leave out ${formatCount(sessions, 'session')} stored without text.`,
     'To save conversations, run: aep setup. For past ones, run: aep history import --from all --capture',

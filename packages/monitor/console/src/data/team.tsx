@@ -1,7 +1,7 @@
 // Sender names and the person filter, for collectors with more than one sender.
 import { ANONYMOUS, findDeliverer, LOCAL_PROGRAMS, OWNER, UNKNOWN } from '@aepkit/access/principal';
-import { isOwnSender } from '@aepkit/model/activity';
 import type { SenderInfo } from '@aepkit/model/api';
+import { isOwnSender } from '@aepkit/model/api/client';
 import { signal } from '@preact/signals';
 
 import { changePreferences, preferences } from './preferences.js';

@@ -25,13 +25,12 @@ export type SessionActions = ReturnType<typeof useSessionActions>;
  */
 export function useSessionActions(session: Session) {
   const { outcome, continuedIn } = session;
-  const available = useAvailableActions(session);
-  const { canEnd = false, otherAgents = [] } = available ?? {};
+  const { isLoaded, canEnd, otherAgents } = useAvailableActions(session);
   const [openDialog, setOpenDialog] = useState<'continue' | 'end'>();
 
   const quotas = rankByQuota(otherAgents, limits.value?.agents ?? [], minute.value);
   // Without another connected agent, there's still the handoff to copy.
-  const canHandOff = available !== undefined && session.turn !== null && !isMidTurn(session);
+  const canHandOff = isLoaded && session.turn !== null && !isMidTurn(session);
   const needsHandoff = canHandOff && outcome === 'limited' && continuedIn === undefined;
   const props = { session, onClose: () => setOpenDialog(undefined) };
   return {
@@ -50,7 +49,8 @@ function useAvailableActions({ sessionId, state }: Session) {
   const { data, isStale } = useLoad('GET /api/sessions/{sessionId}/actions', input, {
     revision: state,
   });
-  return isStale ? undefined : data;
+  if (data === undefined || isStale) return { isLoaded: false, canEnd: false, otherAgents: [] };
+  return { isLoaded: true, ...data };
 }
 
 export function RowButton({ session }: { session: Session }) {

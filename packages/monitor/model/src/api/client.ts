@@ -34,3 +34,4 @@ export { firstEventCommand } from './client/first-event.js';
 export { MAX_PAGE_ROWS, MAX_REPLY_CHARS, WHOLE_TEXT_CHARS } from './page-size.js';
 export { describeFold, describeItem, type LineStyle } from './client/item-text.js';
 export { findSessions, listSessions, type SessionQuery } from './client/sessions.js';
+export { isOwnSender } from './client/senders.js';

@@ -1,9 +1,8 @@
 // The filters above Sessions and Insights. They offer only values that exist, with counts.
 import './filter-menus.css';
 
-import { isOwnSender } from '@aepkit/model/activity';
 import type { Facets } from '@aepkit/model/api';
-import { NO_PROJECT, PLACE_NAMES, PLACES } from '@aepkit/model/api/client';
+import { isOwnSender, NO_PROJECT, PLACE_NAMES, PLACES } from '@aepkit/model/api/client';
 import { ownString } from '@aepkit/utils';
 import type { ComponentChildren } from 'preact';
 

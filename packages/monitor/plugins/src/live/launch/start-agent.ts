@@ -32,7 +32,7 @@ export async function loadStartableAgents(): Promise<StartableAgent[]> {
   });
 }
 
-/** Returns the connected agents that `aep resume --in` could hand one of the owner's sessions to. */
+/** Returns the connected agents that `aep resume --in` could hand a session to. */
 export async function listOtherAgents({ agent, sender }: SessionSummary): Promise<string[]> {
   if (sender !== OWNER) return [];
   const names: string[] = [];
