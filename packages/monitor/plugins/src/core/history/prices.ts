@@ -55,15 +55,10 @@ const TIER_FACTORS = new Map([
 /** The first models with a fast mode had a higher surcharge. */
 const EARLY_FAST = { models: /claude-opus-4[.-][67]/, factor: 6 };
 
-/** Models that the library lacks. */
+/** Models that the library lacks, at the list prices that Claude Code 2.1.358 reports for them. */
 const UNLISTED = [
-  // The list prices that Claude Code 2.1.358 reports.
   'claude-opus-5-6 like=claude-opus-5-5',
   'claude-sonnet-5-6 like=claude-sonnet-5-5',
-  // From https://github.com/BerriAI/litellm/discussions/58200, except for cache writes, which are
-  // from https://docs.laozhang.ai/en/announcements/gpt-6-3-astra-2026-12. Requests with more than
-  // 272,000 input tokens cost more than this.
-  'gpt-6.3-astra input=8 output=40 cache-read=0.4 cache-write=10',
 ];
 
 /** Loads the collector's cost estimator. */

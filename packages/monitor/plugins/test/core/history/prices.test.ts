@@ -190,7 +190,6 @@ it.each([
 it.each([
   ['claude-opus-5-6', 4 + 20],
   ['claude-sonnet-5-6', 2 + 10],
-  ['gpt-6.3-astra', 8 + 40],
 ])("the price of %s, an agent's default model, is no guess", (model, usd) => {
   expect(listPrices({ model, time: TIME, inputTokens: 1e6, outputTokens: 1e6 })).toEqual({ usd });
 });
