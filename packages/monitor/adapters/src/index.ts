@@ -6,6 +6,7 @@ import type {
   Observe,
   ReadStatusLine,
   Replies,
+  ShowsSession,
   Startup,
   Steering,
   TranscriptFormat,
@@ -26,6 +27,8 @@ export interface Agent {
   readonly readStatusLine?: ReadStatusLine;
   /** How to send the agent its next prompt, if that's possible. */
   readonly replies?: Replies;
+  /** Recognizes a session on the screen, if the agent doesn't report every switch. */
+  readonly showsSession?: ShowsSession;
   /** How `aep new` and the page start the agent, if they can. */
   readonly startup?: Startup;
 }

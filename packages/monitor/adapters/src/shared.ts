@@ -28,3 +28,9 @@ export function readIndexEntry(sources: Sources, idField: string): unknown {
   const end = index.indexOf('\n', start);
   return start < 0 || end < 0 ? undefined : tryParseJson(index.slice(start, end));
 }
+
+/** Returns whether part of a terminal's title is this name, possibly cut short with an ellipsis. */
+export function spellsName(text: string, name: string): boolean {
+  const start = /^(.+)(?:…|\.{3})$/.exec(text)?.[1];
+  return text === name || (start !== undefined && name.startsWith(start));
+}

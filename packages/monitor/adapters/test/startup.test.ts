@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 
 import { startup as claude } from '../src/claude-code/index.js';
-import { startup as codex } from '../src/codex/index.js';
+import { showsSession as showsCodex, startup as codex } from '../src/codex/index.js';
 import type { Screen } from '../src/kit/index.js';
-import { startup as opencode } from '../src/opencode/index.js';
+import { showsSession as showsOpenCode, startup as opencode } from '../src/opencode/index.js';
 
 /** `|` is a visible cursor, `¦` a hidden one, and capitals are faint. */
 function toScreen(...rows: string[]): Screen {
@@ -30,7 +30,30 @@ it.for([
   ['a long paste in OpenCode', opencode, inBox(' ┃  PASTED |'), 'PASTED'],
   ['a dialog on top of the input of OpenCode', opencode, inBox(' ┃      |SEARCH'), undefined],
   ['a dialog above the input of OpenCode', opencode, ['    |SEARCH', ...inBox(' ┃')], undefined],
+  ['an input of Claude Code', claude, ['────────', '❯ |', '────────', '  ● main'], ''],
+  ["a subagent's input", claude, ['────────', '❯ |', '────────', '  ◯ main'], undefined],
+  ["a subagent's placeholder", claude, ['────────', '❯ |Message @a…', '────────'], undefined],
   ['a choice of Claude Code', claude, ['────────', ' trust it?', '¦❯ 1. yes'], undefined],
 ] as const)('reads %s', ([, { input }, rows, text]) => {
   expect(input.read(toScreen(...rows))).toBe(text);
+});
+
+it.for([
+  ['Fix the cart | shop', showsCodex, true],
+  ['⠋ Fix the cart | shop', showsCodex, true],
+  ['[ ! ] Action Required | Fix the... | shop', showsCodex, true],
+  ['Fix the cart again | shop', showsCodex, false],
+  ['Fix the cart', showsCodex, false],
+  [undefined, showsCodex, false],
+  ['OC | Fix the cart', showsOpenCode, true],
+  ['OC | Fix the …', showsOpenCode, true],
+  ['OC | Fix the cart (fork #1)', showsOpenCode, false],
+  ['OpenCode', showsOpenCode, false],
+] as const)('tells from the title %j whether a session is shown', ([title, shows, isShown]) => {
+  expect(shows({ ...toScreen('│ a table │', '› |'), title }, 'Fix the cart')).toBe(isShown);
+});
+
+it("doesn't trust the title of Codex beside a side chat", () => {
+  const screen = { ...toScreen('   │ side chat', '›  │ › |', ''), title: 'Orders | shop' };
+  expect(showsCodex(screen, 'Orders')).toBe(false);
 });

@@ -2,7 +2,7 @@
 // "unknown".
 import { defined, isCount, tryParseJson } from '@aepkit/utils';
 
-import { type Observation, type Observe, own, ownString, UNKNOWN } from '../kit/index.js';
+import { type Observation, type Observe, own, ownCount, ownString, UNKNOWN } from '../kit/index.js';
 
 /** Keyed by the file's `status`. `shell` means that only a background command is running. */
 const STATES = new Map<unknown, Observation['state']>([
@@ -21,6 +21,10 @@ export const observe: Observe = (sources) => {
   const file = tryParseJson(text);
   // After `/clear` or `/resume`, the file describes a different session.
   if (ownString(file, 'sessionId') !== session) return UNKNOWN;
+  // "← for agents" continues the conversation in a job, and this process can then show any job.
+  if (ownString(file, 'parkedJobId') !== undefined) {
+    return { state: 'gone', since: ownCount(file, 'updatedAt'), hasMoved: true };
+  }
   const state = STATES.get(own(file, 'status'));
   const since = own(file, 'statusUpdatedAt');
   if (state === undefined || !isCount(since)) return UNKNOWN;
@@ -29,5 +33,6 @@ export const observe: Observe = (sources) => {
   const promptedAt = own(file, 'promptedAt');
   const isAboutLatestPrompt = isCount(promptedAt) && (turn?.since ?? 0) >= promptedAt;
   const refusal = state === 'idle' && isAboutLatestPrompt ? turn?.refusal : undefined;
-  return defined({ state, since, refusal });
+  const isInBackground = own(file, 'kind') === 'bg' || undefined;
+  return defined({ state, since, refusal, isInBackground });
 };

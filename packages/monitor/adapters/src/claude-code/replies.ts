@@ -6,6 +6,10 @@ const RULE = /^─{8}|^─+ [↑↓] \d+ more ─/;
 /** The upper rule of an input that is too long to show its first line. */
 const SCROLLED = /^─+ ↑ \d+ more ─/;
 const MARKER = '❯';
+/** In the list below the input, while a subagent's conversation is open. */
+const MAIN_NOT_SHOWN = /^[❯ ] ◯ main\b/;
+/** The placeholder there, in case the list has scrolled. */
+const TO_SUBAGENT = /^❯\sMessage @\S.*…\s*$/;
 
 export const input: TerminalInput = {
   read: readInput,
@@ -25,6 +29,9 @@ export function readInput({ lines, cursorLine }: Screen): string | undefined {
   const top = isRule.lastIndexOf(true, inputLine);
   const bottom = isRule.indexOf(true, inputLine);
   if (top < 0 || bottom <= top) return undefined;
+  // A subagent's input looks the same, and the status file doesn't tell them apart.
+  if (texts.slice(bottom).some((text) => MAIN_NOT_SHOWN.test(text))) return undefined;
+  if (TO_SUBAGENT.test(texts[top + 1] ?? '')) return undefined;
 
   if (SCROLLED.test(texts[top] ?? '')) return texts.slice(top + 1, bottom).join('\n');
   const [marker, ...cells] = lines.slice(top + 1, bottom).flat();

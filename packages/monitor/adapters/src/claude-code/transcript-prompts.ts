@@ -17,6 +17,8 @@ export interface Prompt extends UserInput {
   readonly isEarly: boolean;
   /** Whether the agent gave the turn an id. Versions before 2.1 don't. */
   readonly isNamed: boolean;
+  /** In a copy from another session, the id that the turn had there. */
+  readonly originalRun: string | undefined;
 }
 
 export function createPrompt(input: UserInput, line: JsonObject, time: number): Prompt {
@@ -28,10 +30,24 @@ export function createPrompt(input: UserInput, line: JsonObject, time: number): 
     time,
     run: name ?? uuid,
     isNamed: name !== undefined,
+    originalRun: name === undefined ? firstString(line, 'turnPromptId') : undefined,
     isEarly: false,
     cwd: firstString(line, 'cwd'),
     branch: firstString(line, 'gitBranch'),
   };
+}
+
+/**
+ * Returns a copied prompt as the start of a turn that has moved to this session. It gets the id of
+ * the first response here, since the original is stored under its own.
+ */
+export function toMovedPrompt(
+  prompt: Prompt | undefined,
+  response: JsonObject,
+  time: number,
+): Prompt | undefined {
+  if (prompt?.originalRun === undefined) return undefined;
+  return { ...prompt, uuid: firstString(response, 'uuid') ?? '', run: prompt.originalRun, time };
 }
 
 /**

@@ -19,6 +19,7 @@ import {
   ownCount,
   ownString,
   rewindEvent,
+  type SessionMove,
   type StepParts,
   thinkingText,
   type TranscriptStep,
@@ -43,6 +44,7 @@ import {
   isUnannounced,
   type Prompt,
   toEndId,
+  toMovedPrompt,
 } from './transcript-prompts.js';
 import { TokenCounter, withUniqueId } from './transcript-tokens.js';
 
@@ -72,6 +74,8 @@ export class TranscriptSession {
    * A prompt awaiting its first response, since it may turn out to be a copy or a local command.
    */
   #pendingPrompt: Prompt | undefined;
+  /** The prompt of the latest turn, even if it's a copy. */
+  #latestPrompt: Prompt | undefined;
   /** Whether we're reading lines that a resume or fork copied from another session. */
   #isCopy = false;
   /** The id of the latest copied response, which can span several lines. */
@@ -153,6 +157,18 @@ export class TranscriptSession {
     const heldSteps = this.#releasePlan(leftImmediately ? 'left' : 'denied');
     const steps = this.#tokens.readTotals(line, this.#time);
     return this.#isStarted ? [...heldSteps, ...steps] : [];
+  }
+
+  /** Reads the line that Claude Code writes when it moves the conversation to the background. */
+  readMove(line: JsonObject, time: number): SessionMove | undefined {
+    const session = firstString(line, 'continuedInSessionId');
+    if (session === undefined) return undefined;
+    const waiting = this.#pendingPrompt?.kind === 'command' ? undefined : this.#pendingPrompt;
+    const prompt = waiting ?? (this.#state === 'open' ? this.#latestPrompt : undefined);
+    if (prompt === undefined) return { session };
+    const common = { session_id: session, hook_event_name: 'Move', prompt_id: prompt.run };
+    const event = unannouncedPromptEvent(prompt.prompt);
+    return { session, turn: transcriptStep(common, { id: `move ${session}`, time, event }) };
   }
 
   /** Reports a changed title. */
@@ -309,6 +325,7 @@ export class TranscriptSession {
     }
     this.#isStarted = true;
     this.#hasStopped = false;
+    this.#latestPrompt = prompt;
     this.#run = run;
     this.#endId = toEndId(prompt);
     this.#state = 'open';
@@ -387,15 +404,22 @@ export class TranscriptSession {
     if (id !== this.#lastCopiedId) this.copies += 1;
     this.#lastCopiedId = id;
     this.#isCopy = true;
+    this.#latestPrompt = this.#pendingPrompt ?? this.#latestPrompt;
     this.#pendingPrompt = undefined;
     this.#tokens.markAsFork();
     return [];
   }
 
-  /** If the start of the file is missing, its first response gets a turn with an empty prompt. */
+  /**
+   * A session's first response may continue a turn that has moved here. If the start of the file is
+   * missing instead, it gets a turn with an empty prompt.
+   */
   #assumePrompt(line: JsonObject, time: number): void {
     if (this.#isStarted) return;
-    this.#pendingPrompt ??= createPrompt({ kind: 'prompt', prompt: '' }, line, time);
+    this.#pendingPrompt =
+      toMovedPrompt(this.#pendingPrompt ?? this.#latestPrompt, line, time) ??
+      this.#pendingPrompt ??
+      createPrompt({ kind: 'prompt', prompt: '' }, line, time);
   }
 
   /** Reports reasoning immediately, but buffers text until it's clearly not the answer. */

@@ -6,6 +6,7 @@ import {
   ownString,
   ownTime,
   parsePayload,
+  type SessionMove,
   type SubagentFiles,
   type TranscriptFormat,
   type TranscriptReader,
@@ -80,6 +81,7 @@ class Reader implements TranscriptReader {
   version: string | undefined;
   /** Only set when a hook has just blocked a prompt. The status file covers other turns. */
   turn: TranscriptTurn | undefined;
+  move: SessionMove | undefined;
   readonly #sessions = new BoundedMap<TranscriptSession>(MAX_SESSIONS);
 
   read(text: string): readonly TranscriptStep[] | undefined {
@@ -97,6 +99,10 @@ class Reader implements TranscriptReader {
     // A missing time is NaN.
     if (!(time >= 0)) return undefined;
     this.version = ownString(line, 'version') ?? this.version;
+    if (type === 'continued-in') {
+      this.move = this.#getOrCreateSession(id).readMove(line, time);
+      return [];
+    }
     this.#trackRefusal(line, time);
     return this.#getOrCreateSession(id).read(line, time);
   }

@@ -1,4 +1,4 @@
 export { adapter, AGENT, coverage, hookSettings, replies } from './adapter.js';
 export { observe } from './observe.js';
-export { startup } from './startup.js';
+export { showsSession, startup } from './startup.js';
 export { steering } from './steering.js';

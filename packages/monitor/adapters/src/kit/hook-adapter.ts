@@ -167,13 +167,14 @@ export class HookAdapter {
   }
 
   /**
-   * Returns whether a record is for an unknown hook in a session with no Events, and so may come
-   * from another program. Restore the session first.
+   * Returns whether a record must not be a session's first: either its hook is unknown, so it may
+   * come from another program, or all of its Events are implied. Restore the session first.
    */
   isStray({ hook, session, events }: HookRecord): boolean {
-    if (Object.hasOwn(this.#reader.spec.hooks, hook)) return false;
-    const hasEvents = (this.#sessions.get(session)?.lastAt ?? 0) > 0;
-    return !hasEvents && events.every(({ type }) => type.startsWith('x.'));
+    if ((this.#sessions.get(session)?.lastAt ?? 0) > 0) return false;
+    return Object.hasOwn(this.#reader.spec.hooks, hook)
+      ? events.length > 0 && events.every(({ isImplied }) => isImplied === true)
+      : events.every(({ type }) => type.startsWith('x.'));
   }
 
   /**

@@ -94,6 +94,9 @@ export interface HookEvent {
   /**
    * On `session.started`: the start is only implied by another hook, such as a prompt in an old
    * editor chat. It's dropped if the session is live.
+   *
+   * On the start or the end of a session that nobody may ever use: a call that has no other Events
+   * doesn't open the session.
    */
   readonly isImplied?: boolean;
   /**

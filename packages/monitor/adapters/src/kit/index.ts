@@ -21,7 +21,7 @@ export { isExpendable, mayBeSilent } from './hook-record.js';
 export { isToken } from './hook-call.js';
 export { parseEmbedded, parsePayload } from './parse-payload.js';
 export { addedPromptEvent, noticeEvent, promptEvent, unannouncedPromptEvent } from './prompts.js';
-export type { Cell, Keystroke, Replies, Screen, TerminalInput } from './replies.js';
+export type { Cell, Keystroke, Replies, Screen, ShowsSession, TerminalInput } from './replies.js';
 export type { Startup } from './startup.js';
 export { deriveIdempotencyKey, isEventOfCall, isIdempotencyKey } from './idempotency-key.js';
 export {
@@ -101,6 +101,7 @@ export type { Proposal, ToolView } from './preview/proposal.js';
 export type { HookRecord } from './hook-record.js';
 export type {
   DatabaseQueries,
+  SessionMove,
   StepParts,
   SubagentFiles,
   TranscriptFormat,

@@ -24,6 +24,12 @@ export interface Observation {
   readonly isReviewed?: boolean | undefined;
   /** The session's name, as set by the user or the agent. */
   readonly name?: string | undefined;
+  /** Whether another open session has the same name, so a title could mean either. */
+  readonly isNameShared?: boolean | undefined;
+  /** When `gone`, whether the conversation continues in another session. */
+  readonly hasMoved?: boolean | undefined;
+  /** Whether the session has no terminal of its own, but any terminal can attach to it. */
+  readonly isInBackground?: boolean | undefined;
 }
 
 /** A child process of the agent. */

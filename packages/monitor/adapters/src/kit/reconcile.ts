@@ -37,9 +37,9 @@ export function reconcile(
   options: ReconcileOptions,
 ): readonly WireEvent[] {
   const { session, now } = options;
-  const { state, since, name } = observation;
+  const { state, name } = observation;
   if (!session.isLive) return [];
-  if (state === 'gone') return endSession(Math.max(since, session.lastAt), options);
+  if (state === 'gone') return endSession(observation, options);
   return [
     ...(name === undefined ? [] : linkEvent(nameEvent(options.lowering.agent, name), now, options)),
     ...closeRequests(observation, options),
@@ -49,7 +49,14 @@ export function reconcile(
 }
 
 /** If the agent exits between turns, we can't tell why. */
-function endSession(time: number, options: ReconcileOptions): readonly WireEvent[] {
+function endSession(
+  { since, hasMoved }: Observation,
+  options: ReconcileOptions,
+): readonly WireEvent[] {
+  const time = Math.max(since, options.session.lastAt);
+  if (hasMoved === true) {
+    return linkEvent({ type: 'session.ended', data: { reason: 'normal' } }, time, options);
+  }
   const linker = createLinker(time, options);
   const data = linker.crashRun() ? { reason: 'killed' } : {};
   return [...linker.events, ...linkEvent({ type: 'session.ended', data }, time, options)];

@@ -34,6 +34,13 @@ export interface TerminalInput {
   readonly maxPasteChars?: number;
 }
 
+/**
+ * Returns whether a screen belongs to the session with this name. An adapter must export this as
+ * `showsSession` if its agent can switch to another conversation without reporting that. Nothing is
+ * typed into its terminal unless this returns true.
+ */
+export type ShowsSession = (screen: Screen, name: string) => boolean;
+
 /** Esc, or Ctrl with a lowercase letter, such as `C-c`. */
 export type Keystroke = 'Escape' | `C-${string}`;
 
@@ -45,6 +52,8 @@ export interface Screen {
   readonly cursorLine: number | undefined;
   /** The cursor's zero-based column, if it's visible and the terminal reports it. */
   readonly cursorColumn?: number | undefined;
+  /** The title that the program has set, if the terminal reports it. */
+  readonly title?: string | undefined;
 }
 
 /** A character on a {@link Screen}. */

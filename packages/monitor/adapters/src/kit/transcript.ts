@@ -95,12 +95,22 @@ export interface TranscriptReader {
    * Whether this file holds a single turn, after which the session returns to the previous file.
    */
   readonly isDetour?: boolean;
+  /** Set once the agent has moved the conversation to another session. */
+  readonly move?: SessionMove | undefined;
   /** The latest limits and context usage, if recorded. Each update is a new object. */
   readonly gauges?: Gauges | undefined;
   /** How many responses were skipped as copies from another session. */
   readonly copies?: number;
   /** The agent version that wrote the latest line, if known. */
   readonly version: string | undefined;
+}
+
+/** Says where a conversation continues. */
+export interface SessionMove {
+  /** The id of the new session. */
+  readonly session: string;
+  /** If a turn was open, the step that starts it in the new session. No hook reports that. */
+  readonly turn?: TranscriptStep | undefined;
 }
 
 /** Where to find a session's subagent transcripts. */

@@ -7,5 +7,5 @@ export {
   hookSettings,
   replies,
 } from './adapter.js';
-export { startup } from './startup.js';
+export { showsSession, startup } from './startup.js';
 export { steering } from './steering.js';

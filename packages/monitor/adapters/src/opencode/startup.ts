@@ -1,5 +1,5 @@
-import type { Screen, Startup } from '../kit/index.js';
-import { cellText } from '../shared.js';
+import type { Screen, ShowsSession, Startup } from '../kit/index.js';
+import { cellText, spellsName } from '../shared.js';
 
 /** The left edge of the input box, and the corner below it. */
 const EDGE = '┃';
@@ -8,12 +8,17 @@ const CORNER = '╹';
 const INDENT = 3;
 /** The box ends with an empty line, and one that names the model. */
 const FOOTER_LINES = 2;
+const TITLE_PREFIX = 'OC | ';
 
 export const startup: Startup = {
   program: 'opencode',
   resumeArgs: (session) => ['--session', session],
   input: { read: readInput, clearKeys: ['C-c'], commands: /^(?:[!/]|(?:exit|quit|:q)$)/ },
 };
+
+/** OpenCode never reports which session a terminal shows, but it does put that in the title. */
+export const showsSession: ShowsSession = ({ title = '' }, name) =>
+  title.startsWith(TITLE_PREFIX) && spellsName(title.slice(TITLE_PREFIX.length), name);
 
 function readInput({ lines, cursorLine, cursorColumn }: Screen): string | undefined {
   if (cursorLine === undefined || cursorColumn === undefined) return undefined;

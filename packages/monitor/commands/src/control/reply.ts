@@ -45,7 +45,7 @@ async function sendReply(
   const id = name ?? (await askForSession(context, flags, problem, { current: true }));
   const providedText = await readReply(context, words, flags);
   const history = new HistoryClient(context, flags);
-  const [{ sessionId }] = await history.find(id);
+  const [{ sessionId, continuedIn }] = await history.find(id);
   if (history.isOffline) {
     throw new CliError('a reply needs a running collector. Start it with: aep collector start');
   }
@@ -57,6 +57,11 @@ async function sendReply(
   }
 
   // Check this before prompting, so that nobody writes a reply that can't be sent.
+  if (state.obstacle?.code === 'ended' && continuedIn !== undefined) {
+    const next = continuedIn.sessionId;
+    const reason = `This conversation continues in session ${next}. To open it, run: aep resume ${next}`;
+    throw new CliError(`not sent: ${reason}`, EXIT.rejected);
+  }
   if (state.channel === null) throw notSentError(state.obstacle);
   const text = providedText ?? (await askText(context, 'Your reply'));
   const after = state.latest?.id ?? null;

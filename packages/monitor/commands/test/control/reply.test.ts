@@ -19,19 +19,20 @@ interface Scenario extends Partial<ReplyState> {
   readonly steps?: readonly Partial<Reply>[];
   readonly input?: string;
   readonly terminal?: boolean;
+  readonly continuedIn?: { readonly sessionId: number };
 }
 
 /** Runs `aep reply 3f2a` against a scripted collector. */
 async function reply(
   args: readonly string[],
-  { steps = [{ state: 'arrived' }], input = '', terminal, ...state }: Scenario = {},
+  { steps = [{ state: 'arrived' }], input = '', terminal, continuedIn, ...state }: Scenario = {},
 ) {
   const pending = [...steps];
   await using home = await tempDir();
   await using api = await fakeApi({
     'GET /api/sessions': () => ({
       now: 0,
-      sessions: [{ sessionId: 7, session: '3f2a-whole', name: 'Coupons' }],
+      sessions: [{ sessionId: 7, session: '3f2a-whole', name: 'Coupons', continuedIn }],
     }),
     [`GET ${REPLIES}`]: (): ReplyState => {
       const initial: ReplyState = {
@@ -59,6 +60,14 @@ async function reply(
 }
 
 describe('sending', () => {
+  it('aep reply says where an ended conversation continues', async () => {
+    const obstacle = { code: 'ended', message: 'It has ended.', isLasting: true } as const;
+    const ended = { channel: null, obstacle, continuedIn: { sessionId: 8 } };
+    const { stderr, writes } = await reply(['Go'], ended);
+    expect(stderr).toContain('aep resume 8');
+    expect(writes).toEqual([]);
+  });
+
   it('aep reply sends its words as a prompt for the turn that it saw, and waits until it arrives', async () => {
     const steps = [{ state: 'sending' }, { state: 'arrived' }] as const;
     expect(await reply(['Go', 'ahead'], { steps })).toEqual({

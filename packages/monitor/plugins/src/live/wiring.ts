@@ -8,6 +8,7 @@ import { reopenIfAnswerIsLost } from './approvals/held-requests.js';
 import { previewRoute } from './approvals/previews.js';
 import { serveProgramPreviews } from './approvals/program-previews.js';
 import { ServerPrompts } from './approvals/server-prompts.js';
+import { Moves } from './handoff/moves.js';
 import { HookServer } from './hooks/hook-server.js';
 import { HookRoute } from './hooks/route.js';
 import { HOOKS } from './ingest/hook-principal.js';
@@ -81,6 +82,7 @@ function wireSessions(
   const { id: instance, hub, state, log } = host;
   const { adapters, hookIngest, largeCalls, spools } = ingest;
   const sessions = new Sessions({ hub, hookIngest, history, instance, markArmed, log });
+  const moves = new Moves({ sessions, history, log });
   const reconciler = new Reconciler({
     sessions,
     agents,
@@ -94,12 +96,19 @@ function wireSessions(
       largeCalls.readStep(step, { adapter, options, caller: HOOKS }),
     flushSpools: () => spools.flush(),
     checkRequests: (adapter, observation) => reopenIfAnswerIsLost(history, adapter, observation),
+    onMove: (from, move) => moves.add(from, move),
   });
   hookIngest.setObserver({
-    beforeCall: (record) => reconciler.beforeCall(record),
+    async beforeCall(record) {
+      await moves.follow(record);
+      await reconciler.beforeCall(record);
+    },
     consultSources: (record) => reconciler.consultSources(record),
     findClaimant: (agent) => sessions.targets.find(agent),
-    onStored: (record) => reconciler.hookCalled(record),
+    onStored(record) {
+      reconciler.hookCalled(record);
+      void moves.follow(record);
+    },
     onEvents: (name, events) => sessions.get(name)?.onEvents(events),
   });
   return { sessions, reconciler };

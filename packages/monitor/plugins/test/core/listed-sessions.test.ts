@@ -51,3 +51,19 @@ it("a project that is guessed from a worktree's path widens no agent's search", 
   expect(await list(collector, `scope=${project}/lima`)).toEqual(['lima']);
   expect(await list(collector, 'scope=~/shop')).toEqual([]);
 });
+
+it.for([
+  ['the same agent', 'claude-code', { outcome: 'done', turn: { outcome: 'finished' } }],
+  ['another agent', 'codex', { outcome: null, turn: null }],
+] as const)("only a move keeps the old session's result: %s", async ([, agent, expected]) => {
+  await using collector = await startHistory();
+  const old = { session: 'old', agent: 'claude-code', run: 'r1', data: {} };
+  const link = { type: `x.${agent}.session.handoff`, subject: 'old', data: {} };
+  await collector.emit([
+    buildEvent({ ...old, id: 'start', seq: 0, type: 'run.started' }),
+    buildEvent({ ...old, id: 'end', seq: 1, type: 'run.finished' }),
+    buildEvent({ ...link, id: 'link', session: 'new', agent, seq: 0 }),
+  ]);
+  const { body } = await collector.call('GET /api/sessions?prefix=new');
+  expect(body).toMatchObject({ sessions: [{ turns: 0, ...expected }] });
+});

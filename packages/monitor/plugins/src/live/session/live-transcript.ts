@@ -1,5 +1,6 @@
 import type {
   Gauges,
+  SessionMove,
   TranscriptFormat,
   TranscriptStep,
   TranscriptTurn,
@@ -42,6 +43,7 @@ export class LiveTranscript {
   /** Whether the reader may be holding back steps that we haven't peeked at yet. */
   #mayHoldSteps = false;
   #takenGauges: Gauges | undefined;
+  #takenMove: SessionMove | undefined;
 
   /**
    * @param readUntil how far the previous collector had read, in milliseconds since 1970. An older
@@ -94,6 +96,14 @@ export class LiveTranscript {
     const isNew = gauges !== this.#takenGauges;
     this.#takenGauges = gauges;
     return isNew ? gauges : undefined;
+  }
+
+  /** Returns where the conversation continues, if that's new since the last call. */
+  takeMove(): SessionMove | undefined {
+    const move = this.#main?.reader.move;
+    const isNew = move !== this.#takenMove;
+    this.#takenMove = move;
+    return isNew ? move : undefined;
   }
 
   /**

@@ -101,8 +101,9 @@ export function createDeps({
   history,
   hookIngest,
   ceiling = 'metadata',
-}: PartOptions): TranscriptDeps & ImportDeps & Pick<ReconcilerDeps, 'checkRequests'> {
+}: PartOptions): TranscriptDeps & ImportDeps & Pick<ReconcilerDeps, 'checkRequests' | 'onMove'> {
   return {
+    onMove: () => Promise.resolve(),
     checkRequests: (live, observation) => reopenIfAnswerIsLost(history, live, observation),
     createAdapter: () => adapter.create({ host: 'box', ceiling, namedRuns: true }),
     readStep: ({ payload, time, events }, reader, options) =>

@@ -11,11 +11,12 @@ import { linkHandoffs } from './handoffs.js';
  * sessions that are still being rebuilt after an upgrade.
  */
 export async function viewSessions(
-  { catalog }: CatalogReader,
+  history: CatalogReader,
   summaries: readonly SessionSummary[],
   caller: Principal,
 ): Promise<Session[]> {
   if (summaries.length === 0) return [];
+  const { catalog } = history;
   const allEntries = await catalog.entries();
   const ids = new Set(summaries.map(({ sessionId }) => sessionId));
   const entries = allEntries.filter(({ sessionId }) => ids.has(sessionId));
@@ -26,7 +27,7 @@ export async function viewSessions(
   const handoffs = linkHandoffs(allEntries);
 
   const now = Date.now();
-  return summaries.flatMap((summary) => {
+  const sessions = summaries.flatMap((summary) => {
     const session = viewSession(summary, now, caller);
     if (session === undefined) return [];
     const projectName = names.get(projects.get(session.sessionId) ?? '') ?? null;
@@ -37,6 +38,21 @@ export async function viewSessions(
       cost: costs.get(session.sessionId),
     };
   });
+  return await Promise.all(sessions.map((session) => withMovedResult(history, session, caller)));
+}
+
+/** Until its first turn, a session that continues one of the same agent shows that one's result. */
+async function withMovedResult(
+  history: CatalogReader,
+  session: Session,
+  caller: Principal,
+): Promise<Session> {
+  const { agent, continues, state, turn } = session;
+  if (continues?.agent !== agent || turn !== null || state === 'working') return session;
+  const [summary] = await history.sessions({ sessionId: continues.sessionId });
+  const previous = summary && viewSession(summary, Date.now(), caller);
+  if (previous === undefined || previous.outcome === null) return session;
+  return { ...session, outcome: previous.outcome, turn: previous.turn };
 }
 
 /** Loads the full API session for each catalog entry, preserving their order. */
