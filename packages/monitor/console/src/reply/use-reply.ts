@@ -36,7 +36,7 @@ const DELIVERY_BY_STATE: Readonly<Record<Reply['state'], Delivery>> = {
   'taken-back': 'withdrawn',
 };
 const POLL_INTERVAL_MS = { fast: 1000, slow: 5000 };
-const TRANSIENT_OBSTACLES = ['sending', 'draft', 'no-input'];
+const TRANSIENT_OBSTACLES = ['sending', 'draft', 'no-input', 'suspended'];
 
 /** Manages a session's draft and latest reply. `send` and `withdraw` reject on API errors. */
 export function useReply(session: Session, onArrival?: () => void) {

@@ -16,6 +16,8 @@ const REPLY_OBSTACLE = Type.Object({
     'no-way',
     'draft',
     'no-input',
+    'background',
+    'suspended',
     'interrupted',
     'turn-ended',
     'overtaken',

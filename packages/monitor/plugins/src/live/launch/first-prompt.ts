@@ -44,7 +44,7 @@ export async function typePrompt(
 ): Promise<boolean> {
   const pane = (await readPrivateTerminal(socket))?.pane;
   if (pane === undefined) return false;
-  // Nothing else in the pane reads keys, so they can only go to the agent.
+  // Nothing else in the pane reads keys, and the agent shows the session that it was started with.
   const typist = new Typist(() => Promise.resolve({ ...pane, readState: () => 'idle' }));
 
   let readyPolls = 0;
@@ -52,6 +52,8 @@ export async function typePrompt(
   while (await delay(systemTimers, POLL_INTERVAL_MS, signal)) {
     const screen = await readScreen(socket);
     if (screen === undefined) return false;
+    // The person got there first, and a command such as /resume can switch to another session.
+    if (attempts === 0 && input.commands.test(input.read(screen) ?? '')) return false;
     // After a failed attempt, our own text may still be in the input.
     const isReady =
       attempts === 0 ? input.read(screen) === '' : (await typist.findObstacle(input)) === undefined;

@@ -2,11 +2,13 @@
 import type { Replies, TerminalInput } from '@aepkit/adapters/kit';
 import { type Agent, isPlainId } from '@aepkit/agents';
 import { type ProgramError, runProgram } from '@aepkit/agents/installation/programs';
+import { parseProcess } from '@aepkit/agents/process';
 import type { Log } from '@aepkit/plugin';
 
 import { findServer } from '../session/agent-server.js';
 import type { LiveSession } from '../session/live-session.js';
 import type { SessionName } from '../shared/session-name.js';
+import { isSuspended } from '../terminal/agent-terminal.js';
 import type { ObstacleCode } from './obstacles.js';
 import type { Typist } from './typing.js';
 
@@ -87,7 +89,15 @@ async function throughTerminal(
   if (terminal === undefined) return 'no-way';
   const send: Channel['send'] = (text) => deps.typist.type(text, terminal);
   const obstacle = await deps.typist.findObstacle(terminal, recipient);
+  if (obstacle === 'no-way') return await explainMissingPane(deps.session.running);
   return obstacle ?? { commands: terminal.commands, send };
+}
+
+/** Advice to use tmux is no help to someone who already does. */
+async function explainMissingPane(running: LiveSession['running']): Promise<ObstacleCode> {
+  if (running?.process === undefined) return 'no-way';
+  if (running.observe().isInBackground === true) return 'background';
+  return (await isSuspended(parseProcess(running.process).pid)) ? 'suspended' : 'no-way';
 }
 
 async function runCommand([program, ...args]: readonly [string, ...string[]], log: Log) {

@@ -16,7 +16,11 @@ const MESSAGES: Readonly<Record<ObstacleCode, (title: string, replies: Replies) 
       ? `To reply from here, restart ${title} so that it connects to aepkit.`
       : `To reply from here, start ${title} with aep new, or in tmux, Zellij or kitty.`,
   draft: () => "There's unsent text in its terminal. Send or delete that first.",
-  'no-input': () => "Its terminal isn't showing the input line.",
+  'no-input': () =>
+    "Its terminal may be showing a dialog or another conversation. Go back to this session's input line, or reply there.",
+  background: (title) =>
+    `${title} runs this session in the background. To reply, open it with aep resume.`,
+  suspended: (title) => `${title} is suspended. Run fg in its terminal first.`,
   interrupted: (title) =>
     `After a stopped turn, ${title} needs its next prompt in its terminal. To avoid that, start it with aep new.`,
   'turn-ended': () => 'The turn failed or was stopped.',
@@ -33,6 +37,7 @@ const PERSISTENT: readonly ObstacleCode[] = [
   'elsewhere',
   'ended',
   'no-way',
+  'background',
   'interrupted',
 ];
 

@@ -134,9 +134,10 @@ async function readInput(
   input: TerminalInput,
 ): Promise<InputSnapshot | undefined> {
   const screen = await pane.read().catch(() => undefined);
-  const text = screen && input.read(screen);
+  if (screen === undefined) return undefined;
+  const text = input.read(screen);
   // The screen alone doesn't prove that the input is this session's, or that no turn has started.
-  if (screen === undefined || text === undefined || pane.readState() !== 'idle') return undefined;
+  if (text === undefined || pane.readState(screen) !== 'idle') return undefined;
   return { pane, screen, text };
 }
 

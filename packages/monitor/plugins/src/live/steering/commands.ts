@@ -61,7 +61,8 @@ function decide(steerer: Steerer, received: ReceivedCommand) {
 async function cancel(steerer: Steerer, received: TurnCommand): Promise<CommandVerdict> {
   const channel = await steerer.channels.findStop();
   if (channel === undefined) {
-    return rejectCommand(received, 'unsupported', 'only its own terminal can stop this session');
+    const detail = "aepkit can't find a terminal that's showing this session. Stop it in the agent";
+    return rejectCommand(received, 'unsupported', detail);
   }
   return accept(received, () => steerer.stop(received.run, channel, received.cause));
 }

@@ -58,18 +58,20 @@ async function throughServer({ agent, session, account }: StopTarget): Promise<I
 
 async function throughKeys({ agent, findPane }: StopTarget): Promise<Interrupt[]> {
   const stopKeys = agent.steering?.stopKeys;
-  const findReadyPane = async (): Promise<SessionPane | undefined> => {
+  const findShown = async () => {
     const pane = await findPane();
-    return (await pane?.acceptsKeys()) === true ? pane : undefined;
+    if (pane === undefined || !(await pane.acceptsKeys())) return undefined;
+    const screen = await pane.read().catch(() => undefined);
+    const state = screen && pane.readState(screen);
+    return screen && state && { pane, screen, state };
   };
-  if (stopKeys === undefined || (await findReadyPane())?.readState() === undefined) return [];
+  if (stopKeys === undefined || (await findShown()) === undefined) return [];
 
   return Array.from({ length: KEY_ATTEMPTS }, (_, attempt) => async (_run, isOpen) => {
     // Recheck, since the pane may now run something else, and keys open menus in an idle agent.
-    const pane = await findReadyPane();
-    if (pane === undefined) return;
-    const keys = stopKeys(await pane.read(), attempt);
-    if (pane.readState() === 'active' && isOpen()) await pane.press(keys);
+    const shown = await findShown();
+    if (shown?.state !== 'active' || !isOpen()) return;
+    await shown.pane.press(stopKeys(shown.screen, attempt));
   });
 }
 

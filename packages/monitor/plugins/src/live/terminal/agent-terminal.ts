@@ -60,6 +60,12 @@ export async function findForegroundDevice(pid: number): Promise<string | undefi
   return state.includes('+') && !state.startsWith('T') ? `/dev/${device}` : undefined;
 }
 
+/** Returns whether a process is stopped, as it is after Ctrl-Z. Never rejects. */
+export async function isSuspended(pid: number): Promise<boolean> {
+  const state = await run('ps', ['-o', 'stat=', '-p', String(pid)]).catch(() => '');
+  return state.trim().startsWith('T');
+}
+
 /** Runs `ps`, and returns each number that it prints. Rejects if no process matches. */
 export async function queryPs(...args: string[]): Promise<number[]> {
   return Array.from((await run('ps', args)).matchAll(/\d+/g), Number);

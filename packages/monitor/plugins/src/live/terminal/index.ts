@@ -6,12 +6,14 @@ import { ROUTES } from '@aepkit/model/api';
 import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
 
 import { API } from '../../core/index.js';
-import { LIVE_SESSIONS, type LiveSessions } from '../session/services.js';
+import { LIVE_SESSIONS } from '../session/services.js';
+import { tryLoadAgent } from '../shared/agents.js';
 import type { SessionName } from '../shared/session-name.js';
-import { requireSummary } from '../shared/summaries.js';
+import { findOwnSummary, requireSummary } from '../shared/summaries.js';
 import { findPane } from './find-pane.js';
 import type { Pane, SessionPane } from './pane.js';
 import { findPrivateTerminal } from './private-terminal.js';
+import { readShownState } from './shown-session.js';
 
 export type { Pane, SessionPane, Snapshot } from './pane.js';
 
@@ -35,7 +37,17 @@ export const terminalPlugin = definePlugin({
     const findTerminal: FindTerminal = async (name) => {
       const agentProcess = live.find(name)?.process;
       const pane = agentProcess === undefined ? undefined : await findPane(agentProcess);
-      return pane && { ...pane, readState: () => readState(live, name) };
+      if (pane === undefined) return undefined;
+      const showsSession = (await tryLoadAgent(name.agent))?.showsSession;
+      const summary = await findOwnSummary(history, name).catch(() => undefined);
+      const storedName = summary?.activity?.label ?? undefined;
+      const readState: SessionPane['readState'] = (screen) =>
+        readShownState(screen, {
+          observation: live.find(name)?.observe(),
+          showsSession,
+          storedName,
+        });
+      return { ...pane, readState };
     };
     host.provide(FIND_TERMINAL, findTerminal);
 
@@ -78,9 +90,3 @@ export const terminalPlugin = definePlugin({
     );
   },
 });
-
-function readState(live: LiveSessions, name: SessionName): ReturnType<SessionPane['readState']> {
-  const state = live.find(name)?.observe().state ?? 'gone';
-  if (state === 'unknown' || state === 'gone') return undefined;
-  return state === 'idle' ? state : 'active';
-}

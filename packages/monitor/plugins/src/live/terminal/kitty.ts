@@ -37,7 +37,8 @@ export async function findKittyWindow(agent: ForegroundAgent): Promise<Pane | un
     attachCommand: null,
     async read() {
       const options = { extent: 'screen', ansi: true, cursor: true, wrap_markers: true };
-      return parseScreen(await request(socket, 'get-text', { match, ...options }));
+      const screen = parseScreen(await request(socket, 'get-text', { match, ...options }));
+      return { ...screen, title: ownString(window, 'title') };
     },
     ...typeAsBytes(async (bytes) => {
       const data = `base64:${Buffer.from(bytes).toString('base64')}`;

@@ -28,10 +28,10 @@ export interface Pane {
 /** The pane of a session, in tmux, Zellij or kitty. */
 export interface SessionPane extends Pane {
   /**
-   * Reads the agent's current state. If it's undefined, the pane may be showing a different
-   * session, so don't send it any input. Never throws.
+   * Reads the agent's current state, given a fresh screen. If it's undefined, the pane may be
+   * showing a different session, so don't send it any input. Never throws.
    */
-  readonly readState: () => 'idle' | 'active' | undefined;
+  readonly readState: (screen: Screen) => 'idle' | 'active' | undefined;
 }
 
 /** A pane's screen at one moment. */

@@ -39,6 +39,19 @@ it('a first prompt waits for the input to stay empty, and is tried three times',
   expect(await outcome).toBe(false);
 });
 
+it('a first prompt is given up once the person types a command', async () => {
+  const clock = fakeClock();
+  fakeTerminal();
+  const type = vi.spyOn(Typist.prototype, 'type').mockResolvedValue(true);
+  const read = vi.fn(() => '').mockReturnValueOnce('/resume');
+  const input = { ...startup.input, read, commands: /^\// };
+  const { signal } = new AbortController();
+  const outcome = typePrompt('socket', { ...startup, input }, { prompt: 'Hi', signal });
+  await clock.advance(10_000);
+  expect(await outcome).toBe(false);
+  expect(type).not.toHaveBeenCalled();
+});
+
 it.for([
   ['timeout', 'rejected'],
   ['failed', false],

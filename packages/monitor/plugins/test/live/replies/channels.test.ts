@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 
 import type { Replies, TerminalInput } from '@aepkit/adapters/kit';
+import { identifyProcess } from '@aepkit/agents/process';
 import { watchLog } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
@@ -89,4 +90,17 @@ it('a terminal is a channel that knows the commands of its agent', async () => {
   const channel = await open();
   expect([channel.commands, await channel.send('Go')]).toEqual([INPUT.commands, true]);
   expect(type).toHaveBeenCalledWith('Go', INPUT);
+});
+
+it.for([
+  ['background', 'S', true],
+  ['suspended', 'T', false],
+  ['no-way', 'S', false],
+] as const)('without a pane, the reason can be %s', async ([code, status, isInBackground]) => {
+  await fakePrograms({ ps: `echo ${status}` });
+  const { live, terminal, find } = createStage({ terminal: INPUT });
+  terminal.isGone = true;
+  const observe = () => ({ state: 'idle', since: 0, isInBackground }) as const;
+  live.set(NAME, { process: identifyProcess(process.pid), observe });
+  expect(await find()).toBe(code);
 });

@@ -8,13 +8,19 @@ import { apiPlugin } from '../../../src/core/index.js';
 import { LIVE_SESSIONS } from '../../../src/live/session/services.js';
 import * as panes from '../../../src/live/terminal/find-pane.js';
 import { FIND_TERMINAL, terminalPlugin } from '../../../src/live/terminal/index.js';
+import { parseLines } from '../../../src/live/terminal/screen.js';
 import { fakeLiveSessions, fakePane, fakeSessions } from '../fakes.js';
 
 const NAME = { agent: 'codex', session: 'own' };
 const RESUME = String.raw`cd '/srv/it'\''s' && codex resume own`;
 
 async function start(sender = OWNER) {
-  const summary = { sessionId: 1, ...NAME, sender, activity: { folder: "/srv/it's" } };
+  const summary = {
+    sessionId: 1,
+    ...NAME,
+    sender,
+    activity: { folder: "/srv/it's", label: 'Stored' },
+  };
   const live = fakeLiveSessions();
   live.set(NAME, { process: 'agent' });
   const focusPane = vi.fn(() => Promise.resolve(true));
@@ -81,14 +87,29 @@ it('focus fails if the terminal does, or if the process of the agent is unknown'
   expect(await focus()).toMatchObject({ error: 'no-terminal' });
 });
 
+const titled = (title: string) => ({ lines: parseLines('› '), cursorLine: 0, title });
+
+it.for([
+  ['the title has its name', 'Orders | shop', { name: 'Orders' }, 'idle'],
+  ['the title has its stored name', 'Stored | shop', {}, 'idle'],
+  ['the title has another name', 'Stored | shop', { name: 'Orders' }, undefined],
+  ['another session shares it', 'Orders | shop', { name: 'Orders', isNameShared: true }, undefined],
+] as const)('a pane shows a session or not when %s', async ([, title, observed, state]) => {
+  const { endpoint, live } = await start();
+  live.set(NAME, { process: 'agent', observe: () => ({ state: 'idle', since: 0, ...observed }) });
+  const pane = await endpoint.service(FIND_TERMINAL)?.(NAME);
+  expect(pane?.readState(titled(title))).toBe(state);
+});
+
 it('a pane tells the state of its agent at the moment of asking', async () => {
   const { endpoint, live } = await start();
   const pane = await endpoint.service(FIND_TERMINAL)?.(NAME);
+  const screen = titled('Stored | shop');
   const states = (['idle', 'busy', 'waiting', 'unknown', 'gone'] as const).map((state) => {
     live.set(NAME, { observe: (): Observation => ({ state, since: 0 }) });
-    return pane?.readState();
+    return pane?.readState(screen);
   });
   live.end(NAME);
   expect(states).toEqual(['idle', 'active', 'active', undefined, undefined]);
-  expect(pane?.readState()).toBeUndefined();
+  expect(pane?.readState(screen)).toBeUndefined();
 });

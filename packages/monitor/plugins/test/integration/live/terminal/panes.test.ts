@@ -14,7 +14,7 @@ import { fakePrograms } from '../../../live/fakes.js';
 
 const SLOW = { timeout: 90_000 };
 /** Asks for bracketed pastes, draws a faint word, and saves its id and its input under `$1`. */
-const AGENT = String.raw`stty raw -echo; printf '\033[?2004h\r\n\033[38;5;244mready\033[m'
+const AGENT = String.raw`stty raw -echo; printf '\033]2;a | b\007\033[?2004h\r\n\033[38;5;244mready\033[m'
 echo $$ > "$1.pid"; exec cat > "$1.input"`;
 const WITH_DISPLAY = `Xvfb -displayfd 3 -nolisten tcp -nolisten unix -terminate 3> display &
 until [ -s display ]; do sleep 0.1; done; DISPLAY=:$(cat display) exec "$@"`;
@@ -129,6 +129,7 @@ describe.for(['tmux', 'Zellij', 'kitty'] as const)('%s', (program) => {
         .trim(),
     );
     expect(text).toContain('ready');
+    expect(seen.title).toBe(program === 'Zellij' ? undefined : 'a | b');
     expect([text.indexOf('ready'), undefined]).toContain(seen.cursorLine);
     const long = 'é'.repeat(10_000);
     await pane.paste(['--a $b\\n\n', long], seen);
