@@ -1,5 +1,9 @@
 // Beginnings and expectations that several scenarios share.
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
 import { latch } from './model.mjs';
+import { endProcesses } from './processes.mjs';
 import { until } from './wait.mjs';
 
 // Facts that `t.agree` can demand.
@@ -119,4 +123,13 @@ export async function expectOnCard(t, words) {
     return words.filter((word) => stdout.includes(word));
   };
   await t.expect('words in aep inbox', look, words);
+}
+
+/** Kills all agents, terminals and the collector, as a power cut does, and starts the collector. */
+export async function crash(t) {
+  const file = join(t.home, '.local/share/aepkit/plugin-state/live-sessions.json');
+  const isSaved = () => existsSync(file) && /"isAgentProcess": ?true/.test(readFileSync(file));
+  await until('the collector has saved the session', isSaved);
+  await endProcesses(t.home);
+  await t.aep.start();
 }

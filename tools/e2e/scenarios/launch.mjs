@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { readJson, write, writeJson } from '../lib/files.mjs';
 import { latch } from '../lib/model.mjs';
 import { CARD, follow, PHONE, takePictures } from '../lib/page.mjs';
-import { endProcesses, findProcesses } from '../lib/processes.mjs';
+import { findProcesses } from '../lib/processes.mjs';
 import { changeClaudeSettings, needsBubblewrap } from '../lib/sandbox.mjs';
 import * as steps from '../lib/steps.mjs';
 import { until } from '../lib/wait.mjs';
@@ -44,15 +44,6 @@ async function reply(t, text) {
   await t.expect('a reply is possible', read, { obstacle: null });
   const body = { id: randomUUID(), text, turn: (await read()).turn, after: null };
   await t.aep.call(`POST ${SESSION}/replies`, { sessionId, body });
-}
-
-/** Kills all agents, terminals and the collector, as a power cut does, and starts the collector. */
-async function crash(t) {
-  const file = join(t.home, '.local/share/aepkit/plugin-state/live-sessions.json');
-  const isSaved = () => existsSync(file) && /"isAgentProcess": ?true/.test(readFileSync(file));
-  await until('the collector has saved the session', isSaved);
-  await endProcesses(t.home);
-  await t.aep.start();
 }
 
 /** Starting agents with `aep new` and `aep resume`. */
@@ -208,7 +199,7 @@ export const scenarios = [
         await steps.startThinking(t, prompt, { text: 'Too late.' });
         await t.agree('before the crash', steps.WORKING);
       }
-      await crash(t);
+      await steps.crash(t);
       const { sessionId } = await latest(t);
       const interrupted = () => t.aep.call('GET /api/interrupted');
       await t.expect('after the crash', interrupted, { sessionIds: [sessionId] });
@@ -250,7 +241,7 @@ export const scenarios = [
     async run(t) {
       await steps.firstTurn(t);
       t.setVariable('CLAUDE_CONFIG_DIR', undefined);
-      await crash(t);
+      await steps.crash(t);
       await t.agree('after the crash', { state: 'ended' });
       const { sessionId } = await latest(t);
       await t.runAep('resume', String(sessionId));
