@@ -63,6 +63,8 @@ export const scenarios = [
       await t.terminal.waitFor(AGENT_LIST);
       const result = { outcome: 'done', turn: { answer: 'There are twelve.' } };
       const second = await expectMoved(t, 'after the move', result);
+      const { stdout } = await t.aep.run('show', second);
+      t.expectNow('aep show', stdout.trim(), /aep show 1$/);
 
       // The terminal is now a viewer, which looks like the session did.
       await t.choose('Enter', AGENT_LIST);

@@ -181,7 +181,9 @@ function Placeholder({ session, loaded }: { session: Session; loaded: ItemWindow
   if (loaded === undefined) return <Loading />;
   if (showsEvents(session, loaded)) return <SessionEvents session={session} />;
   if (session.turns === 0 && loaded.total === 0) {
-    return <Empty title="Waiting for the first prompt" />;
+    const earlier = session.continues?.sessionId;
+    if (earlier === undefined) return <Empty title="Waiting for the first prompt" />;
+    return <Empty title={`The conversation so far is in session ${earlier}`} />;
   }
   return loaded.textState === 'shown' ? null : <NoTextNote state={loaded.textState} />;
 }
