@@ -1,4 +1,5 @@
 import { startCollector } from '@aepkit/collector';
+import { definePlugin, type Ignored } from '@aepkit/plugin';
 import { startRelay } from '@aepkit/relay';
 import { createServer } from '@aepkit/server';
 import { buildSession, tempDir } from '@aepkit/testkit';
@@ -43,4 +44,15 @@ it.each(Object.entries(HOSTS))('in %s, the binding has its tokens and limits', a
   expect(await client.send(events)).toEqual({ accepted: 4, requests: 3 });
   const replay = await Array.fromAsync(client.subscribe({ from: 'all', live: false }));
   expect(replay.map(({ id }) => id)).toEqual(events.map(({ event }) => event.id));
+});
+
+it('other plugins can list what the binding has rejected', async () => {
+  let ignored: Ignored | undefined;
+  const other = definePlugin({ name: 'other', setup: (host) => void (ignored = host.ignored) });
+  const url = await findAddress(await startRelay({ ...settings, plugins: [plugin, other] }));
+  await using client = connect(url, { token });
+  await client.send(buildSession(3));
+  expect(ignored?.list()).toMatchObject([
+    { sender: 'default', origin: '127.0.0.1 over mqtt', reason: 'rejected: too-many-lines' },
+  ]);
 });

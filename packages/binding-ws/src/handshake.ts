@@ -31,7 +31,7 @@ export function negotiate(
     return acceptHello(decoded.frame, supportedVersions);
   }
   if (decoded.type === 'invalid' && decoded.frame === 'hello') {
-    return { code: decoded.code, detail: decoded.detail };
+    return decoded;
   }
   return { code: 'hello-required', detail: 'the first message must be a hello' };
 }

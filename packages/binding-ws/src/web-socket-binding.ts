@@ -157,10 +157,14 @@ export class WebSocketBinding {
       this.#clients.delete(client);
       if (this.#clients.size === 0) this.#allClosed.wake();
     };
+    const violations = {
+      'too-large': `a message has more than ${this.#options.maxMessageBytes} bytes`,
+      'invalid-message': 'a frame breaks the WebSocket protocol (RFC 6455)',
+    };
     const wire: Wire = new NodeWire(ws, socket, {
       lowWaterMarkBytes: this.#options.lowWaterMarkBytes,
       listener: () => connection,
-      onViolation: (code) => report(toRouteError({ code })),
+      onViolation: (code) => report(toRouteError({ code, detail: violations[code] })),
       onUnfinished: (change) => this.#countUnfinished(sender, change),
     });
     const connection = new ServerConnection({

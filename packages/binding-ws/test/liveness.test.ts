@@ -1,5 +1,5 @@
 import { buildWire } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { CONSUMER, EMITTER, machine, opened, settle } from './server-support.js';
 
@@ -28,6 +28,15 @@ describe('liveness', () => {
     expect(peer.hub.stats().connections).toBe(0);
     await peer.clock.advance(10_000);
     expect(peer.wire.destroyed).toBe(true);
+  });
+
+  it('server reports a peer that went silent', async () => {
+    const onRejection = vi.fn();
+    const peer = await opened({ hello: EMITTER, binding: { onRejection } });
+    await peer.clock.advance(90_001);
+    expect(onRejection.mock.calls).toMatchObject([
+      ['websocket', { error: 'idle-timeout', detail: expect.stringContaining('pong') }, {}],
+    ]);
   });
 
   it('server restarts the time for silence after any data', async () => {

@@ -1,8 +1,8 @@
-import type { Principal } from '@aepkit/access';
+import { type Principal, senderOf } from '@aepkit/access';
 import type { EndpointValues } from '@aepkit/config';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { type EventLog, Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
-import type { Log } from '@aepkit/plugin';
+import type { Ignored, Log } from '@aepkit/plugin';
 import { hubOptions } from '@aepkit/server/wiring';
 
 import type { EndpointAccess } from './endpoint-access.js';
@@ -29,6 +29,7 @@ export interface EndpointHubOptions extends EndpointDeps {
   readonly experimental: () => JsonObject;
   readonly role: 'collector' | 'relay';
   readonly events: EventLog;
+  readonly ignored: Ignored;
   /** Whether the endpoint supports tokens, which commands require (AEP-0004 §4.1). */
   readonly authenticates: boolean;
 }
@@ -52,7 +53,7 @@ export class EndpointHub extends Hub {
     500: 0,
     503: 0,
   };
-  readonly #deps: EndpointDeps;
+  readonly #deps: EndpointHubOptions;
   #failedAt = -Infinity;
   #failure: unknown;
 
@@ -92,6 +93,9 @@ export class EndpointHub extends Hub {
       const startedAt = performance.now();
       const receipt = await super.ingest(events, from);
       this.onStored?.((performance.now() - startedAt) / 1000);
+      if (from.via === 'post' || from.via === 'connection') {
+        this.#reportDuplicates(events, receipt, from);
+      }
       return receipt;
     } catch (error) {
       this.rejectedEvents += events.length;
@@ -106,6 +110,23 @@ export class EndpointHub extends Hub {
   ): Promise<readonly WireEvent[]> {
     this.#checkCapacity();
     return await super.prepare(events, caller);
+  }
+
+  /** A resent Event is harmless, but one that reuses an id is lost, and its sender isn't told. */
+  #reportDuplicates(
+    events: readonly WireEvent[],
+    { admissions }: IngestReceipt,
+    from: Ingress,
+  ): void {
+    const first = admissions.indexOf('duplicate');
+    if (first < 0) return;
+    this.#deps.ignored.add({
+      sender: senderOf(from.principal),
+      origin: events[first]?.event.agent,
+      unit: 'Event',
+      count: admissions.filter((admission) => admission === 'duplicate').length,
+      reason: 'skipped as resent: an earlier Event has the same source and id (AEP-0003 §5)',
+    });
   }
 
   #checkCapacity(): void {

@@ -2,18 +2,22 @@ import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 
 import { type Principal, senderOf, UNKNOWN } from '@aepkit/access';
+import { describeOrigin, requestInfo } from '@aepkit/binding';
 import type { Ignored, IgnoredInput, IgnoredTotal } from '@aepkit/plugin';
-import { BoundedMap } from '@aepkit/utils';
+import { PATHS } from '@aepkit/server/wiring';
+import { BoundedMap, Tally } from '@aepkit/utils';
 import type { RejectedRequest } from '@aepkit/utils/http';
 
 import { admissionOf } from './endpoint-access.js';
 
 const MAX_SENDERS = 50;
 const MAX_TOTALS_PER_SENDER = 20;
-const MAX_CHARS = 200;
+const MAX_CHARS = 300;
 const LIFETIME_MS = 86_400_000;
 
-const WRONG_PATH = 'Give the sender the base URL of this endpoint, without a path.';
+const WRONG_PATH =
+  'POST Events to /events. If the sender adds a path itself, give it the base URL of this endpoint.';
+/** By status, for a response that no binding has explained. */
 const REMEDIES: Readonly<Record<number, string>> = {
   400: 'The response to the sender explains the error. To check an Event log, run: aep validate',
   401: 'Give the sender a valid token.',
@@ -26,6 +30,21 @@ const REMEDIES: Readonly<Record<number, string>> = {
   429: 'Senders usually retry. If this one needs more, raise rate-limit.',
 };
 
+const SEND_HELLO =
+  'Start with {"type":"hello","versions":["0.1"],"role":"emitter","identity":{"agent":"NAME"}} (AEP-0003 §4)';
+/** By `error`, for the rejections whose own message lacks the rule or the way out. */
+const HINTS: ReadonlyMap<string, string> = new Map([
+  ['hello-required', SEND_HELLO],
+  ['invalid-hello', SEND_HELLO],
+  ['version-unsupported', SEND_HELLO],
+  ['unsupported-version', 'See AEP-0003 §3.2'],
+  [
+    'unsupported-media-type',
+    'Send one Event as application/json, or one per line as application/x-ndjson (AEP-0003 §3.2)',
+  ],
+  ['too-large', 'Send less at once, or raise max-event-bytes and max-body-bytes (AEP-0003 §3.2)'],
+]);
+
 /** Each sender has its own quota, so none can crowd out another's entries. */
 export class IgnoredList implements Ignored {
   readonly #senders = new BoundedMap<Map<string, IgnoredTotal>>(MAX_SENDERS);
@@ -34,15 +53,8 @@ export class IgnoredList implements Ignored {
     if (count === 0) return;
     const totals = this.#senders.get(sender) ?? new Map<string, IgnoredTotal>();
     this.#senders.set(sender, totals);
-    let input = truncateDetails(details);
-    if (totals.size >= MAX_TOTALS_PER_SENDER && !totals.has(toKey(input))) {
-      deleteExpired(totals);
-      if (totals.size >= MAX_TOTALS_PER_SENDER) input = OVERFLOW;
-    }
-    const key = toKey(input);
-    const previous = totals.get(key);
-    const previousCount = previous === undefined || isExpired(previous) ? 0 : previous.count;
-    totals.set(key, { ...input, sender, count: previousCount + count, at: Date.now() });
+    addTo(totals, { ...truncateDetails(details), sender, count, at: Date.now() });
+    if (totals.size > MAX_TOTALS_PER_SENDER) makeRoom(totals);
   }
 
   list(): IgnoredTotal[] {
@@ -50,18 +62,19 @@ export class IgnoredList implements Ignored {
     return entries.filter((total) => !isExpired(total)).sort((a, b) => b.at - a.at);
   }
 
-  /** Counts a message that a binding has rejected. */
+  /** Counts a request or a message that a binding has rejected. */
   addRejection(
     binding: string,
-    { status, error, code }: RejectedRequest,
+    { status, error, code, detail, caller: address, origin = address }: RejectedRequest,
     caller?: Principal,
   ): void {
+    const hint = HINTS.get(error) ?? (status === 429 ? REMEDIES[status] : undefined);
     this.add({
       sender: caller === undefined ? UNKNOWN : senderOf(caller),
-      origin: binding,
+      origin: origin ? `${origin} over ${binding}` : binding,
       unit: 'message',
       reason: `rejected: ${code ?? error}`,
-      remedy: remedyFor(status),
+      remedy: [detail, hint].filter(Boolean).join('. '),
     });
   }
 
@@ -71,17 +84,26 @@ export class IgnoredList implements Ignored {
     const isMisdirected = scope === undefined && (status === 404 || status === 405);
     // A 412 loses nothing: the sender retries without its precondition.
     if (request.method !== 'POST' || status === 412 || !(scope === 'emit' || isMisdirected)) return;
+    // The HTTP binding has already reported its own, with the reason.
+    if (scope === 'emit' && pathOf(request) === PATHS.events) return;
 
-    const [path = ''] = (request.url ?? '').split('?', 1);
-    const [program] = /^[\w.-]{1,40}(?=[/ ]|$)/.exec(request.headers['user-agent'] ?? '') ?? [];
     this.add({
+      ...locate(request),
       sender: principal === undefined ? UNKNOWN : senderOf(principal),
-      origin: [program, request.socket.remoteAddress].filter(Boolean).join(' at ') || undefined,
       unit: 'request',
       reason: `rejected: ${status} ${STATUS_CODES[status]}`,
-      // A long segment may be a secret.
-      example: `POST ${path.replace(/[^/]{16,}/g, '…')}`,
-      remedy: remedyFor(status),
+      remedy: REMEDIES[status] ?? 'The response to the sender says why.',
+    });
+  }
+
+  /** Counts a WebSocket that nothing has accepted. */
+  addStrayWebSocket(request: IncomingMessage): void {
+    this.add({
+      ...locate(request),
+      sender: UNKNOWN,
+      unit: 'connection',
+      reason: 'rejected: no WebSocket here',
+      remedy: 'Connect to /socket, with the headers Upgrade and Connection (AEP-0003 §3.5).',
     });
   }
 
@@ -105,12 +127,46 @@ const OVERFLOW: Details = {
   remedy: 'Fix the other findings about this sender first.',
 };
 
-function remedyFor(status: number): string {
-  return REMEDIES[status] ?? 'The response to the sender says why.';
+function pathOf({ url = '' }: IncomingMessage): string {
+  return url.replace(/\?.*/s, '');
 }
 
-function toKey({ origin, unit, reason }: Details): string {
-  return JSON.stringify([origin, unit, reason]);
+function locate(request: IncomingMessage): Pick<Details, 'origin' | 'example'> {
+  return {
+    origin: describeOrigin(requestInfo(request)) || undefined,
+    // A long segment may be a secret.
+    example: `${request.method} ${pathOf(request).replace(/[^/]{16,}/g, '…')}`,
+  };
+}
+
+/** Keeps `totals` in the order of their last occurrence. */
+function addTo(totals: Map<string, IgnoredTotal>, total: IgnoredTotal): void {
+  const key = toKey(total);
+  const previous = totals.get(key);
+  const previousCount = previous === undefined || isExpired(previous) ? 0 : previous.count;
+  totals.delete(key);
+  totals.set(key, { ...total, count: previousCount + total.count });
+}
+
+/**
+ * Folds the oldest total of the noisiest origin into {@link OVERFLOW}. The newest must stay, since
+ * it's what someone is debugging, and all programs without a token share one sender.
+ */
+function makeRoom(totals: Map<string, IgnoredTotal>): void {
+  for (const [key, total] of totals) if (isExpired(total)) totals.delete(key);
+  const candidates = [...totals.values()].filter(({ reason }) => reason !== OVERFLOW.reason);
+  if (candidates.length <= MAX_TOTALS_PER_SENDER) return;
+
+  const origins = new Tally<string>();
+  for (const { origin = '' } of candidates) origins.add(origin, 1);
+  const oldest = candidates.find(({ origin = '' }) => origin === origins.largest);
+  if (oldest === undefined) return;
+  totals.delete(toKey(oldest));
+  addTo(totals, { ...OVERFLOW, sender: oldest.sender, count: oldest.count, at: oldest.at });
+}
+
+function toKey({ origin, unit, reason, remedy }: Details): string {
+  return JSON.stringify([origin, unit, reason, remedy]);
 }
 
 function truncateDetails({ origin, unit, reason, example, remedy }: Details): Details {
@@ -126,8 +182,4 @@ function truncateDetails({ origin, unit, reason, example, remedy }: Details): De
 
 function isExpired({ at }: IgnoredTotal): boolean {
   return Date.now() - at >= LIFETIME_MS;
-}
-
-function deleteExpired(totals: Map<string, IgnoredTotal>): void {
-  for (const [key, total] of totals) if (isExpired(total)) totals.delete(key);
 }

@@ -1,7 +1,10 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 
-import { buildWire } from '@aepkit/testkit';
+import { connectionInfo } from '@aepkit/binding';
+import { connect as connectWeida } from '@aepkit/binding-weida/client';
+import { weidaPlugin } from '@aepkit/binding-weida/plugin';
+import { buildEvent, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { IgnoredList } from '../src/ignored.js';
@@ -20,7 +23,7 @@ describe('IgnoredList', () => {
     ignored.add({ ...LINE, unit: 'span', count: 0 });
     vi.setSystemTime(DAY_MS - 1);
     ignored.add({ ...LINE, example: 'x'.repeat(1000) });
-    expect(ignored.list()).toMatchObject([{ count: 3, example: 'x'.repeat(200) }]);
+    expect(ignored.list()).toMatchObject([{ count: 3, example: 'x'.repeat(300) }]);
 
     vi.setSystemTime(2 * DAY_MS);
     expect(ignored.list()).toEqual([]);
@@ -36,47 +39,118 @@ describe('IgnoredList', () => {
     expect(ignored.list().reduce((sum, { count }) => sum + count, 0)).toBe(1001);
     expect(ignored.list().filter(({ sender }) => sender === 'ann')).toHaveLength(1);
   });
+
+  it('a noisy program loses its own oldest entries, and not those of its sender’s other programs', () => {
+    const ignored = new IgnoredList();
+    ignored.add({ ...LINE, origin: 'quiet' });
+    for (let n = 0; n < 100; n += 1) ignored.add({ ...LINE, origin: 'noisy', remedy: `Fix ${n}` });
+    expect(ignored.list().map(({ origin }) => origin)).toContain('quiet');
+    expect(ignored.list().map(({ remedy }) => remedy)).toContain('Fix 99');
+  });
 });
 
 describe('an endpoint', () => {
   const headers = { 'aep-version': '0.1', 'user-agent': 'shop-bot/1.2 (private)' };
   const laptop = { name: 'laptop', scopes: ['emit' as const] };
 
-  it('lists rejected deliveries by sender, and no other errors', async () => {
+  const hello = { type: 'hello', versions: ['0.1'], role: 'emitter', identity: { agent: 'a1' } };
+  const badTime = JSON.stringify({ ...buildEvent(), time: 'private' });
+  const TIME_RULE = '$.time: must be an RFC 3339 date-time with a time zone (AEP-0001 §5.1)';
+  const secretTwice = buildWire({ data: { private: 1 } }).json.replace('"private":1', '$&,$&');
+
+  it('lists each rejected POST once, with its sender and rule, and without content', async () => {
     await using endpoint = await startPlugins([httpPlugin]);
-    await endpoint.call('POST /events', { as: laptop, headers, body: buildWire().json });
+    const post = (body: string, more = {}, as: typeof laptop | 'anonymous' = laptop) =>
+      endpoint.call('POST /events', { as, body, headers: { ...headers, ...more } });
+    await post(buildWire().json);
     await endpoint.call('GET /nothing');
-    await endpoint.call('GET /stream?filter=x');
     await endpoint.call('POST /reload', { as: laptop });
-    await endpoint.call('POST /events', { as: laptop, headers, body: { text: 'private' } });
-    await endpoint.call('POST /events', { as: 'anonymous', headers, body: buildWire().json });
+    await post(badTime);
+    await post(`${buildWire().json}\n${badTime}`, { 'content-type': 'application/x-ndjson' });
+    await post(secretTwice);
+    await post('{}', { 'aep-version': 'private' });
+    await post('{}', {}, 'anonymous');
+    await post(buildWire({ seq: 1 }).json, {}, { ...laptop, name: 'other' });
+    await endpoint.call('POST /events', { as: { name: 'reader', scopes: ['observe'] }, body: {} });
     await endpoint.call('POST /v2/a-long-and-private-key?private', { headers, body: {} });
 
     const list = () =>
       endpoint.host.ignored.list().toSorted((a, b) => a.reason.localeCompare(b.reason));
+    const origin = 'shop-bot at 127.0.0.1 over http';
     await expect.poll(list).toMatchObject([
-      { sender: 'laptop', origin: 'shop-bot at 127.0.0.1', reason: 'rejected: 400 Bad Request' },
-      { sender: 'unknown', example: 'POST /events', reason: 'rejected: 401 Unauthorized' },
       { sender: 'unknown', example: 'POST /v2/…', reason: 'rejected: 404 Not Found' },
+      { sender: 'laptop', remedy: '$.data…: the member occurs twice (AEP-0001 §5)' },
+      { reason: 'rejected: insufficient-scope', origin: 'reader at 127.0.0.1 over http' },
+      { sender: 'laptop', origin, count: 2, remedy: TIME_RULE },
+      { sender: 'unknown', origin, reason: 'rejected: missing-token' },
+      { sender: 'other', reason: 'rejected: session-taken' },
+      { sender: 'laptop', remedy: expect.stringContaining('send AEP-Version: 0.1') },
     ]);
     expect(JSON.stringify(list())).not.toContain('private');
   });
 
-  it('lists a rejected WebSocket message under its sender', async () => {
+  it('lists an Event that reuses an id, without calling it lost', async () => {
+    await using endpoint = await startPlugins([httpPlugin]);
+    for (const seq of [0, 1]) {
+      const body = buildWire({ id: 'same', seq }).json;
+      await endpoint.call('POST /events', { as: laptop, headers, body });
+    }
+    expect(endpoint.host.ignored.list()).toMatchObject([
+      { count: 1, reason: expect.stringContaining('same source and id'), remedy: undefined },
+    ]);
+  });
+
+  it.each([
+    ['an invalid Event', '/socket', [hello, badTime], TIME_RULE],
+    ['a name in data', '/socket', [hello, secretTwice], '$.data…: the member occurs twice'],
+    ['a type without a dot', '/socket', [hello, { type: 'private' }], '$.type: names no frame'],
+    ['an Event before the hello', '/socket', [badTime], 'Start with {"type":"hello"'],
+    ['an invalid hello', '/socket', [{ ...hello, role: 'private' }], '$.role: expected emitter'],
+    ['the wrong path', '/events', [], 'Connect to /socket'],
+  ])('explains %s on a WebSocket', async (_what, path, messages, remedy) => {
     await using endpoint = await startPlugins([httpPlugin]);
     const { authorization = '' } = await endpoint.authorize(laptop);
     const token = authorization.slice('Bearer '.length);
-    const socket = new WebSocket(`ws://127.0.0.1:${endpoint.port}/socket?access_token=${token}`);
+    const socket = new WebSocket(`ws://127.0.0.1:${endpoint.port}${path}?access_token=${token}`);
     onTestFinished(() => socket.close());
-    await once(socket, 'open');
-    const identity = { agent: 'a1' };
-    socket.send(JSON.stringify({ type: 'hello', versions: ['0.1'], role: 'emitter', identity }));
-    socket.send('{"aep":"0.1"}');
-    await expect
-      .poll(() => endpoint.host.ignored.list())
-      .toMatchObject([
-        { sender: 'laptop', origin: 'websocket', reason: 'rejected: invalid-message' },
-      ]);
+    socket.onopen = () => {
+      for (const each of messages)
+        socket.send(typeof each === 'string' ? each : JSON.stringify(each));
+    };
+    const list = () => endpoint.host.ignored.list();
+    await expect.poll(list).toMatchObject([{ remedy: expect.stringContaining(remedy) }]);
+    expect(JSON.stringify(list())).not.toMatch(new RegExp(`private|${token}`));
+    if (messages[0] !== hello) return;
+    expect(list()).toMatchObject([{ sender: 'laptop', origin: 'a1 at 127.0.0.1 over websocket' }]);
+  });
+
+  it('lists what weida rejects', async () => {
+    await using dir = await tempDir();
+    const settings = { weida: [dir.file('aep.sock')] };
+    await using endpoint = await startPlugins([weidaPlugin], { settings });
+    await using client = connectWeida(dir.file('aep.sock'));
+    await expect(client.send([buildWire({ session: 'x'.repeat(3000) })])).rejects.toThrow();
+    expect(endpoint.host.ignored.list()).toMatchObject([
+      {
+        origin: expect.stringMatching(/^uid \d+ over weida$/),
+        remedy: expect.stringContaining('session is longer'),
+      },
+    ]);
+  });
+
+  it('lists what any other binding passes to reject', async () => {
+    await using endpoint = await startPlugins([]);
+    const { backend, ignored } = endpoint.host;
+    const { authorization = '' } = await endpoint.authorize(laptop);
+    const token = authorization.slice('Bearer '.length);
+    const request = connectionInfo({ token, remoteAddress: '127.0.0.1', encrypted: false });
+    const caller = await backend.admit(request, 'emit');
+    await caller
+      .ingest(Buffer.from(badTime))
+      .catch((error: unknown) => backend.reject('tcp', error, caller));
+    expect(ignored.list()).toMatchObject([
+      { sender: 'laptop', origin: '127.0.0.1 over tcp', remedy: TIME_RULE },
+    ]);
   });
 
   it('says what to do about a sender that speaks gRPC', async () => {

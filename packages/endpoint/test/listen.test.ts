@@ -14,6 +14,7 @@ const OPTIONS = {
   upgrades: new Map(),
   onError: vi.fn(),
   onRejected: vi.fn(),
+  onStrayWebSocket: vi.fn(),
   onHttp2: vi.fn(),
   isOwnWorker: () => false,
   onForeignWorker: vi.fn(),

@@ -17,11 +17,11 @@ export interface IgnoredInput {
   readonly reason: string;
   /** One example, such as `a.jsonl:12`. The latest is kept. */
   readonly example?: string | undefined;
-  /** What to do, as a full sentence. Leave it out if nothing was lost. */
+  /** What's wrong and what to do about it. Leave it out if nothing was lost. */
   readonly remedy?: string | undefined;
 }
 
-/** All input with the same sender, origin, unit and reason. */
+/** All input with the same sender, origin, unit, reason and remedy. */
 export interface IgnoredTotal extends IgnoredInput {
   readonly count: number;
   /** When it last happened, in epoch milliseconds. */
@@ -29,9 +29,11 @@ export interface IgnoredTotal extends IgnoredInput {
 }
 
 /**
- * What an endpoint has ignored or rejected since it started, for `aep doctor`. It keeps 20 totals
- * for each of 50 senders, and forgets a total after a day without another occurrence. Strings are
- * truncated to 200 characters.
+ * What an endpoint has ignored or rejected since it started, including whatever a binding passes to
+ * `backend.reject`. It covers all senders, so show it only to those who may read every session.
+ *
+ * It keeps 20 totals in memory for each of 50 senders, and forgets a total after a day without
+ * another occurrence. Strings are truncated to 300 characters.
  */
 export interface Ignored {
   /** Counts input. It logs nothing, and is cheap enough to call for every bad line. */

@@ -1,4 +1,4 @@
-import type { BackendOptions } from '@aepkit/hub';
+import type { BackendOptions, HubOptions } from '@aepkit/hub';
 import { BoundedMap, defined } from '@aepkit/utils';
 
 /** A logger, such as `console` or pino. It never gets a token, a query or an Event's content. */
@@ -27,6 +27,11 @@ export const FAILURES_ONLY: Log = {
 
 const WARN_INTERVAL_MS = 60_000;
 const MAX_KINDS = 1000;
+const MAX_SLOW_WARNINGS = 20;
+const SLOW_MESSAGES = {
+  dropped: 'a consumer is too slow, so its debug and info Events are being dropped',
+  disconnected: 'a consumer was too slow, and has been disconnected',
+};
 
 /**
  * Creates a logger for rejected requests. Anyone can trigger those, so it warns at most once a
@@ -52,5 +57,26 @@ export function rejectionLogger(log: Log): NonNullable<BackendOptions['onRejecti
     }
     kinds.set(key, { warnedAt: now, repeats: 0 });
     log.warn(defined({ ...info, repeats: lastWarning?.repeats }), 'a request was rejected');
+  };
+}
+
+/**
+ * Creates a logger that names slow consumers. In a minute, it warns once per connection and
+ * outcome, and at most 20 times in all. `dropped` is the connection's total so far.
+ */
+export function slowConsumerLogger(log: Log): NonNullable<HubOptions['onSlowConsumer']> {
+  const warned = new Set<string>();
+  let startedAt = -Infinity;
+  return ({ id: connection, principal, origin, dropped, queuedBytes }, outcome) => {
+    const now = performance.now();
+    if (now - startedAt >= WARN_INTERVAL_MS) {
+      startedAt = now;
+      warned.clear();
+    }
+    const key = `${connection} ${outcome}`;
+    if (warned.has(key) || warned.size >= MAX_SLOW_WARNINGS) return;
+    warned.add(key);
+    const info = defined({ caller: principal.name, origin, connection, dropped, queuedBytes });
+    log.warn(info, SLOW_MESSAGES[outcome]);
   };
 }

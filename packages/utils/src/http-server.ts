@@ -14,8 +14,12 @@ export interface RejectedRequest<Code extends string = string> {
   readonly code?: string;
   /** The Event's attribute that's to blame, such as `source`. */
   readonly attribute?: string;
+  /** The message of the response, with any path cut off after the attribute. */
+  readonly detail: string;
   /** The name of the caller's token or, if it wasn't admitted, its address. */
   readonly caller?: string;
+  /** The caller's program and address, such as `curl at 127.0.0.1`. */
+  readonly origin?: string;
   /** The thrown error, if the status is 500 or higher. It's meant for the app's log. */
   readonly cause?: unknown;
 }
@@ -66,10 +70,13 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
   describe(cause: unknown): RejectedRequest<Code> {
     const { status, code: error, members } = this;
     // The rest of a path can name members of `data`, which are content.
-    const attribute = /^\$\.([a-z\d]{1,20})(?!\w)/.exec(ownString(members, 'path') ?? '')?.[1];
+    const path = ownString(members, 'path') ?? '';
+    const attribute = /^\$\.([a-z\d]{1,20})(?!\w)/.exec(path)?.[1];
+    const start = /^\$(?:\.\w+|\["[\w.-]+"\])?/.exec(path)?.[0] ?? '';
     return {
       status,
       error,
+      detail: start === path ? this.message : this.message.replaceAll(path, `${start}…`),
       ...defined({ code: ownString(members, 'code'), attribute, caller: this.caller }),
       ...(status >= 500 ? { cause } : {}),
     };

@@ -146,6 +146,10 @@ export class SharedRouter implements Commands {
     return encodePeer({ ...connection, id, ...this.#router.claimsOf(connection) });
   }
 
+  countClaims(connection: PeerConnection): number {
+    return this.#router.countClaims(connection);
+  }
+
   /** Applies what {@link claimsOf} returned in another process. Ignores this process's own. */
   mirror(id: string, claims: string | undefined): void {
     const replica = replicaOf(id);

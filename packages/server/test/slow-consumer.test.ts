@@ -1,0 +1,59 @@
+import { connectionInfo, type Sink } from '@aepkit/binding';
+import { callbackSink } from '@aepkit/hub';
+import { buildWire } from '@aepkit/testkit';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { createServer } from '../src/index.js';
+
+const token = 'a-token-of-this-test';
+const STALLED: Sink = {
+  ...callbackSink(() => undefined),
+  write: () => false,
+  drained: () => new Promise(() => undefined),
+};
+
+async function startWithStalledConsumers(count: number) {
+  const warn = vi.fn();
+  const aep = createServer({ token, log: { warn, error: vi.fn(), debug: vi.fn() } });
+  const left = new AbortController();
+  onTestFinished(() => {
+    left.abort();
+    return aep.close();
+  });
+  const request = connectionInfo({ token, remoteAddress: '127.0.0.1', encrypted: false });
+  const caller = await aep.backend.admit(request);
+  for (let n = 0; n < count; n += 1) await caller.subscribe({}, STALLED, left.signal);
+
+  let seq = 0;
+  async function flood(severity: 'info' | 'notice'): Promise<void> {
+    for (let n = 0; n < 12; n += 1) {
+      const { json } = buildWire({ seq: seq++, severity, subject: 'x'.repeat(500_000) });
+      await caller.ingest(Buffer.from(json));
+    }
+  }
+  return { aep, warn, flood };
+}
+
+it('a server names the consumer that it drops Events for once a minute, and says when it hangs up', async () => {
+  const { aep, warn, flood } = await startWithStalledConsumers(1);
+  const consumer = { caller: 'default', origin: '127.0.0.1' };
+  await flood('info');
+  expect(warn.mock.calls).toMatchObject([[consumer, expect.stringContaining('dropped')]]);
+  const { dropped, queuedBytes } = aep.hub.stats();
+  expect(dropped).toBeGreaterThan(1);
+  expect(aep.hub.connections()).toMatchObject([{ role: 'consumer', dropped, queuedBytes }]);
+
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60_000);
+  onTestFinished(() => clock.mockRestore());
+  await flood('notice');
+  expect(warn.mock.calls.slice(1)).toMatchObject([
+    [consumer, expect.stringContaining('dropped')],
+    [consumer, expect.stringContaining('disconnected')],
+  ]);
+});
+
+it('many slow consumers cannot flood the log', async () => {
+  const { warn, flood } = await startWithStalledConsumers(30);
+  await flood('info');
+  expect(warn).toHaveBeenCalledTimes(20);
+});
