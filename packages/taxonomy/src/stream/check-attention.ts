@@ -109,6 +109,10 @@ function findOrCreateRequest(
   return request;
 }
 
+export function neverClosed(request: string): string {
+  return `request ${quote(request)} was never closed by attention.resolved or attention.timeout`;
+}
+
 /**
  * Reports the requests that were open when their session ended. With `order: 'arrival'`, call it at
  * the end of the stream, because Events may arrive late.
@@ -123,7 +127,7 @@ export function* openRequestIssues(state: StreamState): Generator<StreamIssue> {
     yield {
       code: 'open-attention',
       severity: 'error',
-      message: `request ${quote(id)} was never closed`,
+      message: neverClosed(id),
       source: end.source,
       eventId: end.id,
     };

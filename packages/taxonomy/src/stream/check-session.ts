@@ -3,6 +3,7 @@ import { type AepEvent, comparePositions, type JsonValue } from '@aepkit/envelop
 import { isAck } from '@aepkit/envelope/helpers';
 import { own } from '@aepkit/utils';
 
+import { neverClosed } from './check-attention.js';
 import { quote, type RuleContext, shorten, toMapKey, type UnitState } from './stream-state.js';
 
 /** Checks that positions of a session increase and are never used twice (AEP-0001 §7.1, §7.4). */
@@ -147,7 +148,7 @@ export function checkSessionEnd({ state, event, session, position, report }: Rul
   // In arrival order a request may still be closed by a late Event, so wait for the stream to end.
   if (state.options.order === 'arrival') return;
   for (const request of session.open ?? []) {
-    report('open-attention', `request ${quote(request.id)} was never closed`);
+    report('open-attention', neverClosed(request.id));
   }
 }
 
