@@ -405,6 +405,7 @@ it('each route answers as the description says', async () => {
   }
   await get('audit');
   await get('ignored');
+  await get('connections');
   await get('notices');
   await change('DELETE /api/notices/{id}', undefined, { id: 'history-lost' });
   expect([...asked].sort()).toEqual([...operations.keys()].sort());

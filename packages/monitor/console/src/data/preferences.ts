@@ -14,6 +14,8 @@ interface Preferences {
   readonly person: string;
   /** Whether the welcome screen was completed or skipped. */
   readonly isWelcomed: boolean;
+  /** Refusals up to this time are hidden. */
+  readonly refusalsClearedAt: number;
 }
 
 const STORAGE_KEY = 'aepkit-settings';
@@ -24,6 +26,7 @@ const DEFAULTS: Preferences = {
   push: 'ask',
   person: '',
   isWelcomed: false,
+  refusalsClearedAt: 0,
 };
 
 export const preferences = signal<Preferences>(readPreferences());

@@ -1,7 +1,9 @@
+import { once } from 'node:events';
+
 import { buildEvent } from '@aepkit/testkit';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
-import { expect } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 
 import { it } from '../browser/support/fixtures.js';
 import { button, heading, link, role } from '../browser/support/page.js';
@@ -41,7 +43,7 @@ it('a filter is checked as it is typed, applies only if it is valid, and is copi
     'true',
     '',
   ]);
-  await filter.fill('{"type":"run.finished"}');
+  await filter.fill('tool.* run.finished');
   await expect.poll(rows).toBe(1);
 
   await filter.fill(`{"subject": "it's"}`);
@@ -103,4 +105,51 @@ it("a program's turn without a conversation opens on its own Events, whatever it
   await open(`/s/${await collector.idOf('a*')}`);
   await button(page, /message: Mine/).waitFor();
   expect(await page.getByText('Theirs').count()).toBe(0);
+});
+
+it('a mistake leads from the welcome screen to its rule, and the view says who is connected', async ({
+  collector,
+  open,
+  page,
+}) => {
+  await open('/welcome');
+  const socket = new WebSocket(`${collector.url.replace('http', 'ws')}/socket`);
+  onTestFinished(() => socket.close());
+  await once(socket, 'open');
+  const capabilities = { control: { accepts: ['control.cancel'] } };
+  const identity = { agent: 'bot' };
+  socket.send(
+    JSON.stringify({ type: 'hello', versions: ['0.1'], role: 'emitter', identity, capabilities }),
+  );
+  socket.send(JSON.stringify({ ...buildEvent(), time: 'noon' }));
+  await page.getByText('$.time: must be').waitFor();
+  await link(page, 'View Events').click();
+  await role(page, 'region', 'Connected').getByText('without a token').waitFor();
+  await role(page, 'region', 'Not accepted').getByText('bot at 127.0.0.1').waitFor();
+  await button(page, 'Clear').click();
+  await role(page, 'region', 'Not accepted').waitFor({ state: 'detached' });
+
+  // Python puts a space after each colon and comma.
+  socket.send(JSON.stringify(buildEvent({ data: { tool: 'a, b' } }), null, 1).replaceAll('\n', ''));
+  await page.getByText('$.data.tool: must be of type object').waitFor();
+  await button(page, /tool\.requested/).click();
+  expect(await page.locator('pre').innerText()).toContain('\n  "data": {\n    "tool": "a, b"\n  }');
+});
+
+it("a session links to its own Events, which are checked as a whole, unlike a filter's", async ({
+  collector,
+  open,
+  page,
+}) => {
+  await collector.send('first', 'attention.requested', { kind: 'permission', prompt: 'Pay it?' });
+  await collector.send('first', 'session.ended', { reason: 'normal' });
+  await open(`/s/${await collector.idOf('first')}`);
+  await button(page, 'More actions').click();
+  await role(page, 'menuitem', 'View Events').click();
+  await page.getByText('was never closed').waitFor();
+  const filter = role(page, 'textbox', 'Filter');
+  expect(await filter.inputValue()).toBe('{"session":"first"}');
+  await filter.fill('attention.requested, session.*');
+  await page.getByText('was never closed').waitFor({ state: 'detached' });
+  await button(page, /session\.ended/).waitFor();
 });

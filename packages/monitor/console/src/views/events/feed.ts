@@ -1,6 +1,6 @@
 // Tails the collector's log. The shared change stream signals when the log has grown, so this view
 // doesn't need to poll or open its own connection.
-import type { AepEvent } from '@aepkit/envelope';
+import { type AepEvent, dedupeKey } from '@aepkit/envelope';
 import { useMemo } from 'preact/hooks';
 
 import { deletions, sessions } from '../../data/live.js';
@@ -8,6 +8,8 @@ import { useResource } from '../../data/load.js';
 import { api } from '../../data/source.js';
 import { formatNumber } from '../../lib/format.js';
 import { useHeld } from '../../lib/hooks.js';
+import { keepsSessionsWhole } from './filter.js';
+import { Checker, type Finding } from './findings.js';
 
 const MAX_ENTRIES = 1000;
 /** The initial load looks for this many matches among the last {@link MAX_SEARCHED} Events. */
@@ -20,6 +22,7 @@ interface EventEntry {
   readonly key: number;
   readonly event: AepEvent;
   readonly json: string;
+  readonly findings: readonly Finding[];
 }
 
 export type Entry = EventEntry | { readonly key: number; readonly gap: string };
@@ -32,6 +35,8 @@ export interface Feed {
   readonly through: number;
   /** Whether the log has Events older than those that were searched or kept. */
   readonly hasOlder: boolean;
+  /** Has seen every Event since the last skip. */
+  readonly checker: Checker;
 }
 
 /** Returns the latest Events that pass a filter. */
@@ -41,7 +46,7 @@ export function useFeed(filter: string | undefined, { isPaused = false } = {}) {
   const load = async (): Promise<Feed> => {
     const feed = await (cache.feed ? readNew(cache.feed, filter) : readLatest(key, filter));
     cache.feed = feed;
-    return feed;
+    return withPendingFindings(feed);
   };
   // Every stream message replaces this map, even if no session has changed.
   const revision = useHeld(sessions.value, isPaused);
@@ -79,33 +84,53 @@ async function readLatest(key: string, filter: string | undefined): Promise<Feed
     start = Math.max(minOffset, end - step);
     lines = [...(await readRange(filter, start, end)), ...lines];
   }
-  return { key, entries: addEntries([], lines), through, hasOlder: start > 0 };
+  const checker = new Checker(keepsSessionsWhole(filter));
+  const feed = { key, entries: [], through, hasOlder: start > 0, checker };
+  return addEvents(feed, lines, filter);
 }
 
 async function readNew(feed: Feed, filter: string | undefined): Promise<Feed> {
   const { lines, through, next } = await readPage(filter, feed.through);
   if (through === feed.through) return feed;
-  let entries = addEntries(feed.entries, lines);
-  if (next !== undefined) {
-    // After a long pause or in a flood, catching up matters more than seeing everything.
-    const start = Math.max(next, through - INITIAL_ENTRIES);
+  if (next === undefined) return addEvents({ ...feed, through }, lines, filter);
+
+  // After a long pause or in a flood, catching up matters more than seeing everything.
+  const start = Math.max(next, through - INITIAL_ENTRIES);
+  // Finish reading first: after a failure, the checker would get the same Events again.
+  const latest = await readRange(filter, start, through);
+  let updated = addEvents({ ...feed, through }, lines, filter);
+  if (start > next) {
     const gap = `Skipped ${formatNumber(start - next)} Events to catch up`;
-    if (start > next) entries = [{ key: nextKey(entries), gap }, ...entries];
-    entries = addEntries(entries, await readRange(filter, start, through));
+    const entries = [{ key: nextKey(updated.entries), gap }, ...updated.entries];
+    updated = { ...updated, entries, checker: new Checker(keepsSessionsWhole(filter)) };
   }
-  return { ...feed, entries, through, hasOlder: feed.hasOlder || entries.length >= MAX_ENTRIES };
+  return addEvents(updated, latest, filter);
 }
 
 function nextKey(entries: readonly Entry[]): number {
   return (entries[0]?.key ?? 0) + 1;
 }
 
-function addEntries(entries: readonly Entry[], lines: readonly string[]): Entry[] {
-  const firstKey = nextKey(entries);
-  const newEntries = lines
-    .slice(-MAX_ENTRIES)
-    .map((json, index) => ({ key: firstKey + index, event: JSON.parse(json) as AepEvent, json }));
-  return [...newEntries.reverse(), ...entries].slice(0, MAX_ENTRIES);
+function addEvents(feed: Feed, lines: readonly string[], filter: string | undefined): Feed {
+  const isCut = lines.length > MAX_ENTRIES;
+  const checker = isCut ? new Checker(keepsSessionsWhole(filter)) : feed.checker;
+  const firstKey = nextKey(feed.entries);
+  const added = lines.slice(-MAX_ENTRIES).map((json, index) => {
+    const event = JSON.parse(json) as AepEvent;
+    return { key: firstKey + index, event, json, findings: checker.push(event) };
+  });
+  const entries = [...added.reverse(), ...feed.entries].slice(0, MAX_ENTRIES);
+  return { ...feed, entries, checker, hasOlder: feed.hasOlder || entries.length >= MAX_ENTRIES };
+}
+
+function withPendingFindings(feed: Feed): Feed {
+  const pending = feed.checker.pending();
+  const entries = feed.entries.map((entry) => {
+    if ('gap' in entry) return entry;
+    const findings = pending.get(dedupeKey(entry.event));
+    return findings ? { ...entry, findings: [...entry.findings, ...findings] } : entry;
+  });
+  return { ...feed, entries };
 }
 
 /**

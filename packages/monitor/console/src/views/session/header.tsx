@@ -7,7 +7,7 @@ import { api, isPaired } from '../../data/source.js';
 import { type SessionActions, useSessionActions } from '../../launch/session-actions.js';
 import { visible } from '../../lib/format.js';
 import { isNarrow, isPhone } from '../../lib/hooks.js';
-import { goBack, withQuery } from '../../lib/route.js';
+import { goBack, navigate, withQuery } from '../../lib/route.js';
 import { usePageTitle } from '../../shell/page.js';
 import { StopDialog } from '../../steering/stop-dialog.js';
 import { TerminalButton, useTerminal } from '../../steering/terminal.js';
@@ -25,6 +25,7 @@ import * as icons from '../../ui/icons.js';
 import { useKeys } from '../../ui/keys.js';
 import { ProjectLabel } from '../../ui/labels.js';
 import { Menu, MenuItem } from '../../ui/menu.js';
+import { eventsHref } from '../events/link.js';
 import { DeleteDialog } from './delete-dialog.js';
 import { exportAsHtml, fetchMarkdown } from './export.js';
 import { Details } from './shared/details.js';
@@ -185,6 +186,9 @@ function SessionMenu(props: SessionMenuProps) {
             Details
           </MenuItem>
         )}
+        <MenuItem icon={icons.braces} onChoose={() => navigate(eventsHref(session.session))}>
+          View Events
+        </MenuItem>
         <hr />
         <MenuItem icon={icons.copy} onChoose={copyMarkdown} {...offline}>
           Copy as Markdown

@@ -1,7 +1,7 @@
 import * as Type from 'typebox';
 
 import { defineRoute, routeTable } from '../contract.js';
-import { METADATA, nullable, NUMBER } from '../schema.js';
+import { type Data, METADATA, nullable, NUMBER } from '../schema.js';
 
 const IGNORED_TOTAL = Type.Object({
   sender: METADATA,
@@ -14,10 +14,32 @@ const IGNORED_TOTAL = Type.Object({
   at: NUMBER,
 });
 
+export type IgnoredTotal = Data<typeof IGNORED_TOTAL>;
+
+const CONNECTED_PEER = Type.Object({
+  id: METADATA,
+  sender: METADATA,
+  origin: METADATA,
+  role: Type.Enum(['emitter', 'consumer', 'both']),
+  authenticated: Type.Boolean(),
+  accepts: Type.Array(METADATA),
+  claims: NUMBER,
+  subscriptions: NUMBER,
+  queuedBytes: NUMBER,
+  dropped: NUMBER,
+});
+
+export type ConnectedPeer = Data<typeof CONNECTED_PEER>;
+
 export const IGNORED_ROUTES = routeTable(
   defineRoute('GET /api/ignored', {
     summary: 'what this collector recently ignored or rejected, from whom, and why',
     scope: 'observe',
     response: Type.Object({ ignored: Type.Array(IGNORED_TOTAL) }),
+  }),
+  defineRoute('GET /api/connections', {
+    summary: 'up to 100 connected emitters and consumers, those that are furthest behind first',
+    scope: 'observe',
+    response: Type.Object({ connections: Type.Array(CONNECTED_PEER), total: NUMBER }),
   }),
 );

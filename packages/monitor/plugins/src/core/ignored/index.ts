@@ -1,3 +1,4 @@
+import { senderOf } from '@aepkit/access';
 import { formatDuration } from '@aepkit/model/activity';
 import { ROUTES } from '@aepkit/model/api';
 import { createClient, ignoreNotFound } from '@aepkit/model/api/client';
@@ -8,7 +9,12 @@ import { formatCount } from '@aepkit/utils';
 
 import { API } from '../api/index.js';
 
-/** Serves what the collector has ignored or rejected at `GET /api/ignored`, and to `aep doctor`. */
+const MAX_CONNECTIONS = 100;
+
+/**
+ * Serves what the collector has ignored or rejected, to the page and to `aep doctor`, and who is
+ * connected. Both routes cover all senders, so neither admits a restricted token.
+ */
 export const ignoredPlugin = definePlugin({
   name: 'ignored',
   needs: { api: API },
@@ -24,6 +30,22 @@ export const ignoredPlugin = definePlugin({
           remedy,
         })),
     }));
+    api(ROUTES['GET /api/connections'], () => {
+      const connections = host.hub
+        .connections()
+        .flatMap(({ principal, origin, ...rest }) => {
+          if (origin === undefined) return [];
+          return {
+            ...rest,
+            origin,
+            sender: senderOf(principal),
+            authenticated: principal.authenticated,
+          };
+        })
+        .reverse()
+        .sort((a, b) => b.dropped - a.dropped || b.queuedBytes - a.queuedBytes);
+      return { connections: connections.slice(0, MAX_CONNECTIONS), total: connections.length };
+    });
   },
 });
 

@@ -1,4 +1,7 @@
+import { connectionInfo } from '@aepkit/binding';
 import { startPlugins } from '@aepkit/endpoint/testing';
+import { callbackSink } from '@aepkit/hub';
+import { buildWire } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { apiPlugin, ignoredPlugin } from '../../../src/core/index.js';
@@ -27,10 +30,32 @@ it('aep doctor says what was ignored and from whom, and warns only if something 
   });
 });
 
+it('connections are listed with their commands and claims, apart from those of plugins', async () => {
+  await using endpoint = await startPlugins([apiPlugin, ignoredPlugin]);
+  const { backend, hub } = endpoint.host;
+  const sink = callbackSink(() => undefined);
+  hub.connect({ sink, principal: { name: 'plugin', scopes: new Set(), authenticated: true } });
+  const { authorization = '' } = await endpoint.authorize({ name: 'laptop', scopes: ['emit'] });
+  const token = authorization.slice('Bearer '.length);
+  const request = connectionInfo({ token, remoteAddress: '127.0.0.1', encrypted: false });
+  const control = { accepts: ['control.cancel'] };
+  const hello = { role: 'emitter', agent: 'bot', capabilities: { control } } as const;
+  const connection = (await backend.admit(request)).connect({ ...hello, send: () => false }, sink);
+  await connection.ingest([buildWire()]);
+
+  const list = async () => (await endpoint.call('GET /api/connections')).body;
+  const peer = { sender: 'laptop', origin: 'bot at 127.0.0.1', authenticated: true, claims: 1 };
+  expect(await list()).toMatchObject({ total: 1, connections: [{ ...peer, ...control }] });
+  connection.close();
+  expect(await list()).toEqual({ total: 0, connections: [] });
+});
+
 it.each([
   ['may only emit', { scopes: ['emit' as const] }],
   ['is limited to one agent', { scopes: ['observe' as const], only: { agent: ['codex'] } }],
-])('a token that %s cannot see what others have sent', async (_what, as) => {
+  ['is limited to its own sessions', { scopes: ['observe' as const], ownSessions: true }],
+])('a token that %s cannot see what others have sent, or who is connected', async (_what, as) => {
   await using endpoint = await startPlugins([apiPlugin, ignoredPlugin]);
   expect((await endpoint.call('GET /api/ignored', { as })).status).toBe(403);
+  expect((await endpoint.call('GET /api/connections', { as })).status).toBe(403);
 });
