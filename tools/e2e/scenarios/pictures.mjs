@@ -1,5 +1,6 @@
 // The pictures in docs/images. `npm run pictures` renews them. Without the variable `PICTURES`,
 // these scenarios only check that their steps still work.
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -76,6 +77,38 @@ async function takeCollector(t) {
   await take(t, page, 'pairing', 'Pair a phone', SHORT);
   await page.goto(`${t.aep.url}/s/${(await t.aep.sessions())[0].sessionId}`);
   await take(t, page, 'otlp-ingest', 'Which orders are open?', SHORT);
+}
+
+/** Plays a handwritten agent with some typical mistakes. */
+async function takeEvents(t) {
+  const socket = new WebSocket(`${t.aep.url.replace('http', 'ws')}/socket`);
+  t.onClose(() => socket.close());
+  await once(socket, 'open');
+  const send = (message) => socket.send(JSON.stringify(message));
+  const agent = 'invoice-bot';
+  const capabilities = { control: { accepts: ['control.attention.respond'] } };
+  send({ type: 'hello', versions: ['0.1'], role: 'emitter', identity: { agent }, capabilities });
+  const time = new Date().toISOString();
+  const common = {
+    aep: '0.1',
+    source: `aep://worker/agent/${agent}`,
+    agent,
+    session: 'march',
+    time,
+  };
+  for (const event of [
+    { seq: 0, type: 'session.started' },
+    { seq: 1, type: 'run.started', run: 'r1', data: { trigger: 'user' } },
+    { seq: 2, type: 'tool.requested', run: 'r1', data: { tool: 'lookup_order' } },
+    { seq: 3, type: 'progress.status', time: time.slice(0, -1) },
+    { seq: 4, type: 'progress.status', invoiceId: 4711 },
+    { seq: 5, type: 'run.finished', run: 'r1' },
+  ]) {
+    send({ ...common, id: crypto.randomUUID(), ...event });
+  }
+  const page = await t.openPage();
+  await follow(t, 'Events');
+  await take(t, page, 'events', 'invoiceId', { width: 1100, height: 700 });
 }
 
 const FILES = {
@@ -171,6 +204,13 @@ export const scenarios = [
       await takeDemo(t);
       await takeCollector(t);
     },
+  },
+  {
+    name: 'faulty-agent',
+    agents: ['claude'],
+    withoutTerminal: true,
+    expects: 'The Events view shows the mistakes of a handwritten agent.',
+    run: takeEvents,
   },
   {
     name: 'animation',
