@@ -18,12 +18,21 @@ export const SILENT_LOG: Readonly<Record<keyof Log | 'info', Log['warn']>> = {
   debug: noop,
 };
 
-/** The log of a server that was given none. Its 500s point to a log, so they have to show up. */
-export const FAILURES_ONLY: Log = {
-  ...SILENT_LOG,
-  // eslint-disable-next-line no-console -- nobody else would ever see the error
+const REJECTED = 'a request was rejected';
+
+/* eslint-disable no-console -- nobody else would ever see these */
+/**
+ * The log of a server that was given none. It leaves out rejected requests, whose senders already
+ * know the reason. Failures and lost Events would otherwise go unnoticed.
+ */
+export const DEFAULT_LOG: Log = {
+  debug: noop,
+  warn(info, message) {
+    if (message !== REJECTED) console.warn(info, message);
+  },
   error: (info, message) => console.error(info, message),
 };
+/* eslint-enable no-console */
 
 const WARN_INTERVAL_MS = 60_000;
 const MAX_KINDS = 1000;
@@ -52,11 +61,11 @@ export function rejectionLogger(log: Log): NonNullable<BackendOptions['onRejecti
     const lastWarning = kinds.get(key);
     if (lastWarning !== undefined && now - lastWarning.warnedAt < WARN_INTERVAL_MS) {
       lastWarning.repeats += 1;
-      log.debug(info, 'a request was rejected');
+      log.debug(info, REJECTED);
       return;
     }
     kinds.set(key, { warnedAt: now, repeats: 0 });
-    log.warn(defined({ ...info, repeats: lastWarning?.repeats }), 'a request was rejected');
+    log.warn(defined({ ...info, repeats: lastWarning?.repeats }), REJECTED);
   };
 }
 

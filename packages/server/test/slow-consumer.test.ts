@@ -13,10 +13,11 @@ const STALLED: Sink = {
 };
 
 async function startWithStalledConsumers(count: number) {
-  const warn = vi.fn();
-  const aep = createServer({ token, log: { warn, error: vi.fn(), debug: vi.fn() } });
+  const warn = vi.spyOn(console, 'warn').mockReturnValue();
+  const aep = createServer({ token });
   const left = new AbortController();
   onTestFinished(() => {
+    warn.mockRestore();
     left.abort();
     return aep.close();
   });
@@ -50,6 +51,13 @@ it('a server names the consumer that it drops Events for once a minute, and says
     [consumer, expect.stringContaining('dropped')],
     [consumer, expect.stringContaining('disconnected')],
   ]);
+});
+
+it("a server without a log doesn't print rejected requests", async () => {
+  const { aep, warn } = await startWithStalledConsumers(0);
+  const response = await fetch(`${await aep.listen(0)}/stream`);
+  expect(response.status).toBe(401);
+  expect(warn).not.toHaveBeenCalled();
 });
 
 it('many slow consumers cannot flood the log', async () => {
