@@ -1,6 +1,7 @@
 import { isTrusted } from '@aepkit/access/principal';
 import type { History, SessionSummary } from '@aepkit/history';
 import {
+  CHECKER_AGENT,
   computeStatus,
   endedInError,
   findWaitingRequests,
@@ -49,7 +50,7 @@ function findTriggers(
   { sessionId, sender, activity, marks: { name } }: SessionSummary,
   now: number,
 ): readonly Trigger[] {
-  if (activity === undefined || !isTrusted(sender)) return [];
+  if (activity === undefined || activity.agent === CHECKER_AGENT || !isTrusted(sender)) return [];
   const session = { sessionId, sender, name, activity };
   const { state } = computeStatus(activity, now);
   if (state === 'asks-you') {

@@ -250,11 +250,20 @@ it('ntfy gets the command on request, a cut one can only be denied, and the answ
   expect(await agent).toContain('deny');
 });
 
-it('a finished and a failed turn notify once, but old and cancelled ones do not', async () => {
+it('a finished and a failed turn notify once, but old, cancelled and made-up ones do not', async () => {
   await useWebhook({ 'notify-text': true });
   await tell('old', ['run.started', 'run.finished'], {}, Date.now() - 3_600_000);
   await tell('old-ask', ['attention.requested'], { kind: 'permission' }, Date.now() - 3_600_000);
   await tell('stopped', ['run.started', 'run.cancelled']);
+  const sample = {
+    agent: 'aep-conformance',
+    session: 'sample',
+    run: 'r0',
+    time: new Date().toISOString(),
+  };
+  await collector.emit(
+    ['run.started', 'run.failed'].map((type, seq) => buildEvent({ ...sample, type, seq })),
+  );
   await tell('done', ['run.started', 'run.finished'], { summary: 'All \u202egreen\u0000' });
   expect((await server.next()).json).toMatchObject({
     title: 'done: your turn',
