@@ -62,13 +62,6 @@ export function readProcessFolder(pid: number): string | undefined {
   return ignoreErrors(() => readlinkSync(`/proc/${pid}/cwd`));
 }
 
-/** Returns whether a process reads from a terminal and writes to one. False if it's gone. */
-export function hasProcessTerminal(pid: number): boolean {
-  const files = [0, 1].map((fd) => ignoreErrors(() => readlinkSync(`/proc/${pid}/fd/${fd}`)));
-  // After its window has closed, the name ends in " (deleted)".
-  return files.every((file) => /^\/dev\/(?:pts\/|tty)\d*$/.test(file ?? ''));
-}
-
 /** Returns the ids of a process's children. Undefined if the system doesn't list them. */
 export function listChildProcesses(pid: number): readonly number[] | undefined {
   if (!existsSync(`/proc/${pid}/task/${pid}/children`)) return undefined;

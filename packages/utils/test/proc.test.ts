@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
 import {
-  hasProcessTerminal,
   listChildProcesses,
   readBootId,
   readPidNamespace,
@@ -41,7 +40,6 @@ describe.runIf(existsSync('/proc/self/stat'))('on Linux', () => {
     expect(readProcessCommand(pid)).toEqual([process.execPath, ...args]);
     expect(readProcessEnvironment(pid).get('NOTE')).toBe('a=b\nc');
     expect(readProcessFolder(pid)).toBe(realpathSync(tmpdir()));
-    expect(hasProcessTerminal(pid)).toBe(false);
     expect(readPidNamespace(pid)).toMatch(/^pid:\[\d+\]$/);
     expect(readPidNamespace(pid)).toBe(readPidNamespace());
     expect(readBootId()).toMatch(/^[\da-f-]{36}$/);

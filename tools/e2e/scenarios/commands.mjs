@@ -72,39 +72,30 @@ export const scenarios = [
     },
   },
   {
-    name: 'quit-counts-as-seen',
-    agents: ['claude', 'codex'],
-    expects: 'A session that you quit leaves Your turn. The result of a script stays.',
+    name: 'your-turn-while-open',
+    agents: ['claude', 'codex', 'opencode'],
+    expects:
+      'A finished turn leaves Your turn with its session: a script, a quit, a closed window.',
     async run(t) {
       const listCurrent = async () => {
         const { sessions } = await t.aep.call('GET /api/sessions', { current: true });
-        return sessions.map(({ state, turn }) => `${state}: ${turn?.answer}`);
+        return sessions.map(({ turn }) => turn?.answer);
       };
+      await steps.firstTurn(t);
       await t.runOnce('Count the returns', [{ text: 'There are three.' }]);
-      await t.say('Count the orders', [{ text: 'There are twelve.' }]);
-      await t.idle('There are twelve.');
-      await t.expect('before the exit', async () => (await listCurrent()).length, 2);
+      await t.agree('after the script', { state: 'ended', answer: 'There are three.' });
+      await t.expect('Now, after the script', listCurrent, ['There are twelve.']);
       await t.say(t.agent.quit);
       await t.terminal.waitForExit();
-      await t.expect('after the exit', listCurrent, ['ended: There are three.']);
-    },
-  },
-  {
-    name: 'answer-after-the-window-closed',
-    agents: ['codex-shared'],
-    expects: 'An answer that nobody saw stays in Your turn when the server ends its session.',
-    async run(t) {
-      await steps.firstTurn(t);
-      const session = await t.sessionId();
-      const hold = latch();
-      await t.say('Count the returns', [{ text: 'There are three.', hold }]);
-      await steps.reached(hold);
+      await t.expect('Now, after the quit', listCurrent, []);
+
+      await t.startAgent();
+      await t.say('Count the refunds', [{ text: 'There are five.' }]);
+      await t.idle('There are five.');
+      await t.agree('in the second window', steps.FINISHED);
+      await t.expect('Now, with that window', listCurrent, ['There are five.']);
       await t.terminal.hangUp();
-      hold.open();
-      await t.agent.waitForRelease(t.home, session);
-      await t.keeps('after the server has ended it', { state: 'ended' });
-      const { sessions } = await t.aep.call('GET /api/sessions', { current: true });
-      t.expectNow('Your turn', sessions.length, 1);
+      await t.expect('Now, after closing it', listCurrent, []);
     },
   },
   {

@@ -128,9 +128,8 @@ it('never goes below zero', () => assert.equal(total(15, 20), 0));
   '.claude/settings.local.json': JSON.stringify({ permissions: { allow: ['Bash(npm test)'] } }),
 };
 
-async function prepareShop(t) {
+function prepareShop(t) {
   for (const [name, text] of Object.entries(FILES)) t.write(name, text);
-  await t.runOnce('Review the checkout flow', [{ text: 'Coupons can exceed the cart.' }]);
 }
 
 async function filmAllow(t) {
@@ -184,7 +183,7 @@ async function filmAllow(t) {
   await shoot('Tests passed', 1400);
   answer.open();
   await t.idle('Fixed.');
-  await t.agree('at the end', { state: 'your-turn' }, (await t.aep.sessions())[0].session);
+  await t.agree('at the end', { state: 'your-turn' });
   await shoot('Fixed.', 1800, 'See how it went, and what it changed');
   const row = page.getByRole('link', { name: /^Cap coupons/ });
   await film.point(row);

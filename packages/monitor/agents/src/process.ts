@@ -7,7 +7,6 @@ import type { RunningCommand } from '@aepkit/adapters/kit';
 import { ignoreErrors } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import {
-  hasProcessTerminal,
   listChildProcesses,
   type ProcessStat,
   readBootId,
@@ -105,13 +104,6 @@ export function isRunning(name: string): boolean | undefined {
 export function readArguments(name: string): readonly string[] {
   if (process.platform !== 'linux') return [];
   return readProcessCommand(parseProcess(name).pid).slice(1);
-}
-
-/** Returns an identified process's arguments if it's running in a terminal. Only works on Linux. */
-export function readTerminalArguments(name: string): readonly string[] | undefined {
-  // Read these first, since a process that has exited has no arguments either.
-  const args = readArguments(name);
-  return isRunning(name) === true && hasProcessTerminal(parseProcess(name).pid) ? args : undefined;
 }
 
 /** Returns whether a process on this machine predates the last reboot. */

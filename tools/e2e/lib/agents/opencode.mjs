@@ -50,7 +50,7 @@ export function describeProgram(program) {
   }
 
   const command = ({ resume }) => [program, ...(resume ? ['--session', resume] : [])];
-  return { configure, addRecorder, command };
+  return { configure, addRecorder, command, oneShot: [program, 'run'] };
 }
 
 /** OpenCode 1. */

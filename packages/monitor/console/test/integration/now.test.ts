@@ -102,20 +102,20 @@ it('a request is its row, opened, with the outcome so far and what led up to it'
   expect(await page.getByRole('listitem').count()).toBe(0);
 });
 
-it('a result stays after its session has ended, until it is opened or dismissed', async ({
+it('a failure stays after its session has ended, until it is opened or dismissed', async ({
   collector,
   open,
   page,
 }) => {
   for (const name of ['Opened', 'Dismissed']) {
     await collector.send(name, 'run.started', { prompt: name });
-    await collector.send(name, 'run.finished', { summary: 'All **good**' });
+    await collector.send(name, 'run.failed', { error: { message: 'No **luck**' } });
     await collector.send(name, 'session.ended');
   }
   await collector.idOf('Dismissed');
   await open();
   const row = page.getByRole('listitem').filter({ hasText: 'Dismissed' });
-  await row.getByText('Done · All good').waitFor();
+  await row.getByText('Failed · No luck').waitFor();
   await row.hover();
   await button(row, 'Dismiss').click();
   await row.waitFor({ state: 'detached' });

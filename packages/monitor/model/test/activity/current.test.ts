@@ -15,12 +15,16 @@ const DONE: Session = {
   turn: { endedAt: 1000 },
 };
 const NEW = { outcome: null, turn: null };
+const FAILED = { state: 'ended', outcome: 'failed' } as const;
 
 it.each<[string, Partial<Session>, number, Group | undefined]>([
   ['a request stays for days', { state: 'asks-you' }, 9 * DAY, 'needs-you'],
-  ['an unseen result stays after its session has ended', { state: 'ended' }, DAY, 'your-turn'],
+  ['an unseen result stays while its session is open', {}, DAY, 'your-turn'],
+  ['an unseen result leaves when its session ends', { state: 'ended' }, 1, undefined],
+  ['an unseen failure stays after its session has ended', FAILED, DAY, 'your-turn'],
+  ['an unseen crash stays', { state: 'ended', outcome: 'crashed' }, DAY, 'your-turn'],
   ['an unseen result leaves after a week', {}, 8 * DAY, undefined],
-  ['a seen result leaves when its session ends', { state: 'ended', seenAt: 1000 }, 1, undefined],
+  ['a seen failure leaves when its session ends', { ...FAILED, seenAt: 1000 }, 1, undefined],
   ['a stopped turn is no news', { state: 'ended', outcome: 'stopped' }, 1, undefined],
   ['an idle session stays for 30 minutes', { seenAt: 1000 }, 29, 'your-turn'],
   ['an idle session leaves after 30 minutes', { seenAt: 1000 }, 31, undefined],

@@ -39,13 +39,13 @@ export async function requireSummary(
   return summary;
 }
 
-/** Takes the results that a session had at `time` out of "Your turn". */
+/** Marks a session's results as seen, which clears even a failure from "Your turn". */
 export async function markSeen(
   history: Pick<History, 'mark'>,
   { sessionId, marks }: SessionSummary,
-  time: number = Date.now(),
 ): Promise<void> {
-  if (time > marks.seenAt) await history.mark(sessionId, { seenAt: time });
+  const seenAt = Date.now();
+  if (seenAt > marks.seenAt) await history.mark(sessionId, { seenAt });
 }
 
 /** Returns the host in the `source` of this machine's sessions. */

@@ -265,14 +265,16 @@ it('the list follows new tokens, a new title, and the passing of time', async ()
   expect(await history.list({ outcome: ['interrupted'] })).toEqual(['live']);
 });
 
-it('a result stays current until it is seen, also after its session has ended', async () => {
+it('a result is current while its session is open, and a failure until it is seen', async () => {
   await using history = await start(plain(1));
   const at = Date.now() + 1000;
+  await history.add(session('failed', at, [prompt('Deploy'), ['run.failed'], ['session.ended']]));
   await history.add(session('ended', at, [prompt('Deploy'), finish(), ['session.ended']]));
-  expect(await history.list({ current: true })).toEqual(['ended']);
+  await history.add(session('open', at + 1000, [prompt('Deploy'), finish()]));
+  expect(await history.list({ current: true })).toEqual(['open', 'failed']);
   const body = { seenAt: at + 2000 };
   await history.api.call('PUT /api/sessions/{sessionId}/marks', { sessionId: 2, body });
-  expect(await history.list({ current: true })).toEqual([]);
+  expect(await history.list({ current: true })).toEqual(['open']);
 });
 
 it('a search for a common word reaches every session once, and an old title first', async () => {
