@@ -114,6 +114,19 @@ export const scenarios = [
     },
   },
   {
+    name: 'reply-while-scrolled-back',
+    agents: ['claude'],
+    settings: { replies: true },
+    expects:
+      "In tmux's copy mode, a reply still arrives as a paste, so a tab isn't taken for a key.",
+    async run(t) {
+      await steps.firstTurn(t);
+      await t.terminal.tmux(['copy-mode']);
+      await t.aep.run('reply', await t.sessionId(), 'figs\tdates');
+      await t.agree('after the reply', { prompts: ['Count the orders', /^figs\s+dates$/] });
+    },
+  },
+  {
     name: 'reply-not-submitted',
     agents: ['claude'],
     isSmall: true,

@@ -152,13 +152,21 @@ it(
     expect(await pane.paste(['Go'], { ...(await pane.read()), cursor: '0:0:0:0' })).toBe(false);
     expect(await tmux('list-buffers')).toBe('');
 
-    await tmux('copy-mode');
-    await pane.press(['Escape']);
-    await expect.poll(agent.input).toBe('\x1b');
     await tmux('set-option', '-w', 'synchronize-panes', 'on');
     expect(await pane.acceptsKeys()).toBe(false);
   },
 );
+
+it('a tmux pane that is scrolled back still gets a paste in brackets, and keys', SLOW, async () => {
+  const { findAgent, tmux } = await TERMINALS.tmux();
+  const agent = await findAgent('first');
+  const pane = await waitForPane(agent.findPane);
+  await tmux('copy-mode');
+  await pane.paste(['a\tb'], await pane.read());
+  await tmux('copy-mode');
+  await pane.press(['Escape']);
+  await expect.poll(agent.input).toBe('\x1b[200~a\tb\x1b[201~\x1b');
+});
 
 it('a failed tmux paste leaves no text in a buffer', SLOW, async () => {
   const { findAgent, tmux } = await TERMINALS.tmux();
