@@ -22,15 +22,18 @@ export const scenarios = [
   },
   {
     name: 'stop-hook-continues',
-    agents: ['claude'],
-    expects: 'If another Stop hook continues the turn, it works on, and the last answer counts.',
+    agents: ['claude', 'codex', 'codex-shared', 'kimi'],
+    expects:
+      'If another Stop hook continues the turn, it works on, and only the last answer is announced.',
+    settings: { 'notify-delay-ms': 0 },
     prepare(t) {
       t.write(
         'stop.sh',
         `cat > /dev/null
 [ -e "$0.done" ] && exit
 touch "$0.done"
-echo '{"decision":"block","reason":"Run the tests first."}'`,
+echo 'Run the tests first.' >&2
+exit 2`,
       );
       t.addHook('Stop', `sh '${t.path('stop.sh')}'`);
     },
@@ -42,9 +45,11 @@ echo '{"decision":"block","reason":"Run the tests first."}'`,
       ]);
       await steps.reached(hold);
       await t.keeps('while the agent goes on', WORKING);
+      t.expectNow('notifications while it goes on', t.notifications(), []);
       hold.open();
       await t.idle('Tested, papaya.');
-      await t.agree('at the end', { ...IDLE, answer: 'Tested, papaya.' });
+      await t.agree('at the end', { ...steps.FINISHED, answer: 'Tested, papaya.' });
+      await t.notified('at the end', [{ reason: 'your-turn' }]);
     },
   },
   {

@@ -18,6 +18,7 @@
 //                    `confirmNo` is optional, for a second dialog after "No"
 //   goesOnAfterNo    optional: whether the turn continues after "No"
 //   greet            optional: answers the questions of a first start in the terminal
+//   addHook          adds a hook of the user, if it has no `hooksFile`
 //   addRecorder      for `--trace`, if it has plugins in place of `hooksFile`
 //   quit             the command that ends it
 import { claude } from './claude.mjs';

@@ -38,17 +38,17 @@ export const kimi = {
     };
   },
 
+  addHook(home, event, command) {
+    const hook = `[[hooks]]\nevent = "${event}"\ncommand = ${JSON.stringify(command)}`;
+    appendFileSync(join(home, SETTINGS), `\n${hook}\n`);
+  },
+
   addRecorder(home) {
-    const command = JSON.stringify(`printf '%s\\n' "$(cat)" >> '${home}/hooks.jsonl'`);
+    const command = `printf '%s\\n' "$(cat)" >> '${home}/hooks.jsonl'`;
     const events = `SessionStart SessionEnd UserPromptSubmit TurnStarted Stop StopFailure Interrupt
       PreToolUse PostToolUse PostToolUseFailure PermissionRequest PermissionResult
       PreCompact PostCompact Notification`;
-    for (const event of events.split(/\s+/)) {
-      appendFileSync(
-        join(home, SETTINGS),
-        `\n[[hooks]]\nevent = "${event}"\ncommand = ${command}\n`,
-      );
-    }
+    for (const event of events.split(/\s+/)) kimi.addHook(home, event, command);
   },
 
   async greet(terminal) {

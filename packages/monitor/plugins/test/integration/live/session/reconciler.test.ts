@@ -273,9 +273,9 @@ describe('the reconciler, with /proc of Linux', () => {
   });
 
   it.each([
-    ['end the only other session of its process', ['s'], 'UserPromptSubmit Stop', 1],
+    ['end the only other session of its process', ['s'], 'UserPromptSubmit Interrupt', 1],
     ['end no session that works', ['s'], 'UserPromptSubmit', 0],
-    ['end no session of a shared server', ['s', 't'], 'UserPromptSubmit Stop', 0],
+    ['end no session of a shared server', ['s', 't'], 'UserPromptSubmit Interrupt', 0],
   ])('lets a session that starts with /clear %s', async (_name, others, hooks, ends) => {
     const [live, process] = await Promise.all([follow('codex'), startProcess()]);
     for (const other of others) {
@@ -363,6 +363,32 @@ describe('the reconciler, with /proc of Linux', () => {
     const events = await Array.fromAsync(history.events({ session: live.session }));
     const status = events.find(({ event }) => event.type === 'x.codex.tool.status');
     expect(status?.event.data).toMatchObject({ status: 'error', tool: { call_id: 'exec-1' } });
+  });
+
+  it('keeps a turn open that another hook continues before the first poll', async () => {
+    const [live, process] = await Promise.all([follow('codex'), startProcess()]);
+    const path = dir.file('codex', 'sessions', `rollout-${live.session}.jsonl`);
+    const turn = { turn_id: 't1', transcript_path: path };
+    const append = (type: string, payload: object): void =>
+      appendFileSync(path, `${JSON.stringify({ timestamp: new Date(), type, payload })}\n`);
+    mkdirSync(dirname(path), { recursive: true });
+    append('session_meta', { id: live.session });
+    append('event_msg', { type: 'task_started', turn_id: 't1' });
+    append('event_msg', { type: 'user_message', message: 'Go.' });
+
+    await live.hook(process.name, 'UserPromptSubmit', turn);
+    const events = await live.hook(process.name, 'Stop', turn);
+    expect(events.map(({ event }) => event.type)).toEqual(['x.codex.run.end_proposed']);
+    expect(await live.look()).toEqual([]);
+    append('event_msg', { type: 'task_complete', turn_id: 't1' });
+    await expect.poll(() => live.look(), { timeout: 30_000 }).toContain('run.finished');
+  });
+
+  it("finishes a turn whose transcript doesn't turn up", async () => {
+    const [live, process] = await Promise.all([follow('codex'), startProcess()]);
+    await live.hook(process.name, 'UserPromptSubmit');
+    await live.hook(process.name, 'Stop');
+    await expect.poll(() => live.look(), { timeout: 30_000 }).toContain('run.finished');
   });
 
   it('reports a transcript in an unknown format as a signal that does not work', async () => {
