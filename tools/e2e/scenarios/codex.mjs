@@ -1,4 +1,5 @@
 import { latch, REVIEWS } from '../lib/model.mjs';
+import { takePictures } from '../lib/page.mjs';
 import * as steps from '../lib/steps.mjs';
 import { ASKING, FINISHED, WORKING } from '../lib/steps.mjs';
 
@@ -113,6 +114,26 @@ export const scenarios = [
       await t.agree('at the end', FINISHED);
       const prompts = [{ text: 'Move the shop' }, { text: 'Re: Which region?\nNorthland' }];
       await t.expect('the prompts', () => readItems(t, 'prompt'), prompts);
+    },
+  },
+  {
+    name: 'proposed-plan',
+    agents: ['codex-shared'],
+    expects: 'A turn that ends with a plan says so, and the turn that carries it out is done.',
+    async run(t) {
+      const plan = '<proposed_plan>\n# Move the shop\n\n1. Copy the database\n</proposed_plan>';
+      const dialog = /Implement this plan/;
+      await steps.firstTurn(t);
+      t.model.script('Plan the move', [{ text: plan }, { text: 'It is moved.' }]);
+      await t.say('/plan Plan the move');
+      await t.dialog(dialog);
+      const page = await t.openPage();
+      await t.shows('at the plan', '.summary', ['Proposed a plan']);
+      t.expectNow('aep status', (await t.aep.run('status')).stdout, /Proposed a plan/);
+      await takePictures(page, 'proposed-plan');
+      await t.choose('Enter', dialog);
+      await t.idle('It is moved.');
+      await t.shows('after the next turn', '.summary', ['Done · It is moved.']);
     },
   },
   {

@@ -126,7 +126,8 @@ function describeSession(session: Session, now: number, limits: Limits): string 
   if (session.turn === null) return 'Waiting for the first prompt';
   if (session.outcome === null) return 'Ready for a prompt';
   const message = toPlainText(session.turn.answer ?? '');
-  return [formatStatus(session), ...describeResult(session, now, limits), message]
+  const label = session.hasPlan ? 'Proposed a plan' : formatStatus(session);
+  return [label, ...describeResult(session, now, limits), message]
     .filter((part) => part !== '')
     .join(' · ');
 }

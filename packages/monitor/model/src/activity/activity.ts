@@ -95,6 +95,8 @@ export interface SessionActivity extends Tokens, Work {
   readyAt: number;
   /** If a notice started the latest turn, that turn's number and the user's previous prompt. */
   notice: { readonly turn: number; readonly prompt: string | null } | null;
+  /** The number of the latest turn that had a plan among its messages. */
+  planTurn?: number;
   /** Set once a turn is asked to stop or pause. That turn may have ended. */
   phase?: Phase;
   /** The call count when the latest pause was requested. Only later calls are held. */

@@ -26,12 +26,20 @@ export function findMessageText(data: JsonValue | undefined): string | undefined
 
 /** Handles `x.*.message.replied` and `message.agent.replied` (AEP-0007 §2). */
 export function addAgentMessage(step: Step): void {
-  addText(step, KINDS.get(stringAt(step.data, 'kind')) ?? 'text');
+  const kind = KINDS.get(stringAt(step.data, 'kind')) ?? 'text';
+  addText(step, kind);
+  if (kind === 'plan') notePlan(step);
   // A program that streams its text doesn't repeat the last message in `run.finished`.
   const turn = step.event.type === 'x.aepkit.message.replied' ? findTurn(step) : undefined;
   if (turn?.endEvent !== null) return;
   turn.answer = stringAt(step.data, 'text');
   step.changed({ kind: 'turn', row: turn });
+}
+
+/** An import can deliver the plan of an earlier turn, which mustn't replace the latest one's. */
+function notePlan(step: Step): void {
+  const turn = step.activity.recentTurns.at(-1);
+  if (turn !== undefined && turn === findTurn(step)) step.activity.planTurn = turn.number;
 }
 
 /** Handles `x.*.message.submitted`, a prompt that the user typed during a turn. */

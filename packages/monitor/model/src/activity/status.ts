@@ -116,6 +116,8 @@ export interface SessionOverview extends SessionStatus, Readonly<Identity>, Read
   readonly outcome: Outcome | null;
   /** The latest turn. If a notice started it, `prompt` is the user's previous prompt. */
   readonly turn: Readonly<Turn> | null;
+  /** Only present if the latest turn finished with a plan for the user to approve. */
+  readonly hasPlan?: true;
   /** The running call. `usualMs` is how long the last call with the same input took. */
   readonly doing:
     (Pick<Call, 'tool' | 'text' | 'startedAt'> & { readonly usualMs: number | null }) | null;
@@ -135,6 +137,7 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
   const status = computeStatus(activity, now, seenAt);
   const turn = activity.recentTurns.at(-1);
   const phase = findPhase(activity);
+  const hasPlan = turn?.outcome === 'finished' && turn.number === activity.planTurn;
   return {
     source: activity.source,
     session: activity.session,
@@ -157,6 +160,7 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
       turn === undefined
         ? null
         : { ...viewTurn(turn, status), prompt: findUserPrompt(activity, turn) },
+    ...(hasPlan && { hasPlan }),
     doing: findRunningCall(activity, status),
     lastCommand: activity.lastCommand && viewCall(activity.lastCommand, status),
     ...(phase === undefined ? {} : { phase }),

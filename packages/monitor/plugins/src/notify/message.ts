@@ -7,7 +7,6 @@ import {
   describeGuardrailReason,
   describeWork,
   findTitle,
-  formatDuration,
   GUARDRAIL_OPTIONS,
   GUARDRAIL_SUBJECT,
   nameGuardrailOption,
@@ -195,14 +194,13 @@ const FAILURE_PHRASES = new Map<Outcome | null, readonly [titleEnd: string, verb
 ]);
 
 function describeTurnEnd(trigger: Exclude<Trigger, { reason: 'asks-you' }>): Details {
-  const { startedAt, waitedMs, outcome, error, answer } = trigger.turn;
+  const { outcome, error, answer } = trigger.turn;
   const [titleEnd, verb] = FAILURE_PHRASES.get(toOutcome(outcome)) ?? [': your turn', 'finished'];
   // These are only numbers, so they need no `notify-text`.
   const work = describeWork(trigger.activity).join(', ');
-  const ms = Math.max(0, trigger.since - startedAt - waitedMs);
   return {
     titleEnd,
-    action: `${verb} after ${formatDuration(ms)}${work && `: ${work}`}`,
+    action: work === '' ? verb : `${verb}: ${work}`,
     content: (outcome === 'finished' ? answer : error) ?? '',
     options: [],
   };

@@ -67,6 +67,7 @@ export const SESSION = Type.Object(
     clockAheadMs: NUMBER,
     missingEvents: Type.Optional(NUMBER),
     turn: nullable(Type.Object(TURN_PROPERTIES)),
+    hasPlan: Type.Optional(Type.Boolean()),
     doing: nullable(
       Type.Object({ tool: METADATA, text: CONTENT, startedAt: NUMBER, usualMs: NUMBER_OR_NULL }),
     ),
@@ -116,6 +117,7 @@ export const SESSION = Type.Object(
  * - `clockAheadMs` is how far in the future its last Event was dated. Such an Event counts as of
  *   its arrival.
  * - `missingEvents` is set if its `seq` numbers show that some Events never arrived.
+ * - `hasPlan` is set if its latest turn finished with a plan for the user to approve.
  * - `phase` is set while a stop or pause is requested. Only `paused` is confirmed by the agent.
  * - `usualMs` is how long the last call with the same input took.
  *

@@ -267,7 +267,7 @@ it('a finished and a failed turn notify once, but old, cancelled and made-up one
   await tell('done', ['run.started', 'run.finished'], { summary: 'All \u202egreen\u0000' });
   expect((await server.next()).json).toMatchObject({
     title: 'done: your turn',
-    text: 'Codex finished after 0s.\nAll \\u202egreen\\u0000',
+    text: 'Codex finished.\nAll \\u202egreen\\u0000',
     buttons: [],
   });
   await tell('done', ['progress.status']);
@@ -309,7 +309,7 @@ it('the end of a turn has its outcome and its numbers, and a title from a prompt
   const quiet = await work('quiet', 'run.finished');
   expect(quiet.json).toMatchObject({
     title: 'shop: your turn',
-    text: 'Codex finished after 0s: 42 tests passed.',
+    text: 'Codex finished: 42 tests passed.',
     outcome: 'done',
     work: { tests: 'passed' },
   });
@@ -320,7 +320,7 @@ it('the end of a turn has its outcome and its numbers, and a title from a prompt
     reason: 'failed',
     title: 'Fix the secret plan: limit reached',
     summaryTitle: 'shop: limit reached',
-    summary: 'Codex in shop reached a usage limit after 0s: 42 tests passed.',
+    summary: 'Codex in shop reached a usage limit: 42 tests passed.',
     outcome: 'limited',
   });
 });
