@@ -9,6 +9,9 @@ import type { EndpointAccess } from './endpoint-access.js';
 import { describeStoreError } from './errors.js';
 import type { Watermarks } from './limits.js';
 
+/** A resend has the same values, even if the original was redacted before it was stored. */
+const IDENTIFYING = ['type', 'session', 'seq'] as const;
+
 /**
  * How long a failed commit marks the endpoint as not ready. It can't wait for the next successful
  * one, because a load balancer stops sending Events.
@@ -54,6 +57,7 @@ export class EndpointHub extends Hub {
     503: 0,
   };
   readonly #deps: EndpointHubOptions;
+  #isCheckingDuplicate = false;
   #failedAt = -Infinity;
   #failure: unknown;
 
@@ -93,8 +97,10 @@ export class EndpointHub extends Hub {
       const startedAt = performance.now();
       const receipt = await super.ingest(events, from);
       this.onStored?.((performance.now() - startedAt) / 1000);
-      if (from.via === 'post' || from.via === 'connection') {
-        this.#reportDuplicates(events, receipt, from);
+      const duplicate = events.find((_, index) => receipt.admissions[index] === 'duplicate');
+      const isFromSender = from.via === 'post' || from.via === 'connection';
+      if (duplicate !== undefined && isFromSender && !this.#isCheckingDuplicate) {
+        void this.#checkDuplicate(duplicate, from);
       }
       return receipt;
     } catch (error) {
@@ -112,20 +118,22 @@ export class EndpointHub extends Hub {
     return await super.prepare(events, caller);
   }
 
-  /** A resent Event is harmless, but one that reuses an id is lost, and its sender isn't told. */
-  #reportDuplicates(
-    events: readonly WireEvent[],
-    { admissions }: IngestReceipt,
-    from: Ingress,
-  ): void {
-    const first = admissions.indexOf('duplicate');
-    if (first < 0) return;
+  /**
+   * A resent Event is harmless, but one that reuses an id is lost, and its sender isn't told. This
+   * is a spot check, one at a time, and only works with a log that can return the original.
+   */
+  async #checkDuplicate(duplicate: WireEvent, { principal }: Ingress): Promise<void> {
+    this.#isCheckingDuplicate = true;
+    const original = await this.#deps.events.findOriginal(duplicate).catch(() => undefined);
+    this.#isCheckingDuplicate = false;
+    const [earlier, later] = [original?.wire?.event, duplicate.event];
+    if (earlier === undefined || IDENTIFYING.every((name) => earlier[name] === later[name])) return;
     this.#deps.ignored.add({
-      sender: senderOf(from.principal),
-      origin: events[first]?.event.agent,
+      sender: senderOf(principal),
+      origin: /^[\w.-]{1,40}$/.exec(later.agent)?.[0],
       unit: 'Event',
-      count: admissions.filter((admission) => admission === 'duplicate').length,
-      reason: 'skipped as resent: an earlier Event has the same source and id (AEP-0003 §5)',
+      reason: 'skipped as a duplicate',
+      remedy: '$.id: another Event has the same source and id. Give each its own (AEP-0003 §5)',
     });
   }
 

@@ -89,15 +89,15 @@ describe('an endpoint', () => {
     expect(JSON.stringify(list())).not.toContain('private');
   });
 
-  it('lists an Event that reuses an id, without calling it lost', async () => {
+  it('cuts a name that could be a secret out of a refused Event or filter', async () => {
     await using endpoint = await startPlugins([httpPlugin]);
-    for (const seq of [0, 1]) {
-      const body = buildWire({ id: 'same', seq }).json;
-      await endpoint.call('POST /events', { as: laptop, headers, body });
-    }
-    expect(endpoint.host.ignored.list()).toMatchObject([
-      { count: 1, reason: expect.stringContaining('same source and id'), remedy: undefined },
-    ]);
+    const name = 'a-key-that-is-long-and-private';
+    const body = JSON.stringify({ ...buildEvent(), [name]: 1 });
+    await endpoint.call('POST /events', { as: laptop, headers, body });
+    await endpoint.call(`GET /stream?filter={"${name}":1}`, { as: 'owner' });
+    expect(endpoint.host.ignored.list()).toHaveLength(2);
+    expect(JSON.stringify(endpoint.host.ignored.list())).toContain('filter: $…: ');
+    expect(JSON.stringify(endpoint.host.ignored.list())).not.toContain('private');
   });
 
   it.each([
@@ -114,8 +114,9 @@ describe('an endpoint', () => {
     const socket = new WebSocket(`ws://127.0.0.1:${endpoint.port}${path}?access_token=${token}`);
     onTestFinished(() => socket.close());
     socket.onopen = () => {
-      for (const each of messages)
+      for (const each of messages) {
         socket.send(typeof each === 'string' ? each : JSON.stringify(each));
+      }
     };
     const list = () => endpoint.host.ignored.list();
     await expect.poll(list).toMatchObject([{ remedy: expect.stringContaining(remedy) }]);

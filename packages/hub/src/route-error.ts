@@ -1,4 +1,5 @@
 import { AccessError, type AccessErrorCode } from '@aepkit/access';
+import { FilterError } from '@aepkit/attr-match';
 import { RouteError } from '@aepkit/binding';
 import { defined } from '@aepkit/utils';
 
@@ -19,11 +20,12 @@ export function toRouteError(error: unknown): unknown {
   return error instanceof AccessError ? fromAccess(error) : error;
 }
 
-function fromHub({ status, code, detail, index, refusal }: HubError): RouteError {
+function fromHub({ status, code, detail, index, refusal, cause }: HubError): RouteError {
   if (refusal !== undefined) return new RouteError(status, refusal.code, refusal.detail);
   // The hub sees only accepted tokens, so its `unauthorized` means a missing permission.
   const kind = code === 'unauthorized' ? 'forbidden' : code;
-  return new RouteError(status, kind, detail, { members: defined({ index, code }) });
+  const path = cause instanceof FilterError ? cause.path : undefined;
+  return new RouteError(status, kind, detail, { members: defined({ index, code, path }) });
 }
 
 function fromAccess({ status, code, message, wwwAuthenticate }: AccessError): RouteError {

@@ -72,7 +72,8 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
     // The rest of a path can name members of `data`, which are content.
     const path = ownString(members, 'path') ?? '';
     const attribute = /^\$\.([a-z\d]{1,20})(?!\w)/.exec(path)?.[1];
-    const start = /^\$(?:\.\w+|\["[\w.-]+"\])?/.exec(path)?.[0] ?? '';
+    // A long name may be a secret that was sent in the wrong place.
+    const start = /^\$(?:\.\w{1,24}(?!\w)|\["[\w.-]{1,24}"\])?/.exec(path)?.[0] ?? '';
     return {
       status,
       error,

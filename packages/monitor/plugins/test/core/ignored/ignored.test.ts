@@ -1,7 +1,9 @@
 import { connectionInfo } from '@aepkit/binding';
+import { httpPlugin } from '@aepkit/endpoint';
 import { startPlugins } from '@aepkit/endpoint/testing';
+import { historyStore } from '@aepkit/history/storage';
 import { callbackSink } from '@aepkit/hub';
-import { buildWire } from '@aepkit/testkit';
+import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { apiPlugin, ignoredPlugin } from '../../../src/core/index.js';
@@ -28,6 +30,24 @@ it('aep doctor says what was ignored and from whom, and warns only if something 
     level: 'ok',
     text: expect.stringMatching(/^1 request from laptop/),
   });
+});
+
+it('an Event that reuses an id is listed, but not one that is resent', async () => {
+  await using home = await tempDir();
+  const settings = { data: home.path };
+  await using endpoint = await startPlugins([httpPlugin], { store: historyStore, settings });
+  const headers = { 'aep-version': '0.1' };
+  const post = (body: string) => endpoint.call('POST /events', { as: 'owner', headers, body });
+  const resent = buildWire({ id: 'same', agent: 'resender' }).json;
+  await post(resent);
+  await post(resent);
+
+  // A check can be skipped while the previous one is running.
+  async function reuseId() {
+    await post(buildWire({ id: 'same', agent: 'reuser', seq: 1 }).json);
+    return endpoint.host.ignored.list();
+  }
+  await expect.poll(reuseId).toMatchObject([{ origin: 'reuser', remedy: expect.any(String) }]);
 });
 
 it('connections are listed with their commands and claims, apart from those of plugins', async () => {
