@@ -165,6 +165,7 @@ describe('the subscription model', () => {
   it('a consumer that never acknowledges loses its session, and not the Event', async () => {
     await send([buildWire({ session: 'unacknowledged' })]);
     const duplex = await openWebSocket(`${url}/subscriptions`, { token: tokenOf('all') });
+    expect(collector.host.hub.connections().at(-1)?.origin).toContain('127.0.0.1');
     const items: ConsumerItem[] = [];
     const consumer = new SubscriptionConsumer({
       source: 'agent:test',
