@@ -103,7 +103,8 @@ export class IgnoredList implements Ignored {
       sender: UNKNOWN,
       unit: 'connection',
       reason: 'rejected: no WebSocket here',
-      remedy: 'Connect to /socket, with the headers Upgrade and Connection (AEP-0003 §3.5).',
+      remedy:
+        'Connect to /socket. A proxy must pass on the headers Upgrade and Connection (AEP-0003 §3.5).',
     });
   }
 

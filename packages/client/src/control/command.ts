@@ -201,7 +201,7 @@ function findMissingMember({ type, subject = '', run, data }: AepEvent): string 
   }
   if (type === 'control.cancel') {
     const scope = own(data, 'scope');
-    if (scope !== 'run' && scope !== 'session') return 'scope: expected run or session';
+    if (scope !== 'run' && scope !== 'session') return 'data.scope: expected run or session';
     if (scope === 'run' && run === undefined) return 'run: required if the scope is run';
   }
   return undefined;

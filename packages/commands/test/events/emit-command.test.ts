@@ -94,7 +94,7 @@ it('emit makes a request the cause of its answer', async () => {
 it.for([
   [RETRY, 'a command needs --session'],
   [`${RETRY} --session s --seq 1`, "--seq doesn't apply to a command"],
-  ['control.cancel --session s', 'invalid-command: scope: expected run or session'],
+  ['control.cancel --session s', 'invalid-command: data.scope: expected run or session'],
 ])('emit --type %s is a usage error, even without an endpoint', async ([flags, message]) => {
   await using home = await tempDir();
   const { code, stderr } = await aepIn(home.path).run(`emit --type ${flags}`.split(' '));

@@ -136,6 +136,21 @@ it('a mistake leads from the welcome screen to its rule, and the view says who i
   expect(await page.locator('pre').innerText()).toContain('\n  "data": {\n    "tool": "a, b"\n  }');
 });
 
+it('an agent that lists a command that does not exist is told the real ones', async ({
+  collector,
+  open,
+  page,
+}) => {
+  const socket = new WebSocket(`${collector.url.replace('http', 'ws')}/socket`);
+  onTestFinished(() => socket.close());
+  await once(socket, 'open');
+  const hello = { type: 'hello', versions: ['0.1'], role: 'emitter', identity: { agent: 'bot' } };
+  const control = { accepts: ['control.respond'] };
+  socket.send(JSON.stringify({ ...hello, capabilities: { control } }));
+  await open('/inspect');
+  await page.getByText('control.respond isn’t a command. Use control.attention.respond').waitFor();
+});
+
 it("a session links to its own Events, which are checked as a whole, unlike a filter's", async ({
   collector,
   open,

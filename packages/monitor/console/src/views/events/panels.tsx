@@ -1,4 +1,5 @@
 // What the list of Events can't show: who is connected, and what never got in.
+import { isCommand } from '@aepkit/envelope';
 import type { ConnectedPeer, IgnoredTotal } from '@aepkit/model/api';
 import { formatBytes } from '@aepkit/model/api/import-text';
 import { formatCount } from '@aepkit/utils';
@@ -133,10 +134,14 @@ function Peer({ peer }: { peer: ConnectedPeer }) {
 /** Says why an emitter can't be sent the commands that it accepts (AEP-0004 §4). */
 function findObstacle({ accepts, authenticated, claims }: ConnectedPeer): string | undefined {
   if (accepts.length === 0) return undefined;
+  const unknown = accepts.find((type) => !isCommand(type));
+  if (unknown !== undefined) {
+    return `${visible(unknown)} isn’t a command. Use control.attention.respond, control.cancel, control.pause, control.resume or x.VENDOR.control.NAME`;
+  }
   if (!authenticated) {
-    return `It can’t be sent any without a token. Run “${aep.value} access create-token NAME --scope emit”, and connect with the header “Authorization: Bearer TOKEN”`;
+    return `It can’t receive commands without a token. Run “${aep.value} access create-token NAME --scope emit”, and connect with the header “Authorization: Bearer TOKEN”`;
   }
   return claims === 0
-    ? 'It can’t be sent any until it sends an Event of an open session over this connection'
+    ? 'It can’t receive commands until it sends an Event of an open session over this connection'
     : undefined;
 }

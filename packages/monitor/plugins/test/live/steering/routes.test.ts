@@ -76,7 +76,7 @@ it.for([1, 2, 4])('a command for turn %d, which is not open, is not sent', async
 it.for([
   [{ ack: 'rejected' }, 'the agent rejected this: '],
   [{ accepts: [] }, 'not sent: no agent is connected'],
-  [{ accepts: ['control.pause'] }, "not sent: the agent doesn't accept this command"],
+  [{ accepts: ['control.pause'] }, "not sent: the agent doesn't accept control.cancel"],
 ] satisfies [object, string][])('with %j, a command fails', async ([options, reason]) => {
   const { send } = await start(options);
   expect(await send('stop')).toMatchObject({
