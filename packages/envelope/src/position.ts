@@ -68,7 +68,9 @@ export function isNextPosition(position: SeqPosition, previous: SeqPosition): bo
  */
 export function lowestPositions(positions: readonly Position[]): Map<string, Position> {
   const bySession = new Map<string, Position>();
-  for (const position of positions) {
+  for (const given of positions) {
+    // A position is often copied from an Event, which may have no epoch.
+    const position = { ...given, epoch: epochOf(given) };
     const previous = bySession.get(position.session);
     if (previous === undefined || comparePositions(position, previous) < 0) {
       bySession.set(position.session, position);

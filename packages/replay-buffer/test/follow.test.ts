@@ -272,3 +272,10 @@ it('an empty list of sessions follows none, and anything but a list is refused',
   }
   expect(isFollowed(buffer)).toBe(false);
 });
+
+it('a position that was copied from an Event without an epoch resumes after that Event', async () => {
+  const buffer = new ReplayBuffer();
+  fill(buffer, range(0, 2));
+  const from = [{ session: 's', seq: 1 } as Position];
+  expect(await read(buffer.follow(from, { live: false }))).toBe('0:2');
+});
