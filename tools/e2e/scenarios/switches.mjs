@@ -37,7 +37,11 @@ async function expectMoved(t, when, expected) {
 /** Starts a turn and interrupts it. Without its server, Codex then needs its replies typed. */
 async function interruptTurn(t, title) {
   t.model.setTitle(title);
-  await steps.startThinking(t, `Think about ${title}`, { text: 'Too late.' });
+  const hold = latch();
+  t.model.script(`Think about ${title}`, [{ hold, text: 'Too late.' }]);
+  await t.terminal.type(`Think about ${title}`);
+  // Right after /new, Codex drops keys while it starts the thread.
+  await t.terminal.pressUntil('Enter', () => hold.isReached);
   await t.agree('during the turn', { ...steps.WORKING, name: title });
   await t.escape();
   await t.agree('after Esc', steps.CANCELLED);
