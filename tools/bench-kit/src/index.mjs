@@ -50,7 +50,7 @@ export function openBench(name) {
 
   /**
    * Records our speed relative to each of `peers`, which maps names to results in `unit`. `targets`
-   * maps some of the names to the lowest speed that we accept. Without peers, it records our result.
+   * maps some of the names to the lowest speed that we accept. Without peers, it records ours.
    */
   function compare(task, { unit, ours, peers, targets, ...details }) {
     if (Object.keys(peers).length === 0) row(task, ours, { unit, ...details });
