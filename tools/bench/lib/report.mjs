@@ -130,6 +130,6 @@ function renderBar({ group, title, peer, speed }, previous, scale) {
     `<text x="16">${escapeXml(title)}</text>`,
     `<text x="${PEER_COLUMN_X}" class="muted">${escapeXml(peer)}</text>`,
     `<rect x="${side.barX}" y="-6" width="${length}" height="12" class="${isTie(speed) ? 'tie' : side.name}"/>`,
-    `<text x="${side.labelX}" text-anchor="${side.anchor}">${formatFactor(speed)}</text>`,
+    `<text x="${side.labelX}" text-anchor="${side.anchor}">${isTie(speed) ? 'level' : formatFactor(speed)}</text>`,
   ].join('');
 }
