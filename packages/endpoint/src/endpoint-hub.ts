@@ -126,7 +126,8 @@ export class EndpointHub extends Hub {
     this.#isCheckingDuplicate = true;
     const original = await this.#deps.events.findOriginal(duplicate).catch(() => undefined);
     this.#isCheckingDuplicate = false;
-    const [earlier, later] = [original?.wire?.event, duplicate.event];
+    const earlier = original?.wire?.event;
+    const later = duplicate.event;
     if (earlier === undefined || IDENTIFYING.every((name) => earlier[name] === later[name])) return;
     this.#deps.ignored.add({
       sender: senderOf(principal),
