@@ -194,6 +194,13 @@ it('selecting text stops the conversation from following', async ({ collector, o
   await open(await importSteps(collector, 'long', LONG));
   await expectVisible(page, 'Remark 4.100');
   await thread(page).getByText('Remark 4.100').selectText();
+  // The last scroll to the end can be reported after the selection.
+  await page.evaluate(async () => {
+    await new Promise(requestAnimationFrame);
+    for (const element of document.querySelectorAll('main *')) {
+      if (element.scrollTop > 0) element.dispatchEvent(new Event('scroll'));
+    }
+  });
   await collector.import(toEvents('long', [...LONG, say('Later')], LONG.length));
   await button(page, '1 new').waitFor();
 });

@@ -11,6 +11,12 @@ function isAtEnd({ scrollTop, clientHeight, scrollHeight }: Element): boolean {
   return scrollTop + clientHeight >= scrollHeight - END_PX;
 }
 
+function hasSelectedText(element: Element | null): boolean {
+  const selection = getSelection();
+  const isSelecting = selection?.type === 'Range' && selection.toString() !== '';
+  return isSelecting && element?.contains(selection.anchorNode) === true;
+}
+
 /**
  * Scrolls along with new content until the user scrolls up, selects text or opens something.
  * Spread `props` on the scrolling element, which must have a single child.
@@ -46,9 +52,7 @@ export function useFollow(
   );
 
   useListener('selectionchange', () => {
-    const selection = getSelection();
-    const isSelecting = selection?.type === 'Range' && selection.toString() !== '';
-    if (isSelecting && scroller.current?.contains(selection.anchorNode)) follow(false);
+    if (hasSelectedText(scroller.current)) follow(false);
   });
 
   useLayoutEffect(keepAtEnd);
@@ -63,7 +67,9 @@ export function useFollow(
   const props = {
     onScroll({ currentTarget }: { currentTarget: Element }) {
       const keepsFollowing = state.isFollowing && !hasScrolledUp(currentTarget);
-      state.isFollowing = keepsFollowing || (hasEnd && isAtEnd(currentTarget));
+      // Our own scroll to the end is reported a frame later, when text may have been selected.
+      const resumes = hasEnd && isAtEnd(currentTarget) && !hasSelectedText(currentTarget);
+      state.isFollowing = keepsFollowing || resumes;
       state.top = currentTarget.scrollTop;
       setFollowing(state.isFollowing);
     },
