@@ -47,7 +47,7 @@ const REJECTIONS: Readonly<Record<RejectReason, string>> = {
  *
  * @example
  * ```ts
- * const outcome = await client.cancel(session);
+ * const outcome = await sent.outcome;
  * if (outcome.type !== 'accepted') status.textContent = explainOutcome(outcome);
  * ```
  */
