@@ -162,7 +162,8 @@ async function filmAllow(t) {
     { usage, hold: answer, text: 'Fixed. The total now stops at zero.' },
   ]);
 
-  await t.terminal.waitForNo('tmux focus-events');
+  // Claude Code starts by showing these hints, one after the other.
+  for (const hint of ['/effort', 'tmux focus-events']) await t.terminal.waitForNo(hint);
   await shoot('Your turn', 1200, 'Use your agent as you always do');
   await film.type(prompt);
   await t.terminal.press('Enter');
