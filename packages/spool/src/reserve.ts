@@ -1,7 +1,7 @@
 // The reserve is a filler file. When the disk is full, appends shrink it and use the freed space.
 import { appendFile, stat, truncate } from 'node:fs/promises';
 
-import { errorCode, orMissing } from '@aepkit/utils/files';
+import { isDiskFull, orMissing } from '@aepkit/utils/files';
 
 import { BLOCK_BYTES, diskBytes, type Folder, RESERVE } from './folder.js';
 
@@ -31,8 +31,7 @@ export async function writeWithReserve(
       await write();
       return;
     } catch (error) {
-      const isFull = errorCode(error) === 'ENOSPC' || errorCode(error) === 'EDQUOT';
-      const size = isFull && tries < MAX_TRIES ? await readSize(path) : 0;
+      const size = isDiskFull(error) && tries < MAX_TRIES ? await readSize(path) : 0;
       if (size === 0) throw error;
       // Free an extra block on each retry, because the folder itself may need to grow.
       await truncate(path, Math.max(0, size - diskBytes(bytes) - (tries - 1) * BLOCK_BYTES));

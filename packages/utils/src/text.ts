@@ -37,6 +37,11 @@ export function formatCount(count: number, noun: string): string {
   return count === 1 ? `${digits} ${noun}` : `${digits} ${noun}s`;
 }
 
+/** Returns a size in decimal megabytes: `0.5 MB`, `512 MB`. */
+export function formatMegabytes(bytes: number): string {
+  return `${Number((bytes / 1e6).toFixed(bytes < 1e7 ? 1 : 0))} MB`;
+}
+
 /** Converts the first letter to uppercase. */
 export function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);

@@ -22,5 +22,13 @@ export {
   unknownSessionEnd,
   UPPER_BOUND,
 } from './replay-rules.js';
+export {
+  chooseLimit,
+  DEFAULT_RETENTION_MS,
+  formatLimit,
+  type KnownLimits,
+  type LimitOption,
+  UnsetLimitError,
+} from './retention.js';
 export { type RouterTransport, SharedRouter } from './shared-router.js';
 export type { CommandLog } from '../stored-command.js';
