@@ -1,17 +1,19 @@
 // The format of an index file: the header's checksum and size, the header, and pages of entries
 // that are sorted by key. It's never flushed, since whatever fails its checksum is rebuilt.
-import { open, writeFile } from 'node:fs/promises';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 
 import type { SeqPosition } from '@aepkit/envelope';
 import { hasSessionPrefix } from '@aepkit/envelope/helpers';
 import { enclosingKeys, PrefixIndex, prefixKey } from '@aepkit/hub/durable';
+import { ignoreErrors } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
 
 import { FileLogError } from './errors.js';
 import { createFilter, hashKey, type KeyHash, mayInclude } from './key-filter.js';
-import { readInto } from './segments.js';
+import { readInto, type Summary } from './segment.js';
 
 const PREAMBLE_BYTES = 8;
 const PAGE_BYTES = 8192;
@@ -75,9 +77,14 @@ interface Page {
   readonly seqs: SeqRange;
 }
 
-interface Header {
-  /** Identifies what the entries were made from. */
+/** The log file that an index was made from. */
+interface Source {
+  /** Identifies the file, and its state at the time. */
   readonly signature: string;
+  readonly summary: Summary;
+}
+
+interface Header extends Source {
   readonly pages: readonly Page[];
   /** Has the keys, and the prefixes that enclose them. */
   readonly filter: string;
@@ -98,17 +105,17 @@ export class IndexFile {
   }
 
   /** Returns undefined if the file is unreadable, or has another signature. */
-  static async open(path: string, signature: string): Promise<IndexFile | undefined> {
-    const bytes = await readHeader(path).catch(() => undefined);
+  static open(path: string, signature: string): { file: IndexFile; summary: Summary } | undefined {
+    const bytes = ignoreErrors(() => readHeader(path));
     const header = bytes && (JSON.parse(bytes.toString()) as Header);
     if (bytes === undefined || header?.signature !== signature) return undefined;
-    return new IndexFile(path, header, bytes.length);
+    return { file: new IndexFile(path, header, bytes.length), summary: header.summary };
   }
 
   /** Always returns a file. If it couldn't be written, its `find` fails. */
   static async write(
     path: string,
-    { signature, entries }: { signature: string; entries: ReadonlyMap<string, Entry> },
+    { entries, ...source }: Source & { entries: ReadonlyMap<string, Entry> },
     onError: (error: unknown) => void,
   ): Promise<IndexFile> {
     const sorted = [...entries.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
@@ -125,7 +132,7 @@ export class IndexFile {
     }
     const keys = [...entries.keys()];
     const filter = createFilter([...keys, ...new Set(keys.flatMap(enclosingKeys))]);
-    const header = { signature, pages, filter: filter.toString('base64') };
+    const header = { ...source, pages, filter: filter.toString('base64') };
     const headerBytes = Buffer.from(JSON.stringify(header));
     const preamble = Buffer.alloc(PREAMBLE_BYTES);
     preamble.writeUInt32LE(crc32(headerBytes), 0);
@@ -186,15 +193,17 @@ export class IndexFile {
   }
 }
 
-async function readHeader(path: string): Promise<Buffer | undefined> {
-  const file = await open(path);
+/** Synchronous, since a start reads thousands of these, and the thread pool would triple that. */
+function readHeader(path: string): Buffer | undefined {
+  const file = openSync(path, 'r');
   try {
-    const { buffer: preamble } = await file.read(Buffer.alloc(PREAMBLE_BYTES));
-    const size = Math.min(preamble.readUInt32LE(4), (await file.stat()).size);
-    const { buffer } = await file.read(Buffer.alloc(size), { position: PREAMBLE_BYTES });
-    return size > 0 && crc32(buffer) === preamble.readUInt32LE(0) ? buffer : undefined;
+    const preamble = Buffer.alloc(PREAMBLE_BYTES);
+    readSync(file, preamble);
+    const header = Buffer.alloc(Math.min(preamble.readUInt32LE(4), fstatSync(file).size));
+    readSync(file, header);
+    return header.length > 0 && crc32(header) === preamble.readUInt32LE(0) ? header : undefined;
   } finally {
-    await file.close();
+    closeSync(file);
   }
 }
 

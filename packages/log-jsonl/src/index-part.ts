@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
@@ -8,10 +7,11 @@ import { serial } from '@aepkit/utils';
 
 import { Entries, type Entry, IndexFile, NONE, ROW_LENGTH, type SeqRange } from './index-file.js';
 import { hashKey, type KeyHash } from './key-filter.js';
-import type { Block, LocatedBatch, Segments } from './segments.js';
+import type { Segment, Summary } from './segment.js';
+import type { LocatedBatch, Segments } from './segments.js';
 
 /** Raise it when the format, the keys or the hash change. Files of other versions are rebuilt. */
-const VERSION = 2;
+const VERSION = 3;
 
 /** Where an Event is. Its epoch and seq may be `NONE`. */
 export interface Row extends StoredPosition {
@@ -40,67 +40,48 @@ export function keyOfEvent(event: AepEvent): string {
 }
 
 /**
- * The index of consecutive blocks of one log file. It depends on nothing but those blocks, so it
- * stays right whichever other files are deleted or restored.
+ * The index of one log file. It depends on nothing but that file, so it stays right whichever
+ * others are deleted or restored.
  */
 export class Part {
-  readonly blocks: [Block, ...Block[]];
+  readonly segment: Segment;
   readonly name: string;
   readonly #context: PartContext;
   /** In memory until the part is saved. */
   #entries: Entries | IndexFile = new Entries();
   readonly #writes = serial();
-  /** Some of its Events were unreadable, and so are missing from the entries. */
-  #isDamaged = false;
   #repair: Promise<Entries> | undefined;
 
-  constructor(first: Block, context: PartContext) {
-    this.blocks = [first];
-    this.name = `${basename(first.segment.path, '.jsonl')}-${first.position}.index`;
+  constructor(segment: Segment, context: PartContext) {
+    this.segment = segment;
+    this.name = `${basename(segment.name, '.jsonl')}.index`;
     this.#context = context;
   }
 
   get after(): LogOffset {
-    return this.blocks[0].after;
+    return this.segment.blocks[0]?.after ?? this.end;
   }
 
   get end(): LogOffset {
-    return this.#lastBlock.end;
+    return this.segment.end;
   }
 
   /** Whether retention has deleted its log file. */
   get isExpired(): boolean {
-    const oldest = this.#context.segments.blocks[0]?.segment.number ?? Infinity;
-    return this.blocks[0].segment.number < oldest;
+    return this.segment.isExpired;
   }
 
   /** Whether the entries account for every offset from `after` to `end`. */
   get isComplete(): boolean {
-    return !this.#isDamaged && this.blocks[0].segment.isDamaged !== true && !this.isExpired;
-  }
-
-  get #lastBlock(): Block {
-    return this.blocks.at(-1) ?? this.blocks[0];
+    return !this.segment.isDamaged && !this.isExpired;
   }
 
   get #path(): string {
     return join(this.#context.folder, this.name);
   }
 
-  /** Changes if the log file is cut short, extended or replaced by another state of itself. */
   get #signature(): string {
-    const extents = this.blocks.map(({ size, after, end }) => [size, after, end]);
-    return hash('sha256', JSON.stringify([VERSION, this.name, extents]));
-  }
-
-  /** Includes the log's latest block, unless that has to start a new part. */
-  extend(block: Block): boolean {
-    if (block === this.#lastBlock) return true;
-    const [{ segment, position }] = this.blocks;
-    const { partBytes } = this.#context.segments.pageSizes;
-    if (block.segment !== segment || block.position - position >= partBytes) return false;
-    this.blocks.push(block);
-    return true;
+    return `${VERSION} ${this.segment.stamp}`;
   }
 
   add(batch: LocatedBatch): void {
@@ -145,15 +126,21 @@ export class Part {
     }
   }
 
-  /** Opens the part's file, or rebuilds it from the log. A part that can grow stays in memory. */
+  /** Opens the part's file if it matches the log file, and returns its summary of that. */
+  open(): Summary | undefined {
+    const { file, summary } = IndexFile.open(this.#path, this.#signature) ?? {};
+    // A restore can make the previous file overlap this one, whose offsets then have to shift.
+    const firstOffset = summary?.blocks[0]?.[1];
+    if (file === undefined || firstOffset === undefined || firstOffset < this.end) return undefined;
+    this.#entries = file;
+    return summary;
+  }
+
+  /** Builds the entries from the log, unless the part is open. One that can grow stays in memory. */
   async load(): Promise<void> {
-    if (this.#context.segments.isOpen(this.blocks[0].segment)) {
-      this.#entries = await this.#scan();
-      return;
-    }
-    const file = await IndexFile.open(this.#path, this.#signature);
-    if (file === undefined) await this.#rebuild();
-    else this.#entries = file;
+    if (this.#entries instanceof IndexFile) return;
+    if (this.#context.segments.isOpen(this.segment)) this.#entries = await this.#scan();
+    else await this.#rebuild();
   }
 
   /** Moves the entries to the disk. Nothing may be added afterwards. */
@@ -185,7 +172,7 @@ export class Part {
     const entries = new Entries();
     let offset = this.after;
     let isDamaged = false;
-    for (const block of this.blocks) {
+    for (const block of this.segment.blocks) {
       for (const batch of await this.#context.segments.locate(block)) {
         addBatch(entries, batch);
         const losses = batch.missed === undefined ? 0 : 1;
@@ -193,7 +180,7 @@ export class Part {
         offset = batch.end;
       }
     }
-    this.#isDamaged = isDamaged || offset < this.end;
+    if (isDamaged || offset < this.end) this.segment.reportDamage();
     return entries;
   }
 
@@ -201,9 +188,9 @@ export class Part {
     return this.#writes(async () => {
       if (this.isExpired) return;
       // The next start mustn't trust this file, since a backup may have mended the damage by then.
-      const signature = this.#isDamaged ? '' : this.#signature;
-      const { onError } = this.#context;
-      this.#entries = await IndexFile.write(this.#path, { signature, entries }, onError);
+      const signature = this.segment.isDamaged ? '' : this.#signature;
+      const contents = { signature, summary: this.segment.summary, entries };
+      this.#entries = await IndexFile.write(this.#path, contents, this.#context.onError);
     });
   }
 }

@@ -15,7 +15,8 @@ type Step = Required<Extract<Replayed, { type: 'event' }>>;
 
 export interface Contents {
   readonly segments: Segments;
-  readonly buffer: ReplayBuffer;
+  /** It's replaced once it may hold Events that are too old. */
+  buffer: ReplayBuffer;
   readonly index: SessionIndex;
 }
 

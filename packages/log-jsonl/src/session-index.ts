@@ -11,7 +11,8 @@ import { BoundedMap } from '@aepkit/utils';
 import { type Entry, NONE, type SeqRange } from './index-file.js';
 import { keyOfSession, Part, type PartContext, type Row, sessionOfKey } from './index-part.js';
 import { hashKey } from './key-filter.js';
-import type { Block, LocatedBatch } from './segments.js';
+import type { Segment, Summary } from './segment.js';
+import type { LocatedBatch } from './segments.js';
 
 /** This many sessions can be active at once before their commits have to read the index files. */
 const MAX_HEADS = 100_000;
@@ -41,16 +42,27 @@ export class SessionIndex {
   parts: readonly Part[] = [];
   readonly #context: PartContext;
   readonly #heads = new BoundedMap<Head>(MAX_HEADS);
+  readonly #opened = new Map<Segment, Part>();
   #upkeep: Promise<unknown> = Promise.resolve();
 
   constructor(context: PartContext) {
     this.#context = context;
   }
 
-  /** Opens or rebuilds the index of each log file, and deletes what belongs to none. */
+  /** Opens a log file's part, and returns its summary. Call it before the log is loaded. */
+  open(segment: Segment): Summary | undefined {
+    const part = new Part(segment, this.#context);
+    this.#opened.set(segment, part);
+    return part.open();
+  }
+
+  /** Builds the parts that couldn't be opened, and deletes the files that belong to none. */
   async load(): Promise<void> {
     const { folder, segments, onError } = this.#context;
-    for (const block of segments.blocks) this.#partFor(block);
+    this.parts = segments.files
+      .filter(({ blocks }) => blocks.length > 0)
+      .map((segment) => this.#opened.get(segment) ?? new Part(segment, this.#context));
+    this.#opened.clear();
     const names = new Set(this.parts.map(({ name }) => name));
     for (const name of await readdir(folder).catch(() => [])) {
       if (name.endsWith('.index') && !names.has(name)) await rm(join(folder, name)).catch(onError);
@@ -62,7 +74,7 @@ export class SessionIndex {
   add(batches: readonly LocatedBatch[]): void {
     const before = Math.max(0, this.parts.length - 1);
     for (const batch of batches) {
-      const part = this.#partFor(batch.block);
+      const part = this.#partFor(batch.block.segment);
       part.add(batch);
       this.#updateHeads(batch, part);
     }
@@ -149,16 +161,16 @@ export class SessionIndex {
       bytes += row.size;
       const hasRoom = page.length < pageRows && bytes < pageLength;
       if (hasRoom && rows[index + 1]?.part === row.part) continue;
-      const wires = await segments.readLines(row.part.blocks[0].segment, page);
+      const wires = await segments.readLines(row.part.segment, page);
       yield page.map((each, line) => ({ row: each, wire: wires[line] }));
       [page, bytes] = [[], 0];
     }
   }
 
-  #partFor(block: Block): Part {
+  #partFor(segment: Segment): Part {
     const last = this.parts.at(-1);
-    if (last?.extend(block) === true) return last;
-    const part = new Part(block, this.#context);
+    if (last?.segment === segment) return last;
+    const part = new Part(segment, this.#context);
     this.parts = [...this.parts, part];
     return part;
   }

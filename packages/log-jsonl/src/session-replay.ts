@@ -49,6 +49,9 @@ export async function* replaySession(
   const [oldest] = index.partsWith(keyOfSession(session));
   const start = after === undefined ? EVERYTHING : await findStart(view, after);
   let { hasGap, unconfirmed } = start;
+  // The index doesn't list what was already unreadable, so only a jump in position gives it away.
+  const damageStart = index.parts.find(({ segment }) => segment.isDamaged)?.after ?? Infinity;
+  let previous = after;
   for await (const page of readInOrder(view, start.isDue, oldest)) {
     const steps: Replayed[] = [];
     for (const { row, wire } of page) {
@@ -58,10 +61,11 @@ export async function* replaySession(
         continue;
       }
       const position = positionOf(wire.event);
-      if (position !== undefined) {
-        hasGap ||= unconfirmed !== undefined && hasGapBefore(wire.event, unconfirmed);
+      if (position !== undefined && previous !== undefined) {
+        const mayHaveGap = unconfirmed !== undefined || row.offset > damageStart;
+        hasGap ||= mayHaveGap && hasGapBefore(wire.event, previous);
         if (hasGap) steps.push({ type: 'exhausted', ...position });
-        [hasGap, unconfirmed] = [false, undefined];
+        [hasGap, unconfirmed, previous] = [false, undefined, position];
       }
       steps.push({ type: 'event', wire });
     }

@@ -5,15 +5,20 @@ import {
   rmSync,
   statSync,
   truncateSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 
 import { type Replayed, type ReplayFrom, replayRemaining } from '@aepkit/hub';
+import { withResolvers } from '@aepkit/utils';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import type { FileLog } from '../src/index.js';
+import { IndexFile } from '../src/index-file.js';
 import { createFilter, hashKey, mayInclude } from '../src/key-filter.js';
+import { Segment } from '../src/segment.js';
 import { Segments } from '../src/segments.js';
 import { event, padded, range, sender, setup } from './support.js';
 
@@ -54,6 +59,12 @@ function countScans() {
   return read;
 }
 
+function countFileScans() {
+  const scan = vi.spyOn(Segment.prototype, 'forEachBatch');
+  onTestFinished(() => scan.mockRestore());
+  return scan;
+}
+
 /** Spreads the Events 0 to 2 of `s1` over three files, with other sessions in between. */
 async function spread() {
   const store = await setup();
@@ -87,18 +98,65 @@ it('a session is found after a restart without scanning the log, alone or with o
 
 it('a start reads the index instead of the Events, and keeps it private', async () => {
   const { open, folder, indexFiles } = await spread();
-  const scans = countScans();
+  const [scans, fileScans] = [countScans(), countFileScans()];
   await open(UNCACHED);
   // The last block refills the buffer.
   expect(scans).toHaveBeenCalledOnce();
+  expect(fileScans).not.toHaveBeenCalled();
   expect([folder, indexFiles()[0]!].map((path) => statSync(path).mode & 0o777)).toEqual([
     0o700, 0o600,
   ]);
 });
 
-it('each of many sessions is found, in a file that has several parts', async () => {
+it('a start scans a file that was edited, even to the same size, but only once', async () => {
+  const { open, files } = await spread();
+  const file = files()[1]!;
+  writeFileSync(file, readFileSync(file, 'utf8').replace('"other1"', '"edited"'));
+  utimesSync(file, 1, 1);
+  const fileScans = countFileScans();
+  await (await open(UNCACHED)).close();
+  const log = await open(UNCACHED);
+  expect([await log.findOwner('edited'), await log.findOwner('other1')]).toEqual([
+    'ada',
+    undefined,
+  ]);
+  expect(fileScans).toHaveBeenCalledOnce();
+});
+
+it('offsets still rise if a restore makes a file overlap the next', async () => {
+  const { open, files } = await setup();
+  const first = await open();
+  for (const seq of [0, 1]) await first.append([event(seq)]);
+  await first.close();
+  const whole = readFileSync(files()[0]!, 'utf8');
+  writeFileSync(files()[0]!, `${whole.split('\n').slice(0, -3).join('\n')}\n`);
+  const second = await open();
+  await second.append([event(2)]);
+  await second.close();
+  writeFileSync(files()[0]!, whole);
+  const log = await open(UNCACHED);
+  expect([await byCursor(log), log.offset()]).toEqual([[0, 1, 2], 3]);
+});
+
+it("a commit waits until the previous file's index is saved, so that they can't pile up", async () => {
+  const log = await (await setup()).open({ pageSizes: { maxFileBytes: 1 } });
+  const saved = withResolvers();
+  const original = IndexFile.write.bind(IndexFile);
+  const write = vi.spyOn(IndexFile, 'write');
+  write.mockImplementationOnce((...values) => saved.promise.then(() => original(...values)));
+  const append = vi.spyOn(Segments.prototype, 'append');
+  onTestFinished(() => [write, append].forEach((spy) => spy.mockRestore()));
+  await log.append([event(0)]);
+  const next = log.append([event(1)]);
+  for (const _ of range(0, 3)) await setImmediate();
+  const commitsMeanwhile = append.mock.calls.length - 1;
+  saved.resolve();
+  expect([commitsMeanwhile, await next]).toEqual([0, ['admitted']]);
+});
+
+it('each of many sessions is found, in several files', async () => {
   const { open, path } = await setup();
-  const options = { ...UNCACHED, pageSizes: { blockBytes: 1, partBytes: 1 } };
+  const options = { ...UNCACHED, pageSizes: { maxFileBytes: 1 } };
   const before = await open(options);
   const many = range(0, 300).map((number) => other(number, 0));
   await before.append([event(0), ...many]);
@@ -219,6 +277,28 @@ it.each<ReplayFrom>([{ type: 'all' }, after(0), { type: 'offset', offset: 0, ski
   },
 );
 
+it("a long session's replay fails if retention overtakes it between two lookups", async () => {
+  const options = { ...UNCACHED, maxBytes: 80_000, pageSizes: { sortedRows: 1 } };
+  const log = await (await setup()).open(options);
+  for (const seq of range(0, 4)) await log.append([padded(seq, 10_000)]);
+  const chunks = log.replay({ type: 'all' }, log.offset(), ONLY_S1);
+  await chunks[Symbol.asyncIterator]().next();
+  for (const number of range(0, 5)) await log.append([other(number)]);
+  await expect(Array.fromAsync(chunks)).rejects.toMatchObject({ code: 'replay-evicted' });
+});
+
+it("a session's cursor fails if a file is deleted while its index is being read", async () => {
+  const log = await (await setup()).open({ ...UNCACHED, maxBytes: 80_000 });
+  for (const seq of range(0, 7)) await log.append([padded(seq, 10_000)]);
+  await log.append([]);
+  const find = vi.spyOn(IndexFile.prototype, 'find').mockImplementationOnce(async () => {
+    await log.append([other(0)]);
+    throw new Error('ENOENT');
+  });
+  onTestFinished(() => find.mockRestore());
+  expect(await byCursor(log)).toEqual(['gap', ...range(1, 7)]);
+});
+
 const flipByte = (at: number) => (file: string) => {
   const bytes = readFileSync(file);
   writeFileSync(file, bytes.with(at, bytes.at(at)! ^ 1));
@@ -282,6 +362,7 @@ it('a damaged line is a gap, and its Event is found again once a backup has mend
   const file = files()[1]!;
   const intact = readFileSync(file, 'utf8');
   writeFileSync(file, intact.replace('"id":"e1"', '?"id"e1":'));
+  utimesSync(file, 1, 1);
   const log = await open(UNCACHED);
   expect(await replay(log, after(0))).toEqual(['gap until 2', 2]);
   expect(await byCursor(log)).toEqual([0, 'gap', 2]);
@@ -291,8 +372,19 @@ it('a damaged line is a gap, and its Event is found again once a backup has mend
   const rebuilt = await open(UNCACHED);
   expect(await byCursor(rebuilt)).toEqual([0, 'gap', 2]);
   await rebuilt.close();
+  // A backup can bring back the same size and time.
   writeFileSync(file, intact);
+  utimesSync(file, 1, 1);
   await expectFound(await open(UNCACHED));
+});
+
+it('a line that is damaged while the log is open is a gap too', async () => {
+  const { open, files } = await spread();
+  const log = await open(UNCACHED);
+  const file = files()[1]!;
+  writeFileSync(file, readFileSync(file, 'utf8').replace('"id":"e1"', '?"id"e1":'));
+  expect(await replay(log, { type: 'all' })).toEqual([0, 2]);
+  expect(await replay(log, after(0))).toEqual(['gap until 2', 2]);
 });
 
 it('a filter has all of its keys, and hardly any others', () => {

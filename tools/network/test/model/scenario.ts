@@ -15,6 +15,8 @@ export interface Limits {
   readonly depth: number;
   /** Sessions in memory, or units of 2 KB in files and in JetStream's window. */
   readonly room: number;
+  /** How long files keep an Event. */
+  readonly hours: number;
   /** What the hub queues for the consumer. */
   readonly queueBytes: number;
 }
@@ -66,6 +68,10 @@ const STEPS = {
   upstreamLoss: ({ session, size, replica }) => ({ session, isNamed: size % 2 === 1, replica }),
   /** Retention removes an Event, with all before it, or on SQLite with its session. */
   expire: ({ size }) => ({ back: size }),
+  /** Hours pass, and the log checks what has expired. */
+  age: ({ size }) => ({ hours: [0.25, 1, 2, 3, 5, 9][size]! }),
+  /** The server restarts with less room, or with a shorter retention. */
+  lowerLimit: ({ size }) => (size < 4 ? { room: 1 + size } : { hours: size - 2 }),
   /** A server stops gracefully, and starts again. */
   restart: ({ replica }) => ({ replica }),
   /** The newest file loses its end. */
@@ -138,6 +144,7 @@ export function scenarios(storeFaults: readonly StepName[]): fc.Arbitrary<Scenar
       limits: fc.record({
         depth: fc.constantFrom(AMPLE, 5, 3),
         room: fc.constantFrom(AMPLE, AMPLE, 4, 2),
+        hours: fc.constantFrom(AMPLE, 8),
         queueBytes: fc.constantFrom(1_000_000, 1500),
       }),
       consumer: fc.record({

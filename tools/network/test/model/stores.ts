@@ -27,7 +27,8 @@ import { holdTimers } from './timeline.js';
 
 /** The unit of `Limits.room`, in bytes. */
 const ROOM_BYTES = 2000;
-const DAY_MS = 86_400_000;
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
 /** A batch of the model has at most this many Events, and each takes more than this many bytes. */
 const MAX_BATCH = 4;
 const MIN_EVENT_BYTES = 200;
@@ -51,6 +52,10 @@ export interface Store extends AsyncDisposable {
   open(): Promise<OpenLog>;
   /** Removes an Event as retention would. Returns a test for those that may have gone with it. */
   expire?(place: Place): Promise<(other: Place) => boolean>;
+  /** Moves its clock. */
+  pass?(hours: number): void;
+  /** Applies from the next `open`. */
+  setLimits?(limits: Limits): void;
   /** Returns whether the log now ends within a line, and how many Events it can have lost. */
   cutTail?(bytes: number): { readonly isTorn: boolean; readonly maxEvents: number };
   /** Returns a function that restores the backup. */
@@ -68,7 +73,7 @@ interface Log {
 
 export const LOGS: Readonly<Record<LogName, Log>> = {
   memory: { faults: [], start: () => inMemory },
-  files: { faults: ['powerFailure', 'rollBack'], start: () => inFiles },
+  files: { faults: ['powerFailure', 'rollBack', 'age', 'lowerLimit'], start: () => inFiles },
   SQLite: { faults: ['expire', 'rollBack'], start: () => inSqlite },
   PostgreSQL: { faults: ['expire', 'rollBack', 'upstreamLoss'], start: usePostgres },
   JetStream: { faults: ['expire', 'upstreamLoss'], start: useJetStream },
@@ -85,17 +90,30 @@ function inMemory({ depth, room }: Limits): Promise<Store> {
   });
 }
 
-async function inFiles({ depth, room }: Limits): Promise<Store> {
+async function inFiles({ depth, ...first }: Limits): Promise<Store> {
+  let { room, hours } = first;
+  let passedMs = 0;
+  const { now } = Date;
+  Date.now = () => now() + passedMs;
   const folder = await tempDir();
   const path = folder.file('log');
   return {
     name: 'files',
     replicas: 1,
-    evicts: room < AMPLE,
+    get evicts() {
+      return room < AMPLE;
+    },
+    pass(more) {
+      passedMs += more * HOUR_MS;
+    },
+    setLimits(limits) {
+      ({ room, hours } = limits);
+    },
     open: () =>
       openFileLog({
         path,
         maxBytes: room * ROOM_BYTES,
+        retentionMs: hours === AMPLE ? undefined : hours * HOUR_MS,
         perSession: depth,
         bytes: depth ** 2 * 800,
         chunk: 2,
@@ -106,7 +124,7 @@ async function inFiles({ depth, room }: Limits): Promise<Store> {
           scanBytes: 1500,
           pageLength: 400,
           pageRows: 2,
-          partBytes: 1500,
+          maxFileBytes: 6000,
           sortedRows: 2,
         },
       }),
@@ -121,7 +139,10 @@ async function inFiles({ depth, room }: Limits): Promise<Store> {
       };
     },
     backUp: () => backUpFolder(path),
-    [Symbol.asyncDispose]: folder.remove,
+    [Symbol.asyncDispose]() {
+      Date.now = now;
+      return folder.remove();
+    },
   };
 }
 

@@ -15,7 +15,14 @@ import {
   type Snapshot,
   type Undo,
 } from './history.js';
-import type { Arguments, Scenario, Step, StepName } from './scenario.js';
+import {
+  AMPLE,
+  type Arguments,
+  type Limits,
+  type Scenario,
+  type Step,
+  type StepName,
+} from './scenario.js';
 import type { OpenLog, Store } from './stores.js';
 import { holdTimers, nextMillisecond, type Timeline } from './timeline.js';
 
@@ -23,6 +30,8 @@ import { holdTimers, nextMillisecond, type Timeline } from './timeline.js';
 const MAX_CONNECTIONS = 20;
 /** The interval at which even a quiet consumer gets a cursor. */
 const TICK_SECONDS = 5;
+/** The interval at which files expire. */
+const EXPIRY_SECONDS = 60;
 
 /** An Event that hasn't been sent yet. */
 type Draft = Omit<Emitted, 'at' | 'attempts'>;
@@ -32,6 +41,8 @@ interface Sent {
   readonly event: Emitted;
   readonly wire: WireEvent;
   offset?: LogOffset;
+  /** When it was last stored, in hours since the scenario began. */
+  hour?: number;
 }
 
 interface Replica {
@@ -89,6 +100,8 @@ class World implements Steps, AsyncDisposable {
   readonly #sent: Sent[] = [];
   readonly #snapshots: Snapshot[] = [];
   readonly #undos: Undo[] = [];
+  #limits: Limits;
+  #hour = 0;
   #heldBack: Draft | undefined;
   #backup: { readonly at: Moment; readonly restore: () => Promise<void> } | undefined;
 
@@ -99,6 +112,7 @@ class World implements Steps, AsyncDisposable {
     timers: ReturnType<typeof holdTimers>,
   ) {
     this.#scenario = scenario;
+    this.#limits = scenario.limits;
     this.#store = store;
     this.#timeline = timeline;
     this.#timers = timers;
@@ -204,6 +218,23 @@ class World implements Steps, AsyncDisposable {
     const hit = this.#sent.filter((each) => isHit({ ...each.event, offset: each.offset ?? 0 }));
     this.#doom(hit.map((each) => each.event));
     await nextMillisecond();
+  }
+
+  async age({ hours }: Arguments<'age'>): Promise<void> {
+    this.#hour += hours;
+    await this.#expireByAge(async () => {
+      this.#store.pass!(hours);
+      this.#timers.advance(EXPIRY_SECONDS);
+      await this.#timeline.settle();
+      // An empty commit waits for the check.
+      await this.#replica(0).log.append([]);
+    });
+  }
+
+  async lowerLimit({ room = AMPLE, hours = AMPLE }: Arguments<'lowerLimit'>): Promise<void> {
+    const old = this.#limits;
+    this.#limits = { ...old, room: Math.min(room, old.room), hours: Math.min(hours, old.hours) };
+    await this.#expireByAge(() => this.#reopen(0, () => this.#store.setLimits!(this.#limits)));
   }
 
   async restart({ replica }: Arguments<'restart'>): Promise<void> {
@@ -326,6 +357,7 @@ class World implements Steps, AsyncDisposable {
     for (const [index, sent] of batch.entries()) {
       const admission = admissions[index]!;
       sent.offset ??= log.offset();
+      if (admission !== 'duplicate') sent.hour = this.#hour;
       sent.event.attempts.push({ at, admission, wasGone });
       this.#timeline.now(`${sent.event.id} is ${admission}`);
     }
@@ -333,6 +365,21 @@ class World implements Steps, AsyncDisposable {
 
   #doom(events: readonly Emitted[]): void {
     for (const event of events) event.doomedAt ??= this.#timeline.now();
+  }
+
+  /** Only Events that are old enough may go in `step`, and those an eighth older have to. */
+  async #expireByAge(step: () => Promise<void>): Promise<void> {
+    const hours = this.#limits.hours === AMPLE ? Infinity : this.#limits.hours;
+    const olderThan = (age: number) =>
+      this.#sent
+        .filter(({ hour = Infinity }) => this.#hour - hour >= age)
+        .map(({ event }) => event);
+    await this.#takeSnapshot();
+    this.#doom(olderThan(hours));
+    await step();
+    const { ids } = await this.#takeSnapshot();
+    const overdue = olderThan((hours * 9) / 8).find(({ id }) => ids.includes(id));
+    if (overdue !== undefined) throw new Error(`${overdue.id}: kept for too long`);
   }
 
   /** Crashes the first replica, and lets `damage` take the end of the log while it's down. */
