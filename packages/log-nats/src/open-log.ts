@@ -36,8 +36,9 @@ interface Bookmark {
  * Opens a log on NATS 2.9 or later, creating its streams if they're missing. Any number of
  * processes can share it.
  *
- * @throws `LogError` `unavailable` if NATS fails, or `newer-schema` if the stream belongs to
- * another program or a newer version.
+ * @throws `LogError` `unavailable` if NATS fails, `newer-schema` if the stream belongs to another
+ * program or a newer version, or `limit-unset` if `retentionMs` isn't set, and the stream has more
+ * than the default.
  * @throws TypeError or RangeError if an option is invalid.
  * @example
  * ```ts
@@ -48,7 +49,7 @@ export async function openNatsLog(options: NatsLogOptions): Promise<NatsLog> {
   const settings = resolveOptions(options);
   const connection = await Connection.open(settings, options.onError);
   try {
-    const stream = await Stream.open(connection, settings);
+    const stream = await Stream.open(connection, settings, options.onWarning);
     const state = await State.open(connection, settings);
     return createLog(await Reader.open(stream, settings), state, settings);
   } catch (error) {

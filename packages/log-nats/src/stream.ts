@@ -3,7 +3,7 @@
 // cluster's own leader to be replaced, so it could stall long after the stream had recovered.
 import { randomUUID } from 'node:crypto';
 
-import { LogError } from '@aepkit/hub/durable';
+import { chooseLimit, DEFAULT_RETENTION_MS, type KnownLimits, LogError } from '@aepkit/hub/durable';
 import { BoundedMap, Wakeup } from '@aepkit/utils';
 import type { ClusterInfo } from '@nats-io/jetstream';
 import { millis, nanos } from '@nats-io/transport-node';
@@ -58,8 +58,12 @@ export class Stream {
     connection.reconnectListeners.add(() => this.doubt());
   }
 
-  static async open(connection: Connection, settings: Settings): Promise<Stream> {
-    const { name, retentionMs, maxBytes } = settings;
+  static async open(
+    connection: Connection,
+    settings: Settings,
+    onWarning: KnownLimits['onWarning'],
+  ): Promise<Stream> {
+    const { name, retentionMs = DEFAULT_RETENTION_MS, maxBytes } = settings;
     const limits = {
       max_age: retentionMs === Infinity ? 0 : nanos(retentionMs),
       max_bytes: maxBytes === Infinity ? -1 : maxBytes,
@@ -82,6 +86,14 @@ export class Stream {
       );
     }
     if (config.max_age !== limits.max_age || config.max_bytes !== limits.max_bytes) {
+      chooseLimit('retentionMs', {
+        given: settings.retentionMs,
+        fallback: DEFAULT_RETENTION_MS,
+        recorded: config.max_age === 0 ? Infinity : millis(config.max_age),
+        onWarning,
+      });
+      const recorded = config.max_bytes < 0 ? Infinity : config.max_bytes;
+      chooseLimit('maxBytes', { given: maxBytes, fallback: Infinity, recorded, onWarning });
       await connection.retry(() => connection.manager.streams.update(name, limits));
     }
     return new Stream(connection, name);

@@ -1,6 +1,18 @@
+import type { EventLog } from '@aepkit/hub';
+import { chooseLimit, DEFAULT_RETENTION_MS, type KnownLimits } from '@aepkit/hub/durable';
+
 import { listClaimedSessions } from './claims.js';
 import type { Query } from './database.js';
 import { digestName, sqlInteger } from './sql.js';
+
+/** The bookmark that records how long Events are kept. */
+const LIMIT = 'aepkit.retentionMs';
+
+/** It ends at the newest commit, so that time spent switched off doesn't count. */
+const STORED_SPAN = `SELECT coalesce(extract(epoch FROM
+    (SELECT at FROM aepkit.commits ORDER BY pos DESC LIMIT 1) -
+    (SELECT at FROM aepkit.commits WHERE pos > (SELECT expired FROM aepkit.retention) ORDER BY pos LIMIT 1)
+  ) * 1000, 0)::bigint AS ms`;
 
 /**
  * Removes the empty sessions among a batch after the id $2, except those in $1, and returns the
@@ -11,6 +23,26 @@ const DELETE_EMPTY_SESSIONS = `SELECT aepkit.forget(array_agg(session)), max(ses
       AND session < coalesce((SELECT min(session) FROM aepkit.sessions WHERE first_pos > (SELECT expired FROM aepkit.retention)), ${Number.MAX_SAFE_INTEGER})
     ORDER BY session LIMIT 1000
   ) AS empty HAVING count(*) > 0`;
+
+/** Returns how long to keep Events, and records it. */
+export async function chooseRetention(
+  query: Query,
+  log: Pick<EventLog, 'bookmark' | 'setBookmark'>,
+  options: Pick<KnownLimits, 'onWarning'> & { readonly retentionMs?: number | undefined },
+): Promise<number> {
+  const text = await log.bookmark(LIMIT);
+  const recorded = text === undefined ? undefined : Number(text);
+  const [span] = await query<{ ms: number }>(STORED_SPAN);
+  const retentionMs = chooseLimit('retentionMs', {
+    given: options.retentionMs,
+    fallback: DEFAULT_RETENTION_MS,
+    recorded,
+    used: span?.ms,
+    onWarning: options.onWarning,
+  });
+  if (retentionMs !== recorded) await log.setBookmark(LIMIT, String(retentionMs));
+  return retentionMs;
+}
 
 /**
  * Removes old Events in small steps, and then the sessions that have none left. A session whose

@@ -13,8 +13,11 @@ export interface LogOptions {
   readonly buffer: number;
   /** Maximum memory for buffered Events: `buffer-bytes`. */
   readonly bufferBytes: number;
-  /** How long to keep Events: `store-days`. */
-  readonly retentionMs: number;
+  /**
+   * How long to keep Events: `store-days`. If it isn't set, keep 7 days, but refuse to open a log
+   * that was told to keep more. `chooseLimit` from `@aepkit/hub/durable` applies that rule.
+   */
+  readonly retentionMs: number | undefined;
   /** Logs a failure in the background, which the log is going to retry. */
   readonly onError: (error: unknown) => void;
   /** Logs advice for the operator. */
