@@ -1,4 +1,4 @@
-import { readFile, statfs } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 
@@ -8,6 +8,7 @@ import { endpointSettings, type EndpointValues } from '@aepkit/config';
 import { HubError, type Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
 import { BoundedMap, heapLimit, own, systemTimers, within } from '@aepkit/utils';
+import { freeBytes } from '@aepkit/utils/files';
 import { type RouteError } from '@aepkit/utils/http';
 
 import { httpError } from './http-statuses.js';
@@ -97,7 +98,7 @@ function rateLimited(retryAfterSeconds: number): RouteError {
   );
 }
 
-type WatermarkValues = Pick<EndpointValues, 'max-memory-mb' | 'data' | 'min-free-mb'>;
+type WatermarkValues = Pick<EndpointValues, 'max-memory-mb' | 'min-free-mb'>;
 
 /**
  * Watches disk and memory, so that the endpoint rejects Events before a write fails, the heap runs
@@ -106,7 +107,9 @@ type WatermarkValues = Pick<EndpointValues, 'max-memory-mb' | 'data' | 'min-free
 export class Watermarks {
   /** Why Events are being rejected. It omits figures, because `/readyz` is public. */
   problem: string | undefined;
-  /** Free space on the store's disk. */
+  /** The store's folder, once it's open, unless it has none. */
+  folder: string | undefined;
+  /** Free space on that folder's disk. */
   freeBytes: number | undefined;
   /** The process's memory use, excluding mapped files on Linux. */
   memoryBytes = 0;
@@ -123,10 +126,8 @@ export class Watermarks {
 
   /** Updates {@link Watermarks.problem}, and logs a change. Never rejects. */
   async measure(): Promise<void> {
-    const { data, 'min-free-mb': minFreeMb = 0 } = this.#values;
-    const disk = data === undefined ? undefined : await statfs(data).catch(() => undefined);
-    // Some network file systems report no size.
-    this.freeBytes = disk === undefined || disk.blocks === 0 ? undefined : disk.bavail * disk.bsize;
+    const { 'min-free-mb': minFreeMb = 0 } = this.#values;
+    this.freeBytes = this.folder === undefined ? undefined : await freeBytes(this.folder);
     let problem = await this.#findMemoryProblem();
     if ((this.freeBytes ?? Infinity) < minFreeMb * MB) {
       problem = 'the disk is almost full. Free some space, or lower min-free-mb';

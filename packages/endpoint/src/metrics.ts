@@ -2,13 +2,7 @@ import type { Metric } from '@aepkit/plugin';
 import type { Histogram } from 'prom-client';
 
 import type { EndpointHub } from './endpoint-hub.js';
-import type { Watermarks } from './limits.js';
-
-export interface MetricSources {
-  readonly hub: EndpointHub;
-  readonly watermarks: Watermarks;
-  readonly storeBytes: (() => Promise<number>) | undefined;
-}
+import { findProblem, type HealthSources } from './health.js';
 
 const LATENCY_BUCKETS_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5];
 /** Prometheus's syntax for metric and label names. */
@@ -20,9 +14,9 @@ export class Metrics {
   readonly #metrics: Metric[];
   #latency: Histogram | undefined;
 
-  constructor(sources: MetricSources) {
+  constructor(sources: HealthSources) {
     this.#hub = sources.hub;
-    this.#metrics = [...hubMetrics(sources.hub), ...resourceMetrics(sources)];
+    this.#metrics = [...hubMetrics(sources), ...resourceMetrics(sources)];
   }
 
   add(metric: Metric): void {
@@ -71,7 +65,8 @@ export class Metrics {
 }
 
 /** Callers can't influence label values, so cardinality is bounded. */
-function hubMetrics(hub: EndpointHub): Metric[] {
+function hubMetrics(sources: HealthSources): Metric[] {
+  const { hub } = sources;
   const readOutcomes = () => {
     // Only a cursor replays `late` Events, and nothing replays `unbuffered` ones.
     const { admitted, duplicates, late, unbuffered } = hub.stats();
@@ -86,8 +81,8 @@ function hubMetrics(hub: EndpointHub): Metric[] {
   return [
     {
       name: 'aep_ready',
-      help: '1 if new Events are accepted, otherwise 0.',
-      read: () => Number(hub.problem === undefined),
+      help: '1 if /readyz would answer 200, otherwise 0.',
+      read: async () => Number((await findProblem(sources)) === undefined),
     },
     {
       name: 'aep_ingested_events_total',
@@ -147,13 +142,13 @@ function hubMetrics(hub: EndpointHub): Metric[] {
   ];
 }
 
-function resourceMetrics({ watermarks, storeBytes }: MetricSources): Metric[] {
+function resourceMetrics({ watermarks, store }: HealthSources): Metric[] {
   const readCpuSeconds = (): number => {
     const { user, system } = process.cpuUsage();
     return (user + system) / 1e6;
   };
   return [
-    { name: 'aep_store_bytes', help: 'Size of the history on disk.', read: () => storeBytes?.() },
+    { name: 'aep_store_bytes', help: 'Size of the history on disk.', read: () => store.bytes?.() },
     {
       name: 'aep_disk_free_bytes',
       help: 'Free space on the disk that holds the history.',

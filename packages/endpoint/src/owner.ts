@@ -1,10 +1,22 @@
 // Agents can read their user's files, so the token on disk can't answer requests or change the
 // endpoint. The full token stays in memory, for callers who prove they can write next to that file.
 import { createSecret, proofNeeded } from '@aepkit/access';
-import { takeWriteProof, WRITE_PROOF_HEADER, WRITE_PROOF_PATH } from '@aepkit/access/owner-token';
-import { json } from '@aepkit/plugin';
+import {
+  localUrl,
+  removeOwnerToken,
+  takeWriteProof,
+  WRITE_PROOF_HEADER,
+  WRITE_PROOF_PATH,
+  writeOwnerToken,
+} from '@aepkit/access/owner-token';
+import { json, type Log } from '@aepkit/plugin';
+import { backgroundTimers, delay, succeeds } from '@aepkit/utils';
+import { isDiskFull } from '@aepkit/utils/files';
 
+import { wrapErrors } from './errors.js';
 import type { Router } from './router.js';
+
+const RETRY_MS = 1000;
 
 /** The owner's tokens, valid for one run. */
 export interface Owner {
@@ -18,6 +30,41 @@ export interface Owner {
 
 export function createOwner(file: string): Owner {
   return { token: createSecret(), limitedToken: createSecret(), file };
+}
+
+/**
+ * Writes the limited token where the owner's other programs can find it. On a full disk, it keeps
+ * trying in the background. Returns a function that removes the file again.
+ */
+export async function publishOwnerToken(
+  { file, limitedToken: token }: Owner,
+  url: string,
+  log: Log,
+): Promise<() => Promise<void>> {
+  const write = () => writeOwnerToken(file, { url: localUrl(url), token, pid: process.pid });
+  const stopping = new AbortController();
+  async function retry(): Promise<void> {
+    while (await delay(backgroundTimers, RETRY_MS, stopping.signal)) {
+      if (await succeeds(write())) return;
+    }
+  }
+
+  let retrying: Promise<void> | undefined;
+  await wrapErrors('owner-token-unusable', `cannot write the owner token to ${file}`, () =>
+    write().catch((error: unknown) => {
+      if (!isDiskFull(error)) throw error;
+      log.warn(
+        { file },
+        "the disk is full, so until there's room for the owner token, aep commands need --url and a token",
+      );
+      retrying = retry();
+    }),
+  );
+  return async () => {
+    stopping.abort();
+    await retrying;
+    await removeOwnerToken(file, token);
+  };
 }
 
 /** Adds the route that `proveOwner` calls. */

@@ -12,7 +12,6 @@ import {
 import { ignoreErrors } from '@aepkit/utils';
 import type { Context, Hono } from 'hono';
 
-import { describeStoreError } from './errors.js';
 import { createApp, type ErrorMapper, httpError } from './http-statuses.js';
 
 /** The kit's version. Its packages are released together. */
@@ -133,40 +132,4 @@ export class Router {
 function checkResponse(result: unknown, path: string): Response {
   if (result instanceof Response) return result;
   throw new TypeError(`the route ${path} must return a Response`);
-}
-
-export interface Health {
-  /** Rejects if Events cannot be read. */
-  readonly check?: (() => Promise<unknown>) | undefined;
-  /** Returns why the endpoint isn't accepting Events, if it isn't. */
-  readonly problem: () => string | undefined;
-}
-
-/** Adds `/healthz`, `/livez` and `/readyz`. */
-export function addHealthRoutes({ route }: Router, { check, problem }: Health): void {
-  const startedAt = performance.now();
-  const methods = ['GET', 'HEAD'];
-  const findReadProblem = async (): Promise<string | undefined> => {
-    try {
-      await check?.();
-      return undefined;
-    } catch (error) {
-      return describeStoreError('Events cannot be read', error);
-    }
-  };
-
-  route('/healthz', methods, 'open', async () => {
-    await check?.();
-    return json({
-      status: 'ok',
-      version: VERSION,
-      uptime_ms: Math.round(performance.now() - startedAt),
-    });
-  });
-  route('/livez', methods, 'open', () => json({ status: 'ok' }));
-  route('/readyz', methods, 'open', async () => {
-    const detail = problem() ?? (await findReadProblem());
-    if (detail !== undefined) throw httpError('not-ready', detail, { 'retry-after': '1' });
-    return json({ status: 'ok' });
-  });
 }

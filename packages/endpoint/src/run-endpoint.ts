@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { describeSettings, loadSettings, type Resolved, type Settings } from '@aepkit/config';
 import { definePlugin, json, type Plugin } from '@aepkit/plugin';
 import { errorMessage } from '@aepkit/utils';
-import type { Logger } from 'pino';
+import type { DestinationStream, Logger } from 'pino';
 
 import { type Configuration, loadConfiguration } from './configuration.js';
 import type { EndpointOptions } from './definition.js';
@@ -96,9 +96,18 @@ async function createLogger(level: string): Promise<Logger> {
   const writeToTerminal = (line: string): void => {
     process.stderr.write(formatForTerminal(line, { withStack: log.isLevelEnabled('debug') }));
   };
+  // Standard error may go to a full disk. That costs the line, since a destination would otherwise
+  // throw, and hold on to all that it couldn't write.
+  process.stderr.on('error', () => undefined);
+  const openDestination = (): DestinationStream =>
+    pino.destination({ dest: 2, sync: true }).once('error', () => {
+      destination = openDestination();
+    });
+  let destination = openDestination();
+  const writeJson = (line: string): void => destination.write(line);
   const log = pino(
     { level, base: null },
-    process.stderr.isTTY ? { write: writeToTerminal } : pino.destination({ dest: 2, sync: true }),
+    { write: process.stderr.isTTY ? writeToTerminal : writeJson },
   );
   return log;
 }

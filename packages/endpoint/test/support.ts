@@ -8,7 +8,7 @@ import { buildWire, tempDir, watchLog } from '@aepkit/testkit';
 import { replaceFile } from '@aepkit/utils/files';
 import { onTestFinished } from 'vitest';
 
-import { httpPlugin, startEndpoint } from '../src/index.js';
+import { httpPlugin, type OpenStore, startEndpoint } from '../src/index.js';
 
 export const secret = (name: string): string => `${name}-secret-0123456789`;
 export const line = (name: string, scopes: string, limits = ''): string =>
@@ -23,6 +23,7 @@ export async function serve(
   tokens: readonly string[] = [],
   values: Readonly<Record<string, unknown>> = {},
   events: EventLog = memoryLog(new ReplayBuffer({ perSession: 5 })),
+  store: Partial<OpenStore> = {},
 ) {
   const dir = await tempDir();
   onTestFinished(async () => dir[Symbol.asyncDispose]());
@@ -35,7 +36,7 @@ export async function serve(
     store: {
       settings: dataSettings,
       tokenFiles: () => ({ tokens: tokenFile, ownerToken: ownerTokenFile }),
-      open: () => ({ id: dir.path, events }),
+      open: () => ({ id: dir.path, events, folder: dir.path, ...store }),
     },
     plugins: [httpPlugin],
     sources: { options },
@@ -45,6 +46,7 @@ export async function serve(
     ...endpoint,
     ...watched,
     tokenFile,
+    ownerTokenFile,
     ownerToken: (await proveOwner(ownerTokenFile))?.token ?? '',
     get: (path: string, name?: string) =>
       fetch(`${endpoint.url}${path}`, { headers: bearer(name) }),

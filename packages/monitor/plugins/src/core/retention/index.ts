@@ -1,9 +1,10 @@
 import { integer } from '@aepkit/config';
-import type { Deleted } from '@aepkit/history';
-import { HISTORY } from '@aepkit/history/storage';
+import type { Deleted, History } from '@aepkit/history';
+import { DATA_FOLDER, HISTORY } from '@aepkit/history/storage';
 import { ROUTES } from '@aepkit/model/api';
 import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
 import { serial } from '@aepkit/utils';
+import { freeBytes } from '@aepkit/utils/files';
 
 import { API } from '../api/index.js';
 import { DAY_MS } from '../history/days.js';
@@ -42,14 +43,23 @@ export const retentionPlugin = definePlugin({
       help: 'Deletes the oldest sessions from the largest sender when the history exceeds this size. 0 means no limit. Pinned sessions are always kept.',
     }),
   },
-  needs: { api: API, history: HISTORY },
+  needs: { api: API, history: HISTORY, data: DATA_FOLDER },
   provides: [RETENTION],
-  async setup(host, values, { api, history }) {
+  async setup(host, values, { api, history, data }) {
     const { log, notices, state } = host;
     let { 'keep-days': days, 'keep-mb': megabytes } = values;
     const hasLimit = (): boolean => days !== 0 || megabytes !== 0;
     const offsetReaders: (() => Promise<number>)[] = [];
     let timer: NodeJS.Timeout | undefined;
+
+    const roomMb =
+      megabytes === 0 ? Infinity : await findRoomMb(history, data, values['min-free-mb']);
+    if (megabytes > roomMb) {
+      log.warn(
+        {},
+        `the disk only has room for about ${roomMb} MB of history, so it will fill up before the limit of ${megabytes} MB frees any space. Lower keep-mb, or enlarge the disk`,
+      );
+    }
 
     const lastUse = await readLastUse(history);
     const inOrder = serial();
@@ -140,6 +150,13 @@ export const retentionPlugin = definePlugin({
     };
   },
 });
+
+/** Returns how large the history can get before Events are rejected. */
+async function findRoomMb(history: History, data: string, minFreeMb = 0): Promise<number> {
+  const { databaseBytes } = await history.stats();
+  const bytes = databaseBytes + ((await freeBytes(data)) ?? Infinity);
+  return Math.max(0, Math.floor(bytes / MB) - minFreeMb);
+}
 
 function toDate(time: number): string {
   return new Date(time).toISOString().slice(0, 10);

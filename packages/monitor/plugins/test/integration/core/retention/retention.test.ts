@@ -1,9 +1,14 @@
+import { promises } from 'node:fs';
+
+import { startPlugins } from '@aepkit/endpoint/testing';
 import type { WireEvent } from '@aepkit/envelope';
+import { historyStore } from '@aepkit/history/storage';
 import { definePlugin } from '@aepkit/plugin';
-import { buildWire, tempDir } from '@aepkit/testkit';
+import { buildWire, tempDir, watchLog } from '@aepkit/testkit';
+import { replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { askData, retentionPlugin } from '../../../../src/core/index.js';
+import { apiPlugin, askData, retentionPlugin } from '../../../../src/core/index.js';
 import { ndjson, post, startHistory } from '../../../core/support.js';
 
 const startRetention = (settings: Record<string, unknown>) =>
@@ -64,6 +69,18 @@ it('a start that fails deletes no sessions', async () => {
   });
   await other.close();
   expect(await (await askData(data, '/api/sessions')).json()).toMatchObject({ sessions: [{}] });
+});
+
+it.each([
+  [500, 1],
+  [50, 0],
+])("with 300 MB free, a limit of %i MB causes %i warnings that it can't fit", async (mb, count) => {
+  const statfs = () => Promise.resolve({ bavail: 300, bsize: 2 ** 20, blocks: 1000 });
+  replaceBuiltins(promises, { statfs });
+  const { log, messages } = watchLog();
+  const options = { settings: { 'keep-mb': mb }, store: historyStore, log };
+  await using _collector = await startPlugins([apiPlugin, retentionPlugin], options);
+  expect(messages.filter(([text]) => text.includes('Lower keep-mb'))).toHaveLength(count);
 });
 
 const DAY_MS = 86_400_000;
