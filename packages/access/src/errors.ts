@@ -87,7 +87,7 @@ export function proofNeeded(): AccessError {
  * - `invalid-scope`: there is no scope, or one that is not `emit`, `observe`, `control` or
  *   `metrics`.
  * - `invalid-limit`: the agents, sessions, expiry or rate of a token are invalid.
- * - `duplicate-name`: two tokens have the same name.
+ * - `duplicate-name`: two tokens have the same name, but not the same person.
  * - `duplicate-token`: the same token appears twice.
  * - `too-many-tokens`: there are more than `MAX_TOKENS`.
  * - `invalid-line`: a line of a token file is not `name scopes token`.

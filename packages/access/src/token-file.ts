@@ -19,6 +19,7 @@ export const NO_TOKENS_LINE = '# no tokens';
  * Each line is `name scopes token`, separated by spaces or tabs. Blank lines and lines that start
  * with `#` are skipped.
  *
+ * - `name` is the sender. Several tokens can share one, if they have the same `person`.
  * - `scopes` is a comma-separated list of `emit`, `observe`, `control` and `metrics`, or `all`.
  * - `token` is the token, or `sha256:` and 64 hex digits. `user:UID` and `key:FINGERPRINT` stand
  *   for a caller authenticated by its transport.

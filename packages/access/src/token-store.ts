@@ -19,8 +19,10 @@ const LOCK_RETRY_MS = 50;
  * - `locked`: another process has held the lock for 10 seconds, or died holding it.
  * - `name-taken`: a token with this name already exists.
  * - `unknown-name`: no token has this name.
+ * - `not-rotated`: only one token has this name, so there's no old one to remove.
  */
-export type TokenStoreErrorCode = 'unusable-file' | 'locked' | 'name-taken' | 'unknown-name';
+export type TokenStoreErrorCode =
+  'unusable-file' | 'locked' | 'name-taken' | 'unknown-name' | 'not-rotated';
 
 /** Thrown if a token file cannot be read or changed. */
 export class TokenStoreError extends CodedError<TokenStoreErrorCode> {
@@ -59,18 +61,55 @@ export async function addToken(file: string, entry: TokenEntry): Promise<number>
 }
 
 /**
- * Removes a token from a file, leaving other lines untouched. Returns the new number of tokens.
+ * Adds another token under an existing name, so that its sender can switch over while the old one
+ * still works. Returns the new number of tokens.
  *
+ * @param renew gets the name's newest entry, and returns the one to add
  * @throws {@link TokenStoreError} if the name is unknown, or the file is locked or unusable
+ * @throws AccessConfigError if the entry is invalid
+ * @example
+ * ```ts
+ * await rotateToken(file, 'ci', (current) => ({ ...current, token }));
+ * await removeToken(file, 'ci', { keepNewest: true }); // once the sender has switched
+ * ```
  */
-export function removeToken(file: string, name: string): Promise<number> {
+export function rotateToken(
+  file: string,
+  name: string,
+  renew: (current: TokenEntry) => Omit<TokenEntry, 'name'>,
+): Promise<number> {
+  return changeTokenFile(file, ({ text, entries }) =>
+    withLine([text], tokenLine({ ...renew(findNewest(entries, name)), name })),
+  );
+}
+
+/**
+ * Removes a name's tokens from a file, leaving other lines untouched. With `keepNewest`, the last of
+ * them stays. Returns the new number of tokens.
+ *
+ * @throws {@link TokenStoreError} if there's nothing to remove, or the file is locked or unusable
+ */
+export function removeToken(
+  file: string,
+  name: string,
+  { keepNewest = false }: { readonly keepNewest?: boolean | undefined } = {},
+): Promise<number> {
   return changeTokenFile(file, ({ text, entries }) => {
-    if (!entries.some((entry) => entry.name === name)) {
-      throw new TokenStoreError('unknown-name', 'no token has this name');
+    const newest = findNewest(entries, name);
+    const isRemoved = (entry: TokenEntry | undefined): boolean =>
+      entry?.name === name && !(keepNewest && entry.token === newest.token);
+    if (!entries.some(isRemoved)) {
+      throw new TokenStoreError('not-rotated', `${name} has only one token, so none is old`);
     }
-    const otherLines = text.split('\n').filter((line) => parseTokenFile(line)[0]?.name !== name);
-    return entries.length === 1 ? withLine(otherLines, NO_TOKENS_LINE) : otherLines.join('\n');
+    const otherLines = text.split('\n').filter((line) => !isRemoved(parseTokenFile(line)[0]));
+    return entries.every(isRemoved) ? withLine(otherLines, NO_TOKENS_LINE) : otherLines.join('\n');
   });
+}
+
+function findNewest(entries: readonly TokenEntry[], name: string): TokenEntry {
+  const newest = entries.findLast((entry) => entry.name === name);
+  if (newest === undefined) throw new TokenStoreError('unknown-name', 'no token has this name');
+  return newest;
 }
 
 function withLine(lines: readonly string[], line: string): string {

@@ -133,7 +133,7 @@ describe('options', () => {
       [
         [
           { name: 'a', token, scopes: ['emit'] },
-          { name: 'a', token: `${token}-`, scopes: ['emit'] },
+          { name: 'a', token: `${token}-`, scopes: ['emit'], person: 'kim' },
         ],
         'duplicate-name',
       ],

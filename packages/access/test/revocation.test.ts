@@ -21,6 +21,26 @@ it.each([
   expect(rules.isRevoked(caller)).toBe(isRevoked);
 });
 
+it('an invalid list of tokens grants nothing, but still revokes what it removes or changes', () => {
+  const named = (name: string) => ({ ...entry, name, token: `${ALL}-${name}` });
+  const rules = access({ tokens: ['kept', 'removed', 'widened'].map(named) });
+  const widened = { ...named('widened'), scopes: ['emit', 'observe', 'control'] } as const;
+  const invalid = { ...named('invalid'), scopes: [] };
+  expect(() => rules.setTokens([named('kept'), widened, named('new'), invalid])).toThrow('scopes');
+  expect([...rules.people().keys()]).toEqual(['kept']);
+});
+
+it('tokens that share a name are one sender, and are revoked separately', () => {
+  const old = { ...entry, person: 'kim', ownSessions: true };
+  const next = { ...old, token: `${ALL}-new` };
+  const rules = access({ tokens: [old, next] });
+  const callers = [old, next].map(({ token }) => rules.authenticate(request(bearer(token))));
+  const sender = { name: 'ci', only: { sender: ['ci'] } };
+  expect(callers).toMatchObject([sender, sender]);
+  rules.setTokens([next]);
+  expect(callers.map((caller) => rules.isRevoked(caller))).toEqual([true, false]);
+});
+
 it('findCaller finds a token after a restart, but not its successor or a removed browser', () => {
   const caller = access({ tokens: [entry] }).authenticate(request(bearer(ALL)));
   const rules = access({ tokens: [entry] });

@@ -68,7 +68,11 @@ describe('a token file', () => {
     ['ho/oks emit secret-token-0123456789', 'invalid-name', 1],
     ['anonymous emit secret-token-0123456789', 'invalid-name', 1],
     [`${'n'.repeat(65)} emit secret-token-0123456789`, 'invalid-name', 1],
-    ['a emit secret-token-0123456789\n#\na emit secret-token-9876543210', 'duplicate-name', 3],
+    [
+      'a emit secret-token-0123456789\n#\na emit secret-token-9876543210 person=kim',
+      'duplicate-name',
+      3,
+    ],
     ['a emit secret-token-0123456789\nb emit secret-token-0123456789', 'duplicate-token', 2],
     [
       `a emit secret-token-0123456789\nb emit ${hashed('secret-token-0123456789')}`,

@@ -4,7 +4,7 @@ import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';
 
-import { addToken, createToken, listTokens, removeToken } from '../src/token-store.js';
+import { addToken, createToken, listTokens, removeToken, rotateToken } from '../src/token-store.js';
 
 const entry = (name: string) => ({ name, token: createToken(), scopes: ['emit'] as const });
 
@@ -42,4 +42,25 @@ it('a name is added once, and removed once', async () => {
   await expect(addToken(file, entry('a'))).rejects.toMatchObject({ code: 'name-taken' });
   expect(await removeToken(file, 'a')).toBe(0);
   await expect(removeToken(file, 'a')).rejects.toMatchObject({ code: 'unknown-name' });
+});
+
+it('a rotation adds a token to a name, and can then remove the older ones alone', async () => {
+  await using dir = await tempDir();
+  const file = dir.file('tokens');
+  const rotate = (name: string) =>
+    rotateToken(file, name, (current) => ({
+      ...current,
+      token: createToken(),
+      rate: (current.rate ?? 0) + 1,
+    }));
+  const removeOld = () => removeToken(file, 'a', { keepNewest: true });
+  for (const name of ['a', 'b']) await addToken(file, entry(name));
+  await expect(rotate('c')).rejects.toMatchObject({ code: 'unknown-name' });
+  await expect(removeOld()).rejects.toMatchObject({ code: 'not-rotated' });
+
+  expect([await rotate('a'), await rotate('a'), await removeOld()]).toEqual([3, 4, 2]);
+  expect(await listTokens(file)).toMatchObject([{ name: 'b' }, { name: 'a', rate: 2 }]);
+
+  await rotate('a');
+  expect(await removeToken(file, 'a')).toBe(1);
 });

@@ -38,6 +38,7 @@ const HINTS: Readonly<Record<string, Readonly<Record<string, ErrorHint>>>> = {
   TokenStoreError: {
     'unusable-file': { exitCode: EXIT.usage },
     'unknown-name': { advice: 'To see the names, run: aep access list tokens' },
+    'not-rotated': { advice: 'To revoke it anyway, leave out --old' },
   },
 };
 

@@ -1,4 +1,5 @@
 import { unwatchFile, watchFile } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 
 import { type Access, AccessConfigError } from '@aepkit/access';
 import {
@@ -110,6 +111,15 @@ export class LiveSettings implements SettingsControl {
     };
     watchFile(file, { interval: POLL_INTERVAL_MS, persistent: false }, onChange);
     return () => unwatchFile(file, onChange);
+  }
+
+  /** Whether a token from the settings file has lost its line. The file doesn't have to be valid. */
+  async hasLostToken(token: string | undefined): Promise<boolean> {
+    const file = configPath(this.#configuration.sources);
+    const isOverridden = !['file', 'default'].includes(this.#origins.token ?? 'default');
+    if (token === undefined || file === undefined || isOverridden) return false;
+    const text = await readFile(file, 'utf8').catch(() => '');
+    return !text.split('\n').some((line) => line.split('#', 1)[0]?.includes(token));
   }
 
   async #reload(): Promise<AllValues> {

@@ -62,8 +62,8 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
   // Register during startup, because an unhandled SIGHUP kills the process.
   onReloadSignal(async () => {
     try {
-      const next = loadSettings(settings, sources);
       await (await starting).reload();
+      const next = loadSettings(settings, sources);
       log.level = chooseLevel(next);
       report(formatReloadMessage(configuration, next));
     } catch (error) {

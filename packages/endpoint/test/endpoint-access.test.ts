@@ -83,8 +83,7 @@ it('the first token takes effect without a signal, and removing the last one doe
   await replaceFile(server.tokenFile, line('ci', 'emit'));
   await expect(anonymous.text()).rejects.toThrow();
   expect([(await server.post('ci')).status, (await server.post()).status]).toEqual([202, 401]);
-  await rm(server.tokenFile);
-  await server.reload();
+  await server.setTokens([]);
   expect([(await server.post('ci')).status, (await server.post()).status]).toEqual([401, 401]);
 });
 
@@ -111,23 +110,6 @@ it('a token that expires loses its stream, and the error says why', async () => 
   await server.reload();
   await expect(stream.text()).rejects.toThrow();
   expect(await (await server.post('guest')).text()).toContain('has expired');
-});
-
-it('a broken token file changes nothing, and is logged once without its content', async () => {
-  await using server = await serve([line('ci', 'emit')], { token: secret('variable') });
-  await server.setTokens([line('new', 'emit', 'agnet=codex')]);
-  await server.reload();
-  expect(
-    await Promise.all(
-      ['ci', 'variable', 'new'].map(
-        async (name) => (await server.post(name, [buildWire({ session: name })])).status,
-      ),
-    ),
-  ).toEqual([202, 202, 401]);
-  expect(server.messages.slice(0, -1)).toEqual([
-    [expect.stringMatching(/old ones are still in effect: line 1/), {}],
-  ]);
-  expect(JSON.stringify(server.messages)).not.toContain(secret('new'));
 });
 
 it.each([

@@ -236,6 +236,9 @@ it('new TLS files count when both have changed, and open connections continue', 
   await writeFile(dir.file('cert'), second.cert);
   await server.reload();
   await server.until(/old ones are still in effect: the key/);
+  const scrape = await open();
+  scrape.write('GET /metrics HTTP/1.0\r\nHost: localhost\r\n\r\n');
+  expect((await scrape.toArray()).join('')).toContain('aep_reload_failed{files="tls"} 1');
   const before = await open();
   await writeFile(dir.file('key'), second.key);
   await server.until(/loaded the new TLS files/);

@@ -5,7 +5,7 @@ import { addToken, createToken, removeToken } from '@aepkit/access/token-store';
 import { definePlugin, json } from '@aepkit/plugin';
 import { stateFile } from '@aepkit/plugin/state-files';
 import { tempDir } from '@aepkit/testkit';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { startPlugins } from '../src/testing.js';
 
@@ -74,7 +74,12 @@ it('opens again after the last token was revoked', async () => {
 it('reports a token file that disappears while it runs', async () => {
   await using dir = await withToken();
   await using endpoint = await startPlugins([], { settings: { data: dir.path } });
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
   await rm(dir.file('tokens'));
+  await endpoint.reload();
+  expect(endpoint.host.notices.list()).toEqual([]);
+  vi.advanceTimersByTime(5000);
   await endpoint.reload();
   expect(endpoint.host.notices.list()).toMatchObject([{ id: 'tokens-lost' }]);
 });

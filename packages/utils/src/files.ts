@@ -221,6 +221,11 @@ export function readSecretFile(path: string): Promise<string> {
   );
 }
 
+/** Like {@link readSecretFile}, but whatever the file's mode. Don't trust what it returns. */
+export function readExposedFile(path: string): Promise<string> {
+  return readGuardedFile(path, MAX_SECRET_BYTES, () => true);
+}
+
 // eslint-disable-next-line @typescript-eslint/require-await -- see the first comment below
 async function readGuardedFile(
   path: string,

@@ -49,6 +49,36 @@ it('a created token works immediately, is stored as a hash, and loses its stream
   await expect(stream.text()).rejects.toThrow();
 });
 
+it("a rotated token has the old one's rights, and both work until the old one is revoked", async () => {
+  const old = await create('ci --scope observe --person kim --agent codex --rate 50');
+  expect((await run('revoke token ci --old')).stderr).toContain('only one token');
+  const next = await create('ci --rotate --session s1');
+  const statuses = () =>
+    Promise.all([old, next].map(async (token) => (await get('/stream?live=0', token)).status));
+  expect(await statuses()).toEqual([200, 200]);
+  expect(lines((await run('list tokens')).stdout)).toEqual([
+    'ci  observe               OLD, never expires, belongs to kim, only agent codex, 50 per second',
+    'ci  observe               never expires, belongs to kim, only agent codex, only session s1, 50 per second',
+  ]);
+
+  await run('revoke token ci --old');
+  expect(await statuses()).toEqual([401, 200]);
+});
+
+it('a rotation is refused for an unknown name, another person, or an expiry that has passed', async () => {
+  const text = `ci emit sha256:${'0'.repeat(64)} expires=2020-01-01T00:00:00Z\n`;
+  await writeFile(home.file(DATA, 'tokens'), text, { mode: 0o600 });
+  for (const [flags, problem] of [
+    ['other --rotate', 'no token has this name'],
+    ['ci --rotate', 'Add --expires'],
+    ['ci --rotate --expires 2d --person kim', 'different person'],
+  ]) {
+    const { stdout, stderr } = await run(`create-token ${flags}`);
+    expect([stdout, stderr]).toEqual(['', expect.stringContaining(`${problem}`)]);
+  }
+  expect(await readFile(home.file(DATA, 'tokens'), 'utf8')).toBe(text);
+});
+
 it('root does not change a token file that the running collector of another user could not read', async () => {
   skipUnless(process.getuid?.() === 0, 'needs root');
   await using data = await tempDir();
@@ -89,7 +119,7 @@ it('aep lists the senders, finds the sessions of a person, and moves them to a n
 it.each([
   ['create-token owner --scope emit', 'not one of: owner'],
   ['create-token reader --scope observe --own-sessions', '--person'],
-  ['create-token admin --scope emit', 'aep access revoke token admin'],
+  ['create-token admin --scope emit', 'add --rotate'],
   ['create-token old --scope emit --expires 2020-01-01', 'in the future'],
   ['revoke token nobody', 'aep access list tokens'],
 ])('aep access %s fails and says what to do', async (command, hint) => {
