@@ -68,6 +68,17 @@ export const SINCE_FLAG = [
 ] as const;
 export const UNTIL_FLAG = ['--until <time>', 'Only before this time', pastTime] as const;
 
+/** The values of `--since` and `--until`, in epoch milliseconds. */
+export interface Period {
+  readonly since?: number | undefined;
+  readonly until?: number | undefined;
+}
+
+/** @throws {@link UsageError} if the period is empty */
+export function checkPeriod({ since = -Infinity, until = Infinity }: Period): void {
+  if (since >= until) throw new UsageError('--since must be before --until');
+}
+
 /** Returns a parser for a flag whose value is an integer from `min` to `max`. */
 export function integerParser(min: number, max = Infinity): (text: string) => number {
   const range = max === Infinity ? `of at least ${min}` : `from ${min} to ${max}`;

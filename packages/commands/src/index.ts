@@ -8,6 +8,7 @@ export {
 export {
   addSubcommands,
   clientCommand,
+  checkPeriod,
   CliError,
   DATA_FLAG,
   EXIT,

@@ -22,21 +22,32 @@ const COLORS = {
 };
 
 /** Formats an Event on one line: time, session, type (colored by severity), subject and payload. */
-export function eventLine(event: AepEvent): string {
-  const date = new Date(event.time);
-  // An Event can have a leap second, which `Date` rejects.
-  const time = Number.isNaN(date.getTime())
-    ? escapeText(event.time)
-    : date.toTimeString().slice(0, 'HH:MM:SS'.length);
+export function eventLine(event: AepEvent, { withDate = false } = {}): string {
   const parts = [
-    paint.dim(time),
+    paint.dim(formatTime(event.time, withDate)),
     paint.cyan(escapeText(event.session?.slice(0, SESSION_ID_CHARS) ?? event.agent)),
     COLORS[severityOf(event)](event.type),
   ];
   if (event.subject !== undefined) parts.push(paint.bold(escapeText(event.subject)));
-  const summary = formatScalars(event.data ?? {}).join(' ');
+  const summary = [...formatTokens(event), ...formatScalars(event.data ?? {})].join(' ');
   if (summary !== '') parts.push(paint.dim(clip(escapeText(summary), MAX_SUMMARY_COLUMNS)));
   return parts.join(' ');
+}
+
+function formatTime(time: string, withDate: boolean): string {
+  const date = new Date(time);
+  // An Event can have a leap second, which `Date` rejects.
+  if (Number.isNaN(date.getTime())) return escapeText(time);
+  const local = new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString();
+  const [day, clock] = local.split(/[T.]/);
+  return withDate ? `${day} ${clock}` : `${clock}`;
+}
+
+/** A usage Event has its tokens in a list, with an entry for each model. */
+function formatTokens({ type, data }: AepEvent): string[] {
+  const models = type.endsWith('.run.usage') ? data?.models : undefined;
+  if (!Array.isArray(models)) return [];
+  return models.flatMap((model) => (isObject(model) ? formatScalars(model as JsonObject) : []));
 }
 
 /** Returns the scalar members of a payload as `name=value`, two levels deep. */

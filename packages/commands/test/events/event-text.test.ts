@@ -42,6 +42,17 @@ describe('eventLine', () => {
     expect(text.length).toBeLessThan(400);
   });
 
+  it('eventLine shows the tokens of a usage Event, for each model', () => {
+    const models = [
+      { model: 'large', input: 1200, output: 80 },
+      null,
+      { model: 'small', input: 5 },
+    ];
+    expect(line({ type: 'x.aepkit.run.usage', data: { models, cost: { amount: 1 } } })).toMatch(
+      / model=large input=1200 output=80 model=small input=5 cost\.amount=1$/,
+    );
+  });
+
   it('eventLine shows an unreadable time unchanged', () => {
     expect(
       eventLine({ ...(buildEvent() as object), time: '2016-12-31T23:59:60Z' } as AepEvent),

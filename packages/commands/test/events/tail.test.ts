@@ -110,3 +110,48 @@ it('tail asks for a URL if the program has no local collector', async () => {
     stderr: 'aep: specify an endpoint with --url or AEP_URL\n',
   });
 });
+
+describe.each(['an endpoint', 'a log'])('tail --since and --until, on %s', async (kind) => {
+  const home = await tempDir();
+  const aep = aepIn(home.path);
+  const endpoint = await startEndpoint();
+  afterAll(() => endpoint[Symbol.asyncDispose]().then(home.remove));
+
+  const input = [1, 2, 3, 4]
+    .map((day) =>
+      buildWire({ id: `e${day}`, seq: day, time: new Date(2020, 0, day).toISOString() }),
+    )
+    .map(({ json }) => `${json}\n`)
+    .join('');
+  writeFileSync(home.file('s.jsonl'), input);
+  await aep.run(['emit', '-', '--url', endpoint.url], { input });
+  const source = kind === 'a log' ? home.file('s.jsonl') : endpoint.url;
+  const tail = (flags: string) => aep.run(['tail', source, ...flags.split(' ')]);
+  const ids = async (flags: string): Promise<string[]> =>
+    lines((await tail(`--json ${flags}`)).stdout).map(
+      (line) => (JSON.parse(line) as { id: string }).id,
+    );
+
+  it('tail shows a period with its dates, and ends after the stored Events', async () => {
+    expect(lines((await tail('--since 2020-01-02 --until 2020-01-04')).stdout)).toEqual([
+      expect.stringMatching(/^2020-01-02 00:00:00 s1 /),
+      expect.stringMatching(/^2020-01-03 00:00:00 s1 /),
+    ]);
+    expect(await ids('--since 2020-01-03 --count 1')).toEqual(['e3']);
+  });
+
+  it('tail neither uses nor moves the saved position for a period', async () => {
+    expect(await ids('--count 2')).toEqual(['e1', 'e2']);
+    expect(await ids('--until 1h')).toEqual(['e1', 'e2', 'e3', 'e4']);
+    expect(await ids('--no-follow')).toEqual(['e3', 'e4']);
+  });
+
+  it.each([
+    '--since today --until yesterday',
+    '--since 1h --live',
+    '--until 1h --state file',
+    '--since soon',
+  ])('tail rejects %s', async (flags) => {
+    expect(await tail(flags)).toMatchObject({ code: 2, stdout: '' });
+  });
+});

@@ -5,7 +5,14 @@ import { AGENTS } from '@aepkit/agents';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import { folderNames } from '@aepkit/agents/folders';
 import { findProject } from '@aepkit/agents/installation/repository';
-import { clientCommand, type CliError, type FlagsOf, oneLine, UsageError } from '@aepkit/commands';
+import {
+  checkPeriod,
+  clientCommand,
+  type CliError,
+  type FlagsOf,
+  oneLine,
+  UsageError,
+} from '@aepkit/commands';
 import { isProjectNamed, LIST_STATE_NAMES, type ListState } from '@aepkit/model/activity';
 import type { Facets, SessionFilter } from '@aepkit/model/api';
 import { quoteWord } from '@aepkit/utils';
@@ -88,9 +95,7 @@ export async function toSessionFilter(
   flags: FilterFlags,
 ): Promise<SessionFilter> {
   const { project, branch, agent, outcome, person, folder, since, until } = flags;
-  if (since !== undefined && until !== undefined && since >= until) {
-    throw new UsageError('--since must be before --until');
-  }
+  checkPeriod(flags);
   const facets =
     (project ?? agent ?? person) === undefined
       ? undefined
