@@ -26,9 +26,20 @@ interface Owner {
   readonly seq: number;
   /** The session's highest position. Snapshots from before it was recorded lack it. */
   readonly peak: SeqPosition | undefined;
+  /** The highest position that has left the window. */
+  passed: SeqPosition | undefined;
 }
 
-type SavedOwner = readonly [key: string, sender: string, seq: number, ...peak: number[]];
+/** The numbers are the epoch and seq of `peak`, and then of `passed` if the window has the rest. */
+type SavedOwner = readonly [key: string, sender: string, seq: number, ...positions: number[]];
+
+interface WindowMessage {
+  readonly seq: number;
+  readonly weight: number;
+  readonly keys: readonly string[];
+  /** Its highest position in each session. */
+  readonly peaks: ReadonlyMap<string, SeqPosition>;
+}
 
 /** What can't be learned from the window, as of the message `seq`. */
 export interface Snapshot {
@@ -53,12 +64,14 @@ export class View {
   readonly #windowBytes: number;
   readonly #snapshotSeq: number;
   readonly #owners = new FairMap<Owner>(MAX_OWNERS);
-  readonly #window = new Fifo<{ seq: number; weight: number; keys: readonly string[] }>();
+  readonly #window = new Fifo<WindowMessage>();
   #windowWeight = 0;
   /** The message that stored each Event in the window. */
   readonly #stored = new Map<string, number>();
   /** The buffer's own offset after each recent message. */
   readonly #marks = new BoundedMap<number>(MAX_MARKS);
+  /** Each session's highest position before this view began, until the buffer has been told. */
+  readonly #unread = new Map<string, SeqPosition>();
   #hasSkipped: boolean;
   /** The owners of messages before this one have been deleted. */
   #prunedTo = 0;
@@ -74,9 +87,11 @@ export class View {
     this.#snapshotSeq = snapshot.seq;
     this.#hasSkipped = this.seq > 0;
     this.#marks.set(String(this.seq), 0);
-    for (const [key, sender, seq, epoch, peakSeq] of snapshot.owners) {
-      const peak = peakSeq === undefined ? undefined : { epoch: epoch ?? 0, seq: peakSeq };
-      this.#owners.set(key, { sender, seq, peak }, sender);
+    for (const [key, sender, seq, ...numbers] of snapshot.owners) {
+      const peak = toPosition(numbers);
+      const passed = seq <= this.seq ? peak : toPosition(numbers.slice(2));
+      this.#owners.set(key, { sender, seq, peak, passed }, sender);
+      if (passed !== undefined) this.#unread.set(key, passed);
     }
   }
 
@@ -133,49 +148,57 @@ export class View {
     this.seq = seq;
     this.tag = tag;
     this.unsavedWeight = type === 'snapshot' ? 0 : this.unsavedWeight + weight;
-    this.#slideWindow(
-      seq,
-      weight,
-      type === 'commit' ? [...keys.keys(), ...findSessionlessKeys(commit)] : [],
-    );
+    const valid = type === 'commit' ? commit : undefined;
+    const peaks = findPeaks(valid);
+    const stored = valid === undefined ? [] : [...keys.keys(), ...findSessionlessKeys(valid)];
+    this.#slideWindow({ seq, weight, keys: stored, peaks });
     this.#hasSkipped ||= type === 'lost';
-    if (type === 'commit' && commit !== undefined) {
-      this.#cache(commit);
-      this.#pruneOwners(commit.first);
-      if (commit.missed !== undefined) this.losses.add(seq * SLOTS);
-      if (seq > this.#snapshotSeq) this.#recordOwners(seq, claims, commit);
+    if (valid !== undefined) {
+      this.#reportUnread(peaks.keys());
+      this.#cache(valid);
+      this.#pruneOwners(valid.first);
+      if (valid.missed !== undefined) this.losses.add(seq * SLOTS);
+      if (seq > this.#snapshotSeq) this.#recordOwners(seq, claims, peaks);
     }
     this.#marks.set(String(seq), this.buffer.offset);
   }
 
   toSnapshot(): Snapshot {
+    const windowStart = this.#window.first?.seq ?? this.seq + 1;
     return {
       seq: this.seq,
-      windowStart: this.#window.first?.seq ?? this.seq + 1,
+      windowStart,
       losses: this.losses.list(),
-      owners: Array.from(this.#owners.entries(), ([key, { sender, seq, peak }]) =>
-        peak === undefined ? [key, sender, seq] : [key, sender, seq, peak.epoch, peak.seq],
-      ),
+      owners: Array.from(this.#owners.entries(), ([key, { sender, seq, peak, passed }]) => [
+        key,
+        sender,
+        seq,
+        ...toNumbers(peak),
+        ...toNumbers(seq < windowStart ? undefined : passed),
+      ]),
     };
   }
 
-  #recordOwners(seq: number, claims: Entry['claims'], { batches }: Commit): void {
-    const peaks = new Map<string, SeqPosition>();
-    for (const { event } of batches.flatMap(({ events }) => events)) {
-      const position = positionOf(event);
-      if (position === undefined) continue;
-      const { session } = position;
-      const peak = peaks.get(session) ?? this.#owners.get(toKey(session))?.peak ?? position;
-      peaks.set(session, comparePositions(peak, position) > 0 ? peak : position);
-    }
+  #recordOwners(seq: number, claims: Entry['claims'], peaks: WindowMessage['peaks']): void {
     for (const [session, sender] of claims) {
       const key = toKey(session);
-      const peak = peaks.get(session) ?? this.#owners.get(key)?.peak;
+      const { peak, passed } = this.#owners.get(key) ?? {};
       this.#owners.set(
         key,
-        { sender, seq, peak: peak && { epoch: peak.epoch, seq: peak.seq } },
+        { sender, seq, peak: higher(peak, peaks.get(session)), passed },
         sender,
       );
+    }
+  }
+
+  /** The buffer can't see for itself that it lacks the end of an epoch. */
+  #reportUnread(sessions: Iterable<string>): void {
+    for (const session of sessions) {
+      const key = toKey(session);
+      const last = this.#unread.get(key);
+      if (last === undefined) continue;
+      this.#unread.delete(key);
+      this.buffer.missed({ session, epoch: last.epoch, seq: last.seq + 1 });
     }
   }
 
@@ -185,16 +208,20 @@ export class View {
     this.#prunedTo = Math.max(this.#prunedTo, first);
   }
 
-  #slideWindow(seq: number, weight: number, keys: readonly string[]): void {
-    for (const key of keys) this.#stored.set(key, seq);
-    this.#window.push({ seq, weight, keys });
-    this.#windowWeight += weight;
+  #slideWindow(message: WindowMessage): void {
+    for (const key of message.keys) this.#stored.set(key, message.seq);
+    this.#window.push(message);
+    this.#windowWeight += message.weight;
     for (let oldest = this.#window.first; oldest !== undefined; oldest = this.#window.first) {
       if (this.#windowWeight - oldest.weight < this.#windowBytes) return;
       this.#window.shift();
       this.#windowWeight -= oldest.weight;
       for (const key of oldest.keys) {
         if (this.#stored.get(key) === oldest.seq) this.#stored.delete(key);
+      }
+      for (const [session, peak] of oldest.peaks) {
+        const owner = this.#owners.get(toKey(session));
+        if (owner?.peak !== undefined) owner.passed = higher(owner.passed, peak);
       }
     }
   }
@@ -210,12 +237,37 @@ export class View {
   }
 }
 
+function findPeaks(commit: Commit | undefined): Map<string, SeqPosition> {
+  const peaks = new Map<string, SeqPosition>();
+  for (const { event } of commit?.batches.flatMap(({ events }) => events) ?? []) {
+    const position = positionOf(event);
+    if (position === undefined) continue;
+    const { session, epoch, seq } = position;
+    const peak = peaks.get(session);
+    if (peak === undefined || comparePositions(peak, position) < 0)
+      peaks.set(session, { epoch, seq });
+  }
+  return peaks;
+}
+
+function higher(a: SeqPosition | undefined, b: SeqPosition | undefined): SeqPosition | undefined {
+  return a === undefined || (b !== undefined && comparePositions(a, b) < 0) ? b : a;
+}
+
+function toPosition([epoch, seq]: readonly number[]): SeqPosition | undefined {
+  return epoch === undefined || seq === undefined ? undefined : { epoch, seq };
+}
+
+function toNumbers(position: SeqPosition | undefined): number[] {
+  return position === undefined ? [] : [position.epoch, position.seq];
+}
+
 /**
  * These are in the window, but not in a commit's footprint. That would change which commits of an
  * existing stream are void, only to keep two processes from storing one heartbeat at the same time.
  */
-function findSessionlessKeys(commit: Commit | undefined): string[] {
-  return (commit?.batches ?? []).flatMap(({ admissions, events }) =>
+function findSessionlessKeys({ batches }: Commit): string[] {
+  return batches.flatMap(({ admissions, events }) =>
     events
       .filter((_, index) => admissions[index] === 'unbuffered')
       .map(({ event }) => dedupeKey(event)),
