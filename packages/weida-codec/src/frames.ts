@@ -173,7 +173,8 @@ const ALLOWED_FRAMES: Readonly<Record<StreamRole, AllowedFrames>> = {
   reply: { kinds: ['DATA', 'ERROR'], clause: 'W-145' },
   control: { kinds: ['HELLO'], clause: 'W-030' },
   transfer: { kinds: UNI.filter((kind) => kind !== 'HELLO'), clause: 'W-032' },
-  reverse: { kinds: ['DATA'], clause: 'W-044' },
+  // A server has no other way to send a report (ERRATUM-9).
+  reverse: { kinds: ['DATA', 'CURSOR'], clause: 'W-044' },
 };
 
 /**

@@ -268,7 +268,7 @@ describe('frames by stream role', () => {
       reply: 'DATA ERROR',
       control: 'HELLO',
       transfer: 'DATA SUBSCRIBE UNSUBSCRIBE CREDIT CURSOR',
-      reverse: 'DATA',
+      reverse: 'DATA CURSOR',
     } as const;
     for (const [stream, kinds] of Object.entries(roles)) {
       const writable = FRAME_KINDS.filter(

@@ -63,10 +63,10 @@ describe('first frame of a stream', () => {
     }
   });
 
-  it('local transport: HELLO on control, DATA on reverse, everything else on transfer [W-014, W-030, W-044]', () => {
+  it('local transport: HELLO on control, DATA or CURSOR on reverse, all but HELLO on transfer [W-014, W-030, W-044]', () => {
     expect(opens('control')).toEqual(['HELLO']);
     expect(opens('transfer')).toEqual(['DATA', 'SUBSCRIBE', 'UNSUBSCRIBE', 'CREDIT', 'CURSOR']);
-    expect(opens('reverse')).toEqual(['DATA']);
+    expect(opens('reverse')).toEqual(['DATA', 'CURSOR']);
     for (const role of ['control', 'transfer', 'reverse'] as const) {
       expect(readPieces([hex('58')], { stream: role }).error).toBe('bad-magic 0 W-119');
     }

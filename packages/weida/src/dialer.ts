@@ -40,6 +40,7 @@ export class Dialer {
   readonly #links = new Set<Link>();
   /** The current session, or the attempt to get one. */
   #attempt: Promise<Session> | undefined;
+  #lastSession: Session | undefined;
   #failures = 0;
 
   /**
@@ -53,6 +54,11 @@ export class Dialer {
 
   get isClosed(): boolean {
     return this.#closed.signal.aborted;
+  }
+
+  /** Whether the server may still send a report that this side has requested. */
+  get awaitsReport(): boolean {
+    return this.#lastSession?.reports.isWaiting === true;
   }
 
   /** A HELLO timeout (cause `timeout`) is retried too, because the server may simply be full. */
@@ -74,17 +80,18 @@ export class Dialer {
    * Opens a stream, retrying until the call is canceled. That's safe because nothing has been sent
    * yet.
    *
-   * @param prepare runs before each attempt to open the stream
+   * @param expectsReport whether the server will need a stream of its own
    */
   async open(
     cancellation: Cancellation,
     use: StreamUse,
-    prepare?: (session: Session) => Promise<void>,
+    expectsReport: boolean,
   ): Promise<{ session: Session; stream: Stream }> {
     for (;;) {
       try {
         const session = await cancellation.race(this.session());
-        if (prepare !== undefined) await cancellation.race(prepare(session));
+        const parking = expectsReport ? session.link.expectStreams?.() : undefined;
+        if (parking !== undefined) await cancellation.race(parking);
         return { session, stream: await session.link.open(cancellation, use) };
       } catch (error) {
         if (!this.shouldRetry(toWeidaError(error))) throw error;
@@ -121,6 +128,7 @@ export class Dialer {
         if (performance.now() - startedAt >= STABLE_MS) this.#failures = 0;
         this.#recordFailure(reason);
       });
+      this.#lastSession = session;
       this.lastError = undefined;
       options.onStatus?.({ type: 'connected', path: this.#path });
       return session;

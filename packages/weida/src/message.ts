@@ -133,7 +133,7 @@ export class Message implements AsyncIterable<Uint8Array> {
 
   /**
    * Ends the progress report, which happens automatically after replying to a request. Resolves to
-   * false if no report was requested or the connection was lost.
+   * false if no report was requested, or if it couldn't be sent.
    */
   endReport(): Promise<boolean> {
     this.#reporter ??= new Reporter(this.transfer);

@@ -42,10 +42,7 @@ export interface CallOptions extends Readonly<Metadata> {
    * @defaultValue 30_000, not counting the upload of an async iterable
    */
   readonly timeoutMs?: number | undefined;
-  /**
-   * Requests a progress report. A push then only resolves when the report ends, which counts toward
-   * `timeoutMs`.
-   */
+  /** Requests a progress report. The call doesn't wait for it, so use `onEnd` for that. */
   readonly report?: ReportOptions | undefined;
 }
 
@@ -62,7 +59,6 @@ interface Call {
   readonly session: Session;
   readonly stream: Stream;
   readonly header: DataFrame;
-  readonly cancellation: Cancellation;
   readonly upload: (head: Uint8Array) => Promise<void>;
 }
 
@@ -103,10 +99,8 @@ export class Peer implements AsyncDisposable {
       payload,
       options,
       async ({ session, stream, header, upload }) => {
-        const { report } = options;
-        const reportFields = report && session.reports.requestForExchange(report, stream);
         // If the upload fails, reading the reply reports the reason.
-        upload(encodeHead({ ...header, ...reportFields }, session.agreed)).catch(noop);
+        upload(encodeHead(header, session.agreed)).catch(noop);
         if (await stream.hasResponse()) return new Message(await session.readReply(stream));
         const message = `the connection ended without a reply. Check that the server is still running and that ${path} accepts requests`;
         // The server may or may not have processed the request.
@@ -125,13 +119,28 @@ export class Peer implements AsyncDisposable {
    * @throws {@link WeidaError} if the message can't be sent
    */
   push(path: string, payload: Payload, options: CallOptions = {}): Promise<void> {
-    return this.#call('uni', path, payload, options, async (call) => {
-      if (options.report !== undefined) return pushWithReport(call, options.report);
-      await sendOneWay(call);
-      call.session
-        .untilReceived(call.stream)
-        .catch((error: unknown) => this.#connector.settings.options.onError?.(toWeidaError(error)));
-    });
+    return this.#call(
+      'uni',
+      path,
+      payload,
+      options,
+      async ({ session, stream, header, upload }) => {
+        const fail = (cause: unknown): WeidaError => {
+          const error = toWeidaError(cause);
+          if (header.reportId !== undefined) session.reports.end(header.reportId, error);
+          return error;
+        };
+        try {
+          await upload(session.encodeNumbered(header));
+        } catch (error) {
+          throw fail(stream.mayHaveArrived ? asIndeterminate(error) : error);
+        }
+        session.untilReceived(stream).catch((cause: unknown) => {
+          const error = fail(cause);
+          this.#connector.settings.options.onError?.(error);
+        });
+      },
+    );
   }
 
   /**
@@ -209,6 +218,8 @@ export class Peer implements AsyncDisposable {
     run: (call: Call) => Promise<T>,
   ): Promise<T> {
     const timeoutMs = checkDuration('timeoutMs', options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
+    const { report } = options;
+    if (report?.timeoutMs !== undefined) checkDuration('report.timeoutMs', report.timeoutMs);
     const { header, body } = toOutgoing(path, payload, options);
     this.#checkOpen();
     const { dialer, calls, idleTimer } = this.#routes.get(path) ?? this.#addRoute(path);
@@ -235,8 +246,7 @@ export class Peer implements AsyncDisposable {
     let openedStream: Stream | undefined;
     try {
       const use = { kind, payloadBytes: isStreamed(body) ? Infinity : body.length };
-      const prepare = options.report && ((session: Session) => session.reports.expect(path));
-      const { session, stream } = await dialer.open(cancellation, use, prepare);
+      const { session, stream } = await dialer.open(cancellation, use, report !== undefined);
       openedStream = stream;
       cancellation.onCancel((error) => stream.cancel(error));
       const upload = async (head: Uint8Array): Promise<void> => {
@@ -244,7 +254,8 @@ export class Peer implements AsyncDisposable {
         if (isStreamed(body) && options.timeoutMs === undefined) timer.suspend();
         await writeTransfer(stream, head, body).finally(() => timer.restartIfSuspended());
       };
-      return await run({ session, stream, header, cancellation, upload });
+      const reportFields = report && session.reports.requestWithTimeout(report, stream);
+      return await run({ session, stream, header: { ...header, ...reportFields }, upload });
     } catch (cause) {
       openedStream?.cancel();
       throw toWeidaError(cause);
@@ -261,6 +272,10 @@ export class Peer implements AsyncDisposable {
     const closeIfUnused = (): void => {
       // The timer restarts whenever a call ends.
       if (route.calls.size > 0) return;
+      if (route.dialer.awaitsReport) {
+        idleTimer.refresh();
+        return;
+      }
       this.#routes.delete(path);
       void route.dialer.drain(0);
     };
@@ -283,34 +298,4 @@ function timeoutError(path: string, timeoutMs: number, cause: WeidaError | undef
   const advice = cause?.message ?? 'check the server, or allow more time';
   const message = `the call to ${path} took more than ${timeoutMs} ms: ${advice}`;
   return new WeidaError('timeout', message, { cause });
-}
-
-/** Resolves once the server's transport has the message. */
-async function sendOneWay({ session, stream, header, upload }: Call): Promise<void> {
-  try {
-    await upload(session.encodeNumbered(header));
-  } catch (error) {
-    throw stream.mayHaveArrived ? asIndeterminate(error) : error;
-  }
-}
-
-async function pushWithReport(call: Call, options: ReportOptions): Promise<void> {
-  const { session, stream, header, cancellation } = call;
-  const ended = Promise.withResolvers<WeidaError | undefined>();
-  const reportFields = session.reports.request({
-    ...options,
-    onEnd(error) {
-      ended.resolve(error);
-      options.onEnd?.(error);
-    },
-  });
-  try {
-    await sendOneWay({ ...call, header: { ...header, ...reportFields } });
-    await session.untilReceived(stream);
-    const error = await cancellation.race(ended.promise).catch(toWeidaError);
-    if (error !== undefined) throw asIndeterminate(error);
-  } catch (error) {
-    session.reports.end(reportFields.reportId, toWeidaError(error));
-    throw error;
-  }
 }

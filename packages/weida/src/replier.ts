@@ -54,7 +54,7 @@ export async function handleRequest(transfer: Transfer, handler: RequestHandler)
     // A reply has no path, because it uses the stream of its request.
     const { header, body } = toOutgoing(undefined, payload, request.replyHeader);
     const { replyReport } = request;
-    const reportFields = replyReport && session.reports.requestForExchange(replyReport, stream);
+    const reportFields = replyReport && session.reports.requestWithTimeout(replyReport, stream);
     await writeTransfer(stream, encodeHead({ ...header, ...reportFields }, session.agreed), body);
     // Discard any part of the request that the handler has not read.
     stream.stop();

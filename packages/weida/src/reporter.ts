@@ -1,9 +1,11 @@
-import { coalesced } from '@aepkit/utils';
+import { after, coalesced, systemTimers } from '@aepkit/utils';
 import { type CursorRecord, encodeRecord, type Uint } from '@aepkit/weida-codec';
 
+import { WeidaError } from './errors.js';
 import { encodeHead } from './payload.js';
 import type { Transfer } from './session.js';
 import type { Stream } from './transport/stream.js';
+import { Cancellation } from './waiting.js';
 
 /** The `reportMode` of a sender that wants all records at the end. */
 const FINAL_ONLY = 1;
@@ -19,6 +21,7 @@ export class Reporter {
   readonly #unsent = new Map<Uint, Uint>();
   /** Calls made during a write are batched into the next one. */
   readonly #flush = coalesced(() => this.#write());
+  readonly #opening = new Cancellation();
   #stream: Stream | undefined;
   #ending: Promise<boolean> | undefined;
   #hasFailed = false;
@@ -37,25 +40,29 @@ export class Reporter {
 
   /** Ends the report, and resolves to whether the peer received it. */
   end(): Promise<boolean> {
-    this.#ending ??= this.#flush();
+    this.#ending ??= this.#finish();
     return this.#ending;
+  }
+
+  #finish(): Promise<boolean> {
+    // A peer can request a report and never allow a stream for it.
+    const { idleTimeoutMs } = this.#transfer.session.link.settings;
+    const giveUp = (): void => this.#opening.cancel(new WeidaError('timeout'));
+    return this.#flush().finally(after(systemTimers, idleTimeoutMs, giveUp));
   }
 
   /** Resolves to false if no report was requested, or if this or an earlier write has failed. */
   async #write(): Promise<boolean> {
     const { session, header } = this.#transfer;
     const { reportId } = header;
-    if (reportId === undefined || this.#hasFailed || !session.reports.canSend) return false;
+    if (reportId === undefined || this.#hasFailed) return false;
     const isLast = this.#ending !== undefined;
     try {
       const head =
         this.#stream === undefined
-          ? [
-              ...session.reports.encodeWrapper(header),
-              encodeHead({ kind: 'CURSOR', reportId }, session.agreed),
-            ]
+          ? [encodeHead({ kind: 'CURSOR', reportId }, session.agreed)]
           : [];
-      this.#stream ??= await session.link.open();
+      this.#stream ??= await session.link.open(this.#opening);
       const parts = [
         ...head,
         ...Array.from(this.#unsent, ([level, offset]) => encodeRecord({ level, offset })),

@@ -1,16 +1,9 @@
 // A sender can request a progress report for a message, which the receiver writes on a separate
 // CURSOR stream (weida §6.7).
-//
-// On a Unix socket, a server can only open streams for DATA frames (weida §2.1). To work around
-// that, our client subscribes to `REPORT_TOPIC`, and our server wraps each report in a message with
-// that topic. Other implementations just see an ordinary subscription, and never receive such
-// messages.
-import { after, backgroundTimers } from '@aepkit/utils';
+import { after, backgroundTimers, checkDuration } from '@aepkit/utils';
 import {
   APPLICATION_CODE,
   type CursorRecord,
-  type DataFrame,
-  type Frame,
   type FrameEvent,
   type FrameReader,
   type Uint,
@@ -18,13 +11,13 @@ import {
 
 import { Cursor } from './cursor.js';
 import { WeidaError } from './errors.js';
-import { encodeHead } from './payload.js';
 import type { Link } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
 
-const REPORT_TOPIC = 'aepkit.report';
-
-/** Asks the receiver of a message to report its progress (weida §6.7). */
+/**
+ * Asks the receiver of a message to report its progress (weida §6.7). It doesn't have to, and the
+ * message succeeds either way (weida §6.2).
+ */
 export interface ReportOptions {
   /** Up to 16 levels: 2 is accepted, 5 is processed, and those from 16 are yours to define. */
   readonly levels: readonly Uint[];
@@ -32,6 +25,13 @@ export interface ReportOptions {
   readonly onRecord: (record: CursorRecord) => void;
   /** Called when no more records will come, with an error if the report was cut short. */
   readonly onEnd?: ((error?: WeidaError) => void) | undefined;
+  /**
+   * How long the report may take after the push or reply has arrived, in milliseconds. It then ends
+   * with `timeout`.
+   *
+   * @defaultValue `idleTimeoutMs`
+   */
+  readonly timeoutMs?: number | undefined;
 }
 
 /** The DATA header fields that request a report. The encoder validates them. */
@@ -43,7 +43,6 @@ export interface ReportFields {
 /** What {@link Reports} needs from its session. */
 interface ReportHost {
   readonly link: Link;
-  send(frame: { kind: 'SUBSCRIBE'; endpoint: string; filter: string }): Promise<void>;
   handleReadError(cause: unknown): WeidaError;
 }
 
@@ -56,24 +55,14 @@ export class Reports {
     { readonly options: ReportOptions; readonly cursor: Cursor }
   >();
   #lastId = 0;
-  /** On a client: its subscription to wrapped reports. */
-  #subscribing: Promise<void> | undefined;
-  /** On a server: whether the client has subscribed to wrapped reports. */
-  #isSubscribed = false;
 
   constructor(host: ReportHost) {
     this.#host = host;
   }
 
-  get canSend(): boolean {
-    return !this.#host.link.wrapsReports || this.#isSubscribed;
-  }
-
-  /** Prepares a client to receive the server's reports. Await it before the first `request`. */
-  async expect(path: string): Promise<void> {
-    if (this.#host.link.expectStreams === undefined) return;
-    this.#subscribing ??= this.#subscribe(path);
-    await this.#subscribing;
+  /** Whether a report that this side has requested is still open. */
+  get isWaiting(): boolean {
+    return this.#openReports.size > 0;
   }
 
   /** Registers a report, and returns the fields that ask for it. */
@@ -84,11 +73,10 @@ export class Reports {
     return { reportId: this.#lastId, report };
   }
 
-  /**
-   * Like `request`, but for a request or reply. The peer isn't obliged to report, so the report
-   * times out `idleTimeoutMs` after the stream closes.
-   */
-  requestForExchange(options: ReportOptions, stream: Stream): ReportFields {
+  /** Like `request`, but the report times out `timeoutMs` after the message's stream closes. */
+  requestWithTimeout(options: ReportOptions, stream: Stream): ReportFields {
+    const { idleTimeoutMs } = this.#host.link.settings;
+    const timeoutMs = checkDuration('report.timeoutMs', options.timeoutMs ?? idleTimeoutMs);
     let isEnded = false;
     let cancelTimer: (() => void) | undefined;
     const fields = this.request({
@@ -99,10 +87,12 @@ export class Reports {
         options.onEnd?.(error);
       },
     });
-    const onTimeout = (): void => this.end(fields.reportId, new WeidaError('timeout'));
+    const onTimeout = (): void => {
+      const message = `the report did not end within ${timeoutMs} ms. Check that the receiver sends one, or raise its timeoutMs`;
+      this.end(fields.reportId, new WeidaError('timeout', message));
+    };
     stream.onClose(() => {
-      const { idleTimeoutMs } = this.#host.link.settings;
-      if (!isEnded) cancelTimer = after(backgroundTimers, idleTimeoutMs, onTimeout);
+      if (!isEnded) cancelTimer = after(backgroundTimers, timeoutMs, onTimeout);
     });
     return fields;
   }
@@ -116,25 +106,6 @@ export class Reports {
 
   endAll(error: WeidaError): void {
     for (const reportId of this.#openReports.keys()) this.end(reportId, error);
-  }
-
-  /** Returns the DATA head that wraps a report, if this link needs one. */
-  encodeWrapper({ endpoint }: DataFrame): Uint8Array[] {
-    if (!this.#host.link.wrapsReports) return [];
-    return [encodeHead({ kind: 'DATA', endpoint, topic: REPORT_TOPIC })];
-  }
-
-  /** Returns whether the payload after this frame is a report. */
-  isWrapper(frame: Frame): boolean {
-    return this.#subscribing !== undefined && frame.kind === 'DATA' && frame.topic === REPORT_TOPIC;
-  }
-
-  /** Handles a frame if it subscribes to wrapped reports. Returns whether it did. */
-  takeSubscription(frame: Frame): boolean {
-    const isReportSubscription =
-      this.#host.link.wrapsReports && frame.kind === 'SUBSCRIBE' && frame.filter === REPORT_TOPIC;
-    this.#isSubscribed ||= isReportSubscription;
-    return isReportSubscription;
   }
 
   /**
@@ -168,10 +139,5 @@ export class Reports {
     } catch (error) {
       this.end(reportId, this.#host.handleReadError(error));
     }
-  }
-
-  async #subscribe(path: string): Promise<void> {
-    await this.#host.link.expectStreams?.();
-    await this.#host.send({ kind: 'SUBSCRIBE', endpoint: path, filter: REPORT_TOPIC });
   }
 }

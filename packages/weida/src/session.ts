@@ -20,7 +20,6 @@ import {
   type HelloFrame,
   negotiate,
   ORDERING,
-  type StreamRole,
   type SubscriptionFrame,
 } from '@aepkit/weida-codec';
 
@@ -178,8 +177,7 @@ export class Session {
   /** Handles a stream that the other side has opened. */
   async #accept(stream: Stream): Promise<void> {
     try {
-      let head = await this.#readHeadWhenAllowed(stream);
-      if (this.reports.isWrapper(head.frame)) head = await this.#readHead(stream, 'uni');
+      const head = await this.#readHeadWhenAllowed(stream);
       const { frame } = head;
       if (frame.kind === 'DATA') {
         this.#deliverInOrder({ session: this, stream, header: frame });
@@ -200,8 +198,7 @@ export class Session {
   }
 
   #handleSubscription(frame: SubscriptionFrame | CreditFrame): void {
-    if (this.link.endReason !== undefined || this.reports.takeSubscription(frame)) return;
-    this.#handler.onSubscription?.(this, frame);
+    if (this.link.endReason === undefined) this.#handler.onSubscription?.(this, frame);
   }
 
   /** Reads a header once HELLO has arrived (weida §2.2) and a `maxHeaderStreams` slot is free. */
@@ -241,9 +238,9 @@ export class Session {
     return this.#readHead(stream);
   }
 
-  async #readHead(stream: Stream, role: StreamRole = stream.role): Promise<Head> {
+  async #readHead(stream: Stream): Promise<Head> {
     const reader = new FrameReader({
-      stream: role,
+      stream: stream.role,
       maxHeaderBytes: this.link.settings.maxHeaderBytes,
     });
     const timeoutError = (): WeidaError =>

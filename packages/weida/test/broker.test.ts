@@ -135,7 +135,7 @@ describe.each(TRANSPORTS)('queues over %s', (transport) => {
     const records: CursorRecord[] = [];
     // After this message, the ids of producer and consumer differ.
     await peer.request('/q');
-    const pushed = peer.push('/q', 'abc', {
+    await peer.push('/q', 'abc', {
       report: { levels: [5, 2, 16, 3, 4, 2], onRecord: (record) => records.push(record) },
     });
     await until(() => records.length);
@@ -146,7 +146,7 @@ describe.each(TRANSPORTS)('queues over %s', (transport) => {
     delivery.report(16, 1);
     await until(() => records.length === 2);
     expect([await delivery.text(), await delivery.processed()]).toEqual(['abc', true]);
-    await pushed;
+    await until(() => records.length === 3);
     expect(records).toEqual([
       { level: 2, offset: 3 },
       { level: 16, offset: 1 },

@@ -1,16 +1,17 @@
 import { type CursorRecord, encodeRecord } from '@aepkit/weida-codec';
 import { describe, expect, it } from 'vitest';
 
+import { Broker } from '../src/broker/index.js';
 import type { WeidaError } from '../src/index.js';
 import {
   codeOf,
   data,
   pair,
-  plain,
   rawClient,
   settle,
   stopTimers,
   take,
+  textOf,
   TRANSPORTS,
   until,
 } from './support.js';
@@ -28,11 +29,11 @@ function order(...levels: number[]) {
 }
 
 describe.each(TRANSPORTS)('reports over %s', (transport) => {
-  it('puller reports the requested levels while the push waits', async () => {
+  it('puller reports the requested levels after the push has resolved', async () => {
     const { server, peer } = await pair(transport);
     const jobs = server.pull('/j');
-    const { report, records } = order(5, 16);
-    const pushed = peer.push('/j', 'abc', { report });
+    const { report, records, ended } = order(5, 16);
+    await peer.push('/j', 'abc', { report });
     const job = await take(jobs);
     job.report(16, 1);
     job.report(17, 1);
@@ -40,11 +41,30 @@ describe.each(TRANSPORTS)('reports over %s', (transport) => {
     await job.text();
     job.report(5);
     expect(() => job.report(6)).toThrow(expect.objectContaining({ code: 'invalid-argument' }));
-    expect([await job.endReport(), await codeOf(pushed)]).toEqual([true, 'ok']);
+    expect([await job.endReport(), await ended]).toEqual([true, 'ok']);
     expect(records).toEqual([
       { level: 16, offset: 1 },
       { level: 5, offset: 3 },
     ]);
+  });
+
+  it('push succeeds if the puller never reports, and only its report times out [W-240]', async () => {
+    const { server, peer } = await pair(transport);
+    const advance = stopTimers();
+    const jobs = server.pull('/j');
+    const { report, ended } = order(5);
+    await peer.push('/j', 'job', { report: { ...report, timeoutMs: 500 } });
+    expect(await textOf(take(jobs))).toBe('job');
+    await advance(500);
+    expect(await ended).toBe('timeout');
+  });
+
+  it('report ends with the error of a push that is rejected', async () => {
+    const { server, peer } = await pair(transport);
+    new Broker(server, { '/q': { queueBytes: 1 } });
+    const { report, ended } = order(2);
+    await codeOf(peer.push('/q', Buffer.alloc(2_000_000), { report }));
+    expect(await ended).toBe('rejected');
   });
 
   it('300 pushes at a time each get their own report', async () => {
@@ -57,7 +77,7 @@ describe.each(TRANSPORTS)('reports over %s', (transport) => {
       job.report(16, Number(await job.text()));
       void job.endReport();
     }
-    await Promise.all(pushes);
+    await Promise.all([...pushes, ...orders.map(({ ended }) => ended)]);
     expect(orders.map(({ records }) => records[0]?.offset)).toEqual([...orders.keys()]);
   });
 
@@ -96,26 +116,54 @@ describe.each(TRANSPORTS)('reports over %s', (transport) => {
   });
 });
 
-it('server on a socket sends a report as DATA, and only to a client that has subscribed to reports [W-044]', async () => {
-  const { server, path } = await pair();
+it('client keeps an otherwise idle connection for a report that may take longer', async () => {
+  const { server, client } = await pair('inproc');
+  const advance = stopTimers();
   const jobs = server.pull('/j');
-  const raw = await rawClient(path);
-  const parked = raw.park();
-  const pushAndReport = async (reportId: number): Promise<boolean> => {
-    await raw.send(data('/j', { reportId, report: [5] }));
-    const job = await take(jobs);
-    job.report(5);
-    return job.endReport();
-  };
-  expect(await pushAndReport(1)).toBe(false);
-  await settle();
-  expect(parked.bytes).toHaveLength(0);
+  const statuses: string[] = [];
+  const peer = client({ idleTimeoutMs: 100, onStatus: ({ type }) => statuses.push(type) });
+  const { report, ended } = order(5);
+  await peer.push('/j', '', { report: { ...report, timeoutMs: Infinity } });
+  const job = await take(jobs);
+  await advance(1000);
+  expect([await job.endReport(), await ended]).toEqual([true, 'ok']);
 
-  await raw.send({ kind: 'SUBSCRIBE', endpoint: '/j', filter: 'aepkit.report' });
-  expect(await pushAndReport(2)).toBe(true);
-  const { frame, payload } = await parked.decoded();
-  expect(frame).toEqual(data('/j', { topic: 'aepkit.report' }));
-  expect(plain(payload)).toEqual(
-    plain({ kind: 'CURSOR', reportId: 2 }, encodeRecord({ level: 5, offset: 0 })),
-  );
+  await advance(100);
+  await peer.push('/j', '');
+  expect(statuses).toEqual(['connected', 'connected']);
+});
+
+it('call with an invalid timeout for its report throws a RangeError', async () => {
+  const { peer } = await pair('inproc');
+  const report = { ...order(5).report, timeoutMs: -1 };
+  await expect(peer.request('/echo', '', { report })).rejects.toThrow(RangeError);
+});
+
+describe('a report to a client on a socket', () => {
+  async function pushWithOrder() {
+    const { server, path } = await pair('unix', { idleTimeoutMs: 100 });
+    const advance = stopTimers();
+    const jobs = server.pull('/j');
+    const raw = await rawClient(path);
+    await raw.send(data('/j', { reportId: 1, report: [5] }));
+    return { raw, advance, job: await take(jobs) };
+  }
+
+  it('is a plain CURSOR stream, on the next connection that it parks (ERRATUM-9)', async () => {
+    const { raw, job } = await pushWithOrder();
+    job.report(5);
+    const isSent = job.endReport();
+    await settle();
+    expect([await raw.park().decoded(), await isSent]).toMatchObject([
+      { frame: { kind: 'CURSOR', reportId: 1 }, records: [{ level: 5, offset: 0 }] },
+      true,
+    ]);
+  });
+
+  it('is given up after the idle timeout if the client parks nothing', async () => {
+    const { advance, job } = await pushWithOrder();
+    const isSent = job.endReport();
+    await advance(100);
+    expect(await isSent).toBe(false);
+  });
 });

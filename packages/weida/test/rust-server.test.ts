@@ -105,18 +105,18 @@ describe('a server that behaves like the Rust one', () => {
     expect([controls.length, statuses, errors]).toEqual([1, ['connected'], []]);
   });
 
-  it('takes a push with a report on one link', async () => {
-    const { peer, errors, controls, parked, received } = await rustServer();
+  it('reports on a push with a plain CURSOR frame (ERRATUM-9)', async () => {
+    const { peer, errors, statuses, parked, received } = await rustServer();
     const record = { level: LEVEL.accepted, offset: 1 };
     const records: unknown[] = [];
     const report = { levels: [record.level], onRecord: (each: unknown) => records.push(each) };
-    const push = codeOf(peer.push('/q', 'a', { report }));
+    await peer.push('/q', 'a', { report });
     await settle();
-    expect(received.map(({ frame }) => frame.kind)).toEqual(['SUBSCRIBE', 'DATA']);
-    // Here the script does more than the Rust server, because only ours wraps reports.
-    const wrapper = data('/q', { topic: 'aepkit.report' });
-    parked[0]!.socket.end(whole(wrapper, { kind: 'CURSOR', reportId: 1 }, encodeRecord(record)));
-    expect([await push, records, controls.length, errors]).toEqual(['ok', [record], 1, []]);
+    expect(received.map(({ frame }) => frame.kind)).toEqual(['DATA']);
+    // This step comes from the server's source, and wasn't observed.
+    parked[0]!.socket.end(whole({ kind: 'CURSOR', reportId: 1 }, encodeRecord(record)));
+    await settle();
+    expect([records, statuses, errors]).toEqual([[record], ['connected'], []]);
   });
 
   it('takes the SUBSCRIBE, CREDIT and CURSOR frames of a consumer on one link', async () => {

@@ -181,12 +181,10 @@ class Queue implements Endpoint {
     const upload = new Message(transfer);
     const body = await this.#read(upload);
     const { topic, contentType, report } = transfer.header;
-    const reporter =
-      report !== undefined && transfer.session.reports.canSend ? new Reporter(transfer) : undefined;
+    const reporter = report && new Reporter(transfer);
     // Only relay application-defined levels: a consumer's claim to have stored a message says
     // nothing about this queue.
-    const levels = reporter === undefined ? [] : (report ?? []);
-    const relayed = levels.filter((level) => level > LEVEL.processed);
+    const relayed = (report ?? []).filter((level) => level > LEVEL.processed);
     const entry: Entry = {
       header: toOutgoing(this.#path, body, { topic, contentType, ...upload.trace }).header,
       body,

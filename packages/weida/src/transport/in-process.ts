@@ -52,7 +52,6 @@ export function connectInProcess(name: string, settings: Settings): Promise<Link
 
 /** One end of a connection. The client's end creates the server's. */
 class MemoryLink extends Link {
-  readonly wrapsReports = false;
   readonly other: MemoryLink;
   readonly #server: MemoryServer;
   /** Receives the peer's HELLO. */

@@ -71,10 +71,6 @@ export interface LinkHandler {
  */
 export abstract class Link {
   readonly identity: PeerIdentity | undefined;
-  /**
-   * Whether this side can only open DATA streams, and so must wrap its reports (see reports.ts).
-   */
-  abstract readonly wrapsReports: boolean;
   /** Why the link has ended. Its last streams may still be open. */
   endReason: WeidaError | undefined;
   readonly settings: Settings;
@@ -101,7 +97,7 @@ export abstract class Link {
   /** Server only: opens a stream to the client if one is available immediately. */
   tryOpen?(payloadBytes: number): Stream | undefined;
 
-  /** Unix socket clients only: prepares for server-initiated streams. */
+  /** Unix socket clients only: prepares for server-initiated streams, once per link. */
   expectStreams?(): Promise<void>;
 
   /** Opens a stream, and waits while too many are open. If it throws, nothing was sent. */

@@ -33,7 +33,6 @@ export function fromQuic(cause: QuicError): WeidaError {
 
 /** A link over a QUIC connection. Clients and servers use the same class. */
 export class QuicLink extends Link {
-  readonly wrapsReports = false;
   /** Set while the server is draining. */
   isRefusingRequests = false;
   /** Pushes that QUIC has acknowledged wait for their puller, however slow it is. */

@@ -4,8 +4,8 @@
 // - `control`: opened first, and kept for the life of the link. The server sends a secret token,
 //   then both sides send HELLO.
 // - `transfer`: one per message to the server. Its preamble repeats the token.
-// - `reverse`: one per message from the server. Servers can't dial, so a subscriber opens these in
-//   advance and "parks" them.
+// - `reverse`: one per message or report from the server. Servers can't dial, so a client opens
+//   these in advance and "parks" them.
 import type { StreamRole } from '@aepkit/weida-codec';
 import { encodeLocalPreamble } from '@aepkit/weida-codec/local';
 
@@ -29,7 +29,6 @@ export async function connectUnix(path: string, settings: Settings): Promise<Lin
 }
 
 class ClientLink extends Link {
-  readonly wrapsReports = false;
   /** Only servers use `tryOpen`. A client uses `open`. */
   readonly canOpen = false;
   #control: Connection;
@@ -38,6 +37,7 @@ class ClientLink extends Link {
   readonly #openSocket: () => Promise<Connection>;
   #framing: Framing = 'chunks';
   readonly #reversePool: ReversePool;
+  #parking: Promise<void> | undefined;
   readonly #preambles: { transfer?: Buffer; reverse?: Buffer } = {};
   #token: Uint8Array = EMPTY;
 
@@ -91,7 +91,8 @@ class ClientLink extends Link {
   }
 
   override expectStreams(): Promise<void> {
-    return this.#reversePool.start();
+    this.#parking ??= this.#reversePool.start();
+    return this.#parking;
   }
 
   /** Opens a `transfer` connection. A stream's role describes what arrives on it, hence `reply`. */

@@ -242,7 +242,6 @@ function pipeToStream(stream: SocketStream, { socket, rest }: PendingSocket): vo
 }
 
 class ServerLink extends Link implements LocalGroup {
-  readonly wrapsReports = true;
   readonly token = randomBytes(GROUP_TOKEN_BYTES);
   readonly credentials: LocalCredentials;
   readonly #control: PendingSocket;
