@@ -13,8 +13,13 @@ export class ByteBudget {
   /** Reserves the bytes, or returns false if they don't fit. */
   tryReserve(bytes: number): boolean {
     if (this.usedBytes + bytes > this.#maxBytes) return false;
-    this.usedBytes += bytes;
+    this.reserve(bytes);
     return true;
+  }
+
+  /** Reserves the bytes even if they don't fit. The caller must then wait before it adds more. */
+  reserve(bytes: number): void {
+    this.usedBytes += bytes;
   }
 
   release(bytes: number): void {

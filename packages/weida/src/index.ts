@@ -27,7 +27,7 @@ export type {
 } from './options.js';
 export type { Metadata, Payload } from './payload.js';
 export type { CallOptions, Peer } from './peer.js';
-export type { Publisher } from './publisher.js';
+export type { Publisher, StreamOptions, StreamResult } from './publisher.js';
 export type { IncomingRequest, RequestHandler } from './replier.js';
 export type { ReportOptions } from './reports.js';
 export type { Server } from './server.js';

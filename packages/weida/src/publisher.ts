@@ -1,45 +1,46 @@
-import { setImmediate } from 'node:timers/promises';
-
-import { checkDuration, serial } from '@aepkit/utils';
+import { checkDuration } from '@aepkit/utils';
 import { BACKPRESSURE, type DataFrame } from '@aepkit/weida-codec';
 
-import { type ByteBudget, MESSAGE_OVERHEAD_BYTES } from './byte-budget.js';
+import { MESSAGE_OVERHEAD_BYTES } from './byte-budget.js';
 import type { Client, Endpoints } from './endpoints.js';
-import { noop, toWeidaError, WeidaError } from './errors.js';
+import { noop, WeidaError } from './errors.js';
+import { fanOut, type Recipient } from './fan-out.js';
 import { SequenceCounter, sequenceScope } from './ordering.js';
 import {
   encodeHead,
   isStreamed,
   type Metadata,
   type Payload,
-  splitIntoPieces,
   toOutgoing,
   writeTransfer,
 } from './payload.js';
-import type { Session } from './session.js';
-import type { Next, Stream } from './transport/stream.js';
 import { Condition } from './waiting.js';
 
 const DEFAULT_READY_TIMEOUT_MS = 1000;
-/** The minimum charge per streamed piece, so that tiny pieces can't exhaust memory. */
-const MIN_PIECE_BYTES = 256;
+const DEFAULT_MAX_WAIT_MS = 10_000;
 
-/** One subscriber's copy of a message. */
-interface Copy {
-  readonly client: Client;
-  /** The encoded header. */
-  readonly head: Uint8Array;
-  readonly body: Uint8Array;
+/** Options for {@link Publisher.stream}. */
+export interface StreamOptions extends Readonly<Omit<Metadata, 'topic'>> {
+  /**
+   * How long a subscriber may keep the others waiting before it's dropped, in milliseconds, summed
+   * over the whole message. Time only counts while another subscriber has nothing left to receive.
+   *
+   * @defaultValue 10_000
+   */
+  readonly maxWaitMs?: number | undefined;
 }
 
-/** One subscriber's copy of a streamed message. */
-interface StreamedCopy {
-  readonly stream: Stream;
-  /** The encoded header. */
-  readonly head: Uint8Array;
-  readonly buffer: ByteBudget;
-  /** Serializes the writes. */
-  readonly inOrder: ReturnType<typeof serial>;
+/** What became of a streamed message. Both numbers are 0 if no subscriber matched. */
+export interface StreamResult {
+  /** Subscribers whose transport has every byte, which they may not have read yet (weida §9.2). */
+  readonly delivered: number;
+  /** Subscribers that missed it, because they stalled, were too slow or left. */
+  readonly dropped: number;
+}
+
+/** One subscriber's copy of a message. */
+interface Copy extends Recipient {
+  readonly body: Uint8Array;
 }
 
 /** What an unsent copy is charged against `subscriberBufferBytes`. */
@@ -47,8 +48,8 @@ const unsentBytes = ({ head, body }: Copy): number =>
   MESSAGE_OVERHEAD_BYTES + head.length + body.length;
 
 /**
- * Sends each message to every matching subscriber. A subscriber without a free stream or enough
- * buffer space misses the message (weida §9.5).
+ * Sends each message to every matching subscriber. If one has no free stream or too little buffer
+ * space, `publish` skips it (weida §9.5), while `stream` waits for it.
  */
 export class Publisher {
   readonly #endpoints: Endpoints;
@@ -57,6 +58,8 @@ export class Publisher {
   readonly #changed = new Condition();
   /** With `coalesce`: the newest unsent message of each subscriber, by topic. */
   readonly #unsent = new Map<Client, Map<string, Copy>>();
+  /** Subscribers that were dropped from their last streamed message. */
+  readonly #laggards = new WeakSet<Client>();
   readonly #unregister: () => void;
   #dropped = 0;
   #isClosed = false;
@@ -106,36 +109,45 @@ export class Publisher {
     // Copy the body, because the caller may reuse its buffer.
     const copies = this.#createCopies(header, Buffer.from(body));
     const acceptedCount = copies.filter(
-      (copy) => this.#send(copy) || this.#coalesce(copy, topic),
+      (copy) => fitsPeer(copy) && (this.#send(copy) || this.#coalesce(copy, topic)),
     ).length;
     this.#dropped += copies.length - acceptedCount;
     return acceptedCount;
   }
 
   /**
-   * Publishes a message of any size, as fast as the source yields it. A subscriber that falls
-   * `subscriberBufferBytes` behind misses it.
+   * Publishes a message of any size, reading the source only as fast as the subscribers take it
+   * (weida §11, NOTE-30). Resolves once each has it or was dropped. A subscriber is dropped if it
+   * makes no progress for `idleTimeoutMs`, or keeps the others waiting for `maxWaitMs`. If none is
+   * left, the source is closed early.
+   *
+   * @throws {@link WeidaError} `internal` if the source throws, `invalid-argument` if the message
+   * is invalid, or `shutdown` if the publisher is closed
+   * @throws RangeError if `maxWaitMs` is invalid
    */
   async stream(
     topic: string,
     source: AsyncIterable<string | Uint8Array>,
-    metadata?: Omit<Metadata, 'topic'>,
-  ): Promise<void> {
-    const { header, body } = toOutgoing(this.#path, source, { ...metadata, topic });
-    const copies = this.#openStreams(header);
+    options: StreamOptions = {},
+  ): Promise<StreamResult> {
+    const { header, body } = toOutgoing(this.#path, source, { ...options, topic });
+    const maxWaitMs = checkDuration('maxWaitMs', options.maxWaitMs ?? DEFAULT_MAX_WAIT_MS);
+    const copies = this.#createCopies(header);
+    // A frozen subscriber never frees a stream, and would otherwise delay every message.
+    const recipients = copies.filter(
+      (copy) =>
+        fitsPeer(copy) && (copy.client.session.link.canOpen || !this.#laggards.has(copy.client)),
+    );
+    const { idleTimeoutMs } = this.#endpoints.settings;
+    let delivered = 0;
     try {
-      for (const copy of copies) queueWrite(copy, [copy.head], 'more');
-      for await (const piece of splitIntoPieces(body)) {
-        const bytes = Buffer.from(piece);
-        const size = Math.max(bytes.length, MIN_PIECE_BYTES);
-        for (const copy of copies) queueWrite(copy, [bytes], 'more', size);
-        // Yield to I/O, in case the source never does.
-        await setImmediate();
-      }
-      for (const copy of copies) queueWrite(copy, [], 'fin');
-    } catch (error) {
-      for (const copy of copies) copy.stream.cancel();
-      throw toWeidaError(error);
+      const dropped = await fanOut(recipients, body, { maxWaitMs, idleTimeoutMs });
+      for (const { client } of recipients) this.#laggards.delete(client);
+      for (const client of dropped) this.#laggards.add(client);
+      delivered = recipients.length - dropped.length;
+      return { delivered, dropped: copies.length - delivered };
+    } finally {
+      this.#dropped += copies.length - delivered;
     }
   }
 
@@ -166,10 +178,7 @@ export class Publisher {
     for (const client of this.#unsent.keys()) this.#flushUnsent(client);
   }
 
-  /**
-   * Returns a copy for each matching subscriber that accepts its header. A streamed message has no
-   * `body` yet.
-   */
+  /** Returns a copy for each matching subscriber. A streamed message has no `body` yet. */
   #createCopies(header: DataFrame, body: Uint8Array = new Uint8Array()): Copy[] {
     if (this.#isClosed) {
       throw new WeidaError('shutdown', 'the publisher is closed. Create a new one');
@@ -186,44 +195,24 @@ export class Publisher {
       // Flush the backlog first, so that a stale message never follows this one.
       if (this.#unsent.has(client)) this.#flushUnsent(client);
       const head = client.session.isNumbered ? numberedHead : plainHead;
-      if (fitsPeer(head, client.session)) copies.push({ client, head, body });
-      else this.#dropped++;
+      copies.push({ client, head, body });
     }
     return copies;
   }
 
-  /** Opens a stream to each matching subscriber that has a free one. */
-  #openStreams(header: DataFrame): StreamedCopy[] {
-    const copies: StreamedCopy[] = [];
-    for (const { client, head } of this.#createCopies(header)) {
-      const stream = this.#open(client, 0, Infinity);
-      if (stream === undefined) this.#dropped++;
-      else copies.push({ stream, head, buffer: client.buffer, inOrder: serial() });
-    }
-    return copies;
-  }
-
-  /** Opens a stream if the subscriber has a free one, and space for `bytes` in its buffer. */
-  #open(
-    { session: { link }, buffer }: Client,
-    bytes: number,
-    payloadBytes: number,
-  ): Stream | undefined {
+  /** Sends a copy. Returns false if the subscriber has no free stream, or no buffer space. */
+  #send({ client: { session, buffer }, head, body }: Copy): boolean {
+    const { link } = session;
     // `canOpen` guarantees a stream, and the end of that stream releases the bytes.
     const stream =
-      link.canOpen && buffer.tryReserve(bytes) ? link.tryOpen?.(payloadBytes) : undefined;
-    stream?.onClose(() => {
-      buffer.release(bytes);
+      link.canOpen && buffer.tryReserve(body.length) ? link.tryOpen?.(body.length) : undefined;
+    if (stream === undefined) return false;
+    stream.onClose(() => {
+      buffer.release(body.length);
       if (stream.failure !== undefined) this.#dropped++;
     });
-    return stream;
-  }
-
-  /** Sends a copy. Returns false if the subscriber cannot take it now. */
-  #send({ client, head, body }: Copy): boolean {
-    const stream = this.#open(client, body.length, body.length);
-    if (stream !== undefined) writeTransfer(stream, head, body).catch(noop);
-    return stream !== undefined;
+    writeTransfer(stream, head, body).catch(noop);
+    return true;
   }
 
   /**
@@ -259,27 +248,12 @@ export class Publisher {
   }
 }
 
-/** Queues a write, charging `size` bytes to the subscriber's buffer until it completes. */
-function queueWrite(
-  { stream, buffer, inOrder }: StreamedCopy,
-  parts: Uint8Array[],
-  next: Next,
-  size = 0,
-): void {
-  if (stream.isClosed || !buffer.tryReserve(size)) {
-    stream.cancel();
-    return;
-  }
-  const write = (): Promise<void> => stream.write(parts, next).catch(() => stream.cancel());
-  void inOrder(write).then(() => buffer.release(size));
-}
-
 /**
  * Whether the header in `head` is within the peer's size limit. The preamble takes 3 bytes for
  * headers under 64 bytes and 4 otherwise. It would take 6 from 16 KiB, where this errs on the safe
  * side.
  */
-function fitsPeer(head: Uint8Array, { agreed }: Session): boolean {
+function fitsPeer({ client, head }: Recipient): boolean {
   const preambleBytes = head.length < 3 + 64 ? 3 : 4;
-  return head.length - preambleBytes <= (agreed?.sendMaxHeaderBytes ?? 0);
+  return head.length - preambleBytes <= (client.session.agreed?.sendMaxHeaderBytes ?? 0);
 }

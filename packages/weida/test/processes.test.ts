@@ -1,8 +1,17 @@
-import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { hash, randomBytes } from 'node:crypto';
+import {
+  chmodSync,
+  createReadStream,
+  readdirSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 
 import { launch, type Launched } from '@aepkit/testkit';
+import { hasQuic } from '@aepkit/testkit/quic';
 import { needs, skipUnless } from '@aepkit/testkit/system';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { Broker, consume } from '../src/broker/index.js';
 import { connect, serve, unixAddress } from '../src/index.js';
@@ -44,6 +53,26 @@ describe('other processes', () => {
     const again = await take(consume(peer, '/q'));
     expect([await again.text(), again.attempt]).toEqual(['job', 2]);
   });
+
+  it.each(hasQuic ? (['unix', 'quic'] as const) : (['unix'] as const))(
+    'file that is far larger than the buffer reaches two subscribers over %s',
+    async (transport) => {
+      const { server, address, dir } = await pair(transport, { subscriberBufferBytes: 262_144 });
+      const content = randomBytes(4_000_000);
+      writeFileSync(dir.file('file'), content);
+      const program = `const peer = connect(address); const hash = (await import('node:crypto')).createHash('sha256');
+        for await (const chunk of (await peer.subscribe('/p').next()).value) hash.update(chunk);
+        console.log(hash.digest('hex')); await peer.close();`;
+      const children = [run(address, program), run(address, program)];
+      const publisher = server.publisher('/p');
+      await vi.waitUntil(() => publisher.subscribers === 2, { timeout: 50_000 });
+      const source = createReadStream(dir.file('file'), { highWaterMark: 1_048_576 });
+      expect(await publisher.stream('t', source)).toEqual({ delivered: 2, dropped: 0 });
+      for (const { exit } of children) {
+        expect((await exit).stdout).toBe(`${hash('sha256', content)}\n`);
+      }
+    },
+  );
 
   it('half reply of a killed server is an error, and the next server replaces its socket [W-368]', async () => {
     const { address, client, start } = await place();
