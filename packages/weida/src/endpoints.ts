@@ -1,4 +1,9 @@
-import type { CreditFrame, StreamRole, SubscriptionFrame } from '@aepkit/weida-codec';
+import {
+  type CreditFrame,
+  LEVEL,
+  type StreamRole,
+  type SubscriptionFrame,
+} from '@aepkit/weida-codec';
 
 import { ByteBudget } from './byte-budget.js';
 import { type Authorization, dispatch, type Registration, type TransferKind } from './dispatch.js';
@@ -43,6 +48,12 @@ export class Endpoints implements SessionHandler {
 
   constructor(settings: Settings) {
     this.settings = settings;
+  }
+
+  /** Only a queue reaches Accepted, but HELLO comes before the client names a path (NOTE-31). */
+  get acknowledgement(): number | undefined {
+    const hasQueue = this.#endpoints.values().some(({ pattern }) => pattern === 'queue');
+    return hasQueue ? LEVEL.accepted : undefined;
   }
 
   /** Throws unless a path is valid and free. */

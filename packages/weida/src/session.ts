@@ -21,6 +21,7 @@ import {
   negotiate,
   ORDERING,
   type SubscriptionFrame,
+  type Uint,
 } from '@aepkit/weida-codec';
 
 import { asIndeterminate, fromWire, noop, toError, toWeidaError, WeidaError } from './errors.js';
@@ -44,6 +45,8 @@ export interface Transfer {
 }
 
 export interface SessionHandler {
+  /** The acknowledgement level to offer in HELLO, if it's more than the transport's receipt. */
+  readonly acknowledgement?: Uint | undefined;
   onTransfer(transfer: Transfer): void;
   onSubscription?(session: Session, frame: SubscriptionFrame | CreditFrame): void;
   /** The link may have a free stream again. */
@@ -82,7 +85,12 @@ export class Session {
 
   constructor(link: Link, handler: SessionHandler) {
     const { settings } = link;
-    this.#ourHello = hello({ ...settings.guarantees, maxHeaderBytes: settings.maxHeaderBytes });
+    const { offered, required } = settings.guarantees;
+    this.#ourHello = hello({
+      offered: { ...offered, acknowledgement: handler.acknowledgement },
+      required,
+      maxHeaderBytes: settings.maxHeaderBytes,
+    });
     this.link = link;
     this.ready.catch(noop);
     this.#handler = handler;

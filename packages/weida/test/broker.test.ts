@@ -171,6 +171,22 @@ describe('rules of queues', () => {
     );
   });
 
+  it.each([
+    ['offers Accepted if it has a queue', { '/q': {} }, 2, []],
+    ['does not offer Accepted without a queue', {}, 2, ['negotiation-failed']],
+    ['does not offer Stored', { '/q': {} }, 3, ['negotiation-failed']],
+  ])('server %s (NOTE-31) [W-308]', async (_, queues, acknowledgement, expected) => {
+    const { server, path, errors } = await pair();
+    new Broker(server, queues);
+    const guarantees = { acknowledgement };
+    const raw = await rawClient(path, whole(hello({ offered: guarantees, required: guarantees })));
+    await settle();
+    expect(errors).toEqual(expected);
+    if (expected.length > 0) return;
+    expect((await raw.control.decoded(16)).frame).toMatchObject({ guaranteesOffered: guarantees });
+    expect(await raw.send(data('/q'), 'a')).toEqual(whole({ kind: 'DATA', achieved: 2 }));
+  });
+
   it('unfinished messages of a queue share one byte budget', async () => {
     const { path, peer } = await withQueue('unix', { queueBytes: 5000 });
     const raw = await rawClient(path);
