@@ -18,6 +18,8 @@ export const SUBSCRIBERS = size(256, 2);
 export const SMALL = Buffer.alloc(64);
 export const KIB = Buffer.alloc(1024);
 
+const PIECE = Buffer.alloc(65_536);
+const FILE_BYTES = size(200_000_000, 400_000);
 const ROUNDS = size(7, 1);
 /** Time for acknowledgments and other late work, which count too. */
 const SETTLE_MS = size(50, 0);
@@ -32,6 +34,10 @@ export function inFlight(width, count, call) {
     }
   };
   return Promise.all(Array.from({ length: width }, keepCalling));
+}
+
+export async function* pieces(bytes) {
+  for (let left = bytes; left > 0; left -= PIECE.length) yield PIECE.subarray(0, left);
 }
 
 /** Counts down to what has been announced with `expect`. */
@@ -57,7 +63,7 @@ function createCounter() {
 
 /** Lets the first process call `methods`. */
 function offer(methods, greeting) {
-  const all = { ...methods, cpu: () => cpuSince() };
+  const all = { ...methods, cpu: () => cpuSince(), peakKib: () => process.resourceUsage().maxRSS };
   process.on('message', async ([name, value]) => process.send([await all[name](value)]));
   process.on('disconnect', () => process.exit());
   process.send([greeting]);
@@ -65,11 +71,11 @@ function offer(methods, greeting) {
 
 async function runServer(library, { place }) {
   const { add, expect, untilAll } = createCounter();
-  const { address, publish } = await library.serve(place, add);
+  const { address, publish, stream } = await library.serve(place, add);
   const publishAll = async (count) => {
     for (let i = 0; i < count; i++) await publish(SMALL, SUBSCRIBERS);
   };
-  offer({ expect, untilAll, publishAll }, address);
+  offer({ expect, untilAll, publishAll, stream: (bytes) => stream(pieces(bytes)) }, address);
 }
 
 async function runClient(library, { place, address }, cases) {
@@ -81,7 +87,9 @@ async function runClient(library, { place, address }, cases) {
   const run = async (index) => {
     await cases[index].run(client, cases[index].count);
   };
-  offer({ expect, untilAll, subscribe, run });
+  const download = () => client.download(add);
+  const upload = (bytes) => client.upload(pieces(bytes));
+  offer({ expect, untilAll, subscribe, run, download, upload });
 }
 
 async function launch(role, config) {
@@ -165,6 +173,38 @@ async function subscribeAll(sides) {
   await setTimeout(1000);
 }
 
+/** Streams a file to one subscriber, in turns with a push of the same size. Only weida can. */
+async function compareStreamWithPush(bench, title, { server, client, cpu }) {
+  async function transfer(sender, method, receiver, bytes) {
+    await receiver.call('expect', bytes);
+    const [cpuBefore, startedAt] = [await cpu(), performance.now()];
+    const result = await sender.call(method, bytes);
+    if (result?.dropped > 0) throw new Error(`${title}: the subscriber was dropped`);
+    await receiver.call('untilAll');
+    return { time: performance.now() - startedAt, cpu: (await cpu()) - cpuBefore };
+  }
+  const stream = (bytes) => transfer(server, 'stream', client, bytes);
+  const peakKib = async () => (await server.call('peakKib')) + (await client.call('peakKib'));
+
+  await client.call('download');
+  await stream(FILE_BYTES / 2);
+  const halfwayKib = await peakKib();
+  await stream(FILE_BYTES);
+  const growth = (await peakKib()) / halfwayKib;
+  bench.row(`${title}: peak memory against half the size`, growth, { atMost: 1.2 });
+
+  const [streams, pushes] = [[], []];
+  for (let round = 0; round < size(3, 1); round++) {
+    streams.push(await stream(FILE_BYTES));
+    pushes.push(await transfer(client, 'upload', server, FILE_BYTES));
+  }
+  for (const [key, name] of Object.entries({ time: 'time', cpu: 'processor time' })) {
+    const [ours, theirs] = [streams, pushes].map((all) => median(all.map((each) => each[key])));
+    bench.row(`${title}: ${name} against a push`, ours / theirs, { atMost: 1.5 });
+  }
+  bench.say(`${title}: ${Math.round(median(streams.map(({ time }) => time)))} ms`);
+}
+
 /** Runs this process as a client or server, and never returns, if it was started as one. */
 export async function serveIfAsked(libraries, cases) {
   const role = { '--server': runServer, '--client': runClient }[args[0]];
@@ -180,16 +220,16 @@ export async function serveIfAsked(libraries, cases) {
  *
  * A case has a `title` and a `count` of messages. The client sends them with `run`, and the server
  * has to receive `bytes` for each. Without `run`, they're copies of publications. The libraries in
- * `without` sit a case out.
+ * `without` sit a case out. `streamTitle` names the last case, a streamed publication.
  */
-export async function compareLibraries(bench, libraries, cases) {
+export async function compareLibraries(bench, libraries, cases, streamTitle) {
   const folder = mkdtempSync(join(tmpdir(), 'weida-'));
   process.once('exit', () => rmSync(folder, { recursive: true }));
   const shared = { folder, ...selfSigned() };
   const sides = [];
   for (const [name, library] of Object.entries(libraries)) {
     if (library) sides.push(await startSide(name, library, shared));
-    else bench.say(`${name} is left out. The README says how to install it`);
+    else bench.say(`${name} is left out. docs/reference.md says how to install it`);
   }
 
   for (const [index, each] of cases.entries()) {
@@ -201,4 +241,10 @@ export async function compareLibraries(bench, libraries, cases) {
     bench.compare(title, { unit: 'µs of CPU', ours, peers: Object.fromEntries(peers), targets });
   }
   for (const side of sides) await side.stop();
+
+  if (!args.every((word) => streamTitle.includes(word))) return;
+  // New processes, whose peak memory owes nothing to the other cases.
+  const side = await startSide('weida', libraries.weida, shared);
+  await compareStreamWithPush(bench, streamTitle, side);
+  await side.stop();
 }

@@ -10,12 +10,19 @@ import { openBench, size } from '@aepkit/bench-kit';
 import { isAvailable } from '@aepkit/quic';
 
 import { connect, createIdentity, serve } from '../dist/index.js';
-import { compareLibraries, inFlight, KIB, serveIfAsked, SMALL, SUBSCRIBERS } from './compare.mjs';
+import {
+  compareLibraries,
+  inFlight,
+  KIB,
+  pieces,
+  serveIfAsked,
+  SMALL,
+  SUBSCRIBERS,
+} from './compare.mjs';
 import { LIBRARIES } from './peers/network.mjs';
 
 const MIB = 1_048_576;
 const LARGER_REQUEST = Buffer.alloc(8192);
-const PIECE = Buffer.alloc(65_536);
 
 const requests = (width) => ({
   run: (client, count) => inFlight(width, count, () => client.request(KIB)),
@@ -25,10 +32,6 @@ const pushes = (width) => ({
   run: (client, count) => inFlight(width, count, () => client.push(SMALL)),
   bytes: SMALL.length,
 });
-
-async function* pieces(bytes) {
-  for (let sent = 0; sent < bytes; sent += PIECE.length) yield PIECE;
-}
 
 const CASES = [
   {
@@ -82,13 +85,10 @@ async function usedMemory() {
 async function watchSlowReader() {
   const server = await serve('weida://127.0.0.1:0', { identity: createIdentity() });
   const peer = connect(server.addresses[0]);
-  async function* endless() {
-    for (;;) yield PIECE;
-  }
   const controller = new AbortController();
   const options = { signal: controller.signal, timeoutMs: Infinity };
   const messages = server.pull('/slow');
-  for (let i = 0; i < 40; i++) peer.push('/slow', endless(), options).catch(() => undefined);
+  for (let i = 0; i < 40; i++) peer.push('/slow', pieces(Infinity), options).catch(() => undefined);
 
   const quarterBytes = size(8 * MIB, MIB / 4);
   const samples = [];
@@ -108,7 +108,7 @@ async function watchSlowReader() {
 }
 
 if (isAvailable()) {
-  await compareLibraries(bench, LIBRARIES, CASES);
+  await compareLibraries(bench, LIBRARIES, CASES, 'QUIC: 200 MB streamed to a subscriber');
   await watchSlowReader();
 } else bench.say("QUIC isn't measured. Run npm run build:quic");
 bench.done();

@@ -29,5 +29,5 @@ const CASES = [
 
 await serveIfAsked(LIBRARIES, CASES);
 const bench = openBench('weida');
-await compareLibraries(bench, LIBRARIES, CASES);
+await compareLibraries(bench, LIBRARIES, CASES, 'Unix socket: 200 MB streamed to a subscriber');
 bench.done();

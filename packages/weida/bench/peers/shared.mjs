@@ -26,7 +26,9 @@ export const withWeida = (toAddress) => ({
       await publisher.ready(Infinity);
       publisher.publish('t', bytes);
     };
-    return { address: server.addresses[0], publish };
+    const files = server.publisher('/files');
+    const stream = (pieces) => files.stream('t', pieces);
+    return { address: server.addresses[0], publish, stream };
   },
   connect(_place, address) {
     const peer = connect(address, { ...IDLE, keepAliveMs: 200_000 });
@@ -34,6 +36,11 @@ export const withWeida = (toAddress) => ({
       request: async (bytes) => (await peer.request('/echo', bytes)).bytes(),
       push: (bytes) => peer.push('/jobs', bytes),
       upload: (pieces) => peer.push('/bulk', pieces),
+      download(onBytes) {
+        const subscription = peer.subscribe('/files');
+        void each(subscription, (file) => each(file, ({ length }) => onBytes(length)));
+        return subscription.ready;
+      },
       subscribe(onCopy) {
         const subscription = peer.subscribe('/p');
         void each(subscription, (copy) => copy.bytes().then(onCopy));
