@@ -1,6 +1,6 @@
 import { CodedError } from '@aepkit/utils';
 
-/** Why an operation failed. The README explains each code. */
+/** Why an operation failed. docs/reference.md explains each code. */
 export type QuicErrorCode = keyof typeof MESSAGES;
 
 const MESSAGES = {

@@ -30,7 +30,7 @@ const DEFAULTS = {
 /** quinn reserves memory for each stream that the peer may open. */
 const MAX_STREAMS = 65_536;
 
-/** Resource limits for a client or server. The README lists the defaults. */
+/** Resource limits for a client or server. docs/reference.md lists the defaults. */
 export type Limits = Readonly<typeof DEFAULTS>;
 
 /** Applies defaults, and throws a `RangeError` if a limit is invalid. */

@@ -7,7 +7,7 @@ import {
   WeidaEncodeError,
 } from '@aepkit/weida-codec';
 
-/** Why an operation failed. The README explains each code. */
+/** Why an operation failed. docs/reference.md explains each code. */
 export type WeidaErrorCode = keyof typeof MESSAGES;
 
 /** The default message of each code. */

@@ -49,7 +49,7 @@ const LIMITS = {
   shutdownTimeoutMs: 1000,
 };
 
-/** Resource limits (weida §10). The README lists their defaults. */
+/** Resource limits (weida §10). docs/reference.md lists their defaults. */
 export type Limits = Readonly<typeof LIMITS>;
 
 export const DEFAULT_LIMITS: Limits = LIMITS;

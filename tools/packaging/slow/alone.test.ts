@@ -1,4 +1,3 @@
-import { hasQuic } from '@aepkit/testkit/quic';
 import semver from 'semver';
 import { describe, expect, inject, it } from 'vitest';
 
@@ -17,8 +16,7 @@ describe.each(inject('nodes'))('packages on Node $major', ({ major, path }) => {
   const supported = packages.filter(({ manifest }) =>
     semver.intersects(manifest.engines?.node ?? '*', `${major}.x`),
   );
-  it.for(supported)('$name works if it is installed alone', async (each, { skip }) => {
-    skip(each.name === '@aepkit/quic' && !hasQuic, 'needs npm run build:quic');
+  it.for(supported)('$name works if it is installed alone', async (each) => {
     const tried = await tryOn(lab, each, { node: path });
     expect(Object.keys(tried.entries)).toEqual(
       each.entries.map((entry) => specifier(each.name, entry)),

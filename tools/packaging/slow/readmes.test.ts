@@ -1,3 +1,4 @@
+import { hasQuic } from '@aepkit/testkit/quic';
 import { needsCurl } from '@aepkit/testkit/system';
 import semver from 'semver';
 import { describe, expect, inject, it } from 'vitest';
@@ -15,9 +16,15 @@ describe.concurrent.each(withOutput)('the README of $name', (each) => {
   const readme = readReadme(each);
   const project = projectFolder(inject('lab'), each);
 
-  it('shows what its examples print', () => follow(readWalkthrough(readme)!, project));
+  const lacksQuic = !hasQuic && readme.includes('build:quic');
 
-  it('opens with an example that works on its oldest Node', async () => {
+  it('shows what its examples print', async ({ skip }) => {
+    skip(lacksQuic, 'needs npm run build:quic');
+    await follow(readWalkthrough(readme)!, project);
+  });
+
+  it('opens with an example that works on its oldest Node', async ({ skip }) => {
+    skip(lacksQuic, 'needs npm run build:quic');
     const oldest = inject('nodes').find(({ major }) =>
       semver.intersects(each.manifest.engines?.node ?? '*', `${major}.x`),
     );

@@ -54,7 +54,8 @@ export async function follow(
     // A reader is slow enough for a server to start, or to stop, before the next command.
     const wait = command.startsWith('kill ') ? ' && { wait $! 2>/dev/null || true; }' : '';
     await shell.type(withPort(command) + wait, withPort(output));
-    if (command.endsWith(' &')) await shell.waitForPort(port);
+    // A program that prints something has shown that it's ready, and may have no TCP port.
+    if (command.endsWith(' &') && output === '') await shell.waitForPort(port);
   }
 }
 

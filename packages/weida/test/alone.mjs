@@ -1,4 +1,0 @@
-// Runs where only this package is installed; see tools/packaging/README.md.
-export const expected = [['HELLO'], ['{"id":7}', 1]];
-
-export const run = ({ logged }) => logged;
