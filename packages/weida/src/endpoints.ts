@@ -51,8 +51,8 @@ export class Endpoints implements SessionHandler {
   }
 
   /** Only a queue reaches Accepted, but HELLO comes before the client names a path (NOTE-31). */
-  get acknowledgement(): number | undefined {
-    const hasQueue = this.#endpoints.values().some(({ pattern }) => pattern === 'queue');
+  get acknowledgement(): SessionHandler['acknowledgement'] {
+    const hasQueue = [...this.#endpoints.values()].some(({ pattern }) => pattern === 'queue');
     return hasQueue ? LEVEL.accepted : undefined;
   }
 

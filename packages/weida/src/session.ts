@@ -16,12 +16,12 @@ import {
   FRAME_KINDS,
   type FrameEvent,
   FrameReader,
+  type GuaranteeSet,
   hello,
   type HelloFrame,
   negotiate,
   ORDERING,
   type SubscriptionFrame,
-  type Uint,
 } from '@aepkit/weida-codec';
 
 import { asIndeterminate, fromWire, noop, toError, toWeidaError, WeidaError } from './errors.js';
@@ -46,7 +46,7 @@ export interface Transfer {
 
 export interface SessionHandler {
   /** The acknowledgement level to offer in HELLO, if it's more than the transport's receipt. */
-  readonly acknowledgement?: Uint | undefined;
+  readonly acknowledgement?: GuaranteeSet['acknowledgement'];
   onTransfer(transfer: Transfer): void;
   onSubscription?(session: Session, frame: SubscriptionFrame | CreditFrame): void;
   /** The link may have a free stream again. */

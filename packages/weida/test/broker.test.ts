@@ -175,7 +175,7 @@ describe('rules of queues', () => {
     ['offers Accepted if it has a queue', { '/q': {} }, 2, []],
     ['does not offer Accepted without a queue', {}, 2, ['negotiation-failed']],
     ['does not offer Stored', { '/q': {} }, 3, ['negotiation-failed']],
-  ])('server %s (NOTE-31) [W-308]', async (_, queues, acknowledgement, expected) => {
+  ] as const)('server %s (NOTE-31) [W-308]', async (_, queues, acknowledgement, expected) => {
     const { server, path, errors } = await pair();
     new Broker(server, queues);
     const guarantees = { acknowledgement };

@@ -1,4 +1,4 @@
-import { type CursorRecord, encodeRecord } from '@aepkit/weida-codec';
+import type { CursorRecord } from '@aepkit/weida-codec';
 import { describe, expect, it } from 'vitest';
 
 import { Broker } from '../src/broker/index.js';
