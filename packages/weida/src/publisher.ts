@@ -34,7 +34,7 @@ export interface StreamOptions extends Readonly<Omit<Metadata, 'topic'>> {
 export interface StreamResult {
   /** Subscribers whose transport has every byte, which they may not have read yet (weida §9.2). */
   readonly delivered: number;
-  /** Subscribers that missed it, because they stalled, were too slow or left. */
+  /** Subscribers that stalled, were too slow, or left before the end was acknowledged. */
   readonly dropped: number;
 }
 
