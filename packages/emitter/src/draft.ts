@@ -6,7 +6,6 @@ import {
   type JsonObject,
 } from '@aepkit/envelope';
 import {
-  CATEGORIES,
   checkExtensions,
   DEFAULT_MAX_DEPTH,
   isAck,
@@ -26,6 +25,8 @@ import { type OptionalMember, snapshot } from './snapshot.js';
 
 /** Name of the extension attribute that counts dropped Events (AEP-0003 §8.4). */
 export const DROPS_ATTRIBUTE = 'aepkitdrops';
+
+const VENDOR_FORM = 'x.{vendor}.{category}.{rest}';
 
 /** Limits on the raw payload. `data` is nested one level below the Event. */
 const PAYLOAD_LIMITS = { maxDepth: DEFAULT_MAX_DEPTH - 1, maxLength: 16_777_216 };
@@ -115,19 +116,38 @@ export function createDraft(
 
 function checkType(scope: 'agent' | 'session', type: unknown): asserts type is string {
   const path = '$.type';
-  if (!isKnownType(type)) {
-    throw new EmitterError(
-      'unknown-type',
-      'must be a registered type or x.{vendor}.{category}.{rest}',
-      { path },
-    );
+  if (typeof type !== 'string')
+    throw new EmitterError('unknown-type', 'must be a string', { path });
+  const nameIssue = typeNameIssue(type);
+  if (nameIssue !== undefined) throw new EmitterError('unknown-type', nameIssue, { path });
+  const scopeIssue = typeScopeIssue(scope, type);
+  if (scopeIssue !== undefined) {
+    throw new EmitterError('wrong-scope', `${scopeIssue} (AEP-0001 §5.2)`, { path });
   }
-  // A foreign emitter is not the owner of the session: it sends commands, or routes requests.
-  if (isAgentScoped(type) !== (scope === 'agent') || isForeignEmitter(type)) {
-    throw new EmitterError('wrong-scope', `must be a type that the ${scope} itself emits`, {
-      path,
-    });
+}
+
+function typeNameIssue(type: string): string | undefined {
+  if (isVendorType(type)) return undefined;
+  if (type.startsWith('x.')) {
+    return `a vendor type needs at least four segments, ${VENDOR_FORM}, made of a-z, 0-9 and _. Only the vendor may also contain - (AEP-0001 §6)`;
   }
+  const status = typeEntry(type)?.status;
+  if (status === undefined) {
+    return `must be a registered type, or your own in the form ${VENDOR_FORM} (AEP-0001 §10)`;
+  }
+  return status === 'reserved'
+    ? `is reserved for a later version of AEP. Use ${VENDOR_FORM} instead (AEP-0002 §4.3)`
+    : undefined;
+}
+
+function typeScopeIssue(scope: 'agent' | 'session', type: string): string | undefined {
+  if (isForeignEmitter(type)) {
+    return "commands, which include x.{vendor}.control.*, and attention.routed are sent to a session, not by the session's owner";
+  }
+  if (isAgentScoped(type) === (scope === 'agent')) return undefined;
+  return scope === 'agent'
+    ? 'every type but agent.* belongs to a session, so use session.emit'
+    : 'agent.* types belong to no session, so use emitter.emitAgent';
 }
 
 function checkIdentifiers(type: string, { subject, run, step, cause }: AnyEmission): void {
@@ -148,18 +168,6 @@ function checkIdentifier(
   else if (isRequired) {
     throw new EmitterError(`missing-${name}`, 'must be set for this type', { path: `$.${name}` });
   }
-}
-
-/**
- * AEP 0.1 rules out vendor types in the `agent` category, because that category has no session and
- * vendor types require one.
- */
-function isKnownType(type: unknown): type is string {
-  if (typeof type !== 'string') return false;
-  if (isVendorType(type)) {
-    return CATEGORIES.includes(categoryOf(type)) && categoryOf(type) !== 'agent';
-  }
-  return (typeEntry(type)?.status ?? 'reserved') !== 'reserved';
 }
 
 /** Formatting a timestamp is slow, so cache it for the current millisecond. */

@@ -254,6 +254,8 @@ describe('options', () => {
     [{ maxAttempts: 0 }, RangeError],
     [{ ceiling: 'everything' }, RangeError],
     [{ ceilings: { attentoin: 'none' } }, RangeError],
+    [{ ceilings: { 'x.shop.message': 'none' } }, RangeError],
+    [{ ceilings: { 'x.shop.order.placed': 'none' } }, RangeError],
     [{ ceilings: { attention: 'all' } }, RangeError],
     [{ whenFull: 'wait' }, TypeError],
     [{ epochs: 'file' }, TypeError],

@@ -142,9 +142,8 @@ describe('an Event of a session', () => {
     'tool.completed ',
     'dev.aep.tool.completed',
     'x.acme.foo',
-    'x.acme.banana.foo',
+    'x.acme.a-b.c',
     'x.Acme.session.foo',
-    'x.acme.agent.foo',
     'message.user.submitted',
     '',
     5,
@@ -172,6 +171,31 @@ describe('an Event of a session', () => {
       ),
     ).toBe('wrong-scope');
   });
+
+  it.each([
+    ['x.shop.placed', /four segments.*AEP-0001 §6/],
+    ['order.placed', /registered type, or your own.*AEP-0001 §10/],
+    ['message.user.submitted', /reserved.*AEP-0002 §4\.3/],
+    ['x.shop.control.stop', /commands.*AEP-0001 §5\.2/],
+    ['agent.idle', /emitAgent.*AEP-0001 §5\.2/],
+  ])('the error for the type %s names the rule that it breaks', async (type, rule) => {
+    const session = await collect().emitter.session();
+    expect(() => emitAny(session, type)).toThrow(rule);
+  });
+
+  it.each(['x.shop.order.placed', 'x.acme.agent.foo', 'x.a-1.__proto__.3d.done'] as const)(
+    'a session emits the vendor type %s, without its strings [E-063, E-112]',
+    async (type) => {
+      const { emitter, events } = collect({ onIssue: () => undefined });
+      (await emitter.session()).emit(type, { data: { note: 'private', items: 2 } });
+      const [event] = await events();
+      expect([validateEvent(event), event?.type, event?.data]).toEqual([
+        undefined,
+        type,
+        { items: 2 },
+      ]);
+    },
+  );
 
   it('an Event of a session keeps its vendor type, and its data at metadata [E-063, E-112, T-127]', async () => {
     const { emitter, events } = collect();

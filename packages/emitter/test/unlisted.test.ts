@@ -125,6 +125,18 @@ describe('the notice about stripped text', () => {
     ]);
   });
 
+  it("the remedy for a vendor's own category works, and only for that vendor", async () => {
+    const emission = { data: { text: TEXT } };
+    const { issues } = await emitOne('x.shop.order.placed', emission);
+    expect(issues).toEqual([expect.stringContaining("{ 'x.shop.order': 'redacted' }")]);
+
+    const options = { ceilings: { 'x.shop.order': 'redacted' } } as const;
+    expect((await emitOne('x.shop.order.placed', emission, options)).data).toEqual({
+      text: REDACTED,
+    });
+    expect((await emitOne('x.other.order.placed', emission, options)).data).toEqual({});
+  });
+
   it('without a redactor, the remedy is the ceiling full', async () => {
     const options = { ceiling: 'redacted', redactor: false } as const;
     const { data, issues } = await emitOne(OWN_TYPE, { data: { text: TEXT } }, options);

@@ -2,7 +2,14 @@
 export { TRACEPARENT } from './check-envelope.js';
 export { canonicalJson } from './digest.js';
 export { ENVELOPE_ERROR_CODES } from './errors.js';
-export { CATEGORIES, isAck, isAgentScoped, isForeignEmitter, isVendorType } from './event-type.js';
+export {
+  CATEGORIES,
+  isAck,
+  isAgentScoped,
+  isEventType,
+  isForeignEmitter,
+  isVendorType,
+} from './event-type.js';
 export { isSupportedVersion, isWireEvent, SUPPORTED_VERSIONS } from './event.js';
 export { checkExtensions, CORE_ATTRIBUTES, isExtensionName } from './extensions.js';
 export { createIdFactory } from './id.js';
@@ -26,5 +33,6 @@ export {
   lowestPositions,
 } from './position.js';
 export { hasSessionPrefix } from './session-prefix.js';
+export { isSource } from './source.js';
 export { isRfc3339 } from './time.js';
 export { toWireEvent, wireOwnEvent } from './wire-event.js';
