@@ -52,13 +52,13 @@ describe('help', () => {
   });
 
   it.each(['collector', 'relay'])(
-    'aep %s --help fits one screen, and points to the settings',
+    'aep %s --help fits one screen, and points to the other protocols and the settings',
     async (name) => {
       const help = await output(name, '--help');
       const lines = help.trimEnd().split('\n');
       expect(lines.length).toBeLessThanOrEqual(24);
       expect(lines.filter((line) => line.length > 80)).toEqual([]);
-      expect(help).toContain('aep config list');
+      expect(help).toMatch(/--weida <address> [^]*--subscriptions {2}[^]*aep config list/);
     },
   );
 

@@ -64,7 +64,7 @@ it("aep-collector takes flags, variables and a file, also for a plugin's setting
 });
 
 it.concurrent.for([
-  [['--help'], 0, /--store <.*AEP_STORE/],
+  [['--help'], 0, /--store <.*AEP_STORE[^]*--weida <[^]*--subscriptions /],
   [['--version'], 0, /^\d+\.\d+\.\d+/],
   [['--open'], 2, /^collector: Unknown option '--open'\. To list the flags, use --help\n$/],
   [['--token', 'hunter2'], 2, /^collector: unknown flag --token/],

@@ -1,9 +1,11 @@
+import { endpointSettings } from '@aepkit/config';
 import { runEndpoint } from '@aepkit/endpoint';
 
 import type { Context } from '../context.js';
 import { createServerCommand, type Server } from './server-command.js';
 
 const COMMON_FLAGS = {
+  host: ['address', `Address to listen on (default: ${endpointSettings.host.default})`],
   upstream: ['urls', 'Collectors and relays to read from'],
   'token-file': ['file', 'File with the tokens that may connect'],
   'tls-cert': ['file', 'TLS certificate chain (PEM)'],

@@ -17,7 +17,6 @@ import { stopCommand } from './stop.js';
 const COMMON_FLAGS = {
   data: ['folder', 'Folder for the history and the tokens'],
   store: ['place', 'Keep Events in this folder or database, without a page'],
-  'log-level': ['level', 'silent, error, warn, info or debug'],
 } as const;
 
 /** Hooks and services run `aep collector` without a subcommand, which defaults to `run`. */
