@@ -116,8 +116,9 @@ export function createDraft(
 
 function checkType(scope: 'agent' | 'session', type: unknown): asserts type is string {
   const path = '$.type';
-  if (typeof type !== 'string')
+  if (typeof type !== 'string') {
     throw new EmitterError('unknown-type', 'must be a string', { path });
+  }
   const nameIssue = typeNameIssue(type);
   if (nameIssue !== undefined) throw new EmitterError('unknown-type', nameIssue, { path });
   const scopeIssue = typeScopeIssue(scope, type);
