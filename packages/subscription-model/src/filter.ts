@@ -1,6 +1,6 @@
 import type { JsonValue } from '@aepkit/envelope';
 
-import type { DeliveryMode, Routable } from './message.js';
+import { type DeliveryMode, isControlType, isMessageType, type Routable } from './message.js';
 import type { TypePattern } from './type-pattern.js';
 
 const FIELDS = [
@@ -70,6 +70,21 @@ export interface Filter {
   readonly mode: DeliveryMode;
   /** Approximate size of `source` in bytes. */
   readonly bytes: number;
+}
+
+/** Returns a field's values or patterns as written, or `undefined` if the filter lacks it. */
+export function valuesOf({ source }: Filter, field: FilterField): readonly string[] | undefined {
+  const value = source[field];
+  return typeof value === 'string' ? [value] : value;
+}
+
+/** Returns a reason if none of a filter's patterns fits an event that can be published (S-O39). */
+export function canMatchMessages(filter: Filter): true | string {
+  const examples = valuesOf(filter, 'types')?.map((pattern) =>
+    pattern.replace(/\*$/, 'a.a').replaceAll('*', 'a'),
+  );
+  if (examples?.some((type) => isMessageType(type) && !isControlType(type)) !== false) return true;
+  return "types can never match, because an event's type has at least two segments of a-z, 0-9 and _, and doesn't start with session, subscription, capabilities or event";
 }
 
 /** Returns the message field that a filter field is compared with (§2). */

@@ -4,9 +4,14 @@ export { compileFilter, parseFilter } from './compile-filter.js';
 export { SubscriptionConsumer } from './consumer.js';
 export { runConsumer, runProducer } from './duplex.js';
 export { ConsumerError, FilterError, MessageError, StreamError } from './errors.js';
-export { decodeEventMessage, encodeEventMessage, eventToMessage } from './event-message.js';
+export {
+  canMatchEvents,
+  decodeEventMessage,
+  encodeEventMessage,
+  eventToMessage,
+} from './event-message.js';
 export { memoryStream } from './event-stream.js';
-export { DELIVERY_MODES } from './message.js';
+export { DELIVERY_MODES, TEXT_WITHHELD } from './message.js';
 export { SubscriptionProducer } from './producer.js';
 export { SubscriptionIndex } from './subscription-index.js';
 

@@ -63,6 +63,8 @@ export function versionOf(message: object): Version | undefined {
 
 /** The feature we advertise to promise that every replay ends with `event.replayed` (C4). */
 export const REPLAY_REPORT = 'replay_report';
+/** The feature by which an aepkit endpoint says that it removes text, for lack of a token. */
+export const TEXT_WITHHELD = 'text_withheld';
 
 /** A message's delivery metadata (C1). Other fields, such as `retry`, are preserved. */
 export interface Delivery {
@@ -114,6 +116,11 @@ export const DEFAULT_MAX_DELIVERY_BYTES: number = DEFAULT_MAX_MESSAGE_BYTES + 65
 /** Maximum nesting of arrays and objects in a filter or message. */
 export const MAX_DEPTH = 64;
 
+/** At least two segments (C1). The expression is unambiguous, so it takes linear time. */
+export function isMessageType(type: string): boolean {
+  return /^[a-z][a-z0-9]*(?:\.[a-z][a-z0-9_]*)+$/.test(type);
+}
+
 /**
  * Returns whether a type belongs to the protocol itself (`session.*`, `subscription.*`,
  * `capabilities.*`, `event.*`). Such messages are never routed to subscriptions, because
@@ -132,8 +139,7 @@ interface ParseMessageOptions {
   readonly maxMessageBytes?: number;
 }
 
-/** At least two segments (C1). The expression is unambiguous, so it takes linear time. */
-const TYPE = /^[a-z][a-z0-9]*(?:\.[a-z][a-z0-9_]*)+$/;
+const REQUIRED_FIELDS = 'aep_version, id, type, source, created_at and payload';
 const OPTIONAL_STRINGS = [
   'target',
   'topic',
@@ -183,9 +189,11 @@ export function checkMessage(value: unknown): Message {
   const reject = (code: MessageError['code'], name: string, detail: string): never => {
     throw new MessageError(code, `$.${name}`, detail, salvageParts(value));
   };
+  const rejectMissing = (name: string): never =>
+    reject('missing-field', name, `${name} is missing. Every message needs ${REQUIRED_FIELDS}`);
   const requireString = (name: string): string => {
     const field = own(value, name);
-    if (field === undefined) reject('missing-field', name, `${name} is missing`);
+    if (field === undefined) rejectMissing(name);
     if (typeof field !== 'string' || field === '') {
       reject('invalid-field', name, `${name} must be a non-empty string`);
     }
@@ -214,7 +222,7 @@ export function checkMessage(value: unknown): Message {
     );
   }
   requireString('id');
-  if (!TYPE.test(requireString('type'))) {
+  if (!isMessageType(requireString('type'))) {
     reject(
       'invalid-type',
       'type',
@@ -225,7 +233,7 @@ export function checkMessage(value: unknown): Message {
   if (!isRfc3339(requireString('created_at'))) {
     reject('invalid-field', 'created_at', 'created_at must be a date and time in RFC 3339 format');
   }
-  if (own(value, 'payload') === undefined) reject('missing-field', 'payload', 'payload is missing');
+  if (own(value, 'payload') === undefined) rejectMissing('payload');
   const delivery = own(value, 'delivery');
   for (const name of OPTIONAL_STRINGS) checkOptional(name, own(value, name), isString, 'a string');
   checkOptional(

@@ -40,6 +40,8 @@ export interface ConnectOptions<I = unknown> {
    * @defaultValue true, but false for `stdio`, where the draft has no cursors
    */
   readonly replay?: boolean;
+  /** Names to add to the `features` in the capabilities (C2). */
+  readonly features?: readonly string[];
   /** The consumer's identity, passed to the producer's callbacks. */
   readonly identity?: I;
 }
@@ -71,6 +73,8 @@ export class ConnectionCore implements ProducerConnection, Link {
   readonly #core: ProducerCore;
   readonly #onClose: () => void;
   #isFull = false;
+  /** Whether we've rejected an `event.*` message. */
+  #hasRejectedAnswer = false;
   /** Number of control messages since the transport became full. */
   #controlBacklog = 0;
   /** Index of the session that the last `drained` call started with. */
@@ -154,11 +158,13 @@ export class ConnectionCore implements ProducerConnection, Link {
   }
 
   reject({ id, type, session_id, correlation_id }: MessageParts, error: WireError): void {
-    // Never respond to errors or `event.*` messages, or two peers could reject each other's
-    // rejections forever.
-    if (type === 'session.error' || type?.startsWith('event.') === true) {
+    // A consumer has to learn that its acknowledgements don't count. But it's only told once, or
+    // two peers could reject each other's answers forever (S-O40).
+    const isAnswer = type?.startsWith('event.') === true;
+    if (type === 'session.error' || (isAnswer && this.#hasRejectedAnswer)) {
       this.#core.counts.ignored += 1;
     } else {
+      this.#hasRejectedAnswer ||= isAnswer;
       this.send({ ...rejectionMessage(id, error), session_id, correlation_id });
     }
   }
@@ -205,12 +211,18 @@ export class ConnectionCore implements ProducerConnection, Link {
     }
     if (session?.ended === true) return wireError('session_error', 'the session has ended');
 
-    if (isControl) {
-      session?.receive(message);
-    } else {
-      const text = typeof input === 'string' ? input : decodeUtf8(input);
-      this.#core.settings.onMessage(message, { identity: this.options.identity, text });
+    if (!isControl) return this.#passOn(message, input);
+    session?.receive(message);
+    return undefined;
+  }
+
+  #passOn(message: Message, input: string | Uint8Array): WireError | undefined {
+    const { onMessage } = this.#core.settings;
+    if (onMessage === undefined) {
+      return wireError('protocol_error', "this producer delivers events, but doesn't accept any");
     }
+    const text = typeof input === 'string' ? input : decodeUtf8(input);
+    onMessage(message, { identity: this.options.identity, text });
     return undefined;
   }
 

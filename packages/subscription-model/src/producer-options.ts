@@ -3,7 +3,7 @@ import { checkLimit, resolveLimits } from '@aepkit/utils';
 import { type FilterLimits, resolveFilterLimits } from './compile-filter.js';
 import type { WireError } from './errors.js';
 import { type EventStream, memoryStream } from './event-stream.js';
-import type { Filter } from './filter.js';
+import { canMatchMessages, type Filter } from './filter.js';
 import { DELIVERY_MODES, type DeliveryMode, type Message } from './message.js';
 import { type PeerOptions, resolvePeerOptions } from './peer.js';
 
@@ -100,6 +100,13 @@ export interface ProducerOptions<I = unknown>
    */
   readonly retry?: RetryPolicy;
   /**
+   * Decides whether any event could ever match a filter. Return a reason to reject the request,
+   * rather than leave its subscription silent (S-O39).
+   *
+   * @defaultValue rejects `types` that only fit control messages, or no valid type at all
+   */
+  readonly canMatch?: (filter: Filter) => true | string;
+  /**
    * Decides whether a subscriber may use a filter (C7). Return `false` or a reason to reject it as
    * `unauthorized`.
    *
@@ -115,6 +122,8 @@ export interface ProducerOptions<I = unknown>
   /**
    * Receives a peer's messages that aren't about subscriptions, with their original text. You can
    * pass that text to `publish`.
+   *
+   * @defaultValue such messages are answered with `event.rejected` (S-O40)
    */
   readonly onMessage?: (
     message: Message,
@@ -124,7 +133,8 @@ export interface ProducerOptions<I = unknown>
   readonly onIncident?: (incident: ProducerIncident) => void;
 }
 
-export type ProducerSettings = Required<ProducerOptions> & {
+export type ProducerSettings = Required<Omit<ProducerOptions, 'onMessage'>> & {
+  readonly onMessage: ProducerOptions['onMessage'];
   readonly retry: Required<RetryPolicy>;
 };
 
@@ -145,9 +155,10 @@ export function resolveProducerOptions(options: ProducerOptions): ProducerSettin
     // Not in `DEFAULT_LIMITS`, because `resolveLimits` caps durations at a timer's 24.8 days.
     lifetimeMs: checkLimit('lifetimeMs', options.lifetimeMs ?? Infinity),
     retry: resolveRetry(options.retry),
+    canMatch: options.canMatch ?? canMatchMessages,
     authorize: options.authorize ?? (() => true),
     visible: options.visible ?? (() => true),
-    onMessage: options.onMessage ?? (() => undefined),
+    onMessage: options.onMessage,
     onIncident: options.onIncident ?? (() => undefined),
   };
 }

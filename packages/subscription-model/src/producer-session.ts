@@ -182,9 +182,14 @@ export class ProducerSession implements Session {
   #settleEvent(message: Message): void {
     const { type, payload } = message;
     const id = answeredId(message);
-    if (id === undefined) this.core.counts.ignored += 1;
-    else if (type === 'event.acknowledged') this.delivery.window.acknowledge(id);
-    else this.delivery.window.reject(id, readWireError(own(payload, 'error')));
+    if (id === undefined) {
+      const detail = 'the payload must name the event in acknowledged_event_id';
+      this.link.reject(message, wireError('invalid_envelope', detail));
+    } else if (type === 'event.acknowledged') {
+      this.delivery.window.acknowledge(id);
+    } else {
+      this.delivery.window.reject(id, readWireError(own(payload, 'error')));
+    }
   }
 
   /**
@@ -208,13 +213,13 @@ export class ProducerSession implements Session {
   }
 
   #capabilities(heartbeatIntervalMs: number): JsonObject {
-    const { version } = this.link;
+    const { version, options, replay } = this.link;
     return {
       protocol: version.spec_version === SPEC_VERSION ? 'harmovela' : 'aep',
       ...version,
-      transports: [this.link.options.transport],
+      transports: [options.transport],
       delivery_modes: this.#modes(),
-      features: this.link.replay ? ['replay', REPLAY_REPORT] : [],
+      features: [...(replay ? ['replay', REPLAY_REPORT] : []), ...(options.features ?? [])],
       heartbeat_interval_ms: heartbeatIntervalMs,
     };
   }
@@ -250,8 +255,8 @@ export class ProducerSession implements Session {
   }
 
   /**
-   * Checks a valid filter against the limits (S-O33), authorization (C7), supported modes and
-   * replay support (§5).
+   * Checks a valid filter against the limits (S-O33), the events that can occur (S-O39),
+   * authorization (C7), supported modes and replay support (§5).
    */
   #admissionError(filter: Filter): WireError | undefined {
     const { settings, index, pendingRequests } = this.core;
@@ -265,6 +270,10 @@ export class ProducerSession implements Session {
         'too many subscriptions, or their combined filters are too large',
         { reason: 'limit' },
       );
+    }
+    const canMatch = settings.canMatch(filter);
+    if (canMatch !== true) {
+      return wireError('subscription_rejected', canMatch, { reason: 'cannot match' });
     }
     const verdict = settings.authorize(filter, {
       identity: this.link.options.identity,

@@ -21,7 +21,11 @@ export interface ProducerCore {
 
 /** What a session needs from its connection. */
 export interface Link {
-  readonly options: { readonly transport: string; readonly identity?: unknown };
+  readonly options: {
+    readonly transport: string;
+    readonly features?: readonly string[];
+    readonly identity?: unknown;
+  };
   /** Whether the transport supports cursors. */
   readonly replay: boolean;
   /** The consumer's most recently stated version, used for all outgoing messages. */

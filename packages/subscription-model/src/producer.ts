@@ -23,7 +23,7 @@ export interface ProducerStats {
   /** `best_effort` events that were dropped because of slow consumers. */
   readonly dropped: number;
   readonly deadLettered: number;
-  /** Invalid acknowledgements, rejections and errors from consumers, which get no response. */
+  /** Invalid acknowledgements, rejections and errors from consumers, which got no response. */
   readonly ignored: number;
 }
 

@@ -1,5 +1,5 @@
 import { DeliveryWindow } from './delivery-window.js';
-import { isEvicted } from './errors.js';
+import { isEvicted, wireError } from './errors.js';
 import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
 import { strongestMode } from './message.js';
 import type { ActiveSubscription, Session } from './producer-state.js';
@@ -35,6 +35,8 @@ export class SessionDelivery {
   /** Order of the last event that was delivered or skipped for all subscriptions. */
   #handledUpTo = -1;
   #isReading = false;
+  /** Dropped events that the consumer hasn't been told about. */
+  #dropped: { readonly lastId: string; readonly count: number } | undefined;
 
   constructor(session: Session) {
     this.#session = session;
@@ -75,6 +77,7 @@ export class SessionDelivery {
   }
 
   drained(): void {
+    this.#reportDropped();
     this.window.drained();
     this.catchUp();
   }
@@ -236,7 +239,24 @@ export class SessionDelivery {
   #drop({ message }: StreamEntry): void {
     const { core, id: sessionId } = this.#session;
     core.counts.dropped += 1;
+    this.#dropped = { lastId: message.id, count: (this.#dropped?.count ?? 0) + 1 };
     core.settings.onIncident({ type: 'dropped', sessionId, message });
+  }
+
+  /** Sends one notice for all events that were dropped while the transport was full (S-O41). */
+  #reportDropped(): void {
+    if (this.#dropped === undefined || this.#session.ended) return;
+    const { lastId, count } = this.#dropped;
+    this.#dropped = undefined;
+    const error = wireError(
+      'subscription_error',
+      'best_effort events were dropped, because the consumer read too slowly',
+      { reason: 'dropped', count },
+    );
+    this.#session.send({
+      type: 'event.dead_lettered',
+      payload: { original_event_id: lastId, attempts: 0, error: { ...error } },
+    });
   }
 
   #hasRoom(): boolean {

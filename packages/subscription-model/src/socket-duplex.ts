@@ -1,4 +1,4 @@
-import { after, backgroundTimers, Fifo, Wakeup } from '@aepkit/utils';
+import { after, backgroundTimers, Fifo, ownString, Wakeup } from '@aepkit/utils';
 import { WebSocket } from 'ws';
 
 import type { TextDuplex } from './duplex.js';
@@ -15,7 +15,7 @@ const CLOSE_UNSUPPORTED_DATA = 1003;
 export class SocketDuplex implements TextDuplex {
   readonly incoming: AsyncIterable<Incoming> = this.#read();
   readonly #socket: WebSocket;
-  readonly #received = new Fifo<string>();
+  readonly #received = new Fifo<Incoming>();
   readonly #changed = new Wakeup();
   #isClosing = false;
   #missedPings = 0;
@@ -36,7 +36,13 @@ export class SocketDuplex implements TextDuplex {
       this.#missedPings = 0;
     });
     // After an error, ws sends a close frame with the reason.
-    socket.on('error', () => this.close());
+    socket.on('error', (error) => {
+      // Otherwise, this would pass for a broken connection, and a client would retry forever.
+      if (ownString(error, 'code') === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH') {
+        this.#received.push({ bad: 'a message is larger than maxMessageBytes' });
+      }
+      this.close();
+    });
     socket.on('close', () => {
       clearInterval(pingTimer);
       this.#changed.wake();
@@ -80,12 +86,12 @@ export class SocketDuplex implements TextDuplex {
 
   async *#read(): AsyncGenerator<Incoming> {
     while (this.#received.length > 0 || this.#isOpen()) {
-      const text = this.#received.shift();
-      if (text === undefined) {
+      const input = this.#received.shift();
+      if (input === undefined) {
         this.#socket.resume();
         await this.#changed.wait();
       } else {
-        yield text;
+        yield input;
       }
     }
   }

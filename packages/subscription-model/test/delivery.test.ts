@@ -113,7 +113,11 @@ describe('best effort', () => {
       { type: 'dropped', message: { id: 'e3' } },
       { type: 'dropped', message: { id: 'e4' } },
     ]);
-    // The consumer notices the gap in the sequence.
+    expect(one.all.filter(({ type }) => type === 'event.dead_lettered')).toMatchObject([
+      { payload: { original_event_id: 'e4', error: { details: { reason: 'dropped', count: 2 } } } },
+    ]);
+    one.connection.drained();
+    expect(one.take()).toEqual([]);
     expect(one.all.flatMap(({ delivery }) => delivery?.sequence ?? [])).toEqual([1, 2, 5]);
     expect(clock.pending()).toBe(0);
   });

@@ -2,7 +2,13 @@ import { parseEvent } from '@aepkit/envelope';
 import { buildEvent } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { decodeEventMessage, encodeEventMessage, eventToMessage } from '../src/index.js';
+import {
+  canMatchEvents,
+  compileFilter,
+  decodeEventMessage,
+  encodeEventMessage,
+  eventToMessage,
+} from '../src/index.js';
 import { parseMessage } from '../src/message.js';
 
 describe('an Event as a message', () => {
@@ -32,6 +38,40 @@ describe('an Event as a message', () => {
       expect(decodeEventMessage(text)?.json).toBe(json);
     },
   );
+
+  it('extension attributes that are not strings still give a valid message', () => {
+    const event = { ...buildEvent(), target: true, topic: 2n ** 64n, conversationid: 0 };
+    expect(parseMessage(JSON.stringify(eventToMessage(event)))).toMatchObject({
+      target: 'true',
+      topic: '18446744073709551616',
+      conversation_id: '0',
+    });
+  });
+
+  it.each([
+    { types: ['*'] },
+    { types: ['x.*'] },
+    { types: ['*.failed'] },
+    { types: ['*.shop.*'] },
+    { types: ['agent.session.*'] },
+    { types: ['x.acme_corp.x3d.done'] },
+    { types: ['memory.*', 'tool.*'] },
+    { source: ['demo', 'aep://demo'] },
+    { topic: 'orders' },
+  ])('canMatchEvents accepts %j', (filter) => {
+    expect(canMatchEvents(compileFilter(filter))).toBe(true);
+  });
+
+  it.each([
+    [{ types: 'memory.*' }, 'one of agent, session, run'],
+    [{ types: 'tool' }, 'types can never match'],
+    [{ types: 'x.shop.placed' }, 'types can never match'],
+    [{ types: ['tool.*', 'session.*'] }, 'delivered as agent.session.*'],
+    [{ types: 'x.claude-code.*' }, 'delivered as x.claude_code.*'],
+    [{ source: 'demo' }, 'source is a URI'],
+  ])('canMatchEvents explains what is wrong with %j', (filter, explanation) => {
+    expect(canMatchEvents(compileFilter(filter))).toContain(explanation);
+  });
 
   it('eventToMessage returns an id that no other source can have', () => {
     const [one, two] = ['aep://a', 'aep://b'].map(

@@ -229,7 +229,7 @@ describe('a hostile peer', () => {
     expect(producer.subscriptions()).toMatchObject([{ subscriptionId: id, pending: 1 }]);
   });
 
-  it('producer ignores invalid acknowledgements', () => {
+  it('invalid acknowledgements settle nothing, and only the first gets an answer', () => {
     const { peer, producer, publish } = rig();
     const one = peer().open();
     one.subscribe({ types: '*', delivery_mode: 'at_least_once' });
@@ -240,7 +240,8 @@ describe('a hostile peer', () => {
       one.say('event.rejected', { acknowledged_event_id: id });
     }
     for (const payload of [null, [], 'e1', 7]) one.say('event.acknowledged', payload);
-    expect([one.take(), producer.subscriptions()[0]?.pending]).toEqual([[], 1]);
+    expect(one.take().map((answer) => errorOf(answer).code)).toEqual(['invalid_envelope']);
+    expect(producer.subscriptions()[0]?.pending).toBe(1);
     one.say('event.rejected', { acknowledged_event_id: 'e1', error: '__proto__' });
     expect(one.take()).toMatchObject([
       { type: 'event.dead_lettered', payload: { error: { code: 'protocol_error' } } },

@@ -105,6 +105,31 @@ describe('a foreign producer', () => {
     expect(requests.map(({ id, state }) => id ?? state)).toEqual(['rejected', 'for-b', 'for-c']);
   });
 
+  it("may send the draft's examples as written", () => {
+    const { consumer, items, say } = ready();
+    const filter = { types: ['memory.*'], target: 'agent:researcher' };
+    const created = consumer.subscribe(filter);
+    consumer.subscribe({ types: '*' });
+    say('subscription.created', {
+      subscription_id: 'sub_0001',
+      filter,
+      created_at: '2026-07-09T10:00:00Z',
+      expires_at: null,
+    });
+    const error = {
+      code: 'subscription_rejected',
+      message: 'subscription must include at least one filter criterion',
+      retryable: false,
+    };
+    say('subscription.rejected', { subscription_id: 'sub_0001', filter: {}, error });
+    expect(created).toMatchObject({ id: 'sub_0001', state: 'active' });
+    say('subscription.cancelled', { subscription_id: 'sub_0001' });
+    expect(items.slice(2)).toMatchObject([
+      { type: 'rejected', error },
+      { type: 'cancelled', subscription: created },
+    ]);
+  });
+
   it('may give up on an event without naming the subscription', () => {
     const { consumer, items, say } = ready();
     const subscription = consumer.subscribe({ types: '*' });

@@ -270,7 +270,7 @@ describe('a session', () => {
     ]);
   });
 
-  it('producer rejects messages for consumers, but never a rejection', () => {
+  it('producer rejects messages for consumers, but only the first event.* message', () => {
     const { peer, producer } = rig();
     const one = peer().open();
     for (const type of [
@@ -283,7 +283,7 @@ describe('a session', () => {
       one.say(type, {});
       const answers = one.take();
       expect(answers.map((answer) => errorOf(answer).code)).toEqual(
-        type.startsWith('event.') ? [] : ['protocol_error'],
+        type === 'event.unheard' ? [] : ['protocol_error'],
       );
     }
     one.say('event.rejected', {}, { session_id: 'nobody' });
@@ -292,6 +292,33 @@ describe('a session', () => {
     one.say('event.rejected', {}, { aep_version: '9.9' });
     expect(one.take()).toEqual([]);
     expect(producer.stats().ignored).toBeGreaterThanOrEqual(4);
+  });
+
+  it("producer rejects an acknowledgement that's sent in the event's session instead of its own", () => {
+    const one = rig().peer().open();
+    one.acknowledge('e1', 'session_of_the_event');
+    expect(errorOf(one.take()[0]).code).toBe('session_error');
+  });
+
+  it("producer without onMessage rejects a consumer's event", () => {
+    const one = rig().peer().open();
+    const id = one.say('memory.fact.added', {});
+    expect(one.take()).toMatchObject([
+      { type: 'event.rejected', causation_id: id, payload: { error: { code: 'protocol_error' } } },
+    ]);
+  });
+
+  it.each([
+    ['session.*', 'cannot match'],
+    ['Memory.*', 'cannot match'],
+    ['memory', 'cannot match'],
+    ['*.a-b', 'cannot match'],
+    [['session.*', 'memory.*'], undefined],
+    ['*.closed', undefined],
+  ])('a request for the types %j is rejected with the reason %s', (types, reason) => {
+    const answer = rig().peer().open().request({ types });
+    expect(answer.type).toBe(reason ? 'subscription.rejected' : 'subscription.created');
+    if (reason) expect(errorOf(answer).details?.reason).toBe(reason);
   });
 
   it('producer passes other messages to onMessage', () => {

@@ -5,7 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 
-import { runProducer, type TextDuplex } from '../src/index.js';
+import { connect } from '../src/client/index.js';
+import { type ProducerOptions, runProducer, type TextDuplex } from '../src/index.js';
 import { webSocketAcceptor, type WebSocketOptions } from '../src/websocket.js';
 import { message, rig } from './support.js';
 
@@ -24,8 +25,8 @@ async function listen(
   return `ws://127.0.0.1:${String((server.address() as AddressInfo).port)}`;
 }
 
-async function serve(options?: WebSocketOptions) {
-  const one = rig();
+async function serve(options?: WebSocketOptions, producerOptions?: Partial<ProducerOptions>) {
+  const one = rig(producerOptions);
   const connections: Promise<void>[] = [];
   const url = await listen((duplex) => {
     connections.push(runProducer(one.producer, duplex, { transport: 'websocket' }));
@@ -42,6 +43,74 @@ const opened = (): string =>
       payload: { session_id: 's', version: '0.1' },
     }),
   );
+
+describe('the client', () => {
+  it('the client fails at an event that is too large, instead of reconnecting forever', async () => {
+    const { url, publish } = await serve();
+    await using client = connect(url, { maxMessageBytes: 1000 });
+    const subscription = client.subscribe();
+    await subscription.opened;
+    publish('e1', { payload: 'x'.repeat(1000) });
+    await expect(Array.fromAsync(subscription)).rejects.toThrow('maxMessageBytes');
+  });
+
+  it('the client reports a gap if best_effort events were dropped', async () => {
+    const { producer, publish } = rig();
+    let isFull = false;
+    const url = await listen((duplex) => {
+      const send = (text: string): boolean => duplex.send(text) && !isFull;
+      const slow = {
+        send,
+        incoming: duplex.incoming,
+        drained: () => Promise.resolve(),
+        close: () => duplex.close(),
+      };
+      void runProducer(producer, slow, { transport: 'websocket' });
+    });
+    await using client = connect(url);
+    const items = client.subscribe({ delivery: 'best_effort' }).items();
+    await items.next();
+    isFull = true;
+    for (const id of ['e1', 'e2']) publish(id);
+    expect((await items.next()).value).toMatchObject({ message: { id: 'e1' } });
+    expect((await items.next()).value).toEqual({ type: 'gap', reason: 'dropped' });
+  });
+
+  it.each([
+    [['best_effort'], 'best_effort'],
+    [['best_effort', 'at_least_once'], 'at_least_once'],
+    [['best_effort', 'at_least_once', 'replayable'], 'replayable'],
+  ] as const)('if a producer offers %j, the client asks for %s', async (modes, mode) => {
+    const { url, producer } = await serve({}, { modes, rejectDowngrade: 'no' });
+    await using client = connect(url);
+    await client.subscribe().opened;
+    expect(producer.subscriptions()).toMatchObject([{ mode }]);
+  });
+
+  it("the client runs the draft's example filter as written, with its cursor and mode", async () => {
+    const { url, publish } = await serve();
+    const route = {
+      target: 'agent:researcher',
+      topic: 'tasks.task_01',
+      session_id: 'sess_01',
+      conversation_id: 'conv_01',
+      task_id: 'task_01',
+    };
+    for (let count = 1; count <= 43; count += 1) publish(`e${String(count)}`, route);
+    publish('other', { ...route, topic: 'tasks.task_02' });
+    const filter = {
+      types: ['memory.*', 'context.*'],
+      source: ['memory:main'],
+      ...route,
+      from_cursor: 'stream_01:42',
+      delivery_mode: 'at_least_once',
+    } as const;
+    await using client = connect(url);
+    expect(await Array.fromAsync(client.subscribe({ filter, live: false }))).toMatchObject([
+      { id: 'e43', delivery: { mode: 'at_least_once' } },
+    ]);
+  });
+});
 
 describe('a WebSocket', () => {
   it('WebSocket uses the subprotocol aep-0.1, with one message per text frame [S-147]', async () => {

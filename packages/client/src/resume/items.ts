@@ -13,8 +13,9 @@ import type { ResumeMode } from './resume-plan.js';
  *   of other sessions may be missing.
  * - `stale-cursor`: the endpoint has lost or dropped Events since the cursor, and sends the rest.
  *   If the cursor is from an unrelated log, the subscription resumes by position instead.
+ * - `dropped`: only in the subscription model, where `best_effort` drops a slow consumer's events.
  */
-export type GapReason = 'exhausted' | 'not-stored' | 'not-listed' | 'stale-cursor';
+export type GapReason = 'exhausted' | 'not-stored' | 'not-listed' | 'stale-cursor' | 'dropped';
 
 /**
  * An Event. `position` is absent if the Event has none.

@@ -5,7 +5,7 @@ import { serve } from '../plugins/subscriptions/support.js';
 
 it("one token's large filters at /subscriptions leave room for another's", async () => {
   const { subscribe, authorize } = await serve(memoryLog());
-  const filter = { source: Array.from({ length: 200 }, (_, i) => `${i}`.padEnd(250, 'x')) };
+  const filter = { source: Array.from({ length: 200 }, (_, i) => `aep:${i}`.padEnd(250, 'x')) };
   const kim = await authorize({ name: 'kim', scopes: ['observe'] });
   let accepted = 0;
   while (accepted < 300 && (await subscribe({ filter }, kim).opened)) accepted++;

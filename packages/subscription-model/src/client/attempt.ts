@@ -13,10 +13,11 @@ import { isMisrouted, isTemporaryStatus, parseRetryAfter, RouteError } from '@ae
 
 import { SubscriptionConsumer } from '../consumer.js';
 import type { ConsumerItem } from '../consumer-options.js';
+import type { ConsumerSubscription } from '../consumer-subscription.js';
 import type { TextDuplex } from '../duplex.js';
 import type { WireError } from '../errors.js';
 import type { FilterSource } from '../filter.js';
-import { REPLAY_REPORT } from '../message.js';
+import { DELIVERY_MODES, type DeliveryMode, REPLAY_REPORT, TEXT_WITHHELD } from '../message.js';
 import { openWebSocket } from '../websocket.js';
 import type { ClientItem, ClientOptions, ClosedReason, LIMITS } from './options.js';
 import type { SavedCursor } from './saved-cursor.js';
@@ -24,7 +25,7 @@ import type { SavedCursor } from './saved-cursor.js';
 export type AttemptSettings = ClientOptions &
   typeof LIMITS & {
     readonly url: URL;
-    /** The filter with its delivery mode. */
+    /** The filter without a cursor, and with a delivery mode only if the caller chose one. */
     readonly request: FilterSource;
     readonly live: boolean;
     readonly signal: AbortSignal;
@@ -124,53 +125,71 @@ async function* consume(
     onItem: (item) => items.push(item),
   });
   const { from, cursor } = resumeState;
-  const subscription = consumer.subscribe({ ...request, ...defined({ from_cursor: from }) });
+  // The request has to wait for the producer's capabilities.
+  let subscription: ConsumerSubscription | undefined;
+  let features: readonly unknown[] = [];
   // Without a replay, there is nothing that `live: false` could wait for.
   const finalItemType = from === undefined ? 'created' : 'replayed';
   // `event.replayed` is optional (C4). Unless a producer promises it, silence ends the replay too.
-  let endsWhenIdle = !live;
+  const endsWhenIdle = (): boolean => !live && !features.includes(REPLAY_REPORT);
   consumer.open();
 
   for await (const input of duplex.incoming) {
     consumer.receive(input);
     for (const item of items.splice(0)) {
-      const result = resultFromItem(item, subscription.state === 'waiting');
+      const result = resultFromItem(item, subscription === undefined);
       if (result !== undefined) return result;
-      if (item.type === 'ready') endsWhenIdle &&= !reportsReplays(item.capabilities);
-      if (item.type === 'created' || item.type === 'event') {
+      if (item.type === 'ready') {
+        features = elementsOf(own(item.capabilities, 'features'));
+        const mode = strongestOffered(item.capabilities);
+        subscription = consumer.subscribe({
+          delivery_mode: mode,
+          ...request,
+          ...defined({ from_cursor: from }),
+        });
+      }
+      for (const clientItem of toClientItems(item, resumeState, features)) {
         watchdog.cancel();
-        yield* toClientItems(item, resumeState);
-        if (endsWhenIdle) watchdog.start();
+        yield clientItem;
+        if (endsWhenIdle()) watchdog.start();
       }
       if (item.type === 'event') consumer.processed(item);
-      cursor.move(subscription.cursor);
+      cursor.move(subscription?.cursor);
       if (!live && item.type === finalItemType) return COMPLETE;
     }
     // Don't let acknowledgements pile up if the producer isn't reading.
     await duplex.drained();
   }
-  return resultFromClose(subscription.state === 'active', endsWhenIdle && watchdog.hasFired);
+  return resultFromClose(subscription, endsWhenIdle() && watchdog.hasFired);
 }
 
-function resultFromClose(wasActive: boolean, isReplayOver: boolean): AttemptResult {
-  if (!wasActive) return { type: 'closed', reason: 'no-response' };
+function resultFromClose(
+  subscription: ConsumerSubscription | undefined,
+  isReplayOver: boolean,
+): AttemptResult {
+  if (subscription?.state !== 'active') return { type: 'closed', reason: 'no-response' };
   return isReplayOver ? COMPLETE : { type: 'closed', reason: 'cut' };
 }
 
-function reportsReplays(capabilities: unknown): boolean {
-  return elementsOf(own(capabilities, 'features')).includes(REPLAY_REPORT);
+/** Listing the modes is optional (C2). A producer that doesn't can still downgrade (§4). */
+function strongestOffered(capabilities: unknown): DeliveryMode {
+  const offered = elementsOf(own(capabilities, 'delivery_modes'));
+  return DELIVERY_MODES.findLast((mode) => offered.includes(mode)) ?? 'replayable';
 }
 
 function* toClientItems(
-  item: Extract<ConsumerItem, { type: 'created' | 'event' }>,
+  item: ConsumerItem,
   { from, wasOpen, onOpen }: ResumeState,
+  features: readonly unknown[],
 ): Generator<ClientItem, void> {
-  if (item.type === 'event') {
-    yield { type: 'message', message: item.message, text: item.text };
-    return;
+  if (item.type === 'event') yield { type: 'message', message: item.message, text: item.text };
+  if (item.type === 'dead-letter' && ownString(item.error.details, 'reason') === 'dropped') {
+    yield { type: 'gap', reason: 'dropped' };
   }
+  if (item.type !== 'created') return;
   onOpen();
   yield { type: 'open', resume: from === undefined ? 'live' : 'positions' };
+  if (features.includes(TEXT_WITHHELD)) yield { type: 'withheld' };
   if (wasOpen && from === undefined) yield { type: 'gap', reason: 'not-stored' };
 }
 

@@ -57,15 +57,16 @@ export interface CursorStore {
 
 export interface SubscribeOptions {
   /**
-   * A filter as defined by this draft, without its delivery options.
+   * A filter as defined by this draft. `delivery` and `from` take precedence over its
+   * `delivery_mode` and `from_cursor`.
    *
    * @defaultValue `{ types: '*' }`
    */
   readonly filter?: FilterSource;
   /**
-   * The delivery mode. A relay only accepts `best_effort`.
+   * The delivery mode. A relay rejects any but `best_effort`.
    *
-   * @defaultValue `replayable`
+   * @defaultValue the strongest mode that the producer offers (S-O12)
    */
   readonly delivery?: DeliveryMode;
   /**
@@ -93,8 +94,8 @@ export interface SubscribeOptions {
   /** Ends the subscription. The loop finishes without an error. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Called between iterations of the loop when a connection opens or ends, or events may be missing
-   * (`gap`). Throw to end the loop. `items()` does not call it.
+   * Called between iterations of the loop when a connection opens or ends, events may be missing
+   * (`gap`), or their text is `withheld`. Throw to end the loop. `items()` does not call it.
    */
   readonly onStatus?: (status: SubscriptionStatus) => void;
 }

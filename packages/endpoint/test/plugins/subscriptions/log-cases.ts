@@ -107,6 +107,24 @@ export function testEveryLog(create: Create): void {
     expect(seen).toEqual(['before', 'gap', 'after']);
   });
 
+  it('a filter on all seven fields matches live and stored Events, even without their data', async () => {
+    const { emit, subscribe } = await start(await create());
+    const members = { run: 'r1', target: 'agent:a', topic: 'orders', conversationid: 'c1' };
+    const build = (changes = {}) => ({ ...buildWire().event, ...members, ...changes });
+    const others = Object.keys(members).map((name) => build({ [name]: 'other' }));
+    const event = build();
+    const fields = { target: 'agent:a', topic: 'orders', conversation_id: 'c1', task_id: 'r1' };
+    const filter = { ...fields, types: 'tool.*', source: event.source, session_id: 's1' };
+    const live = subscribe({ filter, capture: 'none' });
+    await live.opened;
+    await emit([...others, buildWire().event, event]);
+
+    const expected = [{ ...fields, aep_event: { id: event.id, capture: 'none' } }];
+    expect(await take(live, 1)).toMatchObject(expected);
+    const stored = subscribe({ filter, capture: 'none', from: 'all', live: false });
+    expect(await Array.fromAsync(stored)).toMatchObject(expected);
+  });
+
   it('numbers above 2^53 arrive unchanged', async () => {
     const { log, subscribe } = await start(await create());
     const data = '{"n":12345678901234567890}';

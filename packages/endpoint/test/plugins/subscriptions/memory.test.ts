@@ -15,6 +15,15 @@ it.each(['at_least_once', 'replayable'] as const)(
   },
 );
 
+it("a consumer without a token is told that text is withheld, unless it didn't want any", async () => {
+  const { replay, authorize } = await serve(memoryLog(), 'metadata');
+  expect(await replay()).toEqual(['withheld']);
+  expect(await replay('earliest', { capture: 'metadata' })).toEqual([]);
+  expect(
+    await replay('earliest', {}, await authorize({ name: 'ann', scopes: ['observe'] })),
+  ).toEqual([]);
+});
+
 it('a log without senders refuses a token that is limited to its own sessions', async () => {
   const { subscribe, authorize } = await serve(memoryLog());
   const headers = await authorize({ name: 'ann', scopes: ['observe'], ownSessions: true });

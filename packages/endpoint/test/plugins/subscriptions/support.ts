@@ -6,10 +6,10 @@ import { onTestFinished } from 'vitest';
 import { subscriptionsPlugin } from '../../../src/plugins/subscriptions/index.js';
 import { startPlugins } from '../../../src/testing.js';
 
-/** Serves a log until the test ends. Consumers default to the strongest mode that it can honor. */
-export async function serve(events: EventLog & { close?(): Promise<void> }) {
+/** Serves a log until the test ends. */
+export async function serve(events: EventLog & { close?(): Promise<void> }, localRead = 'full') {
   const endpoint = await startPlugins([subscriptionsPlugin], {
-    settings: { subscriptions: true, 'local-read': 'full' },
+    settings: { subscriptions: true, 'local-read': localRead },
     store: {
       settings: dataSettings,
       open: () => ({ id: 'test', events, close: async () => await events.close?.() }),
@@ -17,11 +17,10 @@ export async function serve(events: EventLog & { close?(): Promise<void> }) {
   });
   onTestFinished(() => endpoint.close());
 
-  const delivery = events.durable === true ? 'replayable' : 'best_effort';
   function subscribe(options: SubscribeOptions = {}, headers = {}) {
     const client = connect(endpoint.url, { headers, minBackoffMs: 1 });
     onTestFinished(() => client.close());
-    return client.subscribe({ delivery, ...options });
+    return client.subscribe(options);
   }
 
   /** Returns the session of each Event after a cursor, and `gap` for each gap. */
