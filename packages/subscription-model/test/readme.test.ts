@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 
 import { compilePattern } from '../src/type-pattern.js';
 
-describe('the README', () => {
-  it('README describes patterns correctly', () => {
+describe('the reference', () => {
+  it('the reference describes patterns correctly', () => {
     for (const [pattern, type, verdict] of [
       ['a.*', 'a', false],
       ['a.*', 'a.b', true],
