@@ -31,10 +31,14 @@ function findSteps(page) {
   });
 }
 
-/** In the output shown, `…` stands for any text, and a clock time for any time. */
+/**
+ * In the output shown, `…` stands for any text in a line, or alone for any lines. A clock time
+ * stands for any time.
+ */
 function toPattern(output) {
   return output
     .replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
+    .replace(/^…$/gm, '[^]+')
     .replaceAll('…', '.*')
     .replace(/^\d\d:\d\d:\d\d/gm, '[\\d:]{8}');
 }
@@ -94,9 +98,15 @@ it.each(READERS)(
     needsCurl();
     const [addToPath, ...steps] = findSteps(await readPage('README.md'));
     const start = { command: 'aep collector --port 8787 &', output: 'collector ready at …' };
+    const resume = {
+      command: steps.find(({ command }) => command.includes('--delivery')).command,
+      output: '…\n09:00:01 s1 tool.requested …\n1 Event acknowledged, up to cursor 2…',
+    };
     const { folder } = await createWorkspace();
-    await follow([addToPath, start, ...steps], {
-      folder: ROOT,
+    await symlink(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
+    await cp(join(folder, 'events.jsonl'), join(folder, 'docs/examples/events.jsonl'));
+    await follow([addToPath, start, ...steps, resume], {
+      folder,
       variables: [`HOME=${folder}`, `PATH=${SYSTEM_PATH}`, ...marks],
     });
   },
@@ -108,13 +118,16 @@ it('the list of packages shows a program, and what it prints', async () => {
   await follow(findSteps(page), { folder: ROOT, variables: [`PATH=${SYSTEM_PATH}`] });
 });
 
-it('the programs of the first steps print what the page shows', async () => {
-  const page = await readPage('docs/kit/first-steps.md');
+it.each([
+  ['docs/kit/first-steps.md', ['server.mjs', 'agent.mjs', 'watch.mjs']],
+  ['packages/endpoint/docs/subscriptions.md', ['order.mjs', 'billing.mjs']],
+])('the programs in %s print what the page shows', async (path, files) => {
+  const page = await readPage(path);
   const programs = codeBlocks(page, 'js');
   const workspace = await createWorkspace();
   await mkdir(join(workspace.folder, 'node_modules'));
   await symlink(join(ROOT, 'packages'), join(workspace.folder, 'node_modules/@aepkit'));
-  for (const [index, file] of ['server.mjs', 'agent.mjs', 'watch.mjs'].entries()) {
+  for (const [index, file] of files.entries()) {
     await writeFile(join(workspace.folder, file), programs[index]);
   }
 
