@@ -18,7 +18,7 @@ it('the commands for the person on call print what their page shows', async () =
   onTestFinished(database.remove);
   const page = (await readFile(PAGE, 'utf8'))
     .replace('postgres://aepkit@db.example/aepkit', database.url)
-    .replace('8788', String(await reservePort()));
+    .replaceAll('8788', String(await reservePort()));
   const { files, steps } = readWalkthrough(page)!;
   const setUp = `export PATH="$PWD/node_modules/.bin:$PATH" PGPASSWORD='${database.password}'`;
   const cli = inject('packages').find(({ name }) => name === '@aepkit/cli')!;
