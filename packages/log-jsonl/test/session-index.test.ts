@@ -387,6 +387,15 @@ it('a line that is damaged while the log is open is a gap too', async () => {
   expect(await replay(log, after(0))).toEqual(['gap until 2', 2]);
 });
 
+it("a batch that's cut out without a trace is a gap for a session's cursor", async () => {
+  const { open, edit } = await setup();
+  const before = await open();
+  for (const seq of range(0, 3)) await before.append([event(seq)]);
+  await before.close();
+  edit((lines) => lines.toSpliced(2, 2));
+  expect(await byCursor(await open(UNCACHED))).toEqual([0, 'gap', 2]);
+});
+
 it('a filter has all of its keys, and hardly any others', () => {
   const keys = range(0, 10_000).map((number) => `session-${number}`);
   const filter = createFilter(keys);
