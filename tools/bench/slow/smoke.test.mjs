@@ -14,6 +14,7 @@ const HAS_QUIC = existsSync(join(import.meta.dirname, '../../../packages/quic/wa
 /** Benchmarks that have no rows on this machine. */
 const IDLE = [
   ...(process.platform === 'linux' ? [] : ['memory', 'relays']),
+  ...(hasPostgres ? [] : ['commands']),
   ...(CAN_SCALE ? [] : ['scale']),
   ...(HAS_QUIC ? [] : ['weida/quic']),
 ];

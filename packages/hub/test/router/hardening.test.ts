@@ -1,8 +1,15 @@
 import { buildWire } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { createRouter } from '../../src/index.js';
-import { MAX_BYTES, MAX_CLAIMS, MAX_HANDED, MAX_LENGTH } from '../../src/router.js';
+import {
+  MAX_BYTES,
+  MAX_CLAIMS,
+  MAX_HANDED,
+  MAX_LENGTH,
+  MAX_SHARED,
+  SHARED_MS,
+} from '../../src/router.js';
 import { commandOf, hand, peer, principal } from './support.js';
 
 const desk = () => peer({ role: 'consumer' });
@@ -173,4 +180,43 @@ it("one sender's connections can't take all of the router's memory, and give it 
   for (const agent of flood) router.closed(agent);
   claim('kim', 0);
   expect(claimsOf('kim')).toBe(1);
+});
+
+describe('the commands that other processes learn of', () => {
+  /** Delivers commands and ends their session. `retry` sends one again at a mirror. */
+  function deliver(count: number, session = 's1') {
+    const [home, target, sender] = [createRouter(), peer(), desk()];
+    home.hello(target);
+    home.seen(target, buildWire({ session }));
+    const commands = Array.from({ length: count }, () => commandOf({ session }));
+    for (const command of commands) hand(home, command, sender);
+    home.seen(target, buildWire({ type: 'session.ended', session, data: undefined }));
+    function retry(index: number) {
+      const mirror = createRouter();
+      mirror.mirror(target, home.claimsOf(target));
+      return [home, mirror].map((router) => router.route(commands[index]!, sender).type);
+    }
+    return { retry, claims: () => home.claimsOf(target) };
+  }
+
+  it('a mirror routes a retry of the latest commands, and refuses older ones', () => {
+    const { retry } = deliver(MAX_SHARED + 1);
+    expect(retry(0)).toEqual(['target', 'refused']);
+    expect(retry(1)).toEqual(['target', 'target']);
+  });
+
+  it('a command is only shared for five minutes', () => {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { retry } = deliver(1);
+    vi.advanceTimersByTime(SHARED_MS - 1);
+    expect(retry(0)).toEqual(['target', 'target']);
+    vi.advanceTimersByTime(1);
+    expect(retry(0)).toEqual(['target', 'refused']);
+  });
+
+  it('long names do not make the shared commands large', () => {
+    const { claims } = deliver(MAX_SHARED, 's'.repeat(5000));
+    expect(JSON.stringify(claims()).length).toBeLessThan(3000);
+  });
 });

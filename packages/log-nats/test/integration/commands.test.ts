@@ -54,6 +54,22 @@ it('carries claims and commands beyond max_payload, to a process that starts lat
   expect(agent.received).toEqual([command.json]);
 });
 
+it("tells other processes of a connection's last 100 commands, and no more", async () => {
+  const stream = createStream(nats);
+  const agent = connect(await stream.open(), 'ada');
+  const operator = connect(await stream.open(), 'kim');
+  await agent.send([wire('s', 0)]);
+  const commands = Array.from({ length: 101 }, () => cancel('s'));
+  for (const command of commands) await operator.send([command]);
+  await agent.send([wire('s', 1, { type: 'session.ended', data: undefined })]);
+
+  await expect(operator.send([commands[0]!])).rejects.toMatchObject({
+    refusal: { code: 'no-route' },
+  });
+  await operator.send([commands[1]!]);
+  expect(agent.received).toEqual([...commands, commands[1]!].map(({ json }) => json));
+});
+
 it('forgets the agents of a process that has vanished', async () => {
   const stream = createStream(nats);
   const opens = vi.spyOn(Connection, 'open');
