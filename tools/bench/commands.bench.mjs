@@ -1,5 +1,5 @@
-// Two servers on one PostgreSQL, and an emitter that starts and ends a session for each message: the
-// servers' processor time for a message after 8,000 commands, against a pair that has had none.
+// Two servers on one PostgreSQL, and an emitter that opens a session for each message: the servers'
+// processor time for a message after 8,000 commands, against a pair that has had none.
 import { randomUUID } from 'node:crypto';
 
 import { median, openBench, size } from '@aepkit/bench-kit';

@@ -84,8 +84,8 @@ export function rotateToken(
 }
 
 /**
- * Removes a name's tokens from a file, leaving other lines untouched. With `keepNewest`, the last of
- * them stays. Returns the new number of tokens.
+ * Removes a name's tokens from a file, leaving other lines untouched. With `keepNewest`, the last
+ * one stays. Returns the new number of tokens.
  *
  * @throws {@link TokenStoreError} if there's nothing to remove, or the file is locked or unusable
  */

@@ -113,7 +113,7 @@ export class LiveSettings implements SettingsControl {
     return () => unwatchFile(file, onChange);
   }
 
-  /** Whether a token from the settings file has lost its line. The file doesn't have to be valid. */
+  /** Whether a token from the settings file has lost its line, even if the file is invalid. */
   async hasLostToken(token: string | undefined): Promise<boolean> {
     const file = configPath(this.#configuration.sources);
     const isOverridden = !['file', 'default'].includes(this.#origins.token ?? 'default');

@@ -1,10 +1,10 @@
 import { hash } from 'node:crypto';
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 
-import { buildWire, tempDir } from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
 import { memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { buildWire, tempDir } from '@aepkit/testkit';
+import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { startEndpoint } from '../src/index.js';

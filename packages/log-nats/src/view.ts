@@ -243,9 +243,7 @@ function findPeaks(commit: Commit | undefined): Map<string, SeqPosition> {
     const position = positionOf(event);
     if (position === undefined) continue;
     const { session, epoch, seq } = position;
-    const peak = peaks.get(session);
-    if (peak === undefined || comparePositions(peak, position) < 0)
-      peaks.set(session, { epoch, seq });
+    if (higher(peaks.get(session), position) === position) peaks.set(session, { epoch, seq });
   }
   return peaks;
 }

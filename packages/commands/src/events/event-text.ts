@@ -47,7 +47,7 @@ function formatTime(time: string, withDate: boolean): string {
 function formatTokens({ type, data }: AepEvent): string[] {
   const models = type.endsWith('.run.usage') ? data?.models : undefined;
   if (!Array.isArray(models)) return [];
-  return models.flatMap((model) => (isObject(model) ? formatScalars(model as JsonObject) : []));
+  return models.flatMap((model) => (isObject(model) ? formatScalars(model) : []));
 }
 
 /** Returns the scalar members of a payload as `name=value`, two levels deep. */
