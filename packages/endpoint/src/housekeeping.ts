@@ -29,16 +29,16 @@ export interface HousekeepingOptions extends EndpointDeps, TokenReloadOptions {
  * certbot and Kubernetes update them.
  */
 export function createHousekeeping(options: HousekeepingOptions): () => Promise<readonly string[]> {
-  const { values, tls, access, watermarks, listening, hub, failedReloads, log } = options;
+  const { values, access, watermarks, listening, hub, failedReloads, log } = options;
   const reloadTokens = createTokenReloader(options);
-  const loaded = { tls };
+  let { tls } = options;
   let previousProblems: readonly string[] = [];
 
   async function reloadTls(): Promise<void> {
-    const pair = await loadTls(values['tls-cert'], values['tls-key'], loaded.tls);
-    if (pair === undefined || pair === loaded.tls) return;
+    const pair = await loadTls(values['tls-cert'], values['tls-key'], tls);
+    if (pair === undefined || pair === tls) return;
     listening()?.setTls(pair);
-    loaded.tls = pair;
+    tls = pair;
     log.info({}, 'loaded the new TLS files');
   }
 

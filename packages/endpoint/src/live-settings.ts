@@ -119,7 +119,7 @@ export class LiveSettings implements SettingsControl {
     const isOverridden = !['file', 'default'].includes(this.#origins.token ?? 'default');
     if (token === undefined || file === undefined || isOverridden) return false;
     const text = await readFile(file, 'utf8').catch(() => '');
-    return !text.split('\n').some((line) => line.split('#', 1)[0]?.includes(token));
+    return !(text.match(/^\s*["']?token["']?\s*=[^#\n]*/m)?.[0].includes(token) ?? false);
   }
 
   async #reload(): Promise<AllValues> {

@@ -99,26 +99,29 @@ it('the old value of the token setting stops working, even if the token file is 
   expect(await working(server, 'kim', 'old', 'new')).toEqual(['kim', 'new']);
 });
 
-it('a broken settings file revokes its token only if that line is gone', async () => {
-  await using dir = await tempDir();
-  const config = dir.file('config.toml');
-  const setting = `token = "sha256:${hash('sha256', secret('kim'))}"\n`;
-  await writeFile(config, setting, { mode: 0o600 });
-  const endpoint = await startEndpoint({
-    role: 'relay',
-    store: { settings: {}, open: () => ({ id: 'a', events: memoryLog(new ReplayBuffer()) }) },
-    plugins: [],
-    sources: { config, options: { port: 0 } },
-  });
-  onTestFinished(() => endpoint.close());
-  async function statusWith(text: string): Promise<number> {
-    await writeFile(config, `${text}this is not TOML`);
-    await expect(endpoint.reload()).rejects.toThrow();
-    const headers = { authorization: `Bearer ${secret('kim')}` };
-    return (await fetch(`${endpoint.url}/metrics`, { headers })).status;
-  }
-  expect([await statusWith(setting), await statusWith(`# ${setting}`)]).toEqual([200, 401]);
-});
+it.each(['# ', 'old-'])(
+  'a broken settings file revokes its token only once %j precedes it',
+  async (prefix) => {
+    await using dir = await tempDir();
+    const config = dir.file('config.toml');
+    const setting = `token = "sha256:${hash('sha256', secret('kim'))}"\n`;
+    await writeFile(config, setting, { mode: 0o600 });
+    const endpoint = await startEndpoint({
+      role: 'relay',
+      store: { settings: {}, open: () => ({ id: 'a', events: memoryLog(new ReplayBuffer()) }) },
+      plugins: [],
+      sources: { config, options: { port: 0 } },
+    });
+    onTestFinished(() => endpoint.close());
+    async function statusWith(text: string): Promise<number> {
+      await writeFile(config, `${text}this is not TOML`);
+      await expect(endpoint.reload()).rejects.toThrow();
+      const headers = { authorization: `Bearer ${secret('kim')}` };
+      return (await fetch(`${endpoint.url}/metrics`, { headers })).status;
+    }
+    expect([await statusWith(setting), await statusWith(prefix + setting)]).toEqual([200, 401]);
+  },
+);
 
 it('a sender can use its old and its new token at once, and keeps its sessions', async () => {
   const [old, next] = [`bot all ${secret('old')}\n`, `bot all ${secret('new')}\n`];

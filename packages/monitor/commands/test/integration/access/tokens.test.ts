@@ -65,8 +65,8 @@ it("a rotated token has the old one's rights, and both work until the old one is
   expect(await statuses()).toEqual([401, 200]);
 });
 
-it('a rotation is refused for an unknown name, another person, or an expiry that has passed', async () => {
-  const text = `ci emit sha256:${'0'.repeat(64)} expires=2020-01-01T00:00:00Z\n`;
+it('a rotation is refused for an unknown name, another person, or without a new expiry date', async () => {
+  const text = `ci emit sha256:${'0'.repeat(64)} expires=2999-01-01T00:00:00Z\n`;
   await writeFile(home.file(DATA, 'tokens'), text, { mode: 0o600 });
   for (const [flags, problem] of [
     ['other --rotate', 'no token has this name'],
