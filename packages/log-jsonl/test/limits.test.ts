@@ -1,6 +1,6 @@
 import fs, { cpSync, promises, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { Writable } from 'node:stream';
 
 import { JsonlWriter } from '@aepkit/binding-jsonl/writer';
@@ -167,6 +167,15 @@ describe('without a size limit', () => {
       /holds 0.1 MB of Events.*Set maxBytes/,
     );
     expect((await read(await open({ defaultMaxBytes: atTolerance }))).at(-1)).toBe(11);
+  });
+
+  it('a log that has outgrown its record, as after a restore, is refused too', async () => {
+    const { open, path } = await setupLargeFile();
+    const other = await setup();
+    await (await other.open({ maxBytes: 50_000 })).close();
+    const name = basename(other.files()[0]!).replace('1-', '2-');
+    cpSync(other.files()[0]!, join(path, name));
+    await expect(open({ defaultMaxBytes: 50_000 })).rejects.toThrow('holds 0.1 MB of Events');
   });
 
   it('a limit is still known after the file that first recorded it is gone', async () => {

@@ -32,7 +32,8 @@ export async function chooseRetention(
 ): Promise<number> {
   const text = await log.bookmark(LIMIT);
   const recorded = text === undefined ? undefined : Number(text);
-  const [span] = await query<{ ms: number }>(STORED_SPAN);
+  // With a record, a long span only means that nothing has expired since a pause.
+  const [span] = recorded === undefined ? await query<{ ms: number }>(STORED_SPAN) : [];
   const retentionMs = chooseLimit('retentionMs', {
     given: options.retentionMs,
     fallback: DEFAULT_RETENTION_MS,

@@ -22,9 +22,9 @@ export interface KnownLimits {
   readonly fallback: number;
   /** The limit that the log was last opened with, if it has recorded one. */
   readonly recorded: number | undefined;
-  /** The log's size, or the time from its oldest Event to its newest. Stands in for `recorded`. */
+  /** The log's size, or the time from its oldest Event to its newest, if that says more. */
   readonly used?: number | undefined;
-  /** Called if `given` is below `recorded`. */
+  /** Called if `given` is lower than what the log had. */
   readonly onWarning?: ((message: string) => void) | undefined;
 }
 
@@ -50,7 +50,7 @@ export class UnsetLimitError extends LogError<'limit-unset'> {
  * Returns the limit to open a log with. Call it before changing anything, and record the result.
  *
  * @throws {@link UnsetLimitError} if the option isn't set, and the log was kept under a limit above
- * the default. Without a record, that's assumed if the log exceeds the default by over a tenth.
+ * the default, or `used` exceeds the default by over a tenth.
  * @example
  * ```ts
  * const limits = { given: options.retentionMs, fallback: DEFAULT_RETENTION_MS, recorded };
@@ -60,20 +60,22 @@ export class UnsetLimitError extends LogError<'limit-unset'> {
 export function chooseLimit(option: LimitOption, limits: KnownLimits): number {
   const { given, fallback, recorded, used = 0, onWarning } = limits;
   const format = (limit: number): string => formatLimit(option, limit);
-  const describe = (limit: number): string =>
-    limit === Infinity ? 'no limit' : `a limit of ${format(limit)}`;
-  if (given !== undefined) {
-    if (recorded !== undefined && given < recorded) {
-      onWarning?.(`deleting Events beyond ${format(given)}. The log had ${describe(recorded)}`);
-    }
-    return given;
+  /** Returns the evidence that the log was kept under more than `limit`, if there is any. */
+  function findExcess(limit: number): string | undefined {
+    if (recorded === Infinity && limit < recorded) return 'had no limit';
+    if (recorded !== undefined && limit < recorded) return `had a limit of ${format(recorded)}`;
+    return used > limit * TOLERANCE ? `holds ${format(used)} of Events` : undefined;
   }
 
-  if (recorded === undefined ? used <= fallback * TOLERANCE : recorded <= fallback) return fallback;
-  const finding =
-    recorded === undefined ? `holds ${format(used)} of Events` : `had ${describe(recorded)}`;
-  const problem = `the log ${finding}, and the default of ${format(fallback)} would delete Events, so it was left unchanged`;
-  throw new UnsetLimitError(option, recorded, problem);
+  const limit = given ?? fallback;
+  const excess = findExcess(limit);
+  if (excess === undefined) return limit;
+  if (given === undefined) {
+    const problem = `the log ${excess}, and the default of ${format(limit)} would delete Events, so it was left unchanged`;
+    throw new UnsetLimitError(option, (recorded ?? 0) > limit ? recorded : undefined, problem);
+  }
+  onWarning?.(`deleting Events beyond ${format(limit)}. The log ${excess}`);
+  return limit;
 }
 
 /** Returns a finite limit for people: `512 MB`, `7 days`. */

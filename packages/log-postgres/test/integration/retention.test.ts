@@ -35,6 +35,9 @@ it.each([30 * DAY_MS, Infinity])(
 it('a log without a record is refused if its Events span a tenth more than the default', async () => {
   await storeUnrecorded(7.8, 0);
   await expect(open()).rejects.toThrow(/holds 8 days of Events.*Set retentionMs/);
+  const onWarning = vi.fn();
+  await open({ retentionMs: DAY_MS, onWarning });
+  expect(onWarning).toHaveBeenCalledWith(expect.stringContaining('deleting Events beyond 1 day'));
 });
 
 it('a log that was switched off for two weeks opens', async () => {
