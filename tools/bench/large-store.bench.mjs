@@ -1,5 +1,5 @@
-// A collector on files: its start with 4 GB against 50 MB, and its processor time for ingest and for
-// reading one session with 1,250 files, as in a store of 20 GB, against 30 files.
+// A collector on files: its start with 4 GB against 50 MB, and its processor time for ingest and
+// for reading one session with 1,250 files, as in a store of 20 GB, against 30 files.
 import { join } from 'node:path';
 
 import { median, openBench, size } from '@aepkit/bench-kit';

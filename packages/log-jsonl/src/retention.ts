@@ -44,7 +44,7 @@ export class Retention {
     return bytes >= this.fileBytes || ageMs > this.fileMs;
   }
 
-  /** Whether a file was written under higher limits. Its last commit may well exceed ours. */
+  /** Whether a file was written under higher limits. A large last commit may double its size. */
   isOversize({ lastPosition, oldestAt, newestAt }: Segment): boolean {
     return this.isFull(lastPosition / 2, newestAt - oldestAt);
   }
@@ -59,12 +59,15 @@ export class Retention {
    */
   countSurplus(files: readonly Piece[], totalBytes: number): number {
     let bytes = totalBytes;
-    const firstKept = files.findIndex((file) => {
+    let count = 0;
+    for (const [index, file] of files.entries()) {
       const isOverLimit = bytes > this.maxBytes;
       bytes -= this.weigh(file);
-      return !this.isTooOld(file) && !(isOverLimit && bytes >= this.maxBytes / 2);
-    });
-    return firstKept < 0 ? files.length : firstKept;
+      if (this.isTooOld(file) || (isOverLimit && bytes >= this.maxBytes / 2)) count = index + 1;
+      // A file from a clock that was ahead goes with the next one, rather than holding up all.
+      else if (file.newestAt <= Date.now()) break;
+    }
+    return count;
   }
 
   /** Returns the files that a segment would have been under these limits. */

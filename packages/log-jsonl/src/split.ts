@@ -13,18 +13,14 @@ import { flush } from './segment.js';
 const PIECE_SUFFIX = /(?:\.piece-(\d+))?\.jsonl$/;
 const UNFINISHED = /^(.+\.jsonl)\.(?:tail-(\d+)|shift-(\d+)-(\d+))$/;
 const MAX_SHIFT_BYTES = 16_777_216;
+/** A shift over a shorter distance would take too many steps, and free too little. */
+const MIN_SHIFT_SHARE = 1 / 256;
 
 /**
  * Turns a file into pieces that start at `positions`, and deletes what precedes the first. If it
  * fails, call {@link finishSplits} before reading the folder.
- *
- * @param roomBytes about how much free space a piece needs
  */
-export async function splitFile(
-  path: string,
-  positions: readonly number[],
-  roomBytes: number,
-): Promise<void> {
+export async function splitFile(path: string, positions: readonly number[]): Promise<void> {
   const [start = 0] = positions;
   const pending = positions.filter((position) => position > 0);
   try {
@@ -34,11 +30,12 @@ export async function splitFile(
     }
     if (start > 0) await rm(path);
   } catch (error) {
-    if (!isDiskFull(error) || start < roomBytes) throw error;
+    const minDistance = Math.min((await stat(path)).size * MIN_SHIFT_SHARE, MAX_SHIFT_BYTES);
+    if (!isDiskFull(error) || start < minDistance) throw error;
     await renameWithRetries(path, shiftPath(path, start, 0));
     await shift(path, start, 0);
     const rest = pending.map((position) => position - start);
-    await splitFile(piecePath(path, start), rest, roomBytes);
+    await splitFile(piecePath(path, start), rest);
   }
 }
 

@@ -97,7 +97,10 @@ describe('a lower size limit', () => {
     const onError = vi.fn();
     const log = await open({ maxBytes: 135_000, bytes: 1, onError });
     await fill(log, 12, 14);
-    expect([await read(log), onError.mock.calls]).toEqual([range(0, 14), [[DISK_FULL]]]);
+    expect([await read(log), onError.mock.calls]).toMatchObject([
+      range(0, 14),
+      [[{ code: 'oversize', cause: DISK_FULL }]],
+    ]);
   });
 
   it.each(['has room', 'is full'])(
@@ -222,22 +225,26 @@ describe('a limit of age', () => {
     expect([next.offset(), await next.bookmark('link')]).toEqual([5, 'kept']);
   });
 
-  it('applies at the start to a file that was written without it', async () => {
-    const clock = fakeClock();
-    const { open } = await setup();
-    const before = await open();
-    for (const seq of range(0, 10)) {
-      await before.append([event(seq)]);
-      await clock.advance(DAY_MS);
-    }
-    await before.close();
-    const onWarning = vi.fn();
-    const log = await open({ retentionMs: 3 * DAY_MS, onWarning });
-    expect(await read(log)).toEqual(['gap', 7, 8, 9]);
-    expect(onWarning).toHaveBeenCalledWith(
-      'deleted 7 old Events, to keep at most 537 MB and 3 days',
-    );
-  });
+  it.each(['has room', 'is full'])(
+    'applies to an earlier, longer file if the disk %s',
+    async (disk) => {
+      const clock = fakeClock();
+      const { open } = await setup();
+      const before = await open();
+      for (const seq of range(0, 10)) {
+        await before.append([event(seq)]);
+        await clock.advance(DAY_MS);
+      }
+      await before.close();
+      if (disk === 'is full') fillDiskOnce();
+      const onWarning = vi.fn();
+      const log = await open({ retentionMs: 3 * DAY_MS, onWarning });
+      expect(await read(log)).toEqual(['gap', 7, 8, 9]);
+      expect(onWarning).toHaveBeenCalledWith(
+        'deleted 7 old Events, to keep at most 537 MB and 3 days',
+      );
+    },
+  );
 
   it.each([
     [undefined, [0]],
@@ -251,6 +258,21 @@ describe('a limit of age', () => {
     await clock.advance(14 * DAY_MS);
     const log = await open({ retentionMs });
     expect([await read(log), log.offset()]).toEqual([expected, 1]);
+  });
+
+  it("isn't held up by a file from a clock that was a year ahead", async () => {
+    const clock = fakeClock();
+    const { open } = await setup();
+    const today = Date.now();
+    vi.setSystemTime(today + 365 * DAY_MS);
+    const before = await open(TWO_HOURS);
+    await before.append([event(0)]);
+    vi.setSystemTime(today);
+    await before.append([event(1)]);
+    expect(await read(before)).toEqual([0, 1]);
+    await before.close();
+    await clock.advance(DAY_MS);
+    expect(await read(await open(TWO_HOURS))).toEqual(['gap']);
   });
 
   it('frees a disk that the last file has filled', async () => {
@@ -280,6 +302,17 @@ it.each([
   const onWarning = vi.fn();
   await (await setup()).open({ maxBytes, onWarning });
   expect(onWarning.mock.calls).toEqual(
-    Array(count).fill([expect.stringMatching(/room for about 100 MB.*Lower maxBytes/)]),
+    Array(count).fill([expect.stringMatching(/room for about 96 MB.*Lower maxBytes/)]),
   );
+});
+
+it("a torn batch is a gap even if the start can't record it", async () => {
+  const { open, files, size } = await setupLargeFile();
+  fs.truncateSync(files()[0]!, size() - 5);
+  const append = vi.spyOn(JsonlWriter.prototype, 'append').mockRejectedValue(DISK_FULL);
+  const log = await open().finally(() => append.mockRestore());
+  await log.append([event(12)]);
+  expect(await log.findLoss(11)).toBe(12);
+  await log.close();
+  expect(await read(await open(), 11)).toEqual(['gap', 12]);
 });
