@@ -311,7 +311,7 @@ it("a torn batch is a gap even if the start can't record it", async () => {
   fs.truncateSync(files()[0]!, size() - 5);
   const append = vi.spyOn(JsonlWriter.prototype, 'append').mockRejectedValue(DISK_FULL);
   const log = await open().finally(() => append.mockRestore());
-  await log.append([event(12)]);
+  await fill(log, 12, 13);
   expect(await log.findLoss(11)).toBe(12);
   await log.close();
   expect(await read(await open(), 11)).toEqual(['gap', 12]);
