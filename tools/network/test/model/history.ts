@@ -94,6 +94,8 @@ export interface History extends Scenario, Readonly<Observations> {
   /** One from before and after each fault that removes Events, and `end`. */
   readonly snapshots: readonly Snapshot[];
   readonly undos: readonly Undo[];
+  /** When files were checked against a limit of age. */
+  readonly ages: readonly Moment[];
   /** Taken once the steps were played, and the consumer had caught up. */
   readonly end: Snapshot;
 }

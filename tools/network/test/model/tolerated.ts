@@ -51,15 +51,18 @@ export const TOLERATED: Readonly<Record<string, Excuse>> = {
     });
   }),
 
-  // Likewise, a cursor names the newest file, which is deleted after all the files before it.
+  // Likewise, a cursor names the newest file, which is deleted after all the files before it. By
+  // age, that happens even if it has no Events.
   'file deleted after reading': forGaps((gap, history) => {
     const { origin } = requestAt(history, gap.at) ?? {};
-    if (history.log !== 'files' || !history.evicts || origin === undefined) return false;
+    const hasAged = history.ages.some((at) => at > (origin?.at ?? Infinity) && at < gap.at);
+    if (history.log !== 'files' || origin === undefined) return false;
     const connectedAt = requestAt(history, origin.at)?.at ?? 0;
     const earlier = history.events.filter(
       ({ id, at }) => at < connectedAt || origin.passed.includes(id),
     );
-    return earlier.length > 0 && earlier.every((event) => wasEverGone(history, event));
+    const mayBeDeleted = hasAged || (history.evicts && earlier.length > 0);
+    return mayBeDeleted && earlier.every((event) => wasEverGone(history, event));
   }),
 
   // A replay of everything skips what's gone. If it's interrupted, its cursor doesn't say so, and

@@ -100,6 +100,7 @@ class World implements Steps, AsyncDisposable {
   readonly #sent: Sent[] = [];
   readonly #snapshots: Snapshot[] = [];
   readonly #undos: Undo[] = [];
+  readonly #ages: Moment[] = [];
   #limits: Limits;
   #hour = 0;
   #heldBack: Draft | undefined;
@@ -141,6 +142,7 @@ class World implements Steps, AsyncDisposable {
       events: this.#events,
       snapshots: this.#snapshots,
       undos: this.#undos,
+      ages: this.#ages,
       end,
     };
   }
@@ -377,6 +379,7 @@ class World implements Steps, AsyncDisposable {
     await this.#takeSnapshot();
     this.#doom(olderThan(hours));
     await step();
+    if (hours !== Infinity) this.#ages.push(this.#timeline.now());
     const { ids } = await this.#takeSnapshot();
     const overdue = olderThan((hours * 9) / 8).find(({ id }) => ids.includes(id));
     if (overdue !== undefined) throw new Error(`${overdue.id}: kept for too long`);
