@@ -51,14 +51,17 @@ function toText(extension: AepEvent[string]): string | undefined {
 /**
  * The `canMatch` option for a producer whose messages all come from {@link eventToMessage}. Returns
  * a reason if no Event can match the filter, or if it names Events by a type that they lose in the
- * conversion (S-O39).
+ * conversion without also covering the new type (S-O39).
  */
 export function canMatchEvents(filter: Filter): true | string {
   const eventPatterns = valuesOf(filter, 'types')?.filter(fitsEventType);
   if (eventPatterns?.length === 0) {
     return `types can never match, because this producer only has AEP Events. Their types are x.{vendor}.{category}.{rest}, or start with one of ${CATEGORIES.join(', ')}`;
   }
-  const renamed = eventPatterns?.find((pattern) => toMessageType(pattern) !== pattern);
+  const types = filter.clauses.find(({ field }) => field === 'types');
+  const isCovered = (type: string): boolean =>
+    types?.values.has(type) === true || types?.patterns.some((each) => each.matches(type)) === true;
+  const renamed = eventPatterns?.find((pattern) => !isCovered(toMessageType(pattern)));
   if (renamed !== undefined) {
     return `Events of the type ${renamed} are delivered as ${toMessageType(renamed)}, so use that in types`;
   }

@@ -56,6 +56,8 @@ describe('an Event as a message', () => {
     { types: ['agent.session.*'] },
     { types: ['x.acme_corp.x3d.done'] },
     { types: ['memory.*', 'tool.*'] },
+    { types: ['session.*', 'agent.session.*'] },
+    { types: ['session.started', 'agent.*'] },
     { source: ['demo', 'aep://demo'] },
     { topic: 'orders' },
   ])('canMatchEvents accepts %j', (filter) => {
@@ -67,6 +69,7 @@ describe('an Event as a message', () => {
     [{ types: 'tool' }, 'types can never match'],
     [{ types: 'x.shop.placed' }, 'types can never match'],
     [{ types: ['tool.*', 'session.*'] }, 'delivered as agent.session.*'],
+    [{ types: ['session.*', 'agent.session.started'] }, 'delivered as agent.session.*'],
     [{ types: 'x.claude-code.*' }, 'delivered as x.claude_code.*'],
     [{ source: 'demo' }, 'source is a URI'],
   ])('canMatchEvents explains what is wrong with %j', (filter, explanation) => {
