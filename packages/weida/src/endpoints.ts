@@ -36,6 +36,8 @@ export interface Client {
   readonly buffer: ByteBudget;
   /** The paths it's subscribed to. */
   readonly paths: Set<string>;
+  /** When it last took a piece of any streamed publication, by `performance.now`. */
+  progressAt: number;
 }
 
 /** A server's routing table: its paths and their subscribers (weida §6.4, §9.4). */
@@ -117,6 +119,7 @@ export class Endpoints implements SessionHandler {
       subscriptions: new SubscriptionTable(this.settings.maxSubscriptions),
       buffer: new ByteBudget(this.settings.subscriberBufferBytes),
       paths: new Set(),
+      progressAt: -Infinity,
     };
     this.#clients.set(session, client);
     if (frame.kind === 'CREDIT') client.subscriptions.grant(path, filter, frame.limit);

@@ -1,5 +1,6 @@
 // Streams one payload to several subscribers, at the pace of the slowest. weida §9.5 would rather
 // drop whoever falls behind, but a file can be read faster than anyone receives it (NOTE-30).
+import { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 
 import { after, serial, systemTimers } from '@aepkit/utils';
@@ -37,30 +38,37 @@ export async function fanOut(
   const changed = new Condition();
   const copies = recipients.map((recipient) => new StreamedCopy(recipient, changed, maxWaitMs));
 
-  async function untilAll(isReady: (copy: StreamedCopy) => boolean, timeoutMs: number) {
-    // Waiting costs nobody anything while all of them are busy, and each write has its own timeout.
-    await changed.until(() => copies.every(isReady) || copies.some((copy) => copy.isIdle));
-    const lagging = copies.filter((copy) => !isReady(copy));
-    await Promise.all(lagging.map((copy) => copy.catchUp(isReady, timeoutMs)));
-  }
+  const isAbandoned = (): boolean => copies.every((copy) => copy.isDropped);
 
-  try {
+  async function copyPieces(): Promise<void> {
     for await (const piece of splitIntoPieces(body)) {
-      if (copies.every((copy) => copy.isDropped)) break;
+      if (isAbandoned()) break;
       // Copy the piece, because the source may reuse its buffer.
       const bytes = Buffer.from(piece);
       for (const copy of copies) copy.write(bytes, 'more');
       // Yield to I/O, in case the source never does.
       await setImmediate();
+      // Waiting costs nobody anything while all of them are busy, and a stall has its own timeout.
+      await changed.until(
+        () => copies.every((copy) => copy.hasRoom) || copies.some((copy) => copy.isIdle),
+      );
       // After a whole `idleTimeoutMs` of silence, the other subscribers would give up on us.
-      await untilAll((copy) => copy.hasRoom, idleTimeoutMs / 2);
+      const lagging = copies.filter((copy) => copy.isLagging);
+      await Promise.all(lagging.map((copy) => copy.catchUp(idleTimeoutMs / 2)));
     }
+  }
+
+  try {
+    // The last subscriber can leave while we're waiting for the source.
+    await Promise.race([copyPieces(), changed.until(isAbandoned)]);
   } catch (error) {
     for (const copy of copies) copy.drop();
     throw toWeidaError(error);
   }
+  // Any other source can't be interrupted, so `copyPieces` closes it when it next yields.
+  if (isAbandoned() && body instanceof Readable) body.destroy();
   for (const copy of copies) copy.write(new Uint8Array(), 'fin');
-  await untilAll((copy) => copy.isIdle || copy.isDropped, Infinity);
+  await changed.until(() => copies.every((copy) => copy.isIdle || copy.isDropped));
   return copies.filter((copy) => copy.isDropped).map((copy) => copy.client);
 }
 
@@ -72,7 +80,10 @@ class StreamedCopy {
   readonly #cancellation = new Cancellation();
   readonly #stream: Promise<Stream>;
   readonly #inOrder = serial();
-  #queuedWrites = 0;
+  readonly #maxBytes: number;
+  #queuedBytes = 0;
+  #isOpen = false;
+  #cancelStallTimer: (() => void) | undefined;
   /** How much longer it may keep the others waiting. */
   #allowanceMs: number;
 
@@ -80,13 +91,14 @@ class StreamedCopy {
     this.client = client;
     this.#changed = changed;
     this.#allowanceMs = maxWaitMs;
+    this.#maxBytes = client.session.link.settings.subscriberBufferBytes / 2;
     this.#stream = this.#open();
     this.write(head, 'more');
   }
 
   /** Whether everything so far has been sent. */
   get isIdle(): boolean {
-    return !this.isDropped && this.#queuedWrites === 0;
+    return !this.isDropped && this.#queuedBytes === 0;
   }
 
   /**
@@ -94,9 +106,16 @@ class StreamedCopy {
    * that the subscriber means to read later could block this one.
    */
   get hasRoom(): boolean {
-    const { buffer, session } = this.client;
-    const maxBytes = session.link.settings.subscriberBufferBytes / 2;
-    return this.isDropped || this.isIdle || buffer.usedBytes < maxBytes;
+    return this.isDropped || this.isIdle || this.client.buffer.usedBytes < this.#maxBytes;
+  }
+
+  /**
+   * Whether an idle copy has to wait for this one. Only this message's backlog counts once its
+   * stream is open. While all subscribers are reading an earlier message, one copy can be idle just
+   * because its transport buffers more.
+   */
+  get isLagging(): boolean {
+    return !this.hasRoom && (!this.#isOpen || this.#queuedBytes >= this.#maxBytes);
   }
 
   /** Queues a write, and charges it to the subscriber's buffer until it completes. */
@@ -104,24 +123,27 @@ class StreamedCopy {
     if (this.isDropped) return;
     const size = Math.max(bytes.length, MIN_PIECE_BYTES);
     this.client.buffer.reserve(size);
-    this.#queuedWrites++;
+    this.#queuedBytes += size;
     void this.#inOrder(async () => {
+      this.#dropIfStalled(performance.now());
       try {
         await (await this.#stream).write([bytes], next);
+        this.client.progressAt = performance.now();
       } catch {
         this.drop();
       }
+      this.#cancelStallTimer?.();
       this.client.buffer.release(size);
-      this.#queuedWrites--;
+      this.#queuedBytes -= size;
       this.#changed.notify();
     });
   }
 
   /** Waits for this copy while others are idle, and drops it if that takes too long. */
-  async catchUp(isReady: (copy: StreamedCopy) => boolean, timeoutMs: number): Promise<void> {
+  async catchUp(timeoutMs: number): Promise<void> {
     const waitMs = Math.max(0, Math.min(this.#allowanceMs, timeoutMs));
     const startedAt = performance.now();
-    if (!(await this.#changed.until(() => isReady(this), waitMs))) this.drop();
+    if (!(await this.#changed.until(() => !this.isLagging, waitMs))) this.drop();
     this.#allowanceMs -= performance.now() - startedAt;
   }
 
@@ -130,14 +152,27 @@ class StreamedCopy {
     if (this.isDropped) return;
     this.isDropped = true;
     this.#cancellation.cancel(new WeidaError('canceled'));
+    this.#changed.notify();
+  }
+
+  /** Progress on any message counts, because the subscriber may be reading one at a time. */
+  #dropIfStalled(since: number): void {
+    const { idleTimeoutMs } = this.client.session.link.settings;
+    const waitMs = Math.max(0, Math.ceil(idleTimeoutMs - (performance.now() - since)));
+    this.#cancelStallTimer = after(systemTimers, waitMs, () => {
+      if (this.client.progressAt > since) this.#dropIfStalled(this.client.progressAt);
+      else this.drop();
+    });
   }
 
   async #open(): Promise<Stream> {
     const { link } = this.client.session;
-    const stream = await link
-      .open(this.#cancellation, { kind: 'uni', payloadBytes: Infinity })
-      .finally(after(systemTimers, link.settings.idleTimeoutMs, () => this.drop()));
+    const stream = await link.open(this.#cancellation, { kind: 'uni', payloadBytes: Infinity });
+    this.#isOpen = true;
+    // `#dropIfStalled` replaces the stream's own timeout.
+    stream.idleTimeoutMs = Infinity;
     this.#cancellation.onCancel(() => stream.cancel());
+    void stream.failed().then(() => this.drop());
     return stream;
   }
 }

@@ -23,7 +23,7 @@ const DEFAULT_MAX_WAIT_MS = 10_000;
 export interface StreamOptions extends Readonly<Omit<Metadata, 'topic'>> {
   /**
    * How long a subscriber may keep the others waiting before it's dropped, in milliseconds, summed
-   * over the whole message. Time only counts while another subscriber has nothing left to receive.
+   * over the whole message. Time only counts while another subscriber waits for the next piece.
    *
    * @defaultValue 10_000
    */
@@ -118,8 +118,9 @@ export class Publisher {
   /**
    * Publishes a message of any size, reading the source only as fast as the subscribers take it
    * (weida §11, NOTE-30). Resolves once each has it or was dropped. A subscriber is dropped if it
-   * makes no progress for `idleTimeoutMs`, or keeps the others waiting for `maxWaitMs`. If none is
-   * left, the source is closed early.
+   * makes no progress on any streamed message for `idleTimeoutMs`, or keeps the others waiting for
+   * `maxWaitMs`. If none is left, the source is closed early. Subscribers give up on a source that
+   * pauses for longer than their own `idleTimeoutMs`.
    *
    * @throws {@link WeidaError} `internal` if the source throws, `invalid-argument` if the message
    * is invalid, or `shutdown` if the publisher is closed

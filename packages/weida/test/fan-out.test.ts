@@ -1,4 +1,4 @@
-import { Readable } from 'node:stream';
+import { PassThrough, Readable } from 'node:stream';
 
 import { describe, expect, it } from 'vitest';
 
@@ -113,6 +113,33 @@ describe.each(TRANSPORTS)('streamed publications over %s', (transport) => {
     expect(await Promise.all(results)).toMatchObject([{ dropped: 0 }, { dropped: 0 }]);
   });
 
+  it('message waits beyond the idle timeout for a subscriber that is reading an earlier one', async () => {
+    const { publisher, subscribe, advance } = await withPublisher(transport, {
+      idleTimeoutMs: 20_000,
+    });
+    const subscription = await subscribe();
+    const results = Promise.all([publisher.stream('a', file()), publisher.stream('b', file())]);
+    let bytes = 0;
+    for await (const { length } of await take(subscription)) {
+      // Pause after each quarter.
+      const quarter = Math.floor((4 * bytes) / CONTENT.length);
+      bytes += length;
+      if (bytes >= ((quarter + 1) * CONTENT.length) / 4) await advance(6000);
+    }
+    expect(await isIntact(await take(subscription))).toBe(true);
+    expect(await results).toMatchObject([{ delivered: 1 }, { delivered: 1 }]);
+  });
+
+  it('idle source is closed when the server closes', async () => {
+    const { publisher, subscribe, server } = await withPublisher(transport);
+    const subscription = await subscribe();
+    const source = new PassThrough();
+    const result = publisher.stream('t', source);
+    await take(subscription);
+    await server.drain(0);
+    expect([await result, source.destroyed]).toEqual([{ delivered: 0, dropped: 1 }, true]);
+  });
+
   it('burst of messages waits for free streams', async () => {
     const { publisher, subscribe } = await withPublisher(transport);
     const seen = collect(await subscribe());
@@ -163,18 +190,35 @@ describe('limits of a streamed publication', () => {
     expect([await received, await result]).toEqual([true, { delivered: 1, dropped: 1 }]);
   });
 
-  it('without maxWaitMs, a slow subscriber can take its time with the end of a message', async () => {
+  it('slow subscriber can take its time with the end of a message, since nobody waits for it', async () => {
     const { publisher, subscribe, advance } = await withPublisher('inproc', {
       subscriberBufferBytes: 8_388_608,
     });
     const [slow, healthy] = [await subscribe(), await subscribe()];
     collect(healthy);
-    const result = publisher.stream('t', file(), { maxWaitMs: Infinity });
+    const result = publisher.stream('t', file());
     await advance(20_000);
     expect([await isIntact(await take(slow)), await result]).toEqual([
       true,
       { delivered: 2, dropped: 0 },
     ]);
+  });
+
+  it('backlog of an earlier message does not make a subscriber late for the next one', async () => {
+    const { publisher, subscribe, advance, peer, server } = await withPublisher('inproc');
+    await subscribe();
+    const other = peer.subscribe('/p', 'b');
+    await other.ready;
+    const earlier = publisher.stream('a', file());
+    await settle();
+    const later = publisher.stream('b', file(), { maxWaitMs: 100 });
+    // This stands for a transport that buffers one piece more.
+    const chunks = (await take(other))[Symbol.asyncIterator]();
+    await chunks.next();
+    await advance(100);
+    expect(publisher.dropped).toBe(0);
+    await server.drain(0);
+    await Promise.all([earlier, later]);
   });
 
   it('frozen subscriber only delays one message, and is served again when it recovers', async () => {
@@ -208,11 +252,12 @@ describe('limits of a streamed publication', () => {
 
   it('source is closed if nobody subscribes', async () => {
     const { publisher } = await withPublisher('inproc');
-    const source = file(Infinity);
-    expect([await publisher.stream('t', source), source.isClosed]).toEqual([
-      { delivered: 0, dropped: 0 },
-      true,
-    ]);
+    const [source, idleSource] = [file(Infinity), new PassThrough()];
+    for (const each of [source, idleSource]) {
+      expect(await publisher.stream('t', each)).toEqual({ delivered: 0, dropped: 0 });
+    }
+    await settle();
+    expect([source.isClosed, idleSource.destroyed]).toEqual([true, true]);
     await expect(publisher.stream('t', source, { maxWaitMs: -1 })).rejects.toThrow(RangeError);
   });
 });
