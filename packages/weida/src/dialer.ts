@@ -4,6 +4,7 @@ import { APPLICATION_CODE } from '@aepkit/weida-codec';
 
 import { dispatch } from './dispatch.js';
 import { toWeidaError, WeidaError, type WeidaErrorCode } from './errors.js';
+import type { Reports } from './reports.js';
 import { respond, Session, type Transfer } from './session.js';
 import type { Connector, Link, StreamUse } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
@@ -56,9 +57,9 @@ export class Dialer {
     return this.#closed.signal.aborted;
   }
 
-  /** Whether the server may still send a report that this side has requested. */
-  get awaitsReport(): boolean {
-    return this.#lastSession?.reports.isWaiting === true;
+  /** The reports that this side has requested. Those of earlier connections ended with them. */
+  get reports(): Reports | undefined {
+    return this.#lastSession?.reports;
   }
 
   /** A HELLO timeout (cause `timeout`) is retried too, because the server may simply be full. */

@@ -172,9 +172,9 @@ export class Peer implements AsyncDisposable {
   }
 
   /**
-   * Rejects new calls, waits up to `timeoutMs` (30 seconds if omitted) for those in flight, and
-   * closes. Subscriptions end after the messages already received. Resolves to false if a transfer
-   * had to be aborted.
+   * Rejects new calls, waits up to `timeoutMs` (30 seconds if omitted) for those in flight and
+   * their reports, and closes. Subscriptions end after the messages already received. Resolves to
+   * false if a transfer or report had to be aborted.
    */
   async drain(timeoutMs: number = DEFAULT_TIMEOUT_MS): Promise<boolean> {
     checkDuration('timeoutMs', timeoutMs, 0);
@@ -182,7 +182,10 @@ export class Peer implements AsyncDisposable {
     const drainRoute = async ({ dialer, calls, idleTimer }: Route): Promise<boolean> => {
       clearTimeout(idleTimer);
       const deadline = performance.now() + timeoutMs;
-      const isDone = await this.#changed.until(() => calls.size === 0, timeoutMs);
+      const remainingMs = (): number => Math.max(0, Math.ceil(deadline - performance.now()));
+      const isDone =
+        (await this.#changed.until(() => calls.size === 0, timeoutMs)) &&
+        (await dialer.reports?.untilEnded(remainingMs())) !== false;
       for (const call of calls) {
         call.cancel(
           new WeidaError(
@@ -192,7 +195,7 @@ export class Peer implements AsyncDisposable {
         );
       }
       // Our HELLO or a report may still be in flight, and the server needs HELLO to handle a push.
-      await dialer.drain(isDone ? Math.max(0, Math.ceil(deadline - performance.now())) : 0);
+      await dialer.drain(isDone ? remainingMs() : 0);
       return isDone;
     };
     const routes = Array.from(this.#routes.values(), drainRoute);
@@ -272,7 +275,7 @@ export class Peer implements AsyncDisposable {
     const closeIfUnused = (): void => {
       // The timer restarts whenever a call ends.
       if (route.calls.size > 0) return;
-      if (route.dialer.awaitsReport) {
+      if (route.dialer.reports?.isWaiting === true) {
         idleTimer.refresh();
         return;
       }

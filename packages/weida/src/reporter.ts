@@ -51,6 +51,13 @@ export class Reporter {
     return this.#flush().finally(after(systemTimers, idleTimeoutMs, giveUp));
   }
 
+  async #open(): Promise<Stream> {
+    const stream = await this.#transfer.session.link.open(this.#opening);
+    // If the peer gives up, free the stream now, because there may never be another record.
+    void stream.failed().then(() => stream.cancel());
+    return stream;
+  }
+
   /** Resolves to false if no report was requested, or if this or an earlier write has failed. */
   async #write(): Promise<boolean> {
     const { session, header } = this.#transfer;
@@ -62,7 +69,7 @@ export class Reporter {
         this.#stream === undefined
           ? [encodeHead({ kind: 'CURSOR', reportId }, session.agreed)]
           : [];
-      this.#stream ??= await session.link.open(this.#opening);
+      this.#stream ??= await this.#open();
       const parts = [
         ...head,
         ...Array.from(this.#unsent, ([level, offset]) => encodeRecord({ level, offset })),

@@ -2,7 +2,6 @@
 // CURSOR stream (weida §6.7).
 import { after, backgroundTimers, checkDuration } from '@aepkit/utils';
 import {
-  APPLICATION_CODE,
   type CursorRecord,
   type FrameEvent,
   type FrameReader,
@@ -13,6 +12,7 @@ import { Cursor } from './cursor.js';
 import { WeidaError } from './errors.js';
 import type { Link } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
+import { Condition } from './waiting.js';
 
 /**
  * Asks the receiver of a message to report its progress (weida §6.7). It doesn't have to, and the
@@ -52,8 +52,9 @@ export class Reports {
   /** The open reports that this side has requested, by id. */
   readonly #openReports = new Map<
     Uint,
-    { readonly options: ReportOptions; readonly cursor: Cursor }
+    { readonly options: ReportOptions; readonly cursor: Cursor; stream?: Stream }
   >();
+  readonly #changed = new Condition();
   #lastId = 0;
 
   constructor(host: ReportHost) {
@@ -63,6 +64,11 @@ export class Reports {
   /** Whether a report that this side has requested is still open. */
   get isWaiting(): boolean {
     return this.#openReports.size > 0;
+  }
+
+  /** Resolves to true once no requested report is open, or to false on timeout. */
+  untilEnded(timeoutMs: number): Promise<boolean> {
+    return this.#changed.until(() => !this.isWaiting, timeoutMs);
   }
 
   /** Registers a report, and returns the fields that ask for it. */
@@ -97,11 +103,13 @@ export class Reports {
     return fields;
   }
 
-  /** Ends a requested report, unless it has already ended. */
+  /** Ends a requested report, unless it has already ended. An error also frees its stream. */
   end(reportId: Uint, error?: WeidaError): void {
     const report = this.#openReports.get(reportId);
     this.#openReports.delete(reportId);
+    if (error !== undefined) report?.stream?.cancel(error);
     report?.options.onEnd?.(error);
+    this.#changed.notify();
   }
 
   endAll(error: WeidaError): void {
@@ -109,23 +117,24 @@ export class Reports {
   }
 
   /**
-   * Forwards a report's records to its listener, or stops the stream if the report wasn't
-   * requested.
+   * Forwards a report's records to its listener, or cancels the stream if the report isn't open.
    */
   async read(
     stream: Stream,
     reportId: Uint,
     { reader, events }: { reader: FrameReader; events: readonly FrameEvent[] },
   ): Promise<void> {
-    const cursor = this.#openReports.get(reportId)?.cursor;
-    if (cursor === undefined) {
-      stream.stop(APPLICATION_CODE.canceled);
+    const report = this.#openReports.get(reportId);
+    if (report === undefined) {
+      // A socket can't carry a stop, so only closing it frees its slot.
+      stream.cancel();
       return;
     }
+    report.stream = stream;
     try {
       for (;;) {
         for (const event of events) {
-          if (event.type === 'record' && cursor.advance(event.record)) {
+          if (event.type === 'record' && report.cursor.advance(event.record)) {
             this.#openReports.get(reportId)?.options.onRecord(event.record);
           }
         }

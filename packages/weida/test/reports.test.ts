@@ -81,6 +81,25 @@ describe.each(TRANSPORTS)('reports over %s', (transport) => {
     expect(orders.map(({ records }) => records[0]?.offset)).toEqual([...orders.keys()]);
   });
 
+  it('drain waits for a report, and resolves to false if it has to cut one short', async () => {
+    const { server, peer, client } = await pair(transport);
+    const advance = stopTimers();
+    const jobs = server.pull('/j');
+    const [answered, ignored, other] = [order(5), order(5), client()];
+    await peer.push('/j', '', { report: answered.report });
+    const job = await take(jobs);
+    await other.push('/j', '', { report: ignored.report });
+    const drained = Promise.all([peer.drain(100), other.drain(100)]);
+    await advance(99);
+    await job.endReport();
+    await advance(1);
+    expect([await drained, await answered.ended, await ignored.ended]).toEqual([
+      [true, false],
+      'ok',
+      'shutdown',
+    ]);
+  });
+
   it('handler reports on its request, and the requester on the reply [W-147, W-243]', async () => {
     const { server, peer } = await pair(transport);
     const [onRequest, onReply] = [order(2), order(5)];
@@ -137,6 +156,46 @@ it('call with an invalid timeout for its report throws a RangeError', async () =
   const { peer } = await pair('inproc');
   const report = { ...order(5).report, timeoutMs: -1 };
   await expect(peer.request('/echo', '', { report })).rejects.toThrow(RangeError);
+});
+
+describe.each(['client', 'server'])('reports on a socket whose %s has few streams', (side) => {
+  async function withFewStreams() {
+    const limits = { maxLocalStreams: 4, maxParkedReverse: 1 };
+    const { server, client } = await pair('unix', {
+      endpointQueue: 1,
+      ...(side === 'server' ? limits : {}),
+    });
+    const peer = client(side === 'client' ? limits : { maxParkedReverse: 1 });
+    return { peer, jobs: server.pull('/j'), advance: stopTimers() };
+  }
+
+  it('unread pushes leave room for the reports that their puller awaits', async () => {
+    const { peer, jobs } = await withFewStreams();
+    const orders = Array.from({ length: 20 }, () => order(5));
+    const pushes = orders.map(({ report }) => peer.push('/j', '', { report }));
+    await settle();
+    for (const _ of orders) expect(await (await take(jobs)).endReport()).toBe(true);
+    await Promise.all([...pushes, ...orders.map(({ ended }) => ended)]);
+  });
+
+  it.each(['before', 'after'])(
+    'report that starts %s its timeout and never ends frees its stream',
+    async (start) => {
+      const { peer, jobs, advance } = await withFewStreams();
+      for (let left = 5; left > 0; left--) {
+        const { report, ended } = order(2, 5);
+        await peer.push('/j', '', { report: { ...report, timeoutMs: 100 } });
+        const job = await take(jobs);
+        if (start === 'before') job.report(2);
+        await advance(100);
+        expect(await ended).toBe('timeout');
+        if (start === 'after') job.report(2);
+      }
+      const { report, ended } = order(5);
+      await peer.push('/j', '', { report });
+      expect([await (await take(jobs)).endReport(), await ended]).toEqual([true, 'ok']);
+    },
+  );
 });
 
 describe('a report to a client on a socket', () => {

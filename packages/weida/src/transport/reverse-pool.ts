@@ -6,6 +6,7 @@ import { noop, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { Condition, Semaphore } from '../waiting.js';
 import { endOfBurst, nextReplacementTick } from './pacing.js';
+import { ReservedSlots } from './reserved-slots.js';
 import type { SocketStream } from './socket-stream.js';
 import { writeNow } from './system-calls.js';
 import type { Connection } from './unix-connection.js';
@@ -35,6 +36,7 @@ export class ReversePool {
    * need for CREDIT and CURSOR frames.
    */
   readonly #reverseSlots: Semaphore;
+  readonly #linkSlots: ReservedSlots;
   readonly #changed = new Condition();
   #closeReason: WeidaError | undefined;
 
@@ -42,6 +44,7 @@ export class ReversePool {
     this.#host = host;
     this.#size = maxParkedReverse;
     this.#reverseSlots = new Semaphore(Math.max(maxParkedReverse, Math.floor(maxLocalStreams / 2)));
+    this.#linkSlots = new ReservedSlots(host.slots, maxParkedReverse);
   }
 
   /** Resolves once the initial sockets are parked, or rejects if the pool closes first. */
@@ -74,10 +77,12 @@ export class ReversePool {
 
   /** Keeps one reverse connection parked until the pool closes. */
   async #keepParked(onParked: () => void): Promise<void> {
-    const semaphores = [this.#reverseSlots, this.#host.slots];
+    const semaphores = [this.#reverseSlots, this.#linkSlots];
     const release = (): void => semaphores.forEach((semaphore) => semaphore.release());
     while (this.#closeReason === undefined) {
-      for (const semaphore of semaphores) if (!semaphore.tryAcquire()) await semaphore.wait();
+      for (const semaphore of semaphores) {
+        await new Promise<void>((resolve) => semaphore.acquire(resolve));
+      }
       // Retry on any error. If the server is gone, the control connection reports it and ends this
       // loop.
       const connection = await this.#host.openSocket().catch(noop);

@@ -20,6 +20,7 @@ import { Link, type LinkHandler, type StopListening, type UnixPeer } from './lin
 import { belongsToGroup, type LocalCredentials, type LocalGroup } from './local-group.js';
 import { OpenQueue } from './open-queue.js';
 import { endOfBurst } from './pacing.js';
+import { ReservedSlots } from './reserved-slots.js';
 import { bindSocketFile } from './socket-file.js';
 import { EMPTY, onPeerGone, SocketStream, toWire } from './socket-stream.js';
 import type { Stream } from './stream.js';
@@ -160,9 +161,8 @@ class Acceptor {
     const link = this.#links.get(groupKey(preamble.token));
     const credentials = { user: identity.uid, pid: identity.pid };
     if (link !== undefined && belongsToGroup(preamble.token, credentials, link)) {
-      this.#admit(pending, link.slots, () =>
-        preamble.role === 'transfer' ? link.add(pending) : link.park(pending.socket),
-      );
+      if (preamble.role === 'transfer') this.#admit(pending, link.slots, () => link.add(pending));
+      else this.#admit(pending, link.reverseSlots, () => link.park(pending.socket));
     } else if (link === undefined && preamble.role === 'reverse') {
       // Probably parked by a subscriber that just left, so nothing is lost.
       this.#drop(pending);
@@ -173,7 +173,7 @@ class Acceptor {
   }
 
   /** Calls back when there is a free slot. Until then, the socket is not read. */
-  #admit(pending: PendingSocket, slots: Semaphore, callback: () => void): void {
+  #admit(pending: PendingSocket, slots: Semaphore | ReservedSlots, callback: () => void): void {
     if (!slots.isFree) pending.socket.pause();
     pending.stopWaiting = slots.acquire(() => {
       this.#pendingSockets.delete(pending);
@@ -244,6 +244,7 @@ function pipeToStream(stream: SocketStream, { socket, rest }: PendingSocket): vo
 class ServerLink extends Link implements LocalGroup {
   readonly token = randomBytes(GROUP_TOKEN_BYTES);
   readonly credentials: LocalCredentials;
+  readonly reverseSlots = new ReservedSlots(this.slots, this.settings.maxParkedReverse);
   readonly #control: PendingSocket;
   readonly #helloStream: SocketStream;
   readonly #parked = new Set<Socket>();
@@ -314,7 +315,7 @@ class ServerLink extends Link implements LocalGroup {
       if (this.#parked.has(socket)) socket.write(EMPTY);
     });
     socket.on('close', () => {
-      if (this.#parked.delete(socket)) this.slots.release();
+      if (this.#parked.delete(socket)) this.reverseSlots.release();
     });
     socket.resume();
     if (socket.readableEnded) socket.write(EMPTY);
@@ -327,9 +328,8 @@ class ServerLink extends Link implements LocalGroup {
     const [socket] = this.#parked;
     if (socket === undefined || !this.live) return undefined;
     this.#parked.delete(socket);
-    const stream = this.releaseSlotOnClose(
-      new SocketStream(socket, 'reverse', this.settings, this.#helloStream.framing),
-    );
+    const stream = new SocketStream(socket, 'reverse', this.settings, this.#helloStream.framing);
+    stream.onClose(() => this.reverseSlots.release());
     if (!this.#hasDelayedClose) {
       stream.closeAfter = endOfBurst().then(() => {
         this.#hasDelayedClose = false;
