@@ -205,8 +205,8 @@ describe('limits of a streamed publication', () => {
   });
 
   it('backlog of an earlier message does not make a subscriber late for the next one', async () => {
-    const { publisher, subscribe, advance, peer, server } = await withPublisher('inproc');
-    await subscribe();
+    const { publisher, subscribe, advance, peer } = await withPublisher('inproc');
+    const busy = await subscribe();
     const other = peer.subscribe('/p', 'b');
     await other.ready;
     const earlier = publisher.stream('a', file());
@@ -216,9 +216,9 @@ describe('limits of a streamed publication', () => {
     const chunks = (await take(other))[Symbol.asyncIterator]();
     await chunks.next();
     await advance(100);
-    expect(publisher.dropped).toBe(0);
-    await server.drain(0);
-    await Promise.all([earlier, later]);
+    collect(busy);
+    while ((await chunks.next()).done !== true);
+    expect(await Promise.all([earlier, later])).toMatchObject([{ delivered: 1 }, { delivered: 2 }]);
   });
 
   it('frozen subscriber only delays one message, and is served again when it recovers', async () => {
