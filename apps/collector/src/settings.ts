@@ -76,8 +76,8 @@ export function unusedError(key: string, kind = 'folder'): Error {
 
 /** Names our settings, where a log's error names its options. */
 export function describeError(error: Error): string {
-  if (own(error, 'code') !== 'limit-unset') return error.message;
-  const { option, recorded, problem } = error as UnsetLimitError;
+  if (!isUnsetLimit(error)) return error.message;
+  const { option, recorded, problem } = error;
   const [key, unit, max] =
     option === 'maxBytes' ? ['store-mb', MB, MAX_MB] : ['store-days', DAY_MS, MAX_DAYS];
   const value =
@@ -85,4 +85,9 @@ export function describeError(error: Error): string {
       ? 'and the limit that it had'
       : Math.min(Math.ceil(recorded / unit), max);
   return `${problem}. To keep them, start with --${key} ${value}. A lower value deletes them`;
+}
+
+/** A plugin's log may have its own copy of the class. */
+function isUnsetLimit(error: Error): error is UnsetLimitError {
+  return own(error, 'code') === 'limit-unset';
 }

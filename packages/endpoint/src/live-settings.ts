@@ -119,7 +119,8 @@ export class LiveSettings implements SettingsControl {
     const isOverridden = !['file', 'default'].includes(this.#origins.token ?? 'default');
     if (token === undefined || file === undefined || isOverridden) return false;
     const text = await readFile(file, 'utf8').catch(() => '');
-    return !(text.match(/^\s*["']?token["']?\s*=[^#\n]*/m)?.[0].includes(token) ?? false);
+    const [line = ''] = /^\s*["']?token["']?\s*=[^#\n]*/m.exec(text) ?? [];
+    return !line.includes(token);
   }
 
   async #reload(): Promise<AllValues> {

@@ -5,7 +5,8 @@ import { RouteError } from '@aepkit/plugin';
 import { FROM_LOOPBACK } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { addHealthRoutes, Router, VERSION } from '../src/router.js';
+import { addHealthRoutes, type HealthSources } from '../src/health.js';
+import { Router, VERSION } from '../src/router.js';
 
 class OwnError extends Error {}
 
@@ -14,7 +15,7 @@ function routes(onError: (error: unknown) => void = () => undefined) {
   router.mapErrors((error) =>
     error instanceof OwnError ? new RouteError(418, 'teapot', error.message) : undefined,
   );
-  addHealthRoutes(router, { problem: () => undefined });
+  addHealthRoutes(router, { hub: {}, store: {}, watermarks: {} } as HealthSources);
   const request = async (path: string, init: RequestInit = {}) => {
     const response = await router.app.request(
       `http://localhost${path}`,

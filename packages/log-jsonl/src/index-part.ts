@@ -136,7 +136,7 @@ export class Part {
     return summary;
   }
 
-  /** Builds the entries from the log, unless the part is open. One that can grow stays in memory. */
+  /** Builds the entries, unless `open` has found them. A part that can grow stays in memory. */
   async load(): Promise<void> {
     if (this.#entries instanceof IndexFile) return;
     if (this.#context.segments.isOpen(this.segment)) this.#entries = await this.#scan();

@@ -49,8 +49,7 @@ export async function* replaySession(
   const [oldest] = index.partsWith(keyOfSession(session));
   const start = after === undefined ? EVERYTHING : await findStart(view, after);
   let { hasGap, unconfirmed } = start;
-  // The index doesn't list what was already unreadable, so only a jump in position gives it away.
-  const damageStart = index.parts.find(({ segment }) => segment.isDamaged)?.after ?? Infinity;
+  const damageStart = findDamageStart(index);
   let previous = after;
   for await (const page of readInOrder(view, start.isDue, oldest)) {
     const steps: Replayed[] = [];
@@ -72,9 +71,18 @@ export async function* replaySession(
     yield steps;
   }
 
-  if (hasGap) yield [{ type: 'session-end', session, gap: true }];
-  else if (unconfirmed !== undefined) yield [unknownSessionEnd(session, unconfirmed)];
-  else yield [{ type: 'session-end', session }];
+  yield [toEnd(session, { hasGap, unconfirmed })];
+}
+
+/** The index doesn't list what was already unreadable, so only a jump in position gives it away. */
+function findDamageStart({ parts }: SessionIndex): LogOffset {
+  return parts.find(({ segment }) => segment.isDamaged)?.after ?? Infinity;
+}
+
+function toEnd(session: string, { hasGap, unconfirmed }: Omit<Start, 'isDue'>): Replayed {
+  if (hasGap) return { type: 'session-end', session, gap: true };
+  if (unconfirmed !== undefined) return unknownSessionEnd(session, unconfirmed);
+  return { type: 'session-end', session };
 }
 
 /**

@@ -36,7 +36,7 @@ export function withReserve(history: History, data: string): History {
     ...history,
     delete: (sessionIds) => balanceReserve(data).then(() => history.delete(sessionIds)),
     prune: (retention) => balanceReserve(data).then(() => history.prune(retention)),
-    // Closing frees the temporary files. If the reserve is used up, the next start needs that space.
+    // Closing frees the temporary files. Without a reserve, the next start needs that space.
     async close() {
       await history.close();
       const options = { flag: 'wx', mode: 0o600 };
