@@ -55,7 +55,7 @@ export async function publishOwnerToken(
       if (!isDiskFull(error)) throw error;
       log.warn(
         { file },
-        "the disk is full, so until there's room for the owner token, aep commands need --url and a token",
+        "the disk is full, so until there's room for the owner token, local commands need --url and a token",
       );
       retrying = retry();
     }),
