@@ -121,6 +121,9 @@ describe.for(['tmux', 'Zellij', 'kitty'] as const)('%s', (program) => {
     expect(other.terminal.pane).not.toBe(pane.terminal.pane);
 
     await pane.focus();
+    // kitty can report a new title later than the text that follows it.
+    const readTitle = async () => (await pane.read()).title;
+    await expect.poll(readTitle, SLOW).toBe(program === 'Zellij' ? undefined : 'a | b');
     const seen = await pane.read();
     const text = seen.lines.map((cells) =>
       cells
@@ -129,7 +132,6 @@ describe.for(['tmux', 'Zellij', 'kitty'] as const)('%s', (program) => {
         .trim(),
     );
     expect(text).toContain('ready');
-    expect(seen.title).toBe(program === 'Zellij' ? undefined : 'a | b');
     expect([text.indexOf('ready'), undefined]).toContain(seen.cursorLine);
     const long = 'é'.repeat(10_000);
     await pane.paste(['--a $b\\n\n', long], seen);
