@@ -54,8 +54,8 @@ export class Retention {
   }
 
   /**
-   * Returns how many of the oldest files have to go. The size limit never leaves less than half of
-   * itself, since a single batch can be larger than all the others together.
+   * Returns how many of the oldest files have to go. At least half of the size limit is always
+   * kept, since a single batch can be larger than all the others together.
    */
   countSurplus(files: readonly Piece[], totalBytes: number): number {
     let bytes = totalBytes;
@@ -64,7 +64,7 @@ export class Retention {
       const isOverLimit = bytes > this.maxBytes;
       bytes -= this.weigh(file);
       if (this.isTooOld(file) || (isOverLimit && bytes >= this.maxBytes / 2)) count = index + 1;
-      // A file from a clock that was ahead goes with the next one, rather than holding up all.
+      // A file that's dated in the future expires with the next one, so it can't block the rest.
       else if (file.newestAt <= Date.now()) break;
     }
     return count;
