@@ -50,7 +50,8 @@ it('Enter waits for the best match, and the palette also finds settings and numb
 
   await find(page, 'retention');
   await page.keyboard.press('Enter');
-  await page.locator(':focus').getByText('Keep sessions for').waitFor();
+  // The whole view has the focus first, and contains the same text.
+  await page.locator('.setting:focus').getByText('Keep sessions for').waitFor();
   await press(page, 'Tab', page.getByLabel('Keep sessions for'));
 
   await find(page, `#${await collector.idOf('old')}`);
