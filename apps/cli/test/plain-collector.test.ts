@@ -133,3 +133,15 @@ it("an agent's plain collector gets neither the user's data folder nor their set
   expect(existsSync(other.file(DATA))).toBe(false);
   await scratch.stop();
 });
+
+it.each(['--data aep --store aep/events', '--store events --data events/aep'])(
+  'an agent can keep one folder inside the other: %s',
+  async (flags) => {
+    await using other = await tempDir();
+    await writeFiles(other, { 'shop/.git/HEAD': '' });
+    const args = ['collector', ...flags.split(' ')];
+    const scratch = aepIn(other.path).start(args, { CLAUDECODE: '1' }, other.file('shop'));
+    const [, place] = await scratch.output(/ready at .* in ([^,]+),/).finally(() => scratch.stop());
+    expect(place).toContain('scratch');
+  },
+);

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 
-import { isSamePath } from '@aepkit/agents/folders';
+import { isInFolder, isSamePath } from '@aepkit/agents/folders';
 import type { Server } from '@aepkit/commands/server';
 import {
   configPath,
@@ -22,6 +22,7 @@ import {
   type Servers,
 } from '@aepkit/monitor-commands';
 import { ignoreErrors } from '@aepkit/utils';
+import { realPath } from '@aepkit/utils/files';
 
 import { findAgent } from './agent.js';
 import {
@@ -108,8 +109,12 @@ export async function prepareScratchSources(
   const requestedStore = findStore(agentChoices);
   if (requestedStore !== undefined) {
     // Without `--data`, the store's folder serves as both, so the user's stays out of reach.
+    const requestedData = flags.data === undefined ? requestedStore : requestedFolder;
+    // Only an empty folder can become a link, so the outer one goes first.
+    if (isInFolder(realPath(requestedStore), realPath(requestedData)))
+      await openScratch(requestedData);
     const store = await openScratch(requestedStore);
-    const data = flags.data === undefined ? store : await openScratch(requestedFolder);
+    const data = await openScratch(requestedData);
     return { options: { ...options, store, data } };
   }
 
