@@ -16,8 +16,8 @@ import {
   testDatabase,
   testDurableLog,
   testEveryLog,
+  testSharedLog,
 } from '../plugins/subscriptions/log-cases.js';
-import { take } from '../plugins/subscriptions/support.js';
 
 const postgres = hasPostgres ? await startPostgres() : undefined;
 afterAll(() => postgres?.remove());
@@ -50,6 +50,7 @@ describe('in PostgreSQL', () => {
   testEveryLog(inPostgres);
   testDurableLog(inPostgres);
   testDatabase(inPostgres);
+  testSharedLog(inPostgres);
 });
 
 it("a power failure that undoes a cursor's Event costs a gap, and repeats nothing", async () => {
@@ -67,17 +68,4 @@ it("a power failure that undoes a cursor's Event costs a gap, and repeats nothin
   const second = await start(storage);
   await second.add(['a', 'b']);
   expect(await second.replay(cursor)).toEqual(['gap', 'a', 'b']);
-});
-
-it("a replica delivers another one's Events, and accepts its cursors", async () => {
-  const storage = await inPostgres();
-  const [one, two] = [await start(storage), await start(storage)];
-  const subscription = two.subscribe();
-  await subscription.opened;
-  await one.add(['a']);
-  const cursor = await one.head();
-  await one.add(['b', 'c']);
-  expect(await two.replay(cursor)).toEqual(['b', 'c']);
-  const [, second] = await take(subscription, 2);
-  expect(await one.replay(second?.delivery?.cursor)).toEqual(['c']);
 });

@@ -1,4 +1,4 @@
-// Subscriptions behave the same on every log. The monitor's history runs these cases too.
+// Subscriptions behave the same on every log. `history` and `log-nats` run these cases too.
 import { cp, rm } from 'node:fs/promises';
 
 import { parseEvent } from '@aepkit/envelope';
@@ -69,8 +69,11 @@ export function testEveryLog(create: Create): void {
     await log.append(events.slice(0, 500));
     const taken = take(subscribe({ from: 'all' }), events.length);
     for (let at = 500; at < events.length; at += 5) await log.append(events.slice(at, at + 5));
-    const sequences = (await taken).map(({ delivery }) => delivery?.sequence);
-    expect(sequences).toEqual(events.map((_, index) => index + 1));
+    const messages = await taken;
+    expect(messages).toMatchObject(events.map(({ event }) => ({ aep_event: { id: event.id } })));
+    const sequences = messages.map(({ delivery }) => delivery!.sequence!);
+    expect(sequences).toEqual([...new Set(sequences)].sort((a, b) => a - b));
+    expect(sequences.at(-1)).toBe(log.offset());
   });
 
   it('a malformed, forged or foreign cursor is reported as a gap [S-098]', async () => {
@@ -168,5 +171,20 @@ export function testDatabase(create: Create): void {
     expect(await take(subscription, 1)).toMatchObject([{ session_id: 'of-ann' }]);
     expect(await replay(cursor, {}, headers)).toEqual(['of-ann']);
     expect(await replay('earliest', {}, headers)).toEqual(['of-ann']);
+  });
+}
+
+export function testSharedLog(create: Create): void {
+  it("a replica delivers another one's Events, and accepts its cursors", async () => {
+    const storage = await create();
+    const [one, two] = [await start(storage), await start(storage)];
+    const subscription = two.subscribe();
+    await subscription.opened;
+    await one.add(['a']);
+    const cursor = await one.head();
+    await one.add(['b', 'c']);
+    expect(await two.replay(cursor)).toEqual(['b', 'c']);
+    const [, second] = await take(subscription, 2);
+    expect(await one.replay(second?.delivery?.cursor)).toEqual(['c']);
   });
 }
