@@ -64,8 +64,8 @@ export class Retention {
       const isOverLimit = bytes > this.maxBytes;
       bytes -= this.weigh(file);
       if (this.isTooOld(file) || (isOverLimit && bytes >= this.maxBytes / 2)) count = index + 1;
-      // A file that's dated in the future expires with the next one, so it can't block the rest.
-      else if (file.newestAt <= Date.now()) break;
+      // A file that's dated far in the future expires with the next one, so it can't block the rest.
+      else if (file.newestAt - Date.now() <= this.retentionMs) break;
     }
     return count;
   }
@@ -78,7 +78,7 @@ export class Retention {
     let position = 0;
     await segment.forEachBatch(0, ({ size, time }) => {
       let piece = pieces.at(-1);
-      if (piece === undefined || this.isFull(piece.bytes, time - piece.oldestAt)) {
+      if (piece === undefined || this.isFull(piece.bytes, Math.abs(time - piece.oldestAt))) {
         piece = { position, bytes: 0, oldestAt: time, newestAt: time };
         pieces.push(piece);
       }

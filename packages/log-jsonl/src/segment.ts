@@ -60,7 +60,7 @@ export class Segment {
   /** The file's size, including a torn batch. */
   bytes = 0;
   modifiedAt = 0;
-  /** When its first and its newest batch were written, in Unix milliseconds. */
+  /** When its oldest and its newest batch were written, in Unix milliseconds. */
   oldestAt = 0;
   newestAt = 0;
   /** Where its last batch starts. */
@@ -179,7 +179,7 @@ export class Segment {
     block.end = end;
     this.end = end;
     this.lastPosition = position;
-    this.oldestAt ||= time;
+    this.oldestAt = Math.min(this.oldestAt || time, time);
     this.newestAt = Math.max(this.newestAt, time);
     if (missed !== undefined) this.losses.push(after);
     for (const [name, text] of bookmarks) this.bookmarks.set(name, text);

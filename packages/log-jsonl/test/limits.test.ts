@@ -275,6 +275,33 @@ describe('a limit of age', () => {
     expect(await read(await open(TWO_HOURS))).toEqual(['gap']);
   });
 
+  it('keeps the files before one from a clock that was a year behind', async () => {
+    fakeClock();
+    const { open } = await setup();
+    const today = Date.now();
+    const before = await open(TWO_HOURS);
+    for (const [seq, behindMs] of [0, 365 * DAY_MS, 60_000].entries()) {
+      vi.setSystemTime(today - behindMs);
+      await before.append([event(seq)]);
+    }
+    await before.close();
+    expect(await read(await open(TWO_HOURS))).toEqual([0, 1, 2]);
+  });
+
+  it('that is new also splits a file whose first batch is dated in the future', async () => {
+    fakeClock();
+    const { open } = await setup();
+    const today = Date.now();
+    vi.setSystemTime(today + 365 * DAY_MS);
+    const before = await open();
+    for (const [seq, days] of [365, -2, -1, 0].entries()) {
+      vi.setSystemTime(today + days * DAY_MS);
+      await before.append([event(seq)]);
+    }
+    await before.close();
+    expect(await read(await open(TWO_HOURS))).toEqual(['gap', 3]);
+  });
+
   it('frees a disk that the last file has filled', async () => {
     const clock = fakeClock();
     const { open, files } = await setup();

@@ -1,6 +1,7 @@
 import { buildWire } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
 
+import { expire } from '../../src/retention.js';
 import { db, open, useDatabase } from './support.js';
 
 const DAY_MS = 86_400_000;
@@ -44,3 +45,19 @@ it('a log that was switched off for two weeks opens', async () => {
   await storeUnrecorded(21.5, 14);
   expect((await open()).offset()).toBe(2);
 });
+
+it.each([
+  { clock: 'behind', ages: [8, 1, 365, 0], kept: 3 },
+  { clock: 'ahead', ages: [8, -365, 8, 0], kept: 1 },
+])(
+  "a commit from a clock that was a year $clock doesn't change when others expire",
+  async ({ ages, kept }) => {
+    const log = await open();
+    for (const seq of ages.keys()) await log.append([buildWire({ id: `e${seq}`, seq })]);
+    await log.close();
+    await db.read(`UPDATE aepkit.commits
+    SET at = now() - interval '1 day' * (ARRAY[${ages.join()}])[pos] WHERE pos > 0`);
+    await expire(db.read, 7 * DAY_MS);
+    expect(await db.read('SELECT FROM aepkit.events')).toHaveLength(kept);
+  },
+);
