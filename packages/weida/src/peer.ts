@@ -60,6 +60,8 @@ interface Call {
   readonly stream: Stream;
   readonly header: DataFrame;
   readonly upload: (head: Uint8Array) => Promise<void>;
+  /** Ends the call's report, if it has one, and returns the error that ended it. */
+  readonly fail: (cause: unknown) => WeidaError;
 }
 
 /**
@@ -124,16 +126,11 @@ export class Peer implements AsyncDisposable {
       path,
       payload,
       options,
-      async ({ session, stream, header, upload }) => {
-        const fail = (cause: unknown): WeidaError => {
-          const error = toWeidaError(cause);
-          if (header.reportId !== undefined) session.reports.end(header.reportId, error);
-          return error;
-        };
+      async ({ session, stream, header, upload, fail }) => {
         try {
           await upload(session.encodeNumbered(header));
         } catch (error) {
-          throw fail(stream.mayHaveArrived ? asIndeterminate(error) : error);
+          throw stream.mayHaveArrived ? asIndeterminate(error) : error;
         }
         session.untilReceived(stream).catch((cause: unknown) => {
           const error = fail(cause);
@@ -258,7 +255,13 @@ export class Peer implements AsyncDisposable {
         await writeTransfer(stream, head, body).finally(() => timer.restartIfSuspended());
       };
       const reportFields = report && session.reports.requestWithTimeout(report, stream);
-      return await run({ session, stream, header: { ...header, ...reportFields }, upload });
+      const fail = (cause: unknown): WeidaError => {
+        const error = toWeidaError(cause);
+        if (reportFields !== undefined) session.reports.end(reportFields.reportId, error);
+        return error;
+      };
+      const call = { session, stream, header: { ...header, ...reportFields }, upload, fail };
+      return await run(call).catch((cause: unknown) => Promise.reject(fail(cause)));
     } catch (cause) {
       openedStream?.cancel();
       throw toWeidaError(cause);

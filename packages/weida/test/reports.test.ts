@@ -100,6 +100,16 @@ describe.each(TRANSPORTS)('reports over %s', (transport) => {
     ]);
   });
 
+  it('request that fails ends its report, so drain does not wait for it', async () => {
+    const { peer } = await pair(transport);
+    const advance = stopTimers();
+    const { report, ended } = order(5);
+    const code = await codeOf(peer.request('/missing', '', { report }));
+    const drained = peer.drain(100);
+    await advance(100);
+    expect([await drained, await ended]).toEqual([true, code]);
+  });
+
   it('handler reports on its request, and the requester on the reply [W-147, W-243]', async () => {
     const { server, peer } = await pair(transport);
     const [onRequest, onReply] = [order(2), order(5)];
