@@ -13,6 +13,10 @@ import { Cancellation, Condition } from './waiting.js';
 
 /** The minimum charge per piece, so that tiny pieces can't exhaust memory. */
 const MIN_PIECE_BYTES = 256;
+/** How much of a subscriber's buffer one streamed message may fill. */
+const MESSAGE_SHARE = 1 / 2;
+/** How much all of them may fill together. The rest stays free for `publish`. */
+const TOTAL_SHARE = 3 / 4;
 
 /** A subscriber, and the encoded header of its copy. */
 export interface Recipient {
@@ -80,7 +84,7 @@ class StreamedCopy {
   readonly #cancellation = new Cancellation();
   readonly #stream: Promise<Stream>;
   readonly #inOrder = serial();
-  readonly #maxBytes: number;
+  readonly #bufferBytes: number;
   #queuedBytes = 0;
   #isOpen = false;
   #cancelStallTimer: (() => void) | undefined;
@@ -91,7 +95,7 @@ class StreamedCopy {
     this.client = client;
     this.#changed = changed;
     this.#allowanceMs = maxWaitMs;
-    this.#maxBytes = client.session.link.settings.subscriberBufferBytes / 2;
+    this.#bufferBytes = client.session.link.settings.subscriberBufferBytes;
     this.#stream = this.#open();
     this.write(head, 'more');
   }
@@ -102,20 +106,26 @@ class StreamedCopy {
   }
 
   /**
-   * Half of the buffer stays free for `publish`. An idle copy always has room, or another stream
-   * that the subscriber means to read later could block this one.
+   * An idle copy always has room, or another stream that the subscriber means to read later could
+   * block this one.
    */
   get hasRoom(): boolean {
-    return this.isDropped || this.isIdle || this.client.buffer.usedBytes < this.#maxBytes;
+    const { usedBytes } = this.client.buffer;
+    return this.isDropped || this.isIdle || usedBytes < this.#bufferBytes * MESSAGE_SHARE;
   }
 
   /**
-   * Whether an idle copy has to wait for this one. Only this message's backlog counts once its
-   * stream is open. While all subscribers are reading an earlier message, one copy can be idle just
-   * because its transport buffers more.
+   * Whether an idle copy has to wait for this one. While all subscribers are reading an earlier
+   * message, one copy can be idle just because its transport buffers more. So the backlog of other
+   * messages only counts once the buffer is nearly full.
    */
   get isLagging(): boolean {
-    return !this.hasRoom && (!this.#isOpen || this.#queuedBytes >= this.#maxBytes);
+    if (this.hasRoom) return false;
+    return (
+      !this.#isOpen ||
+      this.#queuedBytes >= this.#bufferBytes * MESSAGE_SHARE ||
+      this.client.buffer.usedBytes >= this.#bufferBytes * TOTAL_SHARE
+    );
   }
 
   /** Queues a write, and charges it to the subscriber's buffer until it completes. */

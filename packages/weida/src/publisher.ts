@@ -122,8 +122,8 @@ export class Publisher {
    * `maxWaitMs`. If none is left, the source is closed early. Subscribers give up on a source that
    * pauses for longer than their own `idleTimeoutMs`.
    *
-   * @throws {@link WeidaError} `internal` if the source throws, `invalid-argument` if the message
-   * is invalid, or `shutdown` if the publisher is closed
+   * @throws {@link WeidaError} `internal` if the source throws while a subscriber is left,
+   * `invalid-argument` if the message is invalid, or `shutdown` if the publisher is closed
    * @throws RangeError if `maxWaitMs` is invalid
    */
   async stream(

@@ -205,7 +205,9 @@ describe('limits of a streamed publication', () => {
   });
 
   it('backlog of an earlier message does not make a subscriber late for the next one', async () => {
-    const { publisher, subscribe, advance, peer } = await withPublisher('inproc');
+    const { publisher, subscribe, advance, peer } = await withPublisher('inproc', {
+      subscriberBufferBytes: 6 * BUFFER_BYTES,
+    });
     const busy = await subscribe();
     const other = peer.subscribe('/p', 'b');
     await other.ready;
@@ -219,6 +221,20 @@ describe('limits of a streamed publication', () => {
     collect(busy);
     while ((await chunks.next()).done !== true);
     expect(await Promise.all([earlier, later])).toMatchObject([{ delivered: 1 }, { delivered: 2 }]);
+  });
+
+  it("concurrent messages share a slow subscriber's buffer, and leave room for small ones", async () => {
+    const { publisher, subscribe } = await withPublisher('inproc', {
+      subscriberBufferBytes: 6 * BUFFER_BYTES,
+    });
+    const [slow, fast] = [await subscribe(), await subscribe()];
+    const results = Promise.all(['a', 'b', 'c'].map((topic) => publisher.stream(topic, file())));
+    const received = [await take(fast), await take(fast), await take(fast)].map(isIntact);
+    await settle();
+    expect(publisher.publish('d', 'small')).toBe(2);
+    collect(slow);
+    expect(await Promise.all(received)).toEqual([true, true, true]);
+    expect(await results).toMatchObject([{ delivered: 2 }, { delivered: 2 }, { delivered: 2 }]);
   });
 
   it('frozen subscriber only delays one message, and is served again when it recovers', async () => {
