@@ -5,6 +5,7 @@ import { memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
+import { replaceFile } from '@aepkit/utils/files';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { startEndpoint } from '../src/index.js';
@@ -52,9 +53,8 @@ it('a file with a bad line grants nothing, but revokes the tokens whose lines ha
 it('a file that others can read still revokes, and cannot bring a token back', async () => {
   needs('file modes');
   await using server = await serve([KIM, LEE]);
-  await chmod(server.tokenFile, 0o644);
   for (const text of [KIM, KIM + LEE]) {
-    await writeFile(server.tokenFile, text);
+    await replaceFile(server.tokenFile, text, { mode: 0o644 });
     await server.reload();
     expect(await working(server, 'kim', 'lee')).toEqual(['kim']);
   }
@@ -99,29 +99,47 @@ it('the old value of the token setting stops working, even if the token file is 
   expect(await working(server, 'kim', 'old', 'new')).toEqual(['kim', 'new']);
 });
 
+/** Starts with Kim's token in a settings file. `failReload` replaces that file with a bad one. */
+async function serveFromSettings() {
+  const dir = await tempDir();
+  onTestFinished(dir.remove);
+  const config = dir.file('config.toml');
+  const setting = `token = "sha256:${hash('sha256', secret('kim'))}"\n`;
+  await writeFile(config, setting, { mode: 0o600 });
+  const endpoint = await startEndpoint({
+    role: 'relay',
+    store: { settings: {}, open: () => ({ id: 'a', events: memoryLog(new ReplayBuffer()) }) },
+    plugins: [],
+    sources: { config, options: { port: 0 } },
+  });
+  onTestFinished(() => endpoint.close());
+  return {
+    setting,
+    get: (path: string, name = '') =>
+      fetch(endpoint.url + path, { headers: { authorization: `Bearer ${secret(name)}` } }),
+    async failReload(text: string): Promise<void> {
+      await writeFile(config, text);
+      await expect(endpoint.reload()).rejects.toThrow();
+    },
+  };
+}
+
 it.each(['# ', 'old-'])(
   'a broken settings file revokes its token only once %j precedes it',
   async (prefix) => {
-    await using dir = await tempDir();
-    const config = dir.file('config.toml');
-    const setting = `token = "sha256:${hash('sha256', secret('kim'))}"\n`;
-    await writeFile(config, setting, { mode: 0o600 });
-    const endpoint = await startEndpoint({
-      role: 'relay',
-      store: { settings: {}, open: () => ({ id: 'a', events: memoryLog(new ReplayBuffer()) }) },
-      plugins: [],
-      sources: { config, options: { port: 0 } },
-    });
-    onTestFinished(() => endpoint.close());
-    async function statusWith(text: string): Promise<number> {
-      await writeFile(config, `${text}this is not TOML`);
-      await expect(endpoint.reload()).rejects.toThrow();
-      const headers = { authorization: `Bearer ${secret('kim')}` };
-      return (await fetch(`${endpoint.url}/metrics`, { headers })).status;
-    }
-    expect([await statusWith(setting), await statusWith(prefix + setting)]).toEqual([200, 401]);
+    const server = await serveFromSettings();
+    await server.failReload(`${server.setting}this is not TOML`);
+    expect(await working(server, 'kim')).toEqual(['kim']);
+    await server.failReload(`${prefix}${server.setting}this is not TOML`);
+    expect(await working(server, 'kim')).toEqual([]);
   },
 );
+
+it('a reload refuses a plaintext token in the settings file, as a start does', async () => {
+  const server = await serveFromSettings();
+  await server.failReload(`token = "${secret('lee')}"`);
+  expect(await working(server, 'kim', 'lee')).toEqual([]);
+});
 
 it('a sender can use its old and its new token at once, and keeps its sessions', async () => {
   const [old, next] = [`bot all ${secret('old')}\n`, `bot all ${secret('new')}\n`];
