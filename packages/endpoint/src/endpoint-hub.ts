@@ -51,6 +51,7 @@ export class EndpointHub extends Hub {
     400: 0,
     401: 0,
     403: 0,
+    409: 0,
     413: 0,
     429: 0,
     500: 0,

@@ -206,6 +206,7 @@ it('metrics count what happened, name no token or session, and have a scope that
       'aep_ingested_events_total{outcome="stored"} 8',
       'aep_ingested_events_total{outcome="duplicate"} 1',
       'aep_rejected_requests_total{status="403"} 2',
+      'aep_rejected_requests_total{status="409"} 0',
       'aep_delivered_events_total 5',
       'aep_replay_misses_total 1',
       'aep_connections 1',
