@@ -1,6 +1,6 @@
 import type { Socket } from 'node:dgram';
 
-import { checkInteger } from '@aepkit/utils';
+import { checkInteger, withResolvers } from '@aepkit/utils';
 
 import { type ConnectionHost, QuicConnection } from './connection.js';
 import { QuicError } from './errors.js';
@@ -58,7 +58,7 @@ export class Endpoint implements ConnectionHost {
       throw new QuicError('unreachable', `cannot connect to ${remote.address}. Check the address`);
     }
 
-    const handshake = Promise.withResolvers<QuicError | undefined>();
+    const handshake = withResolvers<QuicError | undefined>();
     const connection = this.#addConnection(handle, remote, handshake.resolve);
     const onAbort = (): void => connection.abort(new QuicError('unreachable'));
     this.#socket.ref();

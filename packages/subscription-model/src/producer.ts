@@ -1,3 +1,5 @@
+import { groupBy } from '@aepkit/utils';
+
 import { StreamError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import { DEFAULT_VERSION, isControlType, type Message, parseMessage } from './message.js';
@@ -172,7 +174,7 @@ export class SubscriptionProducer<I = unknown> {
       .filter(({ liveAfter }) =>
         entry.stored ? entry.order > liveAfter : entry.order >= liveAfter,
       );
-    for (const [session, subscriptions] of Map.groupBy(matching, ({ session }) => session)) {
+    for (const [session, subscriptions] of groupBy(matching, ({ session }) => session)) {
       session.offer(entry, before, subscriptions);
     }
   }

@@ -1,4 +1,4 @@
-import { checkDuration } from '@aepkit/utils';
+import { checkDuration, withResolvers } from '@aepkit/utils';
 
 import { Endpoints } from './endpoints.js';
 import { WeidaError } from './errors.js';
@@ -36,7 +36,7 @@ export async function serve(
   const links = new Set<Link>();
   const listeners: Listener[] = [];
   const server = new Server(endpoints, listeners, links);
-  const started = Promise.withResolvers<undefined>();
+  const started = withResolvers<undefined>();
   const onLink = (link: Link): void => {
     links.add(link);
     void link.closed().then(() => links.delete(link));

@@ -4,7 +4,7 @@
 // - DATA carries a message.
 // - SUBSCRIBE, UNSUBSCRIBE and CREDIT say which messages a client wants, and how many.
 // - CURSOR carries a progress report.
-import { after, systemTimers } from '@aepkit/utils';
+import { after, systemTimers, withResolvers } from '@aepkit/utils';
 import {
   type Agreed,
   APPLICATION_CODE,
@@ -66,10 +66,10 @@ interface Head {
 export class Session {
   readonly link: Link;
   readonly reports: Reports = new Reports(this);
-  readonly #negotiated = Promise.withResolvers<Agreed>();
+  readonly #negotiated = withResolvers<Agreed>();
   /** Resolves when the negotiation has succeeded. */
   readonly ready: Promise<unknown> = this.#negotiated.promise;
-  readonly #ended = Promise.withResolvers<WeidaError>();
+  readonly #ended = withResolvers<WeidaError>();
   /** Resolves when the link has ended. */
   readonly ended: Promise<WeidaError> = this.#ended.promise;
   /** The result of the negotiation, after it has succeeded. */

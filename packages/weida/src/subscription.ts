@@ -1,3 +1,5 @@
+import { withResolvers } from '@aepkit/utils';
+
 import { Dialer } from './dialer.js';
 import { noop, toWeidaError, WeidaError } from './errors.js';
 import { Inbox, type Messages } from './inbox.js';
@@ -31,7 +33,7 @@ export interface SubscriberOptions<M> {
  * needs no UNSUBSCRIBE.
  */
 export class Subscriber<M> extends Inbox<M> implements Subscription<M> {
-  readonly #subscribed = Promise.withResolvers<undefined>();
+  readonly #subscribed = withResolvers<undefined>();
   readonly ready: Promise<void> = this.#subscribed.promise;
   readonly dialer: Dialer;
   /** Resolves when the subscription has ended and no longer reconnects. */

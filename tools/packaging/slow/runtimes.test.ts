@@ -27,6 +27,8 @@ const nodes = inject('nodes');
 const core = inject('packages').filter(({ manifest }) =>
   semver.intersects(manifest.engines?.node ?? '*', '20.x'),
 );
+/** QUIC limits its UDP socket's send queue, whose size Deno doesn't report. */
+const portable = core.filter(({ name }) => name !== '@aepkit/quic');
 const { Bun, Deno, workerd } = runtimeCommands(lab);
 
 const MATRIX = [
@@ -156,7 +158,7 @@ describe.each(MATRIX)('$name', ({ name, command: [program, ...args], hasSocket }
 });
 
 describe.each(Object.entries({ Bun, Deno }))('%s', (_name, runtime) => {
-  it.each(core)('$name works if it is installed alone', async (each) => {
+  it.each(portable)('$name works if it is installed alone', async (each) => {
     const [node = '', ...flags] = runtime;
     const tried = await tryOn(lab, each, { node, flags });
     expect(Object.keys(tried.entries)).toEqual(
