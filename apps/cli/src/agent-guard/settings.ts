@@ -109,19 +109,26 @@ export async function prepareScratchSources(
   const requestedStore = findStore(agentChoices);
   if (requestedStore !== undefined) {
     // Without `--data`, the store's folder serves as both, so the user's stays out of reach.
-    const requestedData = flags.data === undefined ? requestedStore : requestedFolder;
-    // Only an empty folder can become a link, so the outer one goes first.
-    if (isInFolder(realPath(requestedStore), realPath(requestedData)))
-      await openScratch(requestedData);
-    const store = await openScratch(requestedStore);
-    const data = await openScratch(requestedData);
-    return { options: { ...options, store, data } };
+    const folders = await openStore(
+      requestedStore,
+      flags.data === undefined ? undefined : requestedFolder,
+    );
+    return { options: { ...options, ...folders } };
   }
 
   if (!isInWorkspace(context, requestedFolder)) return undefined;
   const data = await openScratch(requestedFolder);
   const isolation = { spool: 'off', 'disable-plugins': ['tailscale'] };
   return { flags: { data }, options: { ...options, ...isolation, data } };
+}
+
+/** Only an empty folder can become a link, so if one is inside the other, the outer goes first. */
+async function openStore(store: string, data: string | undefined) {
+  if (data !== undefined && isInFolder(realPath(store), realPath(data))) {
+    return { data: await openScratch(data), store: await openScratch(store) };
+  }
+  const folder = await openScratch(store);
+  return { store: folder, data: data === undefined ? folder : await openScratch(data) };
 }
 
 function findStore(choices: readonly Choice[]): string | undefined {
