@@ -64,7 +64,7 @@ export class Retention {
       const isOverLimit = bytes > this.maxBytes;
       bytes -= this.weigh(file);
       if (this.isTooOld(file) || (isOverLimit && bytes >= this.maxBytes / 2)) count = index + 1;
-      // A file that's dated far in the future expires with the next one, so it can't block the rest.
+      // A file dated far in the future expires with the next one, so it can't block the rest.
       else if (file.newestAt - Date.now() <= this.retentionMs) break;
     }
     return count;
