@@ -51,8 +51,8 @@ export const TOLERATED: Readonly<Record<string, Excuse>> = {
     });
   }),
 
-  // Likewise, a cursor names the newest file, which is deleted after all the files before it. By
-  // age, that happens even if it has no Events.
+  // Likewise, a cursor names the newest file, which is deleted after all the files before it. That
+  // file may have no Events, since a new log starts with one that only records its limit.
   'file deleted after reading': forGaps((gap, history) => {
     const { origin } = requestAt(history, gap.at) ?? {};
     const hasAged = history.ages.some((at) => at > (origin?.at ?? Infinity) && at < gap.at);
@@ -61,7 +61,7 @@ export const TOLERATED: Readonly<Record<string, Excuse>> = {
     const earlier = history.events.filter(
       ({ id, at }) => at < connectedAt || origin.passed.includes(id),
     );
-    const mayBeDeleted = hasAged || (history.evicts && earlier.length > 0);
+    const mayBeDeleted = hasAged || history.evicts;
     return mayBeDeleted && earlier.every((event) => wasEverGone(history, event));
   }),
 
