@@ -54,8 +54,8 @@ export class Retention {
   }
 
   /**
-   * Returns how many of the oldest files have to go. At least half of the size limit is always
-   * kept, since a single batch can be larger than all the others together.
+   * Returns how many of the oldest files have to go. Deleting by size keeps at least half of the
+   * limit, since a single batch can be larger than all the others together.
    */
   countSurplus(files: readonly Piece[], totalBytes: number): number {
     let bytes = totalBytes;

@@ -275,7 +275,7 @@ describe('a limit of age', () => {
     expect(await read(await open(TWO_HOURS))).toEqual(['gap']);
   });
 
-  it('keeps the files before one from a clock that was a year behind', async () => {
+  it('keeps recent Events when a later batch is dated a year back', async () => {
     fakeClock();
     const { open } = await setup();
     const today = Date.now();
@@ -288,7 +288,7 @@ describe('a limit of age', () => {
     expect(await read(await open(TWO_HOURS))).toEqual([0, 1, 2]);
   });
 
-  it('that is new also splits a file whose first batch is dated in the future', async () => {
+  it('expires old Events in a file whose first batch is dated in the future', async () => {
     fakeClock();
     const { open } = await setup();
     const today = Date.now();
