@@ -24,13 +24,14 @@ function startProcess(log: EventLog) {
 
   function connect(id: string, name = id) {
     const principal = principalOf(name);
-    const received: { json: string; wasStored: boolean }[] = [];
+    const received: { json: string; sender: string | undefined; wasStored: boolean }[] = [];
     const peer: PeerConnection = {
       id,
       role: 'both',
       principal,
       capabilities: { control: { accepts: ['control.cancel'] } },
-      send: ({ json, event }) => received.push({ json, wasStored: committed.has(event.id) }),
+      send: ({ json, event }, from) =>
+        received.push({ json, sender: from?.name, wasStored: committed.has(event.id) }),
     };
     const connection = hub.connect({ sink: callbackSink(() => 0), principal, peer });
     const send = (events: readonly WireEvent[]) =>
@@ -144,7 +145,7 @@ export const SHARED_CHECKS: readonly LogCheck[] = [
       );
       deepStrictEqual(
         agent.received,
-        command.map(({ json }) => ({ json, wasStored: true })),
+        command.map(({ json }) => ({ json, sender: 'kim', wasStored: true })),
       );
     },
   },

@@ -108,6 +108,11 @@ export function isOutsidePrefixes({ only }: Principal, session: string | undefin
   return only?.sessionPrefixes !== undefined && !hasSessionPrefix(session, only.sessionPrefixes);
 }
 
+/** Returns whether a caller is an app's user, who came in through its login. */
+export function isUser({ loginExpiresAt }: Principal): boolean {
+  return loginExpiresAt !== undefined;
+}
+
 /**
  * Returns who a caller acts for: {@link OWNER}, the name of a token, or {@link ANONYMOUS}. Its
  * limits count under this name, and its commands are stored with it. For its Events, see

@@ -8,6 +8,7 @@ const STATUS = {
   unauthorized: 403,
   'command-refused': 403,
   'session-taken': 409,
+  'user-changed': 409,
   'invalid-filter': 400,
   'limit-exceeded': 400,
   unavailable: 503,
@@ -24,6 +25,7 @@ const STATUS = {
  * - `command-refused`: a command was batched with other Events, didn't arrive over a duplex
  *   connection, or couldn't be routed: see `refusal` (AEP-0004 §4.1).
  * - `session-taken`: an Event is for a session that belongs to another sender.
+ * - `user-changed`: a subscription's cursor was issued to another user of a login.
  * - `invalid-filter`: a subscription's `filter`, `from`, `capture` or `id` is invalid (AEP-0003
  *   §6.5).
  * - `limit-exceeded`: a limit was reached, and `detail` says which (AEP-0003 §6.5).

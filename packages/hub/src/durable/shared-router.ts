@@ -103,8 +103,7 @@ export class SharedRouter implements Commands {
 
   hello(connection: PeerConnection): void {
     this.#local.set(this.#idOf(connection.id), connection);
-    // A target must not depend on the sender's connection, which may be in another process.
-    this.#router.hello({ ...connection, send: (command) => connection.send(command) });
+    this.#router.hello(connection);
   }
 
   seen(connection: PeerConnection, event: WireEvent, sender?: string): void {

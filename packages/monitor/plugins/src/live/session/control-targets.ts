@@ -74,7 +74,7 @@ export class ControlTargets {
       instance,
       capabilities: { control },
       send: (command, from) => {
-        if (from !== undefined) void this.#receive(agent, command.event, from.principal);
+        if (from !== undefined) void this.#receive(agent, command.event, from);
       },
     };
     const sink = callbackSink(() => undefined);
