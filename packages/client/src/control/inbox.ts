@@ -1,4 +1,4 @@
-import { DEFAULT_ACK_WINDOW_MS, FairBudget } from '@aepkit/binding';
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
 import {
   type AepEvent,
   type Capture,
@@ -7,7 +7,7 @@ import {
   type WireEvent,
 } from '@aepkit/envelope';
 import { captureRank, isAck } from '@aepkit/envelope/helpers';
-import { after, BoundedMap, checkInteger, Fifo, MAX_TIMER_MS, systemTimers } from '@aepkit/utils';
+import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/utils';
 
 import type { RejectReason } from './acks.js';
 import { checkCommand } from './command.js';
@@ -69,10 +69,7 @@ export type Received =
   /** The session belongs to another target, so there is no position for an ack (AEP-0004 §3). */
   | 'not-owned'
   | 'not-a-command'
-  /**
-   * The inbox is full, or the sessions under one prefix have used up their share of it, so there's
-   * no ack. Evicting a recent decision could run its command twice.
-   */
+  /** The inbox is full, so there's no ack. Evicting a decision could run its command twice. */
   | 'overloaded'
   | 'closed';
 
@@ -103,7 +100,7 @@ export interface InboxOptions {
    * Decides on a command. It must have no side effects: if it takes more than 80% of the ack
    * window, its result is ignored and the command is rejected as `busy`.
    */
-  readonly decide: (command: AepEvent) => Decision | Promise<Decision>;
+  readonly decide: (command: AepEvent, sender?: string) => Decision | Promise<Decision>;
   /** Turns a draft into an Event at its session's next position. */
   readonly createAck: (draft: AckDraft) => WireEvent;
   /** Sends an ack unchanged. If a command arrives again, this is called again with the same ack. */
@@ -158,9 +155,6 @@ export class Inbox {
   readonly #entries: BoundedMap<Entry>;
   /** For each pending decision, the function that cancels its timeout. */
   readonly #pending = new Set<() => void>();
-  /** The room that recent commands take, by the first part of their session's name. */
-  readonly #shares = new FairBudget(MAX_DECISIONS);
-  readonly #charges = new Fifo<{ prefix: string; amount: number; until: number }>();
   #closed = false;
 
   constructor(options: InboxOptions) {
@@ -183,8 +177,10 @@ export class Inbox {
   /**
    * Receives a command. Pass only commands that the endpoint has routed to this target. A
    * subscription also replays old commands, which would run again.
+   *
+   * @param sender who signed in to send it, if you know. It's passed on to `decide`
    */
-  receive({ event }: WireEvent): Received {
+  receive({ event }: WireEvent, sender?: string): Received {
     const { session, type } = event;
     if (this.#closed) return 'closed';
     if (session === undefined || !isControl(type)) return 'not-a-command';
@@ -197,9 +193,8 @@ export class Inbox {
       return 'duplicate';
     }
     if (!this.#options.owns(session)) return 'not-owned';
-    const hasRoom = this.#charge(session, key) && this.#entries.set(key, 'pending', key.length);
-    if (!hasRoom) return 'overloaded';
-    return this.#decide(key, event);
+    if (!this.#entries.set(key, 'pending', key.length)) return 'overloaded';
+    return this.#decide(key, event, sender);
   }
 
   /**
@@ -215,26 +210,6 @@ export class Inbox {
   close(): void {
     this.#closed = true;
     for (const cancelTimeout of this.#pending) cancelTimeout();
-  }
-
-  /**
-   * One target can serve many users, each under a prefix such as `kim/`. Without shares, a flood
-   * from one of them would block everyone's answers.
-   */
-  #charge(session: string, key: string): boolean {
-    const now = performance.now();
-    while ((this.#charges.first?.until ?? Infinity) <= now) {
-      const expired = this.#charges.shift();
-      if (expired !== undefined) this.#shares.release(expired.prefix, expired.amount);
-    }
-    const prefix = session.slice(0, session.indexOf('/') + 1);
-    if (prefix === '') return true;
-    // The ack repeats the command's id, so a long one counts twice.
-    const amount = 1 + Math.floor((2 * key.length * MAX_DECISIONS) / MAX_DECISION_LENGTH);
-    if (!this.#shares.take(prefix, amount)) return false;
-    const until = now + RETENTION_WINDOWS * this.control.ack_window_ms;
-    this.#charges.push({ prefix, amount, until });
-    return true;
   }
 
   /** Runs a user callback, reporting any failure as an incident. Returns undefined if it throws. */
@@ -318,10 +293,10 @@ export class Inbox {
     return this.#pending.size >= MAX_PENDING ? BUSY : undefined;
   }
 
-  #decide(key: string, command: AepEvent): Received {
+  #decide(key: string, command: AepEvent, sender: string | undefined): Received {
     const decision =
       this.#precheck(command) ??
-      this.#runCallback('decide-failed', command, () => this.#options.decide(command)) ??
+      this.#runCallback('decide-failed', command, () => this.#options.decide(command, sender)) ??
       BUSY;
     if (!(decision instanceof Promise)) {
       this.#settle(key, command, decision);

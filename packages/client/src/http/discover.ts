@@ -7,7 +7,7 @@ import {
 import { endpointUrl, isTemporaryStatus } from '@aepkit/utils/http';
 
 import { Diagnosis } from '../diagnosis.js';
-import { abortedError, ClientError, readRefusal } from '../errors.js';
+import { abortedError, ClientError, findSetupFault, readRefusal } from '../errors.js';
 import { routeUrl } from '../route-url.js';
 
 const WELL_KNOWN = '/.well-known/aep';
@@ -47,8 +47,12 @@ export async function discover(
 function toClientError(response: ResponseError, token: string | undefined): ClientError {
   const { status, retryAfterMs } = response;
   if (status === 200) return new ClientError('invalid-document', response.message, { status });
-  const otherCode = isTemporaryStatus(status) ? 'unavailable' : 'not-found';
-  const code = status === 401 || status === 403 ? 'unauthorized' : otherCode;
   const { message, reason, detail } = readRefusal(response, token);
-  return new ClientError(code, message, { status, reason, detail, retryAfterMs });
+  return new ClientError(toCode(status, reason), message, { status, reason, detail, retryAfterMs });
+}
+
+function toCode(status: number, reason: string | undefined): ClientError['code'] {
+  if (findSetupFault(reason) !== undefined) return 'misconfigured';
+  if (status === 401 || status === 403) return 'unauthorized';
+  return isTemporaryStatus(status) ? 'unavailable' : 'not-found';
 }

@@ -411,22 +411,6 @@ describe('memory', () => {
     expect([target.sent.length, target.executed.length]).toEqual([MAX_DECISIONS, MAX_DECISIONS]);
   });
 
-  it.each([
-    ['short', 10],
-    ['long', 2000],
-  ])("one prefix's flood of %s ids leaves room for another's commands", async (_, length) => {
-    const target = testTarget({ owns: () => true });
-    const send = (session: string, id: string) => target.inbox.receive(commandOf({ session, id }));
-    let count = 0;
-    while (send(`ada/${count % 100}`, String(count).padEnd(length, 'x')) === 'decided') count += 1;
-    expect([send('ada/new', 'a'.repeat(length)), send('kim/1', 'k')]).toEqual([
-      'overloaded',
-      'decided',
-    ]);
-    await target.clock.advance(60_000);
-    expect(send('ada/new', 'a'.repeat(length))).toBe('decided');
-  });
-
   it('inbox accepts no command if its remembered decisions are too long', () => {
     const target = testTarget();
     const most = MAX_DECISION_LENGTH / (1024 * 1024);
