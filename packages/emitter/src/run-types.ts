@@ -23,6 +23,11 @@ export interface RunOptions {
    * timeout fails the turn, and any other reason cancels it.
    */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * Called if its session ends or its emitter closes, as your last chance to report before the
+   * turn is cancelled. The signal can't tell you that once it has aborted. Exceptions are ignored.
+   */
+  readonly onShutdown?: (() => void) | undefined;
 }
 
 /** The question to ask before a tool runs. A string is short for `{ prompt }`. */

@@ -20,7 +20,9 @@ describe('emitter', () => {
   it('emitter declares no commands if it accepts none', () => {
     const attach = vi.fn();
     createEmitter({ agent: 'a', transport: { ...memoryTransport(), attach } });
-    expect(attach.mock.calls).toEqual([[{ agent: 'a', openSessions: new Map() }]]);
+    expect(attach.mock.calls).toEqual([
+      [{ agent: 'a', openSessions: new Map(), close: expect.any(Function) }],
+    ]);
   });
 
   it.each([

@@ -22,8 +22,8 @@ const REJECTED = 'a request was rejected';
 
 /* eslint-disable no-console -- nobody else would ever see these */
 /**
- * The log of a server that was given none. It leaves out rejected requests, whose senders already
- * know the reason. Failures and lost Events would otherwise go unnoticed.
+ * The log of a server that was given none. It leaves out rejected requests, whose senders are told
+ * the reason. Failures, lost Events and faults in the setup would otherwise go unnoticed.
  */
 export const DEFAULT_LOG: Log = {
   debug: noop,
@@ -34,7 +34,7 @@ export const DEFAULT_LOG: Log = {
 };
 /* eslint-enable no-console */
 
-const WARN_INTERVAL_MS = 60_000;
+export const WARN_INTERVAL_MS = 60_000;
 const MAX_KINDS = 1000;
 const MAX_SLOW_WARNINGS = 20;
 const SLOW_MESSAGES = {

@@ -1,4 +1,4 @@
-import { type Principal, SERVER_PROCESS } from '@aepkit/access/principal';
+import { type Principal, senderOf, SERVER_PROCESS } from '@aepkit/access/principal';
 import { createId, EnvelopeError, parseEvent, type WireEvent } from '@aepkit/envelope';
 import {
   callbackSink,
@@ -14,7 +14,31 @@ interface Emitter {
   readonly agent: string;
   readonly openSessions: Pick<ReadonlySet<string>, 'has' | 'size'>;
   readonly control?: object;
-  readonly onCommand?: (command: WireEvent) => void;
+  readonly onCommand?: (command: WireEvent, sender?: string) => void;
+  readonly close?: () => Promise<unknown>;
+}
+
+/** The open emitters of a server's transport and all of its forks. */
+export class AttachedEmitters {
+  readonly #emitters = new Set<Emitter>();
+  #isClosed = false;
+
+  add(emitter: Emitter): void {
+    if (this.#isClosed) {
+      throw new HubError('closing', 'the server has been closed, so no turn or emitter can start');
+    }
+    this.#emitters.add(emitter);
+  }
+
+  delete(emitter: Emitter): void {
+    this.#emitters.delete(emitter);
+  }
+
+  /** Ends their turns, and stores their last Events. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.allSettled([...this.#emitters].map(async (emitter) => emitter.close?.()));
+  }
 }
 
 /** A `Transport` for `@aepkit/emitter`, whose methods are for the emitter to call. */
@@ -35,24 +59,27 @@ const PRINCIPAL: Principal = {
 export class HubTransport implements ServerTransport {
   readonly #hub: Hub;
   readonly #maxEventBytes: number;
+  readonly #attached: AttachedEmitters;
   /** The last Event of each open session. Resending it claims the session (AEP-0003 §4.1). */
   readonly #claims = new Map<string, WireEvent>();
   #emitter: Emitter | undefined;
   #link: { readonly peer: PeerConnection; readonly connection: Connection } | undefined;
 
-  constructor(hub: Hub, maxEventBytes: number) {
+  constructor(hub: Hub, maxEventBytes: number, attached: AttachedEmitters) {
     this.#hub = hub;
     this.#maxEventBytes = maxEventBytes;
+    this.#attached = attached;
   }
 
   fork(): ServerTransport {
-    return new HubTransport(this.#hub, this.#maxEventBytes);
+    return new HubTransport(this.#hub, this.#maxEventBytes, this.#attached);
   }
 
   attach(emitter: Emitter): void {
     if (this.#emitter !== undefined) {
       throw new TypeError('this transport is in use. To wrap it, pass aep.transport.fork()');
     }
+    this.#attached.add(emitter);
     this.#emitter = emitter;
   }
 
@@ -68,6 +95,7 @@ export class HubTransport implements ServerTransport {
   }
 
   close(): Promise<void> {
+    if (this.#emitter !== undefined) this.#attached.delete(this.#emitter);
     this.#link?.connection.close();
     this.#link = undefined;
     this.#claims.clear();
@@ -95,7 +123,7 @@ export class HubTransport implements ServerTransport {
       agent,
       instance: id,
       capabilities: defined({ control }),
-      send: (command) => onCommand?.(command),
+      send: (command, from) => onCommand?.(command, from && senderOf(from)),
     };
     const sink = { ...callbackSink(() => undefined), close: () => this.#reconnect() };
     this.#link = { peer, connection: this.#hub.connect({ sink, principal: PRINCIPAL, peer }) };

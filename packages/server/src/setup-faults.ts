@@ -1,0 +1,56 @@
+// A browser hides why its WebSocket was refused, and its user couldn't fix a proxy anyway. So these
+// refusals are explained on the server.
+import { type Backend, type RequestInfo, RouteError } from '@aepkit/binding';
+import { defined, ownString, sanitizeLine } from '@aepkit/utils';
+
+import { type Log, WARN_INTERVAL_MS } from './log.js';
+
+const MAX_HEADER_LENGTH = 200;
+const FORWARD_HOST = 'have your proxy forward Host (in nginx: proxy_set_header Host $http_host;)';
+
+/** The cause and the remedy, by the refusal's code. */
+const FAULTS: Readonly<Record<string, string>> = {
+  'origin-not-allowed': `a page was refused, because its Origin doesn't match Host. If it's your own page, ${FORWARD_HOST}, or add the page to allowedOrigins`,
+  'host-not-allowed': `a request was refused, because of its Host. Add that address to publicUrls, or ${FORWARD_HOST}`,
+  'proxied-without-token':
+    'a request was refused, because it came through a proxy or from another machine. To serve those, set token or login',
+  'upgrade-dropped':
+    'a WebSocket arrived as a plain request. Have your proxy forward upgrades (in nginx: proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade; proxy_set_header Host $http_host;)',
+  'upgrade-unhandled':
+    "a page's WebSocket was refused, because upgrades don't reach aep. Add server.on('upgrade', aep.upgrade)",
+};
+
+/** Wraps a backend. Anyone can provoke these faults, so each is logged at most once a minute. */
+export function reportSetupFaults(backend: Backend, log: Log): Backend {
+  const warnedAt = new Map<string, number>();
+
+  function report(error: unknown, request?: RequestInfo): void {
+    const code = error instanceof RouteError ? ownString(error.members, 'code') : undefined;
+    const message = ownString(FAULTS, code ?? '');
+    if (code === undefined || message === undefined) return;
+    const now = performance.now();
+    if (now - (warnedAt.get(code) ?? -Infinity) < WARN_INTERVAL_MS) return;
+    warnedAt.set(code, now);
+    const [origin, host] = ['origin', 'host'].map((name) => quoteHeader(request, name));
+    log.warn(defined({ code, origin, host }), message);
+  }
+
+  return {
+    ...backend,
+    admit: (request, scope) =>
+      backend.admit(request, scope).catch((error: unknown) => {
+        // `reject` gets this error too, but not its headers.
+        if ('header' in request) report(error, request);
+        throw error;
+      }),
+    reject(binding, error, caller) {
+      report(error);
+      return backend.reject(binding, error, caller);
+    },
+  };
+}
+
+function quoteHeader(request: RequestInfo | undefined, name: string): string | undefined {
+  const value = request?.header(name) ?? undefined;
+  return value && sanitizeLine(value, MAX_HEADER_LENGTH);
+}

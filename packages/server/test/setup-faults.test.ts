@@ -1,0 +1,61 @@
+import { connect } from '@aepkit/client';
+import { connect as connectHttp, discover } from '@aepkit/client/http';
+import { buildWire } from '@aepkit/testkit';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { createServer } from '../src/index.js';
+
+const login = () => ({ name: 'kim', scopes: ['emit', 'observe'], sessions: 'all' }) as const;
+const origin = 'https://shop.example';
+
+function watchConsole() {
+  const warn = vi.spyOn(console, 'warn').mockReturnValue();
+  onTestFinished(() => warn.mockRestore());
+  return warn.mock.calls;
+}
+
+it('a refused origin is misconfigured for every client, and is printed once a minute', async () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const warnings = watchConsole();
+  await using aep = createServer({ login });
+  const url = await aep.listen(0);
+  const options = { headers: { origin } };
+  await using socket = connect(url, options);
+  await using http = connectHttp(url, options);
+  for (const attempt of [
+    () => socket.subscribe()[Symbol.asyncIterator]().next(),
+    () => http.subscribe()[Symbol.asyncIterator]().next(),
+    () => http.send([buildWire()]),
+    () => discover(url, options),
+  ]) {
+    await expect(attempt()).rejects.toMatchObject({
+      code: 'misconfigured',
+      reason: 'origin-not-allowed',
+    });
+  }
+  const info = { code: 'origin-not-allowed', origin, host: new URL(url).host };
+  expect(warnings).toEqual([[info, expect.stringContaining('Host $http_host')]]);
+
+  vi.advanceTimersByTime(60_000);
+  await fetch(`${url}/stream`, options);
+  expect(warnings).toHaveLength(2);
+});
+
+it("a page's WebSocket at a server that takes no upgrades is printed, but an emitter's isn't", async () => {
+  const warnings = watchConsole();
+  await using aep = createServer({ login });
+  const headers = { host: 'shop.example', 'sec-websocket-key': 'key' };
+  await aep.fetch(new Request(`${origin}/socket`, { headers }));
+  expect(warnings).toEqual([]);
+  await aep.fetch(new Request(`${origin}/socket`, { headers: { ...headers, origin } }));
+  expect(warnings).toEqual([[expect.anything(), expect.stringContaining("server.on('upgrade'")]]);
+});
+
+it("a caller who isn't logged in is no fault of the setup", async () => {
+  const warnings = watchConsole();
+  await using aep = createServer({ login: () => undefined });
+  await using client = connect(await aep.listen(0));
+  await expect(client.roster()).rejects.toMatchObject({ code: 'unauthorized' });
+  expect(warnings).toEqual([]);
+});
