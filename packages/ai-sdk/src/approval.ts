@@ -72,7 +72,6 @@ const STATUSES: readonly unknown[] = ['not-applicable', 'approved', 'denied', 'u
 /** Returns the question to ask about a call, or else the status to give the SDK. */
 export async function judge(options: ApprovalOptions, request: ApprovalRequest): Promise<Verdict> {
   const { toolCall, tools } = request;
-  if (!hasName(toolCall)) return { type: 'denied', reason: 'this is not a valid tool call' };
   const tool = own(tools, toolCall.toolName) as Tool | undefined;
   const status = toStatus(await applyRules(options.toolApproval, tool, request));
   const isOurs = toolCall.providerExecuted !== true && tool?.execute !== undefined;
@@ -81,14 +80,6 @@ export async function judge(options: ApprovalOptions, request: ApprovalRequest):
   const question = await applyAsk(options.ask ?? false, toolCall);
   if (question !== undefined && question !== false) return { type: 'ask', question };
   return status.type === 'user-approval' ? { type: 'ask', question: true } : status;
-}
-
-/**
- * The SDK doesn't check the names in a history, and it finds the tool `refund` for `['refund']`,
- * which would match neither a list nor a comparison in the app's own function.
- */
-function hasName(call: RequestedCall | undefined): call is RequestedCall {
-  return typeof call?.toolName === 'string';
 }
 
 function applyAsk(
@@ -149,12 +140,28 @@ export function mayHoldBack(
   call: RequestedCall | undefined,
   tools: ToolSet | undefined,
 ): boolean {
-  if (!hasName(call)) return true;
+  if (call === undefined) return true;
   const name = call.toolName;
   if (typeof ask === 'function' || typeof toolApproval === 'function') return true;
   const isAsked = typeof ask === 'boolean' ? ask : ask.includes(name);
   const rule = own(toolApproval, name) ?? own(own(tools, name), 'needsApproval') ?? false;
   return isAsked || rule !== false;
+}
+
+/**
+ * The SDK passes these straight to the provider, without asking `toolApproval`.
+ *
+ * @throws Error if the history continues from the approval of a call that the provider runs
+ */
+export function refuseProviderApprovals(messages: readonly ModelMessage[]): void {
+  const last = messages.at(-1);
+  if (last?.role !== 'tool') return;
+  const approvals = last.content.filter((part) => part.type === 'tool-approval-response');
+  if (approvals.some(({ approved, providerExecuted }) => approved && Boolean(providerExecuted))) {
+    throw new Error(
+      'the history approves a call that the provider would run. With ask or toolApproval, only a call that the model has made in this turn can run',
+    );
+  }
 }
 
 /** @throws TypeError for a mistake that would let a tool run without approval */

@@ -15,12 +15,13 @@ import {
   type ApprovalRequest,
   judge,
   mayHoldBack,
+  refuseProviderApprovals,
   type RequestedCall,
   validateApproval,
 } from './approval.js';
-import { findShared, leaseSession, type Target, warn } from './lease.js';
+import { findShared, SessionLease, type Target, warn } from './lease.js';
 import { onAbort } from './on-abort.js';
-import { type ReportOptions, toDenial, Turn } from './turn.js';
+import { type ReportOptions, Turn } from './turn.js';
 
 /**
  * Beyond this many calls in progress, the oldest is assumed to be an abandoned stream. It's below
@@ -34,11 +35,13 @@ const NO_TURN =
   "a call was denied, because observe can't see its turn. To add telemetry settings, spread observe(…).telemetry into yours, and don't set recordInputs or isEnabled to false";
 const NO_APPROVAL =
   'a call was denied, because a toolApproval setting has replaced the one from observe. Pass your rules to observe instead: observe({ toolApproval })';
+const FROM_HISTORY =
+  'a call was denied, because it arrived approved in the history. With ask or toolApproval, only a call that the model has made in this turn can run';
 const SHARED_SIGNAL =
   'observed.signal belongs to one call, so that a stop never reaches another. Call observe for each call';
 
 /** All calls in progress, by the SDK's id. */
-const openCalls = new BoundedMap<Turn>(MAX_OPEN_CALLS, { onEvict: cancel });
+const openCalls = new BoundedMap<Turn>(MAX_OPEN_CALLS, { onEvict: (turn) => turn.cancel() });
 /**
  * Why a call may not go on: its turn was cut short, or never started. The SDK swallows the errors
  * of its callbacks, so these are thrown at its next model request or tool.
@@ -105,21 +108,27 @@ export class Reporter implements Telemetry {
 
   /**
    * The SDK also calls this for approvals in the history, which a browser can forge, and takes
-   * anything but a denial as a yes. So a call that we could run never gets `'user-approval'`.
+   * anything but a denial as a yes. Without its turn, we can't tell those from the model's calls.
    */
   async approve(options: ApprovalOptions, request: ApprovalRequest): Promise<ToolApprovalStatus> {
     const callId = this.#callIds.get(request.messages) ?? '';
     const turn = findTurn(callId);
-    if (turn === undefined && refusals.has(callId)) return toDenial(refusals.get(callId));
+    if (turn === undefined && refusals.has(callId)) {
+      return { type: 'denied', reason: ENDED.message };
+    }
+    if (turn === undefined) return this.#deny(NOT_ASKED, NO_TURN);
+    // Don't ask about it: the person who'd be asked may be the one who forged it.
+    if (!turn.hasResponse) return this.#deny('this call was not made in this turn', FROM_HISTORY);
 
     const verdict = await judge(options, request);
-    if (verdict.type !== 'ask') {
-      if (verdict.type !== 'denied') turn?.clear(request.toolCall);
-      return verdict;
-    }
-    if (turn !== undefined) return await turn.ask(request.toolCall, verdict.question);
-    warn(this.#target, NO_TURN);
-    return { type: 'denied', reason: NOT_ASKED };
+    if (verdict.type === 'ask') return await turn.ask(request.toolCall, verdict.question);
+    if (verdict.type !== 'denied') turn.clear(request.toolCall);
+    return verdict;
+  }
+
+  #deny(reason: string, warning: string): ToolApprovalStatus {
+    warn(this.#target, warning);
+    return { type: 'denied', reason };
   }
 
   async onStart(event: TelemetryEvent<'onStart'>): Promise<void> {
@@ -129,27 +138,32 @@ export class Reporter implements Telemetry {
     const delivery = withResolvers<unknown>();
     this.#deliveries.add(delivery.promise);
     void delivery.promise.then(() => this.#deliveries.delete(delivery.promise));
+    const lease = new SessionLease(this.#target);
+    // This runs in the background, so that a missing collector never delays a call's result.
+    const release = () => lease.release(() => this.#activeFlushes > 0);
     try {
       this.#calls += 1;
       const isFirst = this.#calls === 1;
       if (!isFirst && this.#signal !== undefined) throw new TypeError(SHARED_SIGNAL);
-      if (this.#approval !== undefined) validateApproval(this.#approval, start.tools);
-      const lease = await leaseSession(this.#target, start.modelId);
-      const turn = new Turn(lease.session, {
+      if (this.#approval !== undefined) {
+        validateApproval(this.#approval, start.tools);
+        refuseProviderApprovals(start.messages);
+      }
+      const session = await lease.open();
+      lease.start(start.modelId);
+      const turn = new Turn(session, {
         ...this.#runOptions,
         prompt: lastUserText(start.messages),
         isStream: start.operationId === 'ai.streamText',
         timeout: start.timeout,
         tools: start.tools,
-        onEnd: lease.end,
+        onEnd: () => lease.end(),
       });
       if (isFirst) onAbort(turn.signal, (reason) => this.#controller.abort(reason));
-      // This runs in the background, so that a missing collector never delays a call's result.
-      const release = () => lease.release(() => this.#activeFlushes > 0);
       delivery.resolve(track(start.callId, turn).then(release));
     } catch (error) {
       refusals.set(start.callId, error);
-      delivery.resolve(undefined);
+      delivery.resolve(release());
     }
   }
 
@@ -172,7 +186,8 @@ export class Reporter implements Telemetry {
     const { callId, toolCallId, toolCall, recordInputs, execute } = execution;
     const turn = requireTurn(callId);
     const isGuarded =
-      this.#approval !== undefined && mayHoldBack(this.#approval, toolCall, turn?.tools);
+      this.#approval !== undefined &&
+      (turn?.hasResponse !== true || mayHoldBack(this.#approval, toolCall, turn.tools));
     if (isGuarded && turn?.isCleared(toolCallId) !== true) {
       warn(this.#target, recordInputs === false ? NO_TURN : NO_APPROVAL);
       throw new Error(NOT_ASKED);
@@ -219,7 +234,7 @@ export class Reporter implements Telemetry {
 
   onError(event: unknown): void {
     const { callId, error } = event as { readonly callId: string; readonly error: unknown };
-    findTurn(callId)?.end((run) => run.fail(error));
+    findTurn(callId)?.fail(error);
     forgetReason(callId);
   }
 }
@@ -254,13 +269,9 @@ async function track(callId: string, turn: Turn): Promise<void> {
   if (openCalls.size === 0) ignoreErrors(() => process.off('beforeExit', cancelAll));
 }
 
-function cancel(turn: Turn): void {
-  turn.end((run) => run.cancel());
-}
-
 /** Nothing is left to run, so the open calls are streams that the program has abandoned. */
 function cancelAll(): void {
-  for (const turn of [...openCalls.values()]) cancel(turn);
+  for (const turn of [...openCalls.values()]) turn.cancel();
 }
 
 /** Returns the text of the last message, if it's from the user. */

@@ -11,6 +11,7 @@ import type {
 
 import type { Question, RequestedCall } from './approval.js';
 import { cutOnAbort } from './cut.js';
+import { type DescribeError, maskError } from './errors.js';
 import { Messages } from './messages.js';
 import { onAbort } from './on-abort.js';
 import { Timeouts } from './timeouts.js';
@@ -21,6 +22,8 @@ type ToolOutput = Extract<Part, { type: 'tool-result' | 'tool-error' }>;
 export interface ReportOptions extends RunOptions {
   /** Whether to send the model's text as messages. */
   readonly stream: boolean | undefined;
+  /** Without it, errors are reported as they are. */
+  readonly describeError: DescribeError | undefined;
 }
 
 interface TurnOptions extends ReportOptions {
@@ -46,6 +49,10 @@ export class Turn {
   /** Unknown if the app has set `recordInputs: false`. */
   readonly tools: ToolSet | undefined;
   hasEnded = false;
+  /** Until the model has responded, a tool call can only have come from the history. */
+  hasResponse = false;
+  readonly #session: Session;
+  readonly #describeError: DescribeError | undefined;
   readonly #isStream: boolean;
   readonly #controller = new AbortController();
   readonly #timeouts: Timeouts;
@@ -62,13 +69,17 @@ export class Turn {
 
   constructor(
     session: Session,
-    { isStream, stream, timeout, tools, onEnd, signal, ...options }: TurnOptions,
+    { isStream, stream, describeError, timeout, tools, onEnd, signal, ...options }: TurnOptions,
   ) {
+    this.#session = session;
+    this.#describeError = describeError;
     this.#onEnd = onEnd;
     this.tools = tools;
     this.#isStream = isStream;
     this.#unfollow = onAbort(signal, (reason) => this.abort(reason));
-    this.run = session.startRun({ ...options, signal: this.#controller.signal });
+    // A shutdown doesn't wait for running tools, whose outcomes couldn't be reported anyway.
+    const onShutdown = (): void => this.cancel();
+    this.run = session.startRun({ ...options, signal: this.#controller.signal, onShutdown });
     this.#messages = stream === true ? new Messages(session, this.run) : undefined;
     this.#timeouts = new Timeouts(timeout, (reason) => this.abort(reason));
     onAbort(this.run.signal, (reason) => {
@@ -106,13 +117,26 @@ export class Turn {
     this.#ended.resolve(undefined);
   }
 
+  cancel(): void {
+    this.end((run) => run.cancel());
+  }
+
+  fail(error: unknown): void {
+    this.end((run) => run.fail(this.#mask('a turn', error)));
+  }
+
+  #mask(subject: string, error: unknown): unknown {
+    if (this.#describeError === undefined) return error;
+    const session = this.#session;
+    const warn = (message: string): void =>
+      session.warn(`${subject} failed in session ${session.name}: ${message}`);
+    return maskError(error, this.#describeError, warn);
+  }
+
   /** The SDK reports nothing more about a stream that nobody reads, so we don't wait for it. */
   #endIfAborted(): void {
     const isRunning = [...this.#openCalls].some(({ state }) => state === 'running');
-    const { signal } = this.run;
-    // After a shutdown, their outcomes couldn't be reported anyway.
-    const isShutdown = own(signal.reason, 'by') === 'shutdown';
-    if (signal.aborted && (isShutdown || !isRunning)) this.end((run) => run.cancel());
+    if (this.run.signal.aborted && !isRunning) this.cancel();
   }
 
   startStep(): void {
@@ -122,6 +146,7 @@ export class Turn {
   async callModel<Response>(execute: () => PromiseLike<Response>): Promise<Response> {
     await keepAlive(this.run.checkpoint());
     const response = await cutOnAbort(Promise.resolve(execute()), this.signal);
+    this.hasResponse = true;
     this.#messages?.read(response as object);
     return response;
   }
@@ -157,7 +182,9 @@ export class Turn {
       if (open !== undefined) this.#openCalls.delete(open);
       // After a denial in its last step, `generateText` would return as if nothing had happened.
       if (!this.#isStream) this.run.signal.throwIfAborted();
-      return toDenial(error);
+      // The reason reaches `useChat`, and only that of a decision is free of the server's details.
+      const isShown = this.#describeError === undefined || own(error, 'code') === 'denied';
+      return isShown ? toDenial(error) : { type: 'denied', reason: 'nobody could allow this call' };
     } finally {
       cancelTimeout();
       this.#timeouts.markActivity();
@@ -182,7 +209,7 @@ export class Turn {
   }
 
   endTool(output: ToolOutput, durationMs: number): void {
-    endCall(this.#takeCall(output.toolCallId, 'running'), output, durationMs);
+    this.#endCall(output, 'running', durationMs);
     this.#timeouts.markActivity();
     this.#endIfAborted();
   }
@@ -201,7 +228,7 @@ export class Turn {
     // Results come first, because a rule can deny a call that the provider has already run.
     for (const part of content) {
       if (part.type === 'tool-result' || part.type === 'tool-error') {
-        endCall(this.#takeCall(part.toolCallId, 'elsewhere'), part);
+        this.#endCall(part, 'elsewhere');
       }
     }
     for (const part of content) {
@@ -227,15 +254,16 @@ export class Turn {
     if (open !== undefined) this.#openCalls.delete(open);
     return open?.call;
   }
-}
 
-function endCall(call: ToolCall | undefined, output: ToolOutput, durationMs?: number): void {
-  if (output.type === 'tool-error') call?.fail(output.error, durationMs);
-  else call?.complete(output.output, durationMs);
+  #endCall(output: ToolOutput, state: OpenCall['state'], durationMs?: number): void {
+    const call = this.#takeCall(output.toolCallId, state);
+    if (output.type === 'tool-result') call?.complete(output.output, durationMs);
+    else call?.fail(this.#mask(`the tool ${output.toolName}`, output.error), durationMs);
+  }
 }
 
 /** The SDK shows the reason to the model. */
-export function toDenial(error: unknown): ToolApprovalStatus {
+function toDenial(error: unknown): ToolApprovalStatus {
   return error instanceof Error ? { type: 'denied', reason: error.message } : 'denied';
 }
 

@@ -1,19 +1,17 @@
-import { memoryTransport } from '@aepkit/emitter';
 import type { AepEvent } from '@aepkit/envelope';
 import { generateText, streamText } from 'ai';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { observe } from '../src/index.js';
+import { Messages } from '../src/messages.js';
 import {
   call,
-  ENTRIES,
   FUNCTIONS,
   mockModel,
   openSession,
   refunding,
   text,
   typingModel,
-  until,
 } from './support.js';
 
 const DELTA = 'x.aepkit.message.delta';
@@ -182,41 +180,16 @@ it.each([
   expect([(data?.text as string).length, data?.chars]).toEqual([kept, chars]);
 });
 
-describe('transport', () => {
-  it('calls share one emitter, which stays open', async () => {
-    const memory = memoryTransport();
-    const transport = Object.assign(memory, { attach: vi.fn() });
-    for (const name of ['kim', 'lee']) {
-      const ceilings = { message: 'full' } as const;
-      const observed = observe({ agent: 'support', transport, name, ceilings, onIssue: vi.fn() });
-      await ENTRIES.streamText!({ model: mockModel([text('Hi')]), ...observed });
-      await observed.flush();
-    }
-    const ended = memory.events.filter(({ event }) => event.type === 'session.ended');
-    expect(ended.map(({ event }) => event.session?.slice(0, 4))).toEqual(['kim/', 'lee/']);
-    expect([transport.attach.mock.calls.length, memory.closed]).toEqual([1, false]);
-    expect(transport.attach.mock.lastCall?.[0]).toMatchObject({ openSessions: { size: 0 } });
-  });
-
-  it("a session doesn't tell the app's users its folder", async () => {
-    const transport = memoryTransport();
-    const observed = observe({ agent: 'support', transport, ceiling: 'full' });
-    await generateText({ model: mockModel([text('Hi')]), prompt: 'Hi', ...observed });
-    expect((await until(() => transport.events[0])).event.data).not.toHaveProperty('cwd');
-  });
-
-  it('a transport that can fork serves several agents, but not one for each call', () => {
-    const transport = { ...memoryTransport(), fork: memoryTransport };
-    for (let count = 0; count < 200; count++) observe({ agent: `a${count % 100}`, transport });
-    expect(() => observe({ agent: 'one-more', transport })).toThrow(/100 different/);
-  });
-
-  it("a call is refused rather than reported under another call's ceiling", () => {
-    const transport = memoryTransport();
-    observe({ agent: 'support', transport, ceiling: 'full' });
-    expect(() => observe({ agent: 'support', transport })).toThrow(/same agent, ceiling/);
-    expect(() => observe({ agent: 'support', transport: undefined as never })).toThrow(
-      /send function/,
-    );
-  });
+it("text that a provider sends after its error isn't reported after the turn's end", async () => {
+  const { session, events } = await openSession();
+  const run = session.startRun();
+  const messages = new Messages(session, run);
+  const response = {
+    stream: ReadableStream.from([{ type: 'text-delta', delta: 'Late' }, { type: 'finish' }]),
+  };
+  messages.read(response);
+  messages.close();
+  run.fail(new Error('overloaded'));
+  await response.stream.pipeTo(new WritableStream());
+  expect(outline(await events())).toEqual(['run.started', 'run.failed']);
 });

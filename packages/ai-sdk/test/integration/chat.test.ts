@@ -6,7 +6,6 @@ import { connect } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';
 import type { Emitter } from '@aepkit/emitter';
 import { createLocalEmitter, type LocalEmitterOptions } from '@aepkit/emitter/local';
-import { webSocketTransport } from '@aepkit/emitter/websocket';
 import type { AepEvent } from '@aepkit/envelope';
 import { createServer } from '@aepkit/server';
 import { shownIn } from '@aepkit/taxonomy';
@@ -58,6 +57,7 @@ async function openPage() {
     return ack.type === 'control.accepted';
   }
   return {
+    server,
     url,
     find,
     allow: (request: AepEvent) => send(dispatcher.respond(request, { option: 'allow' })),
@@ -159,8 +159,7 @@ it('an agent asks with the settings that prepareCall gives it, and keeps its own
 /** Starts the README's streaming route, and opens its page in as many tabs as a test wants. */
 async function openStreamingChat() {
   const page = await openPage();
-  const aep = { transport: webSocketTransport({ url: page.url, token }) };
-  onTestFinished(() => aep.transport.close?.());
+  const aep = page.server;
   const spy = vi.fn(() => 'refunded');
   const tools = { refund: ai.tool({ inputSchema: z.object({ to: z.string() }), execute: spy }) };
   const shared = { observe, streamText: ai.streamText, isStepCount: ai.isStepCount, aep, tools };
@@ -169,13 +168,11 @@ async function openStreamingChat() {
     const scope = { ...shared, model, user: { id: 'kim' }, messages: [{ role: 'user', content }] };
     return evaluate(streaming, scope, 'answer(aep, user, messages)');
   }
-  function openTab() {
+  function openTab(run: AepEvent) {
     const client = connect(page.url, { token });
     let shown: string[] = [];
-    const render = (chat: { role: string; text: string }[]) => {
-      shown = chat.map(({ role, text }) => `${role}: ${text}`);
-    };
-    const reading = evaluate(chatPage, { client, render }, 'showChat(client, render)');
+    const render = (messages: string[]) => (shown = messages);
+    const reading = evaluate(chatPage, { client, run, render }, 'showTurn(client, run, render)');
     onTestFinished(async () => void (await Promise.all([client.close(), reading])));
     return (...lines: string[]) => expect.poll(() => shown, { timeout: 10_000 }).toEqual(lines);
   }
@@ -185,22 +182,18 @@ async function openStreamingChat() {
 it('a tab that opens in mid-answer misses no word, and a stopped answer keeps its text', async () => {
   const { page, send, openTab } = await openStreamingChat();
   const { model, write } = typingModel();
-  const first = openTab();
   await send('Hi', model);
+  const run = await page.find('run.started');
+  const first = openTab(run);
   for (const piece of ['One', ' two']) write(piece);
-  await first('user: Hi', 'assistant: One two');
+  await first('One two');
 
-  const second = openTab();
+  const second = openTab(run);
   write(' three');
-  await second('user: Hi', 'assistant: One two three');
-  expect(await page.stop(await page.find('run.started'))).toBe(true);
+  await second('One two three');
+  expect(await page.stop(run)).toBe(true);
   await page.find('session.ended');
-
-  await send('Again', mockModel([text('Four')]));
-  await page.find('session.ended', 1);
-  for (const shows of [first, second, openTab()]) {
-    await shows('user: Hi', 'assistant: One two three', 'user: Again', 'assistant: Four');
-  }
+  for (const shows of [first, second, openTab(run)]) await shows('One two three');
 });
 
 it('a refund to an email address is shown in full and allowed, between two messages', async () => {
@@ -213,6 +206,6 @@ it('a refund to an email address is shown in full and allowed, between two messa
 
   expect(await page.allow(request)).toBe(true);
   await page.find('session.ended');
-  await openTab()('user: Refund me', 'assistant: One moment', 'assistant: Refunded');
+  await openTab(request)('One moment', 'Refunded');
   expect(spy).toHaveBeenCalledOnce();
 });

@@ -105,3 +105,32 @@ it('flush gives up on a stream that nobody reads, and sees the end of one that i
   await observed.flush();
   expect(types).toContain('session.ended');
 });
+
+it('an app with an approval waiting ends its turn on SIGTERM, and exits by itself', async () => {
+  const input = `
+    import { observe } from '@aepkit/ai-sdk';
+    import { createServer } from '@aepkit/server';
+    import { generateText, jsonSchema } from 'ai';
+    import { MockLanguageModelV4 } from 'ai/test';
+    const aep = createServer({ onEvent: ({ type }) => console.log(type) });
+    await aep.listen(0);
+    process.once('SIGTERM', aep.close);
+    const usage = { inputTokens: {}, outputTokens: {} };
+    const content = [${JSON.stringify(call('refund'))}];
+    const doGenerate = { content, warnings: [], usage, finishReason: { unified: 'tool-calls' } };
+    await generateText({
+      model: new MockLanguageModelV4({ doGenerate }),
+      tools: { refund: { inputSchema: jsonSchema({}), execute: () => process.exit(1) } },
+      prompt: 'Hi',
+      ...observe({ agent: 'support', transport: aep.transport, ceiling: 'full', ask: true }),
+    }).catch(() => undefined);`;
+  const app = launch(process.execPath, {
+    args: ['--input-type=module'],
+    cwd: import.meta.dirname,
+    input,
+  });
+  await app.output(/attention\.requested/);
+  app.child.kill('SIGTERM');
+  const stdout = expect.stringMatching(/run\.cancelled\nsession\.ended\n$/);
+  expect(await app.exit).toMatchObject({ code: 0, stdout, stderr: '' });
+});
