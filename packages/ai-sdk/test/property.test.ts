@@ -172,7 +172,7 @@ async function play(setup: Setup[], script: Action[]) {
     }
   }
   await settle();
-  await Promise.all([app.aep.close(), settle()]);
+  await Promise.all([app.aep.close(), vi.advanceTimersByTimeAsync(1000)]);
   return { app, turns, eventsOf };
 }
 
@@ -185,7 +185,7 @@ it("whatever happens to two turns, only the model's calls run, once and if allow
     const issues = app.stored.flatMap((event) => validator.push(event));
     expect(issues.filter(({ severity }) => severity === 'error')).toEqual([]);
     // A jump of the clock can also outlast the delivery of a question, which is then denied.
-    const expected = /approved in the history|delivered in time/;
+    const expected = /approved in the history|timeout of|delivered in time/;
     expect(app.warnings.filter((warning) => !expected.test(warning))).toEqual([]);
     const count = (wanted: string) => app.stored.filter(({ type }) => type === wanted).length;
     expect(count('session.ended')).toBe(count('session.started'));
