@@ -3,7 +3,7 @@
 // the program complies.
 import type { AepEvent } from '@aepkit/envelope';
 import { type EventInfo, RUN_ENDS } from '@aepkit/taxonomy/producer';
-import { addListener, BoundedMap, defined, ownString } from '@aepkit/utils';
+import { addListener, BoundedMap, defined, ownString, sanitizeLine } from '@aepkit/utils';
 
 import type { RunScope } from './current-run.js';
 import type { Session } from './emission.js';
@@ -11,6 +11,7 @@ import type { Questions } from './questions.js';
 
 /** Beyond this many open turns in one session, the oldest is assumed to be abandoned. */
 const MAX_OPEN_RUNS = 10_000;
+const MAX_REASON_LENGTH = 1000;
 
 /** `by` is for `run.cancelled`. It's part of the reason, so that a nested turn inherits it. */
 export function createStopReason(by: 'control' | 'shutdown', message: string): DOMException {
@@ -117,7 +118,8 @@ export class Steering {
   #applyCancel({ id, run, data }: AepEvent): void {
     const cancelledRun = ownString(data, 'scope') === 'run' ? run : undefined;
     const message = ownString(data, 'reason') ?? 'a person has cancelled this';
-    const reason = createStopReason('control', message);
+    // Apps log this error, and its text is the sender's.
+    const reason = createStopReason('control', sanitizeLine(message, MAX_REASON_LENGTH));
     this.#report('cancelling', id, cancelledRun);
 
     const target = cancelledRun === undefined ? undefined : this.runs.get(cancelledRun);

@@ -47,7 +47,7 @@ export function checkBatch(hub: HubState, events: readonly WireEvent[], from: In
     } else {
       checkMayEmit(from.principal, wire, index);
     }
-    bytes += jsonWeight(wire.json);
+    bytes += jsonWeight(wire.received ?? wire.json);
   }
 
   for (const policy of hub.policies) policy.check(events, from);

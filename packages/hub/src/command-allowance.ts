@@ -30,10 +30,11 @@ export class CommandAllowance {
    *
    * @throws HubError `limit-exceeded` if the sender has too little left
    */
-  take(sender: Principal, { json }: WireEvent): () => void {
+  take(sender: Principal, { json, received = json }: WireEvent): () => void {
     const limit = this.#bytesPerMinute;
     if (!isUser(sender) || limit === Infinity) return () => undefined;
-    const cost = utf8Length(json) + OVERHEAD_BYTES;
+    // Padding isn't part of `json`, but it's held and forwarded all the same.
+    const cost = utf8Length(received) + OVERHEAD_BYTES;
     const bucket = this.#refill(sender.name);
     if (cost > bucket.bytes) {
       const seconds = Math.ceil((60 * (cost - bucket.bytes)) / limit);

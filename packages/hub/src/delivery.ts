@@ -44,8 +44,9 @@ export class SharedDelivery implements Delivery {
 
   /** Its estimated memory use in a queue. */
   get bytes(): number {
-    const { json } = this.original ?? this.wire;
-    this.#bytes ??= Math.max(Buffer.byteLength(json), jsonWeight(json)) + DELIVERY_OVERHEAD_BYTES;
+    const { json, received = json } = this.original ?? this.wire;
+    this.#bytes ??=
+      Math.max(Buffer.byteLength(received), jsonWeight(json)) + DELIVERY_OVERHEAD_BYTES;
     return this.#bytes;
   }
 

@@ -2,7 +2,8 @@
 import { connect } from '@aepkit/client';
 import { connect as connectHttp } from '@aepkit/client/http';
 import { createEmitter, SESSION_COMMANDS } from '@aepkit/emitter';
-import { type AepEvent, createId } from '@aepkit/envelope';
+import { type AepEvent, createId, parseEvent } from '@aepkit/envelope';
+import { callbackSink } from '@aepkit/hub';
 import { buildWire } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -46,7 +47,7 @@ async function start(options: ServerOptions = { login }) {
       const command = { id: createId(), type: 'control.resume', session: session.name, data: {} };
       return client.command(buildWire({ ...command, seq: undefined, ...more }));
     }
-    return { client, request, find, resume };
+    return { client, session, request, find, resume };
   }
   return { aep, url, emitter, openChat };
 }
@@ -110,6 +111,39 @@ it("a user's commands for an agent that's away don't count, and a quiet hour isn
     { type: 'sent' },
     { code: 'limit-exceeded' },
   ]);
+});
+
+it("a user's command counts even if it's refused for borrowing an id", async () => {
+  stopClock();
+  const { resume, request } = await (
+    await start({ login, maxCommandBytesPerMinute: 1000 })
+  ).openChat('ada');
+  const { source, id } = request;
+  expect([await resume({ source, id }), await resume()]).toMatchObject([
+    { code: 'unauthorized' },
+    { code: 'limit-exceeded' },
+  ]);
+});
+
+it("the whitespace around a user's command counts toward their limit", async () => {
+  const { aep } = await start({ login: () => asUser('ada') });
+  const header = (name: string) => ({ host: 'shop' })[name];
+  const ada = await aep.backend.admit({ header, encrypted: true });
+  const tab = ada.connect({ role: 'consumer', send: vi.fn() }, callbackSink(vi.fn()));
+  const { json } = buildWire({ type: 'control.resume', seq: undefined, data: {} });
+  await expect(tab.ingest([parseEvent(json.padEnd(1e6))])).rejects.toMatchObject({
+    code: 'limit-exceeded',
+  });
+});
+
+it("the reason for a user's stop can't forge a line in the app's log", async () => {
+  const { session, resume } = await (await start()).openChat('ada');
+  await resume({
+    type: 'control.cancel',
+    capture: 'full',
+    data: { scope: 'session', reason: 'a\nb' },
+  });
+  expect(session.signal.reason).toMatchObject({ message: 'a b' });
 });
 
 it.each<ServerOptions>([{ token }, { login, maxCommandBytesPerMinute: Infinity }])(
