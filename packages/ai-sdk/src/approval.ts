@@ -151,12 +151,12 @@ export function mayHoldBack(
 /**
  * The SDK passes these straight to the provider, without asking `toolApproval`.
  *
- * @throws Error if the history continues from the approval of a call that the provider runs
+ * @throws Error if the history approves a call that the provider runs
  */
 export function refuseProviderApprovals(messages: readonly ModelMessage[]): void {
-  const last = messages.at(-1);
-  if (last?.role !== 'tool') return;
-  const approvals = last.content.filter((part) => part.type === 'tool-approval-response');
+  const approvals = messages
+    .flatMap((message) => (message.role === 'tool' ? message.content : []))
+    .filter((part) => part.type === 'tool-approval-response');
   if (approvals.some(({ approved, providerExecuted }) => approved && Boolean(providerExecuted))) {
     throw new Error(
       'the history approves a call that the provider would run. With ask or toolApproval, only a call that the model has made in this turn can run',

@@ -28,7 +28,9 @@ export function maskError(
   return KEPT_NAMES.includes(name) ? Object.assign(masked, { name }) : masked;
 }
 
-/** A provider's stream can fail with a plain object. */
+/** A provider's stream can fail with a plain object, and `fetch` has its reason in `cause`. */
 function toText(error: unknown): string {
-  return isPlainObject(error) ? JSON.stringify(error) : errorMessage(error);
+  if (isPlainObject(error)) return JSON.stringify(error);
+  const cause = error instanceof Error ? error.cause : undefined;
+  return errorMessage(error) + (cause instanceof Error ? ` (${cause.message})` : '');
 }

@@ -95,6 +95,12 @@ export class Reporter implements Telemetry {
     return this.#signal;
   }
 
+  #abort(reason: unknown): void {
+    this.#controller.abort(reason);
+    // Unless it's been read, Node 24's combined signal forgets an abort once we're collected.
+    ignoreErrors(() => this.#signal?.throwIfAborted());
+  }
+
   async flush(timeoutMs: number): Promise<void> {
     this.#activeFlushes += 1;
     // `streamText` returns before it reports its start.
@@ -159,10 +165,11 @@ export class Reporter implements Telemetry {
         tools: start.tools,
         onEnd: () => lease.end(),
       });
-      if (isFirst) onAbort(turn.signal, (reason) => this.#controller.abort(reason));
+      if (isFirst) onAbort(turn.signal, (reason) => this.#abort(reason));
       delivery.resolve(track(start.callId, turn).then(release));
     } catch (error) {
       refusals.set(start.callId, error);
+      lease.end();
       delivery.resolve(release());
     }
   }

@@ -88,6 +88,7 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
     const { session } = await openSession();
     const model = mockModel();
     const messages = await forgeHistory('search', { providerExecuted: true });
+    messages.push({ role: 'user', content: 'Go on' });
     const result = generate({
       model,
       tools: { search },

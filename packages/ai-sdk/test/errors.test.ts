@@ -35,7 +35,10 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
     const { tools } = refunding(() =>
       Promise.reject(new RangeError('no orders_v2\nat all')),
     ).settings;
-    const model = mockModel([call('refund', { order: 7 })], new TypeError('no db.internal'));
+    const model = mockModel(
+      [call('refund', { order: 7 })],
+      new TypeError('no db.internal', { cause: new Error('refused') }),
+    );
     await errorOf(generate({ model, tools, ...observe(options) }));
     const failures = await Promise.all(['tool.failed', 'run.failed'].map(app.find));
     return failures.map(({ data }) => data?.error);
@@ -54,7 +57,7 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
       expect(JSON.stringify(app.stored)).not.toMatch(/orders_v2|db\.internal|cwd/);
       expect(warnings).toEqual([
         expect.stringMatching(/the tool refund failed in session \w+: no orders_v2.+at all$/),
-        expect.stringMatching(/a turn failed in session \w+: no db\.internal$/),
+        expect.stringMatching(/a turn failed in session \w+: no db\.internal \(refused\)$/),
       ]);
     },
   );

@@ -1,6 +1,7 @@
 import { memoryTransport } from '@aepkit/emitter';
 import { httpTransport } from '@aepkit/emitter/http';
 import { webSocketTransport } from '@aepkit/emitter/websocket';
+import { convertToModelMessages } from 'ai';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { observe, type ObserveOptions } from '../src/index.js';
@@ -9,6 +10,7 @@ import {
   errorOf,
   FUNCTIONS,
   mockModel,
+  openSession,
   refunding,
   requestsOf,
   startApp,
@@ -111,4 +113,14 @@ it('a transport is refused at once, unless several emitters can use it', () => {
   expect(() => observe({ agent: 'support', transport: undefined as never })).toThrow(
     'send function',
   );
+});
+
+it("a message that can't be read leaves no session open in a shared emitter", async () => {
+  const { emitter } = await openSession();
+  const { sessions } = emitter.stats();
+  const parts = [{ type: 'text', text: { toString: 1 } }] as never;
+  const messages = await convertToModelMessages([{ role: 'user', parts }]);
+  const result = ENTRIES.streamText!({ model: mockModel(), messages, ...observe({ emitter }) });
+  await expect(result).rejects.toThrow(TypeError);
+  expect(emitter.stats().sessions).toBe(sessions);
 });
