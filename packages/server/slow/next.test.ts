@@ -1,20 +1,20 @@
 // The route handler of docs/kit/recipes.md and a client component, in a real Next.js app.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 
-import { launch, reservePort, tempDir } from '@aepkit/testkit';
+import { reservePort } from '@aepkit/testkit';
 import { hasChromium, launchBrowser, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished } from 'vitest';
 
-const ROOT = join(import.meta.dirname, '../../..');
+import { createProject, ROOT, VERSIONS } from './next-project.js';
+
 const PAGE = readFileSync(join(ROOT, 'docs/kit/recipes.md'), 'utf8');
 const recipe = (heading: string) =>
   /```jsx?\n([^]*?)```/.exec(PAGE.split(`## ${heading}\n`)[1]!)![1]!;
 
-const dependencies = { next: '16.5.3', react: '19.3.1', 'react-dom': '19.3.1', ai: '7.1.5' };
 const FILES = {
-  'package.json': JSON.stringify({ dependencies }),
+  'package.json': JSON.stringify({ dependencies: VERSIONS }),
   'app/aep/[...path]/route.js': recipe('A route handler'),
   'app/calls.jsx': `'use client';
     import { connect } from '@aepkit/client/http';
@@ -64,31 +64,17 @@ it(
   async ({ skip }) => {
     needs('sh');
     skip(!hasChromium, NO_CHROMIUM);
-    const dir = await tempDir();
-    onTestFinished(dir.remove);
-    for (const [name, text] of Object.entries(FILES)) {
-      mkdirSync(dirname(dir.file(name)), { recursive: true });
-      writeFileSync(dir.file(name), text);
-    }
     const PORT = String(await reservePort());
     const origin = `http://127.0.0.1:${PORT}`;
-    const env = {
-      ROOT,
+    const { write, shell, run, remove } = await createProject({
       PORT,
-      INIT_CWD: dir.path,
       AEP_URL: `${origin}/aep`,
       AEP_TOKEN: 'a-token-for-the-agents',
       PAGE_TOKEN: 'a-token-for-the-page',
-      NEXT_TELEMETRY_DISABLED: '1',
       NODE_ENV: 'production',
-    };
-    const shell = (line: string) =>
-      launch('sh', { args: ['-c', `exec ${line}`], cwd: dir.path, env });
-    async function run(line: string): Promise<string> {
-      const { code, stdout, stderr } = await shell(line).exit;
-      expect(code, stdout + stderr).toBe(0);
-      return stdout;
-    }
+    });
+    onTestFinished(remove);
+    write(FILES);
 
     const printed = await run('node "$ROOT/tools/scripts/pack-kit.mjs" server ai-sdk');
     await run(/npm install .*/.exec(printed)![0]);

@@ -2,6 +2,7 @@ export { ENDPOINT_REQUESTS, ENDPOINT_VARYING } from './endpoint-requests.js';
 export { buildEvent, buildSession, buildWire } from './events.js';
 export { withoutHanging } from './growth.js';
 export { describeHookEvents } from './hook-events.js';
+export { needsNginx, startNginx } from './nginx.js';
 export { reservePort } from './ports.js';
 export { launch, launchNode, tempDir } from './process.js';
 export { clientFrame, httpRequest, upgradeRequest } from './raw-requests.js';

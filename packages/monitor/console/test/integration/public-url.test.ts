@@ -1,10 +1,9 @@
 // A collector below the path /aep/ of a real nginx. All other paths of that host belong to another
 // application, which must get no request.
-import { spawnSync } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 
 import { discover } from '@aepkit/client/http';
-import { launch, reservePort, startReceiver } from '@aepkit/testkit';
+import { needsNginx, reservePort, startNginx, startReceiver } from '@aepkit/testkit';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';
 import { expect, onTestFinished } from 'vitest';
@@ -12,31 +11,7 @@ import { expect, onTestFinished } from 'vitest';
 import { TestCollector } from '../browser/support/collector.js';
 import { it } from '../browser/support/fixtures.js';
 
-const NGINX = ['nginx', '/usr/sbin/nginx'].find((path) => spawnSync(path, ['-v']).status === 0);
-
-async function startNginx(folder: string, port: number, target: string): Promise<void> {
-  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
-    (name) => `${name}_temp_path ${name};`,
-  );
-  await writeFile(
-    `${folder}/nginx.conf`,
-    `daemon off; master_process off; pid nginx.pid; error_log stderr notice; events {}
-    http {
-      ${temporary.join(' ')}
-      server {
-        listen 127.0.0.1:${port};
-        location /aep/ { access_log off; proxy_buffering off; proxy_pass ${target}/; }
-        location / { access_log other.log; return 404; }
-      }
-      access_log off;
-    }`,
-  );
-  const nginx = launch(NGINX ?? '', { args: ['-p', folder, '-c', `${folder}/nginx.conf`] });
-  onTestFinished(() => void nginx.child.kill('SIGKILL'));
-  await nginx.output(/using the "\w+" event method/);
-}
-
-skipUnless(NGINX !== undefined, 'needs nginx. On Debian: apt-get install nginx');
+needsNginx();
 skipUnless(hasChromium, NO_CHROMIUM);
 
 it('page, notifications and discovery stay below the path of public-url (needs nginx and Chromium)', async ({
@@ -59,7 +34,12 @@ it('page, notifications and discovery stay below the path of public-url (needs n
     'notify-text': true,
     'notify-delay-ms': 0,
   });
-  await startNginx(home.path, port, collector.url);
+  await startNginx(
+    home.path,
+    port,
+    `location /aep/ { proxy_buffering off; proxy_pass ${collector.url}/; }
+    location / { access_log other.log; return 404; }`,
+  );
 
   for (const path of ['/.well-known/aep', '/events']) {
     expect((await discover(root + path)).endpoints.stream).toBe(`${root}/stream`);
