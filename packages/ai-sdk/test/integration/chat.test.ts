@@ -138,6 +138,17 @@ it.each(['on the page', 'in the chat'])(
   },
 );
 
+it('after a stop while an allowed tool is running, the chat carries on', async () => {
+  const { page, chat, shows, spy } = await openChat(mockModel(refund, [text('Still here')]));
+  spy.mockReturnValue(new Promise(() => undefined));
+  const stopped = chat.sendMessage({ text: 'Refund order 7' });
+  await page.allow(await page.find('attention.requested'));
+  await until(() => shows('approval-responded'));
+  await Promise.all([chat.stop(), stopped]);
+  await chat.sendMessage({ text: 'Hello?' });
+  expect(shows('Still here')).toBe(true);
+});
+
 it('an agent asks with the settings that prepareCall gives it, and keeps its own rules', async () => {
   const page = await openPage();
   const { spy, settings } = refunding();
