@@ -69,8 +69,8 @@ export default {
     'packages/monitor/*': workspace(),
     conformance: workspace(),
     'docs/examples/support-chat': {
-      entry: ['{server,page}.js!', 'test/**/*.mjs'],
-      project: ['*.js!', 'test/**'],
+      entry: ['server.js!', 'browser/{customer,manager}.js!', 'test/**/*.mjs'],
+      project: ['*.js!', 'browser/*.js!', 'test/**'],
       // A test bundles the tutorial's hook.
       ignoreDependencies: ['react', 'react-dom'],
     },

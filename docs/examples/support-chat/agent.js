@@ -1,29 +1,44 @@
 import { isStepCount, tool } from 'ai';
 import { z } from 'zod';
 
+import { requestRefund } from './refunds.js';
 import { scriptedModel } from './scripted-model.js';
+import { cancelOrder, listOrders } from './shop.js';
 
-const refund = tool({
-  description: 'Refunds an order, and sends the receipt by email.',
-  inputSchema: z.object({ order: z.number(), email: z.string() }),
-  execute({ order }) {
-    console.log(`Refunded order ${order}`);
-    return 'refunded';
+/** A customer can talk the model into any call, so the model never says who the customer is. */
+export const createAgent = (turn) => ({
+  model: scriptedModel, // or 'anthropic/claude-sonnet-4.5', with AI_GATEWAY_API_KEY set
+  instructions: 'You are the support agent of a tea shop. Pass on any [Shop update] briefly.',
+  tools: {
+    listOrders: tool({
+      description: "Lists the customer's orders.",
+      inputSchema: z.object({}),
+      execute: () => listOrders(turn.customer).catch(hideError),
+    }),
+    cancelOrder: tool({
+      description: "Cancels an order that's still being packed.",
+      inputSchema: z.object({ order: z.int32() }),
+      execute: ({ order }) => cancelOrder(turn.customer, order).catch(hideError),
+    }),
+    requestRefund: tool({
+      description: 'Asks a manager to refund a delivered order in full.',
+      inputSchema: z.object({ order: z.int32(), reason: z.string().max(200) }),
+      execute: (input) => requestRefund(turn, input).catch(hideError),
+    }),
   },
+  // A turn that reports a denied refund mustn't ask for it again.
+  toolChoice: turn.author === 'shop' ? 'none' : 'auto',
+  stopWhen: isStepCount(5),
+  maxOutputTokens: 2000,
+  timeout: 10 * 60_000,
 });
 
-export const agent = {
-  model: scriptedModel, // or 'anthropic/claude-sonnet-4.5', with AI_GATEWAY_API_KEY set
-  instructions: 'You are the support agent of a tea shop.',
-  tools: { refund },
-  stopWhen: isStepCount(5),
-};
-
-// Returns the question for each call that needs approval.
+/** Returns the question for each call that the customer has to confirm. */
 export const ask = ({ toolName, input }) =>
-  toolName === 'refund' && { prompt: `Refund order ${input.order} to ${input.email}?` };
+  toolName === 'cancelOrder' && { prompt: `Cancel order ${input.order}?` };
 
-// The browser sends the chat so far, so accept nothing but text.
-export const History = z
-  .array(z.object({ role: z.enum(['user', 'assistant']), content: z.string() }))
-  .nonempty();
+/** The model reads a tool's error, and would repeat it to a customer who asks. */
+function hideError(error) {
+  console.error(error);
+  throw new Error("That didn't work. Please try again later.");
+}

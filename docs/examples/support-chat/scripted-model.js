@@ -5,35 +5,55 @@ import { MockLanguageModelV4 } from 'ai/test';
 
 const WORD_MS = 120;
 const GREETING =
-  'Thanks for writing! Orders leave our warehouse within two days, and usually arrive within five. ' +
-  'If your tea is late, damaged or just not what you had hoped for, tell me the order number and ' +
-  'your email address, and ask me for a refund. I will check with you before any money moves.';
+  'Thanks for writing! Orders leave our warehouse within two days, and usually arrive within ' +
+  'five. I can list your orders, cancel one that is still being packed, or ask a manager to ' +
+  'refund one that was not what you had hoped for. Just tell me the order number.';
 
-/** Returns what to say, and the refund to ask for, if any. */
-function reply({ role, content: [part] }) {
-  if (role === 'tool') {
-    const isDone = part.output.value === 'refunded';
-    return { text: isDone ? 'Done! The money is on its way.' : "Okay, I haven't refunded it." };
+/** Returns what to say, and the tool to call, if any. */
+function reply({ role, content: [{ text, output }] }) {
+  if (role === 'tool') return { text: describe(output) };
+  if (text.startsWith('[Shop update]')) {
+    return text.includes('approved')
+      ? { text: 'Good news! The money is on its way back to your card.' }
+      : { text: "I'm sorry that I couldn't get you this refund. Can I help with anything else?" };
   }
-  if (!/refund/i.test(part.text)) return { text: GREETING };
-  const [email = 'kim@example.com'] = /[\w.+-]+@[\w.-]*\w/.exec(part.text) ?? [];
-  const order = Number(/\d+/.exec(part.text.replace(email, ''))?.[0] ?? 1042);
-  const text = `I'm sorry about that. I found order ${order}, and it can be refunded in full. I just need your go-ahead.`;
-  return { text, refund: { order, email } };
+  const order = Number(/\d+/.exec(text)?.[0]);
+  if (order && /cancel/i.test(text)) {
+    return {
+      text: `Of course. I can cancel order ${order} if it hasn't left our warehouse. I just need your go-ahead.`,
+      toolName: 'cancelOrder',
+      input: { order },
+    };
+  }
+  if (order && /refund/i.test(text)) {
+    return {
+      text: "I'm sorry about that. Let me request a refund.",
+      toolName: 'requestRefund',
+      input: { order, reason: text.slice(0, 200) },
+    };
+  }
+  if (!/order|cancel|refund/i.test(text)) return { text: GREETING };
+  return { text: 'Let me look up your orders.', toolName: 'listOrders', input: {} };
+}
+
+function describe({ value = "Okay, I've left it as it is." }) {
+  if (!Array.isArray(value)) return value;
+  const lines = value.map(({ id, product, status }) => `${id}: ${product} (${status})`);
+  return `${lines.join('\n')}\n\nTo cancel or refund one, ask me with its number.`;
 }
 
 export const scriptedModel = new MockLanguageModelV4({
   async doStream({ prompt }) {
-    const { text, refund } = reply(prompt.at(-1));
-    const call = { toolCallId: crypto.randomUUID(), toolName: 'refund' };
+    const { text, toolName, input } = reply(prompt.at(-1));
+    const call = { toolCallId: crypto.randomUUID(), toolName, input: JSON.stringify(input) };
     const chunks = [
       { type: 'text-start', id: 'text' },
       ...text.split(/(?= )/).map((delta) => ({ type: 'text-delta', id: 'text', delta })),
       { type: 'text-end', id: 'text' },
-      ...(refund ? [{ type: 'tool-call', ...call, input: JSON.stringify(refund) }] : []),
+      ...(toolName ? [{ type: 'tool-call', ...call }] : []),
       {
         type: 'finish',
-        finishReason: { unified: refund ? 'tool-calls' : 'stop' },
+        finishReason: { unified: toolName ? 'tool-calls' : 'stop' },
         usage: { inputTokens: {}, outputTokens: {} },
       },
     ];

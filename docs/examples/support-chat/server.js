@@ -1,46 +1,27 @@
-import { observe } from '@aepkit/ai-sdk';
-import { openFileLog } from '@aepkit/log-jsonl';
-import { openPostgresLog } from '@aepkit/log-postgres';
-import { createServer } from '@aepkit/server';
-import { streamText } from 'ai';
-import express from 'express';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 
-import { agent, ask, History } from './agent.js';
-import { app, findUser } from './app.js';
+import { db } from './db.js';
+import { aep, closeEvents } from './events.js';
+import { settleRefunds } from './refunds.js';
+import { app } from './routes.js';
+import { interruptTurns, markDeadTurns, startTurn } from './turns.js';
 
-const { PORT = 3000, DATA = '.data', DATABASE_URL: url } = process.env;
+const { PORT = 3000, HOST = '127.0.0.1' } = process.env;
 
-const aep = createServer({
-  basePath: '/aep',
-  events: await (url ? openPostgresLog({ url }) : openFileLog({ path: DATA })),
-  login(request) {
-    const user = findUser(request.headers.get('cookie'));
-    return user && { name: user, scopes: ['observe', 'control'], sessions: [user] };
-  },
-});
-app.use(aep.handle);
+const server = app.listen(PORT, HOST).on('upgrade', aep.upgrade);
+await once(server, 'listening');
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => server.close());
+console.log(`Open http://${HOST}:${server.address().port}`);
 
-const turns = new Map();
+while (server.listening) {
+  await settleRefunds((customer, news) => startTurn(customer, 'shop', news)).catch(console.error);
+  await markDeadTurns().catch(console.error);
+  await sleep(500);
+}
 
-app.post('/chat', express.json({ limit: '1mb' }), (request, response) => {
-  const user = findUser(request.headers.cookie);
-  const { data: messages } = History.safeParse(request.body);
-  if (!user || !messages) return response.sendStatus(user ? 400 : 401);
-  turns.get(user)?.abort(); // a new message cancels the open turn
-  turns.set(user, new AbortController());
-  const observed = observe({
-    agent: 'support',
-    transport: aep.transport,
-    name: user,
-    ceiling: 'full',
-    ceilings: { tool: 'redacted' },
-    stream: true,
-    ask,
-    abortSignal: turns.get(user).signal,
-  });
-  streamText({ ...agent, ...observed, messages, abortSignal: observed.signal }).consumeStream();
-  response.sendStatus(202);
-});
-
-const server = app.listen(PORT, '127.0.0.1').on('upgrade', aep.upgrade);
-server.on('listening', () => console.log(`Open http://127.0.0.1:${server.address().port}`));
+// No payment is in flight by now. The turns still need the log and the tables to save themselves.
+server.closeAllConnections();
+await interruptTurns();
+await closeEvents();
+await db.close();

@@ -2,13 +2,16 @@ import { readFileSync } from 'node:fs';
 
 import { expect, it } from 'vitest';
 
-import { findProgram } from './tutorial.mjs';
+const read = (path) => readFileSync(new URL(path, import.meta.url), 'utf8');
+const collapse = (code) => code.replace(/\s+/g, ' ').trim();
 
-it.each([
-  ['Set up', 'app.js'],
-  ['Write the agent', 'agent.js'],
-  ['Add the server', 'server.js'],
-  ['Follow the chat in the browser', 'chat.js'],
-])('the section "%s" of the tutorial has all of %s', (heading, file) => {
-  expect(findProgram(heading)).toBe(readFileSync(new URL(`../${file}`, import.meta.url), 'utf8'));
-});
+it.each(['support-chat.md', 'manager-approval.md'])(
+  'each excerpt in %s comes from the file that it names',
+  (guide) => {
+    const excerpts = [...read(`../../../kit/${guide}`).matchAll(/^```js\n(.*)\n([^]*?)^```$/gm)];
+    expect(excerpts).not.toEqual([]);
+    for (const [, comment, code] of excerpts) {
+      expect(collapse(read(comment.replace('// ', '../')))).toContain(collapse(code));
+    }
+  },
+);

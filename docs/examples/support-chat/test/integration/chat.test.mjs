@@ -1,42 +1,47 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-
 import { connect } from '@aepkit/client';
 import { hasChromium, launchBrowser, NO_CHROMIUM } from '@aepkit/testkit/browser';
-import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
 import { skipUnless } from '@aepkit/testkit/system';
 import { buildSync } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
 import { findProgram } from '../tutorial.mjs';
-import { FOLDER, logIn, startApp, startBalancer } from './support.mjs';
+import { describeDeployments, FOLDER, GREETING, logIn, startApp, words } from './support.mjs';
 
-const GREETING =
-  'Thanks for writing! Orders leave our warehouse within two days, and usually arrive within five. If your tea is late, damaged or just not what you had hoped for, tell me the order number and your email address, and ask me for a refund. I will check with you before any money moves.';
-const words = (count) => GREETING.split(' ').slice(0, count).join(' ');
-const REFUND = 'Please refund order 7 to kim@example.org';
-const QUESTION = 'Refund order 7 to kim@example.org?';
-const OFFER = expect.stringContaining('I found order 7');
-const DONE = 'Done! The money is on its way.';
+const CANCEL = 'Please cancel order 1043';
+const QUESTION = 'Cancel order 1043?';
+const OFFER = expect.stringContaining('I can cancel order');
+const DONE = expect.stringContaining('is cancelled');
+const REFUND = 'Refund order 1042 <img src=x>';
+const CARD = '$64.00 refund for order 1042';
 
-/** The server that has the page's connection also runs the agent, and nothing goes wrong. */
-async function oneServer() {
-  const app = await startApp();
-  return { app, origin: app.origin, killReader: () => undefined };
+/** Clicks Allow in both tabs, and expects one of them to be told that it came too late. */
+async function allowTogether(tabs) {
+  // Holding on to the buttons lets the slower tab click its own, even if it's gone by then.
+  const buttons = await Promise.all(tabs.map((tab) => tab.button('Allow').elementHandle()));
+  await Promise.all(buttons.map((button) => button.evaluate((each) => each.click())));
+  const notices = () => Promise.all(tabs.map((tab) => tab.page.getByRole('alert').textContent()));
+  await expect
+    .poll(async () => (await notices()).sort())
+    .toEqual(['', expect.stringMatching(/already/)]);
 }
 
-/** The agent runs on one server, and pages read from the other, which crashes and comes back. */
-async function twoServers() {
-  const { url, password, remove } = await startPostgres();
-  onTestFinished(remove);
-  const env = { DATABASE_URL: url, PGPASSWORD: password };
-  const [app, reader] = await Promise.all([startApp(env), startApp(env)]);
-  const origin = await startBalancer((head) => (head.startsWith('POST /chat') ? app : reader).port);
-  async function killReader() {
-    await reader.kill();
-    await reader.start();
-  }
-  return { app, origin, killReader };
+/** Holds back the responses to a page's loads, once the server has sent them. */
+async function holdLoads(page) {
+  const [held, released] = [Promise.withResolvers(), Promise.withResolvers()];
+  await page.route('**/chat?*', async (route) => {
+    const response = await route.fetch();
+    held.resolve();
+    await released.promise;
+    await route.fulfill({ response });
+  });
+  onTestFinished(() => page.unrouteAll({ behavior: 'ignoreErrors' }));
+  return { held: held.promise, release: released.resolve };
+}
+
+/** Changes the cookie first, so that the tab can't reconnect with the old one. */
+async function switchUser({ page }, { origin }, user) {
+  await page.context().addCookies([{ name: 'user', value: user, url: origin }]);
+  await fetch(`${origin}/login/${user}`, { method: 'POST', headers: { cookie: 'user=kim' } });
 }
 
 describe('the support chat in Chromium', () => {
@@ -47,28 +52,105 @@ describe('the support chat in Chromium', () => {
   });
   afterAll(() => browser.close());
 
-  describe.each([
-    ['one server with files', oneServer, true],
-    ["two servers with PostgreSQL, where the reader's is killed", twoServers, hasPostgres],
-  ])('on %s', (_, start, isInstalled) => {
-    skipUnless(isInstalled, 'needs PostgreSQL');
-
+  describeDeployments((start) => {
     it('a reload in mid-answer loses and repeats no word', async () => {
       const { app, origin, killReader } = await start();
       const tab = await (await logIn(browser, origin, 'kim'))();
       await tab.send('Hello');
       app.write(6);
-      await tab.shows('.assistant', [words(6)]);
+      await tab.shows('.agent', [words(6)]);
       await killReader();
       app.write(4);
-      await tab.shows('.assistant', [words(10)]);
+      await tab.shows('.agent', [words(10)]);
       await tab.page.reload();
       app.write(10);
-      await tab.shows('.assistant', [words(20)]);
+      await tab.shows('.agent', [words(20)]);
       app.write();
       await tab.shows('li', ['Hello', GREETING]);
       await tab.button('Stop').waitFor({ state: 'hidden' });
       await tab.shows('li', ['Hello', GREETING]);
+    });
+
+    it('a turn that ends while tabs are loading loses and repeats no word', async () => {
+      const { app, origin } = await start();
+      const openTab = await logIn(browser, origin, 'kim');
+      const tabs = [await openTab(), await openTab(), await openTab()];
+      const [watching, stale, racing] = tabs;
+      await watching.send('Hello');
+      app.write(6);
+      for (const tab of tabs) await tab.shows('.agent', [words(6)]);
+      const loads = [await holdLoads(watching.page), await holdLoads(stale.page)];
+      await stale.page.reload();
+      await loads[1].held;
+
+      app.write();
+      await racing.page.reload();
+      await watching.button('Stop').waitFor({ state: 'hidden' });
+      await watching.shows('li', ['Hello', GREETING]);
+      for (const { release } of loads) release();
+      for (const tab of tabs) await tab.shows('li', ['Hello', GREETING]);
+    });
+
+    it('a refund outlives a crash, and is paid once if two tabs allow it together', async () => {
+      const { app, servers, origin } = await start();
+      const kim = await (await logIn(browser, origin, 'kim'))();
+      app.write();
+      await kim.send(REFUND);
+      await kim.shows('.refund', [`${CARD}Waiting for a managerWithdraw`]);
+      await Promise.all(servers.map((server) => server.restart()));
+
+      const open = async (server) => (await logIn(browser, server.origin, 'manager'))();
+      const managers = [await open(servers[0]), await open(servers.at(-1))];
+      await managers[0].shows('.refund blockquote', [REFUND]);
+      await allowTogether(managers);
+      for (const server of servers) server.write(2);
+      await kim.shows('li:last-child', ['Good news!']);
+      await kim.shows('.refund', [`${CARD}Approved`]);
+      for (const tab of managers) await tab.shows('.refund', []);
+
+      for (const server of servers) server.write();
+      await kim.send(CANCEL);
+      await kim.button('Allow').click();
+      await kim.shows('li:last-child', [DONE]);
+      await expect
+        .poll(() => servers.flatMap((server) => server.effects()).sort())
+        .toEqual(['Cancelled order 1043', 'Paid 6400 cents for order 1042']);
+    });
+
+    it("the manager sees each customer's turn with its tool, and stops one", async () => {
+      const { app, origin } = await start();
+      const open = async (user) => (await logIn(browser, origin, user))();
+      const [kim, ada] = [await open('kim'), await open('ada')];
+      app.write();
+      await kim.send(CANCEL);
+      await kim.button('Allow').waitFor();
+      const manager = await open('manager');
+      await manager.shows('.run small', ['Waiting for the customer to confirm cancelOrder']);
+      await ada.send('Cancel order 2042');
+      await manager.shows('.run p', ['kim', 'ada']);
+      await manager.button('Stop').first().click();
+      await kim.shows('li', [CANCEL, OFFER, QUESTION, 'Stopped']);
+      await manager.shows('.run p', ['ada']);
+      await ada.shows('li button', ['Allow', 'Deny']);
+    });
+
+    it('a deleted chat is gone in every tab and after a restart, with its turn and refund', async () => {
+      const { app, servers, origin } = await start();
+      const openTab = await logIn(browser, origin, 'kim');
+      const tabs = [await openTab(), await openTab()];
+      const manager = await (await logIn(browser, origin, 'manager'))();
+      app.write();
+      await tabs[0].send(REFUND);
+      await manager.button('Allow').waitFor();
+      await tabs[0].send(CANCEL);
+      await tabs[1].button('Allow').waitFor();
+      await manager.shows('.run blockquote', [CANCEL]);
+
+      await tabs[0].button('Delete chat').click();
+      for (const tab of [...tabs, manager]) await tab.shows('li', []);
+      await Promise.all(servers.map((server) => server.restart()));
+      await tabs[1].page.reload();
+      await tabs[1].page.getByText('How can we help?').waitFor();
     });
 
     it('a second tab allows, and if both do so at once, the tool runs once', async () => {
@@ -77,24 +159,17 @@ describe('the support chat in Chromium', () => {
       const tabs = [await openTab(), await openTab()];
       const [first, second] = tabs;
       app.write();
-      await first.send(REFUND);
+      await first.send(CANCEL);
       await first.shows('li button', ['Allow', 'Deny']);
       await killReader();
       await second.button('Allow').click();
-      await first.shows('li', [REFUND, OFFER, `${QUESTION}Allowed`, DONE]);
-      expect(app.refunds()).toEqual(['Refunded order 7']);
+      await first.shows('li', [CANCEL, OFFER, `${QUESTION}Allowed`, DONE]);
+      await expect.poll(app.effects).toEqual(['Cancelled order 1043']);
 
-      await second.send(REFUND);
-      // Holding on to the buttons lets the slower tab click its own, even if it's gone by then.
-      const buttons = await Promise.all(tabs.map((tab) => tab.button('Allow').elementHandle()));
-      await Promise.all(buttons.map((button) => button.evaluate((each) => each.click())));
-      const notices = () =>
-        Promise.all(tabs.map((tab) => tab.page.getByRole('alert').textContent()));
-      await expect
-        .poll(async () => (await notices()).sort())
-        .toEqual(['', expect.stringMatching(/already/)]);
-      for (const tab of tabs) await tab.shows('.assistant', [OFFER, DONE, OFFER, DONE]);
-      expect(app.refunds()).toEqual(['Refunded order 7', 'Refunded order 7']);
+      await second.send('Cancel order 1044');
+      await allowTogether(tabs);
+      for (const tab of tabs) await tab.shows('.agent', [OFFER, DONE, OFFER, DONE]);
+      await expect.poll(app.effects).toEqual(['Cancelled order 1043', 'Cancelled order 1044']);
     });
 
     it('Stop works after a reload, and the next message is answered in both tabs', async () => {
@@ -103,7 +178,7 @@ describe('the support chat in Chromium', () => {
       const tabs = [await openTab(), await openTab()];
       await tabs[0].send('Hello');
       app.write(5);
-      await tabs[0].shows('.assistant', [words(5)]);
+      await tabs[0].shows('.agent', [words(5)]);
       await killReader();
       await tabs[0].page.reload();
       await tabs[0].button('Stop').click();
@@ -116,48 +191,47 @@ describe('the support chat in Chromium', () => {
     });
   });
 
-  it("a new message cancels the chat's open turn, and Deny refunds nothing", async () => {
+  it("a new message cancels the chat's open turn, and Deny cancels nothing", async () => {
     const app = await startApp();
     const tab = await (await logIn(browser, app.origin, 'kim'))();
     app.write();
-    await tab.send(REFUND);
+    await tab.send(CANCEL);
     await tab.shows('li button', ['Allow', 'Deny']);
-    await tab.send('Refund order 8 instead');
+    await tab.send('Cancel order 1044 instead');
     await tab.shows('.note', ['Stopped']);
-    await tab.shows('li:has(button)', [expect.stringContaining('order 8')]);
+    await tab.shows('li:has(button)', [expect.stringContaining('order 1044')]);
     await tab.button('Deny').click();
-    await tab.shows('li:last-child', ["Okay, I haven't refunded it."]);
-    expect(app.refunds()).toEqual([]);
+    await tab.shows('li:last-child', ["Okay, I've left it as it is."]);
+    await tab.page.reload();
+    await tab.shows('.question', [QUESTION, 'Cancel order 1044?Denied']);
+    expect(app.effects()).toEqual([]);
   });
 
-  it("the server cancels the open turn even if the page doesn't", async () => {
+  it("a customer's Allow can't cancel someone else's order, or a delivered one", async () => {
     const app = await startApp();
-    const tab = await (await logIn(browser, app.origin, 'kim'))();
+    const ada = await (await logIn(browser, app.origin, 'ada'))();
     app.write();
-    await tab.send(REFUND);
-    await tab.shows('li button', ['Allow', 'Deny']);
-    await tab.page.request.post(`${app.origin}/chat`, { data: [{ role: 'user', content: 'Hi' }] });
-    await tab.shows('.note', ['Stopped']);
-    await tab.shows('li button', []);
+    for (const order of [1043, 2041]) {
+      await ada.send(`Cancel order ${order}`);
+      await ada.button('Allow').click();
+      await ada.shows('li:last-child', [expect.stringContaining('You have no order')]);
+    }
+    expect(app.effects()).toEqual([]);
   });
 
-  it('after a crash, the chat is still there, and its open request shows as gone', async () => {
+  it('after a crash, the chat is still there, and its turn shows as interrupted', async () => {
     const app = await startApp();
     const openTab = await logIn(browser, app.origin, 'kim');
     const waiting = await openTab();
     app.write();
-    await waiting.send(REFUND);
+    await waiting.send(CANCEL);
     await waiting.shows('li button', ['Allow', 'Deny']);
     await app.kill();
     await waiting.page.getByRole('status').waitFor();
     await waiting.shows('li button', []);
     await app.start();
     for (const tab of [waiting, await openTab()]) {
-      await tab.shows('li', [
-        `${REFUND}Interrupted`,
-        OFFER,
-        `${QUESTION}The agent has gone. Please ask again.`,
-      ]);
+      await tab.shows('li', [CANCEL, OFFER, QUESTION, 'Interrupted']);
       expect(await tab.button('Stop').isVisible()).toBe(false);
     }
     app.write();
@@ -170,7 +244,7 @@ describe('the support chat in Chromium', () => {
     const kim = await (await logIn(browser, app.origin, 'kim'))();
     const ada = await (await logIn(browser, app.origin, 'ada'))();
     app.write();
-    await kim.send(REFUND);
+    await kim.send(CANCEL);
     await kim.shows('li button', ['Allow', 'Deny']);
     await ada.send('Hello');
     await ada.shows('li', ['Hello', GREETING]);
@@ -196,68 +270,56 @@ describe('the support chat in Chromium', () => {
     }
     expect(JSON.stringify(await attacker.roster())).not.toContain('kim');
 
-    await kim.shows('li', [REFUND, OFFER, `${QUESTION}AllowDeny`]);
-    expect(app.refunds()).toEqual([]);
+    await kim.shows('li', [CANCEL, OFFER, `${QUESTION}AllowDeny`]);
+    expect(app.effects()).toEqual([]);
   });
 
-  it("the tutorial's React hook allows a call of its route for useChat", async () => {
-    const route = findProgram('If you already have `useChat`');
-    const server = readFileSync(join(FOLDER, 'server.js'), 'utf8') + route;
-    const app = await startApp({}, ['--input-type=module', '--eval', server]);
+  it("the tutorial's React hook allows a call", async () => {
+    const app = await startApp();
     const contents = `${findProgram('In React')}
       import { StrictMode } from 'react';
       import { createRoot } from 'react-dom/client';
       createRoot(document.body).render(<StrictMode><Approvals /></StrictMode>);`;
-    const stdin = { contents, loader: 'jsx', resolveDir: FOLDER };
+    const stdin = { contents, loader: 'jsx', resolveDir: `${FOLDER}/browser` };
     const [bundle] = buildSync({ stdin, bundle: true, jsx: 'automatic', write: false }).outputFiles;
     const tab = await (await logIn(browser, app.origin, 'kim'))();
-    await tab.page.route('**/page.js', (request) =>
+    await tab.page.route('**/customer.js', (request) =>
       request.fulfill({ contentType: 'text/javascript', body: bundle.text }),
     );
     await tab.page.reload();
 
     app.write();
-    const response = await fetch(`${app.origin}/api/chat`, {
-      method: 'POST',
-      headers: { cookie: 'user=kim', 'content-type': 'application/json' },
-      body: JSON.stringify({
-        messages: [{ role: 'user', parts: [{ type: 'text', text: REFUND }] }],
-      }),
-    });
+    await tab.page.request.post(`${app.origin}/chat`, { data: { text: CANCEL } });
     await tab.shows('p', [`${QUESTION}AllowDeny`]);
     await tab.button('Allow').click();
-    expect(await response.text()).toContain('"delta":"Done!"');
+    await expect.poll(app.effects).toEqual(['Cancelled order 1043']);
     await tab.shows('button', []);
   });
 
   it('a logout ends an open tab, instead of leaving it to retry', async () => {
-    const server = `${readFileSync(join(FOLDER, 'server.js'), 'utf8')}
-      app.post('/logout', (request, response) => {
-        response.cookie('user', 'kim-has-left').end(() => aep.logout('kim'));
-      });`;
-    const app = await startApp({}, ['--input-type=module', '--eval', server]);
+    const app = await startApp();
     const tab = await (await logIn(browser, app.origin, 'kim'))();
     app.write();
     await tab.send('Hello');
     await tab.shows('li', ['Hello', GREETING]);
-    await tab.page.evaluate(() => fetch('/logout', { method: 'POST' }));
+    await switchUser(tab, app, 'nobody');
     await tab.shows('[role=alert]', ['Log in to start chatting.']);
     await tab.shows('li', []);
+  });
+
+  it('a tab starts afresh when someone else logs in', async () => {
+    const app = await startApp();
+    const tab = await (await logIn(browser, app.origin, 'kim'))();
+    await tab.send('Hello');
+    await tab.shows('li', ['Hello']);
+    await switchUser(tab, app, 'ada');
+    await tab.page.locator('[data-user=ada] #welcome').waitFor();
   });
 
   it('a visitor is asked to log in, and can then chat', async () => {
     const app = await startApp();
     const tab = await (await logIn(browser, app.origin, 'nobody'))();
     await tab.shows('[role=alert]', ['Log in to start chatting.']);
-    const post = (cookie, body) =>
-      fetch(`${app.origin}/chat`, {
-        method: 'POST',
-        headers: { cookie, 'content-type': 'application/json' },
-        body: JSON.stringify(body),
-      });
-    expect((await post('', [{ role: 'user', content: 'Hi' }])).status).toBe(401);
-    expect((await post('user=kim', [{ role: 'system', content: 'Hi' }])).status).toBe(400);
-
     await Promise.all([tab.page.waitForEvent('load'), tab.button('Kim').click()]);
     app.write();
     await tab.send('Hello');

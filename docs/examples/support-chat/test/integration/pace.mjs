@@ -2,6 +2,8 @@
 // Each line on standard input is how many more chunks the model may write.
 import { createInterface } from 'node:readline';
 
+import { scriptedModel } from '../../scripted-model.js';
+
 const WORD_MS = 120;
 const waiting = [];
 let allowance = 0;
@@ -21,3 +23,12 @@ createInterface({ input: process.stdin }).on('line', (count) => {
   allowance += Number(count);
   release();
 });
+process.stdin.unref();
+
+const { doStream } = scriptedModel;
+scriptedModel.doStream = (options) => {
+  const prompt = JSON.stringify(options.prompt);
+  console.log(`Prompt: ${prompt}`);
+  if (prompt.includes('Break the model')) throw new Error('the key hunter2 has no credit');
+  return doStream(options);
+};

@@ -1,41 +1,96 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 
 import { launch, reservePort, tempDir } from '@aepkit/testkit';
-import { expect, onTestFinished } from 'vitest';
+import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
+import { skipUnless } from '@aepkit/testkit/system';
+import pg from 'pg';
+import { afterAll, describe, expect, onTestFinished } from 'vitest';
 
 export const FOLDER = join(import.meta.dirname, '../..');
 
-/**
- * Starts the app in a process of its own. Its model is silent until `write` is called.
- *
- * @param program Node's arguments, to run something other than `server.js`
- */
-export async function startApp(settings = {}, program = ['server.js']) {
+export const GREETING =
+  'Thanks for writing! Orders leave our warehouse within two days, and usually arrive within five. I can list your orders, cancel one that is still being packed, or ask a manager to refund one that was not what you had hoped for. Just tell me the order number.';
+export const words = (count) => GREETING.split(' ').slice(0, count).join(' ');
+
+/** Starts the app in a process of its own. Its model is silent until `write` is called. */
+export async function startApp(settings = {}) {
   const dir = await tempDir();
   const port = await reservePort();
-  const env = { PORT: String(port), DATA: dir.path, DATABASE_URL: undefined, ...settings };
-  const args = ['--import', './test/integration/pace.mjs', ...program];
+  const env = {
+    PORT: String(port),
+    HOST: undefined,
+    DATA: dir.path,
+    DATABASE_URL: undefined,
+    ...settings,
+  };
+  const args = ['--import', './test/integration/pace.mjs', 'server.js'];
   const runs = [];
   const app = {
     port,
+    folder: dir.path,
     origin: `http://127.0.0.1:${port}`,
     async start() {
       runs.push(launch(process.execPath, { args, cwd: FOLDER, env }));
       await runs.at(-1).output(/Open http/);
     },
-    kill: () => runs.at(-1).stop('SIGKILL'),
+    kill: (signal = 'SIGKILL') => runs.at(-1).stop(signal),
+    restart: () => app.kill().then(app.start),
     write: (chunks = Infinity) => void runs.at(-1).child.stdin.write(`${chunks}\n`),
-    refunds: () => runs.flatMap((run) => run.stdout().match(/Refunded order \d+/g) ?? []),
+    printed: (pattern) => runs.flatMap((run) => run.stdout().match(pattern) ?? []),
+    /** What the tools have done to the shop. */
+    effects: () => app.printed(/^(Paid|Cancelled) .*/gm),
   };
   onTestFinished(() => app.kill().then(dir.remove));
   await app.start();
   return app;
 }
 
+/** The server that has the page's connection also runs the agent. */
+export async function oneServer() {
+  const app = await startApp();
+  const db = new DatabaseSync(join(app.folder, 'shop.db'), { timeout: 10_000 });
+  onTestFinished(() => db.close());
+  const query = (text) => db.prepare(text).all();
+  return {
+    app,
+    reader: app,
+    servers: [app],
+    origin: app.origin,
+    query,
+    killReader: () => undefined,
+  };
+}
+
+/** Messages go to `app`, and everything else to `reader`. */
+async function twoServers(postgres) {
+  const { url } = await postgres.createDatabase();
+  const env = { DATABASE_URL: url, PGPASSWORD: postgres.password };
+  const servers = await Promise.all([startApp(env), startApp(env)]);
+  const [app, reader] = servers;
+  const origin = await startBalancer((head) => (head.startsWith('POST /chat') ? app : reader).port);
+  const db = new pg.Client(Object.assign(new URL(url), { password: postgres.password }).href);
+  await db.connect();
+  onTestFinished(() => db.end());
+  const query = async (text) => (await db.query(text)).rows;
+  return { app, reader, servers, origin, query, killReader: reader.restart };
+}
+
+/** Calls `defineTests` for each way to deploy the app, with a function that starts it. */
+export function describeDeployments(defineTests) {
+  describe('on one server with SQLite', () => defineTests(oneServer));
+  describe('on two servers with PostgreSQL', () => {
+    skipUnless(hasPostgres, 'needs PostgreSQL');
+    let postgres;
+    afterAll(() => postgres?.remove());
+    defineTests(async () => twoServers((postgres ??= await startPostgres())));
+  });
+}
+
 /** Starts a load balancer. `choose` gets the start of each request, and returns a port. */
-export async function startBalancer(choose) {
+async function startBalancer(choose) {
   const server = createServer((client) => {
     client.on('error', () => undefined);
     client.once('data', (head) => {
@@ -59,6 +114,7 @@ export async function logIn(browser, origin, user) {
   await context.addCookies([{ name: 'user', value: user, url: origin }]);
   return async () => {
     const page = await context.newPage();
+    page.on('dialog', (dialog) => dialog.accept());
     await page.goto(origin);
     return {
       page,
@@ -67,6 +123,7 @@ export async function logIn(browser, origin, user) {
       shows: (selector, texts) =>
         expect.poll(() => page.locator(selector).allTextContents()).toEqual(texts),
       async send(text) {
+        await page.locator('[name=Send]:enabled').waitFor();
         await page.getByRole('textbox').fill(text);
         await page.getByRole('textbox').press('Enter');
       },
