@@ -29,7 +29,7 @@ function closeLater(opened) {
   return opened;
 }
 
-/** Supplies what the reader's app has, and resolves when the refund waits for an answer. */
+/** Supplies what the reader's app has, and resolves once the page has its buttons. */
 async function runExample() {
   const [port, refund, types] = [await reservePort(), vi.fn(() => 'refunded'), []];
   const app = express();
@@ -51,8 +51,8 @@ async function runExample() {
     show: ({ type }) => types.push(type),
   };
   const run = compileFunction(`return (async () => {${EXAMPLE}})()`, Object.keys(scope));
-  const isAsked = expect.poll(() => types).toContain('attention.requested');
-  await Promise.race([run(...Object.values(scope)), isAsked]);
+  const isReady = expect.poll(() => scope.allow.onclick).toBeDefined();
+  await Promise.race([run(...Object.values(scope)), isReady]);
   return { ...scope, refund, types };
 }
 
