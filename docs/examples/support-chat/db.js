@@ -60,8 +60,10 @@ function openSqlite() {
 
 async function openPostgres() {
   const pool = new pg.Pool({ connectionString: url }).on('error', console.error);
-  // Without the lock, two servers that start together would both create the tables.
-  await pool.query(`SELECT pg_advisory_xact_lock(hashtext('support-chat')); ${TABLES}`);
+  // Without the lock, two servers that start together would both create the tables. Without the
+  // path, a database user called "aepkit" would get a second, empty set in the log's schema.
+  await pool.query(`SELECT pg_advisory_xact_lock(hashtext('support-chat'));
+    SET LOCAL search_path = public; ${TABLES}`);
   const toText = (parts) => parts.reduce((text, part, index) => `${text}$${index}${part}`);
   return {
     query: async (parts, values) => (await pool.query(toText(parts), values)).rows,

@@ -71,8 +71,11 @@ async function twoServers(postgres) {
   const servers = await Promise.all([startApp(env), startApp(env)]);
   const [app, reader] = servers;
   const origin = await startBalancer((head) => (head.startsWith('POST /chat') ? app : reader).port);
-  const db = new pg.Client(Object.assign(new URL(url), { password: postgres.password }).href);
+  const password = encodeURIComponent(postgres.password);
+  const db = new pg.Client(Object.assign(new URL(url), { password }).href);
   await db.connect();
+  // This misses the app's tables if they end up in the log's schema.
+  await db.query('SET search_path = public');
   onTestFinished(() => db.end());
   const query = async (text) => (await db.query(text)).rows;
   return { app, reader, servers, origin, query, killReader: reader.restart };
