@@ -9,7 +9,7 @@ import { PNG } from 'pngjs';
 import { toGif } from './lib/film.mjs';
 
 const ROOT = join(import.meta.dirname, '../..');
-const TAB = { width: 440, height: 500 };
+const TAB = { width: 440, height: 540 };
 const SIZE = { width: 2 * TAB.width + 3 * 16, height: TAB.height + 72 };
 const SCENE = `<style>
   body { display: grid; grid: 56px auto / 1fr 1fr; gap: 0 16px; margin: 0 16px; background: #dfe1e7 }
@@ -31,6 +31,7 @@ await context.addCookies([{ name: 'user', value: 'kim', url }]);
 const left = await context.newPage();
 const right = await context.newPage();
 await Promise.all([left.goto(url), right.goto(url)]);
+await Promise.all([left, right].map((tab) => tab.waitForSelector('#welcome')));
 const scene = await browser.newPage({ viewport: SIZE });
 await scene.setContent(SCENE);
 const frames = [];
@@ -63,25 +64,25 @@ async function write(phrases, tabs) {
   }
 }
 
-await left.getByRole('textbox').fill('Please refund order 1042');
+await left.getByRole('textbox').fill('Please cancel order 1043');
 await shoot(1500, 'One chat, open in two tabs');
 await left.keyboard.press('Enter');
-await write(['sorry', 'that.', 'found', '1042,']);
+await write(['course.', 'I can', 'can cancel order', '1043 if']);
 await left.goto('about:blank');
 await shoot(900, 'Reload in the middle of an answer');
-await write(['and it'], [right]);
+await write(["it hasn't"], [right]);
 await left.goto(url);
-await write(['can be', 'refunded in', 'full. I', 'just need', 'go-ahead']);
+await write(['left our', 'warehouse. I', 'just need', 'go-ahead']);
 app.child.stdin.write('3\n');
 await waitFor('li button');
-await shoot(2500, 'The refund waits for approval');
+await shoot(2500, 'The tool waits for approval');
 await right.getByRole('button', { name: 'Allow' }).click();
 await waitFor('.allow');
 await shoot(1200, 'Allow it in either tab');
 app.child.stdin.write('Infinity\n');
-await waitFor('li:has-text("on its way.")');
+await waitFor('li:has-text("be charged.")');
 await Promise.all(
-  [left, right].map((tab) => tab.waitForSelector('[name=stop]', { state: 'hidden' })),
+  [left, right].map((tab) => tab.waitForSelector('[name=Stop]', { state: 'hidden' })),
 );
 await shoot(3000);
 
