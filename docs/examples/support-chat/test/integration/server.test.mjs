@@ -23,7 +23,8 @@ function as(user, { origin }) {
   const status = async (...args) => (await request(...args)).status;
   const load = async (path = '/chat') => (await request('GET', path)).json();
   const statuses = async () => (await load()).turns.map((turn) => turn.status);
-  const lastText = async () => (await load()).turns.at(-1).reply.at(-1)?.text;
+  const lastTurn = async () => (await load()).turns.findLast(({ author }) => author === 'customer');
+  const lastText = async () => (await lastTurn()).reply.at(-1)?.text;
   const send = (text) => status('POST', '/chat', { text });
   const answer = ({ id }, answer) => status('POST', `/refunds/${id}`, { answer });
 
