@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { hasChromium } from '@aepkit/testkit/browser';
 import { hasNats } from '@aepkit/testkit/nats';
 import { hasPostgres } from '@aepkit/testkit/postgres';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -15,6 +16,7 @@ const HAS_QUIC = existsSync(join(import.meta.dirname, '../../../packages/quic/wa
 const IDLE = [
   ...(process.platform === 'linux' ? [] : ['memory', 'relays']),
   ...(hasPostgres ? [] : ['commands']),
+  ...(hasChromium ? [] : ['open-chat']),
   ...(CAN_SCALE ? [] : ['scale']),
   ...(HAS_QUIC ? [] : ['weida/quic']),
 ];
