@@ -10,7 +10,7 @@ import {
   RouteError,
   toStreamError,
 } from '@aepkit/binding';
-import { Tally, Wakeup } from '@aepkit/utils';
+import { after, backgroundTimers, Tally, Wakeup } from '@aepkit/utils';
 import { queryParameters } from '@aepkit/utils/http';
 import { rejectUpgrade } from '@aepkit/utils/upgrade';
 import type { WebSocket, WebSocketServer } from 'ws';
@@ -118,11 +118,17 @@ export class WebSocketBinding {
   /**
    * Closes all connections and rejects new ones. Close the backend's hub first, so that it can tell
    * consumers their positions.
+   *
+   * Peers that don't answer are cut off after `closeGraceMs`, or after `timeoutMs` if that's less.
    */
-  async close(): Promise<void> {
+  async close({ timeoutMs = Infinity }: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#isClosed = true;
     for (const { connection } of this.#clients) connection.end('shutdown');
+    const cancelTimeout = after(backgroundTimers, timeoutMs, () => {
+      for (const { wire } of this.#clients) wire.destroy();
+    });
     if (this.#clients.size > 0) await this.#allClosed.wait();
+    cancelTimeout();
   }
 
   #checkRoom({ sender }: Caller): void {

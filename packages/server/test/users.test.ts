@@ -4,7 +4,7 @@ import { connect as connectHttp } from '@aepkit/client/http';
 import { createEmitter, SESSION_COMMANDS } from '@aepkit/emitter';
 import { type AepEvent, createId, parseEvent } from '@aepkit/envelope';
 import { callbackSink } from '@aepkit/hub';
-import { buildWire } from '@aepkit/testkit';
+import { buildWire, rawClient, upgradeRequest } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { createServer, type Login, type ServerOptions } from '../src/index.js';
@@ -181,4 +181,17 @@ it.each([
   aep.logout('kim');
   await startSession();
   await expect(events.next()).rejects.toMatchObject({ code: 'user-changed' });
+});
+
+it('a tab that never answers holds up a shutdown for only three seconds', async () => {
+  const { aep, url } = await start();
+  const tab = await rawClient(Number(new URL(url).port));
+  tab.write(upgradeRequest('/socket', ['Cookie: ada']));
+  await tab.until(/^HTTP\/1\.1 101 /);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const closing = aep.close();
+  await tab.until(/shutdown/);
+  vi.advanceTimersByTime(3000);
+  await expect(closing).resolves.toBeUndefined();
 });
