@@ -20,11 +20,13 @@ const TABLES = `
     customer text NOT NULL,
     author text NOT NULL, -- who wrote the prompt: customer or shop
     prompt text NOT NULL,
-    reply text NOT NULL DEFAULT '[]', -- a list of { role, text }
+    follows integer REFERENCES turns ON DELETE CASCADE, -- keeps late news out of a deleted chat
+    reply text NOT NULL DEFAULT '[]', -- see addPart in history.js
     status text NOT NULL DEFAULT 'running', -- then finished, stopped, failed or interrupted
     saved timestamptz NOT NULL
   );
   CREATE INDEX IF NOT EXISTS turns_by_customer ON turns (customer, id);
+  CREATE INDEX IF NOT EXISTS turns_following ON turns (follows);
   CREATE INDEX IF NOT EXISTS turns_running ON turns (saved) WHERE status = 'running';
 
   CREATE TABLE IF NOT EXISTS refunds (
@@ -51,7 +53,7 @@ const TABLES = `
 function openSqlite() {
   mkdirSync(DATA, { recursive: true, mode: 0o700 });
   const file = new DatabaseSync(`${DATA}/shop.db`, { timeout: 5000 });
-  file.exec(`PRAGMA journal_mode = WAL; ${TABLES}`);
+  file.exec(`PRAGMA journal_mode = WAL; PRAGMA secure_delete = ON; ${TABLES}`);
   return {
     query: (parts, values) => file.prepare(parts.join('?')).all(...values),
     close: () => file.close(),

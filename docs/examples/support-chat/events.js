@@ -41,7 +41,6 @@ export async function announce(table, customer, turnId) {
 }
 
 export async function closeEvents() {
-  await emitter.close();
   await aep.close();
   await events.close();
 }

@@ -52,6 +52,10 @@ export async function withdrawRefunds(customer) {
 export async function settleRefunds(report) {
   await sql`UPDATE refunds SET answer = 'timeout', answered = ${now()}
     WHERE ended IS NULL AND answer IS NULL AND expires <= ${now()}`;
+  // A crash can come between deleting a chat and withdrawing its requests.
+  const orphans = await sql`SELECT DISTINCT customer FROM refunds
+    WHERE ended IS NULL AND answer IS NULL AND turn_id IS NULL`;
+  for (const { customer } of orphans) await withdrawRefunds(customer);
   const due = await sql`SELECT * FROM refunds
     WHERE ended IS NULL AND started IS NULL AND answer IS NOT NULL`;
   for (const refund of due) await settle(refund, report).catch(console.error);
@@ -67,7 +71,6 @@ async function settle(refund, report) {
   const [ended] = await sql`UPDATE refunds SET ended = ${now()} WHERE id = ${id} RETURNING turn_id`;
   await announce('refunds', customer, ended.turn_id);
 
-  // A report would bring a deleted chat back to life.
   if (ended.turn_id === null || answer === 'withdraw') return;
-  await report(customer, `Your refund request for order ${refund.order_id} ${OUTCOMES[answer]}.`);
+  await report(refund, `Your refund request for order ${refund.order_id} ${OUTCOMES[answer]}.`);
 }

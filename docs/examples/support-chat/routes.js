@@ -8,6 +8,7 @@ import { answerRefund, listInbox, listRefunds, withdrawRefunds } from './refunds
 import { deleteTurns, listTurns, startTurn } from './turns.js';
 
 const WRITES_PER_MINUTE = 20;
+const LOADS_AT_ONCE = 8;
 const root = import.meta.dirname;
 
 // PostgreSQL can't store a NUL character.
@@ -44,7 +45,7 @@ app.get('/', ({ user }, response) => {
 });
 
 app.use(({ user }, response, next) => (user ? next() : response.sendStatus(401)));
-app.use(limitWrites(), express.json({ limit: '32kb' }));
+app.use(limitCustomers(), express.json({ limit: '32kb' }));
 
 app.get('/chat', async ({ user, query }, response) => {
   const turns = await listTurns(user.id, TurnId.parse(query.from));
@@ -88,13 +89,17 @@ function refuseOtherSites({ method, headers }, response, next) {
   else response.sendStatus(403);
 }
 
-/** Each message costs you a call to the model. Every server keeps its own count. */
-function limitWrites() {
+/** A message costs you a call to the model, and a load holds a whole chat in memory. */
+function limitCustomers() {
   const counts = new Map();
   setInterval(() => counts.clear(), 60_000).unref();
   return ({ method, user }, response, next) => {
-    if (method === 'GET' || user.isManager) return next();
-    counts.set(user.id, (counts.get(user.id) ?? 0) + 1);
-    return counts.get(user.id) > WRITES_PER_MINUTE ? response.sendStatus(429) : next();
+    if (user.isManager) return next();
+    const count = counts.get(user.id) ?? { writes: 0, loads: 0 };
+    counts.set(user.id, count);
+    if (method === 'GET') response.on('close', () => count.loads--);
+    const isOver =
+      method === 'GET' ? ++count.loads > LOADS_AT_ONCE : ++count.writes > WRITES_PER_MINUTE;
+    return isOver ? response.sendStatus(429) : next();
   };
 }

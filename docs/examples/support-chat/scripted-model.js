@@ -10,10 +10,10 @@ const GREETING =
   'refund one that was not what you had hoped for. Just tell me the order number.';
 
 /** Returns what to say, and the tool to call, if any. */
-function reply({ role, content: [{ text, output }] }) {
+function reply({ role, content: [{ text, output }] }, instructions) {
   if (role === 'tool') return { text: describe(output) };
-  if (text.startsWith('[Shop update]')) {
-    return text.includes('approved')
+  if (instructions.includes('news:')) {
+    return instructions.includes('approved')
       ? { text: 'Good news! The money is on its way back to your card.' }
       : { text: "I'm sorry that I couldn't get you this refund. Can I help with anything else?" };
   }
@@ -44,7 +44,7 @@ function describe({ value = "Okay, I've left it as it is." }) {
 
 export const scriptedModel = new MockLanguageModelV4({
   async doStream({ prompt }) {
-    const { text, toolName, input } = reply(prompt.at(-1));
+    const { text, toolName, input } = reply(prompt.at(-1), prompt[0].content);
     const call = { toolCallId: crypto.randomUUID(), toolName, input: JSON.stringify(input) };
     const chunks = [
       { type: 'text-start', id: 'text' },

@@ -14,8 +14,10 @@ await once(server, 'listening');
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => server.close());
 console.log(`Open http://${HOST}:${server.address().port}`);
 
+const report = (refund, news) => startTurn(refund.customer, 'shop', news, refund.turn_id);
+
 while (server.listening) {
-  await settleRefunds((customer, news) => startTurn(customer, 'shop', news)).catch(console.error);
+  await settleRefunds(report).catch(console.error);
   await markDeadTurns().catch(console.error);
   await sleep(500);
 }

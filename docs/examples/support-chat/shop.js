@@ -21,7 +21,7 @@ export async function cancelOrder(customer, order) {
   return `Order ${order} is cancelled, and you won't be charged.`;
 }
 
-/** Give your provider `refund.id` as the idempotency key. */
+/** Give your provider `refund.id` as the idempotency key, and a timeout: other refunds wait. */
 export function pay(refund) {
   console.log(`Paid ${refund.cents} cents for order ${refund.order_id}`);
 }

@@ -1,12 +1,15 @@
 // A chat is a list of turns, each with a prompt and the agent's reply.
+import { setTimeout as sleep } from 'node:timers/promises';
+
 import { observe } from '@aepkit/ai-sdk';
 import { streamText } from 'ai';
 
 import { ask, createAgent } from './agent.js';
 import { now, sql } from './db.js';
 import { aep, announce, prefixOf } from './events.js';
+import { addPart, loadHistory } from './history.js';
 
-const HISTORY_TURNS = 20;
+const SHOWN_TURNS = 1000;
 const SAVE_INTERVAL_MS = 1000;
 const DEAD_AFTER_MS = 30_000;
 const SHUTDOWN = new DOMException('The server is shutting down', 'AbortError');
@@ -16,16 +19,16 @@ const running = new Set();
 
 export async function listTurns(customer, from) {
   const turns = await sql`SELECT id, author, prompt, reply, status FROM turns
-    WHERE customer = ${customer} AND id >= ${from} ORDER BY id`;
-  return turns.map((turn) => ({ ...turn, reply: JSON.parse(turn.reply) }));
+    WHERE customer = ${customer} AND id >= ${from} ORDER BY id DESC LIMIT ${SHOWN_TURNS}`;
+  return turns.reverse().map((turn) => ({ ...turn, reply: JSON.parse(turn.reply) }));
 }
 
 /** Resolves once the prompt is stored. The turn carries on, even if every tab is closed. */
-export async function startTurn(customer, author, prompt) {
+export async function startTurn(customer, author, prompt, follows = null) {
   if (author === 'customer') await stopTurns(customer);
-  const [{ id }] = await sql`INSERT INTO turns (customer, author, prompt, saved)
-    VALUES (${customer}, ${author}, ${prompt}, ${now()}) RETURNING id`;
-  const turn = { id, customer, author, reply: [], controller: new AbortController() };
+  const [{ id }] = await sql`INSERT INTO turns (customer, author, prompt, follows, saved)
+    VALUES (${customer}, ${author}, ${prompt}, ${follows}, ${now()}) RETURNING id`;
+  const turn = { id, customer, author, prompt, reply: [], controller: new AbortController() };
   running.add(turn);
   turn.ended = runTurn(turn)
     .catch(console.error)
@@ -37,6 +40,18 @@ async function runTurn(turn) {
   const timer = setInterval(() => saveProgress(turn).catch(console.error), SAVE_INTERVAL_MS);
   const status = (await streamReply(turn).catch(console.error)) ?? 'failed';
   clearInterval(timer);
+  // The customer has already read this answer, so a database that's restarting mustn't lose it.
+  for (const deadline = Date.now() + DEAD_AFTER_MS; Date.now() < deadline;) {
+    try {
+      return await saveEnd(turn, status);
+    } catch (error) {
+      console.error(error);
+      await sleep(SAVE_INTERVAL_MS);
+    }
+  }
+}
+
+async function saveEnd(turn, status) {
   // An UPDATE can't bring back a chat that was deleted in the meantime.
   await sql`UPDATE turns SET reply = ${JSON.stringify(turn.reply)}, status = ${status}
     WHERE id = ${turn.id}`;
@@ -57,7 +72,14 @@ async function streamReply(turn) {
     abortSignal: turn.controller.signal,
   });
   const { signal } = observed;
-  const result = streamText({ ...createAgent(turn), ...observed, messages, abortSignal: signal });
+  const result = streamText({
+    ...createAgent(turn),
+    ...observed,
+    messages,
+    abortSignal: signal,
+    // Before a tool acts, make sure that no other server has ended this turn.
+    onToolExecutionStart: () => saveProgress(turn),
+  });
 
   let status = 'finished';
   for await (const part of result.stream) {
@@ -66,30 +88,6 @@ async function streamReply(turn) {
   }
   if (signal.aborted) return signal.reason === SHUTDOWN ? 'interrupted' : 'stopped';
   return status;
-}
-
-/** Keeps what the customer sees: the agent's text, and each confirmation with its answer. */
-function addPart(reply, part) {
-  if (part.type === 'text-start') reply.push({ role: 'agent', text: '' });
-  if (part.type === 'text-delta') reply.findLast(({ role }) => role === 'agent').text += part.text;
-  if (part.type === 'tool-call' && !part.invalid && ask(part)) {
-    reply.push({ role: 'question', text: ask(part).prompt, id: part.toolCallId });
-  }
-  if (part.type === 'tool-approval-response') {
-    const question = reply.findLast(({ id }) => id === part.toolCall.toolCallId);
-    if (question) question.answer = part.approved ? 'allow' : 'deny';
-  }
-}
-
-async function loadHistory({ id, customer }) {
-  const turns = await sql`SELECT author, prompt, reply FROM turns
-    WHERE customer = ${customer} AND id <= ${id} ORDER BY id DESC LIMIT ${HISTORY_TURNS}`;
-  return turns.reverse().flatMap(({ author, prompt, reply }) => [
-    { role: 'user', content: author === 'shop' ? `[Shop update] ${prompt}` : prompt },
-    ...JSON.parse(reply)
-      .filter(({ role, text }) => role === 'agent' && text.trim())
-      .map(({ text }) => ({ role: 'assistant', content: text })),
-  ]);
 }
 
 /**

@@ -89,7 +89,8 @@ export function openChat(onChange, onError) {
   }
 
   function withLive(turn) {
-    const reply = [...(live.get(turn.id)?.reply.values() ?? [])];
+    const pieces = live.get(turn.id)?.reply;
+    const reply = pieces?.size ? [...pieces.values()] : turn.reply;
     const isGone = pending.gone.some((event) => turnIdOf(event) === turn.id);
     return { ...turn, reply, status: isGone ? 'interrupted' : 'running' };
   }

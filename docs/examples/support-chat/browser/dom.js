@@ -10,7 +10,7 @@ const EXPLANATIONS = {
   'agent-gone': 'That answer was interrupted. Please ask again.',
   timeout: "The agent hasn't answered yet. Please try again.",
   unauthorized: LOG_IN,
-  'upgrade-failed': "We can't connect right now. Please reload the page later.",
+  misconfigured: "We can't connect right now. Please reload the page later.",
 };
 
 export const find = (selector) => document.querySelector(selector);

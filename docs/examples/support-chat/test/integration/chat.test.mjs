@@ -5,7 +5,15 @@ import { buildSync } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
 import { findProgram } from '../tutorial.mjs';
-import { describeDeployments, FOLDER, GREETING, logIn, startApp, words } from './support.mjs';
+import {
+  describeDeployments,
+  FOLDER,
+  GREETING,
+  logIn,
+  oneServer,
+  startApp,
+  words,
+} from './support.mjs';
 
 const CANCEL = 'Please cancel order 1043';
 const QUESTION = 'Cancel order 1043?';
@@ -237,6 +245,14 @@ describe('the support chat in Chromium', () => {
     app.write();
     await waiting.send('Hello');
     await waiting.shows('li:last-child', [GREETING]);
+  });
+
+  it('a running turn without Events shows the text that it has saved', async () => {
+    const { origin, query } = await oneServer();
+    query(`INSERT INTO turns (customer, author, prompt, reply, saved)
+      VALUES ('kim', 'customer', 'Hello', '[{"role":"agent","text":"So far"}]', '9999-01-01')`);
+    const tab = await (await logIn(browser, origin, 'kim'))();
+    await tab.shows('li', ['Hello', 'So far']);
   });
 
   it("another user can't see, name or stop any of it", async () => {

@@ -1,4 +1,4 @@
-import { launch } from '@aepkit/testkit';
+import { launch, rawClient } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { describeDeployments, FOLDER, GREETING, oneServer, startApp, words } from './support.mjs';
@@ -107,6 +107,31 @@ describeDeployments((start) => {
     expect(await query('SELECT id FROM turns')).toEqual([]);
   });
 
+  it('a request whose chat was deleted just before a crash is withdrawn', async () => {
+    const { kim, query } = await openShop();
+    await kim.askForRefund(1042);
+    await query('DELETE FROM turns');
+    await expect.poll(() => query('SELECT answer FROM refunds')).toEqual([{ answer: 'withdraw' }]);
+  });
+
+  it("a refund's news can't outlive the turn that asked for it", async () => {
+    const { kim, manager, query } = await openShop();
+    await manager.answer(await kim.askForRefund(1042), 'allow');
+    await expect.poll(kim.statuses).toEqual(['finished', 'finished']);
+    await query("DELETE FROM turns WHERE author = 'customer'");
+    expect(await kim.statuses()).toEqual([]);
+  });
+
+  it('a turn that another server has superseded runs no more tools', async () => {
+    const { app, reader, query } = await start();
+    const kim = as('kim', app);
+    await kim.send('Refund order 1042');
+    await as('kim', reader).send('No, wait');
+    app.write();
+    await expect.poll(async () => (await kim.statuses())[0]).toBe('stopped');
+    expect(await query('SELECT id FROM refunds')).toEqual([]);
+  });
+
   it('of many messages at once, one turn keeps running', async () => {
     const { app, reader } = await start();
     const tabs = [app, reader, app, reader].map((server) => as('kim', server));
@@ -160,6 +185,43 @@ it("the model's history is the customer's own, and comes from the table", async 
   await expect
     .poll(() => lastPrompt().map(({ content }) => content[0].text))
     .toEqual(['Hello', GREETING, 'Again']);
+});
+
+it("the model's history has what its tools did", async () => {
+  const app = await startApp();
+  const kim = as('kim', app);
+  app.write();
+  await kim.say('Show my orders');
+  expect(await kim.say('Pass on this news: it was approved')).toBe(GREETING);
+  await expect
+    .poll(() => app.printed(/^Prompt: .*/gm).at(-1))
+    .toMatch(/tool-call.*tool-result.*teapot.*approved/);
+});
+
+it('an answer is saved whole if the database was failing when it ended', async () => {
+  const { app, query } = await oneServer();
+  const kim = as('kim', app);
+  await kim.send('Hello');
+  query(
+    "CREATE TRIGGER outage BEFORE UPDATE OF status ON turns BEGIN SELECT raise(ABORT, 'outage'); END",
+  );
+  app.write();
+  await expect.poll(app.errors).toContain('outage');
+  query('DROP TRIGGER outage');
+  await expect.poll(kim.statuses).toEqual(['finished']);
+  expect(await kim.lastText()).toBe(GREETING);
+});
+
+it('a customer can have only a few loads under way', async () => {
+  const { app, query } = await oneServer();
+  query(`INSERT INTO turns (customer, author, prompt, status, saved)
+    VALUES ('kim', 'customer', hex(zeroblob(1000000)), 'finished', ${LONG_AGO})`);
+  const socket = await rawClient(app.port);
+  socket.stall();
+  socket.write('GET /chat HTTP/1.1\r\nHost: shop\r\nCookie: user=kim\r\n\r\n'.repeat(200));
+  await expect.poll(() => as('kim', app).status('GET', '/chat?from=9')).toBe(429);
+  socket.destroy();
+  expect(await as('ada', app).status('GET', '/chat')).toBe(200);
 });
 
 it('the errors of a tool, a model or a route never reach the customer', async () => {

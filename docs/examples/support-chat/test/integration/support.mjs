@@ -40,6 +40,7 @@ export async function startApp(settings = {}) {
     restart: () => app.kill().then(app.start),
     write: (chunks = Infinity) => void runs.at(-1).child.stdin.write(`${chunks}\n`),
     printed: (pattern) => runs.flatMap((run) => run.stdout().match(pattern) ?? []),
+    errors: () => runs.at(-1).stderr(),
     /** What the tools have done to the shop. */
     effects: () => app.printed(/^(Paid|Cancelled) .*/gm),
   };

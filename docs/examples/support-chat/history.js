@@ -1,0 +1,46 @@
+// What's stored of a reply, and what the model is told of the chat so far.
+import { ask } from './agent.js';
+import { sql } from './db.js';
+
+const HISTORY_TURNS = 20;
+
+/** Keeps the agent's text, each confirmation with its answer, and each call that has returned. */
+export function addPart(reply, part) {
+  if (part.type === 'text-start') reply.push({ role: 'agent', text: '' });
+  if (part.type === 'text-delta') reply.findLast(({ role }) => role === 'agent').text += part.text;
+  if (part.type === 'tool-call' && !part.invalid && ask(part)) {
+    reply.push({ role: 'question', text: ask(part).prompt, id: part.toolCallId });
+  }
+  if (part.type === 'tool-approval-response') {
+    const question = reply.findLast(({ id }) => id === part.toolCall.toolCallId);
+    if (question) question.answer = part.approved ? 'allow' : 'deny';
+  }
+  if (part.type === 'tool-result') {
+    const { toolCallId, toolName, input, output } = part;
+    reply.push({ role: 'tool', call: { toolCallId, toolName }, input, output });
+  }
+}
+
+export async function loadHistory({ id, customer, author }) {
+  // The news is in the instructions. Given the chat, the model might answer a question twice.
+  if (author === 'shop') return [{ role: 'user', content: 'Is there any news?' }];
+  const turns = await sql`SELECT author, prompt, reply FROM turns
+    WHERE customer = ${customer} AND id <= ${id} ORDER BY id DESC LIMIT ${HISTORY_TURNS}`;
+  const messages = turns
+    .reverse()
+    .flatMap(({ author, prompt, reply }) => [
+      { role: author === 'shop' ? 'assistant' : 'user', content: prompt },
+      ...JSON.parse(reply).flatMap(toMessages),
+    ]);
+  // Some providers insist that the user speaks first.
+  return messages.slice(messages.findIndex(({ role }) => role === 'user'));
+}
+
+function toMessages({ role, text, call, input, output: value = null }) {
+  if (role === 'agent' && text.trim()) return [{ role: 'assistant', content: text }];
+  if (role !== 'tool') return [];
+  return [
+    { role: 'assistant', content: [{ type: 'tool-call', ...call, input }] },
+    { role: 'tool', content: [{ type: 'tool-result', ...call, output: { type: 'json', value } }] },
+  ];
+}
