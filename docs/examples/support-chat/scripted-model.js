@@ -43,8 +43,10 @@ function describe({ value = "Okay, I've left it as it is." }) {
 }
 
 export const scriptedModel = new MockLanguageModelV4({
-  async doStream({ prompt }) {
-    const { text, toolName, input } = reply(prompt.at(-1), prompt[0].content);
+  async doStream({ prompt, tools }) {
+    const wanted = reply(prompt.at(-1), prompt[0].content);
+    const isPossible = !wanted.toolName || tools.some(({ name }) => name === wanted.toolName);
+    const { text, toolName, input } = isPossible ? wanted : { text: "I can't do that here." };
     const call = { toolCallId: crypto.randomUUID(), toolName, input: JSON.stringify(input) };
     const chunks = [
       { type: 'text-start', id: 'text' },
