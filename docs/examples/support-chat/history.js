@@ -3,21 +3,23 @@ import { ask } from './agent.js';
 import { sql } from './db.js';
 
 const HISTORY_TURNS = 20;
+const NO_RESULT = 'This call was denied, failed or was cut short. Check whether it took effect.';
 
-/** Keeps the agent's text, each confirmation with its answer, and each call that has returned. */
+/** Keeps the agent's text, each confirmation with its answer, and each call with its result. */
 export function addPart(reply, part) {
   if (part.type === 'text-start') reply.push({ role: 'agent', text: '' });
   if (part.type === 'text-delta') reply.findLast(({ role }) => role === 'agent').text += part.text;
-  if (part.type === 'tool-call' && !part.invalid && ask(part)) {
-    reply.push({ role: 'question', text: ask(part).prompt, id: part.toolCallId });
+  if (part.type === 'tool-call' && !part.invalid) {
+    const { toolCallId, toolName, input } = part;
+    reply.push({ role: 'tool', call: { toolCallId, toolName }, input, output: NO_RESULT });
+    if (ask(part)) reply.push({ role: 'question', text: ask(part).prompt, id: toolCallId });
   }
   if (part.type === 'tool-approval-response') {
     const question = reply.findLast(({ id }) => id === part.toolCall.toolCallId);
     if (question) question.answer = part.approved ? 'allow' : 'deny';
   }
   if (part.type === 'tool-result') {
-    const { toolCallId, toolName, input, output } = part;
-    reply.push({ role: 'tool', call: { toolCallId, toolName }, input, output });
+    reply.findLast(({ call }) => call?.toolCallId === part.toolCallId).output = part.output;
   }
 }
 

@@ -94,6 +94,7 @@ function limitCustomers() {
   const counts = new Map();
   setInterval(() => counts.clear(), 60_000).unref();
   return ({ method, user }, response, next) => {
+    if (response.closed) return undefined; // it would never be counted down again
     if (user.isManager) return next();
     const count = counts.get(user.id) ?? { writes: 0, loads: 0 };
     counts.set(user.id, count);

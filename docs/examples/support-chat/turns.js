@@ -16,6 +16,7 @@ const SHUTDOWN = new DOMException('The server is shutting down', 'AbortError');
 
 /** The turns of this process. */
 const running = new Set();
+let isShuttingDown = false;
 
 export async function listTurns(customer, from) {
   const turns = await sql`SELECT id, author, prompt, reply, status FROM turns
@@ -45,6 +46,7 @@ async function runTurn(turn) {
     try {
       return await saveEnd(turn, status);
     } catch (error) {
+      if (isShuttingDown) throw error;
       console.error(error);
       await sleep(SAVE_INTERVAL_MS);
     }
@@ -77,7 +79,7 @@ async function streamReply(turn) {
     ...observed,
     messages,
     abortSignal: signal,
-    // Before a tool acts, make sure that no other server has ended this turn.
+    // Before a tool acts, check whether another server has ended this turn.
     onToolExecutionStart: () => saveProgress(turn),
   });
 
@@ -116,7 +118,10 @@ export async function deleteTurns(customer) {
 
 const stopTurns = (customer) => abort([...running].filter((turn) => turn.customer === customer));
 
-export const interruptTurns = () => abort([...running], SHUTDOWN);
+export function interruptTurns() {
+  isShuttingDown = true;
+  return abort([...running], SHUTDOWN);
+}
 
 /** Resolves once the turns are saved. */
 async function abort(turns, reason) {

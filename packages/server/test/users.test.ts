@@ -186,6 +186,7 @@ it.each([
 it('a tab that never answers holds up a shutdown for only three seconds', async () => {
   const { aep, url } = await start();
   const tab = await rawClient(Number(new URL(url).port));
+  onTestFinished(tab.destroy);
   tab.write(upgradeRequest('/socket', ['Cookie: ada']));
   await tab.until(/^HTTP\/1\.1 101 /);
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });

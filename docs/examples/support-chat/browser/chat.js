@@ -8,6 +8,8 @@ const NOTHING = { requests: [], runs: [], gone: [] };
 
 /** A session is called `customer/turn/…`. */
 const turnIdOf = ({ session }) => Number(session.split('/')[1]);
+const lengthOf = (reply) =>
+  reply.reduce((sum, { role, text }) => sum + (role === 'agent' ? text.trim().length : 0), 0);
 
 /** Calls `onChange` with `{ turns, refunds, pending, isOnline }`, at most once a frame. */
 export function openChat(onChange, onError) {
@@ -89,8 +91,9 @@ export function openChat(onChange, onError) {
   }
 
   function withLive(turn) {
-    const pieces = live.get(turn.id)?.reply;
-    const reply = pieces?.size ? [...pieces.values()] : turn.reply;
+    const pieces = [...(live.get(turn.id)?.reply.values() ?? [])];
+    // Until the pieces have caught up, the saved text is longer.
+    const reply = lengthOf(pieces) < lengthOf(turn.reply) ? turn.reply : pieces;
     const isGone = pending.gone.some((event) => turnIdOf(event) === turn.id);
     return { ...turn, reply, status: isGone ? 'interrupted' : 'running' };
   }

@@ -198,6 +198,16 @@ it("the model's history has what its tools did", async () => {
     .toMatch(/tool-call.*tool-result.*teapot.*approved/);
 });
 
+it("the model's history has a call that was cut short", async () => {
+  const app = await startApp();
+  const kim = as('kim', app);
+  app.write();
+  await kim.send('Cancel order 1043');
+  await expect.poll(kim.lastText).toBe('Cancel order 1043?');
+  await kim.say('Hello');
+  await expect.poll(() => app.printed(/^Prompt: .*/gm).at(-1)).toMatch(/cancelOrder.*cut short/);
+});
+
 it('an answer is saved whole if the database was failing when it ended', async () => {
   const { app, query } = await oneServer();
   const kim = as('kim', app);
