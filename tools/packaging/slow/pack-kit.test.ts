@@ -12,6 +12,12 @@ import { ROOT } from '../src/workspace.js';
 const node = inject('nodes')[0]?.path ?? process.execPath;
 const SCRIPT = join(ROOT, 'tools/scripts/pack-kit.mjs');
 const PAGE = readFileSync(join(ROOT, 'docs/kit/first-steps.md'), 'utf8');
+/** Our own scripts set these. Offline, `npm ci` may not know the release that was just locked. */
+const USER_ENV = {
+  ...process.env,
+  npm_config_prefer_offline: undefined,
+  npm_config_loglevel: undefined,
+};
 
 it.each([
   ['npm install', 'npm ci'],
@@ -24,7 +30,7 @@ it.each([
     await using dir = await tempDir();
     const [before, cwd] = [dir.file('my app'), dir.file('deployed')];
     const shell = (line: string, folder: string) =>
-      retry(() => succeed('sh', ['-c', line], { cwd: folder }));
+      retry(() => succeed('sh', ['-c', line], { cwd: folder, env: USER_ENV }));
     mkdirSync(before);
     writeFileSync(join(before, 'package.json'), '{}');
     const names = /pack:kit (.*)/.exec(PAGE)![1]!.split(' ');
