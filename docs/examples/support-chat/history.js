@@ -3,7 +3,7 @@ import { ask } from './agent.js';
 import { sql } from './db.js';
 
 const HISTORY_TURNS = 20;
-const NO_RESULT = 'This call was denied, failed or was cut short. Check whether it took effect.';
+const NO_RESULT = 'This call failed, or was denied or cut short. Check whether it took effect.';
 
 /** Keeps the agent's text, each confirmation with its answer, and each call with its result. */
 export function addPart(reply, part) {

@@ -1,6 +1,6 @@
 // Keeps the server's errors from an app's users. A message can hold a query, a host or a password,
 // and even an error's name tells them which libraries to attack.
-import { errorMessage, ignoreErrors, isPlainObject, sanitizeLine } from '@aepkit/utils';
+import { errorMessage, ignoreErrors, isPlainObject } from '@aepkit/utils';
 
 /** Returns what an app's users may read about an error, if anything. */
 export type DescribeError = (error: unknown) => string | undefined;
@@ -9,21 +9,17 @@ export type DescribeError = (error: unknown) => string | undefined;
 const HIDDEN = 'An error occurred.';
 /** These only say that something was stopped or took too long. */
 const KEPT_NAMES: readonly unknown[] = ['AbortError', 'TimeoutError'];
-const MAX_WARNING_LENGTH = 2000;
 
 /** Returns the error to report in place of the real one, and passes a hidden message to `warn`. */
 export function maskError(
   error: unknown,
   describe: DescribeError,
-  warn: (message: string) => void,
+  warn: (message: string, name: string | undefined) => void,
 ): Error {
   const name = ignoreErrors(() => (error as Error).name);
   const description = ignoreErrors(() => describe(error));
   const isDescribed = typeof description === 'string';
-  if (!isDescribed && name !== 'AbortError') {
-    // It may quote a customer's text, which must not forge lines in the server's log.
-    warn(sanitizeLine(ignoreErrors(() => toText(error)) ?? '', MAX_WARNING_LENGTH));
-  }
+  if (!isDescribed) warn(ignoreErrors(() => toText(error)) ?? '', name);
   const masked = new Error(isDescribed ? description : HIDDEN);
   return KEPT_NAMES.includes(name) ? Object.assign(masked, { name }) : masked;
 }

@@ -1,6 +1,6 @@
 // One call of `generateText` or `streamText`, reported as a turn.
 import type { Run, RunOptions, Session, ToolCall } from '@aepkit/emitter';
-import { MAX_TIMER_MS, own, withResolvers } from '@aepkit/utils';
+import { MAX_TIMER_MS, own, sanitizeLine, withResolvers } from '@aepkit/utils';
 import type {
   ContentPart,
   LanguageModelUsage,
@@ -15,6 +15,8 @@ import { type DescribeError, maskError } from './errors.js';
 import { Messages } from './messages.js';
 import { onAbort } from './on-abort.js';
 import { Timeouts } from './timeouts.js';
+
+const MAX_WARNING_LENGTH = 2000;
 
 type Part = ContentPart<ToolSet>;
 type ToolOutput = Extract<Part, { type: 'tool-result' | 'tool-error' }>;
@@ -127,10 +129,12 @@ export class Turn {
 
   #mask(subject: string, error: unknown): unknown {
     if (this.#describeError === undefined) return error;
-    const session = this.#session;
-    const warn = (message: string): void =>
-      session.warn(`${subject} failed in session ${session.name}: ${message}`);
-    return maskError(error, this.#describeError, warn);
+    return maskError(error, this.#describeError, (message, name) => {
+      if (name === 'AbortError' && this.run.signal.aborted) return;
+      const warning = `${subject} failed in session ${this.#session.name}: ${message}`;
+      // It may quote a customer's text, which must not forge lines in the server's log.
+      this.#session.warn(sanitizeLine(warning, MAX_WARNING_LENGTH));
+    });
   }
 
   /** The SDK reports nothing more about a stream that nobody reads, so we don't wait for it. */
@@ -182,7 +186,7 @@ export class Turn {
       if (open !== undefined) this.#openCalls.delete(open);
       // After a denial in its last step, `generateText` would return as if nothing had happened.
       if (!this.#isStream) this.run.signal.throwIfAborted();
-      // The reason reaches `useChat`, and only that of a decision is free of the server's details.
+      // `useChat` gets this reason, and any error but a denial may reveal the server's details.
       const isShown = this.#describeError === undefined || own(error, 'code') === 'denied';
       return isShown ? toDenial(error) : { type: 'denied', reason: 'nobody could allow this call' };
     } finally {

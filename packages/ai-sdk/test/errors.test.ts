@@ -83,6 +83,30 @@ describe.each(FUNCTIONS)('%s', (_, generate) => {
     );
   });
 
+  it.each([
+    ['is a warning while its turn is running', false, 1],
+    ['is expected after a stop', true, 0],
+  ])("a tool's AbortError %s", async (_, isStopped, count) => {
+    const { session, warnings, find } = await openSession();
+    const controller = new AbortController();
+    const { settings } = refunding(() => {
+      if (isStopped) controller.abort();
+      throw new DOMException('the bank took too long', 'AbortError');
+    });
+    await errorOf(
+      generate({ ...settings, ...observe({ session, abortSignal: controller.signal }) }),
+    );
+    await find('tool.failed');
+    expect(warnings).toHaveLength(count);
+  });
+
+  it("a tool name that the model made up can't forge a line in the log", async () => {
+    const { session, warnings } = await openSession();
+    const model = mockModel([call('a\nb')]);
+    await generate({ ...refunding().settings, model, ...observe({ session }) });
+    expect(warnings).toContainEqual(expect.stringContaining('the tool a b failed'));
+  });
+
   it("the reason for a denial doesn't quote a transport's error", async () => {
     const listen = () => Promise.reject(new Error('no route to broker.internal'));
     const transport = { ...memoryTransport(), attach: vi.fn(), listen };
