@@ -23,14 +23,12 @@ export async function findKittyWindow(agent: ForegroundAgent): Promise<Pane | un
   const socket = SOCKET.exec(agent.variable('KITTY_LISTEN_ON') ?? '')?.[1];
   if (socket === undefined) return undefined;
   const devicePids = await queryPs('-o', 'pid=', '-t', agent.device.slice('/dev/'.length));
-  const window = elementsOf(tryParseJson(await request(socket, 'ls', {})))
-    .flatMap((each) => elementsOf(own(each, 'tabs')))
-    .flatMap((each) => elementsOf(own(each, 'windows')))
-    .find((each) => devicePids.some((pid) => pid === own(each, 'pid')));
+  const window = await findWindow(socket, devicePids);
   if (window === undefined) return undefined;
 
   // Don't match by window id: a fake socket could name any window, then link to the real socket.
-  const match = `pid:${Number(own(window, 'pid'))}`;
+  const pid = Number(own(window, 'pid'));
+  const match = `pid:${pid}`;
   const name = `window ${Number(own(window, 'id'))}`;
   return {
     terminal: { program: 'kitty', name, socket, pane: match },
@@ -38,7 +36,7 @@ export async function findKittyWindow(agent: ForegroundAgent): Promise<Pane | un
     async read() {
       const options = { extent: 'screen', ansi: true, cursor: true, wrap_markers: true };
       const screen = parseScreen(await request(socket, 'get-text', { match, ...options }));
-      return { ...screen, title: ownString(window, 'title') };
+      return { ...screen, title: ownString(await findWindow(socket, [pid]), 'title') };
     },
     ...typeAsBytes(async (bytes) => {
       const data = `base64:${Buffer.from(bytes).toString('base64')}`;
@@ -51,6 +49,14 @@ export async function findKittyWindow(agent: ForegroundAgent): Promise<Pane | un
       return true;
     },
   };
+}
+
+/** Returns what kitty now says about the window whose first process is one of `pids`. */
+async function findWindow(socket: string, pids: readonly number[]): Promise<unknown> {
+  return elementsOf(tryParseJson(await request(socket, 'ls', {})))
+    .flatMap((each) => elementsOf(own(each, 'tabs')))
+    .flatMap((each) => elementsOf(own(each, 'windows')))
+    .find((each) => pids.some((pid) => pid === own(each, 'pid')));
 }
 
 function parseScreen(text: string): Snapshot {

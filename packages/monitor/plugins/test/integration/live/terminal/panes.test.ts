@@ -3,7 +3,7 @@ import { execFile, spawn, spawnSync } from 'node:child_process';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 
-import { findAgentProcess, processScope } from '@aepkit/agents/process';
+import { findAgentProcess, parseProcess, processScope } from '@aepkit/agents/process';
 import { tempDir } from '@aepkit/testkit';
 import { skipUnless } from '@aepkit/testkit/system';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -13,8 +13,10 @@ import type { Pane } from '../../../../src/live/terminal/pane.js';
 import { fakePrograms } from '../../../live/fakes.js';
 
 const SLOW = { timeout: 90_000 };
+/** Gives up before the test does, so that a failure says what it was waiting for. */
+const WAIT = { timeout: 45_000 };
 /** Asks for bracketed pastes, draws a faint word, and saves its id and its input under `$1`. */
-const AGENT = String.raw`stty raw -echo; printf '\033]2;a | b\007\033[?2004h\r\n\033[38;5;244mready\033[m'
+const AGENT = String.raw`stty raw -echo; printf '\033[?2004h\r\n\033[38;5;244mready\033[m'
 echo $$ > "$1.pid"; exec cat > "$1.input"`;
 const WITH_DISPLAY = `Xvfb -displayfd 3 -nolisten tcp -nolisten unix -terminate 3> display &
 until [ -s display ]; do sleep 0.1; done; DISPLAY=:$(cat display) exec "$@"`;
@@ -47,9 +49,10 @@ async function createStage(...programs: string[]) {
       const pid = (await readFile(dir.file(`${name}.pid`), 'utf8')).trim();
       expect(await readFile(`/proc/${pid}/comm`, 'utf8')).toBe('cat\n');
       return findAgentProcess(`${pid}@${processScope()}`);
-    }, SLOW);
+    }, WAIT);
     return {
       findPane: () => findPane(agent!),
+      print: (text: string) => writeFile(`/proc/${parseProcess(agent!).pid}/fd/2`, text),
       input: () => readFile(dir.file(`${name}.input`), 'utf8'),
     };
   }
@@ -103,7 +106,7 @@ function waitForPane(find: () => Promise<Pane | undefined>): Promise<Pane> {
     const pane = await find();
     expect(await pane?.acceptsKeys()).toBe(true);
     return pane!;
-  }, SLOW);
+  }, WAIT);
 }
 
 describe.for(['tmux', 'Zellij', 'kitty'] as const)('%s', (program) => {
@@ -121,9 +124,9 @@ describe.for(['tmux', 'Zellij', 'kitty'] as const)('%s', (program) => {
     expect(other.terminal.pane).not.toBe(pane.terminal.pane);
 
     await pane.focus();
-    // kitty can report a new title later than the text that follows it.
+    await first.print('\x1b]2;a | b\x07');
     const readTitle = async () => (await pane.read()).title;
-    await expect.poll(readTitle, SLOW).toBe(program === 'Zellij' ? undefined : 'a | b');
+    await expect.poll(readTitle, WAIT).toBe(program === 'Zellij' ? undefined : 'a | b');
     const seen = await pane.read();
     const text = seen.lines.map((cells) =>
       cells
@@ -139,7 +142,7 @@ describe.for(['tmux', 'Zellij', 'kitty'] as const)('%s', (program) => {
     await pane.press(['Escape']);
     await pane.press(['C-x', 'C-k']);
     const expected = `\x1b[200~--a $b\\n\n\x1b[201~\x1b[200~${long}\x1b[201~\r\x1b\x18\x0b`;
-    await expect.poll(first.input, SLOW).toBe(expected);
+    await expect.poll(first.input, WAIT).toBe(expected);
     expect(await second.input()).toBe('');
   });
 });
@@ -201,7 +204,7 @@ it('Zellij never types into other panes, whatever has the focus or is claimed', 
   await zellij('action', 'toggle-active-sync-tab');
   // A newer Zellij addresses the pane, and so ignores both the focus and the synchronization.
   if (/\/0\.\d+\.\d+\//.test(pane.terminal.socket)) {
-    await expect.poll(() => pane.acceptsKeys(), SLOW).toBe(false);
+    await expect.poll(() => pane.acceptsKeys(), WAIT).toBe(false);
   }
   await pane.submit(seen);
   expect(await second.input()).toBe('');
