@@ -164,14 +164,14 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
     // The terminal.
 
-    async startAgent({ cwd = project, ...options } = {}) {
+    async startAgent({ cwd = project, ready = agent.screen.ready, ...options } = {}) {
       const command = agent.command(options);
       const socket = join(home, `tmux${terminals++}`);
       const { terminal: host, isSmall } = scenario;
       t.terminal = await openTerminal({ command, cwd, env: agentEnv, socket, log, host, isSmall });
       trace.follow(t.terminal.pid);
       if (terminals === 1) await agent.greet?.(t.terminal);
-      await t.terminal.waitFor(agent.screen.ready);
+      await t.terminal.waitFor(ready);
     },
 
     /** Runs `aep` in a new terminal, which becomes `t.terminal`. */

@@ -139,6 +139,18 @@ export interface PlaceOptions {
    * @defaultValue false
    */
   readonly isRestarted?: boolean | undefined;
+  /**
+   * Whether another process has the session open, so that the caller's exit doesn't end it.
+   *
+   * @defaultValue false
+   */
+  readonly isOpenElsewhere?: boolean | undefined;
+  /**
+   * Whether any open run is that other process's, and so goes on whatever the caller does.
+   *
+   * @defaultValue false
+   */
+  readonly isRunElsewhere?: boolean | undefined;
   /** The commands that were running during the hook call, if known. */
   readonly commands?: Observation['commands'];
 }

@@ -226,6 +226,11 @@ export class HookAdapter {
     );
   }
 
+  /** Returns whether a session has started or resumed, and hasn't ended since. */
+  isLive(session: string): boolean {
+    return this.#sessions.get(session)?.isLive === true;
+  }
+
   /** Returns whether a tool call is in flight. */
   hasOpenCall(session: string): boolean {
     return (this.#sessions.get(session)?.openCalls().length ?? 0) > 0;

@@ -238,8 +238,9 @@ export class Linker {
     }
     this.#markAllUnfinished();
     // Esc fires no hook. Transcripts do record it, so there a missing end means the turn was cut
-    // off.
-    this.#cancelRun(this.#options.namedRuns ? UNREPORTED : undefined);
+    // off. Nor has anyone stopped the turn of another process.
+    const { namedRuns, isRunElsewhere = false } = this.#options;
+    this.#cancelRun(namedRuns || isRunElsewhere ? UNREPORTED : undefined);
   }
 
   /** Continues the open run if the prompt is a notice from a background task. */
@@ -379,11 +380,13 @@ export class Linker {
 
   /** A session has only one `session.ended` (AEP-0002 §2.5), so later ends use a vendor type. */
   #endSession(event: RecordedEvent): void {
+    if (this.#options.isRunElsewhere === true) return;
     this.confirmEnd();
     this.#handOver(event);
     for (const request of this.#session.requests()) this.requests.dismiss(request);
     this.#markAllUnfinished();
     this.#cancelRun();
+    if (this.#options.isOpenElsewhere === true) return;
     if (!this.#session.ended) this.#writer.emit(event);
     else if (this.#session.resumed) {
       this.#writer.emit({ ...event, type: this.#writer.vendorType('session.ended') });

@@ -28,6 +28,8 @@ export interface Observation {
   readonly isNameShared?: boolean | undefined;
   /** When `gone`, whether the conversation continues in another session. */
   readonly hasMoved?: boolean | undefined;
+  /** When `gone`, whether another process still has the session open. Set by the collector. */
+  readonly isOpenElsewhere?: boolean | undefined;
   /** Whether the session has no terminal of its own, but any terminal can attach to it. */
   readonly isInBackground?: boolean | undefined;
 }

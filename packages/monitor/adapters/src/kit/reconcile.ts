@@ -37,9 +37,9 @@ export function reconcile(
   options: ReconcileOptions,
 ): readonly WireEvent[] {
   const { session, now } = options;
-  const { state, name } = observation;
+  const { state, name, isOpenElsewhere } = observation;
   if (!session.isLive) return [];
-  if (state === 'gone') return endSession(observation, options);
+  if (state === 'gone') return endSession(observation, { ...options, isOpenElsewhere });
   return [
     ...(name === undefined ? [] : linkEvent(nameEvent(options.lowering.agent, name), now, options)),
     ...closeRequests(observation, options),

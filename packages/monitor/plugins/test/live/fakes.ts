@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 
+import type { Observation } from '@aepkit/adapters/kit';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import type { History, SessionQuery, SessionSummary } from '@aepkit/history';
 import { tempDir } from '@aepkit/testkit';
@@ -70,6 +71,8 @@ export function fakeLiveSessions(deps?: Partial<SessionsDeps>) {
         allowsNumbers: true,
         findCommandDigest: () => undefined,
         observe: () => ({ state: 'unknown', since: 0 }),
+        otherProcesses: [],
+        observeProcess: (): Observation => tracker.observe(),
         lowerPrompt: (text) => text,
         ...changes,
         hasEnded: false,

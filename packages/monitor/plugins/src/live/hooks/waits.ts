@@ -4,6 +4,7 @@ import type { ServerResponse } from 'node:http';
 import type { Principal } from '@aepkit/access';
 import { MAX_PAUSE_S } from '@aepkit/adapters/kit';
 import { TICKET_TYPE } from '@aepkit/agents/hook-client/protocol';
+import { findAgentProcess } from '@aepkit/agents/process';
 import { json, RouteError } from '@aepkit/plugin';
 import type { Context } from 'hono';
 
@@ -12,6 +13,8 @@ import type { Sessions } from '../session/sessions.js';
 
 /** How long the hook command is able to wait, in milliseconds. */
 export const WAIT_HEADER = 'aep-hold';
+/** The hook's parent process, if it runs on this machine. */
+export const PARENT_HEADER = 'aep-parent';
 /** The body is only a ticket or a session id. */
 const MAX_BODY_BYTES = 4096;
 
@@ -49,9 +52,10 @@ export async function respondAfterWait(
   const { signal } = c.req.raw;
 
   if (type !== TICKET_TYPE) {
+    const process = await findAgentProcess(c.req.header(PARENT_HEADER) ?? '');
     writeProcessing(c);
     const { plugin } = sessions.open({ agent, session: body }, { isOwn: true });
-    return json({ message: await plugin.poll(signal) }, 200);
+    return json({ message: await plugin.poll(signal, process) }, 200);
   }
   const pausePoint = parseTicket(body);
   if (pausePoint === undefined) throw invalid;

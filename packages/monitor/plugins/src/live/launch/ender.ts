@@ -58,7 +58,20 @@ export class Ender {
       throw cannotEndError("aepkit can't end this session. Quit the agent in its terminal");
     }
 
-    const { socket, process, quitsCleanly } = target;
+    const session = this.#deps.sessions.get(summary);
+    const { process, otherProcesses = [] } = session?.running ?? {};
+    await this.#endTarget(summary, target);
+    if (otherProcesses.length > 0) {
+      // The session is open elsewhere too, so go on to the process that takes over.
+      const hasLeft = await waitUntil(() => session?.running?.process !== process);
+      if (!hasLeft) throw cannotEndError('the session is open in another terminal. Quit it there');
+      if (session?.running !== undefined) return this.end(summary);
+    }
+    if (session?.running !== undefined) await recordEnd(session);
+    await markSeen(this.#deps.history, summary);
+  }
+
+  async #endTarget(summary: SessionSummary, { socket, process, quitsCleanly }: Target) {
     const session = this.#deps.sessions.get(summary);
     // Stop the turn first, or a service would keep working and a process would appear to crash.
     const isIdle = quitsCleanly || (await this.#stopTurn(summary, session));
@@ -67,8 +80,6 @@ export class Ender {
     if (!hasStopped) {
       throw cannotEndError('the agent may still be working in the background. Check its session');
     }
-    if (session?.running !== undefined) await recordEnd(session);
-    await markSeen(this.#deps.history, summary);
   }
 
   async #findTarget(summary: SessionSummary): Promise<Target | undefined> {

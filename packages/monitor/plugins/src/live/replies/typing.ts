@@ -59,7 +59,7 @@ export class Typist {
     const pasting = emptyInput.pane.paste(isOnePaste ? [padded] : pieces, emptyInput.screen);
     if (!(await pasting.catch(() => false))) return false;
 
-    if (!(await this.#submit(input))) {
+    if (!(await this.#submit(input, emptyInput.pane))) {
       await this.#clear(input);
       return false;
     }
@@ -73,10 +73,13 @@ export class Typist {
   }
 
   /** Presses Enter once the pasted text has stopped changing. Returns false if it never did. */
-  async #submit(input: TerminalInput): Promise<boolean> {
+  async #submit(input: TerminalInput, { terminal }: SessionPane): Promise<boolean> {
     let previous: InputSnapshot | undefined;
     for await (const snapshot of this.#watch(input)) {
       if (snapshot === undefined) break;
+      // If the session is open twice, this could be the other pane, with a draft of the user's.
+      const { socket, pane } = snapshot.pane.terminal;
+      if (socket !== terminal.socket || pane !== terminal.pane) break;
       const isSettled =
         snapshot.text !== '' &&
         snapshot.text === previous?.text &&

@@ -2,7 +2,9 @@ import { addAbortListener } from 'node:events';
 
 import { LISTEN_MS, RELEASED } from '@aepkit/agents/hook-client/protocol';
 import type { JsonObject } from '@aepkit/envelope';
-import { backgroundTimers, within } from '@aepkit/utils';
+import { backgroundTimers, BoundedMap, within } from '@aepkit/utils';
+
+import { MAX_PROCESSES } from './tracker.js';
 
 /** How long a hook command has to poll again after receiving a message. */
 const NEXT_POLL_MS = 3000;
@@ -19,10 +21,19 @@ interface Poll {
 /** Our plugin inside a session's agent. Its hook command fetches each message with a long poll. */
 export class AgentPlugin {
   readonly #session: string;
-  #poll: Poll | undefined;
+  readonly #findProcess: () => string | undefined;
+  /** The latest poll from each process that has the session open. */
+  readonly #polls = new BoundedMap<Poll>(MAX_PROCESSES);
+  #latestPoll: Poll | undefined;
 
-  constructor(session: string) {
+  /** @param findProcess returns the process that messages are for, if it's known */
+  constructor(session: string, findProcess: () => string | undefined) {
     this.#session = session;
+    this.#findProcess = findProcess;
+  }
+
+  get #poll(): Poll | undefined {
+    return this.#polls.get(this.#findProcess() ?? '') ?? this.#latestPoll;
   }
 
   /** Returns whether the plugin can receive messages, which it also does between turns. */
@@ -50,12 +61,14 @@ export class AgentPlugin {
   }
 
   /** Returns the next message, or undefined if the poll ends without one. */
-  async poll(signal: AbortSignal): Promise<JsonObject | undefined> {
+  async poll(signal: AbortSignal, process = ''): Promise<JsonObject | undefined> {
     const { promise, resolve } = Promise.withResolvers<JsonObject | undefined>();
     const poll: Poll = { respond: resolve, dueAt: 0, next: Promise.withResolvers() };
-    this.release();
-    this.#poll?.next.resolve(true);
-    this.#poll = poll;
+    const previous = this.#polls.get(process);
+    previous?.respond?.({ type: RELEASED });
+    previous?.next.resolve(true);
+    this.#polls.set(process, poll);
+    this.#latestPoll = poll;
 
     const end = (): void => {
       poll.respond = undefined;
@@ -65,13 +78,13 @@ export class AgentPlugin {
     return within(backgroundTimers, LISTEN_MS, promise, signal).finally(end);
   }
 
-  /** Tells the hook command to stop polling. */
+  /** Tells the hook commands to stop polling. */
   release(): void {
-    this.#poll?.respond?.({ type: RELEASED });
+    for (const { respond } of this.#polls.values()) respond?.({ type: RELEASED });
   }
 
-  /** Ends the poll. The hook command will try again. */
+  /** Ends the polls. The hook commands will try again. */
   close(): void {
-    this.#poll?.respond?.();
+    for (const { respond } of this.#polls.values()) respond?.();
   }
 }

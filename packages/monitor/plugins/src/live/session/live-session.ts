@@ -56,7 +56,7 @@ export class LiveSession {
 
   constructor({ agent, session }: SessionName, context: SessionContext) {
     this.name = { agent, session };
-    this.plugin = new AgentPlugin(session);
+    this.plugin = new AgentPlugin(session, () => this.running?.process);
     this.#context = context;
   }
 

@@ -21,6 +21,8 @@ const SESSION = Type.Object({
   startFolder: Type.Optional(Type.String()),
   /** As returned by `findAgentProcess`. */
   process: Type.Optional(Type.String()),
+  /** The other processes that have the session open, most recent first. */
+  otherProcesses: Type.Optional(Type.Array(Type.String())),
   /** Whether `process` is the agent itself, rather than a wrapper around a single hook call. */
   isAgentProcess: Type.Boolean(),
   /** Whether we've seen the session reopen, although the agent hasn't reported it yet. */

@@ -73,7 +73,7 @@ export class Channels {
       session: name.session,
       account: session.tracker?.transcript?.account,
       stopPlugin: this.#hasPlugin() ? () => plugin.send({ type: 'stop' }) : undefined,
-      findPane: () => findTerminal(name),
+      findPane: () => findTerminal(name, { isForTurn: true }),
     });
   }
 

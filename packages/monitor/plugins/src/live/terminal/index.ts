@@ -6,7 +6,7 @@ import { ROUTES } from '@aepkit/model/api';
 import { definePlugin, defineService, RouteError } from '@aepkit/plugin';
 
 import { API } from '../../core/index.js';
-import { LIVE_SESSIONS } from '../session/services.js';
+import { LIVE_SESSIONS, type LiveSessionInfo } from '../session/services.js';
 import { tryLoadAgent } from '../shared/agents.js';
 import type { SessionName } from '../shared/session-name.js';
 import { findOwnSummary, requireSummary } from '../shared/summaries.js';
@@ -20,8 +20,13 @@ export type { Pane, SessionPane, Snapshot } from './pane.js';
 /**
  * Returns a live session's pane, if its agent is in the foreground there. That can change at any
  * time, so call this right before you use the pane. Never rejects.
+ *
+ * @param options.isForTurn leaves out the panes of other processes that have the session open
  */
-export type FindTerminal = (name: SessionName) => Promise<SessionPane | undefined>;
+export type FindTerminal = (
+  name: SessionName,
+  options?: { readonly isForTurn: boolean },
+) => Promise<SessionPane | undefined>;
 
 /** Finds a session's pane in tmux, Zellij or kitty. */
 export const FIND_TERMINAL = defineService<FindTerminal>('@aepkit/monitor/terminal');
@@ -34,16 +39,17 @@ export const terminalPlugin = definePlugin({
   needs: { api: API, history: HISTORY, live: LIVE_SESSIONS, data: DATA_FOLDER },
   provides: [FIND_TERMINAL],
   setup(host, _values, { api, history, live, data }) {
-    const findTerminal: FindTerminal = async (name) => {
-      const agentProcess = live.find(name)?.process;
-      const pane = agentProcess === undefined ? undefined : await findPane(agentProcess);
-      if (pane === undefined) return undefined;
+    const findTerminal: FindTerminal = async (name, options) => {
+      const running = live.find(name);
+      const found = running && (await findSessionPane(running, options));
+      if (found === undefined) return undefined;
+      const { pane, process } = found;
       const showsSession = (await tryLoadAgent(name.agent))?.showsSession;
       const summary = await findOwnSummary(history, name).catch(() => undefined);
       const storedName = summary?.activity?.label ?? undefined;
       const readState: SessionPane['readState'] = (screen) =>
         readShownState(screen, {
-          observation: live.find(name)?.observe(),
+          observation: live.find(name)?.observeProcess(process),
           showsSession,
           storedName,
         });
@@ -90,3 +96,15 @@ export const terminalPlugin = definePlugin({
     );
   },
 });
+
+/** Prefers the process with the latest turn, unless it has no pane that takes keys. */
+async function findSessionPane(running: LiveSessionInfo, { isForTurn = false } = {}) {
+  if (running.process === undefined) return undefined;
+  const processes = [running.process, ...(isForTurn ? [] : running.otherProcesses)];
+  for (const process of processes) {
+    const pane = await findPane(process);
+    if (pane === undefined) continue;
+    if (processes.length === 1 || (await pane.acceptsKeys())) return { pane, process };
+  }
+  return undefined;
+}

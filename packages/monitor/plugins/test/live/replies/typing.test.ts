@@ -25,6 +25,7 @@ function createAgent() {
   const agent = {
     screen: '',
     cursor: 0,
+    terminal: fakePane().terminal,
     state: 'idle' as ReturnType<SessionPane['readState']>,
     isGone: false,
     isBroken: false,
@@ -57,7 +58,9 @@ function createAgent() {
     acceptsKeys: () => Promise.resolve(agent.acceptsKeys),
     readState: () => agent.state,
   });
-  const typist = new Typist(() => Promise.resolve(agent.isGone ? undefined : pane));
+  const typist = new Typist(() =>
+    Promise.resolve(agent.isGone ? undefined : { ...pane, terminal: agent.terminal }),
+  );
   return {
     agent,
     findObstacle: (isWorking = false) => typist.findObstacle(INPUT, { isWorking }),
@@ -176,4 +179,11 @@ it.for<[string, Partial<Agent>]>([
   Object.assign(agent, { onEnter: () => undefined }, change);
   expect(await type('Go')).toBe('unknown');
   expect(agent.sent.includes('C-c')).toBe(agent.acceptsKeys);
+});
+
+it("a draft in the session's other pane is never submitted in place of a reply", async () => {
+  const { agent, type } = createAgent();
+  const other = { screen: 'My draft', terminal: { ...agent.terminal, pane: '%2' } };
+  agent.onPaste = () => Object.assign(agent, other);
+  expect([await type('Go'), agent.sent]).toEqual([false, ['[Go ]']]);
 });

@@ -83,11 +83,21 @@ it('at most 256 sessions listen, and the oldest poll ends', async () => {
 
 it('a message gives up on the next poll even if the clock is set back', async () => {
   const clock = fakeClock();
-  const plugin = new AgentPlugin('s');
+  const plugin = new AgentPlugin('s', () => undefined);
   void plugin.poll(new AbortController().signal);
   await plugin.send({ type: 'stop' });
   vi.setSystemTime(Date.now() - 3_600_000);
   const sent = plugin.send({ type: 'stop' });
   await clock.advance(3000);
   expect(await Promise.race([sent, tick()])).toBe(false);
+});
+
+it('of two processes with one session, a message goes to the one that is followed', async () => {
+  let followed = 'first';
+  const plugin = new AgentPlugin('s', () => followed);
+  const polls = ['first', 'second'].map((each) => plugin.poll(new AbortController().signal, each));
+  await plugin.send({ type: 'stop' });
+  followed = 'second';
+  await plugin.send({ type: 'prompt' });
+  expect(await Promise.all(polls)).toMatchObject([{ type: 'stop' }, { type: 'prompt' }]);
 });

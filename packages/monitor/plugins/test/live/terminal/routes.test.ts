@@ -113,3 +113,27 @@ it('a pane tells the state of its agent at the moment of asking', async () => {
   expect(states).toEqual(['idle', 'active', 'active', undefined, undefined]);
   expect(pane?.readState(screen)).toBeUndefined();
 });
+
+it.for([
+  ['has none', undefined],
+  ['takes no keys', fakePane({ acceptsKeys: () => Promise.resolve(false) })],
+] as const)(
+  "another process's pane is used if the latest %s, except for its turn",
+  async ([, latest]) => {
+    const { endpoint, live, findPane } = await start();
+    const other = fakePane({ attachCommand: 'other' });
+    findPane.mockImplementation((process) => Promise.resolve(process === 'other' ? other : latest));
+    live.set(NAME, {
+      process: 'latest',
+      otherProcesses: ['other'],
+      observeProcess: (process) => ({ state: process === 'other' ? 'idle' : 'busy', since: 0 }),
+    });
+    const find = endpoint.service(FIND_TERMINAL)!;
+    const pane = await find(NAME);
+    expect([pane?.attachCommand, pane?.readState(titled('Stored | shop'))]).toEqual([
+      'other',
+      'idle',
+    ]);
+    expect((await find(NAME, { isForTurn: true }))?.attachCommand).toBe(latest?.attachCommand);
+  },
+);

@@ -93,9 +93,13 @@ async function follow(agent = 'claude-code') {
   }
   let collector = await start();
 
-  async function hook(process: string, name: string, members: object = {}, time = BEFORE) {
+  function read(process: string, name: string, members: object = {}, time = BEFORE) {
     const payload = { session_id: session, hook_event_name: name, ...members };
-    const record = { ...loaded.adapter.create(options).read(payload, { time }), process };
+    return { ...loaded.adapter.create(options).read(payload, { time }), process };
+  }
+
+  async function hook(process: string, name: string, members: object = {}, time = BEFORE) {
+    const record = read(process, name, members, time);
     const events = await collector.hookIngest.take(record, FROM_HOOKS);
     const named = ownString(members, 'transcript_path') ?? transcript;
     collector.reconciler.setPaths(record, { transcript: named, folder: undefined });
@@ -109,6 +113,13 @@ async function follow(agent = 'claude-code') {
     transcript,
     saved: `${data}/plugin-state/live-sessions.json`,
     hook,
+    /** Delivers calls in one batch, as a spool does, and returns the types of their Events. */
+    async send(...calls: [process: { name: string }, hook: string][]) {
+      const records = calls.map(([process, name]) => read(process.name, name));
+      const { events } = await collector.hookIngest.takeRead(records, FROM_HOOKS);
+      return events.map(({ event }) => event.type);
+    },
+    running: () => current().running,
     reconciler: () => collector.reconciler,
     table: () => collector.table,
     mayStillWait: (request: AepEvent) => mayStillWait(request, current().observe()),
@@ -471,5 +482,83 @@ describe('the reconciler, with /proc of Linux', () => {
     await history.caughtUp();
     const [summary] = await history.sessions({ session: live.session });
     expect(summary?.activity?.label).toBe('Billing');
+  });
+});
+
+describe.each(['claude-code', 'codex', 'opencode'])('two processes of %s', (agent) => {
+  needs('/proc');
+
+  /** The first is in the middle of a turn, and the second hasn't called yet. */
+  async function startTwo() {
+    const [live, first, second] = await Promise.all([
+      follow(agent),
+      startProcess(),
+      startProcess(),
+    ]);
+    await live.send([first, 'SessionStart'], [first, 'UserPromptSubmit']);
+    return { live, first, second };
+  }
+
+  it('a process that opens and leaves a session ends neither it nor its turn', async () => {
+    const { live, first, second } = await startTwo();
+    await live.send([second, 'SessionStart']);
+    expect(live.running()).toMatchObject({ process: first.name, otherProcesses: [second.name] });
+    expect(await live.send([second, 'SessionEnd'])).toEqual([]);
+    expect(await live.send([first, 'SessionEnd'])).toEqual(['run.cancelled', 'session.ended']);
+    expect(live.running()).toBeUndefined();
+  });
+
+  it('a session outlasts the process that started it, also in a batch of calls', async () => {
+    const { live, first, second } = await startTwo();
+    const types = await live.send([second, 'SessionStart'], [first, 'SessionEnd']);
+    expect(types.at(-1)).toBe('run.cancelled');
+    expect(live.running()).toMatchObject({ process: second.name, otherProcesses: [] });
+    await second.kill();
+    expect(await live.look()).toEqual(['session.ended']);
+  });
+
+  it('a killed process fails its turn but leaves the session open, across a restart', async () => {
+    const { live, first, second } = await startTwo();
+    await live.send([second, 'SessionStart']);
+    await live.restart(() => first.kill());
+    expect(await live.look()).toEqual(['run.failed']);
+    expect(await live.send([first, 'SessionEnd'])).toEqual([]);
+    expect(await live.send([second, 'SessionEnd'])).toEqual(['session.ended']);
+  });
+
+  it("a killed process doesn't keep a session open", async () => {
+    const { live, first, second } = await startTwo();
+    await live.send([second, 'SessionStart']);
+    await second.kill();
+    expect(await live.send([first, 'SessionEnd'])).toContain('session.ended');
+  });
+
+  it("a process is still working after another's turn, until it reports an end", async () => {
+    const { live, first, second } = await startTwo();
+    await live.send([second, 'SessionStart']);
+    const [end] = await live.hook(second.name, 'UserPromptSubmit', { prompt: 'Commit' });
+    expect(end?.event).toMatchObject({ type: 'run.cancelled', subject: 'unreported' });
+    await live.send([second, 'Stop'], [second, 'SessionEnd']);
+    expect(live.running()?.observe().state).toBe('busy');
+    await live.send([first, 'Stop']);
+    expect(live.running()?.observe().state).toBe('unknown');
+  });
+
+  it("the terminal that reopened a session doesn't count once its agent has called", async () => {
+    const { live, first, second } = await startTwo();
+    await live.send([first, 'SessionEnd']);
+    await live.reconciler().reopen({ agent, session: live.session }, second.name);
+    await live.send([first, 'SessionStart']);
+    expect(live.running()).toMatchObject({ process: first.name, otherProcesses: [] });
+  });
+
+  it("a wrapper around an earlier hook call doesn't keep a session open", async () => {
+    const [live, first, second] = await Promise.all([
+      follow(agent),
+      startProcess(),
+      startProcess(),
+    ]);
+    await live.send([first, 'SessionStart']);
+    expect(await live.send([second, 'SessionEnd'])).toEqual(['session.ended']);
   });
 });
