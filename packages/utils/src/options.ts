@@ -1,4 +1,21 @@
+import { isObject } from './json.js';
 import { MAX_TIMER_MS } from './timers.js';
+
+/** Like `Partial`, but also allows `undefined` under `exactOptionalPropertyTypes`. */
+export type Optional<T> = { readonly [Name in keyof T]?: T[Name] | undefined };
+
+/** Options with their defaults filled in. `Required` would keep an explicit `undefined`. */
+export type Resolved<T> = { [Name in keyof T]-?: Exclude<T[Name], undefined> };
+
+/**
+ * Catches missing options, and a bare value, such as a path, in their place.
+ *
+ * @param example valid options for the message, such as `{ path }`
+ * @throws TypeError if they aren't an object
+ */
+export function checkOptionsObject(options: unknown, example: string): void {
+  if (!isObject(options)) throw new TypeError(`pass the options as an object, such as ${example}`);
+}
 
 /**
  * Validates a limit, where `Infinity` means "no limit".
