@@ -1,3 +1,5 @@
+import { type AepEvent, checkUnwrapped } from './event.js';
+
 /** The thirteen categories of core types (AEP-0001 §6). */
 export const CATEGORIES: readonly string[] = Object.freeze([
   'agent',
@@ -53,10 +55,12 @@ export function isForeignEmitter(type: string): boolean {
 }
 
 /**
- * Whether a type is a command: one of the four core commands, or `x.{vendor}.control.…` (AEP-0001
- * §5.2, AEP-0004 §2).
+ * Whether an Event or a type is a command: one of the four core commands, or
+ * `x.{vendor}.control.…` (AEP-0001 §5.2, AEP-0004 §2).
  */
-export function isCommand(type: string): boolean {
+export function isCommand(event: string | AepEvent): boolean {
+  if (typeof event !== 'string') checkUnwrapped(event);
+  const type = typeof event === 'string' ? event : event.type;
   if (type.charCodeAt(0) === LOWER_X) return VENDOR_COMMAND.test(type);
   return (
     type === 'control.attention.respond' ||

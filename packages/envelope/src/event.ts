@@ -112,6 +112,18 @@ export interface EventHead {
  * Returns whether an Event comes with its JSON text. An `AepEvent` may have an extension attribute
  * named `event`, but that is never an object.
  */
-export function isWireEvent(event: WireEvent | AepEvent): event is WireEvent {
-  return typeof event.event === 'object' && typeof event.json === 'string';
+export function isWireEvent(value: unknown): value is WireEvent {
+  const wire = value as Partial<WireEvent> | null | undefined;
+  return typeof wire?.event === 'object' && typeof wire.json === 'string';
+}
+
+/**
+ * Call this when an attribute is missing, because a `WireEvent` looks like an Event without any.
+ *
+ * @throws TypeError if the value is a `WireEvent`
+ */
+export function checkUnwrapped(event: unknown): void {
+  if (isWireEvent(event)) {
+    throw new TypeError('pass the Event itself: the event in { event, json }');
+  }
 }

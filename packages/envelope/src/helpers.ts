@@ -10,7 +10,7 @@ export {
   isForeignEmitter,
   isVendorType,
 } from './event-type.js';
-export { isSupportedVersion, isWireEvent, SUPPORTED_VERSIONS } from './event.js';
+export { checkUnwrapped, isSupportedVersion, isWireEvent, SUPPORTED_VERSIONS } from './event.js';
 export { checkExtensions, CORE_ATTRIBUTES, isExtensionName } from './extensions.js';
 export { createIdFactory } from './id.js';
 export { decodeUtf8, isLargerThan } from './input.js';

@@ -18,7 +18,7 @@ export function isCapture(value: unknown): value is Capture {
 export const DEFAULT_CAPTURE: Capture = 'metadata';
 
 /** Returns an Event's capture level, or `metadata` if it has none (AEP-0001 §5.1). */
-export function captureOf(event: { readonly capture?: Capture }): Capture {
+export function captureOf(event: { readonly capture?: Capture | undefined }): Capture {
   return event.capture ?? DEFAULT_CAPTURE;
 }
 
@@ -56,7 +56,7 @@ export function isSeverity(value: unknown): value is Severity {
 export const DEFAULT_SEVERITY: Severity = 'info';
 
 /** Returns an Event's severity, or `info` if it has none (AEP-0001 §5.1). */
-export function severityOf(event: { readonly severity?: Severity }): Severity {
+export function severityOf(event: { readonly severity?: Severity | undefined }): Severity {
   return event.severity ?? DEFAULT_SEVERITY;
 }
 

@@ -28,6 +28,7 @@ import { unsafeIntegers } from './unsafe-integers.js';
  * afterward.
  *
  * @throws {@link EnvelopeError} if the input isn't a valid Event
+ * @throws TypeError if it's neither text nor bytes
  * @throws RangeError if a limit is invalid
  *
  * @example
@@ -37,7 +38,10 @@ import { unsafeIntegers } from './unsafe-integers.js';
  * socket.write(`${json}\n`);
  * ```
  */
-export function parseEvent(input: string | Uint8Array, options?: ParseOptions): WireEvent {
+export function parseEvent(
+  input: string | Uint8Array | ArrayBuffer,
+  options?: ParseOptions,
+): WireEvent {
   const limits = resolveParseLimits(options);
   const text = decodeInput(input, limits.maxBytes);
   const value = parseNatively(text, limits.maxDepth);

@@ -5,6 +5,7 @@ import {
   ignoreErrors,
   type JsonValue,
   MAX_JSON_VALUES,
+  type Resolved,
   resolveLimits,
 } from '@aepkit/utils';
 
@@ -29,17 +30,17 @@ export interface ParseOptions {
    *
    * @defaultValue 1_048_576 (1 MiB)
    */
-  readonly maxBytes?: number;
+  readonly maxBytes?: number | undefined;
   /**
    * Maximum nesting of arrays and objects, including the outermost level. Deeper input is rejected
    * as `too-deep`.
    *
    * @defaultValue 64
    */
-  readonly maxDepth?: number;
+  readonly maxDepth?: number | undefined;
 }
 
-type Limits = Required<ParseOptions>;
+type Limits = Resolved<ParseOptions>;
 
 const DEFAULTS: Limits = { maxBytes: DEFAULT_MAX_BYTES, maxDepth: DEFAULT_MAX_DEPTH };
 

@@ -1,10 +1,15 @@
-import type { AepEvent, EventHead, WireEvent } from './event.js';
+import { type AepEvent, checkUnwrapped, type EventHead, type WireEvent } from './event.js';
 
 /** An Event's position within its session, which consumers use to resume (AEP-0001 §7). */
 export interface Position {
   readonly session: string;
   readonly epoch: number;
   readonly seq: number;
+}
+
+/** A position that a caller passes in. As in an Event, a missing `epoch` means 0. */
+export interface PositionInput extends Omit<Position, 'epoch'> {
+  readonly epoch?: number | undefined;
 }
 
 /** A position without its session. */
@@ -20,7 +25,7 @@ export interface StoredPosition extends SeqPosition {
 export const DEFAULT_EPOCH = 0;
 
 /** Returns an Event's epoch, or 0 if it has none (AEP-0001 §5.1). */
-export function epochOf(event: { readonly epoch?: number }): number {
+export function epochOf(event: Pick<PositionInput, 'epoch'>): number {
   return event.epoch ?? DEFAULT_EPOCH;
 }
 
@@ -30,7 +35,10 @@ export function epochOf(event: { readonly epoch?: number }): number {
  */
 export function positionOf(event: AepEvent): Position | undefined {
   const { session, seq } = event;
-  if (session === undefined || seq === undefined) return undefined;
+  if (session === undefined || seq === undefined) {
+    checkUnwrapped(event);
+    return undefined;
+  }
   return { session, epoch: unsigned(epochOf(event)), seq: unsigned(seq) };
 }
 
@@ -41,10 +49,13 @@ function unsigned(count: number): number {
 
 /**
  * Compares two positions in the same session, by `epoch` and then by `seq` (AEP-0001 §7.3). Both
- * can reach 2^53−1, so they can't be packed into one number.
+ * can reach 2^53−1, so they can't be packed into one number. A missing `epoch` means 0.
  */
-export function comparePositions(a: SeqPosition, b: SeqPosition): -1 | 0 | 1 {
-  if (a.epoch !== b.epoch) return a.epoch < b.epoch ? -1 : 1;
+export function comparePositions(
+  a: Omit<PositionInput, 'session'>,
+  b: Omit<PositionInput, 'session'>,
+): -1 | 0 | 1 {
+  if (epochOf(a) !== epochOf(b)) return epochOf(a) < epochOf(b) ? -1 : 1;
   if (a.seq !== b.seq) return a.seq < b.seq ? -1 : 1;
   return 0;
 }
@@ -66,7 +77,7 @@ export function isNextPosition(position: SeqPosition, previous: SeqPosition): bo
  * Returns the lowest position of each session. If a consumer names a session twice, the lower
  * position is safe: it may repeat Events, but never loses any.
  */
-export function lowestPositions(positions: readonly Position[]): Map<string, Position> {
+export function lowestPositions(positions: readonly PositionInput[]): Map<string, Position> {
   const bySession = new Map<string, Position>();
   for (const given of positions) {
     // A position is often copied from an Event, which may have no epoch.

@@ -25,7 +25,7 @@ export interface SourceParts {
   readonly host: string;
   readonly agent: string;
   /** Omit it for agent-scoped Events. */
-  readonly session?: string;
+  readonly session?: string | undefined;
 }
 
 /**
@@ -34,6 +34,7 @@ export interface SourceParts {
  *
  * @throws {@link EnvelopeError} `invalid-attribute` if a part is empty, or `lone-surrogate` if it
  * isn't well-formed Unicode
+ * @throws TypeError if a part isn't a string
  *
  * @example
  * ```ts
@@ -47,6 +48,7 @@ export function sourceUri({ host, agent, session }: SourceParts): string {
 }
 
 function encode(name: string, part: string): string {
+  if (typeof part !== 'string') throw new TypeError(`${name} must be a string`);
   if (part === '') {
     throw new EnvelopeError(
       issueAt('$.source', {

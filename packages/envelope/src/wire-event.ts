@@ -1,5 +1,6 @@
 import { EnvelopeError, type EnvelopeIssue } from './errors.js';
 import { type AepEvent, isWireEvent, type WireEvent } from './event.js';
+import { type EventInput } from './event-input.js';
 import { isLargerThan } from './input.js';
 import { jsonIssue } from './json-issue.js';
 import { parseEvent } from './parse-event.js';
@@ -16,8 +17,8 @@ import { stringify } from './write-json.js';
  * Validates and serializes an Event that was built in code (AEP-0001 §10).
  *
  * The result holds a copy of the Event as a receiver would see it, so later changes to the argument
- * have no effect. Defaults aren't filled in. Core attributes and members in `data` are omitted if
- * they're `undefined`, but an `undefined` extension attribute is invalid.
+ * have no effect. Defaults aren't filled in. Attributes and members in `data` are omitted if
+ * they're `undefined`.
  *
  * `Infinity` in `data` is written as `1e999`, so that any parsed Event can be written again.
  *
@@ -31,7 +32,11 @@ import { stringify } from './write-json.js';
  * const { json } = wireEvent({ aep: '0.1', id, type: 'agent.started', time, source, agent });
  * ```
  */
-export function wireEvent(event: AepEvent, options?: ParseOptions): WireEvent {
+export function wireEvent<const T = AepEvent>(
+  input: EventInput<T>,
+  options?: ParseOptions,
+): WireEvent {
+  const event = input as AepEvent;
   const { maxDepth } = resolveParseLimits(options);
   const issue = envelopeIssue(event) ?? dataIssue(event, maxDepth);
   if (issue !== undefined) throw new EnvelopeError(issue);

@@ -293,7 +293,7 @@ describe('validateEvent', () => {
     expect(validateEvent(bare)).toBeUndefined();
   });
 
-  it('validateEvent treats an undefined core attribute as missing, and rejects an undefined extension attribute', () => {
+  it('validateEvent treats an undefined attribute as missing', () => {
     expect(
       validateEvent({ ...minimal.agent, session: undefined, severity: undefined }),
     ).toBeUndefined();
@@ -303,9 +303,7 @@ describe('validateEvent', () => {
     expect(brief(validateEvent({ ...minimal.session, aep: undefined }))).toBe(
       'missing-attribute $.aep',
     );
-    expect(brief(validateEvent({ ...minimal.session, acmeext: undefined }))).toBe(
-      'invalid-extension $.acmeext',
-    );
+    expect(brief(validateEvent({ ...minimal.session, acmeext: undefined }))).toBe('valid');
   });
 
   it('validateEvent finds lone surrogates and too many levels, like parseEvent', () => {
