@@ -28,9 +28,19 @@ const MAX_KEYS = 64;
  */
 const NOT_FILTERABLE: ReadonlySet<string> = new Set(['time', 'seq', 'aep', 'traceparent', 'data']);
 
+/** Allows `unknown`, `object` and records, but no literal, which could hide a misspelled key. */
+type Untyped<T> = object extends Required<T> ? unknown : string extends keyof T ? unknown : never;
+
+/**
+ * Compiles a filter whose keys aren't known to TypeScript, such as parsed configuration.
+ *
+ * @throws {@link FilterError} if any part of the filter is invalid
+ */
+export function compileFilter<T>(filter: T & Untyped<T>, limits?: FilterLimits): Filter;
 /**
  * Compiles an `attr-match` filter (AEP-0003 §6) from a JSON value or from an object built in code.
- * Use bigints for integers beyond ±(2^53−1). Only own properties count.
+ * Use bigints for integers beyond ±(2^53−1). Only own properties count. A member that's
+ * `undefined` is invalid, so that a failed lookup can't match everyone's Events.
  *
  * A misspelled key is a type error. Declare extension attributes with the type argument:
  * `compileFilter<'region'>({ region: 'eu' })`.
@@ -46,8 +56,9 @@ const NOT_FILTERABLE: ReadonlySet<string> = new Set(['time', 'seq', 'aep', 'trac
 export function compileFilter<Extension extends string = never>(
   filter: EventFilter &
     Partial<Readonly<Record<NoInfer<Extension>, FilterScalar | readonly FilterScalar[]>>>,
-  limits: FilterLimits = {},
-): Filter {
+  limits?: FilterLimits,
+): Filter;
+export function compileFilter(filter: unknown, limits?: FilterLimits): Filter {
   return compileValue(filter, limits);
 }
 

@@ -1,5 +1,11 @@
+import { type WireEvent } from '@aepkit/envelope';
+import { checkUnwrapped } from '@aepkit/envelope/helpers';
+
 import { type Clause, everyClause, type FilterPredicate, type FilterSource } from './clause.js';
 import { explainClause, type Explanation } from './explain.js';
+
+/** Any record but a `WireEvent`, whose attributes are one level down. */
+export type Unwrapped<T> = T extends WireEvent ? T['event'] : T;
 
 /**
  * An immutable, compiled filter (AEP-0003 §6), as returned by `compileFilter` and `parseFilter`.
@@ -9,9 +15,9 @@ export interface Filter {
    * Whether an Event, or any other record, matches. Uses the capture level of the Event as
    * received, not the level to which it is lowered for a consumer.
    */
-  matches(event: object): boolean;
+  matches<T extends object>(event: Unwrapped<T>): boolean;
   /** Like `matches`, but gives a reason for each member. */
-  explain(event: object): Explanation;
+  explain<T extends object>(event: Unwrapped<T>): Explanation;
   /**
    * The only sessions that can match, if the filter names any, otherwise `undefined`. A replay can
    * skip all others.
@@ -40,10 +46,13 @@ export function createFilter(unsortedClauses: readonly Clause[]): Filter {
   const matches = everyClause(clauses);
   const filter: Filter = Object.freeze({
     matches,
-    explain: (event: object) => ({
-      matches: matches(event),
-      clauses: clauses.map((clause) => explainClause(clause, event)),
-    }),
+    explain: (event: object) => {
+      checkUnwrapped(event);
+      return {
+        matches: matches(event),
+        clauses: clauses.map((clause) => explainClause(clause, event)),
+      };
+    },
     sessions: namedSessions(clauses),
     source: Object.freeze(source),
     text: stringifyFilter(source),

@@ -1,4 +1,4 @@
-import { resolveLimits, utf8Length } from '@aepkit/utils';
+import { type Resolved, resolveLimits, utf8Length } from '@aepkit/utils';
 
 import { FilterError } from './errors.js';
 
@@ -10,21 +10,21 @@ export interface FilterLimits {
    *
    * @defaultValue 65_536 (64 KiB)
    */
-  readonly maxTextBytes?: number;
+  readonly maxTextBytes?: number | undefined;
   /**
    * Maximum total number of values and patterns. A filter with more is rejected as
    * `too-many-values`.
    *
    * @defaultValue 1_000
    */
-  readonly maxValues?: number;
+  readonly maxValues?: number | undefined;
 }
 
-export const DEFAULT_LIMITS: Required<FilterLimits> = { maxTextBytes: 65_536, maxValues: 1_000 };
+export const DEFAULT_LIMITS: Resolved<FilterLimits> = { maxTextBytes: 65_536, maxValues: 1_000 };
 
 /** Counts what one filter uses, and throws a {@link FilterError} once it exceeds a limit. */
 export class Budget {
-  readonly #limits: Required<FilterLimits>;
+  readonly #limits: Resolved<FilterLimits>;
   #bytes = 0;
   #values = 0;
 

@@ -16,8 +16,12 @@ const MAX_DEPTH = 16;
  * stay exact.
  *
  * @throws {@link FilterError} if the text isn't strict JSON, or the filter is invalid
+ * @throws TypeError if it isn't a string
  */
 export function parseFilter(text: string, limits: FilterLimits = {}): Filter {
+  if (typeof text !== 'string') {
+    throw new TypeError('pass the filter as JSON text. For an object, use compileFilter');
+  }
   const { maxTextBytes } = resolveLimits(limits, DEFAULT_LIMITS);
   return compileValue(readJson(text, maxTextBytes), limits);
 }

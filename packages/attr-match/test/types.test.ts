@@ -1,6 +1,8 @@
+import { wireEvent } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
-import { compileFilter } from '../src/index.js';
+import { compileFilter, FilterIndex } from '../src/index.js';
+import { event } from './event.js';
 
 interface LogRecord {
   readonly type: string;
@@ -21,4 +23,27 @@ it('a misspelt key or level does not compile', () => {
   expect(() => compileFilter({ severity: { gte: 'warn' } })).toThrow(
     'one of debug, info, notice, warning, error, critical',
   );
+});
+
+it('compileFilter takes parsed configuration', () => {
+  const table: Record<string, unknown> = { region: 'eu' };
+  const parsed: unknown = table;
+  const filter = compileFilter(parsed, { maxValues: undefined });
+  expect(compileFilter(table).text).toBe(compileFilter(filter.source).text);
+  expect([record].filter(filter.matches)).toEqual([record]);
+});
+
+it('matching a wire Event instead of its Event does not compile', () => {
+  const wire = wireEvent(event());
+  const filter = compileFilter({ id: wire.event.id });
+  expect(filter.matches(wire.event)).toBe(true);
+  // @ts-expect-error -- the wrapper has no attributes
+  expect(filter.matches(wire)).toBe(false);
+  // @ts-expect-error -- likewise
+  expect(new FilterIndex().match(wire)).toEqual([]);
+});
+
+it("a severity range doesn't know pino's names", () => {
+  const { matches } = compileFilter({ severity: { gte: 'warning' } });
+  expect(['warn', 'error', 'fatal'].filter((severity) => matches({ severity }))).toEqual(['error']);
 });
