@@ -18,8 +18,8 @@ export type Admission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
  * an offset in the order of arrival. With `skipEvicted`, it skips the Events that are already
  * gone, and throws `replay-evicted` only if eviction overtakes it.
  */
-export type ReplayFrom =
-  | { readonly type: 'positions'; readonly positions: readonly Position[] }
+export type ReplayFrom<Start = Position> =
+  | { readonly type: 'positions'; readonly positions: readonly Start[] }
   | { readonly type: 'all' }
   | { readonly type: 'offset'; readonly offset: number; readonly skipEvicted?: boolean };
 

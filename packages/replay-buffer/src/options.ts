@@ -1,4 +1,10 @@
-import { checkLimit, defaultBufferBytes, resolveLimits } from '@aepkit/utils';
+import {
+  checkLimit,
+  checkOptionsObject,
+  defaultBufferBytes,
+  type Resolved,
+  resolveLimits,
+} from '@aepkit/utils';
 
 const DEFAULT_LIMITS = {
   perSession: 10_000,
@@ -16,46 +22,47 @@ export interface ReplayBufferOptions {
    *
    * @defaultValue 10_000
    */
-  readonly perSession?: number;
+  readonly perSession?: number | undefined;
   /**
    * Maximum number of sessions, counted per `(source, session)`.
    *
    * @defaultValue 1_000
    */
-  readonly sessions?: number;
+  readonly sessions?: number | undefined;
   /**
    * Maximum memory for the Events and everything stored with them, in bytes.
    *
    * @defaultValue 256 MiB, or a quarter of a smaller heap
    */
-  readonly bytes?: number;
+  readonly bytes?: number | undefined;
   /**
    * Maximum number of {@link Replayed} steps per chunk. A gap marker can make it one more, since
    * it's never separated from the Event that follows it.
    *
    * @defaultValue 256
    */
-  readonly chunk?: number;
+  readonly chunk?: number | undefined;
   /**
    * How many fully evicted sessions to remember the last position of. With 0, an evicted session is
    * treated as unknown: see `after` in {@link Replayed}.
    *
    * @defaultValue 10_000
    */
-  readonly evictedSessions?: number;
+  readonly evictedSessions?: number | undefined;
   /**
    * Whether `admit` copies each Event's text. Without a copy, a substring keeps the whole original
    * string in memory. `false` is faster, and is safe if each text was decoded separately.
    *
    * @defaultValue true
    */
-  readonly copy?: boolean;
+  readonly copy?: boolean | undefined;
 }
 
-export type ResolvedOptions = Required<ReplayBufferOptions>;
+export type ResolvedOptions = Resolved<ReplayBufferOptions>;
 
 /** Applies the defaults. Throws a `RangeError` if a limit is invalid. */
 export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
+  checkOptionsObject(options, '{ perSession: 1000 }');
   const evictedSessions = options.evictedSessions ?? DEFAULT_EVICTED_SESSIONS;
   return {
     ...resolveLimits(options, DEFAULT_LIMITS),

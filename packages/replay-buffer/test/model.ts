@@ -1,4 +1,5 @@
 import type { Position, WireEvent } from '@aepkit/envelope';
+import { type Resolved } from '@aepkit/utils';
 
 import type { Admission, ReplayBufferOptions } from '../src/index.js';
 import {
@@ -46,7 +47,7 @@ const cmp = (a: Pair, b: Pair) =>
  * The rules of AEP-0003 §5 in their simplest form: one list that is searched and sorted each time.
  */
 export class Model {
-  readonly #options: Required<
+  readonly #options: Resolved<
     Pick<ReplayBufferOptions, 'perSession' | 'sessions' | 'bytes' | 'evictedSessions'>
   >;
   held: Held[] = [];
@@ -59,7 +60,7 @@ export class Model {
   evicted = 0;
 
   constructor(
-    options: Required<
+    options: Resolved<
       Pick<ReplayBufferOptions, 'perSession' | 'sessions' | 'bytes' | 'evictedSessions'>
     >,
   ) {
