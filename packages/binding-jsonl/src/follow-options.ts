@@ -1,5 +1,5 @@
 import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/helpers';
-import { checkLimit, resolveLimits } from '@aepkit/utils';
+import { checkLimit, checkOptionsObject, type Resolved, resolveLimits } from '@aepkit/utils';
 
 import { JsonlFollowError } from './errors.js';
 import type { JsonlReaderOptions } from './jsonl-reader.js';
@@ -13,48 +13,49 @@ export interface FollowOptions extends Pick<JsonlReaderOptions, 'maxLineBytes'> 
    * include the skipped lines.
    * @defaultValue `'start'`
    */
-  readonly from?: 'start' | 'oldest' | 'end' | JsonlPosition;
+  readonly from?: 'start' | 'oldest' | 'end' | JsonlPosition | undefined;
   /** Ends the iteration when aborted. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /**
    * Ends the iteration after the existing lines, instead of waiting for more.
    * @defaultValue false
    */
-  readonly once?: boolean;
+  readonly once?: boolean | undefined;
   /**
    * Poll interval in milliseconds. `Infinity` disables polling.
    * @defaultValue 1_000
    */
-  readonly pollMs?: number;
+  readonly pollMs?: number | undefined;
   /**
-   * How long a rotated file is checked for late lines, in milliseconds.
+   * How long an idle rotated file is checked for late lines, in milliseconds.
    * @defaultValue 10_000
    */
-  readonly lateMs?: number;
+  readonly lateMs?: number | undefined;
   /**
    * Maximum number of rotated files that are checked for late lines.
    * @defaultValue 16
    */
-  readonly maxLateFiles?: number;
+  readonly maxLateFiles?: number | undefined;
   /**
    * Whether to use file system notifications. With `false`, the follower only polls.
    * @defaultValue true
    */
-  readonly watch?: boolean;
+  readonly watch?: boolean | undefined;
   /**
-   * Lists the candidates for a log's rotated files. If you follow many logs in one folder, this
-   * saves each follower from reading all of it.
+   * Lists the candidates for a log's rotated files, compressed or not. If you follow many logs in
+   * one folder, this saves each follower from reading all of it.
    */
   readonly listSiblings?: ListSiblings | undefined;
 }
 
 export type FollowSettings = FollowOptions &
-  Required<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>>;
+  Resolved<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>>;
 
 /** Returns file names in a log's folder, or `undefined` to have the follower list it instead. */
 export type ListSiblings = (path: string) => Promise<readonly string[] | undefined>;
 
 export function resolveFollowOptions(options: FollowOptions): FollowSettings {
+  checkOptionsObject(options, "{ from: 'end' }");
   const { from = 'start', lateMs = 10_000, maxLateFiles = 16 } = options;
   // Positions are usually loaded from disk, so the static type can't be trusted.
   if (from !== 'start' && from !== 'oldest' && from !== 'end' && !isJsonlPosition(from)) {

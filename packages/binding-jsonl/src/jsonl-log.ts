@@ -1,9 +1,9 @@
-import { checkLimit } from '@aepkit/utils';
+import { checkLimit, checkOptionsObject } from '@aepkit/utils';
 
 import { Appender, type JsonlAppender } from './appender.js';
 import { logPath } from './file-names.js';
 import { pathOption } from './file-system.js';
-import type { OutgoingEvent } from './outgoing.js';
+import type { OutgoingEvents } from './outgoing.js';
 import { type JsonlLogOptions, resolveWriterOptions } from './writer-options.js';
 
 const DEFAULT_MAX_OPEN_FILES = 64;
@@ -25,7 +25,9 @@ export class JsonlLog implements JsonlAppender {
   readonly #appender: Appender;
 
   /** @throws RangeError or TypeError if an option is invalid */
-  constructor({ root, maxOpenFiles = DEFAULT_MAX_OPEN_FILES, ...options }: JsonlLogOptions) {
+  constructor(options: JsonlLogOptions) {
+    checkOptionsObject(options, '{ root }');
+    const { root, maxOpenFiles = DEFAULT_MAX_OPEN_FILES } = options;
     this.root = pathOption('root', root);
     this.#appender = new Appender({
       ...resolveWriterOptions(options),
@@ -38,8 +40,8 @@ export class JsonlLog implements JsonlAppender {
     return this.#appender.queuedBytes;
   }
 
-  append(events: OutgoingEvent | readonly OutgoingEvent[]): Promise<void> {
-    return this.#appender.append(events);
+  append<const T>(events: OutgoingEvents<T>): Promise<void> {
+    return this.#appender.append<T>(events);
   }
 
   sync(): Promise<void> {

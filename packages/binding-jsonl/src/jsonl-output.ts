@@ -1,13 +1,13 @@
-import { resolveLimits } from '@aepkit/utils';
+import { type Optional, type Resolved, resolveLimits } from '@aepkit/utils';
 
 import { JsonlWriteError, writeError } from './errors.js';
-import { type OutgoingEvent, outgoingLines, totalSize } from './outgoing.js';
+import { type OutgoingEvents, outgoingLines, totalSize } from './outgoing.js';
 import { checkCapacity, OUTPUT_LIMITS } from './output-limits.js';
 
 type OutputStream = NodeJS.WritableStream & { readonly writableLength?: number };
 
 /** Size limits for a writer. `Infinity` disables a limit. */
-export type JsonlOutputOptions = Partial<Readonly<typeof OUTPUT_LIMITS>>;
+export type JsonlOutputOptions = Optional<typeof OUTPUT_LIMITS>;
 
 /**
  * Writes Events to a stream such as standard output (AEP-0003 §3.1). Each call of `append` is one
@@ -23,11 +23,16 @@ export type JsonlOutputOptions = Partial<Readonly<typeof OUTPUT_LIMITS>>;
  */
 export class JsonlOutput {
   readonly #stream: OutputStream;
-  readonly #limits: Required<JsonlOutputOptions>;
+  readonly #limits: Resolved<JsonlOutputOptions>;
   #failure: JsonlWriteError | undefined;
 
-  /** @throws RangeError if an option is invalid */
+  /** @throws RangeError or TypeError if an argument is invalid */
   constructor(stream: OutputStream, options: JsonlOutputOptions = {}) {
+    if (typeof (stream as Partial<OutputStream> | undefined)?.on !== 'function') {
+      throw new TypeError(
+        'pass a Node stream, such as process.stdout. For a path, use JsonlWriter',
+      );
+    }
     this.#stream = stream;
     this.#limits = resolveLimits(options, OUTPUT_LIMITS);
     // Without a listener, a pipe error would crash the process.
@@ -46,7 +51,7 @@ export class JsonlOutput {
    * @throws {@link JsonlWriteError} if the Events can't be written
    * @throws {@link EnvelopeError} if an Event is invalid
    */
-  async append(events: OutgoingEvent | readonly OutgoingEvent[]): Promise<void> {
+  async append<const T>(events: OutgoingEvents<T>): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
     const { maxLineBytes, maxQueuedBytes } = this.#limits;
     const lines = outgoingLines(events, maxLineBytes);

@@ -11,18 +11,18 @@ export interface JsonlReaderOptions {
    * Maximum size of a line in bytes, without its line feed. `Infinity` disables the limit.
    * @defaultValue 1_048_576 (1 MiB)
    */
-  readonly maxLineBytes?: number;
+  readonly maxLineBytes?: number | undefined;
   /**
    * Byte offset of the first chunk within its file, which must be the start of a line. It only
    * affects the reported offsets: the reader doesn't skip any input.
    * @defaultValue 0
    */
-  readonly offset?: number;
+  readonly offset?: number | undefined;
   /**
    * Number of the line that starts at `offset`.
    * @defaultValue 1
    */
-  readonly line?: number;
+  readonly line?: number | undefined;
 }
 
 /** How many unsupported versions are reported. Lines from any further versions are only counted. */
@@ -163,7 +163,9 @@ export class JsonlReader {
 
 /** Offsets are in bytes, and a decoded string has lost its original byte length. */
 export function checkChunk(chunk: unknown): void {
-  if (!(chunk instanceof Uint8Array)) throw new TypeError('a chunk must be a Uint8Array');
+  if (!(chunk instanceof Uint8Array)) {
+    throw new TypeError('a chunk must be a Uint8Array. Open the stream without an encoding');
+  }
 }
 
 /**

@@ -1,6 +1,8 @@
+import { checkOptionsObject } from '@aepkit/utils';
+
 import { Appender, type JsonlAppender } from './appender.js';
 import { pathOption } from './file-system.js';
-import type { OutgoingEvent } from './outgoing.js';
+import type { OutgoingEvents } from './outgoing.js';
 import { type JsonlWriterOptions, resolveWriterOptions } from './writer-options.js';
 
 /**
@@ -24,6 +26,7 @@ export class JsonlWriter implements JsonlAppender {
 
   /** @throws RangeError or TypeError if an option is invalid */
   constructor(options: JsonlWriterOptions) {
+    checkOptionsObject(options, '{ path }');
     const settings = resolveWriterOptions(options);
     this.path = pathOption('path', options.path);
     this.#appender = new Appender({ ...settings, maxOpenFiles: 1, pathOf: () => this.path });
@@ -33,8 +36,8 @@ export class JsonlWriter implements JsonlAppender {
     return this.#appender.queuedBytes;
   }
 
-  append(events: OutgoingEvent | readonly OutgoingEvent[]): Promise<void> {
-    return this.#appender.append(events);
+  append<const T>(events: OutgoingEvents<T>): Promise<void> {
+    return this.#appender.append<T>(events);
   }
 
   /**

@@ -1,11 +1,18 @@
 // Turns Events into lines, for both files and streams.
-import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { isWireEvent } from '@aepkit/envelope/helpers';
+import { type AepEvent, type EventInput, type WireEvent } from '@aepkit/envelope';
+import { toWireEvent } from '@aepkit/envelope/helpers';
 
 import { JsonlWriteError } from './errors.js';
 
-/** An Event to write: as received, or built in code. */
-export type OutgoingEvent = WireEvent | AepEvent;
+/** An Event to write: as received, built in code, or as JSON text. */
+export type OutgoingEvent = WireEvent | AepEvent | string;
+
+/** One Event or a list. Each is checked as an `EventInput`, so it can have a type of your own. */
+export type OutgoingEvents<T> = OutgoingEvent | readonly OutgoingEvent[] | Checked<T>;
+
+type Checked<T> = T extends readonly (infer Item)[]
+  ? readonly (OutgoingEvent | EventInput<Item>)[]
+  : EventInput<T>;
 
 /** An Event that's serialized during `append`, so the caller's later changes don't affect it. */
 interface OutgoingLine extends WireEvent {
@@ -14,23 +21,15 @@ interface OutgoingLine extends WireEvent {
 }
 
 /** Serializes each Event to a line, and throws if any of them can't be written. */
-export function outgoingLines(
-  events: OutgoingEvent | readonly OutgoingEvent[],
-  maxLineBytes: number,
-): OutgoingLine[] {
-  return (isList(events) ? events : [events]).map((event) => outgoingLine(event, maxLineBytes));
-}
-
-/** `Array.isArray` doesn't narrow to a readonly array. */
-function isList(
-  events: OutgoingEvent | readonly OutgoingEvent[],
-): events is readonly OutgoingEvent[] {
-  return Array.isArray(events);
+export function outgoingLines(events: unknown, maxLineBytes: number): OutgoingLine[] {
+  return (Array.isArray(events) ? events : [events]).map((event: OutgoingEvent) =>
+    outgoingLine(event, maxLineBytes),
+  );
 }
 
 /** A line contains exactly one Event and ends in its only line feed (AEP-0003 §3.1). */
 function outgoingLine(event: OutgoingEvent, maxLineBytes: number): OutgoingLine {
-  const wire = isWireEvent(event) ? event : wireEvent(event, { maxBytes: Infinity });
+  const wire = toWireEvent(event, { maxBytes: Infinity });
   const { json } = wire;
   if (json === '' || json.includes('\n') || json.includes('\r')) {
     throw new JsonlWriteError('not-one-line', 'the JSON text of the Event must be one line');

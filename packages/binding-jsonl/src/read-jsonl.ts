@@ -14,8 +14,8 @@ const STEP_BYTES = 65_536;
  *
  * Errors from the source are passed on.
  *
- * @throws while iterating, RangeError if an option is invalid, or TypeError if a chunk isn't a
- * `Uint8Array`
+ * @throws while iterating, RangeError if an option is invalid, or TypeError if the source isn't a
+ * stream of `Uint8Array`s
  *
  * @example
  * ```ts
@@ -28,6 +28,7 @@ export async function* readJsonl(
   source: ByteSource,
   options: JsonlReaderOptions = {},
 ): AsyncGenerator<JsonlItem, void, void> {
+  checkSource(source);
   const reader = new JsonlReader(options);
   const chunks = 'getReader' in source ? readChunks(source) : source;
   for await (const chunk of chunks) {
@@ -38,6 +39,19 @@ export async function* readJsonl(
   }
   const tail = reader.tail();
   if (tail !== undefined) yield tail;
+}
+
+function checkSource(source: unknown): void {
+  const isObject = typeof source === 'object' && source !== null && !ArrayBuffer.isView(source);
+  if (
+    isObject &&
+    ['getReader', Symbol.asyncIterator, Symbol.iterator].some((key) => key in source)
+  ) {
+    return;
+  }
+  throw new TypeError(
+    'pass a stream of Uint8Arrays, such as createReadStream(path), response.body or [bytes]',
+  );
 }
 
 /** Some browsers cannot iterate over a web stream. */

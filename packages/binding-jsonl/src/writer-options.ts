@@ -1,4 +1,12 @@
-import { checkInteger, checkLimit, ignoreErrors, MAX_TIMER_MS, resolveLimits } from '@aepkit/utils';
+import {
+  checkInteger,
+  checkLimit,
+  ignoreErrors,
+  MAX_TIMER_MS,
+  type Optional,
+  type Resolved,
+  resolveLimits,
+} from '@aepkit/utils';
 
 import type { JsonlWriteError } from './errors.js';
 import { OUTPUT_LIMITS } from './output-limits.js';
@@ -13,33 +21,33 @@ import { OUTPUT_LIMITS } from './output-limits.js';
 export type FsyncPolicy = 'never' | 'always' | number;
 
 /** Options shared by {@link JsonlWriter} and {@link JsonlLog}. */
-export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMITS>> {
+export interface JsonlCommonOptions extends Optional<typeof OUTPUT_LIMITS> {
   /**
    * The file is rotated before a write that would take it past this many bytes. An empty file takes
    * any write, so a file can still be larger.
    * @defaultValue Infinity
    */
-  readonly rotateBytes?: number;
+  readonly rotateBytes?: number | undefined;
   /**
    * When lines are flushed to disk.
    * @defaultValue `'never'`
    */
-  readonly fsync?: FsyncPolicy;
+  readonly fsync?: FsyncPolicy | undefined;
   /**
    * Permissions for new files.
    * @defaultValue 0o600
    */
-  readonly fileMode?: number;
+  readonly fileMode?: number | undefined;
   /**
    * Permissions for new folders.
    * @defaultValue 0o700
    */
-  readonly directoryMode?: number;
+  readonly directoryMode?: number | undefined;
   /**
    * Called for errors that no call is waiting for: from automatic rotation, a delayed `fsync`, or
    * closing a file that's no longer needed. Exceptions are ignored.
    */
-  readonly onError?: (error: JsonlWriteError) => void;
+  readonly onError?: ((error: JsonlWriteError) => void) | undefined;
 }
 
 /** Options of a {@link JsonlWriter}. */
@@ -56,13 +64,13 @@ export interface JsonlLogOptions extends JsonlCommonOptions {
    * Maximum number of open files.
    * @defaultValue 64
    */
-  readonly maxOpenFiles?: number;
+  readonly maxOpenFiles?: number | undefined;
 }
 
 /** The permission bits, including setuid, setgid and sticky. */
 const MAX_MODE = 0o7777;
 
-export type WriterSettings = Required<JsonlCommonOptions>;
+export type WriterSettings = Resolved<JsonlCommonOptions>;
 
 export function resolveWriterOptions(options: JsonlCommonOptions): WriterSettings {
   const {
@@ -72,7 +80,10 @@ export function resolveWriterOptions(options: JsonlCommonOptions): WriterSetting
     directoryMode = 0o700,
     onError,
   } = options;
-  if (fsync !== 'never' && fsync !== 'always') checkInteger('fsync', fsync, 1, MAX_TIMER_MS);
+  if (typeof fsync === 'number') checkInteger('fsync', fsync, 1, MAX_TIMER_MS);
+  else if (!['never', 'always'].includes(fsync)) {
+    throw new TypeError("fsync must be 'never', 'always' or an interval in milliseconds");
+  }
   return {
     fsync,
     ...resolveLimits(options, OUTPUT_LIMITS),

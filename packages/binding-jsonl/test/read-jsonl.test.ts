@@ -80,5 +80,5 @@ it.each<[string, unknown]>([
   ['ArrayBuffers', [new Uint8Array(text).buffer]],
   ['single bytes', text],
 ])('readJsonl rejects a source of %s', async (_, source) => {
-  await expect(all(source as ByteSource)).rejects.toThrow('a chunk must be a Uint8Array');
+  await expect(all(source as ByteSource)).rejects.toThrow('Uint8Array');
 });

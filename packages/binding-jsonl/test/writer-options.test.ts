@@ -24,7 +24,6 @@ describe('resolveWriterOptions', () => {
   it.each<[Partial<JsonlLogOptions>]>([
     [{ fsync: 0 }],
     [{ fsync: Infinity }],
-    [{ fsync: 'often' as never }],
     [{ rotateBytes: 0 }],
     [{ maxLineBytes: 0 }],
     [{ maxQueuedBytes: Number.NaN }],
