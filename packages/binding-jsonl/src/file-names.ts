@@ -109,6 +109,11 @@ function hashName(id: string): string {
 /** Compressed files, which a follower cannot read. */
 const COMPRESSED = /\.(?:gz|bz2|xz|zst|lz4|br|zip|tgz)$/i;
 
+/** Returns the name that a file had before it was compressed, or its own if it isn't. */
+export function uncompressedName(name: string): string {
+  return name.replace(COMPRESSED, '');
+}
+
 /**
  * Returns the path for a rotated file: `{path}.{time}-{suffix}`. The time is UTC, so names sort by
  * age. The suffix makes the name unique, because a rename replaces an existing file.

@@ -41,6 +41,10 @@ export function stableId({ stats }: Pick<FileEntry, 'stats'>): string {
   return `${fileId(stats)}:${stats.birthtimeNs}`;
 }
 
+export function modifiedMs({ stats }: FileEntry): number {
+  return Number(stats.mtimeNs / 1000n) / 1000;
+}
+
 /**
  * Returns a negative number if `a` is older, and 0 if that is unknown. Compares creation times
  * first, because a late line changes the modification time.
@@ -62,7 +66,7 @@ export async function readRange(file: FileHandle, start: number, end: number): P
 /** @throws TypeError if the value isn't a valid path */
 export function pathOption(name: string, value: unknown): string {
   if (typeof value !== 'string' || value === '' || value.includes('\0')) {
-    throw new TypeError(`${name} must be a path`);
+    throw new TypeError(`${name} must be a path, as a non-empty string`);
   }
   return value;
 }

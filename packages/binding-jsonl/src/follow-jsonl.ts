@@ -1,7 +1,16 @@
+import { contentSize, findLosses, isArchive, isWrittenAfter } from './archives.js';
 import { followError } from './errors.js';
-import { compareAge, type FileEntry, fileId, pathOption, statRegularFile } from './file-system.js';
+import {
+  compareAge,
+  type FileEntry,
+  fileId,
+  modifiedMs,
+  pathOption,
+  stableId,
+  statRegularFile,
+} from './file-system.js';
 import { type FollowOptions, type FollowSettings, resolveFollowOptions } from './follow-options.js';
-import type { FollowItem } from './items.js';
+import { type FollowItem, lost } from './items.js';
 import { LateFiles } from './late-files.js';
 import type { JsonlPosition } from './position.js';
 import { type Batches, Tail } from './tail.js';
@@ -10,7 +19,8 @@ import { type WakeReason, Watcher } from './watcher.js';
 /**
  * Follows a growing JSONL file (AEP-0003 §3.1). It survives rotation, deletion, truncation and
  * retargeted symlinks, and waits for a missing file to appear. After a rotation, the old file is
- * read to the end and then checked for late lines for `lateMs`.
+ * read to the end and then checked for late lines until it has been idle for `lateMs`. Compressed
+ * files aren't read: a `lost` item tells you if one may hold lines that you haven't received.
  *
  * Iteration ends, and all files are closed, when `signal` aborts or you break out of the loop. With
  * `once`, it ends after the existing lines. The follower never reads ahead of its caller.
@@ -48,6 +58,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   #isReportedMissing = false;
   #current: Tail | undefined;
   #next: Tail | undefined;
+  #hasYielded = false;
+  /** Only advances once the files of a scan have been read or reported. */
+  #rotatedMs = 0;
 
   constructor(path: string, settings: FollowSettings) {
     this.#path = path;
@@ -61,11 +74,16 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    * was found yet. It doesn't advance through the copy of a truncated file.
    */
   position(): JsonlPosition | undefined {
+    const { from } = this.#settings;
+    const saved = typeof from === 'object' ? from : undefined;
+    // Until the first item, the open files may be past a loss that the caller hasn't heard of.
+    if (saved !== undefined && !this.#hasYielded) return saved;
     const late = this.#lateFiles.tails.map((tail) => tail.position());
     // While there's no current file, the newest late file takes its place.
     const position = this.#current?.position() ?? late.pop();
-    if (position === undefined || late.length === 0) return position;
-    return { ...position, late };
+    if (position === undefined) return saved;
+    if (late.length === 0 && this.#rotatedMs === 0) return position;
+    return { ...position, rotatedMs: this.#rotatedMs, late };
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<FollowItem, void, void> {
@@ -78,6 +96,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       // Check before taking an item, because that moves the position.
       if (isAborted()) return;
       for (const item of items) {
+        this.#hasYielded = true;
         yield item;
         if (isAborted()) return;
       }
@@ -112,7 +131,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     const { from } = this.#settings;
     const rotated = await this.#takeNewRotations();
     if (typeof from === 'object') return yield* this.#resume(from, rotated);
-    if (from === 'oldest' && rotated.length > 0) return yield* this.#switchFile(rotated);
+    const readable = rotated.filter((file) => !isArchive(file));
+    if (from === 'oldest' && readable.length > 0) return yield* this.#switchFile(readable);
+    this.#rotatedMs = this.#watcher.rotatedMs;
     if ((await statRegularFile(this.#path)) === undefined) return;
     this.#current = await Tail.open(this.#path, from, this.#settings);
     if (this.#current !== undefined) yield this.#current.opened();
@@ -125,26 +146,51 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   async *#resume(from: JsonlPosition, rotated: readonly FileEntry[]): Batches {
     const stats = await statRegularFile(this.#path);
     const files = stats === undefined ? rotated : [...rotated, { path: this.#path, stats }];
+    this.#rotatedMs = from.rotatedMs ?? 0;
     // Open every file before the first item, or a position saved at that item would omit the rest.
-    for (const position of from.late ?? []) {
-      const tail = await this.#openAtPosition(position, files);
-      if (tail !== undefined) this.#lateFiles.add(tail);
-    }
-    const resumedTail = await this.#openAtPosition(from, files);
-    if (resumedTail?.path === this.#path) this.#current = resumedTail;
-    else if (resumedTail !== undefined) this.#lateFiles.add(resumedTail);
+    const gone = await this.#openLateFiles(from.late ?? [], files);
+    const resumed = await this.#openAtPosition(from, files);
+    if (resumed === undefined) gone.push(from);
+    else if (resumed.path === this.#path) this.#current = resumed;
+    else this.#lateFiles.add(resumed);
+
+    const newer = rotated.filter((file) => modifiedMs(file) > this.#rotatedMs);
+    const readable = newer.filter((file) => !isArchive(file));
+    const wasEmpty = this.#current?.offset === 0;
+    // If every file is accounted for, a new archive is usually an old file, compressed late.
+    const archives = newer
+      .filter(isArchive)
+      .filter((file) => gone.length > 0 || wasEmpty || isWrittenAfter(file, resumed));
+    yield await findLosses(from, gone, archives);
 
     yield* this.#readRotated(this.#lateFiles.tails);
     if (this.#current !== undefined) {
+      yield* this.#readCopies(wasEmpty ? readable : []);
       yield this.#current.opened();
-    } else if (resumedTail !== undefined) {
+    } else if (resumed === undefined) {
+      yield* this.#switchFile(readable);
+    } else {
       // Use its stats from the scan, so that all the ages we compare are from the same moment.
-      const resumedFile = rotated.find(({ path }) => path === resumedTail.path) ?? resumedTail;
+      const resumedFile = rotated.find(({ path }) => path === resumed.path) ?? resumed;
       // Files of the same age count as newer, since duplicates are better than gaps.
-      yield* this.#switchFile(rotated.filter((file) => compareAge(file, resumedFile) >= 0));
-    } else if (from.offset > 0) {
-      yield [{ type: 'lost', file: from.file, offset: from.offset }];
+      yield* this.#switchFile(
+        rotated.filter((file) => !isArchive(file) && compareAge(file, resumedFile) >= 0),
+      );
     }
+  }
+
+  /** Returns the positions whose files are gone. */
+  async #openLateFiles(
+    positions: readonly JsonlPosition[],
+    files: readonly FileEntry[],
+  ): Promise<JsonlPosition[]> {
+    const gone: JsonlPosition[] = [];
+    for (const position of positions) {
+      const tail = await this.#openAtPosition(position, files);
+      if (tail === undefined) gone.push(position);
+      else this.#lateFiles.add(tail);
+    }
+    return gone;
   }
 
   /** Opens the file whose content matches a position. Tries its inode first, then the newest. */
@@ -153,7 +199,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     files: readonly FileEntry[],
   ): Promise<Tail | undefined> {
     const candidates = files
-      .filter((file) => file.stats.size >= position.offset && !this.#isOpen(file))
+      .filter(
+        (file) => !isArchive(file) && file.stats.size >= position.offset && !this.#isOpen(file),
+      )
       .reverse();
     const sameInode = candidates.filter(({ stats }) => fileId(stats) === position.file);
     // At offset 0 any content would match, so only the inode counts.
@@ -204,11 +252,10 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
 
     for (const file of rotatedFiles) {
-      if (this.#isOpen(file)) continue;
-      const tail = await this.#openNew(file.path);
-      if (tail === undefined) yield [{ type: 'lost', file: fileId(file.stats), offset: 0 }];
-      else yield* this.#readRotated([tail]);
+      const tail = yield* this.#openRotated(file);
+      if (tail !== undefined) yield* this.#readRotated([tail]);
     }
+    this.#rotatedMs = this.#watcher.rotatedMs;
 
     const next = this.#next;
     this.#current = next ?? this.#lateFiles.takeNewest();
@@ -222,27 +269,64 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     const tail = this.#current;
     if (tail === undefined) return;
     for (;;) {
+      yield* this.#checkEmptyFile();
       const ending = yield* tail.read();
       if (ending === 'end') return;
       yield [{ type: 'truncated', file: tail.id, offset: tail.offset }];
-      yield* this.#readCopy(tail.position());
+      yield* this.#readCopies(await this.#takeNewRotations(), tail.position());
       await tail.seek(0);
     }
   }
 
-  /** With copy-and-truncate rotation, the copy has the lines written since our last read. */
-  async *#readCopy(position: JsonlPosition): Batches {
-    const rotated = await this.#takeNewRotations();
-    const longerFiles = rotated.filter(({ stats }) => stats.size > position.offset);
-    const copy = await this.#openAtPosition(position, longerFiles);
-    if (copy === undefined) return;
-    try {
-      yield copy.opened();
-      yield* copy.read();
-      yield copy.rest();
-    } finally {
-      await copy.close();
+  /** Until something has been read from a file, only a new copy shows that it was truncated. */
+  async *#checkEmptyFile(): Batches {
+    if (this.#current?.offset !== 0) return;
+    const rotated = await this.#watcher.rotatedFiles();
+    // Check after the scan, or files that were renamed in between would be taken for copies.
+    const stats = await statRegularFile(this.#path);
+    if (stats === undefined || fileId(stats) !== this.#current.id) return;
+    yield* this.#readCopies(await this.#watcher.takeNewRotations(rotated, this.#openFiles()));
+  }
+
+  /** With copy-and-truncate rotation, the copies have the lines written since our last read. */
+  async *#readCopies(copies: readonly FileEntry[], position?: JsonlPosition): Batches {
+    for (const file of copies) {
+      const copy =
+        (position && (await this.#openAtPosition(position, [file]))) ??
+        (yield* this.#openRotated(file, position?.offset));
+      if (copy === undefined) continue;
+      try {
+        if (copy.stats.size > copy.offset) yield copy.opened();
+        yield* copy.read();
+        yield copy.rest();
+      } finally {
+        await copy.close();
+      }
     }
+    this.#rotatedMs = this.#watcher.rotatedMs;
+  }
+
+  /**
+   * Opens a file from a scan at its start, or reports it as lost.
+   *
+   * @param readBytes how much of its content the caller may already have received
+   */
+  async *#openRotated(file: FileEntry, readBytes = 0): Batches<Tail | undefined> {
+    if (this.#isOpen(file) || (await contentSize(file)) === readBytes) return undefined;
+    const id = stableId(file);
+    let found: FileEntry | undefined = file;
+    while (found !== undefined && !isArchive(found)) {
+      const tail = await Tail.open(found.path, 'start', this.#settings);
+      if (tail !== undefined && stableId(tail) === id) return tail;
+      await tail?.close();
+      // While the caller was busy, another rotation may have renamed `log.1` to `log.2`.
+      const tried: string = found.path;
+      found = (await this.#watcher.rotatedFiles()).find(
+        (each) => stableId(each) === id && each.path !== tried,
+      );
+    }
+    yield [lost({ file: fileId(file.stats), offset: 0 })];
+    return undefined;
   }
 
   /** Reads rotated files to their end, and keeps them open for late lines. */
@@ -256,8 +340,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     yield* this.#lateFiles.trim(this.#settings.maxLateFiles + 1);
   }
 
-  #takeNewRotations(): Promise<FileEntry[]> {
-    return this.#watcher.takeNewRotations(this.#openFiles());
+  async #takeNewRotations(): Promise<FileEntry[]> {
+    return this.#watcher.takeNewRotations(await this.#watcher.rotatedFiles(), this.#openFiles());
   }
 
   /**

@@ -62,8 +62,8 @@ export type FollowedLine = JsonlItem & { readonly file: string };
  * - `truncated`: `file` was truncated or rewritten after being read up to `offset`, so reading
  *   restarts at 0. Unread lines are lost unless the follower finds a copy made by log rotation.
  * - `missing`: there is no file at the path.
- * - `lost`: the position to resume at no longer exists, so reading starts with the file at the
- *   path. If `offset` is 0, a rotated file disappeared before it could be read.
+ * - `lost`: `file` was removed, rewritten or compressed, so any lines after `offset` are missing.
+ *   Reading continues with the next file.
  * - `polling`: the folder can't be watched, so the follower has fallen back to polling.
  */
 export type FollowNote =
@@ -84,3 +84,7 @@ export type FollowNote =
 
 /** What a follower yields. */
 export type FollowItem = FollowedLine | FollowNote;
+
+export function lost({ file, offset }: { file: string; offset: number }): FollowNote {
+  return { type: 'lost', file, offset };
+}

@@ -1,3 +1,4 @@
+import { lost } from './items.js';
 import type { Batches, Tail } from './tail.js';
 
 /**
@@ -36,12 +37,14 @@ export class LateFiles {
     return newest && this.take(newest.id);
   }
 
-  /** Reads late lines, and closes the files that have expired. */
+  /** Reads late lines, and closes the files that have been idle for `lateMs`. */
   async *read(): Batches {
     for (const [tail, expiresAt] of this.#expiries) {
-      const isExpired = performance.now() >= expiresAt;
+      const now = performance.now();
+      const { offset } = tail;
       const ending = yield* tail.read();
-      if (ending === 'truncated' || isExpired) yield* this.#close(tail);
+      if (ending === 'end' && tail.offset > offset) this.#expiries.set(tail, now + this.#lateMs);
+      else if (ending === 'truncated' || now >= expiresAt) yield* this.#close(tail, ending);
     }
   }
 
@@ -49,14 +52,15 @@ export class LateFiles {
   async *trim(maxFiles: number): Batches {
     for (const tail of this.#expiries.keys()) {
       if (this.#expiries.size <= maxFiles) return;
-      yield* tail.read();
-      yield* this.#close(tail);
+      const ending = yield* tail.read();
+      yield* this.#close(tail, ending);
     }
   }
 
-  async *#close(tail: Tail): Batches {
+  async *#close(tail: Tail, ending: 'end' | 'truncated'): Batches {
     this.#expiries.delete(tail);
     await tail.close();
+    if (ending === 'truncated') yield [lost(tail.position())];
     yield tail.rest();
   }
 }

@@ -9,8 +9,13 @@ export interface JsonlPosition {
   readonly offset: number;
   /** Number of the line that starts at `offset`. */
   readonly line: number;
-  /** Digest of the bytes before `offset`. Detects truncated files and reused inodes. */
+  /**
+   * Digest of the bytes before `offset`, or at 0, of the file's creation time. Detects truncated
+   * files and reused inodes.
+   */
   readonly check: string;
+  /** Rotated files that were last modified by this time, in Unix milliseconds, are behind it. */
+  readonly rotatedMs?: number;
   /** Positions in rotated files that may still receive late lines. */
   readonly late?: readonly JsonlPosition[];
 }
@@ -21,8 +26,9 @@ export interface JsonlPosition {
  */
 export function isJsonlPosition(value: unknown): value is JsonlPosition {
   if (!isFilePosition(value)) return false;
-  const { late = [] } = value;
+  const { late = [], rotatedMs = 0 } = value;
   return (
+    typeof rotatedMs === 'number' &&
     Array.isArray(late) &&
     late.every((position) => isFilePosition(position) && position.late === undefined)
   );

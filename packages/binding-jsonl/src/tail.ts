@@ -4,7 +4,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 
 import { orMissing } from '@aepkit/utils/files';
 
-import { type FileEntry, fileId, LF, readRange } from './file-system.js';
+import { type FileEntry, fileId, LF, readRange, stableId } from './file-system.js';
 import type { FollowSettings } from './follow-options.js';
 import type { FollowItem } from './items.js';
 import { JsonlReader } from './jsonl-reader.js';
@@ -124,7 +124,10 @@ export class Tail {
       file: this.id,
       offset,
       line,
-      check: createHash('sha256').update(window).digest('hex').slice(0, CHECK_HEX_DIGITS),
+      check: createHash('sha256')
+        .update(offset === 0 ? stableId(this) : window)
+        .digest('hex')
+        .slice(0, CHECK_HEX_DIGITS),
     };
     return this.#delivered.position;
   }

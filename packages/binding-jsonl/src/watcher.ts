@@ -5,8 +5,16 @@ import { basename, dirname, join } from 'node:path';
 import { after, systemTimers, Wakeup } from '@aepkit/utils';
 import { errorCode, orMissing } from '@aepkit/utils/files';
 
-import { isRotatedName } from './file-names.js';
-import { compareAge, type FileEntry, fileId, stableId, statPath } from './file-system.js';
+import { isArchive } from './archives.js';
+import { isRotatedName, uncompressedName } from './file-names.js';
+import {
+  compareAge,
+  type FileEntry,
+  fileId,
+  modifiedMs,
+  stableId,
+  statPath,
+} from './file-system.js';
 import type { FollowSettings } from './follow-options.js';
 import type { FollowNote } from './items.js';
 
@@ -14,6 +22,8 @@ export type WakeReason = 'poll' | 'change';
 
 /** Detects changes to a log and its rotated files, using `fs.watch` and polling. */
 export class Watcher {
+  /** The latest modification time among the rotated files of the last scan, or 0. */
+  rotatedMs = 0;
   readonly #path: string;
   readonly #settings: FollowSettings;
   readonly #wakeup = new Wakeup();
@@ -22,6 +32,8 @@ export class Watcher {
   #paths: readonly string[];
   /** File ids from the last two scans, since a single scan can miss a file that's being renamed. */
   #recentScans: ReadonlySet<string>[] = [];
+  /** Ids of the known files that no archive accounts for yet. */
+  readonly #unarchived = new Set<string>();
   /** The watched paths and their folder ids, used to detect a replaced folder or symlink. */
   #watchKey: string | undefined;
   #unwatch = new AbortController();
@@ -68,27 +80,58 @@ export class Watcher {
     return this.#failures.splice(0);
   }
 
-  /** Returns the rotated files that aren't open and that no recent scan found, oldest first. */
-  async takeNewRotations(openFiles: readonly FileEntry[]): Promise<FileEntry[]> {
-    const rotated = await this.rotatedFiles();
+  /**
+   * Returns the rotated files that aren't open and that no recent scan found, oldest first. That
+   * includes the archives of files that it never saw.
+   */
+  async takeNewRotations(
+    rotated: readonly FileEntry[],
+    openFiles: readonly FileEntry[],
+  ): Promise<FileEntry[]> {
     const openIds = new Set(openFiles.map(({ stats }) => fileId(stats)));
     const isKnown = (file: FileEntry): boolean =>
-      openIds.has(fileId(file.stats)) || this.#recentScans.some((ids) => ids.has(stableId(file)));
+      openIds.has(fileId(file.stats)) || this.#wasScanned(stableId(file));
     const newFiles = rotated.filter((file) => !isKnown(file));
+    for (const file of [...newFiles, ...openFiles]) {
+      if (!isArchive(file) && !this.#wasScanned(stableId(file))) {
+        this.#unarchived.add(stableId(file));
+      }
+    }
+    const accountedFor = await this.#matchArchives(newFiles.filter(isArchive), rotated);
+
     const scan = new Set([...rotated, ...openFiles].map(stableId));
     this.#recentScans = [...this.#recentScans.slice(-1), scan];
-    return newFiles;
+    for (const id of this.#unarchived) if (!this.#wasScanned(id)) this.#unarchived.delete(id);
+    this.rotatedMs = rotated.reduce((latest, file) => Math.max(latest, modifiedMs(file)), 0);
+    return newFiles.filter((file) => !accountedFor.includes(file));
   }
 
-  /** Returns the rotated files, oldest first. */
+  #wasScanned(id: string): boolean {
+    return this.#recentScans.some((ids) => ids.has(id));
+  }
+
+  /** Returns one archive for each known file that's gone. Names shift, so they're no help. */
+  async #matchArchives(archives: FileEntry[], rotated: readonly FileEntry[]): Promise<FileEntry[]> {
+    if (archives.length === 0) return [];
+    const stats = await statPath(this.#path);
+    const present = new Set([...rotated.map(stableId), stats && stableId({ stats })]);
+    const gone = [...this.#unarchived].filter((id) => !present.has(id)).slice(0, archives.length);
+    for (const id of gone) this.#unarchived.delete(id);
+    return archives.slice(0, gone.length);
+  }
+
+  /** Returns the rotated files, oldest first. An archive only counts once its original is gone. */
   async rotatedFiles(): Promise<FileEntry[]> {
     const { listSiblings } = this.#settings;
     const files = new Map<string, FileEntry>();
     for (const log of this.#paths) {
       const names = (await listSiblings?.(log)) ?? (await orMissing(readdir(dirname(log)))) ?? [];
-      const rotatedNames = names.filter((name) => isRotatedName(name, basename(log)));
+      const rotatedNames = names.filter((name) =>
+        isRotatedName(uncompressedName(name), basename(log)),
+      );
       for (const name of rotatedNames.sort()) {
         const path = join(dirname(log), name);
+        if (files.has(uncompressedName(path))) continue;
         const stats = await statPath(path);
         if (stats?.isFile() === true) files.set(path, { path, stats });
       }

@@ -717,8 +717,7 @@ describe('position of a follower', () => {
       const position = first.follower.position();
       expect(position).toMatchObject({ offset: 0, line: 1 });
       await first.stop();
-      unlinkSync(here.path);
-      writeFileSync(here.path, lines(0, 1));
+      appendFileSync(here.path, lines(0, 1));
       const rest = await resume(here, position);
       expect([ids(rest.items), others(rest.items)]).toEqual([names.slice(0, 1), ['opened']]);
     });

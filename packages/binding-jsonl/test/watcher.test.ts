@@ -68,7 +68,7 @@ it('watcher lists the rotated files next to a symbolic link and next to its targ
   needs('symbolic links');
   await using test = await start();
   const { dir, watcher } = test;
-  for (const name of ['logs/a.1', 'logs/a.2.gz', 'logs/b.1', 'target', 'target.1']) {
+  for (const name of ['logs/a.1', 'logs/a.1.gz', 'logs/b.1', 'target', 'target.1']) {
     fs.writeFileSync(dir.file(name), '');
   }
   fs.mkdirSync(dir.file('logs/a.folder'));
