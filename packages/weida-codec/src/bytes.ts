@@ -8,6 +8,16 @@ export function checkBytes(value: unknown): asserts value is Uint8Array {
   if (!isBytes(value)) throw new TypeError('the data must be a Uint8Array');
 }
 
+/** Throws a `TypeError` unless the value can be a source of chunks. */
+export function checkSource(source: unknown): void {
+  const isIterable =
+    typeof source === 'object' &&
+    source !== null &&
+    (Symbol.asyncIterator in source || Symbol.iterator in source);
+  if (isIterable && !isBytes(source)) return;
+  throw new TypeError('pass a stream or a list of Uint8Array chunks, such as [bytes]');
+}
+
 /** Unlike `instanceof`, also accepts arrays from other realms, such as an iframe or `node:vm`. */
 export function isBytes(value: unknown): value is Uint8Array {
   return (

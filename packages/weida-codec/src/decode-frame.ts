@@ -1,4 +1,5 @@
 // Shortcuts around `FrameReader`, for a whole stream and for an iterable of chunks.
+import { checkSource } from './bytes.js';
 import { type FrameEvent, FrameReader, type FrameReaderOptions } from './frame-reader.js';
 import type { Frame } from './frames.js';
 import type { CursorRecord } from './reports.js';
@@ -38,6 +39,7 @@ export async function* readFrame(
   source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   options?: FrameReaderOptions,
 ): AsyncGenerator<FrameEvent, void, undefined> {
+  checkSource(source);
   const reader = new FrameReader(options);
   for await (const chunk of source) {
     yield* reader.push(chunk);

@@ -45,6 +45,7 @@ const writer = new CborWriter();
  * with its records. After any other kind, end the stream.
  *
  * @throws {@link WeidaEncodeError} if the frame is invalid
+ * @throws TypeError if it has a `payload`, which would otherwise be dropped
  *
  * @example
  * ```ts
@@ -52,6 +53,9 @@ const writer = new CborWriter();
  * ```
  */
 export function encodeFrame(frame: Frame, options?: EncodeOptions): Uint8Array {
+  if ((frame as { payload?: unknown }).payload !== undefined) {
+    throw new TypeError('pass only the frame, and send its payload after the bytes that you get');
+  }
   writeHeader(frame, options);
   return writer.toFrame(FRAME_KINDS.indexOf(frame.kind));
 }

@@ -85,7 +85,11 @@ export class FrameReader {
    * @throws TypeError if `stream` is unknown
    * @throws RangeError if `maxHeaderBytes` is invalid
    */
-  constructor({ stream, maxHeaderBytes = DEFAULT_MAX_HEADER_BYTES }: FrameReaderOptions = {}) {
+  constructor(options: FrameReaderOptions = {}) {
+    if (typeof options === 'string') {
+      throw new TypeError("pass the options as an object, such as { stream: 'uni' }");
+    }
+    const { stream, maxHeaderBytes = DEFAULT_MAX_HEADER_BYTES } = options;
     // Fail on an unknown role now, rather than when the peer's first bytes arrive.
     if (stream !== undefined) allowedFrames(stream);
     if (!Number.isInteger(maxHeaderBytes) || maxHeaderBytes < 1 || maxHeaderBytes > 2 ** 30) {

@@ -1,4 +1,4 @@
-import { checkBytes } from './bytes.js';
+import { checkBytes, checkSource } from './bytes.js';
 import { WeidaDecodeError } from './errors.js';
 import { type FrameEvent, FrameReader, type FrameReaderOptions } from './frame-reader.js';
 import { type Frame, MAGIC } from './frames.js';
@@ -33,6 +33,7 @@ export async function* inspectStreams(
   source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   options: FrameReaderOptions = {},
 ): AsyncGenerator<InspectedPart> {
+  checkSource(source);
   const inspector = new Inspector(options);
   try {
     for await (const chunk of source) yield* inspector.push(chunk);

@@ -1,7 +1,7 @@
 // A connection starts with a HELLO from each side, listing its versions, protocol extensions
 // ("capabilities") and guarantees.
 import { APPLICATION_CODE } from './codes.js';
-import type { HelloFrame } from './frames.js';
+import { type Frame, type HelloFrame } from './frames.js';
 import {
   DEDUPLICATION,
   DIMENSIONS,
@@ -121,8 +121,13 @@ const FAILED = { ok: false, applicationCode: APPLICATION_CODE.negotiationFailed 
 /**
  * Negotiates a connection from both HELLOs (weida §2.3). Both sides run it, and the connection
  * continues if both succeed. All requirements of `theirs` must be met; the peer checks ours.
+ *
+ * @throws TypeError if either isn't a HELLO frame
  */
 export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
+  if (![ours, theirs].every((frame?: Frame) => frame?.kind === 'HELLO')) {
+    throw new TypeError('pass two HELLO frames, such as hello() and decodeFrame(bytes).frame');
+  }
   const supportedVersions = new Set(ours.versions.map(normalizeUint));
   const commonVersions = theirs.versions
     .map(normalizeUint)

@@ -29,6 +29,9 @@ export class TopicFilterIndex<T> {
 
   /** Adds a filter with a value. The same pair can be added several times. */
   add(filter: TopicFilter, value: T): TopicFilterEntry<T> {
+    if (typeof filter.text !== 'string') {
+      throw new TypeError('create the filter with TopicFilter.parse');
+    }
     const entry: TopicFilterEntry<T> = { filter, value };
     // The empty filter matches every topic, as `#` does.
     const segments = filter.text === '' ? ['#'] : filter.text.split('.');
@@ -51,7 +54,7 @@ export class TopicFilterIndex<T> {
   }
 
   /** Returns the values of all entries whose filter matches the topic, in no particular order. */
-  match(topic: string): T[] {
+  match(topic = ''): T[] {
     const matches: T[] = [];
     collectMatches(this.#root, topic, 0, matches);
     return matches;

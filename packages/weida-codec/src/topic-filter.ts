@@ -74,6 +74,9 @@ export class TopicFilter {
    * `too-long` if the filter exceeds 256 bytes, or `invalid-utf8` if it has a lone surrogate
    */
   static parse(text: string): TopicFilter {
+    if (typeof text !== 'string') {
+      throw new TypeError("pass one filter as a string, such as 'px.*'");
+    }
     if (!text.isWellFormed()) {
       throw new WeidaDecodeError('invalid-utf8', {
         offset: 0,
@@ -100,8 +103,11 @@ export class TopicFilter {
     return new TopicFilter(text);
   }
 
-  /** Returns whether the filter matches a topic. Reads the topic once and allocates no memory. */
-  matches(topic: string): boolean {
+  /**
+   * Returns whether the filter matches a topic, which is empty if the frame has none. Reads the
+   * topic once and allocates no memory.
+   */
+  matches(topic = ''): boolean {
     if (this.#method === 'exact') return topic === this.text;
     if (this.#method === 'segments') return this.#matchesSegments(topic);
     return (
