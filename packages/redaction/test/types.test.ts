@@ -13,3 +13,9 @@ it('value accepts an interface, and returns the same type', () => {
   expectTypeOf(redacted).toEqualTypeOf<Login>();
   expect(redacted).toEqual({ user: 'kim', password: '[REDACTED:secret]' });
 });
+
+it("secretValues skips a variable that isn't set", () => {
+  const env: NodeJS.ProcessEnv = { SET: 'blue-horse' };
+  const redactor = createRedactor({ secretValues: [env.UNSET, env.SET], pii: undefined });
+  expect(redactor.text('undefined blue-horse')).toBe('undefined [REDACTED:secret]');
+});
