@@ -16,7 +16,7 @@ import {
 } from '@aepkit/envelope/helpers';
 import { typeEntry } from '@aepkit/taxonomy';
 import { categoryOf, ceilingOf, type Ceilings, lowerLevel } from '@aepkit/taxonomy/producer';
-import { ignoreErrors, isObject, memberPath, own } from '@aepkit/utils';
+import { defined, ignoreErrors, isObject, memberPath, own } from '@aepkit/utils';
 
 import { copyArgument, validateIdentifier, validateSubject } from './check-input.js';
 import type { SessionEnd } from './emission.js';
@@ -247,7 +247,7 @@ function copyPayload(input: AnyEmission, optional?: OptionalMember): Payload {
  */
 export function copyExtensions(extensions: object | undefined): Record<string, ExtensionValue> {
   if (extensions === undefined) return {};
-  const copy = copyArgument(extensions, 'invalid-extension', '$.extensions') as Record<
+  const copy = defined(copyArgument(extensions, 'invalid-extension', '$.extensions')) as Record<
     string,
     ExtensionValue
   >;

@@ -1,11 +1,23 @@
 // Public types for sessions, commands and emissions. An emission is the second argument of `emit`.
 import type { EffectiveAnswer, Rejection } from '@aepkit/client/control';
-import type { AepEvent, Capture, ExtensionValue, JsonObject, Severity } from '@aepkit/envelope';
+import type { AepEvent, Capture, ExtensionValue, Severity } from '@aepkit/envelope';
 import type { PayloadOf, PayloadType } from '@aepkit/taxonomy';
 import type { AgentType, RequestMemory, SessionType, VendorType } from '@aepkit/taxonomy/producer';
+import { type Optional } from '@aepkit/utils';
 
 import type { FlushOptions, FlushOutcome } from './flush.js';
 import type { Run, RunOptions } from './run-types.js';
+
+/** Any object but a collection. It's converted as `JSON.stringify` would convert it. */
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- only `any` admits an interface
+type AnyObject = Readonly<Record<string, any>> & object & { readonly [Symbol.iterator]?: never };
+
+/** A payload as a caller writes it: with objects of any type, and `undefined` if optional. */
+type Input<T> = T extends object
+  ? string extends keyof T
+    ? AnyObject
+    : { [Name in keyof T]: Input<T[Name]> | (undefined extends T[Name] ? undefined : never) }
+  : T;
 
 /** Optional attributes for any Event. */
 export interface EmissionAttributes {
@@ -13,50 +25,52 @@ export interface EmissionAttributes {
    * What the Event is about, such as a tool's name, but never content. When answering or closing a
    * request, this is the request's id.
    */
-  readonly subject?: string;
-  readonly run?: string;
-  readonly step?: string;
+  readonly subject?: string | undefined;
+  readonly run?: string | undefined;
+  readonly step?: string | undefined;
   /**
    * The id of the Event that led to this one.
    *
    * @defaultValue the matching start Event, when ending a run, step, tool call or request
    */
-  readonly cause?: string;
+  readonly cause?: string | undefined;
   /** @defaultValue `'notice'` for `attention.*` Events, otherwise `'info'` */
-  readonly severity?: Severity;
+  readonly severity?: Severity | undefined;
   /**
    * Capture level of this Event. It can't exceed the emitter's ceiling. In a vendor type, strings
    * are content unless this is `metadata`: then they're redacted, and every reader sees them.
    */
-  readonly capture?: Capture;
-  readonly traceparent?: string;
+  readonly capture?: Capture | undefined;
+  readonly traceparent?: string | undefined;
   /**
    * An RFC 3339 string or a `Date`.
    *
    * @defaultValue the current time
    */
-  readonly time?: string | Date;
+  readonly time?: string | Date | undefined;
   /** Extension attributes (AEP-0001 §5.4). If one is invalid, the Event is rejected. */
-  readonly extensions?: Readonly<Record<string, ExtensionValue>>;
+  readonly extensions?: Readonly<Record<string, ExtensionValue | undefined>> | undefined;
   /**
    * Your own members for `data`. They're redacted, but every reader sees them, so they must not
    * contain content (AEP-0002 §5.1.4).
    */
-  readonly members?: JsonObject;
+  readonly members?: AnyObject | undefined;
   /**
    * Allows the Event after `session.ended`, for example the end of a tool that was still running.
    */
-  readonly late?: boolean;
+  readonly late?: boolean | undefined;
 }
 
 /** Makes `data` optional if an empty object would be valid. */
 type DataProperty<Data> =
-  Record<string, never> extends Data ? { readonly data?: Data } : { readonly data: Data };
+  Record<string, never> extends Data
+    ? { readonly data?: Data | undefined }
+    : { readonly data: Data };
 
 /** A type's `data`. Vendor types accept any object. */
 type EmissionData<Type extends PayloadType | VendorType> = Type extends PayloadType
-  ? DataProperty<PayloadOf<Type>>
-  : DataProperty<JsonObject>;
+  ? DataProperty<Input<PayloadOf<Type>>>
+  : DataProperty<AnyObject>;
 
 /** Attributes that a type requires. */
 type RequiredAttributes<Type extends string> = (Type extends `run.${string}`
@@ -90,7 +104,7 @@ export type AgentEmissionArguments<Type extends AgentType> = OptionalIfEmpty<
 export type SessionAttributes = Pick<EmissionAttributes, 'extensions' | 'traceparent'>;
 
 export type SessionEnd = EmissionAttributes & {
-  readonly data?: PayloadOf<'session.ended'>;
+  readonly data?: Input<PayloadOf<'session.ended'>> | undefined;
   /**
    * Whether to close open requests with `attention.resolved` or `attention.timeout`.
    *
@@ -102,31 +116,35 @@ export type SessionEnd = EmissionAttributes & {
 type Request = PayloadOf<'attention.requested'>;
 
 /** A question for a person (AEP-0002 §5.3). */
-export interface Question extends Pick<Request, 'prompt' | 'options' | 'fields' | 'context'> {
+export interface Question
+  extends
+    Pick<Request, 'prompt'>,
+    Optional<Pick<Request, 'options' | 'fields'>>,
+    Input<Pick<Request, 'context'>> {
   /**
    * A `permission` without `options` offers `allow` and `deny`. An `input` also accepts free text.
    *
    * @defaultValue `'form'` with `fields`, `'input'` with `options`, otherwise `'permission'`
    */
-  readonly kind?: Request['kind'];
+  readonly kind?: Request['kind'] | undefined;
   /** Short name of what the question is about, such as a tool. Never content. */
-  readonly subject?: string;
+  readonly subject?: string | undefined;
   /**
    * The run that's waiting for the decision. The question is withdrawn when it's stopped or ends.
    *
    * @defaultValue the turn whose code is asking, except in browsers
    */
-  readonly run?: string;
+  readonly run?: string | undefined;
   /** Id of the Event that led to the question, such as a `tool.requested`. */
-  readonly cause?: string;
+  readonly cause?: string | undefined;
   /**
    * How long to wait for the decision, in milliseconds.
    *
    * @defaultValue Infinity
    */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** Withdraws the question when aborted. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Result of `session.ask`. Only an `answered` one has `option`, `text` or `values`. */

@@ -6,7 +6,14 @@ import { join } from 'node:path';
 
 import { digest } from '@aepkit/envelope';
 import type { RequestMemory } from '@aepkit/taxonomy/producer';
-import { checkLimit, defined, ignoreErrors, own, ownString } from '@aepkit/utils';
+import {
+  checkLimit,
+  checkOptionsObject,
+  defined,
+  ignoreErrors,
+  own,
+  ownString,
+} from '@aepkit/utils';
 import { errorCode, makeFolder, orMissing, replaceFile } from '@aepkit/utils/files';
 
 import { nextEpoch } from './epoch-counter.js';
@@ -29,7 +36,7 @@ export interface FileEpochsOptions {
    *
    * @defaultValue 10_000
    */
-  readonly maxSessions?: number;
+  readonly maxSessions?: number | undefined;
 }
 
 /**
@@ -47,6 +54,7 @@ export interface FileEpochsOptions {
  * ```
  */
 export function fileEpochs(options: FileEpochsOptions): EpochStore {
+  checkOptionsObject(options, '{ path }');
   const { path, maxSessions = 10_000 } = options;
   if (typeof path !== 'string' || path === '') {
     throw new TypeError('path must be a non-empty string');

@@ -6,7 +6,7 @@ export interface FlushOptions {
    *
    * @defaultValue 5_000
    */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
 }
 
 /** Result of `flush` and `close`. */

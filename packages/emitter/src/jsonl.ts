@@ -7,6 +7,7 @@ import {
   JsonlWriter,
   type JsonlWriterOptions,
 } from '@aepkit/binding-jsonl/writer';
+import { checkOptionsObject } from '@aepkit/utils';
 
 import { TransportError } from './errors.js';
 import { watchExit } from './exit.js';
@@ -35,6 +36,7 @@ export type JsonlTransportOptions =
  * ```
  */
 export function jsonlTransport(options: JsonlTransportOptions): Transport {
+  checkOptionsObject(options, '{ path }');
   watchExit();
   if ('output' in options) {
     const output = new JsonlOutput(options.output, options);

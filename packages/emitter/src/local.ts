@@ -6,7 +6,14 @@ import { join, resolve } from 'node:path';
 import type { Address } from '@aepkit/client';
 import type { JsonObject } from '@aepkit/envelope';
 import { PREVIEW_DIGEST } from '@aepkit/taxonomy';
-import { backgroundTimers, defined, delay, ignoreErrors, ownString } from '@aepkit/utils';
+import {
+  backgroundTimers,
+  checkOptionsObject,
+  defined,
+  delay,
+  ignoreErrors,
+  ownString,
+} from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 import { bearer, resolveBelow, responseObject } from '@aepkit/utils/http';
 
@@ -43,7 +50,7 @@ export interface LocalEmitterOptions
    *
    * @defaultValue false
    */
-  readonly unref?: boolean;
+  readonly unref?: boolean | undefined;
 }
 
 const MAX_KEY_BYTES = 4096;
@@ -74,6 +81,7 @@ const PREVIEW_RETRY_MS = 500;
  * ```
  */
 export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
+  checkOptionsObject(options, '{ agent }');
   const { url, token, unref, lazy, ...emitterOptions } = options;
   const transport: Transport = {
     ...webSocketTransport({
@@ -89,7 +97,7 @@ export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
   // Deno needs a permission for the host name.
   const host = ignoreErrors(hostname) ?? '';
   const defaults = { host: host || 'localhost', accepts: SESSION_COMMANDS };
-  return createEmitter({ ...defaults, ...emitterOptions, transport });
+  return createEmitter({ ...defaults, ...defined(emitterOptions), transport });
 }
 
 function preview(request: JsonObject): QuestionPreview | undefined {

@@ -33,15 +33,15 @@ export interface RunOptions {
 /** The question to ask before a tool runs. A string is short for `{ prompt }`. */
 export interface ToolQuestion {
   /** @defaultValue the tool's name and all of its arguments */
-  readonly prompt?: string;
+  readonly prompt?: string | undefined;
   /**
    * How long to wait before the call counts as denied, in milliseconds.
    *
    * @defaultValue Infinity
    */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** Withdraws the question, which denies the call. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface ToolOptions {

@@ -824,7 +824,6 @@ describe('an extension attribute', () => {
     ['that is null', { acme: null }],
     ['that is a fraction', { acme: 1.5 }],
     ['that is no number', { acme: Number.NaN }],
-    ['that is undefined', { acme: undefined }],
     ['with half of a character', { acme: '\ud800' }],
     ['that counts drops', { aepkitdrops: 0 }],
     ['in no object', 'acme=1'],

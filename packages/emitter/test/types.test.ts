@@ -1,13 +1,23 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 
-import type {
-  AgentType,
-  EmitterErrorCode,
-  Session,
-  SessionType,
-  VendorType,
+import {
+  type AgentType,
+  createEmitter,
+  type EmitterErrorCode,
+  memoryTransport,
+  type Session,
+  type SessionType,
+  type VendorType,
 } from '../src/index.js';
 import { collect } from './support.js';
+
+interface Step {
+  readonly name: string;
+  readonly error?: string | undefined;
+  readonly steps?: readonly Step[];
+}
+
+const step: Step = { name: 'lint', error: undefined };
 
 describe('types', () => {
   it('misspelt types and wrong members do not compile', async () => {
@@ -63,14 +73,43 @@ describe('types', () => {
       session.emit('progress.status', { severity: 'fatal' });
       // @ts-expect-error An invalid extension attribute.
       session.emit('progress.status', { extensions: { acme: { deep: 1 } } });
-      // @ts-expect-error A member without a JSON form.
-      session.emit('x.acme.session.thing', { data: { at: new Date() } });
+      // @ts-expect-error The data is not an object.
+      session.emit('x.acme.session.thing', { data: [1] });
       // @ts-expect-error An Event about the agent has no run.
       emitter.emitAgent('agent.idle', { run: 'r' });
       // @ts-expect-error Required data is missing.
       emitter.emitAgent('agent.health');
     };
     expect(never).toBeTypeOf('function');
+  });
+
+  it('data can be typed with an interface, and anything optional can be undefined', async () => {
+    const transport = memoryTransport();
+    await using emitter = createEmitter({
+      agent: 'a',
+      transport,
+      ceiling: 'full',
+      host: undefined,
+      maxSessions: undefined,
+    });
+    const session = await emitter.session({ extensions: { branch: undefined } });
+    session.emit('x.acme.build.finished', { data: step, subject: undefined });
+    session.emit('x.acme.build.finished', { data: { at: new Date(0) } });
+    session.emit('tool.requested', {
+      data: { tool: { name: 'ci', call_id: undefined }, args: step },
+    });
+    await emitter.flush({ timeoutMs: undefined });
+    expect(transport.events.map(({ event }) => event.data)).toMatchObject([
+      { name: 'lint' },
+      { at: '1970-01-01T00:00:00.000Z' },
+      { args: { name: 'lint' } },
+    ]);
+  });
+
+  it('a prefix can be a whole number, like the id that login returns', async () => {
+    const { emitter } = collect();
+    expect((await emitter.session({ prefix: 42 })).name).toMatch(/^42\//);
+    await expect(emitter.session({ prefix: NaN })).rejects.toThrow('prefix');
   });
 
   it('the types of the emitter describe its values', () => {
