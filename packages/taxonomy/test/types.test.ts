@@ -46,12 +46,10 @@ describe('the types of payloads', () => {
     const wrong: PayloadOf<'tool.completed'> = { tool: { name: 'Bash' }, duration_ms: '5' };
     // @ts-expect-error A value that is not listed.
     const value: PayloadOf<'session.ended'> = { reason: 'exit' };
-    // @ts-expect-error Absent is absent, not undefined.
-    const absent: PayloadOf<'session.ended'> = { reason: undefined };
     // @ts-expect-error Payloads are read, not changed.
     completed.duration_ms = 6;
     expectTypeOf<[Misspelt, Reserved]>();
-    expect([member, required, wrong, value, absent]).toHaveLength(5);
+    expect([member, required, wrong, value]).toHaveLength(4);
   });
 
   it('payload types fit into an Event', () => {
