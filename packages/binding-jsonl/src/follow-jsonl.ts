@@ -281,6 +281,10 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   /** Until something has been read from a file, only a new copy shows that it was truncated. */
   async *#checkEmptyFile(): Batches {
     if (this.#current?.offset !== 0) return;
+    const { size, mtimeNs } = this.#current.stats;
+    const now = await statRegularFile(this.#path);
+    // Spare the scan if it still has what it was opened with.
+    if (size > 0n && now?.size === size && now.mtimeNs === mtimeNs) return;
     const rotated = await this.#watcher.rotatedFiles();
     // Check after the scan, or files that were renamed in between would be taken for copies.
     const stats = await statRegularFile(this.#path);
