@@ -1,5 +1,4 @@
 import {
-  assertWebRequest,
   callbackFailure,
   type CallbackOptions,
   type Caller,
@@ -8,6 +7,8 @@ import {
   OWNER,
   reportFailure,
   type RouteError,
+  type RouteRequest,
+  serveRoute,
   toLimits,
   toRejection,
 } from '@aepkit/binding';
@@ -45,21 +46,20 @@ const budgets = new Map<number, FairBudget>();
  * If a body parser has already read the body, the sender gets a 500 with `body-consumed`, and the
  * error also goes to `onError`.
  *
- * @throws TypeError if `request` isn't a web-standard `Request`
+ * @throws TypeError if `request` isn't a web-standard `Request`, Hono's context or Fastify's
+ * request
  * @throws RangeError if a limit is invalid
  * @example
  * ```ts
- * app.post('/events', login, (c) => receiveEvents(c.req.raw, (events) => queue.add(events)));
+ * app.post('/events', login, (c) => receiveEvents(c, (events) => queue.add(events)));
  * ```
  */
 export async function receiveEvents(
-  request: Request,
+  request: RouteRequest,
   handle: (events: WireEvent[]) => unknown,
   options: ReceiveOptions = {},
 ): Promise<Response> {
-  assertWebRequest('receiveEvents', request);
   const limits = toLimits(options);
-  const view = requestView({ req: { raw: request }, env: undefined });
 
   async function store(events: WireEvent[]): Promise<void> {
     refuseCommands(events);
@@ -77,15 +77,18 @@ export async function receiveEvents(
     ingest: (body, shape = 'batch') => readEvents(body, { shape, limits, store }),
   };
 
-  try {
-    if (request.method !== 'POST') throw methodNotAllowed('POST');
-    return receipt(await receive(view, caller, limits));
-  } catch (error) {
-    const refusal = toRejection(error);
-    // The sender can't fix these, so the app's developer has to see them.
-    if (['body-consumed', 'internal-error'].includes(refusal.code)) reportFailure(error, options);
-    return errorResponse(view, refusal);
-  }
+  return serveRoute('receiveEvents', request, async (context) => {
+    const view = requestView(context);
+    try {
+      if (context.req.raw.method !== 'POST') throw methodNotAllowed('POST');
+      return receipt(await receive(view, caller, limits));
+    } catch (error) {
+      const refusal = toRejection(error);
+      // The sender can't fix these, so the app's developer has to see them.
+      if (['body-consumed', 'internal-error'].includes(refusal.code)) reportFailure(error, options);
+      return errorResponse(view, refusal);
+    }
+  });
 }
 
 function getOrCreateBudget(limits: Limits): FairBudget {

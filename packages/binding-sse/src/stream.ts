@@ -1,7 +1,8 @@
 import {
-  assertWebRequest,
   type Caller,
   requestInfo,
+  type RouteRequest,
+  serveRoute,
   type Source,
   type SourceOptions,
   subscribeToSource,
@@ -24,33 +25,35 @@ export type StreamOptions = HeartbeatOptions & SourceOptions;
  * or 421 always gets the code `unauthorized` (AEP-0003 §6.5). Any other error becomes a 503. An
  * error after that ends the stream with `: unavailable`.
  *
- * @throws TypeError if `request` isn't a web-standard `Request`
+ * @throws TypeError if `request` isn't a web-standard `Request`, Hono's context or Fastify's
+ * request
  * @throws RangeError if an option is invalid
  * @example
  * ```ts
  * app.get('/stream', login, (c) =>
- *   streamEvents(c.req.raw, (query) => table.read(c.get('user').sessions, query)),
+ *   streamEvents(c, (query) => table.read(c.get('user').sessions, query)),
  * );
  * ```
  */
 export async function streamEvents(
-  request: Request,
+  request: RouteRequest,
   source: Source,
   options: StreamOptions = {},
 ): Promise<Response> {
-  assertWebRequest('streamEvents', request);
   const heartbeatMs = resolveHeartbeat(options);
   const caller: Pick<Caller, 'subscribe'> = {
     subscribe: (interest, sink, signal) =>
       subscribeToSource(source, { id: 'stream', interest, sink, signal }, options),
   };
-  try {
-    const parameters = readParameters(request);
-    const { signal } = request;
-    const info = requestInfo(request);
-    const body = await subscribe(caller, { info, parameters, heartbeatMs, signal });
-    return new Response(body, { headers: STREAM_HEADERS });
-  } catch (error) {
-    return errorResponse(toRejection(toStreamError(error)));
-  }
+  return serveRoute('streamEvents', request, async ({ req: { raw } }) => {
+    try {
+      const parameters = readParameters(raw);
+      const { signal } = raw;
+      const info = requestInfo(raw);
+      const body = await subscribe(caller, { info, parameters, heartbeatMs, signal });
+      return new Response(body, { headers: STREAM_HEADERS });
+    } catch (error) {
+      return errorResponse(toRejection(toStreamError(error)));
+    }
+  });
 }

@@ -1,33 +1,18 @@
 // Every framework has its own kind of request, and JavaScript lets you pass any of them. These
 // checks go by shape, since frameworks and test tools replace the classes.
 
-function member(value: unknown, name: string): unknown {
+export function member(value: unknown, name: string): unknown {
   return (value as Readonly<Record<string, unknown>> | null | undefined)?.[name];
 }
 
 const hasMethod = (value: unknown, name: string): boolean =>
   typeof member(value, name) === 'function';
 
-const isNodeRequest = (value: unknown): boolean => typeof member(value, 'httpVersion') === 'string';
+export const isNodeRequest = (value: unknown): boolean =>
+  typeof member(value, 'httpVersion') === 'string';
 
-const WRAP_HANDLER = 'wrap your handler in getRequestListener from @hono/node-server';
-
-/**
- * Checks that the function `name` was given a web-standard `Request`.
- *
- * @param onNode what to do with a Node request instead
- * @throws TypeError that says what to pass
- */
-export function assertWebRequest(
-  name: string,
-  request: unknown,
-  onNode: string = WRAP_HANDLER,
-): void {
-  if (hasMethod(member(request, 'headers'), 'get')) return;
-  throw new TypeError(
-    `${name} takes a web-standard Request. In Hono, pass c.req.raw. In Express, Fastify or node:http, ${onNode}`,
-  );
-}
+export const isWebRequest = (value: unknown): value is Request =>
+  hasMethod(member(value, 'headers'), 'get');
 
 /**
  * Checks that the function `name` was given the arguments of a Node server's `request` event.
@@ -42,7 +27,7 @@ export function assertNodeRequest(
 ): void {
   if (isNodeRequest(request) && hasMethod(response, 'writeHead')) return;
   throw new TypeError(
-    `${name} takes Node's request and response. In Express, pass req and res. In Fastify, pass request.raw and reply.raw. In Hono, or with a web-standard Request, ${onWeb}`,
+    `${name} takes Node's request and response. In Express, pass req and res. In Fastify, pass request and reply. In Hono, or with a web-standard Request, ${onWeb}`,
   );
 }
 

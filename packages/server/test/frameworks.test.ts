@@ -1,15 +1,16 @@
 // The server and each of its bindings, as a guest in Hono, Express and Fastify.
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
-import { IncomingMessage, ServerResponse } from 'node:http';
+import { get, IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
 
 import { receiveEvents } from '@aepkit/binding-http';
+import { postEvents } from '@aepkit/binding-http/client';
 import { type SourceQuery, streamEvents } from '@aepkit/binding-sse';
 import { readStream } from '@aepkit/binding-sse/client';
 import { acceptSocket, attachWebSocket, webSocketBinding } from '@aepkit/binding-ws';
 import { openSocket } from '@aepkit/binding-ws/client';
+import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire } from '@aepkit/testkit';
 import express from 'express';
 import Fastify from 'fastify';
@@ -19,7 +20,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 
 import { type AepServer, createServer, type ServerOptions } from '../src/index.js';
-import { authorization, FRAMEWORKS, run, token } from './frameworks.js';
+import { authorization, FRAMEWORKS, run, snippet, token } from './frameworks.js';
 
 const NAMES = Object.keys(FRAMEWORKS) as (keyof typeof FRAMEWORKS)[];
 const modules = {
@@ -33,11 +34,6 @@ function create(options: ServerOptions = { basePath: '/aep', token }): AepServer
   const aep = createServer(options);
   onTestFinished(aep.close);
   return aep;
-}
-
-function snippet(page: string, heading: string): string {
-  const text = readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8');
-  return /```js\n([^]*?)```/.exec(text.split(`## ${heading}\n`)[1]!)![1]!;
 }
 
 const hello = { role: 'emitter', identity: { agent: 'demo' } } as const;
@@ -172,6 +168,81 @@ it.each([
   },
 );
 
+// Hono's `cors` happens to preserve them, so the tests in Chromium wouldn't notice.
+it.each([
+  ['binding-http', 'POST', '/events'],
+  ['binding-sse', 'GET', '/stream?live=0'],
+  ['server', 'GET', '/aep/events'],
+])('in Hono, %s keeps a header from c.header', async (name, method, path) => {
+  const code = snippet(`packages/${name}/README.md`, 'Hono').replace(
+    'new Hono()',
+    "$&.use((c, next) => { c.header('set-cookie', 'a=1'); return next(); })",
+  );
+  const { origin } = await run('Hono', code, {
+    modules: { ...modules, './events.mjs': { buffer: new ReplayBuffer() } },
+  });
+  expect((await fetch(origin + path, { method })).headers.getSetCookie()).toEqual(['a=1']);
+});
+
+describe('in Fastify', () => {
+  it.each([
+    ['server', '/aep/stream'],
+    ['binding-sse', '/stream'],
+  ])("a stream of %s outlives the app's handlerTimeout", async (name, path) => {
+    const code = snippet(`packages/${name}/README.md`, 'Fastify');
+    const [aep, buffer, wire] = [create(), new ReplayBuffer(), buildWire()];
+    const { origin } = await run(
+      'Fastify',
+      code.replace(/Fastify\(.*\)/, 'Fastify({ handlerTimeout: 1000 })'),
+      {
+        modules: {
+          ...modules,
+          '@aepkit/server': { createServer: () => aep },
+          './events.mjs': { buffer },
+        },
+      },
+    );
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const [response] = await once(get(origin + path, { headers: { authorization } }), 'response');
+    vi.advanceTimersByTime(1000).useRealTimers();
+
+    buffer.admit(wire);
+    await postEvents(`${await aep.listen(0)}/events`, [wire], { token });
+    let text = '';
+    for await (const chunk of response) {
+      text += String(chunk);
+      if (text.includes(wire.json)) break;
+    }
+    expect(text).toContain(wire.json);
+  });
+
+  it('a source learns that its reader has left', async () => {
+    const called = Promise.withResolvers<SourceQuery>();
+    const follow = (_from: unknown, query: SourceQuery) => {
+      called.resolve(query);
+      return once(query.signal, 'abort').then(() => []);
+    };
+    const { origin } = await run('Fastify', snippet('packages/binding-sse/README.md', 'Fastify'), {
+      modules: { ...modules, './events.mjs': { buffer: { follow } } },
+    });
+    const request = get(`${origin}/stream`).on('error', () => undefined);
+    const { signal } = await called.promise;
+    request.destroy();
+    await once(signal, 'abort');
+    expect((await fetch(`${origin}/stream`, { method: 'HEAD' })).status).toBe(404);
+  });
+
+  it('an Event that is too large gets its 413', async () => {
+    const code = snippet('packages/binding-http/README.md', 'Fastify');
+    const { origin } = await run('Fastify', code, { modules });
+    for (const encoding of ENCODINGS) {
+      const outcome = await post(`${origin}/events`, `"${'x'.repeat(2 ** 21)}"`, encoding);
+      expect(outcome.status).toBe(413);
+    }
+  });
+});
+
 describe('a body that a parser has consumed', () => {
   const LISTENER = `import { getRequestListener } from '@hono/node-server';
     const receive = getRequestListener((request) => receiveEvents(request, () => {}), {
@@ -181,14 +252,13 @@ describe('a body that a parser has consumed', () => {
     app.use(${parser}, aep.handle).post('/events', receive);`;
   const MISTAKES = {
     Hono: `app.use((c, next) => c.req.arrayBuffer().then(next));
-      app.post('/aep/events', (c) => aep.fetch(c.req.raw, c.env));
-      app.post('/events', (c) => receiveEvents(c.req.raw, () => {}));`,
+      app.post('/aep/events', aep.fetch);
+      app.post('/events', (c) => receiveEvents(c, () => {}));`,
     Express: inExpress(`express.json({ type: '*/*' })`),
-    Fastify: `${LISTENER}
-      app.removeAllContentTypeParsers();
+    Fastify: `app.removeAllContentTypeParsers();
       app.addContentTypeParser('*', { parseAs: 'buffer' }, async (request, body) => body);
-      app.post('/aep/events', (request, reply) => aep.handle(request.raw, reply.hijack().raw));
-      app.post('/events', (request, reply) => receive(request.raw, reply.hijack().raw));`,
+      app.post('/aep/events', aep.handle);
+      app.post('/events', (request) => receiveEvents(request, () => {}));`,
   };
 
   async function expectConsumed(name: (typeof NAMES)[number], code: string, encodings = ENCODINGS) {
@@ -245,24 +315,30 @@ describe('the wrong kind of request', () => {
 
   const noop = () => [];
   type Call = (aep: AepServer, ...given: [never, never, never]) => unknown;
-  it.each<[string, Call, string, RegExp]>([
-    ['receiveEvents', (_, first) => receiveEvents(first, noop), 'web', /c\.req\.raw.*getRequestL/],
-    ['streamEvents', (_, first) => streamEvents(first, noop), 'web', /c\.req\.raw.*getRequestL/],
-    ['aep.fetch', (aep, first) => aep.fetch(first), 'web', /c\.req\.raw.*aep\.handle/],
-    ['aep.handle', (aep, ...all) => aep.handle(...all), 'express', /reply\.raw.*aep\.fetch/],
-    ['aep.upgrade', (aep, ...all) => aep.upgrade(...all), '', /server\.on\('upgrade'/],
+  const ROUTES = ['web', 'hono', 'fastify'];
+  it.each<[string, Call, string[], RegExp]>([
+    ['receiveEvents', (_, first) => receiveEvents(first, noop), ROUTES, /pass c\..*getRequestL/],
+    ['streamEvents', (_, first) => streamEvents(first, noop), ROUTES, /pass c\..*getRequestL/],
+    ['aep.fetch', (aep, first) => aep.fetch(first), ROUTES, /pass c\..*aep\.handle/],
+    [
+      'aep.handle',
+      (aep, ...all) => aep.handle(...all),
+      ['express', 'fastify'],
+      /request and reply.*aep\.fetch/,
+    ],
+    ['aep.upgrade', (aep, ...all) => aep.upgrade(...all), [], /server\.on\('upgrade'/],
     [
       'handleUpgrade',
       (aep, ...all) => webSocketBinding(aep.backend).handleUpgrade(...all),
-      '',
+      [],
       /server\.on\('upgrade'/,
     ],
-    ['acceptSocket', (_, first) => acceptSocket(first, {}), '', /ws\.raw/],
-  ])('makes %s say what to pass', async (_name, call, rightKind, advice) => {
+    ['acceptSocket', (_, first) => acceptSocket(first, {}), [], /ws\.raw/],
+  ])('makes %s say what to pass', async (_name, call, rightKinds, advice) => {
     const aep = create();
     const ws = [new WSContext({ send: noop, close: noop, readyState: 1 })];
     for (const [kind, given] of Object.entries({ ...(await collectArguments()), ws })) {
-      if (kind === rightKind) continue;
+      if (rightKinds.includes(kind)) continue;
       const calling = (async () => call(aep, ...(given as [never, never, never])))();
       await expect(calling, kind).rejects.toThrow(advice);
       await expect(calling, kind).rejects.toBeInstanceOf(TypeError);

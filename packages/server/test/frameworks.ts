@@ -1,6 +1,7 @@
 // Runs a snippet of the docs as printed, in a real app that has a route with a JSON body, and a
 // WebSocket of its own at `/own`.
 import { EventEmitter, once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
@@ -115,7 +116,14 @@ function withFastify(code: string): Framework {
 
 export const FRAMEWORKS = { Hono: withHono, Express: withExpress, Fastify: withFastify };
 
+/** Returns a program from the section of a page. */
+export function snippet(page: string, heading: string, index = 0): string {
+  const text = readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8');
+  return text.split(`## ${heading}\n`)[1]!.match(/(?<=```js\n)[^]*?(?=```)/g)![index]!;
+}
+
 export interface RunningApp {
+  readonly server: Server;
   readonly origin: string;
   /** Sends SIGTERM, and resolves once the server has closed. */
   terminate(): Promise<unknown>;
@@ -153,6 +161,7 @@ export async function run(
   onTestFinished(() => server.close().closeAllConnections());
   if (!server.listening) await once(server, 'listening');
   return {
+    server,
     origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     terminate: () => Promise.all([once(server, 'close'), process.emit('SIGTERM')]),
   };
