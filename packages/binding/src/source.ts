@@ -5,12 +5,15 @@ import {
   abortable,
   backgroundTimers,
   delay,
+  errorMessage,
   ignoreErrors,
   isObject,
   own,
+  ownString,
   systemTimers,
   within,
 } from '@aepkit/utils';
+import { RouteError } from '@aepkit/utils/http';
 
 import { callbackFailure, type CallbackOptions, reportFailure } from './callback-errors.js';
 import { type Interest, invalidInterest, parseCapture, parseFrom } from './interest.js';
@@ -30,7 +33,10 @@ export interface SourceQuery {
   readonly from: 'all' | readonly Position[] | undefined;
   /** Whether new Events should follow the replay. */
   readonly live: boolean;
-  /** A JSON object, which `compileFilter` in `@aepkit/attr-match` validates and applies. */
+  /**
+   * A JSON object for `compileFilter` in `@aepkit/attr-match`. Compile it before you return the
+   * Events, rather than in a generator, so that a `FilterError` refuses the request with a 400.
+   */
   readonly filter: EventFilter | undefined;
   /** The capture ceiling, which `gate` in `@aepkit/taxonomy` applies. */
   readonly capture: Capture | undefined;
@@ -90,7 +96,7 @@ export async function subscribeToSource(
   } catch (error) {
     // Many sources end by throwing the signal's reason.
     if (signal.aborted) return;
-    throw callbackFailure(error, options);
+    throw filterRefusal(error, query) ?? callbackFailure(error, options);
   }
   if (!signal.aborted) sink.subscribed?.({ subscription: id, withheld: false });
 
@@ -114,6 +120,14 @@ function toQuery({ interest, signal }: Subscriber, { applies = [] }: SourceOptio
   if (restrictsEvents && !applies.includes('filter')) throw unsupported('filter');
   if (restrictsContent && !applies.includes('capture')) throw unsupported('capture');
   return { from, live: interest.live !== false, filter, capture, signal };
+}
+
+/** Goes by name, since bindings don't depend on `@aepkit/attr-match`. */
+function filterRefusal(error: unknown, { filter }: SourceQuery): RouteError | undefined {
+  // If the consumer sent no filter, the bad one is the app's own.
+  if (filter === undefined || ownString(error, 'name') !== 'FilterError') return undefined;
+  const code = ownString(error, 'wireCode');
+  return code === undefined ? undefined : new RouteError(400, code, errorMessage(error));
 }
 
 function unsupported(parameter: string): Error {
