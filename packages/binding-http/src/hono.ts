@@ -1,5 +1,5 @@
 // `@aepkit/binding-http/hono`: routes for a backend. It's the only entry that needs Hono.
-import type { Backend, Caller } from '@aepkit/binding';
+import { assertBackend, type Backend, type Caller } from '@aepkit/binding';
 import { defined } from '@aepkit/utils';
 import { type Context, Hono } from 'hono';
 
@@ -59,6 +59,7 @@ interface Route {
  * ```
  */
 export function httpBinding(backend: Backend, { endpoints = {} }: HttpBindingOptions = {}): Hono {
+  assertBackend('httpBinding', backend);
   const endpointsAt = typeof endpoints === 'function' ? endpoints : fixedEndpoints(endpoints);
   const events = { backend, endpointsAt, acceptsEvents: true };
   const discovery = { backend, endpointsAt, acceptsEvents: false };

@@ -1,4 +1,6 @@
 import {
+  assertFunction,
+  assertOptions,
   callbackFailure,
   type CallbackOptions,
   type Caller,
@@ -26,7 +28,7 @@ import { errorResponse, receipt } from './response.js';
 /** Options of {@link receiveEvents}. Set a limit to `Infinity` to disable it. */
 export interface ReceiveOptions extends Partial<Limits>, CallbackOptions {
   /** Who is sending, such as a user's id. Each sender then gets a share of `maxPendingBytes`. */
-  readonly sender?: string | undefined;
+  readonly sender?: string | number | undefined;
 }
 
 /**
@@ -47,7 +49,7 @@ const budgets = new Map<number, FairBudget>();
  * error also goes to `onError`.
  *
  * @throws TypeError if `request` isn't a web-standard `Request`, Hono's context or Fastify's
- * request
+ * request, or `handle` isn't a function
  * @throws RangeError if a limit is invalid
  * @example
  * ```ts
@@ -59,6 +61,8 @@ export async function receiveEvents(
   handle: (events: WireEvent[]) => unknown,
   options: ReceiveOptions = {},
 ): Promise<Response> {
+  assertFunction('the second argument of receiveEvents', handle, '(events) => save(events)');
+  assertOptions('receiveEvents(request, save, { sender })', options, ['onError']);
   const limits = toLimits(options);
 
   async function store(events: WireEvent[]): Promise<void> {

@@ -1,5 +1,11 @@
 // `@aepkit/binding-sse/hono`: the route for a backend. It's the only entry that needs Hono.
-import { type Backend, type Caller, honoRequestInfo, toStreamError } from '@aepkit/binding';
+import {
+  assertBackend,
+  type Backend,
+  type Caller,
+  honoRequestInfo,
+  toStreamError,
+} from '@aepkit/binding';
 import { Hono } from 'hono';
 
 import { readParameters } from './parameters.js';
@@ -32,6 +38,7 @@ const PREFLIGHT_HEADERS = {
  * ```
  */
 export function sseBinding(backend: Backend, options: SseBindingOptions = {}): Hono {
+  assertBackend('sseBinding', backend);
   const heartbeatMs = resolveHeartbeat(options);
   const app = new Hono();
   app.all('/stream', async (c) => {

@@ -47,13 +47,13 @@ export interface OpenStreamOptions extends RequestOptions {
  * @throws the error of `fetch` if there is no response
  */
 export async function openStream(
-  url: string,
+  url: string | URL,
   request: StreamRequest = {},
   options: OpenStreamOptions = {},
 ): Promise<StreamResponse> {
   const { fetch = globalThis.fetch, signal = null } = options;
   const { maxMessageBytes = DEFAULT_MAX_MESSAGE_BYTES } = options;
-  const response = await fetch(streamUrl(url, request), {
+  const response = await fetch(streamUrl(String(url), request), {
     headers: { ...requestHeaders(options), accept: 'text/event-stream' },
     cache: 'no-store',
     signal,

@@ -1,11 +1,15 @@
 import {
+  assertOptions,
   ResponseError,
   type StreamItem,
   type StreamMessage,
   type StreamRequest,
+  type SubscribeRequest,
+  toStreamRequest,
 } from '@aepkit/binding';
-import { type EventFilter, parseEvent } from '@aepkit/envelope';
+import { parseEvent } from '@aepkit/envelope';
 import { CodedError, resolveLimits, systemTimers, within } from '@aepkit/utils';
+import { requestUrl } from '@aepkit/utils/http';
 
 import { DEFAULT_MAX_MESSAGE_BYTES, openStream, type OpenStreamOptions } from './open-stream.js';
 
@@ -13,9 +17,7 @@ const LIMITS = { maxMessageBytes: DEFAULT_MAX_MESSAGE_BYTES, idleTimeoutMs: 45_0
 
 /** What to ask for (AEP-0003 §3.3), and how. Set a limit to `Infinity` to disable it. */
 export interface ReadStreamOptions
-  extends OpenStreamOptions, Pick<StreamRequest, 'from' | 'capture' | 'live'> {
-  /** An attr-match filter (AEP-0003 §6). */
-  readonly filter?: EventFilter | undefined;
+  extends OpenStreamOptions, SubscribeRequest, Pick<StreamRequest, 'live'> {
   /**
    * How long the endpoint may stay silent, in milliseconds. Heartbeats may be 30 seconds apart
    * (AEP-0003 §3.3).
@@ -46,6 +48,7 @@ export class StreamError extends CodedError<string> {
  * @param url the full URL of the route, such as `https://example.com/stream`
  * @throws {@link ResponseError} if the endpoint refuses
  * @throws {@link StreamError} if the stream breaks off
+ * @throws TypeError if the URL or an option is invalid
  * @throws EnvelopeError if an Event is invalid
  * @throws the error of `fetch` if there is no response
  * @example
@@ -59,9 +62,11 @@ export async function* readStream(
   url: string | URL,
   options: ReadStreamOptions = {},
 ): AsyncGenerator<ReadItem, void, void> {
-  const { from, capture, live, filter } = options;
+  assertOptions("readStream(url, { from: 'all' })", options);
+  const target = requestUrl(url, options);
+  const { live } = options;
   const { idleTimeoutMs } = resolveLimits(options, LIMITS);
-  const request = { from, capture, live, filter: filter && JSON.stringify(filter) };
+  const request = { ...toStreamRequest(options), live };
   const done = new AbortController();
   const signal = options.signal ? AbortSignal.any([done.signal, options.signal]) : done.signal;
 
@@ -72,7 +77,7 @@ export async function* readStream(
   }
 
   try {
-    const response = await inTime(openStream(String(url), request, { ...options, signal }));
+    const response = await inTime(openStream(target, request, { ...options, signal }));
     if (!('messages' in response)) throw new ResponseError(response);
     const reads = response.messages[Symbol.asyncIterator]();
     const next = () => inTime(reads.next().catch(throwStreamError));

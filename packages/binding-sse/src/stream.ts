@@ -1,4 +1,6 @@
 import {
+  assertFunction,
+  assertOptions,
   type Caller,
   requestInfo,
   type RouteRequest,
@@ -26,7 +28,7 @@ export type StreamOptions = HeartbeatOptions & SourceOptions;
  * error after that ends the stream with `: unavailable`.
  *
  * @throws TypeError if `request` isn't a web-standard `Request`, Hono's context or Fastify's
- * request
+ * request, or `source` isn't a function
  * @throws RangeError if an option is invalid
  * @example
  * ```ts
@@ -40,6 +42,8 @@ export async function streamEvents(
   source: Source,
   options: StreamOptions = {},
 ): Promise<Response> {
+  assertFunction('the second argument of streamEvents', source, '(query) => events');
+  assertOptions('streamEvents(request, source, { onError })', options, ['onError']);
   const heartbeatMs = resolveHeartbeat(options);
   const caller: Pick<Caller, 'subscribe'> = {
     subscribe: (interest, sink, signal) =>

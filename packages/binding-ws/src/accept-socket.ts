@@ -1,4 +1,5 @@
 import {
+  assertOptions,
   assertWebSocket,
   callbackFailure,
   type Connection,
@@ -8,13 +9,14 @@ import {
   reportFailure,
   type Role,
   RouteError,
+  type Sendable,
   type Sink,
   type Source,
   type SourceOptions,
   subscribeToSource,
   toLimits,
 } from '@aepkit/binding';
-import { type AepEvent, createId, type JsonObject, type WireEvent } from '@aepkit/envelope';
+import { createId, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import { SUPPORTED_VERSIONS, toWireEvent } from '@aepkit/envelope/helpers';
 import { defined, withResolvers } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
@@ -31,11 +33,12 @@ export interface AcceptedPeer extends Identity {
   readonly role: Role;
   readonly capabilities?: unknown;
   /**
-   * Sends a command (AEP-0004 §4.4). Returns false if the peer is gone, or isn't reading.
+   * Sends a command or a list (AEP-0004 §4.4). Returns false if the peer is gone or isn't reading,
+   * in which case the rest of a list isn't sent.
    *
-   * @throws EnvelopeError if it's invalid
+   * @throws EnvelopeError if one is invalid, in which case nothing is sent
    */
-  send(command: string | AepEvent | WireEvent): boolean;
+  send(commands: Sendable): boolean;
   /** Says `closing`, and resolves once the socket has closed. */
   close(): Promise<void>;
   /** Resolves once the socket has closed, for any reason. */
@@ -85,6 +88,7 @@ export function acceptSocket(
   options: AcceptOptions,
 ): Promise<AcceptedPeer | undefined> {
   assertWebSocket('acceptSocket', socket);
+  assertOptions('acceptSocket(socket, { onEvents })', options, ['onEvents', 'source', 'onError']);
   const resolved = resolveBindingOptions(options, toLimits(options).maxEventBytes);
   const { capabilities = {} } = options;
   const info = { id: createId(), versions: SUPPORTED_VERSIONS, capabilities };
@@ -96,10 +100,12 @@ export function acceptSocket(
     const { role, agent, instance, card } = hello;
     return {
       ...defined({ role, agent, instance, card, capabilities: hello.capabilities }),
-      send(command) {
-        const wire = toWireEvent(command);
-        if (hello.canSend?.() === false) return false;
-        hello.send(wire);
+      send(commands) {
+        const wires = [commands].flat().map((command) => toWireEvent(command));
+        for (const wire of wires) {
+          if (hello.canSend?.() === false) return false;
+          hello.send(wire);
+        }
         return true;
       },
       close() {

@@ -1,6 +1,6 @@
 import type { EventEmitter } from 'node:events';
 
-import { assertUpgrade, RouteError } from '@aepkit/binding';
+import { assertFunction, assertUpgrade, RouteError } from '@aepkit/binding';
 import { rejectUpgrade } from '@aepkit/utils/upgrade';
 
 import type { WebSocketBinding } from './web-socket-binding.js';
@@ -50,6 +50,7 @@ export function upgradeListener(
 /**
  * Adds an {@link upgradeListener} to a Node server, and returns a function that removes it.
  *
+ * @throws TypeError if an argument is invalid
  * @example
  * ```ts
  * const detach = attachWebSocket(server, binding, { path: '/aep/socket' });
@@ -60,6 +61,14 @@ export function attachWebSocket(
   binding: Pick<WebSocketBinding, 'handleUpgrade'>,
   { path }: { readonly path?: string } = {},
 ): () => void {
+  // An Express app has `on` too, but never emits an upgrade.
+  if (typeof server !== 'object' || !('on' in server)) {
+    throw new TypeError(
+      'attachWebSocket takes a Node server: what serve() returns in Hono, what app.listen() returns in Express, or app.server in Fastify',
+    );
+  }
+  assertFunction('binding.handleUpgrade', binding.handleUpgrade);
+  if (path?.startsWith('/') === false) throw new TypeError('path must start with a slash');
   const listener = upgradeListener(binding, path);
   server.on('upgrade', listener);
   return () => {

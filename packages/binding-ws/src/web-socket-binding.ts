@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 import {
+  assertBackend,
   assertUpgrade,
   type Backend,
   type Caller,
@@ -43,6 +44,7 @@ export function webSocketBinding(
   backend: Backend,
   options: WebSocketBindingOptions = {},
 ): WebSocketBinding {
+  assertBackend('webSocketBinding', backend);
   return new WebSocketBinding(
     backend,
     resolveBindingOptions(options, backend.limits.maxEventBytes),

@@ -1,5 +1,6 @@
 // Every framework has its own kind of request, and JavaScript lets you pass any of them. These
 // checks go by shape, since frameworks and test tools replace the classes.
+import { isObject } from '@aepkit/utils';
 
 export function member(value: unknown, name: string): unknown {
   return (value as Readonly<Record<string, unknown>> | null | undefined)?.[name];
@@ -53,4 +54,37 @@ export function assertWebSocket(name: string, socket: unknown): void {
   throw new TypeError(
     `${name} takes a WebSocket that you have accepted. In Hono, pass ws.raw in onOpen. In Express or node:http, pass the socket from handleUpgrade in ws. In Fastify, pass the first argument of a route with { websocket: true }`,
   );
+}
+
+/** @throws TypeError unless the function `name` was given a backend */
+export function assertBackend(name: string, backend: unknown): void {
+  if (hasMethod(backend, 'admit')) return;
+  throw new TypeError(`${name} takes a backend, such as createServer().backend`);
+}
+
+/** @throws TypeError unless the argument or option `name` is a function */
+export function assertFunction(name: string, value: unknown, example?: string): void {
+  if (typeof value === 'function') return;
+  throw new TypeError(`${name} must be a function${example ? `, such as ${example}` : ''}`);
+}
+
+/**
+ * Checks that options are an object, along with their `signal` and any of their `callbacks`.
+ *
+ * @param example a correct call, such as `connect(url, { token })`
+ * @throws TypeError that says what to pass
+ */
+export function assertOptions<Options extends object>(
+  example: string,
+  options: Options,
+  callbacks: readonly (keyof Options & string)[] = [],
+): void {
+  if (!isObject(options)) throw new TypeError(`the options must be an object, as in ${example}`);
+  if (hasMethod(member(options, 'signal'), 'abort')) {
+    throw new TypeError('signal must be an AbortSignal. Pass controller.signal');
+  }
+  for (const name of callbacks) {
+    const callback = member(options, name);
+    if (callback !== undefined) assertFunction(name, callback);
+  }
 }

@@ -1,5 +1,5 @@
 // Serves a subscription from the user's own async iterable, for any binding.
-import type { AepEvent, Capture, EventFilter, Position, WireEvent } from '@aepkit/envelope';
+import type { Capture, EventFilter, Position, WireEvent } from '@aepkit/envelope';
 import { parseJson, toWireEvent } from '@aepkit/envelope/helpers';
 import {
   abortable,
@@ -16,6 +16,7 @@ import {
 import { RouteError } from '@aepkit/utils/http';
 
 import { callbackFailure, type CallbackOptions, reportFailure } from './callback-errors.js';
+import type { OutgoingEvent } from './client-input.js';
 import { type Interest, invalidInterest, parseCapture, parseFrom } from './interest.js';
 import { batchOf, type CloseReason, type Sink } from './sink.js';
 
@@ -50,7 +51,7 @@ export type StreamItem =
   | { readonly type: 'exhausted'; readonly earliest: Position };
 
 /** A string is an Event's JSON. Strings and plain Events are validated before they're sent. */
-export type SourceItem = string | AepEvent | WireEvent | StreamItem;
+export type SourceItem = OutgoingEvent | StreamItem;
 
 type SourceItems = AsyncIterable<SourceItem> | Iterable<SourceItem>;
 
@@ -93,6 +94,7 @@ export async function subscribeToSource(
   let items: SourceItems;
   try {
     items = await source(query);
+    assertIterable(items);
   } catch (error) {
     // Many sources end by throwing the signal's reason.
     if (signal.aborted) return;
@@ -109,6 +111,12 @@ export async function subscribeToSource(
     .then((reason) => {
       if (reason !== undefined && !signal.aborted) sink.close(reason, []);
     });
+}
+
+function assertIterable(items: unknown): void {
+  const isObjectLike = typeof items === 'object' && items !== null;
+  if (isObjectLike && (Symbol.asyncIterator in items || Symbol.iterator in items)) return;
+  throw new TypeError('a source must return a list of Events, or another iterable of them');
 }
 
 function toQuery({ interest, signal }: Subscriber, { applies = [] }: SourceOptions): SourceQuery {

@@ -12,7 +12,7 @@ export interface Address {
  * Called before each connection attempt or request, for a token or port that can change. If it
  * rejects, the attempt fails with that error's message and is retried.
  */
-export type AddressLookup = () => Promise<Address>;
+export type AddressLookup = () => Address | Promise<Address>;
 
 /**
  * Resolves a fixed URL eagerly, so that mistakes throw right away. For a lookup, returns a function
@@ -23,6 +23,11 @@ export function resolveTarget<Target extends object>(
   options: ClientOptions,
   toTarget: (address: Address) => Target,
 ): Target | (() => Promise<Target>) {
+  if (typeof options.token === 'function') {
+    throw new TypeError(
+      'token must be a string. If it changes, use connect(() => ({ url, token }))',
+    );
+  }
   if (typeof base !== 'function') return toTarget({ url: base, token: options.token });
   return async () => {
     try {

@@ -1,12 +1,11 @@
+import type { Sendable } from '@aepkit/binding';
 import type { Endpoints } from '@aepkit/binding-http/client';
-import type { AepEvent, WireEvent } from '@aepkit/envelope';
 
 import type { MemoryOptions } from './resume/memory.js';
 import type { ReconnectOptions } from './resume/reconnector.js';
 import type { SubscribeOptions, Subscription } from './resume/subscription.js';
 
-/** One or more Events. A `WireEvent` is sent byte for byte. */
-export type Sendable = WireEvent | AepEvent | readonly (WireEvent | AepEvent)[];
+export type { Sendable };
 
 export interface SendOptions {
   /** Aborts the call, which fails with `aborted`. Events in flight may still arrive. */

@@ -8,6 +8,14 @@ export interface Log {
   debug(info: object, message: string): void;
 }
 
+/** Otherwise, a wrong logger would only throw once there's a failure to report. */
+export function assertLogger(log: Partial<Log> | null): void {
+  if (log?.warn && log.error && log.debug) return;
+  throw new TypeError(
+    'log must have warn, error and debug, like console or pino. To store Events in a log, pass it as events',
+  );
+}
+
 const noop = (): void => undefined;
 
 /** A log that drops everything. */

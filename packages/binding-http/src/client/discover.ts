@@ -1,4 +1,4 @@
-import { ResponseError } from '@aepkit/binding';
+import { assertOptions, ResponseError } from '@aepkit/binding';
 import type { JsonObject } from '@aepkit/envelope';
 import { parseJson } from '@aepkit/envelope/helpers';
 import {
@@ -14,6 +14,7 @@ import {
   parseRetryAfter,
   requestHeaders,
   type RequestOptions,
+  requestUrl,
   responseObject,
   responseText,
 } from '@aepkit/utils/http';
@@ -67,7 +68,7 @@ export interface DiscoverOptions extends RequestOptions, Partial<Readonly<typeof
  *
  * @throws {@link ResponseError} with the endpoint's refusal if the status isn't 200, or with the
  * code `invalid-document`
- * @throws RangeError or TypeError, synchronously, if an option is invalid
+ * @throws RangeError or TypeError, synchronously, if the URL or an option is invalid
  * @throws the error of `fetch` if there is no response in time
  * @example
  * ```ts
@@ -75,12 +76,14 @@ export interface DiscoverOptions extends RequestOptions, Partial<Readonly<typeof
  * ```
  */
 export function discover(url: string | URL, options: DiscoverOptions = {}): Promise<Discovery> {
+  assertOptions('discover(url, { token })', options);
+  const target = requestUrl(url, options);
   const { fetch = globalThis.fetch } = options;
   const { requestTimeoutMs, maxMessageBytes } = resolveLimits(options, LIMITS);
   const headers = { ...requestHeaders(options), accept: 'application/json' };
 
   return withDeadline(systemTimers, requestTimeoutMs, options.signal, async (signal) => {
-    const response = await fetch(String(url), {
+    const response = await fetch(target, {
       method: 'GET',
       headers,
       signal,
@@ -92,7 +95,7 @@ export function discover(url: string | URL, options: DiscoverOptions = {}): Prom
     }
     const text = await responseText(response, maxMessageBytes);
     if (text === undefined) throw invalidDocument('it is too large');
-    return parseDocument(text, response.url || String(url));
+    return parseDocument(text, response.url || target);
   });
 }
 

@@ -1,5 +1,10 @@
-import { type EndpointResponse, ResponseError } from '@aepkit/binding';
-import { AEP_VERSION, type AepEvent, type WireEvent } from '@aepkit/envelope';
+import {
+  assertOptions,
+  type EndpointResponse,
+  ResponseError,
+  type Sendable,
+} from '@aepkit/binding';
+import { AEP_VERSION } from '@aepkit/envelope';
 import { toWireEvent } from '@aepkit/envelope/helpers';
 import { resolveLimits, systemTimers, withDeadline } from '@aepkit/utils';
 import {
@@ -7,6 +12,7 @@ import {
   parseRetryAfter,
   requestHeaders,
   type RequestOptions,
+  requestUrl,
   responseObject,
 } from '@aepkit/utils/http';
 
@@ -27,24 +33,28 @@ export interface PostOptions extends RequestOptions, Partial<Readonly<typeof LIM
  * byte, and anything else is validated first.
  *
  * @param url the full URL of the route, such as `https://example.com/events`
+ * @param events one Event, or a list
  * @throws {@link ResponseError} if the endpoint refuses. `body.index` may name the invalid Event
+ * @throws TypeError if the URL or an option is invalid
  * @throws EnvelopeError if an Event is invalid, in which case nothing is sent
  * @throws the error of `fetch` if there is no response in time
  * @example
  * ```ts
- * await postEvents('http://127.0.0.1:8787/events', [event], { token });
+ * await postEvents('http://127.0.0.1:8787/events', event, { token });
  * ```
  */
 export async function postEvents(
   url: string | URL,
-  events: readonly (string | AepEvent | WireEvent)[],
+  events: Sendable,
   options: PostOptions = {},
 ): Promise<void> {
+  assertOptions('postEvents(url, events, { token })', options);
+  const target = requestUrl(url, options);
   const { requestTimeoutMs } = resolveLimits(options, LIMITS);
-  const lines = events.map((event) => toWireEvent(event).json);
+  const lines = [events].flat().map((event) => toWireEvent(event).json);
   if (lines.length === 0) return;
   const response = await withDeadline(systemTimers, requestTimeoutMs, options.signal, (signal) =>
-    postLines(url, lines, { ...options, signal }),
+    postLines(target, lines, { ...options, signal }),
   );
   if (response.status !== 202) throw new ResponseError(response);
 }

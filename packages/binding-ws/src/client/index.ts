@@ -18,11 +18,12 @@ export type {
   SocketFailure,
 } from './client-socket.js';
 export type { SocketMessage } from './inbox.js';
-export type { OpenSocket, OpenSocketOptions, SubscribeRequest } from './open-socket.js';
+export type { OpenSocket, OpenSocketOptions } from './open-socket.js';
 export type {
   SocketEnd,
   WebSocketConstructor,
   WebSocketLike,
   WebSocketSettings,
 } from './web-socket.js';
+export type { SubscribeRequest } from '@aepkit/binding';
 export type { AepEvent, WireEvent } from '@aepkit/envelope';

@@ -1,6 +1,10 @@
-import type { StreamRequest } from '@aepkit/binding';
-import type { AepEvent, EventFilter, WireEvent } from '@aepkit/envelope';
-import { SUPPORTED_VERSIONS, toWireEvent } from '@aepkit/envelope/helpers';
+import {
+  assertOptions,
+  type Sendable,
+  type SubscribeRequest,
+  toStreamRequest,
+} from '@aepkit/binding';
+import { parseJson, SUPPORTED_VERSIONS, toWireEvent } from '@aepkit/envelope/helpers';
 import { resolveLimits, systemTimers, withResolvers } from '@aepkit/utils';
 
 import { CLOSE_CODES } from '../close-codes.js';
@@ -23,11 +27,6 @@ const MAX_UNCONFIRMED_LENGTH = 16_777_216;
 /** Set a limit to `Infinity` to disable it. `pingIntervalMs` must not exceed `idleTimeoutMs`. */
 export type OpenSocketOptions = Partial<Readonly<typeof SOCKET_LIMITS>>;
 
-/** What to subscribe to (AEP-0003 §6.5). By default, all new Events. */
-export interface SubscribeRequest extends Pick<StreamRequest, 'from' | 'capture'> {
-  readonly filter?: EventFilter | undefined;
-}
-
 /**
  * Says `hello` on a WebSocket of your own, and resolves once the endpoint has answered (AEP-0003
  * §3.5, §4). It then takes care of pings and backpressure. To reconnect and resume, use
@@ -35,6 +34,7 @@ export interface SubscribeRequest extends Pick<StreamRequest, 'from' | 'capture'
  *
  * @param socket a connecting or open socket, from `ws` or the runtime
  * @throws {@link SocketError} if the handshake fails
+ * @throws TypeError if `socket` isn't a WebSocket, or `hello` has no role
  * @throws RangeError if an option is invalid
  * @example
  * ```ts
@@ -48,6 +48,7 @@ export async function openSocket(
   hello: ClientHello,
   options: OpenSocketOptions = {},
 ): Promise<OpenSocket> {
+  assertArguments(socket, hello);
   if ((socket.readyState ?? OPEN) > OPEN) {
     throw new SocketError('not-opened', 'the socket is closed');
   }
@@ -87,6 +88,15 @@ export async function openSocket(
   const settings = { ...limits, versions: SUPPORTED_VERSIONS, timers: systemTimers };
   const client: ClientSocket = new ClientSocket(socket, { hello, settings, events });
   return new OpenSocket({ client, calls, inbox, endpoint: await opened.promise });
+}
+
+function assertArguments(socket?: Partial<WebSocketLike>, hello?: Partial<ClientHello>): void {
+  if (typeof socket?.send !== 'function') {
+    throw new TypeError('openSocket takes a WebSocket. Pass new WebSocket(url)');
+  }
+  if (hello?.role === undefined) {
+    throw new TypeError("openSocket needs a role, as in openSocket(socket, { role: 'consumer' })");
+  }
 }
 
 interface SocketParts {
@@ -138,8 +148,8 @@ export class OpenSocket implements AsyncIterable<SocketMessage>, AsyncDisposable
    * or if the socket ends first
    * @throws EnvelopeError if one is invalid, in which case nothing is sent
    */
-  async send(events: readonly (string | AepEvent | WireEvent)[]): Promise<void> {
-    const wires = events.map((event) => toWireEvent(event));
+  async send(events: Sendable): Promise<void> {
+    const wires = [events].flat().map((event) => toWireEvent(event));
     const length = wires.reduce((sum, { json }) => sum + json.length, MESSAGE_OVERHEAD);
     if (this.#unconfirmedLength > 0 && this.#unconfirmedLength + length > MAX_UNCONFIRMED_LENGTH) {
       throw new SocketError('queue-full', 'too many Events are unconfirmed. Await each send');
@@ -159,8 +169,12 @@ export class OpenSocket implements AsyncIterable<SocketMessage>, AsyncDisposable
    * Resolves once the endpoint has accepted the subscription. Its Events arrive in the loop.
    *
    * @throws {@link SocketError} if it's refused, or the socket ends first
+   * @throws TypeError if `filter` or `from` has the wrong shape
    */
-  subscribe({ filter, from, capture }: SubscribeRequest = {}): Promise<void> {
+  async subscribe(request: SubscribeRequest = {}): Promise<void> {
+    assertOptions("subscribe({ from: 'all' })", request);
+    const { filter: text, from, capture } = toStreamRequest(request);
+    const filter = text === undefined ? undefined : parseJson(text, { bigints: true });
     return this.#calls.call({
       encode: (id) => [encodeFrame({ type: 'subscribe', id, filter, from, capture })],
     });

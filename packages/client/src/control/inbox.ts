@@ -1,4 +1,4 @@
-import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
+import { assertFunction, assertOptions, DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
 import {
   type AepEvent,
   type Capture,
@@ -144,6 +144,11 @@ type Entry = { readonly ack: WireEvent; readonly at: number } | 'pending';
  * ```
  */
 export function createInbox(options: InboxOptions): Inbox {
+  assertOptions('createInbox({ accepts, decide })', options);
+  assertFunction('decide', options.decide);
+  if (!Array.isArray(options.accepts)) {
+    throw new TypeError("accepts must be a list, such as ['control.pause']");
+  }
   return new Inbox(options);
 }
 

@@ -1,3 +1,4 @@
+import { assertOptions } from '@aepkit/binding';
 import { defined } from '@aepkit/utils';
 import type { FetchLike } from '@aepkit/utils/http';
 
@@ -37,6 +38,7 @@ export function connect(
   url: string | URL | AddressLookup,
   options: HttpClientOptions = {},
 ): RequestClient {
+  assertOptions('connect(url, { token })', options, ['fetch', 'onRetry']);
   const { credentials } = options;
   const fetch: FetchLike = (input, init) =>
     (options.fetch ?? globalThis.fetch)(input, { ...defined({ credentials }), ...init });

@@ -41,11 +41,15 @@ export class ProcessedPositions {
   /** Once the store has failed, nothing more is saved. */
   #failure: Error | undefined;
 
-  constructor(options: MemoryOptions & { readonly positions?: PositionStore }) {
+  constructor(options: MemoryOptions & { readonly positions?: PositionStore | undefined }) {
     const { maxSessions } = resolveLimits(options, MEMORY_LIMITS);
     this.#positions = new BoundedMap(maxSessions, {
       onEvict: (_, key) => this.#changed.delete(key),
     });
+    const store: Partial<PositionStore> | undefined = options.positions;
+    if (store !== undefined && !(store.load && store.save)) {
+      throw new TypeError('positions must have load and save. To start at a position, use from');
+    }
     this.#store = options.positions;
   }
 

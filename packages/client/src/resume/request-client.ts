@@ -1,4 +1,4 @@
-import type { PostBatch, StreamTransport } from '@aepkit/binding';
+import { assertOptions, type PostBatch, type StreamTransport } from '@aepkit/binding';
 import { own } from '@aepkit/utils';
 
 import type { Client, ClientOptions, Sendable, SendOptions } from '../client.js';
@@ -72,6 +72,7 @@ export class RequestClient implements Client {
   ): AsyncIterable<EventOf<Type>> & StreamSubscription;
   subscribe(options?: StreamOptions): StreamSubscription;
   subscribe(options: StreamOptions = {}): StreamSubscription {
+    assertOptions('for await (const event of client.subscribe({ filter }))', options, ['onStatus']);
     if (this.#closed.aborted) throw closedError();
     if (own(options, 'onPending') !== undefined) {
       throw new TypeError('onPending needs the roster. Use the WebSocket client of @aepkit/client');

@@ -1,4 +1,4 @@
-import type { Identity, Role } from '@aepkit/binding';
+import { assertOptions, type Identity, type Role } from '@aepkit/binding';
 import {
   type EndpointHello,
   type ErrorFrame,
@@ -146,6 +146,12 @@ export function resolveClientOptions(
   options: SocketClientOptions,
   loadWebSocket?: () => Promise<WebSocketConstructor | undefined>,
 ): SocketClientSettings {
+  assertOptions('connect(url, { token })', options, [
+    'onCommand',
+    'onRejected',
+    'onRetry',
+    'onStatus',
+  ]);
   const { versions = SUPPORTED_VERSIONS } = options;
   const limits = resolveLimits(options, { ...LIMITS, maxAttempts: Infinity, maxRetryMs: Infinity });
   const role = resolveRole(options);

@@ -1,5 +1,5 @@
+import type { OutgoingEvent } from '@aepkit/binding';
 import { CLOSE_CODES, type ErrorFrame } from '@aepkit/binding-ws/client';
-import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { toWireEvent } from '@aepkit/envelope/helpers';
 import {
   defined,
@@ -86,7 +86,7 @@ export class SendQueue {
 
   /** Queues all of the Events or none, and resolves once they're confirmed. */
   async add(
-    events: readonly (WireEvent | AepEvent)[],
+    events: readonly OutgoingEvent[],
     { resend = true, signal }: SocketSendOptions,
   ): Promise<void> {
     if (events.length === 0) return;
@@ -207,7 +207,7 @@ export class SendQueue {
     return entry !== undefined && entry.bytes >= this.#suspectBytes;
   }
 
-  #createEntry(event: WireEvent | AepEvent, index: number, call: SendCall): Entry {
+  #createEntry(event: OutgoingEvent, index: number, call: SendCall): Entry {
     const wire = toWireEvent(event);
     const size = utf8Length(wire.json);
     if (size > this.#settings.maxEventBytes) {
