@@ -17,7 +17,7 @@ export interface AccessOptions {
    */
   readonly host: string;
   /** Port the server binds to. Only used in error messages. */
-  readonly port?: number;
+  readonly port?: number | undefined;
   /**
    * A token of at least 16 characters that may emit, observe and control. Once there is a token,
    * every caller needs one. An explicit `undefined` throws, so that a missing environment variable
@@ -46,7 +46,7 @@ export interface AccessOptions {
    * refuses requests from other machines.
    * @defaultValue none if there are tokens, otherwise `['emit', 'observe']`
    */
-  readonly anonymous?: readonly Scope[];
+  readonly anonymous?: readonly Scope[] | undefined;
   /**
    * The highest capture level that anonymous callers can read. At `metadata`, other users on the
    * machine see names and numbers but no text.
@@ -57,33 +57,33 @@ export interface AccessOptions {
    * Whether the server terminates TLS itself.
    * @defaultValue false
    */
-  readonly tls?: boolean;
+  readonly tls?: boolean | undefined;
   /**
    * Whether a proxy in front of the server terminates TLS.
    * @defaultValue false
    */
-  readonly tlsTerminatedByProxy?: boolean;
+  readonly tlsTerminatedByProxy?: boolean | undefined;
   /**
    * Absolute URLs that clients use to reach the endpoint. Their hosts are accepted as `Host` and
    * their origins as `Origin`. A non-local URL requires `tokens` or `ownerToken`; with
    * `ownerToken`, it disables `anonymous`.
    */
-  readonly publicUrls?: readonly string[];
+  readonly publicUrls?: readonly string[] | undefined;
   /**
    * Other origins whose pages can use the endpoint (AEP-0003 §3.3): `https://console.example`,
    * `chrome-extension://id`.
    */
-  readonly allowedOrigins?: readonly string[];
+  readonly allowedOrigins?: readonly string[] | undefined;
   /**
    * Whether `?access_token=` is accepted on the routes that allow it.
    * @defaultValue true
    */
-  readonly queryTokens?: boolean;
+  readonly queryTokens?: boolean | undefined;
   /**
    * Whether the discovery document can be read without a token.
    * @defaultValue true
    */
-  readonly publicDiscovery?: boolean;
+  readonly publicDiscovery?: boolean | undefined;
 }
 
 /** Options with all their tokens in one list. */

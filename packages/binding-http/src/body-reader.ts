@@ -1,11 +1,12 @@
 import { type Limits, toLimits } from '@aepkit/binding';
+import type { Optional } from '@aepkit/utils';
 
 import { bodyOwner, createBudget } from './body-budget.js';
 import { readBody } from './read-body.js';
 import { type RequestContext, requestView } from './request.js';
 
 /** Options of {@link bodyReader}. Set a limit to `Infinity` to disable it. */
-export type BodyReaderOptions = Partial<
+export type BodyReaderOptions = Optional<
   Pick<Limits, 'maxBodyBytes' | 'maxPendingBytes' | 'bodyTimeoutMs'>
 >;
 

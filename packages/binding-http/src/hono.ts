@@ -21,11 +21,11 @@ export interface HttpEndpoints {
    * Include the prefix, if you mount the binding under one.
    * @defaultValue '/events'
    */
-  readonly events?: string;
+  readonly events?: string | undefined;
   /** Left out of the document unless set. */
-  readonly stream?: string;
+  readonly stream?: string | undefined;
   /** Left out of the document unless set. */
-  readonly socket?: string;
+  readonly socket?: string | undefined;
 }
 
 /** Options of {@link httpBinding}. */
@@ -34,7 +34,8 @@ export interface HttpBindingOptions {
    * The routes to list in the discovery document. If they change or include other bindings, pass a
    * function that takes the request path and returns all of them.
    */
-  readonly endpoints?: HttpEndpoints | ((requestPath: string) => Readonly<Record<string, string>>);
+  readonly endpoints?:
+    HttpEndpoints | ((requestPath: string) => Readonly<Record<string, string>>) | undefined;
 }
 
 interface Route {

@@ -17,6 +17,7 @@ import {
 import { readEvents } from '@aepkit/binding/node';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import { isSupportedVersion, SUPPORTED_VERSIONS } from '@aepkit/envelope/helpers';
+import type { Optional } from '@aepkit/utils';
 
 import { type BodyOwner, bodyOwner, createBudget } from './body-budget.js';
 import { parseContentType } from './content-headers.js';
@@ -26,7 +27,7 @@ import { type RequestView, requestView } from './request.js';
 import { errorResponse, receipt } from './response.js';
 
 /** Options of {@link receiveEvents}. Set a limit to `Infinity` to disable it. */
-export interface ReceiveOptions extends Partial<Limits>, CallbackOptions {
+export interface ReceiveOptions extends Optional<Limits>, CallbackOptions {
   /** Who is sending, such as a user's id. Each sender then gets a share of `maxPendingBytes`. */
   readonly sender?: string | number | undefined;
 }

@@ -37,7 +37,7 @@ export interface OpenStreamOptions extends RequestOptions {
    * Maximum message size in bytes.
    * @defaultValue 4 MiB
    */
-  readonly maxMessageBytes?: number;
+  readonly maxMessageBytes?: number | undefined;
 }
 
 /**

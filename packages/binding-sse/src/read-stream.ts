@@ -23,7 +23,7 @@ export interface ReadStreamOptions
    * (AEP-0003 §3.3).
    * @defaultValue 45_000
    */
-  readonly idleTimeoutMs?: number;
+  readonly idleTimeoutMs?: number | undefined;
 }
 
 type ReadItem = StreamItem | { readonly type: 'withheld' };

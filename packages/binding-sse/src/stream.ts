@@ -37,9 +37,9 @@ export type StreamOptions = HeartbeatOptions & SourceOptions;
  * );
  * ```
  */
-export async function streamEvents(
+export async function streamEvents<T>(
   request: RouteRequest,
-  source: Source,
+  source: Source<T>,
   options: StreamOptions = {},
 ): Promise<Response> {
   assertFunction('the second argument of streamEvents', source, '(query) => events');
@@ -47,7 +47,7 @@ export async function streamEvents(
   const heartbeatMs = resolveHeartbeat(options);
   const caller: Pick<Caller, 'subscribe'> = {
     subscribe: (interest, sink, signal) =>
-      subscribeToSource(source, { id: 'stream', interest, sink, signal }, options),
+      subscribeToSource(source as Source, { id: 'stream', interest, sink, signal }, options),
   };
   return serveRoute('streamEvents', request, async ({ req: { raw } }) => {
     try {

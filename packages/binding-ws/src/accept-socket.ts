@@ -15,10 +15,11 @@ import {
   type SourceOptions,
   subscribeToSource,
   toLimits,
+  toWireEvents,
 } from '@aepkit/binding';
 import { createId, type JsonObject, type WireEvent } from '@aepkit/envelope';
-import { SUPPORTED_VERSIONS, toWireEvent } from '@aepkit/envelope/helpers';
-import { defined, withResolvers } from '@aepkit/utils';
+import { SUPPORTED_VERSIONS } from '@aepkit/envelope/helpers';
+import { defined, type Optional, withResolvers } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
 
 import { resolveBindingOptions, type WebSocketBindingOptions } from './binding-options.js';
@@ -38,7 +39,7 @@ export interface AcceptedPeer extends Identity {
    *
    * @throws EnvelopeError if one is invalid, in which case nothing is sent
    */
-  send(commands: Sendable): boolean;
+  send<const T>(commands: Sendable<T>): boolean;
   /** Says `closing`, and resolves once the socket has closed. */
   close(): Promise<void>;
   /** Resolves once the socket has closed, for any reason. */
@@ -46,8 +47,8 @@ export interface AcceptedPeer extends Identity {
 }
 
 /** Set a limit to `Infinity` to disable it. */
-export interface AcceptOptions
-  extends WebSocketBindingOptions, SourceOptions, Partial<Pick<Limits, 'maxEventBytes'>> {
+export interface AcceptOptions<T = never>
+  extends WebSocketBindingOptions, SourceOptions, Optional<Pick<Limits, 'maxEventBytes'>> {
   /**
    * Receives valid Events in order, one batch at a time, while the peer waits. A command comes
    * alone, and it's up to you to check who may send one (AEP-0004 §4.1).
@@ -62,7 +63,7 @@ export interface AcceptOptions
    * Serves each subscription. When its Events end, so does the connection.
    * @defaultValue subscriptions are refused
    */
-  readonly source?: Source | undefined;
+  readonly source?: Source<T> | undefined;
   /** What to announce in `hello`, such as `{ replay: { buffer: 1000 } }` (AEP-0003 §4). */
   readonly capabilities?: JsonObject | undefined;
 }
@@ -83,9 +84,9 @@ export interface AcceptOptions
  * });
  * ```
  */
-export function acceptSocket(
+export function acceptSocket<T>(
   socket: AcceptedSocket,
-  options: AcceptOptions,
+  options: AcceptOptions<T>,
 ): Promise<AcceptedPeer | undefined> {
   assertWebSocket('acceptSocket', socket);
   assertOptions('acceptSocket(socket, { onEvents })', options, ['onEvents', 'source', 'onError']);
@@ -101,7 +102,7 @@ export function acceptSocket(
     return {
       ...defined({ role, agent, instance, card, capabilities: hello.capabilities }),
       send(commands) {
-        const wires = [commands].flat().map((command) => toWireEvent(command));
+        const wires = toWireEvents(commands);
         for (const wire of wires) {
           if (hello.canSend?.() === false) return false;
           hello.send(wire);
@@ -125,7 +126,7 @@ export function acceptSocket(
     describe: () => info,
     connect(hello, sink) {
       peer = toPeer(hello);
-      return callbackConnection({ peer, sink, server }, options);
+      return callbackConnection({ peer, sink, server }, options as AcceptOptions);
     },
     report(error) {
       // A `RouteError` is the peer's business, and it has been told.

@@ -59,7 +59,7 @@ export function upgradeListener(
 export function attachWebSocket(
   server: UpgradeSource,
   binding: Pick<WebSocketBinding, 'handleUpgrade'>,
-  { path }: { readonly path?: string } = {},
+  { path }: { readonly path?: string | undefined } = {},
 ): () => void {
   // An Express app has `on` too, but never emits an upgrade.
   if (typeof server !== 'object' || !('on' in server)) {

@@ -1,4 +1,4 @@
-import { fitToHeap, resolveLimits } from '@aepkit/utils';
+import { fitToHeap, type Optional, resolveLimits } from '@aepkit/utils';
 
 const LIMITS = {
   /**
@@ -64,12 +64,13 @@ const FIXED_LIMITS = {
 };
 
 /** Set a limit to `Infinity` to disable it. */
-export interface WebSocketBindingOptions extends Partial<Readonly<typeof LIMITS>> {
+export interface WebSocketBindingOptions extends Optional<typeof LIMITS> {
   /**
    * The `identity` in the endpoint's `hello`.
    * @defaultValue the agent `aepkit`, with the endpoint's id as `instance`
    */
-  readonly identity?: { readonly agent: string; readonly instance?: string };
+  readonly identity?:
+    { readonly agent: string; readonly instance?: string | undefined } | undefined;
 }
 
 export type ResolvedBindingOptions = WebSocketBindingOptions &

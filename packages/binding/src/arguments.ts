@@ -1,6 +1,6 @@
 // Every framework has its own kind of request, and JavaScript lets you pass any of them. These
 // checks go by shape, since frameworks and test tools replace the classes.
-import { isObject } from '@aepkit/utils';
+import { checkOptionsObject } from '@aepkit/utils';
 
 export function member(value: unknown, name: string): unknown {
   return (value as Readonly<Record<string, unknown>> | null | undefined)?.[name];
@@ -79,7 +79,7 @@ export function assertOptions<Options extends object>(
   options: Options,
   callbacks: readonly (keyof Options & string)[] = [],
 ): void {
-  if (!isObject(options)) throw new TypeError(`the options must be an object, as in ${example}`);
+  checkOptionsObject(options, example);
   if (hasMethod(member(options, 'signal'), 'abort')) {
     throw new TypeError('signal must be an AbortSignal. Pass controller.signal');
   }

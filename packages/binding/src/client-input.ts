@@ -1,19 +1,34 @@
 // What every client takes from its caller, so that a value means the same in all of them.
-import type { Capture, EventFilter, JsonObject, Position } from '@aepkit/envelope';
-import type { toWireEvent } from '@aepkit/envelope/helpers';
+import type {
+  AepEvent,
+  Capture,
+  EventFilter,
+  EventInput,
+  JsonObject,
+  PositionInput,
+  WireEvent,
+} from '@aepkit/envelope';
+import { toWireEvent } from '@aepkit/envelope/helpers';
 import { errorMessage, ignoreErrors, isObject } from '@aepkit/utils';
 
 import { parseFrom } from './interest.js';
 import type { StreamRequest } from './transport.js';
 
 /** An Event or its JSON, which are validated, or a `WireEvent`, which is sent byte for byte. */
-export type OutgoingEvent = Parameters<typeof toWireEvent>[0];
+type OutgoingEvent = string | AepEvent | WireEvent;
 
-/** One Event or a list of them. */
-export type Sendable = OutgoingEvent | readonly OutgoingEvent[];
+/** One Event or a list of them. Let TypeScript infer `T`, so that they can have your own types. */
+export type Sendable<T = never> =
+  | OutgoingEvent
+  | readonly OutgoingEvent[]
+  | (T & NoInfer<T extends readonly (infer Item)[] ? readonly Checked<Item>[] : Checked<T>>);
 
-/** As in an Event, a missing `epoch` is 0. */
-type StartPosition = Omit<Position, 'epoch'> & { readonly epoch?: number | undefined };
+type Checked<T> = T extends WireEvent | string ? T : EventInput<T>;
+
+/** @throws EnvelopeError if one of the Events is invalid */
+export function toWireEvents(events: unknown): WireEvent[] {
+  return [events].flat().map((event) => toWireEvent(event as OutgoingEvent));
+}
 
 /** What to subscribe to (AEP-0003 §6.5). */
 export interface SubscribeRequest {
@@ -26,7 +41,7 @@ export interface SubscribeRequest {
    * Where to start: with all stored Events, or after these positions. A missing `epoch` is 0.
    * @defaultValue only new Events
    */
-  readonly from?: 'all' | readonly StartPosition[] | undefined;
+  readonly from?: 'all' | readonly PositionInput[] | undefined;
   /**
    * The highest capture level to receive.
    * @defaultValue Events as stored

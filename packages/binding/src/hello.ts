@@ -8,9 +8,9 @@ export type Role = 'emitter' | 'consumer' | 'both';
 /** How a peer identifies itself in its `hello`. */
 export interface Identity {
   /** The `agent` attribute on the peer's Events. Required for emitters. */
-  readonly agent?: string;
+  readonly agent?: string | undefined;
   /** Distinguishes processes of the same agent. */
-  readonly instance?: string;
+  readonly instance?: string | undefined;
   /** An optional identity document (AEP-0003 §8.3). */
   readonly card?: unknown;
 }

@@ -1,4 +1,4 @@
-import { defaultBufferBytes, resolveLimits } from '@aepkit/utils';
+import { defaultBufferBytes, type Optional, resolveLimits } from '@aepkit/utils';
 
 /**
  * The default limits on incoming Events, for every binding. If an endpoint has a setting of the
@@ -46,7 +46,7 @@ export type Limits = Readonly<typeof LIMITS>;
  *
  * @throws RangeError if one is invalid
  */
-export function toLimits(options: Partial<Limits>): Limits {
+export function toLimits(options: Optional<Limits>): Limits {
   const { maxBodyBytes } = resolveLimits(options, LIMITS);
   // A compressed body is charged twice. If it could never fit, its sender would retry for ever.
   const maxPendingBytes = defaultBufferBytes(2 * maxBodyBytes);

@@ -1,5 +1,12 @@
 // Serves a subscription from the user's own async iterable, for any binding.
-import type { Capture, EventFilter, Position, WireEvent } from '@aepkit/envelope';
+import type {
+  AepEvent,
+  Capture,
+  EventFilter,
+  EventInput,
+  Position,
+  WireEvent,
+} from '@aepkit/envelope';
 import { parseJson, toWireEvent } from '@aepkit/envelope/helpers';
 import {
   abortable,
@@ -16,7 +23,6 @@ import {
 import { RouteError } from '@aepkit/utils/http';
 
 import { callbackFailure, type CallbackOptions, reportFailure } from './callback-errors.js';
-import type { OutgoingEvent } from './client-input.js';
 import { type Interest, invalidInterest, parseCapture, parseFrom } from './interest.js';
 import { batchOf, type CloseReason, type Sink } from './sink.js';
 
@@ -51,15 +57,18 @@ export type StreamItem =
   | { readonly type: 'exhausted'; readonly earliest: Position };
 
 /** A string is an Event's JSON. Strings and plain Events are validated before they're sent. */
-export type SourceItem = OutgoingEvent | StreamItem;
+export type SourceItem = string | AepEvent | WireEvent | StreamItem;
 
-type SourceItems = AsyncIterable<SourceItem> | Iterable<SourceItem>;
+type Items<T> = AsyncIterable<T> | Iterable<T>;
+type Checked<T> = T extends SourceItem ? T : EventInput<T>;
+type SourceItems<T = never> = Items<SourceItem> | (Items<T> & Items<NoInfer<Checked<T>>>);
 
 /**
  * Returns the Events for one consumer. They're pulled only as fast as the consumer reads, and the
- * stream ends when they do. To refuse, throw a `RouteError` before you return them.
+ * stream ends when they do. To refuse, throw a `RouteError` before you return them. `T` is
+ * inferred, for Events with your own types.
  */
-export type Source = (query: SourceQuery) => SourceItems | Promise<SourceItems>;
+export type Source<T = never> = (query: SourceQuery) => SourceItems<T> | Promise<SourceItems<T>>;
 
 /** Options of the functions that serve a {@link Source}. */
 export interface SourceOptions extends CallbackOptions {

@@ -25,7 +25,7 @@ export interface Client extends AsyncDisposable {
    *
    * @throws ClientError if they're rejected or can't be delivered
    */
-  send(events: Sendable, options?: SendOptions): Promise<unknown>;
+  send<const T>(events: Sendable<T>, options?: SendOptions): Promise<unknown>;
   /** Ends all subscriptions. Pending `send` calls fail with `closed`. */
   close(): Promise<void>;
 }
@@ -35,7 +35,7 @@ export interface ClientOptions extends MemoryOptions, ReconnectOptions {
   /** The access token. It never appears in a status, an error or a frame. */
   readonly token?: string | undefined;
   /** Extra request headers. A browser's WebSocket can't send any. */
-  readonly headers?: Readonly<Record<string, string>>;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Closes the client. */
   readonly signal?: AbortSignal | undefined;
   /**
@@ -43,5 +43,5 @@ export interface ClientOptions extends MemoryOptions, ReconnectOptions {
    * relative to the base URL.
    * @defaultValue `events`, `stream` and `socket` under the base URL
    */
-  readonly endpoints?: Endpoints;
+  readonly endpoints?: Endpoints | undefined;
 }

@@ -83,8 +83,8 @@ describe.each<[string, (url: string) => Client | Promise<Client>]>([
   it('a request of the wrong shape says what to pass', async () => {
     const client = await start();
     for (const [request, advice] of [
-      ['tool.*', 'must be an object'],
-      [() => undefined, 'must be an object'],
+      ['tool.*', 'as an object'],
+      [() => undefined, 'as an object'],
       [{ from: 'start' }, '"all" or an array'],
       [{ from: { session: 's', seq: 0 } }, '"all" or an array'],
       [{ from: [{ session: 's', seq: '197' }] }, 'seq: expected an integer'],
@@ -140,7 +140,7 @@ const MISTAKES: [call: (...given: never[]) => unknown, given: unknown[], advice:
   [attachWebSocket, [new EventEmitter(), binding, { path: 'socket' }], 'a slash'],
   [connect, [url, 'SECRET'], '{ token }'],
   [connect, [url, { token: () => 'SECRET' }], '({ url, token })'],
-  [connectHttp, [url, 'SECRET'], 'must be an object'],
+  [connectHttp, [url, 'SECRET'], 'as an object'],
   [subscribe, [{ positions: './positions.json' }], 'load and save'],
   [createInbox, [{ accepts: [] }], 'decide must be a function'],
   [createInbox, [{ accepts: 'control.pause', decide: noop }], 'a list'],

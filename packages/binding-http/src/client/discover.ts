@@ -5,6 +5,7 @@ import {
   defined,
   ignoreErrors,
   isObject,
+  type Optional,
   own,
   resolveLimits,
   systemTimers,
@@ -60,7 +61,7 @@ export interface Discovery {
 }
 
 /** Options of {@link discover}. Set a limit to `Infinity` to disable it. */
-export interface DiscoverOptions extends RequestOptions, Partial<Readonly<typeof LIMITS>> {}
+export interface DiscoverOptions extends RequestOptions, Optional<typeof LIMITS> {}
 
 /**
  * Fetches a discovery document (AEP-0003 §3.4), given the URL of an endpoint's `/events` or

@@ -3,10 +3,10 @@ import {
   type EndpointResponse,
   ResponseError,
   type Sendable,
+  toWireEvents,
 } from '@aepkit/binding';
 import { AEP_VERSION } from '@aepkit/envelope';
-import { toWireEvent } from '@aepkit/envelope/helpers';
-import { resolveLimits, systemTimers, withDeadline } from '@aepkit/utils';
+import { type Optional, resolveLimits, systemTimers, withDeadline } from '@aepkit/utils';
 import {
   isWebPage,
   parseRetryAfter,
@@ -25,7 +25,7 @@ const LIMITS = {
 };
 
 /** Options of {@link postEvents}. */
-export interface PostOptions extends RequestOptions, Partial<Readonly<typeof LIMITS>> {}
+export interface PostOptions extends RequestOptions, Optional<typeof LIMITS> {}
 
 /**
  * Sends Events in one POST (AEP-0003 §3.2), and resolves once the endpoint has accepted all of
@@ -43,15 +43,15 @@ export interface PostOptions extends RequestOptions, Partial<Readonly<typeof LIM
  * await postEvents('http://127.0.0.1:8787/events', event, { token });
  * ```
  */
-export async function postEvents(
+export async function postEvents<const T>(
   url: string | URL,
-  events: Sendable,
+  events: Sendable<T>,
   options: PostOptions = {},
 ): Promise<void> {
   assertOptions('postEvents(url, events, { token })', options);
   const target = requestUrl(url, options);
   const { requestTimeoutMs } = resolveLimits(options, LIMITS);
-  const lines = [events].flat().map((event) => toWireEvent(event).json);
+  const lines = toWireEvents(events).map(({ json }) => json);
   if (lines.length === 0) return;
   const response = await withDeadline(systemTimers, requestTimeoutMs, options.signal, (signal) =>
     postLines(target, lines, { ...options, signal }),

@@ -3,9 +3,10 @@ import {
   type Sendable,
   type SubscribeRequest,
   toStreamRequest,
+  toWireEvents,
 } from '@aepkit/binding';
-import { parseJson, SUPPORTED_VERSIONS, toWireEvent } from '@aepkit/envelope/helpers';
-import { resolveLimits, systemTimers, withResolvers } from '@aepkit/utils';
+import { parseJson, SUPPORTED_VERSIONS } from '@aepkit/envelope/helpers';
+import { type Optional, resolveLimits, systemTimers, withResolvers } from '@aepkit/utils';
 
 import { CLOSE_CODES } from '../close-codes.js';
 import { encodeFrame, type Frame } from '../frame.js';
@@ -25,7 +26,7 @@ import { OPEN, type WebSocketLike } from './web-socket.js';
 const MAX_UNCONFIRMED_LENGTH = 16_777_216;
 
 /** Set a limit to `Infinity` to disable it. `pingIntervalMs` must not exceed `idleTimeoutMs`. */
-export type OpenSocketOptions = Partial<Readonly<typeof SOCKET_LIMITS>>;
+export type OpenSocketOptions = Optional<typeof SOCKET_LIMITS>;
 
 /**
  * Says `hello` on a WebSocket of your own, and resolves once the endpoint has answered (AEP-0003
@@ -148,8 +149,8 @@ export class OpenSocket implements AsyncIterable<SocketMessage>, AsyncDisposable
    * or if the socket ends first
    * @throws EnvelopeError if one is invalid, in which case nothing is sent
    */
-  async send(events: Sendable): Promise<void> {
-    const wires = [events].flat().map((event) => toWireEvent(event));
+  async send<const T>(events: Sendable<T>): Promise<void> {
+    const wires = toWireEvents(events);
     const length = wires.reduce((sum, { json }) => sum + json.length, MESSAGE_OVERHEAD);
     if (this.#unconfirmedLength > 0 && this.#unconfirmedLength + length > MAX_UNCONFIRMED_LENGTH) {
       throw new SocketError('queue-full', 'too many Events are unconfirmed. Await each send');

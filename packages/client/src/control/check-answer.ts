@@ -25,7 +25,7 @@ export interface CheckAnswerOptions {
    * The `id` of the option that denies a permission. Text that matches no option selects this one,
    * and becomes its reason. Without it, such an answer is invalid (AEP-0008).
    */
-  readonly refusing?: string;
+  readonly refusing?: string | undefined;
 }
 
 /**

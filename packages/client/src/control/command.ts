@@ -20,22 +20,22 @@ export interface CommandRequest {
   /** The session to address. */
   readonly session: string;
   /** The run to address, if any. */
-  readonly run?: string;
+  readonly run?: string | undefined;
   /** For `control.attention.respond`: `id` of the `attention.requested` Event. */
-  readonly subject?: string;
+  readonly subject?: string | undefined;
   /** `id` of the Event that caused the command. */
-  readonly cause?: string;
-  readonly data?: JsonObject;
+  readonly cause?: string | undefined;
+  readonly data?: JsonObject | undefined;
   /**
    * The capture level. Vendor types are assumed to need only `metadata`, which every reader gets,
    * so pass `full` if one has text. They can't be `redacted`.
    * @defaultValue `metadata` if that covers `data`, else `redacted` with `redact`, else `full`
    */
-  readonly capture?: Capture;
-  readonly severity?: Severity;
-  readonly traceparent?: string;
+  readonly capture?: Capture | undefined;
+  readonly severity?: Severity | undefined;
+  readonly traceparent?: string | undefined;
   /** When answering a form, pass its `fields`, so that choice ids count as metadata. */
-  readonly fields?: readonly FieldSpec[];
+  readonly fields?: readonly FieldSpec[] | undefined;
 }
 
 /** The sender of a command. */
@@ -45,12 +45,12 @@ export interface CommandAuthor {
   /** The sender's logical name, such as `telegram-sink`. */
   readonly agent: string;
   /** Removes secrets from text. With it, content is sent at `redacted`, otherwise at `full`. */
-  readonly redact?: (text: string) => string;
+  readonly redact?: ((text: string) => string) | undefined;
   /**
    * Returns an id that is unique across all senders.
    * @defaultValue a ULID generator
    */
-  readonly createId?: () => string;
+  readonly createId?: (() => string) | undefined;
 }
 
 /**

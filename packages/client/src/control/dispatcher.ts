@@ -24,18 +24,18 @@ export interface DispatcherOptions extends CommandAuthor {
    * How long to wait for an ack before reporting `timeout`, in milliseconds, or `Infinity`.
    * @defaultValue 10_000
    */
-  readonly ackWindowMs?: number;
+  readonly ackWindowMs?: number | undefined;
 }
 
 /** A {@link CommandRequest} with expectations about the ack. */
 export interface SendRequest extends CommandRequest {
   /** The target's `source`, if known. Other acks are reported as misrouted (AEP-0004 §4.5). */
-  readonly target?: string;
+  readonly target?: string | undefined;
   /**
    * The target's ack window in milliseconds: see `parseAckWindow`.
    * @defaultValue the dispatcher's `ackWindowMs`
    */
-  readonly ackWindowMs?: number;
+  readonly ackWindowMs?: number | undefined;
 }
 
 /** A command that has to be sent now, because its ack window has started. */

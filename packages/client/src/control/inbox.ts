@@ -88,14 +88,14 @@ export interface InboxOptions {
    * The deadline for an ack, in milliseconds.
    * @defaultValue 10_000
    */
-  readonly ackWindowMs?: number;
+  readonly ackWindowMs?: number | undefined;
   /** Returns whether a session belongs to this target. */
   readonly owns: (session: string) => boolean;
   /**
    * Return false to reject a command as `unauthorized`.
    * @defaultValue allows every sender
    */
-  readonly authorize?: (command: AepEvent) => boolean;
+  readonly authorize?: ((command: AepEvent) => boolean) | undefined;
   /**
    * Decides on a command. It must have no side effects: if it takes more than 80% of the ack
    * window, its result is ignored and the command is rejected as `busy`.
@@ -109,11 +109,11 @@ export interface InboxOptions {
    * The highest capture level for acks.
    * @defaultValue 'metadata'
    */
-  readonly capture?: Capture;
+  readonly capture?: Capture | undefined;
   /** Removes secrets from a `detail`. Without it, no `detail` is sent at `redacted`. */
-  readonly redact?: (text: string) => string;
+  readonly redact?: ((text: string) => string) | undefined;
   /** Called for each incident. Must not throw. */
-  readonly onIncident?: (incident: InboxIncident) => void;
+  readonly onIncident?: ((incident: InboxIncident) => void) | undefined;
 }
 
 /** Only the inbox itself can reject a command as `unsupported`. */

@@ -18,7 +18,7 @@ export type HttpClientOptions = ClientOptions &
      * When a browser sends its cookies, as for `fetch`. A page on another origin needs `include`.
      * @defaultValue `same-origin`
      */
-    readonly credentials?: 'same-origin' | 'include' | 'omit';
+    readonly credentials?: 'same-origin' | 'include' | 'omit' | undefined;
   };
 
 /**

@@ -11,7 +11,7 @@ import { httpTarget } from './http-target.js';
 
 export interface UploadOptions extends BatchOptions {
   /** @defaultValue the global `fetch` */
-  readonly fetch?: FetchLike;
+  readonly fetch?: FetchLike | undefined;
 }
 
 /** `url` is the endpoint's base URL. */

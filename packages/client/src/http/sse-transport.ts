@@ -1,6 +1,6 @@
 import type { StreamTransport } from '@aepkit/binding';
 import { openStream, streamUrl } from '@aepkit/binding-sse/client';
-import { resolveLimits } from '@aepkit/utils';
+import { type Optional, resolveLimits } from '@aepkit/utils';
 import type { FetchLike } from '@aepkit/utils/http';
 
 import type { AddressLookup } from '../address.js';
@@ -16,12 +16,12 @@ const LIMITS = {
   maxUrlChars: 7_500,
 };
 
-export type SseLimits = Partial<Readonly<typeof LIMITS>>;
+export type SseLimits = Optional<typeof LIMITS>;
 
 export interface SseTransportOptions extends ClientOptions, SseLimits {
   /** The base URL. */
   readonly url: string | URL | AddressLookup;
-  readonly fetch?: FetchLike;
+  readonly fetch?: FetchLike | undefined;
 }
 
 /**

@@ -9,7 +9,7 @@ import {
   type WireEvent,
 } from '@aepkit/envelope';
 import { captureRank, isNextPosition, lowestPositions } from '@aepkit/envelope/helpers';
-import { BoundedMap, resolveLimits } from '@aepkit/utils';
+import { BoundedMap, type Optional, resolveLimits } from '@aepkit/utils';
 
 import { type Bookmark, digest } from './bookmark.js';
 import type { ResumeMode } from './resume-plan.js';
@@ -34,7 +34,7 @@ export const MEMORY_LIMITS = {
 };
 
 /** Set a limit to `Infinity` to disable it. */
-export type MemoryOptions = Partial<Readonly<typeof MEMORY_LIMITS>>;
+export type MemoryOptions = Optional<typeof MEMORY_LIMITS>;
 
 /**
  * - `new`: not seen before.

@@ -1,4 +1,11 @@
-import { after, resolveLimits, systemTimers, type Timers } from '@aepkit/utils';
+import {
+  after,
+  type Optional,
+  type Resolved,
+  resolveLimits,
+  systemTimers,
+  type Timers,
+} from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 
 const BACKOFF = {
@@ -17,13 +24,13 @@ const BACKOFF = {
 /** A connection that lasts this long resets the backoff, even if nothing arrived. */
 const STABLE_MS = 30_000;
 
-export type ReconnectOptions = Partial<Readonly<typeof BACKOFF>>;
+export type ReconnectOptions = Optional<typeof BACKOFF>;
 
 /** Reconnects with exponential backoff, which resets once a connection has proved useful. */
 export class Reconnector {
   /** The SSE `retry` field, which raises `minBackoffMs` for all later attempts. */
   retryMs = 0;
-  readonly #options: Required<ReconnectOptions>;
+  readonly #options: Resolved<ReconnectOptions>;
   readonly #connect: () => void;
   readonly #timers: Timers;
   #failures = 0;

@@ -91,9 +91,9 @@ export class RequestClient implements Client {
    * @throws {@link ClientError} if sending fails. Its `accepted` says how many Events got through
    * @throws EnvelopeError if an Event is invalid, in which case nothing is sent
    */
-  async send(events: Sendable, { signal }: SendOptions = {}): Promise<Receipt> {
+  async send<const T>(events: Sendable<T>, { signal }: SendOptions = {}): Promise<Receipt> {
     try {
-      return await this.#uploader.send(events, { signal: combineSignals(this.#closed, signal) });
+      return await this.#uploader.send<T>(events, { signal: combineSignals(this.#closed, signal) });
     } catch (error) {
       const isAborted = error instanceof ClientError && error.code === 'aborted';
       throw isAborted && this.#closed.aborted ? closedError({ accepted: error.accepted }) : error;

@@ -39,7 +39,7 @@ export interface ResumeOptions {
    * Set to `false` if only the replay is wanted, which rules out a live-only fallback.
    * @defaultValue true
    */
-  readonly live?: boolean;
+  readonly live?: boolean | undefined;
   /** Returns how many of the leading positions fit into one request, if there's a limit. */
   readonly fit?: (positions: readonly Position[]) => number;
 }

@@ -7,7 +7,14 @@ import {
 } from '@aepkit/binding-ws/client';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { SUPPORTED_VERSIONS } from '@aepkit/envelope/helpers';
-import { backgroundTimers, resolveLimits, systemTimers, type Timers } from '@aepkit/utils';
+import {
+  backgroundTimers,
+  type Optional,
+  type Resolved,
+  resolveLimits,
+  systemTimers,
+  type Timers,
+} from '@aepkit/utils';
 import { bearer, requestHeaders } from '@aepkit/utils/http';
 
 import { type Address, type AddressLookup, resolveTarget } from '../address.js';
@@ -79,63 +86,63 @@ export interface SocketTarget {
 
 /** Set a limit to `Infinity` to disable it. */
 export interface SocketClientOptions
-  extends ClientOptions, Pick<BatchOptions, 'onRetry'>, Partial<Readonly<typeof LIMITS>> {
+  extends ClientOptions, Pick<BatchOptions, 'onRetry'>, Optional<typeof LIMITS> {
   /**
    * Maximum number of connections that one `send` tries.
    * @defaultValue Infinity
    */
-  readonly maxAttempts?: number;
+  readonly maxAttempts?: number | undefined;
   /**
    * How long one `send` keeps retrying, in milliseconds.
    * @defaultValue Infinity
    */
-  readonly maxRetryMs?: number;
+  readonly maxRetryMs?: number | undefined;
   /**
    * How to send the token. `header` uses `Authorization: Bearer`, which needs a WebSocket that
    * supports headers, such as `ws`. `query` puts `access_token` in the URL, which is the only
    * option in browsers, but proxies may log it (AEP-0003 §8.1).
    * @defaultValue `header` in Node, `query` in browsers
    */
-  readonly tokenIn?: 'header' | 'query';
+  readonly tokenIn?: 'header' | 'query' | undefined;
   /** @defaultValue `both` with an `identity.agent`, otherwise `consumer` */
-  readonly role?: Role;
+  readonly role?: Role | undefined;
   /** Identifies this client. Emitters need an `agent`, and `instance` tells processes apart. */
-  readonly identity?: Identity;
+  readonly identity?: Identity | undefined;
   /** Capabilities to declare: `emits`, `control` and others (AEP-0003 §4). */
-  readonly capabilities?: JsonObject;
+  readonly capabilities?: JsonObject | undefined;
   /**
    * The protocol versions to offer, newest first.
    * @defaultValue those that `@aepkit/envelope` supports
    */
-  readonly versions?: readonly string[];
+  readonly versions?: readonly string[] | undefined;
   /**
    * Receives commands that the endpoint delivers to this client as their target (AEP-0004 §4).
    * Exceptions are ignored.
    */
-  readonly onCommand?: (command: WireEvent) => void;
+  readonly onCommand?: ((command: WireEvent) => void) | undefined;
   /** Called when the sending connection's status changes. Exceptions are ignored. */
-  readonly onStatus?: (status: SocketStatus) => void;
+  readonly onStatus?: ((status: SocketStatus) => void) | undefined;
   /** Called if the endpoint rejects a command or an Event. Exceptions are ignored. */
-  readonly onRejected?: (frame: ErrorFrame & { readonly cause: string }) => void;
+  readonly onRejected?: ((frame: ErrorFrame & { readonly cause: string }) => void) | undefined;
   /**
    * Keeps reconnecting after a permanent rejection, in case someone fixes the configuration. The
    * status is then `closed`, with the reason `unavailable`.
    * @defaultValue false
    */
-  readonly retryRejected?: boolean;
+  readonly retryRejected?: boolean | undefined;
   /**
    * Lets the process exit while the client is connected or reconnecting. For an open socket, this
    * needs `ws` on Node or Deno.
    * @defaultValue false
    */
-  readonly unref?: boolean;
+  readonly unref?: boolean | undefined;
   /** @defaultValue `ws` where it can be loaded, otherwise the runtime's own WebSocket */
-  readonly webSocket?: WebSocketConstructor;
+  readonly webSocket?: WebSocketConstructor | undefined;
 }
 
 export type SocketClientSettings = SocketClientOptions &
   typeof LIMITS &
-  Required<Pick<SocketClientOptions, 'role' | 'versions' | 'maxAttempts' | 'maxRetryMs'>> & {
+  Resolved<Pick<SocketClientOptions, 'role' | 'versions' | 'maxAttempts' | 'maxRetryMs'>> & {
     readonly target: SocketTarget | (() => Promise<SocketTarget>);
     readonly timers: Timers;
   };

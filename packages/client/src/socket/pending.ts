@@ -27,7 +27,7 @@ export interface SocketSubscribeOptions extends SubscribeOptions {
    * `source` apply. An agent has gone once its session has been missing from the roster for a few
    * seconds (AEP-0003 §4.1).
    */
-  readonly onPending?: (pending: Pending) => void;
+  readonly onPending?: ((pending: Pending) => void) | undefined;
 }
 
 /** What a watcher needs of its subscription and client. */

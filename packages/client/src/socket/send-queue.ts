@@ -1,6 +1,5 @@
-import type { OutgoingEvent } from '@aepkit/binding';
 import { CLOSE_CODES, type ErrorFrame } from '@aepkit/binding-ws/client';
-import { toWireEvent } from '@aepkit/envelope/helpers';
+import type { WireEvent } from '@aepkit/envelope';
 import {
   defined,
   groupAdjacent,
@@ -29,7 +28,7 @@ export interface SocketSendOptions extends SendOptions {
    *
    * @defaultValue true
    */
-  readonly resend?: boolean;
+  readonly resend?: boolean | undefined;
 }
 
 /** A `send` call, which settles once all of its Events have. */
@@ -86,7 +85,7 @@ export class SendQueue {
 
   /** Queues all of the Events or none, and resolves once they're confirmed. */
   async add(
-    events: readonly OutgoingEvent[],
+    events: readonly WireEvent[],
     { resend = true, signal }: SocketSendOptions,
   ): Promise<void> {
     if (events.length === 0) return;
@@ -207,8 +206,7 @@ export class SendQueue {
     return entry !== undefined && entry.bytes >= this.#suspectBytes;
   }
 
-  #createEntry(event: OutgoingEvent, index: number, call: SendCall): Entry {
-    const wire = toWireEvent(event);
+  #createEntry(wire: WireEvent, index: number, call: SendCall): Entry {
     const size = utf8Length(wire.json);
     if (size > this.#settings.maxEventBytes) {
       throw new ClientError(

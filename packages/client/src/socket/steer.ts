@@ -16,6 +16,7 @@ import {
   checkDuration,
   defined,
   isObject,
+  type Optional,
   ownString,
   systemTimers,
   Wakeup,
@@ -32,14 +33,14 @@ import type { Feed, FeedState, Follow } from './feed.js';
  * An answer to a request (AEP-0002 §5.3): the id of an `option`, free `text`, or the `values` of a
  * form. With an `option`, `text` is the reason for it.
  */
-export type Answer = EffectiveAnswer;
+export type Answer = Optional<EffectiveAnswer>;
 
 export interface SteerOptions {
   /**
    * How long to wait for the agent to accept, in milliseconds, including any retries.
    * @defaultValue 15_000
    */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** Stops waiting, and fails with `aborted`. The agent may still carry out the command. */
   readonly signal?: AbortSignal | undefined;
 }
