@@ -193,9 +193,9 @@ export function toFilter(flags: FlagsOf<typeof filterCommand>): string | undefin
     if (values !== undefined) clauses[name] = values.length === 1 ? (values[0] ?? '') : [...values];
   }
   if (flags.severity !== undefined) clauses.severity = { gte: flags.severity };
+  const base = jsonObjectFlag('filter', flags.filter ?? '{}');
   if (Object.keys(clauses).length === 0) return flags.filter;
 
-  const base = jsonObjectFlag('filter', flags.filter ?? '{}');
   for (const name of Object.keys(clauses)) {
     if (Object.hasOwn(base, name)) {
       throw new UsageError(`--filter and --${name} both filter by ${name}. Use one of them`);

@@ -33,6 +33,10 @@ describe('toFilter', () => {
     expect(() => toFilter({ filter: '[]', type: ['run.*'] })).toThrow(CliError);
     expect(() => toFilter({ filter: '{', type: ['run.*'] })).toThrow(CliError);
   });
+
+  it('toFilter rejects a lone --filter that is not a JSON object', () => {
+    expect(() => toFilter({ filter: 'tool.*' })).toThrow(CliError);
+  });
 });
 
 describe('pastTime', () => {
