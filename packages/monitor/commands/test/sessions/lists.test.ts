@@ -54,7 +54,7 @@ const run = (line: string, env = {}) =>
 
 it('aep sessions --project . lists the repository, with a total', async () => {
   const [heading, row, footer] = lines((await run('sessions --project . --since 2d')).stdout);
-  expect(heading).toMatch(/^ID +TITLE +SENDER +BRANCH +AGENT +STATUS +CHANGES +COST +WHEN$/);
+  expect(heading).toMatch(/^ID +TITLE +BRANCH +AGENT +STATUS +CHANGES +COST +WHEN$/);
   expect(row).toMatch(
     /^3 +Add fixed.* feat\/coupons +Claude Code +Done +1 file +\$1\.50 +\d\d:\d\d$/,
   );
@@ -68,7 +68,7 @@ it('a list says that it has been cut', async () => {
 
 it('a narrow terminal loses BRANCH, then AGENT, and then the end of titles', async () => {
   const headings = [];
-  for (const width of [120, 105, 90, 60, 30]) {
+  for (const width of [120, 94, 79, 60, 30]) {
     const table = lines((await run('sessions', { COLUMNS: String(width) })).stdout).slice(0, -1);
     expect(Math.max(...table.map((line) => line.length))).toBeLessThanOrEqual(width);
     headings.push(table[0]?.match(/BRANCH|AGENT/g)?.join() ?? '');

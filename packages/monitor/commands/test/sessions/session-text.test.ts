@@ -60,6 +60,8 @@ it('long text is cut between characters', () => {
 
 it.each([
   ['local:agents', []],
+  ['anonymous', ['MACHINE']],
+  ['anonymous@kim-laptop', ['SENDER', 'MACHINE']],
   ['kim-laptop', ['SENDER', 'MACHINE']],
 ])('beside your own session, one from %s on another host adds the columns %j', (sender, added) => {
   const mine = { ...session('mine'), source: 'aep://desk/agent/a' };
