@@ -1,6 +1,6 @@
 // When a session changed each file, and which files a command covers.
 import type { GitAction } from './git-commands.js';
-import { isWithin } from './paths.js';
+import { isWithin, withSlashes } from './paths.js';
 
 /**
  * When a call ended. Some transcripts give many calls the same time, so call numbers break ties.
@@ -26,13 +26,14 @@ export function coversFile(
   { effect, paths }: Pick<GitAction, 'effect' | 'paths'>,
   file: string,
 ): boolean {
+  const name = withSlashes(file);
   const matches = (path: string): boolean => {
-    const [start = '', end] = path.split('*');
-    if (end === undefined) return isWithin(file, start);
-    const rest = file.slice(start.length);
-    if (!file.startsWith(start) || !rest.endsWith(end)) return false;
+    const [start = '', end] = withSlashes(path).split('*');
+    if (end === undefined) return isWithin(name, start);
+    const rest = name.slice(start.length);
+    if (!name.startsWith(start) || !rest.endsWith(end)) return false;
     // Unlike Git's `*`, the shell's stays within one name, and skips hidden files.
-    return effect !== 'remove' || !/^\.|[\\/]/.test(rest.slice(0, -end.length || 1));
+    return effect !== 'remove' || !/^\.|\//.test(rest.slice(0, -end.length || 1));
   };
   return paths.some(matches);
 }

@@ -7,10 +7,14 @@ export function isAbsolute(path: string): boolean {
   return ABSOLUTE.test(path);
 }
 
+/** On Windows, agents spell the same path with either slash. */
+export function withSlashes(path: string): string {
+  return path.replaceAll('\\', '/');
+}
+
 /** Returns whether `path` is `folder` or lies inside it. */
 export function isWithin(path: string, folder: string): boolean {
-  const parent = folder.replace(/[\\/]$/, '');
-  return path.startsWith(parent) && /^[\\/]?$/.test(path.charAt(parent.length));
+  return `${withSlashes(path)}/`.startsWith(withSlashes(folder).replace(/\/?$/, '/'));
 }
 
 /** Resolves a relative path against a folder, if that is known. */

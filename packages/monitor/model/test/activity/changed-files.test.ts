@@ -1,6 +1,7 @@
 import type { AepEvent } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
+import { coversFile } from '../../src/activity/changed-files.js';
 import { describeWork } from '../../src/activity/index.js';
 import { call, edit, NEXT_TURN, play, type Played, read, run, toEvents } from './work.js';
 
@@ -77,4 +78,14 @@ it.each([
   expect(summarize(read(reordered))).toMatchObject({
     session: ['done', 'not retested', '2 files', 'unfinished'],
   });
+});
+
+it.each([
+  ['D:/shop/scratch.js', true],
+  ['D:/shop/', true],
+  ['D:/shop/*.js', true],
+  ['D:/*.js', false],
+  ['D:/sho', false],
+])('removing %s covers a file that was written with backslashes: %s', (path, expected) => {
+  expect(coversFile({ effect: 'remove', paths: [path] }, 'D:\\shop\\scratch.js')).toBe(expected);
 });
