@@ -1,7 +1,8 @@
 import { ADAPTERS } from '@aepkit/adapters';
 import type { TestEndpoint } from '@aepkit/endpoint/testing';
+import { QUIET_AFTER_MS } from '@aepkit/model/activity';
 import { buildEvent } from '@aepkit/testkit';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { startHistory } from './support.js';
 
@@ -14,9 +15,10 @@ async function list(collector: TestEndpoint, query = ''): Promise<string[]> {
 
 it('a coding agent that was only opened and closed is listed only on request', async () => {
   await using collector = await startHistory();
+  const time = new Date().toISOString();
   const write = (session: string, agent: string, ...types: string[]) =>
     ['session.started', ...types].map((type, seq) =>
-      buildEvent({ id: `${session}-${seq}`, session, agent, seq, type, data: {} }),
+      buildEvent({ id: `${session}-${seq}`, session, agent, seq, type, time, data: {} }),
     );
   await collector.emit([
     ...ADAPTERS.flatMap(({ name }) => write(name, name, 'session.ended')),
@@ -30,6 +32,25 @@ it('a coding agent that was only opened and closed is listed only on request', a
   });
   expect(await list(collector, 'prefix=codex')).toEqual(['codex']);
   expect(await list(collector, 'withEmpty=true')).toHaveLength(ADAPTERS.length + 3);
+});
+
+it('an unused session without an end, as from an import, is listed until it goes quiet', async () => {
+  await using collector = await startHistory();
+  const start = (session: string, time: number) =>
+    buildEvent({
+      id: session,
+      session,
+      agent: 'claude-code',
+      type: 'session.started',
+      time: new Date(time).toISOString(),
+      data: {},
+    });
+  await collector.emit([start('copied', Date.now() - QUIET_AFTER_MS), start('new', Date.now())]);
+  expect(await list(collector)).toEqual(['new']);
+
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + QUIET_AFTER_MS });
+  onTestFinished(() => void vi.useRealTimers());
+  expect(await list(collector)).toEqual([]);
 });
 
 it("a project that is guessed from a worktree's path widens no agent's search", async () => {

@@ -165,7 +165,8 @@ const LIST_CONDITIONS = {
   prefix: string('a prefix of `session`'),
   title: string('words in the title; needs a token'),
   withEmpty: Type.Boolean({
-    description: 'include empty sessions that have ended, as `sessionId` and `prefix` do',
+    description:
+      'include empty sessions that have ended or gone quiet, as `sessionId` and `prefix` do',
   }),
   current: Type.Boolean({
     description: 'only sessions that need you, are working, or have a result for you',
