@@ -68,3 +68,22 @@ it('a pointer holds a row in its group, but only until it has come to rest', asy
   await settle(5000);
   expect(screen.queryByRole('region', { name: /^Your turn/ })).not.toBeNull();
 });
+
+it('focus holds a row until it rests with no dialog open, and then follows it', async () => {
+  const session = buildSession({ state: 'your-turn', turn: { ...buildTurn(1), calls: 0 } });
+  sessions.value = new Map([[session.sessionId, session]]);
+  await show(Now, {});
+  screen.getByRole('link', { name: 'shop' }).focus();
+  const dialog = document.body.appendChild(document.createElement('dialog'));
+  dialog.open = true;
+  await settle();
+
+  sessions.value = new Map([[session.sessionId, { ...session, state: 'working' }]]);
+  await settle(20_000);
+  dialog.remove();
+  expect(screen.queryByRole('region', { name: /^Working/ })).toBeNull();
+  await settle(5000);
+  expect(screen.getByRole('region', { name: /^Working/ }).contains(document.activeElement)).toBe(
+    true,
+  );
+});

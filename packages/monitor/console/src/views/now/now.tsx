@@ -4,7 +4,7 @@ import './now.css';
 import { findFullestLimit, findGroup } from '@aepkit/model/activity';
 import type { Session } from '@aepkit/model/api';
 import type { ComponentChildren } from 'preact';
-import { useId, useState } from 'preact/hooks';
+import { useId, useLayoutEffect, useState } from 'preact/hooks';
 
 import { aep } from '../../data/aep-command.js';
 import { useImport } from '../../data/import.js';
@@ -27,17 +27,18 @@ import { RowActions } from './row-actions.js';
 import { SessionRow } from './session-row.js';
 
 const COST_RELOAD_MS = 5000;
-/** After this long, a pointer has been left on the list rather than aimed at a row. */
-const POINTER_REST_MS = 5000;
+/** After this long, the pointer or focus has been left on the list rather than aimed at a row. */
+const REST_MS = 5000;
 
 const LimitsSheet = lazy(async () => (await import('./limits-sheet.js')).LimitsSheet);
 
 export function Now() {
   const slots = useSlots();
-  const { isHoveredOrFocused, handlers } = useHoverOrFocus(POINTER_REST_MS);
+  const { isHoveredOrFocused, handlers } = useHoverOrFocus(REST_MS);
   const queuedIds = new Set(slots.map(({ request }) => request.sessionId));
   const { yourTurn, working, programs } = useGroups(queuedIds, isHoveredOrFocused);
   const isClear = slots.length + yourTurn.length + working.length === 0;
+  useFocusFollowsRow();
 
   return (
     <>
@@ -63,6 +64,16 @@ export function Now() {
       </div>
     </>
   );
+}
+
+/** A row that changes groups is remounted, which would cost keyboard users their place. */
+function useFocusFollowsRow(): void {
+  const link = document.activeElement?.closest('[data-list] li')?.querySelector('[data-row]');
+  useLayoutEffect(() => {
+    if (link?.isConnected !== false) return;
+    const selector = `[data-list] [data-row][href="${link.getAttribute('href') ?? ''}"]`;
+    document.querySelector<HTMLElement>(selector)?.focus({ preventScroll: true });
+  });
 }
 
 /** Groups and sorts the sessions without a request. Rows don't move while `isHeld` is true. */
