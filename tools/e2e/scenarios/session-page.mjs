@@ -92,7 +92,7 @@ async function checkWithoutText(t, script) {
   await t.shows('the calls without text', CONVERSATION, [/Prompt 1[^]*Read[^]*Bash[^]*Done/]);
   await takePictures(t.page, 'without-text');
   await follow(t, 'Changes');
-  await t.shows('Changes without text', 'role=main', [/Conversations aren’t being saved/]);
+  await t.shows('Changes without text', 'role=main', [/This session has no saved text/]);
 }
 
 /** The view of a session, beside the terminal. */

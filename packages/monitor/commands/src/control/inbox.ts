@@ -50,7 +50,7 @@ export function inboxCommand(context: MonitorContext) {
 
 type InboxFlags = FlagsOf<typeof inboxCommand>;
 
-const ALL_CLEAR = 'All clear. No agent needs you.';
+const NO_REQUESTS = 'No open requests.';
 const DISPUTED =
   "Two requests have this id, so your answer could go to the wrong one. Answer in the agent's terminal.";
 
@@ -67,7 +67,7 @@ async function runInbox(context: MonitorContext, flags: InboxFlags): Promise<voi
 
   await requests.load();
   const pendingRequests = requests.list();
-  if (pendingRequests.length === 0) context.say(ALL_CLEAR);
+  if (pendingRequests.length === 0) context.say(NO_REQUESTS);
   if (flags.json === true) return context.print(pendingRequests.map(({ json }) => json));
   for (const [index, { event }] of pendingRequests.entries()) {
     if (index > 0) await context.print('');
@@ -168,7 +168,7 @@ async function promptForRequests(
     await reportResults(inbox, isIdle);
     const event = listUnseen()[0]?.event;
     if (event === undefined) {
-      const state = seenKeys.size === 0 ? ALL_CLEAR : 'No more requests.';
+      const state = seenKeys.size === 0 ? NO_REQUESTS : 'No more requests.';
       context.say(watch ? `${state} Watching for requests. Press Ctrl-C to quit.` : state);
       if (!watch) return;
       while (isIdle()) {

@@ -23,7 +23,7 @@ export function insightLines(insights: Insights, { width, isFiltered, filter }: 
     const advice = isFiltered
       ? 'Try a longer period or fewer filters.'
       : 'To import earlier sessions, run: aep history import --from all';
-    return notes.length > 0 ? notes : [`No recurring failures. ${advice}`];
+    return notes.length > 0 ? notes : [`No recurring failures found. ${advice}`];
   }
 
   const links = [

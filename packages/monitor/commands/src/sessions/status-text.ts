@@ -80,7 +80,6 @@ export function groupLines(
   groups: Groups,
   { now, limits }: { readonly now: number; readonly limits: Limits },
 ): string[] {
-  if (groups.size === 0) return ['All clear'];
   const hiddenSessions = new Set(groups.get('your-turn')?.slice(MAX_RESULTS));
   const visibleSessions = [...groups.values()]
     .flat()
@@ -162,7 +161,7 @@ function describeResult(session: Session, now: number, { agents }: Limits): stri
   const results = {
     passed: 'tests passed',
     failed: `${testsFailed ? formatCount(testsFailed, 'test') : 'tests'} failed`,
-    stale: 'not retested',
+    stale: 'edited after tests',
   };
   return [tests === null ? '' : results[tests], formatChanges(session)];
 }

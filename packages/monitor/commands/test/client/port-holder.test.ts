@@ -58,7 +58,7 @@ it('a URL that the person names is used', async () => {
 
 it.each([
   ['tail --from-start', /run\.started/],
-  ['inbox --interactive --watch', /All clear/],
+  ['inbox --interactive --watch', /No open requests/],
 ])('aep %s ends with the collector instead of reconnecting to its port', async (line, ready) => {
   await using other = await tempDir();
   await using running = await startCollector(aepIn(other.path));

@@ -62,7 +62,7 @@ it('show --diff prints the net diff of a session or a turn, safe for a terminal'
   const head = 'diff --git a/a.ts b/a.ts\n--- a/a.ts\n+++ b/a.ts\n@@ -4,1 +4,1 @@\n';
   expect((await show('--diff')).stdout).toBe(`${head}-1\n+3\\x1b[2J\n`);
   expect((await show('--diff', '--turn', '1')).stdout).toBe(`${head}-1\n+2\n`);
-  expect((await show('--diff', '--turn', '3')).stdout).toBe('# No changes.\n');
+  expect((await show('--diff', '--turn', '3')).stdout).toBe('# No changes recorded.\n');
   expect(JSON.parse((await show('--diff', '--json')).stdout)).toMatchObject({ linesAdded: 1 });
 });
 
@@ -84,3 +84,14 @@ it('show links the two sessions of a handoff', async () => {
   expect((await show()).stdout).toContain('\nContinued in Codex: aep show 2\n');
   expect((await aep.run(['show', '2'])).stdout).toMatch(/\nContinued from .*: aep show 1\n/);
 });
+
+it.each(['text', 'markdown'])(
+  "a session without a prompt isn't called unsaved in %s",
+  async (format) => {
+    await postEvents(collector, [
+      { type: 'session.started', session: format, agent: 'codex', data: {} },
+    ]);
+    const { code, stdout } = await aep.run(['show', format, '--format', format]);
+    expect([code, stdout]).toEqual([0, expect.not.stringContaining("wasn't saved")]);
+  },
+);

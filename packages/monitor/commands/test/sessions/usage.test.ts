@@ -81,7 +81,7 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
   const aep = aepIn(home.path);
   const collector = await startCollector(aep, { data: home.file('data') });
   const env = { AEP_URL: collector.url, AEP_DATA: home.file('data') };
-  expect((await aep.run(['usage'], { env })).stdout).toBe('No turns in this period.\n');
+  expect((await aep.run(['usage'], { env })).stdout).toBe('No turns recorded in this period.\n');
   const models = [
     { model: 'gpt-5', requests: 1, input: 100_000, output: 1000 },
     { model: 'unheard-of', requests: 1, input: 5, output: 1 },
@@ -127,7 +127,7 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
     (await aep.run(['usage', '--by', 'folder', '--folder', home.file('shop')], { env })).stdout,
   ).toMatch(/^~\/shop +101K/m);
   expect((await aep.run(['usage', '--folder', home.file('blog')], { env })).stdout).toBe(
-    'No turns in this period.\n',
+    'No turns recorded in this period.\n',
   );
   expect((await aep.run(['usage', '--explain'], { env })).stdout).toMatch(
     /\$0\.00 reported by agents, and \$0\.14 estimated[^]*^No price unheard-of: 6 tokens$/m,

@@ -348,7 +348,7 @@ function CallLabel({ call, count = 1, isDecided = false }: CallLabelProps) {
       </span>
     ),
     denied: !isDecided && <span class="tag">Denied</span>,
-    unfinished: <span>Didn’t finish</span>,
+    unfinished: <span>No result</span>,
   };
   return (
     <>

@@ -94,7 +94,7 @@ function Sender({ sessionId }: { sessionId: number }) {
   const sender = sessions.value.get(sessionId)?.sender;
   if (sender === undefined) return null;
   if (!isTrusted(sender)) {
-    return <p class="bad">Sent anonymously, so anyone could have written this.</p>;
+    return <p class="bad">The sender isn’t verified, so anyone could have written this.</p>;
   }
   const origin = team.value?.describeSender(sender);
   return origin === undefined ? null : <p class="dim">This session is {origin}.</p>;

@@ -9,10 +9,10 @@ import * as icons from './icons.js';
 
 type TestRun = Pick<Session, 'tests' | 'testsPassed' | 'testsFailed'>;
 
-/** The last test run, for a list: `Tests passed`, `2 tests failed` or `Not retested`. */
+/** The last test run, for a list: `Tests passed`, `2 tests failed` or `Edited after tests`. */
 export function Tests({ tests, testsFailed }: TestRun) {
   if (tests === null) return null;
-  if (tests === 'stale') return <span class="tests dim">Not retested</span>;
+  if (tests === 'stale') return <span class="tests dim">Edited after tests</span>;
   const failed = testsFailed === null ? 'Tests' : formatCount(testsFailed, 'test');
   return tests === 'passed' ? (
     <span class="tests with-icon">
@@ -30,7 +30,7 @@ export function Tests({ tests, testsFailed }: TestRun) {
 /** A test run beside its command or label: `42 passed`, `2 failed`. */
 export function TestResult({ tests, testsPassed, testsFailed }: TestRun) {
   if (tests === null) return null;
-  if (tests === 'stale') return <span class="dim">Not retested</span>;
+  if (tests === 'stale') return <span class="dim">Edited after tests</span>;
   const hasPassed = tests === 'passed';
   const count = hasPassed ? testsPassed : testsFailed;
   const word = hasPassed ? 'Passed' : 'Failed';

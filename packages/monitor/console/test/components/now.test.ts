@@ -7,7 +7,7 @@ import { agents, hasLoaded, sessions } from '../../src/data/live.js';
 import { Now } from '../../src/views/now/now.js';
 import { SessionRow } from '../../src/views/now/session-row.js';
 import { buildAgent, buildSession, buildTurn, NOW } from './support/builders.js';
-import { it, pageText, settle, show } from './support/fixtures.js';
+import { disconnect, it, pageText, settle, show } from './support/fixtures.js';
 
 const HOUR_MS = 3_600_000;
 
@@ -86,4 +86,22 @@ it('focus holds a row until it rests with no dialog open, and then follows it', 
   expect(screen.getByRole('region', { name: /^Working/ }).contains(document.activeElement)).toBe(
     true,
   );
+});
+
+it('a row with changes but no test result says nothing about tests', async () => {
+  const turn = { ...buildTurn(1), prompt: 'Add the tax', calls: 2 };
+  await show(SessionRow, { session: buildSession({ changedFiles: 1, turn }), children: null });
+  expect(pageText()).toContain('1 file');
+  expect(pageText()).not.toMatch(/test/i);
+});
+
+it('an empty Now says how to connect an agent, and is only all clear while online', async ({
+  collector,
+}) => {
+  hasLoaded.value = true;
+  collector.respond('GET /api/sessions', { sessions: [buildSession()] });
+  await show(Now, {});
+  expect(pageText()).toMatch(/All clear.*To connect one, run .*setup/);
+  await disconnect();
+  expect(pageText()).not.toContain('All clear');
 });

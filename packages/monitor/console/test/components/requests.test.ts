@@ -258,7 +258,7 @@ describe('a permission request', () => {
     expect(pageText()).not.toMatch(/sandbox|anonymously/);
     sessions.value = new Map([[asker, buildSession({ sender: ANONYMOUS })]]);
     await ask({ payload: { prompt: 'make', [LEAVES_SANDBOX]: true } });
-    expect(pageText()).toMatch(/anonymously.*sandbox/);
+    expect(pageText()).toMatch(/isn’t verified.*sandbox/);
   });
 });
 

@@ -307,5 +307,5 @@ it('a session without text shows its turns and calls, and leads to the setting',
 
   await collector.import(withoutText(createSampleWork(), 'd4'));
   await open(`/s/${await collector.idOf('bare-d4')}?tab=changes`);
-  await role(page, 'heading', 'Conversations aren’t being saved').waitFor();
+  await role(page, 'heading', 'This session has no saved text').waitFor();
 });

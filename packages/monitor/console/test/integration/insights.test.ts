@@ -10,7 +10,7 @@ skipUnless(hasChromium, NO_CHROMIUM);
 
 it('without a history, Insights says so', async ({ open, page }) => {
   await open('/insights');
-  await heading(page, 'Not enough history yet').waitFor();
+  await heading(page, 'No insights for this period').waitFor();
 });
 
 it('a recurring failure names its cause, and leads to its calls and their sessions', async ({

@@ -3,14 +3,14 @@ import { formatCount } from '@aepkit/utils';
 import type { LineCounts } from './patches.js';
 import type { Work } from './rows.js';
 
-/** Returns `42 passed`, `2 failed`, `passed`, `failed` or `not retested`. */
+/** Returns `42 passed`, `2 failed`, `passed`, `failed` or `edited after tests`. */
 export function describeTests({
   tests,
   testsPassed,
   testsFailed,
 }: Pick<Work, 'tests' | 'testsPassed' | 'testsFailed'>): string | undefined {
   if (tests === null) return undefined;
-  if (tests === 'stale') return 'not retested';
+  if (tests === 'stale') return 'edited after tests';
   const count = tests === 'passed' ? testsPassed : testsFailed;
   return count === null ? tests : `${count} ${tests}`;
 }
@@ -19,7 +19,7 @@ export function describeTests({
 export function describeWork(work: Readonly<Work>): string[] {
   const { tests, changedFiles } = work;
   const parts: string[] = [];
-  if (tests === 'stale') parts.push('not retested');
+  if (tests === 'stale') parts.push('edited after tests');
   else if (tests !== null) {
     const count = tests === 'passed' ? work.testsPassed : work.testsFailed;
     parts.push(`${count === null ? 'tests' : formatCount(count, 'test')} ${tests}`);

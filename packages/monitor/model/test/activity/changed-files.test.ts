@@ -76,7 +76,7 @@ it.each([
   ];
   expect(summarize(read(reordered))).toEqual(summarize(read(LONG_SESSION)));
   expect(summarize(read(reordered))).toMatchObject({
-    session: ['done', 'not retested', '2 files', 'unfinished'],
+    session: ['done', 'edited after tests', '2 files', 'unfinished'],
   });
 });
 

@@ -110,7 +110,7 @@ function NoData({ period }: { period: string }) {
     const clear = () => setQuery({ project: null, agent: null, person: null });
     return (
       <Empty
-        title="Nothing matches these filters"
+        title="No insights for these filters"
         action={<Button onClick={clear}>Clear filters</Button>}
       />
     );
@@ -126,8 +126,8 @@ function NoData({ period }: { period: string }) {
     </div>
   );
   return (
-    <Empty title="Not enough history yet" action={actions}>
-      Insights appear once your agents have done some work in this period.
+    <Empty title="No insights for this period" action={actions}>
+      Insights appear once your agents report token usage or recurring failures.
     </Empty>
   );
 }

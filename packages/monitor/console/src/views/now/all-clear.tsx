@@ -1,6 +1,7 @@
 import { useEffect } from 'preact/hooks';
 
-import { isPlain } from '../../data/live.js';
+import { aep } from '../../data/aep-command.js';
+import { connection, isPlain } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
 import { preferences } from '../../data/preferences.js';
 import { api, isPaired } from '../../data/source.js';
@@ -18,7 +19,13 @@ export function AllClear({ isEmpty }: { isEmpty: boolean }) {
     if (isNew) navigate('welcome', { replace: true });
   }, [isNew]);
   if (!isEmpty || (mayBeNew && isNew !== false && error === undefined)) return null;
-  return <Empty title="All clear">Start an agent in any terminal and it shows up here.</Empty>;
+  if (connection.value.hasFailed) return null;
+  return (
+    <Empty title="All clear">
+      Connected agents show up here when you start them. To connect one, run{' '}
+      <code>{aep.value} setup</code>.
+    </Empty>
+  );
 }
 
 async function checkIfNew(): Promise<boolean> {

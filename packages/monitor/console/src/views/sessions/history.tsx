@@ -227,7 +227,7 @@ function NoSessions({ isImporting }: { isImporting: boolean }) {
       title="No sessions yet"
       action={<LinkButton href={settingHref('Import history')}>Import history</LinkButton>}
     >
-      Start an agent in any terminal, or import your past sessions.
+      Start a connected agent, or import your past sessions.
     </Empty>
   );
 }

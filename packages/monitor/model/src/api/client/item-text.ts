@@ -132,7 +132,7 @@ function describeCall({ call, count, request }: ItemOf<'call'>, style: LineStyle
     completed: label,
     failed: `${label} failed${times}${error}`,
     denied: `${label} was denied${error}`,
-    unfinished: `${label} didn't finish`,
+    unfinished: `${label} has no result`,
   };
   const tests = describeTests(call);
   const line =

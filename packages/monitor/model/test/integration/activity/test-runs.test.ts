@@ -352,12 +352,12 @@ it.each([
 
 it('throwing away a tested edit makes the result stale', () => {
   const after = (command: string) => testsOf(edit('a.ts'), run('npm test'), run(command));
-  expect(after('git restore a.ts')).toBe('not retested');
+  expect(after('git restore a.ts')).toBe('edited after tests');
   expect(after('git restore b.ts')).toBe('passed');
   expect(after('git restore --staged a.ts')).toBe('passed');
   expect(after('git checkout main')).toBe('passed');
-  expect(after('git checkout main -- a.ts')).toBe('not retested');
-  expect(after('git reset --hard')).toBe('not retested');
+  expect(after('git checkout main -- a.ts')).toBe('edited after tests');
+  expect(after('git reset --hard')).toBe('edited after tests');
   expect(after('git -C ../lib reset --hard')).toBe('passed');
 });
 
@@ -468,8 +468,8 @@ it('an edit after the last run makes its result stale, for the session and for t
     NEXT_TURN,
     edit('b.ts'),
   );
-  expect(turns.map(describeTests)).toEqual(['3 passed', 'not retested', undefined]);
-  expect(describeWork(activity)).toEqual(['not retested', '2 files']);
+  expect(turns.map(describeTests)).toEqual(['3 passed', 'edited after tests', undefined]);
+  expect(describeWork(activity)).toEqual(['edited after tests', '2 files']);
 });
 
 it('a failed edit, a scratch file and a denied run leave the result alone', () => {

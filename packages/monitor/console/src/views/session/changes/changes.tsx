@@ -214,11 +214,13 @@ function MarkAsReviewed({ view }: { view: ChangesView }) {
 
 function NoChanges({ view: { scope } }: { view: ChangesView }) {
   if (scope.turn === undefined && scope.after === undefined) {
-    return <Empty title="No changes yet" />;
+    return <Empty title="No changes recorded" />;
   }
   return (
     <Empty
-      title={scope.turn === undefined ? 'You’re up to date' : `No changes in turn ${scope.turn}`}
+      title={
+        scope.turn === undefined ? 'You’re up to date' : `No changes recorded in turn ${scope.turn}`
+      }
       action={<Button onClick={showAll}>All changes</Button>}
     />
   );

@@ -182,7 +182,7 @@ function Placeholder({ session, loaded }: { session: Session; loaded: ItemWindow
   if (showsEvents(session, loaded)) return <SessionEvents session={session} />;
   if (session.turns === 0 && loaded.total === 0) {
     const earlier = session.continues?.sessionId;
-    if (earlier === undefined) return <Empty title="Waiting for the first prompt" />;
+    if (earlier === undefined) return <Empty title="No prompts recorded" />;
     return <Empty title={`The conversation so far is in session ${earlier}`} />;
   }
   return loaded.textState === 'shown' ? null : <NoTextNote state={loaded.textState} />;

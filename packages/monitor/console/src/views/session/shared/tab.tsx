@@ -32,9 +32,7 @@ interface NoTextProps {
 /** Says why a tab is empty. */
 export function NoText({ state }: NoTextProps) {
   const title =
-    state === 'hidden'
-      ? 'This browser can’t read conversations'
-      : 'Conversations aren’t being saved';
+    state === 'hidden' ? 'This browser can’t read conversations' : 'This session has no saved text';
   return (
     <Empty title={title}>
       <Remedy state={state} />

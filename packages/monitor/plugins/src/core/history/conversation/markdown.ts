@@ -28,7 +28,9 @@ export async function toMarkdown(
 ): Promise<string> {
   let document = toHeading(session);
   const { textState } = changes;
-  if (textState === 'not-stored') document += "\n\nThis conversation wasn't saved.";
+  if (textState === 'not-stored' && session.turns > 0) {
+    document += "\n\nThis conversation wasn't saved.";
+  }
 
   let wasStep = false;
   for await (const item of items) {
