@@ -16,6 +16,7 @@ import { startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { launchBrowser } from '@aepkit/testkit/browser';
 
 import { consoleFolder } from '../dist/files.js';
+import { assumeConnected } from '../test/browser/support/page.ts';
 import { createSampleWork, withoutText } from './sample-work.mjs';
 
 const SCREENS = [
@@ -52,6 +53,7 @@ const page = await browser.newPage({
   viewport: SCREENS[0],
   timezoneId: `GMT-${new Date(Date.now() - 843 * 60_000).toISOString().slice(11, 16)}`,
 });
+await assumeConnected(page);
 page.on('pageerror', (error) => console.error(error));
 
 async function importEvents(events) {

@@ -1,5 +1,5 @@
 import { startMonitor } from '@aepkit/monitor-plugins/monitor';
-import { buildSession, tempDir, watchLog } from '@aepkit/testkit';
+import { buildSession, buildWire, tempDir, watchLog } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { ndjson, post, readLive, readReplay } from '../../monitor/support.js';
@@ -36,4 +36,21 @@ it('a collector stores the Events of another one byte for byte, and gets none tw
   expect(after.stats()).toMatchObject({ admitted: 3, duplicates: 0 });
   expect((await readReplay(after.url)).data).toEqual((await readReplay(near.url)).data);
   await Promise.all([near.close(), after.close()]);
+});
+
+it('a request from an upstream says to answer it there', async () => {
+  await using home = await tempDir();
+  const settings = { port: 0, spool: 'off' } as const;
+  const near = await startMonitor({ ...settings, data: home.file('near') });
+  const data = { kind: 'permission', prompt: 'make', respond_via: ['control'] };
+  await post(near.url, ndjson([buildWire({ type: 'attention.requested', data })]));
+  const far = await startMonitor({
+    ...settings,
+    data: home.file('far'),
+    upstream: [near.url],
+  });
+  await expect
+    .poll(async () => (await fetch(`${far.url}/api/requests`)).text(), { timeout: 30_000 })
+    .toContain('copied from an upstream collector');
+  await Promise.all([near.close(), far.close()]);
 });

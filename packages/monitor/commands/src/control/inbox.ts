@@ -7,6 +7,7 @@ import {
   expandSessionIds,
   findEndpoint,
   type FlagsOf,
+  oneLine,
   paint,
   stringWidth,
   toCliError,
@@ -50,6 +51,8 @@ export function inboxCommand(context: MonitorContext) {
 
 type InboxFlags = FlagsOf<typeof inboxCommand>;
 
+/** Agents disconnect and reconnect without an Event. */
+const POLL_MS = 3000;
 const NO_REQUESTS = 'No open requests.';
 const DISPUTED =
   "Two requests have this id, so your answer could go to the wrong one. Answer in the agent's terminal.";
@@ -75,9 +78,16 @@ async function runInbox(context: MonitorContext, flags: InboxFlags): Promise<voi
       event,
       position: `${index + 1} of ${pendingRequests.length}`,
     });
-    if (isAnswerable(event) === false || requests.isDisputed(event)) continue;
+    if (!mayAnswer(requests, event)) continue;
     await context.print(paint.dim(`To answer: ${formatAnswerCommand(event)}`));
   }
+}
+
+/** A request that doesn't say whether it's answerable is worth a try. */
+function mayAnswer(requests: Requests, event: AepEvent): boolean {
+  return (
+    isAnswerable(event) !== false && !requests.isDisputed(event) && !requests.disabledReason(event)
+  );
 }
 
 type PrintedCard = RequestView & { readonly title: string };
@@ -97,8 +107,11 @@ async function printCard(
   await context.print(requestLines(request, card));
   if (requests.isDisputed(event)) await context.print(paint.red(DISPUTED));
   const directions = origin.resumeCommand ? ` To get there, run: ${origin.resumeCommand}` : '';
+  const disabledReason = requests.disabledReason(event);
   if (isAnswerable(event) === false) {
     await context.print(`Answer this in the agent's terminal.${directions}`);
+  } else if (disabledReason !== undefined) {
+    await context.print(oneLine(disabledReason));
   } else if (allowProblem !== undefined) {
     await context.print(paint.red(allowProblem));
   }
@@ -119,8 +132,7 @@ async function answerAll(
 ): Promise<void> {
   const changed = new Wakeup();
   const sent = new SentAnswers(() => changed.wake());
-  const onEvent = (wire: WireEvent, isResult: boolean): void => {
-    sent.push(wire.event, isResult);
+  const update = (wire?: WireEvent): void => {
     requests.update(wire).then(
       () => changed.wake(),
       (error: unknown) =>
@@ -131,7 +143,10 @@ async function answerAll(
   // Subscribe before loading, so that no request is missed in between.
   await using link = await openLink(context, endpoint, {
     filter: defined({ type: [...REQUEST_TYPES, 'control.rejected'], session }),
-    onEvent,
+    onEvent(wire, isResult) {
+      sent.push(wire.event, isResult);
+      update(wire);
+    },
     onStopped() {
       stopController.abort(new CliError('the collector has stopped'));
       changed.wake();
@@ -139,6 +154,9 @@ async function answerAll(
   });
   using input = openInput(context, changed);
   await requests.load();
+  using _poll = setInterval(() => {
+    if (requests.list().length > 0) update();
+  }, POLL_MS);
 
   const inbox = { context, endpoint, requests, link, input, sent, changed };
   await promptForRequests(inbox, { watch, signal: stopController.signal });
@@ -161,7 +179,13 @@ async function promptForRequests(
 ): Promise<void> {
   const { context, endpoint, requests, input, changed } = inbox;
   const seenKeys = new Set<string>();
-  const listUnseen = () => requests.list().filter(({ event }) => !seenKeys.has(dedupeKey(event)));
+  const unreachableKeys = new Set<string>();
+  const listUnseen = () =>
+    requests.list().filter(({ event, disabledReason }) => {
+      const key = dedupeKey(event);
+      // A request comes up again once its agent has reconnected.
+      return !seenKeys.has(key) || (unreachableKeys.has(key) && disabledReason === undefined);
+    });
   const isIdle = (): boolean => !input.hasEnded() && listUnseen().length === 0;
 
   while (!input.hasEnded()) {
@@ -180,12 +204,12 @@ async function promptForRequests(
 
     if (seenKeys.size > 0) await context.print('');
     seenKeys.add(dedupeKey(event));
+    unreachableKeys.delete(dedupeKey(event));
     const position = `${seenKeys.size} of ${seenKeys.size + listUnseen().length}`;
     const card = await printCard(context, endpoint, requests, { event, position });
-    // A request that doesn't say whether it's answerable is worth a try.
-    if (isAnswerable(event) === false || requests.isDisputed(event)) continue;
-    const wantsMore = await answerOne(inbox, event, card);
-    if (!wantsMore) return;
+    const step = await answerOne(inbox, event, card);
+    if (step === 'quit') return;
+    if (step === 'unreachable') unreachableKeys.add(dedupeKey(event));
   }
 }
 
@@ -202,11 +226,16 @@ async function reportResults(
   }
 }
 
-/** Returns false if the user quits. */
-async function answerOne(inbox: Inbox, event: AepEvent, card: PrintedCard): Promise<boolean> {
+async function answerOne(
+  inbox: Inbox,
+  event: AepEvent,
+  card: PrintedCard,
+): Promise<'next' | 'quit' | 'unreachable'> {
   const { context, requests, link, input, sent } = inbox;
-  // Someone else may answer first, or the request may expire.
-  const isOver = (): boolean => !requests.has(event) || requests.isDisputed(event);
+  if (requests.disabledReason(event)) return 'unreachable';
+  if (!mayAnswer(requests, event)) return 'next';
+  // Someone else may answer first, the request may expire, or its agent may disconnect.
+  const isOver = (): boolean => !requests.has(event) || !mayAnswer(requests, event);
   const dialogue: Dialogue = {
     ask: (question) => input.ask(fitPrompt(question, terminalWidth(context)), isOver),
     tell: (line) => void context.print(line),
@@ -215,7 +244,7 @@ async function answerOne(inbox: Inbox, event: AepEvent, card: PrintedCard): Prom
     const answer = await askAnswer(card, dialogue);
     if (isOver()) break;
     // The only strings are `skip` and `quit`.
-    if (typeof answer === 'string') return answer === 'skip';
+    if (typeof answer === 'string') return answer === 'skip' ? 'next' : 'quit';
     sent.add(event, { title: card.title, answer });
     const { outcome } = await link.send(
       event.session ?? '',
@@ -225,14 +254,17 @@ async function answerOne(inbox: Inbox, event: AepEvent, card: PrintedCard): Prom
     await context.print(outcome.type === 'accepted' ? paint.dim('Sending…') : outcomeText(outcome));
     if (outcome.type !== 'accepted') sent.delete(event);
     // After an invalid answer, the request stays open.
-    if (outcome.type !== 'rejected' || outcome.reason !== 'invalid') return true;
+    if (outcome.type !== 'rejected' || outcome.reason !== 'invalid') return 'next';
   }
 
-  await context.print([
-    '',
-    requests.isDisputed(event) ? DISPUTED : `${capitalize(requests.explainEnd(event))}.`,
-  ]);
+  return await reportInterruption(inbox, event);
+}
+
+async function reportInterruption({ context, requests, input }: Inbox, event: AepEvent) {
+  const disabledReason = requests.disabledReason(event);
+  const reason = disabledReason ?? `${capitalize(requests.explainEnd(event))}.`;
+  await context.print(['', requests.isDisputed(event) ? DISPUTED : oneLine(reason)]);
   // Input for this request must not answer the next one.
   if (hasTerminal(context)) await input.ask('Press Enter to continue: ');
-  return true;
+  return disabledReason === undefined ? 'next' : 'unreachable';
 }

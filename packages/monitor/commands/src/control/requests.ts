@@ -12,19 +12,21 @@ import type { MonitorContext } from '../context.js';
 import { findSession } from './request-context.js';
 
 /** A request's Event, with its JSON exactly as stored. */
-type StoredRequest = Pick<WireEvent, 'event' | 'json'>;
+type StoredRequest = Pick<WireEvent, 'event' | 'json'> & Pick<SessionRequest, 'disabledReason'>;
 
 /** An endpoint's open requests. Methods reject with {@link CliError}. */
 export interface Requests {
   /** Reads the requests that are open now. */
   load(): Promise<void>;
-  /** Brings the list up to date after a live Event. */
-  update(wire: WireEvent): Promise<void>;
+  /** Brings the list up to date after a live Event, or without one to poll. */
+  update(wire?: WireEvent): Promise<void>;
   /** Returns the open requests, oldest first. */
   list(): readonly StoredRequest[];
   has(request: AepEvent): boolean;
   /** Returns whether another request has the same id, so that one of them may be forged. */
   isDisputed(request: AepEvent): boolean;
+  /** Says why no answer can reach a request's agent right now, if the endpoint reports that. */
+  disabledReason(request: AepEvent): string | undefined;
   /** Says why a request is no longer open. */
   explainEnd(request: AepEvent): string;
   /** Returns how to deliver a decision, or undefined to send it over the WebSocket. */
@@ -62,12 +64,13 @@ function createEventRequests(
       }
     },
     update(wire) {
-      tracker.push(wire);
+      if (wire !== undefined) tracker.push(wire);
       return Promise.resolve();
     },
     list: () => tracker.list(),
     has: (request) => tracker.has(request),
     isDisputed: (request) => tracker.isDisputed(request),
+    disabledReason: () => undefined,
     explainEnd(request) {
       const { type = 'attention.timeout' } = tracker.endOf(request) ?? {};
       if (type === 'attention.timeout') return EXPIRED;
@@ -95,7 +98,9 @@ class CollectorRequests implements Requests {
     for (const row of (await this.#readOpen()).toReversed()) {
       const key = `${row.sessionId} ${row.event}`;
       const request = this.#requests.get(key) ?? (await this.#readEvent(row));
-      if (request !== undefined) requests.set(key, request);
+      if (request !== undefined) {
+        requests.set(key, { ...request, disabledReason: row.disabledReason });
+      }
     }
     this.#requests = requests;
   });
@@ -115,6 +120,11 @@ class CollectorRequests implements Requests {
   /** Only checks open requests. The decision route catches duplicates among closed ones. */
   isDisputed({ id, source }: AepEvent): boolean {
     return this.list().some(({ event }) => event.id === id && event.source !== source);
+  }
+
+  disabledReason({ id, source }: AepEvent): string | undefined {
+    return this.list().find(({ event }) => event.id === id && event.source === source)
+      ?.disabledReason;
   }
 
   explainEnd(request: AepEvent): string {

@@ -43,7 +43,7 @@ export async function startEndpoint(kind: 'collector' | 'relay') {
       await client.send([wire]);
       return wire.event.id;
     }
-    return { commands, emit };
+    return { commands, emit, close: () => client.close() };
   }
 
   return {

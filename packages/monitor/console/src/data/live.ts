@@ -103,6 +103,8 @@ export function withAgentName(prompt: string, agent: string): string {
  * right after the machine wakes up.
  */
 const REFRESH_MS = 60_000;
+/** Agents also disconnect and reconnect without an Event, so their open requests are polled. */
+const REQUEST_POLL_MS = 3000;
 const SESSIONS_PER_PAGE = 200;
 const REQUESTS_PER_PAGE = 200;
 const MAX_SETTLED = 20;
@@ -114,6 +116,7 @@ export let appliedRevision = 0;
 /** How far the collector's clock is ahead of the browser's. */
 let clockOffsetMs = 0;
 let loadedAt = 0;
+let polledAt = 0;
 /** Buffers the updates that arrive during each load, since they may be newer than its response. */
 const updatesDuringLoads = new Set<Changes[]>();
 
@@ -122,11 +125,22 @@ export function tick(): void {
   if (document.hidden || !connection.value.live) return;
   now.value = Date.now() + clockOffsetMs;
   if (Date.now() - loadedAt > REFRESH_MS) loadAll().catch(() => undefined);
+  else if (Date.now() - polledAt >= REQUEST_POLL_MS) pollRequests().catch(() => undefined);
+}
+
+/** Reloads the requests if one of the latest has lost or regained its agent. */
+async function pollRequests(): Promise<void> {
+  polledAt = Date.now();
+  if (!openRequests.value.some(({ respondVia }) => respondVia === 'control')) return;
+  const latest = await fetchRequests({});
+  const reasons = new Map(openRequests.value.map((each) => [each.event, each.disabledReason]));
+  if (latest.some((each) => each.disabledReason !== reasons.get(each.event))) await loadRequests();
 }
 
 /** Loads the agents, sessions and requests. */
 export async function loadAll(): Promise<void> {
   loadedAt = Date.now();
+  polledAt = loadedAt;
   const updates: Changes[] = [];
   updatesDuringLoads.add(updates);
   const loading = Promise.all([api.call('GET /api/agents'), fetchSessionsAndRequests()]);

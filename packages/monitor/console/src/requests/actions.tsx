@@ -11,6 +11,8 @@ interface CardState {
   readonly decide: (decision: Payload) => void;
   /** Arms the click guard, so that the card briefly ignores clicks. */
   readonly arm: () => void;
+  /** Removes the buttons while no answer can reach the agent. The form keeps what was typed. */
+  readonly isUnreachable: boolean;
   /** Replaces the buttons once a decision has been sent. */
   readonly result: string | undefined;
   /**
@@ -32,9 +34,9 @@ export function useCard(): CardState {
  * neither focus nor a double click carries over to the new set.
  */
 export function Actions({ step, children }: { step: string; children?: ComponentChildren }) {
-  const { arm, result, note } = useCard();
+  const { arm, isUnreachable, result, note } = useCard();
   const footer = useRef<HTMLDivElement>(null);
-  useLayoutEffect(arm, [arm, step]);
+  useLayoutEffect(arm, [arm, step, isUnreachable]);
   // If the focused button disappears, focus the card so that keyboard users keep their place,
   // unless a new field has already taken focus.
   const focused = document.activeElement;
@@ -50,7 +52,7 @@ export function Actions({ step, children }: { step: string; children?: Component
   return (
     <div ref={footer} class="request-footer">
       <div key={step} class="actions wrap" hidden={result !== undefined}>
-        {children}
+        {!isUnreachable && children}
         {note}
       </div>
       <p role="status">{result}</p>

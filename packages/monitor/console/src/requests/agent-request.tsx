@@ -41,8 +41,9 @@ type MaybePreview = Preview | null | undefined;
 export function AgentRequest(props: { stored: SessionRequest; preview: MaybePreview }) {
   const { stored, preview } = props;
   const [isExpanded, setExpanded] = useState(false);
-  // Expand automatically while offline, since the "Show more" button is disabled then.
-  const showsAll = isExpanded || connection.value.hasFailed === true;
+  const { isUnreachable } = useCard();
+  // Expand automatically while the form is disabled, since that includes the "Show more" button.
+  const showsAll = isExpanded || isUnreachable || connection.value.hasFailed === true;
   const request = useMemo(() => toUnredactedRequest(stored, preview), [stored, preview]);
   const allParts = useMemo(() => toParts(getBlocks(request, preview)), [request, preview]);
   const { parts, rest } = showsAll ? { parts: allParts, rest: undefined } : truncateParts(allParts);
@@ -64,7 +65,7 @@ export function AgentRequest(props: { stored: SessionRequest; preview: MaybePrev
         )}
         <Warnings request={request} preview={preview} />
         <Reason request={request} />
-        {blocker !== undefined && preview !== undefined && (
+        {blocker !== undefined && !isUnreachable && preview !== undefined && (
           <>
             <p class="dim">{blocker}</p>
             <TerminalDirections request={request} />

@@ -12,6 +12,13 @@ interface HowToAnswerProps {
 
 /** Says where else a request can be answered, or why it can't be answered here. */
 export function HowToAnswer({ request, reason }: HowToAnswerProps) {
+  if (request.disabledReason !== undefined && connection.value.live) {
+    return (
+      <p class="unreachable" role="status">
+        {request.disabledReason}
+      </p>
+    );
+  }
   const hint = getHint(request, reason);
   if (hint !== undefined) return <p class="how small dim">{hint}</p>;
   // Other programs may not have a terminal prompt to fall back on.

@@ -6,7 +6,7 @@ import { readGuardrailReason } from '@aepkit/model/activity';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 
-import { connection, sessions } from '../data/live.js';
+import { connection, type SessionRequest, sessions } from '../data/live.js';
 import { team } from '../data/senders.js';
 import type { Payload } from '../data/source.js';
 import { classes } from '../lib/utils.js';
@@ -61,6 +61,7 @@ function Body({ slot, header, hasContext = false, onVerb, children }: RequestBod
     agent: request.agent,
     decide: (decision: Payload) => run(() => decide(request, decision).then(() => setSent(true))),
     arm: guard.arm,
+    isUnreachable: request.disabledReason !== undefined,
     result,
     note: [children, <HowToAnswer request={request} reason={reason} />],
   };
@@ -71,10 +72,7 @@ function Body({ slot, header, hasContext = false, onVerb, children }: RequestBod
       {header?.(reason ? describeGuardrail(reason) : getCardTitle(request, preview))}
       <div class={classes('request-body', showsContext && 'has-context')} {...guard.props}>
         {showsContext && <RequestContext request={request} />}
-        <fieldset
-          class="request-form stack"
-          disabled={!connection.value.live || result !== undefined}
-        >
+        <fieldset class="request-form stack" disabled={!canSend(request) || result !== undefined}>
           <Sender sessionId={request.sessionId} />
           <CardContext value={card}>
             {reason ? (
@@ -88,6 +86,10 @@ function Body({ slot, header, hasContext = false, onVerb, children }: RequestBod
       </div>
     </OnCard>
   );
+}
+
+function canSend({ disabledReason }: SessionRequest): boolean {
+  return connection.value.live && disabledReason === undefined;
 }
 
 function Sender({ sessionId }: { sessionId: number }) {

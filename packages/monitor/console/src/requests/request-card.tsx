@@ -17,7 +17,9 @@ import { formatTimeLeft } from './wording.js';
 
 function formatWaitTime({ request }: Slot, prefix = ''): string {
   const deadline = formatTimeLeft(request);
-  if (deadline !== undefined) return `${deadline} to answer here`;
+  if (deadline !== undefined) {
+    return request.disabledReason ? deadline : `${deadline} to answer here`;
+  }
   return prefix + formatAge(now.value - request.askedAt);
 }
 

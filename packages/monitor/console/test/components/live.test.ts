@@ -10,7 +10,7 @@ import {
   sessions,
   tick,
 } from '../../src/data/live.js';
-import { buildSession, NOW } from './support/builders.js';
+import { buildRequest, buildSession, NOW } from './support/builders.js';
 import { type FakeCollector, it, settle } from './support/fixtures.js';
 
 type Request = Pick<SessionRequest, 'sessionId' | 'event'>;
@@ -109,4 +109,19 @@ it('requests that fail to load are fetched again on the next tick', async ({ col
   tick();
   await settle();
   expect(waiting()).toEqual(['asked']);
+});
+
+it("the page notices without an update that a request's agent has left or returned", async ({
+  collector,
+}) => {
+  const open = serve(collector);
+  open.push(buildRequest());
+  await loadAll();
+  for (const disabledReason of ['The agent is gone.', undefined]) {
+    open[0] = buildRequest({ disabledReason });
+    await settle(3000);
+    tick();
+    await settle();
+    expect(openRequests.value[0]?.disabledReason).toBe(disabledReason);
+  }
 });

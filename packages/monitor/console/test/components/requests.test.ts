@@ -652,3 +652,20 @@ describe('the queue', () => {
     expect(cards()).toEqual(['One', 'Two']);
   });
 });
+
+it('a request shows why it has no buttons, until its agent is back', async () => {
+  await ask({ disabledReason: 'The agent is gone.' });
+  expect(pageText()).toContain('The agent is gone.');
+  expect(screen.queryAllByRole('button')).toEqual([]);
+  await ask({});
+  expect(enabledButtons()).toContain('Allow');
+});
+
+it('a half-written answer survives a reconnect of its agent', async () => {
+  const form = withFields({ id: 'name', type: 'string', label: 'Name' });
+  await ask(form);
+  await type(/Name/, 'main');
+  await ask({ ...form, disabledReason: 'The agent is gone.' });
+  await ask(form);
+  expect(screen.getByRole<HTMLInputElement>('textbox').value).toBe('main');
+});

@@ -7,9 +7,11 @@ import { expect } from 'vitest';
 import { createSampleWork } from '../../scripts/sample-work.mjs';
 import { accessibilityIssues } from '../browser/support/accessibility.js';
 import { it } from '../browser/support/fixtures.js';
-import { button } from '../browser/support/page.js';
+import { assumeConnected, button } from '../browser/support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
+
+it.beforeEach(({ page }) => assumeConnected(page));
 
 interface View {
   readonly name: string;

@@ -4,7 +4,7 @@ import type { Route } from 'playwright-core';
 import { expect, onTestFinished, vi } from 'vitest';
 
 import { it } from '../browser/support/fixtures.js';
-import { button, heading, link } from '../browser/support/page.js';
+import { assumeConnected, button, heading, link } from '../browser/support/page.js';
 import { importSample } from '../browser/support/sample-work.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
@@ -143,6 +143,7 @@ it('the page shows the same sessions as a fresh page after a restart of the coll
   open,
   page,
 }) => {
+  await assumeConnected(page);
   await importSample(collector, 'a1');
   await page.clock.install();
   await open();

@@ -5,7 +5,15 @@ import { expect } from 'vitest';
 
 import { accessibilityIssues } from '../browser/support/accessibility.js';
 import { it } from '../browser/support/fixtures.js';
-import { button, heading, link, navigate, press, role } from '../browser/support/page.js';
+import {
+  assumeConnected,
+  button,
+  heading,
+  link,
+  navigate,
+  press,
+  role,
+} from '../browser/support/page.js';
 
 skipUnless(hasChromium, NO_CHROMIUM);
 
@@ -285,6 +293,7 @@ it('a question that aepkit cannot answer has no buttons, and leads to the settin
 });
 
 it('a question without options or fields takes free text', async ({ collector, page }) => {
+  await assumeConnected(page);
   const sent = recordDecisions(page);
   await collector.send(
     'free',
@@ -301,6 +310,7 @@ it('a form with hostile names and labels stays in its card, and sends its values
   collector,
   page,
 }) => {
+  await assumeConnected(page);
   const sent = recordDecisions(page);
   const fields = [
     { id: 'parentNode', label: 'Count', type: 'number' },
@@ -328,6 +338,7 @@ it('an empty answer is not sent, and free text that equals the id of a choice is
   collector,
   page,
 }) => {
+  await assumeConnected(page);
   const sent = recordDecisions(page);
   const fields = [
     {
@@ -392,6 +403,7 @@ it('a card ignores clicks after a new message or a banner pushes it down, and af
   collector,
   page,
 }) => {
+  await assumeConnected(page);
   const expectDisabledBy = async (cause: () => Promise<unknown>): Promise<void> => {
     await button(page, 'Allow').click({ trial: true });
     await page.evaluate(`globalThis.wasDisabled = false;

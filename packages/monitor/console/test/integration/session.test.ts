@@ -4,6 +4,7 @@ import { expect } from 'vitest';
 
 import { it } from '../browser/support/fixtures.js';
 import {
+  assumeConnected,
   button,
   choose,
   heading,
@@ -41,6 +42,7 @@ it('a request is the last item of its conversation, and a button leads back to i
   open,
   page,
 }) => {
+  await assumeConnected(page);
   await open(await importSample(collector, 'a1'));
   const card = role(page, 'article', 'Request');
   await button(card, 'Allow').click({ trial: true });

@@ -106,3 +106,20 @@ it('inbox lists more requests than fit one response', async () => {
 
   expect(new Set(await listIds(endpoint)).size).toBe(205);
 });
+
+it('inbox withdraws its prompt while the agent is disconnected, and asks again afterwards', async () => {
+  await using endpoint = await startEndpoint('collector');
+  const agent = endpoint.connectAgent('my-agent', 's');
+  await ask(agent, 1);
+  const running = endpoint.aep.start(['inbox', '--interactive', '--watch']);
+  await running.output(/then Enter/);
+  await agent.close();
+  await running.output(/isn't connected/);
+  expect((await endpoint.aep.run(['inbox'])).stdout).toMatch(/isn't connected.*\n$/);
+
+  const reconnected = endpoint.connectAgent('my-agent', 's');
+  await reconnected.emit({ type: 'progress.status', seq: 10 });
+  await running.output(/Deploy[^]*isn't connected[^]*Deploy/);
+  running.stdin.end('q\n');
+  expect(await running.exit).toMatchObject({ code: 0 });
+});

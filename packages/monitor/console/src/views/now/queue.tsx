@@ -83,7 +83,7 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
       >
         {!isOpen && result === undefined && (
           <Button class="not-phone" onClick={expand}>
-            Answer
+            {nameAction(request)}
           </Button>
         )}
       </Row>
@@ -93,6 +93,10 @@ function Request({ slot, isFirst, isOldest }: RequestProps) {
       )}
     </article>
   );
+}
+
+function nameAction({ disabledReason }: SessionRequest): string {
+  return disabledReason === undefined ? 'Answer' : 'View';
 }
 
 function Time({ slot: { request, result } }: { slot: Slot }) {

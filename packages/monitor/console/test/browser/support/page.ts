@@ -62,3 +62,17 @@ export function scrollTo(inside: Locator, top: number): Promise<void> {
     box?.scrollTo(0, wanted);
   }, top);
 }
+
+/** Gives imported requests their buttons, although no agent is there to take an answer. */
+export async function assumeConnected(page: Page): Promise<void> {
+  await page.route(/\/api\/requests(?!.*state=)/, async (route) => {
+    try {
+      const response = await route.fetch();
+      const body = (await response.text()).replaceAll(/"disabledReason":"[^"]*",/g, '');
+      await route.fulfill({ response, body });
+    } catch {
+      // The collector is restarting, or the tab has closed.
+      await route.abort().catch(() => undefined);
+    }
+  });
+}

@@ -25,6 +25,7 @@ const SESSION_REQUEST = Type.Object({
   payload: nullable(prefiltered(ANY_OBJECT)),
   command: CONTENT,
   reason: CONTENT,
+  disabledReason: Type.Optional(METADATA),
   failedBefore: nullable(Type.Object({ tool: METADATA, text: CONTENT, times: NUMBER })),
 });
 /**
@@ -32,6 +33,7 @@ const SESSION_REQUEST = Type.Object({
  *
  * - `payload`: its Event's data, or null if that wasn't stored.
  * - `command`, `reason`: what a permission prompt wants to run, open or change, and why.
+ * - `disabledReason`: why no answer can reach the agent right now. It changes without an Event.
  * - `failedBefore`: the last call that failed shortly before an open request, and how many times
  *   the same input failed.
  */

@@ -6,6 +6,7 @@ import {
   createDispatcher,
   type Dispatcher,
   explainOutcome,
+  RESPOND,
 } from '@aepkit/client/control';
 import { type AepEvent, createId, type JsonObject, sourceUri } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
@@ -15,6 +16,7 @@ import { FIRST_DECISION, type FirstDecision } from '@aepkit/model/api';
 import { mayReadContent, visibleTo } from '@aepkit/model/api/server';
 import { findAllowProblem } from '@aepkit/model/preview';
 import { needsWholeText, shownIn } from '@aepkit/taxonomy';
+import { capitalize } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 import { findEvent, findSummary } from './views.js';
@@ -73,6 +75,21 @@ export async function decideRequest(input: DecisionInput): Promise<CommandOutcom
   throw new RouteError(409, 'not-accepted', explainFailure(outcome), {
     members: { outcome, first: await findFirstDecision(request, input) },
   });
+}
+
+/** Says why no answer can reach a session's agent right now, or returns undefined if one can. */
+export async function explainUnreachable(
+  hub: Pick<Hub, 'checkRoute'>,
+  { session, sender }: { readonly session: string; readonly sender: string },
+): Promise<string | undefined> {
+  const refusal = await hub.checkRoute(session, RESPOND);
+  if (refusal === undefined) return undefined;
+  if (sender === 'plugin:upstream') {
+    return 'This request was copied from an upstream collector, so answer it there.';
+  }
+  return refusal.code === 'no-route'
+    ? "The agent isn't connected, so it can't take an answer from here right now."
+    : `${capitalize(refusal.detail)}.`;
 }
 
 /** Says why an answer or a command wasn't accepted, and what to do about it. */

@@ -10,14 +10,20 @@ import { ROUTES, type Routes, type SessionRequest } from '@aepkit/model/api';
 import type { AddRoute, HandlerInput } from '@aepkit/model/api/server';
 import { BoundedMap, ownString } from '@aepkit/utils';
 
-import { decideRequest, type DecisionInput, MAX_PER_MILLISECOND } from './decisions.js';
+import {
+  decideRequest,
+  type DecisionInput,
+  explainUnreachable,
+  MAX_PER_MILLISECOND,
+} from './decisions.js';
 import { findFailureBefore } from './failure-before.js';
 import { findSession, viewEvent, viewRequest } from './views.js';
 
 /** Number of idempotency keys to remember. */
 const MAX_IDEMPOTENCY_KEYS = 1000;
 
-export function requestsRoute(api: AddRoute, history: History): void {
+/** The demo has no hub, and its agents can always be reached. */
+export function requestsRoute(api: AddRoute, history: History, hub?: Hub): void {
   api(ROUTES['GET /api/requests'], async (query, caller) => {
     const { rows, next } = await readRequestPage(history, query);
     const now = Date.now();
@@ -26,7 +32,7 @@ export function requestsRoute(api: AddRoute, history: History): void {
       (row) => query.state !== 'open' || computeOutcome(row, now) === 'open',
     );
     const requests = await Promise.all(
-      visibleRows.map((row) => viewSessionRequest(history, row, caller)),
+      visibleRows.map((row) => viewSessionRequest(history, row, caller, hub)),
     );
     return { now, next, requests: requests.sort((a, b) => b.askedAt - a.askedAt) };
   });
@@ -113,6 +119,7 @@ async function viewSessionRequest(
   history: History,
   row: StoredRow<'requests'>,
   caller: Principal,
+  hub: Hub | undefined,
 ): Promise<SessionRequest> {
   const session = await findSession(history, row.sessionId, caller);
   const stored = session && (await history.event(session.source, row.event));
@@ -123,6 +130,7 @@ async function viewSessionRequest(
     ...viewRequest(row),
     askedAt: Math.min(row.askedAt, await readFirstAskedAt(history, stored)),
     failedBefore: row.outcome === 'open' ? await findFailureBefore(history, row) : null,
+    disabledReason: await findDisabledReason(row, session, hub),
     agent: session?.agent,
     session: session?.session,
     name: session?.name,
@@ -131,6 +139,15 @@ async function viewSessionRequest(
     command: permission?.what ?? null,
     reason: permission?.why ?? null,
   };
+}
+
+async function findDisabledReason(
+  { outcome, respondVia }: StoredRow<'requests'>,
+  session: Parameters<typeof explainUnreachable>[1] | undefined,
+  hub: Hub | undefined,
+): Promise<string | undefined> {
+  if (outcome !== 'open' || respondVia !== 'control') return undefined;
+  return hub && session && (await explainUnreachable(hub, session));
 }
 
 /** An expired request is reissued in the terminal, so its wait counts from the original one. */

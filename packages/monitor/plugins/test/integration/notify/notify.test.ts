@@ -415,6 +415,10 @@ it('a request is announced once across restarts, also if it was still delayed, a
   await restart();
   await first;
   const second = ask('restart', 'make it', key);
+  // The hook reconnects during the delay.
+  await expect
+    .poll(() => collector.host.hub.checkRoute('restart', 'control.attention.respond'), PATIENCE)
+    .toBeUndefined();
   for (const fire of await delays(1)) fire();
   const { json } = await server.next();
   expect(json.session).toBe('restart');
@@ -554,4 +558,17 @@ it('a notification has no secret of its session, even at the level full, and the
   expect(buttons.map(({ label }) => label)).toEqual(['Deny']);
   await press(buttons[0]);
   await second;
+});
+
+it("a request whose agent isn't connected gets the reason instead of buttons", async () => {
+  await useWebhook({ 'notify-text': true });
+  const options = ['allow', 'deny'].map((id) => ({ id, label: id }));
+  await tell('gone', ['attention.requested'], {
+    kind: 'permission',
+    prompt: 'make',
+    respond_via: ['control'],
+    options,
+  });
+  const { text, buttons } = (await server.next()).json;
+  expect([text, buttons]).toEqual([expect.stringContaining("isn't connected"), []]);
 });

@@ -341,3 +341,24 @@ describe('the list of requests', () => {
     expect(stranger.requests).toEqual([]);
   });
 });
+
+describe('an open request', () => {
+  const CONTROL = { respond_via: ['control'] };
+
+  it('is disabled once its agent has disconnected, unless it belongs in the terminal anyway', async () => {
+    const { ask, list, disconnect } = await start();
+    const reasons = async () =>
+      (await list('')).requests.flatMap((each) => each.disabledReason ?? []);
+    await ask(CONTROL);
+    await ask();
+    expect(await reasons()).toEqual([]);
+    disconnect();
+    expect(await reasons()).toEqual([expect.stringContaining("isn't connected")]);
+  });
+
+  it('is disabled if its agent has no token', async () => {
+    const { ask, list } = await start({ hasToken: false });
+    await ask(CONTROL);
+    expect((await list('')).requests[0]?.disabledReason).toContain('without a token');
+  });
+});
