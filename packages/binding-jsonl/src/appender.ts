@@ -1,9 +1,9 @@
-import type { AepEvent } from '@aepkit/envelope';
+import type { AepEvent, Sendable } from '@aepkit/envelope';
 import { after, backgroundTimers, groupBy, serial } from '@aepkit/utils';
 
 import { JsonlWriteError, writeError } from './errors.js';
 import { type Failures, LogFile, type QueuedLine } from './log-file.js';
-import { type OutgoingEvents, outgoingLines, totalSize } from './outgoing.js';
+import { outgoingLines, totalSize } from './outgoing.js';
 import { checkCapacity } from './output-limits.js';
 import type { WriterSettings } from './writer-options.js';
 
@@ -18,7 +18,7 @@ export interface JsonlAppender extends AsyncDisposable {
    * @throws {@link JsonlWriteError} if a write fails. `failed` lists the Events that may be missing
    * @throws {@link EnvelopeError} if an Event is invalid, in which case nothing is written
    */
-  append<const T>(events: OutgoingEvents<T>): Promise<void>;
+  append<const T>(events: Sendable<T>): Promise<void>;
   /**
    * Flushes everything appended so far to disk. With `fsync: 'never'`, this doesn't cover files
    * that have been rotated, or closed because of `maxOpenFiles`.
@@ -65,7 +65,7 @@ export class Appender {
     return this.#queuedBytes;
   }
 
-  async append<const T>(events: OutgoingEvents<T>): Promise<void> {
+  async append<const T>(events: Sendable<T>): Promise<void> {
     this.#checkOpen();
     const { maxLineBytes, maxQueuedBytes, pathOf } = this.#settings;
     const callId = Symbol();

@@ -16,7 +16,7 @@ export type {
   JsonlLogOptions,
   JsonlWriterOptions,
   JsonlOutputOptions,
-  OutgoingEvent,
+  Sendable,
   JsonlWriteErrorCode,
 } from './writer.js';
 export type {

@@ -1,9 +1,9 @@
+import type { Sendable } from '@aepkit/envelope';
 import { checkLimit, checkOptionsObject } from '@aepkit/utils';
 
 import { Appender, type JsonlAppender } from './appender.js';
 import { logPath } from './file-names.js';
 import { pathOption } from './file-system.js';
-import type { OutgoingEvents } from './outgoing.js';
 import { type JsonlLogOptions, resolveWriterOptions } from './writer-options.js';
 
 const DEFAULT_MAX_OPEN_FILES = 64;
@@ -40,7 +40,7 @@ export class JsonlLog implements JsonlAppender {
     return this.#appender.queuedBytes;
   }
 
-  append<const T>(events: OutgoingEvents<T>): Promise<void> {
+  append<const T>(events: Sendable<T>): Promise<void> {
     return this.#appender.append<T>(events);
   }
 

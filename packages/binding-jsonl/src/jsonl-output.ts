@@ -1,7 +1,8 @@
+import type { Sendable } from '@aepkit/envelope';
 import { type Optional, type Resolved, resolveLimits } from '@aepkit/utils';
 
 import { JsonlWriteError, writeError } from './errors.js';
-import { type OutgoingEvents, outgoingLines, totalSize } from './outgoing.js';
+import { outgoingLines, totalSize } from './outgoing.js';
 import { checkCapacity, OUTPUT_LIMITS } from './output-limits.js';
 
 type OutputStream = NodeJS.WritableStream & { readonly writableLength?: number };
@@ -51,7 +52,7 @@ export class JsonlOutput {
    * @throws {@link JsonlWriteError} if the Events can't be written
    * @throws {@link EnvelopeError} if an Event is invalid
    */
-  async append<const T>(events: OutgoingEvents<T>): Promise<void> {
+  async append<const T>(events: Sendable<T>): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
     const { maxLineBytes, maxQueuedBytes } = this.#limits;
     const lines = outgoingLines(events, maxLineBytes);

@@ -1,8 +1,8 @@
+import type { Sendable } from '@aepkit/envelope';
 import { checkOptionsObject } from '@aepkit/utils';
 
 import { Appender, type JsonlAppender } from './appender.js';
 import { pathOption } from './file-system.js';
-import type { OutgoingEvents } from './outgoing.js';
 import { type JsonlWriterOptions, resolveWriterOptions } from './writer-options.js';
 
 /**
@@ -36,7 +36,7 @@ export class JsonlWriter implements JsonlAppender {
     return this.#appender.queuedBytes;
   }
 
-  append<const T>(events: OutgoingEvents<T>): Promise<void> {
+  append<const T>(events: Sendable<T>): Promise<void> {
     return this.#appender.append<T>(events);
   }
 

@@ -13,5 +13,5 @@ export type {
   JsonlWriterOptions,
 } from './writer-options.js';
 export type { JsonlOutputOptions } from './jsonl-output.js';
-export type { OutgoingEvent } from './outgoing.js';
+export type { Sendable } from '@aepkit/envelope';
 export type { JsonlWriteErrorCode } from './errors.js';

@@ -9,16 +9,14 @@ import {
   reportFailure,
   type Role,
   RouteError,
-  type Sendable,
   type Sink,
   type Source,
   type SourceOptions,
   subscribeToSource,
   toLimits,
-  toWireEvents,
 } from '@aepkit/binding';
-import { createId, type JsonObject, type WireEvent } from '@aepkit/envelope';
-import { SUPPORTED_VERSIONS } from '@aepkit/envelope/helpers';
+import { createId, type JsonObject, type Sendable, type WireEvent } from '@aepkit/envelope';
+import { SUPPORTED_VERSIONS, toWireEvents } from '@aepkit/envelope/helpers';
 import { defined, type Optional, withResolvers } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
 

@@ -1,34 +1,9 @@
 // What every client takes from its caller, so that a value means the same in all of them.
-import type {
-  AepEvent,
-  Capture,
-  EventFilter,
-  EventInput,
-  JsonObject,
-  PositionInput,
-  WireEvent,
-} from '@aepkit/envelope';
-import { toWireEvent } from '@aepkit/envelope/helpers';
+import type { Capture, EventFilter, JsonObject, PositionInput } from '@aepkit/envelope';
 import { errorMessage, ignoreErrors, isObject } from '@aepkit/utils';
 
 import { parseFrom } from './interest.js';
 import type { StreamRequest } from './transport.js';
-
-/** An Event or its JSON, which are validated, or a `WireEvent`, which is sent byte for byte. */
-type OutgoingEvent = string | AepEvent | WireEvent;
-
-/** One Event or a list of them. Let TypeScript infer `T`, so that they can have your own types. */
-export type Sendable<T = never> =
-  | OutgoingEvent
-  | readonly OutgoingEvent[]
-  | (T & NoInfer<T extends readonly (infer Item)[] ? readonly Checked<Item>[] : Checked<T>>);
-
-type Checked<T> = T extends WireEvent | string ? T : EventInput<T>;
-
-/** @throws EnvelopeError if one of the Events is invalid */
-export function toWireEvents(events: unknown): WireEvent[] {
-  return [events].flat().map((event) => toWireEvent(event as OutgoingEvent));
-}
 
 /** What to subscribe to (AEP-0003 §6.5). */
 export interface SubscribeRequest {

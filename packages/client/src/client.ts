@@ -1,5 +1,5 @@
-import type { Sendable } from '@aepkit/binding';
 import type { Endpoints } from '@aepkit/binding-http/client';
+import type { Sendable } from '@aepkit/envelope';
 
 import type { MemoryOptions } from './resume/memory.js';
 import type { ReconnectOptions } from './resume/reconnector.js';

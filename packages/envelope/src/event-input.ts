@@ -2,7 +2,7 @@
 // check the caller's own type, member by member.
 import type { JsonValue } from '@aepkit/utils';
 
-import type { AepEvent, ExtensionValue } from './event.js';
+import type { AepEvent, ExtensionValue, WireEvent } from './event.js';
 
 /**
  * `T` is assignable to this if it has a JSON form. That rules out anything with methods, such as a
@@ -42,3 +42,14 @@ type AsEvent<T> = Attributes & {
  * ```
  */
 export type EventInput<T = AepEvent> = T extends AsEvent<T> ? T : NoInfer<AsEvent<T>>;
+
+/** An Event or its JSON, which are validated, or a `WireEvent`, which is sent byte for byte. */
+type OutgoingEvent = string | AepEvent | WireEvent;
+
+/** One Event or a list of them. Let TypeScript infer `T`, so that they can have your own types. */
+export type Sendable<T = never> =
+  | OutgoingEvent
+  | readonly OutgoingEvent[]
+  | (T & NoInfer<T extends readonly (infer Item)[] ? readonly Checked<Item>[] : Checked<T>>);
+
+type Checked<T> = T extends WireEvent | string ? T : EventInput<T>;

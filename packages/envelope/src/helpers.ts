@@ -35,4 +35,4 @@ export {
 export { hasSessionPrefix } from './session-prefix.js';
 export { isSource } from './source.js';
 export { isRfc3339 } from './time.js';
-export { toWireEvent, wireOwnEvent } from './wire-event.js';
+export { toWireEvent, toWireEvents, wireOwnEvent } from './wire-event.js';

@@ -21,5 +21,5 @@ export type { SourceParts } from './source.js';
 export type { Capture, Severity } from './levels.js';
 export type { ParseOptions } from './parse-json.js';
 export type { EventFilter } from './event-filter.js';
-export type { EventInput } from './event-input.js';
+export type { EventInput, Sendable } from './event-input.js';
 export type { Position, PositionInput, SeqPosition, StoredPosition } from './position.js';

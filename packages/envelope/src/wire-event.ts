@@ -56,6 +56,12 @@ export function toWireEvent(
   return isWireEvent(event) ? event : wireEvent(event, options);
 }
 
+/** Like {@link toWireEvent}, for one Event or a list. */
+export function toWireEvents(events: unknown, options?: ParseOptions): WireEvent[] {
+  const list: unknown[] = Array.isArray(events) ? events : [events];
+  return list.map((event) => toWireEvent(event as AepEvent, options));
+}
+
 /**
  * Like {@link wireEvent} with the default limits, but twice as fast because it doesn't copy. Don't
  * modify the Event or its data afterwards.

@@ -2,7 +2,7 @@
 import { EventEmitter, once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 
-import type { Sendable, SubscribeRequest } from '@aepkit/binding';
+import type { SubscribeRequest } from '@aepkit/binding';
 import { receiveEvents } from '@aepkit/binding-http';
 import { discover, postEvents } from '@aepkit/binding-http/client';
 import { httpBinding } from '@aepkit/binding-http/hono';
@@ -14,6 +14,7 @@ import { openSocket } from '@aepkit/binding-ws/client';
 import { connect } from '@aepkit/client';
 import { createInbox } from '@aepkit/client/control';
 import { connect as connectHttp } from '@aepkit/client/http';
+import type { Sendable } from '@aepkit/envelope';
 import { buildEvent, buildWire } from '@aepkit/testkit';
 import express from 'express';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';

@@ -1,11 +1,6 @@
-import {
-  assertOptions,
-  type EndpointResponse,
-  ResponseError,
-  type Sendable,
-  toWireEvents,
-} from '@aepkit/binding';
-import { AEP_VERSION } from '@aepkit/envelope';
+import { assertOptions, type EndpointResponse, ResponseError } from '@aepkit/binding';
+import { AEP_VERSION, type Sendable } from '@aepkit/envelope';
+import { toWireEvents } from '@aepkit/envelope/helpers';
 import { type Optional, resolveLimits, systemTimers, withDeadline } from '@aepkit/utils';
 import {
   isWebPage,

@@ -1,11 +1,6 @@
-import {
-  assertOptions,
-  type Sendable,
-  type SubscribeRequest,
-  toStreamRequest,
-  toWireEvents,
-} from '@aepkit/binding';
-import { parseJson, SUPPORTED_VERSIONS } from '@aepkit/envelope/helpers';
+import { assertOptions, type SubscribeRequest, toStreamRequest } from '@aepkit/binding';
+import type { Sendable } from '@aepkit/envelope';
+import { parseJson, SUPPORTED_VERSIONS, toWireEvents } from '@aepkit/envelope/helpers';
 import { type Optional, resolveLimits, systemTimers, withResolvers } from '@aepkit/utils';
 
 import { CLOSE_CODES } from '../close-codes.js';
