@@ -173,7 +173,7 @@ it('the page shows the same sessions as a fresh page after a restart of the coll
   // Timers stand still during sleep.
   await page.clock.setSystemTime(Date.now());
   await page.clock.runFor(1000);
-  await page.getByText('Interrupted', { exact: true }).first().waitFor({ state: 'attached' });
+  await page.getByText('No result', { exact: true }).first().waitFor({ state: 'attached' });
   const rows = (): Promise<string[]> => page.getByRole('main').getByRole('link').allTextContents();
   const before = await rows();
   expect(await page.evaluate('globalThis.isFirstLoad')).toBe(true);

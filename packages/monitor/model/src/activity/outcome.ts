@@ -11,7 +11,7 @@ export const OUTCOME_NAMES: Readonly<Record<Outcome, string>> = {
   failed: 'Failed',
   crashed: 'Crashed',
   limited: 'Limit reached',
-  interrupted: 'Interrupted',
+  interrupted: 'No result',
 };
 
 const TURN_OUTCOMES: Readonly<Record<Turn['outcome'], Outcome | null>> = {

@@ -45,7 +45,7 @@ afterEach(async () => {
 });
 
 it('show and search name aep setup if no text is stored, and a silent turn is not working', async () => {
-  expect((await aep('show', 'bare')).stdout).toMatch(/Turn 1 [^]*Interrupted[^]*aep setup\n$/);
+  expect((await aep('show', 'bare')).stdout).toMatch(/Turn 1 [^]*No result[^]*aep setup\n$/);
   expect((await aep('search', 'zebra')).stderr).toContain('aep setup');
 });
 
@@ -69,7 +69,7 @@ it('a fresh copy of an old transcript is new only once, and search then needs no
   expect((await aep('history', 'import', '--from', 'codex', '--dry-run')).stderr).toMatch(
     /no changes\n.*The collector will add it later/,
   );
-  expect((await aep('show', 'copied')).stdout).toMatch(/Turn 1 [^]*Interrupted/);
+  expect((await aep('show', 'copied')).stdout).toMatch(/Turn 1 [^]*No result/);
   expect((await aep('search', 'zebra')).stderr).toBe('No results. Try fewer words.\n');
 });
 

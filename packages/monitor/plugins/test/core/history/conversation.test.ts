@@ -210,7 +210,7 @@ it('a turn that has fallen silent ends as interrupted', async () => {
   await add(say('Working on it'));
   vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 3_600_000 });
   onTestFinished(() => void vi.useRealTimers());
-  expect((await read()).at(-1)).toBe('end: Interrupted');
+  expect((await read()).at(-1)).toBe('end: No result');
 });
 
 it('a call that waits for permission stays above a prompt that was typed meanwhile', async () => {
