@@ -102,6 +102,9 @@ function compileMember(
 
 function compilePredicate(predicate: unknown, place: Place): Clause {
   const { key, path, budget } = place;
+  if (predicate === undefined) {
+    reject('invalid-predicate', path, 'is undefined. To match any value, leave it out');
+  }
   if (Array.isArray(predicate)) {
     if (predicate.length === 0) reject('empty-inclusion', path, 'the array must not be empty');
     budget.spendValues(predicate.length, path);

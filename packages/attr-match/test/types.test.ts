@@ -47,3 +47,11 @@ it("a severity range doesn't know pino's names", () => {
   const { matches } = compileFilter({ severity: { gte: 'warning' } });
   expect(['warn', 'error', 'fatal'].filter((severity) => matches({ severity }))).toEqual(['error']);
 });
+
+it('an optional member has to be left out, and the error says so', () => {
+  const agent = process.env.NO_SUCH_AGENT;
+  expect(compileFilter({ type: 'run.*', ...(agent && { agent }) }).source).toEqual({
+    type: 'run.*',
+  });
+  expect(() => compileFilter({ agent } as object)).toThrow(/is undefined.*leave it out/);
+});

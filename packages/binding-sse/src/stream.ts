@@ -47,7 +47,7 @@ export async function streamEvents<T>(
   const heartbeatMs = resolveHeartbeat(options);
   const caller: Pick<Caller, 'subscribe'> = {
     subscribe: (interest, sink, signal) =>
-      subscribeToSource(source as Source, { id: 'stream', interest, sink, signal }, options),
+      subscribeToSource(source, { id: 'stream', interest, sink, signal }, options),
   };
   return serveRoute('streamEvents', request, async ({ req: { raw } }) => {
     try {

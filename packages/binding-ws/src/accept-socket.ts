@@ -44,6 +44,11 @@ export interface AcceptedPeer extends Identity {
   readonly closed: Promise<void>;
 }
 
+/** All that Hono declares of the socket from `ws` in `ws.raw`, which it also marks as optional. */
+interface HonoSocket extends Pick<AcceptedSocket, 'readyState' | 'send' | 'close'> {
+  readonly on: unknown;
+}
+
 /** Set a limit to `Infinity` to disable it. */
 export interface AcceptOptions<T = never>
   extends WebSocketBindingOptions, SourceOptions, Optional<Pick<Limits, 'maxEventBytes'>> {
@@ -83,10 +88,11 @@ export interface AcceptOptions<T = never>
  * ```
  */
 export function acceptSocket<T>(
-  socket: AcceptedSocket,
+  accepted: AcceptedSocket | HonoSocket | undefined,
   options: AcceptOptions<T>,
 ): Promise<AcceptedPeer | undefined> {
-  assertWebSocket('acceptSocket', socket);
+  assertWebSocket('acceptSocket', accepted);
+  const socket = accepted as AcceptedSocket;
   assertOptions('acceptSocket(socket, { onEvents })', options, ['onEvents', 'source', 'onError']);
   const resolved = resolveBindingOptions(options, toLimits(options).maxEventBytes);
   const { capabilities = {} } = options;
@@ -124,7 +130,7 @@ export function acceptSocket<T>(
     describe: () => info,
     connect(hello, sink) {
       peer = toPeer(hello);
-      return callbackConnection({ peer, sink, server }, options as AcceptOptions);
+      return callbackConnection({ peer, sink, server }, options);
     },
     report(error) {
       // A `RouteError` is the peer's business, and it has been told.
@@ -143,9 +149,9 @@ interface ConnectionParts {
 }
 
 /** Stands in for a backend, with the user's callbacks. */
-function callbackConnection(
+function callbackConnection<T>(
   { peer, sink, server }: ConnectionParts,
-  options: AcceptOptions,
+  options: AcceptOptions<T>,
 ): Connection {
   const { onEvents, source } = options;
   const subscriptions = new Map<string, AbortController>();

@@ -93,8 +93,8 @@ interface Subscriber {
  *
  * @throws RouteError if the request is invalid, or the source refuses or fails to start
  */
-export async function subscribeToSource(
-  source: Source,
+export async function subscribeToSource<T>(
+  source: Source<T>,
   subscriber: Subscriber,
   options: SourceOptions,
 ): Promise<void> {
@@ -102,7 +102,7 @@ export async function subscribeToSource(
   const query = toQuery(subscriber, options);
   let items: SourceItems;
   try {
-    items = await source(query);
+    items = (await source(query)) as SourceItems;
     assertIterable(items);
   } catch (error) {
     // Many sources end by throwing the signal's reason.

@@ -18,13 +18,20 @@ export type AsJson<T> = unknown extends T
         ? readonly AsJson<Item>[]
         : { readonly [Name in keyof T]: AsJson<T[Name]> | undefined };
 
+/** In a variable, TypeScript widens `aep: '0.1'` to `string`, which is checked at run time. */
+type Widened<T, Name> = Name extends keyof T & ('aep' | 'severity' | 'capture')
+  ? string extends T[Name]
+    ? string
+    : never
+  : never;
+
 /** The core attributes, of which the optional ones can be `undefined`. */
-type Attributes = {
+type Attributes<T> = {
   [Name in keyof AepEvent as 'data' extends Name ? never : Name & string]:
-    AepEvent[Name] | (undefined extends AepEvent[Name] ? undefined : never);
+    AepEvent[Name] | Widened<T, Name> | (undefined extends AepEvent[Name] ? undefined : never);
 };
 
-type AsEvent<T> = Attributes & {
+type AsEvent<T> = Attributes<T> & {
   readonly [Name in keyof T]: Name extends 'data'
     ? AsJson<Exclude<T[Name] & object, readonly unknown[]>> | undefined
     : string extends Name

@@ -94,3 +94,10 @@ it('parseEvent takes an ArrayBuffer', async () => {
 it('a position without an epoch is in epoch 0', () => {
   expect(comparePositions({ seq: 1 }, { epoch: 0, seq: 2 })).toBe(-1);
 });
+
+it('an Event from a helper needs no `as const`', () => {
+  const build = () => ({ ...event, aep: '0.1', severity: 'error', capture: 'full', data: step });
+  expect(wireEvent(build()).event.severity).toBe('error');
+  // @ts-expect-error -- a literal is still checked
+  expect(() => wireEvent({ ...build(), aep: '1' })).toThrow();
+});

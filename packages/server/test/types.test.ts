@@ -10,6 +10,7 @@ import { type OpenSocket, openSocket } from '@aepkit/binding-ws/client';
 import { connect } from '@aepkit/client';
 import { connect as connectHttp } from '@aepkit/client/http';
 import type { AepEvent } from '@aepkit/envelope';
+import { upgradeWebSocket } from '@hono/node-server';
 import type { Express } from 'express';
 import type { FastifyInstance } from 'fastify';
 import type { Hono } from 'hono';
@@ -28,7 +29,7 @@ interface Step {
 
 it('every sender takes one Event or a list, with a payload typed by an interface', () => {
   expectTypeOf(async (base: AepEvent, data: Step, socket: OpenSocket, peer: AcceptedPeer) => {
-    const event = { ...base, subject: process.env.BRANCH, data };
+    const event = { ...base, aep: '0.1', subject: process.env.BRANCH, data };
     await postEvents(url, event);
     await postEvents(url, [event, base, '{}']);
     await socket.send(event);
@@ -92,4 +93,16 @@ it("the handlers take each framework's own arguments", () => {
   }).toBeFunction();
   // Next.js checks this of a route handler.
   expectTypeOf<Parameters<AepServer['fetch']>[0]>().toEqualTypeOf<Request>();
+});
+
+it("acceptSocket takes the socket in Hono's onOpen without a cast", () => {
+  expectTypeOf(() =>
+    upgradeWebSocket(() => ({
+      onOpen(_, ws) {
+        void acceptSocket(ws.raw, { onEvents: nothing });
+        // @ts-expect-error Hono's wrapper takes no listeners.
+        void acceptSocket(ws, { onEvents: nothing });
+      },
+    })),
+  ).toBeFunction();
 });
