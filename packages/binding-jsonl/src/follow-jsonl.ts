@@ -151,12 +151,14 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     const gone = await this.#openLateFiles(from.late ?? [], files);
     const resumed = await this.#openAtPosition(from, files);
     if (resumed === undefined) gone.push(from);
-    else if (resumed.path === this.#path) this.#current = resumed;
-    else this.#lateFiles.add(resumed);
+    else if (resumed.path !== this.#path) this.#lateFiles.add(resumed);
+    else if (resumed.offset > 0) this.#current = resumed;
+    // It may have been copied and truncated since, and then the copies come first.
+    else this.#next = resumed;
 
     const newer = rotated.filter((file) => modifiedMs(file) > this.#rotatedMs);
     const readable = newer.filter((file) => !isArchive(file));
-    const wasEmpty = this.#current?.offset === 0;
+    const wasEmpty = this.#next !== undefined;
     // If every file is accounted for, a new archive is usually an old file, compressed late.
     const archives = newer
       .filter(isArchive)
@@ -165,9 +167,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
 
     yield* this.#readRotated(this.#lateFiles.tails);
     if (this.#current !== undefined) {
-      yield* this.#readCopies(wasEmpty ? readable : []);
       yield this.#current.opened();
-    } else if (resumed === undefined) {
+    } else if (resumed === undefined || wasEmpty) {
       yield* this.#switchFile(readable);
     } else {
       // Use its stats from the scan, so that all the ages we compare are from the same moment.

@@ -119,6 +119,14 @@ describe('a follower that resumes', () => {
     expect((await log.follow({ from })).seen).toBe('lost');
   });
 
+  it('advances through the copy of a file that was empty', async () => {
+    await using log = await createLog('empty');
+    const first = await log.follow({});
+    log.run('add, add, copy .1, empty, add');
+    const { from } = await log.follow({ from: first.from }, { 0: 'stop' });
+    expect((await log.follow({ from })).seen).toBe('1 2');
+  });
+
   it('keeps its position if it is aborted before the first item', async () => {
     await using log = await createLog('add');
     const { from } = await log.follow({});
