@@ -3,7 +3,7 @@
 import { open } from 'node:fs/promises';
 
 import { uncompressedName } from './file-names.js';
-import { type FileEntry, fileId, readRange } from './file-system.js';
+import { type FileEntry, fileId, readRange, stableId } from './file-system.js';
 import { type FollowNote, lost } from './items.js';
 import { type JsonlPosition } from './position.js';
 
@@ -47,12 +47,18 @@ export async function findLosses(
   return unmatched.has(from) ? [lost(from), ...losses.slice(1)] : losses;
 }
 
-/** Returns the size of a gzip file's content, or `undefined` if there's no telling. */
-export async function contentSize({ path, stats }: FileEntry): Promise<number | undefined> {
-  const end = Number(stats.size);
-  if (!path.endsWith('.gz') || end < SIZE_BYTES) return undefined;
-  const file = await open(path, 'r').catch(() => undefined);
+/** Returns a file's uncompressed size, or `undefined` if there's no telling. */
+export async function contentSize(entry: FileEntry): Promise<number | undefined> {
+  const end = Number(entry.stats.size);
+  if (!isArchive(entry)) return end;
+  if (!entry.path.endsWith('.gz') || end < SIZE_BYTES) return undefined;
+  const file = await open(entry.path, 'r').catch(() => undefined);
   if (file === undefined) return undefined;
-  const bytes = await readRange(file, end - SIZE_BYTES, end).finally(() => file.close());
-  return bytes.length === SIZE_BYTES ? bytes.readUInt32LE() : undefined;
+  try {
+    const isSame = stableId({ stats: await file.stat({ bigint: true }) }) === stableId(entry);
+    const bytes = await readRange(file, end - SIZE_BYTES, end);
+    return isSame && bytes.length === SIZE_BYTES ? bytes.readUInt32LE() : undefined;
+  } finally {
+    await file.close();
+  }
 }

@@ -317,20 +317,24 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    * @param readBytes how much of its content the caller may already have received
    */
   async *#openRotated(file: FileEntry, readBytes = 0): Batches<Tail | undefined> {
-    if (this.#isOpen(file) || (await contentSize(file)) === readBytes) return undefined;
+    if (this.#isOpen(file)) return undefined;
     const id = stableId(file);
     let found: FileEntry | undefined = file;
-    while (found !== undefined && !isArchive(found)) {
-      const tail = await Tail.open(found.path, 'start', this.#settings);
-      if (tail !== undefined && stableId(tail) === id) return tail;
-      await tail?.close();
+    let size: number | undefined;
+    while (found !== undefined) {
+      size = await contentSize(found);
+      if (!isArchive(found)) {
+        const tail = await Tail.open(found.path, 'start', this.#settings);
+        if (tail !== undefined && stableId(tail) === id) return tail;
+        await tail?.close();
+      } else if (size !== undefined) break;
       // While the caller was busy, another rotation may have renamed `log.1` to `log.2`.
       const tried: string = found.path;
       found = (await this.#watcher.rotatedFiles()).find(
         (each) => stableId(each) === id && each.path !== tried,
       );
     }
-    yield [lost({ file: fileId(file.stats), offset: 0 })];
+    if (size !== 0 && size !== readBytes) yield [lost({ file: fileId(file.stats), offset: 0 })];
     return undefined;
   }
 

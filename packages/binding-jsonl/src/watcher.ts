@@ -18,6 +18,9 @@ import {
 import type { FollowSettings } from './follow-options.js';
 import type { FollowNote } from './items.js';
 
+/** Without a limit, a dangling symlink would make a scan start over forever. */
+const MAX_RESCANS = 3;
+
 export type WakeReason = 'poll' | 'change';
 
 /** Detects changes to a log and its rotated files, using `fs.watch` and polling. */
@@ -121,7 +124,7 @@ export class Watcher {
   }
 
   /** Returns the rotated files, oldest first. An archive only counts once its original is gone. */
-  async rotatedFiles(): Promise<FileEntry[]> {
+  async rotatedFiles(retries: number = MAX_RESCANS): Promise<FileEntry[]> {
     const { listSiblings } = this.#settings;
     const files = new Map<string, FileEntry>();
     for (const log of this.#paths) {
@@ -133,10 +136,14 @@ export class Watcher {
         const path = join(dirname(log), name);
         if (files.has(uncompressedName(path))) continue;
         const stats = await statPath(path);
+        // It has just been renamed or compressed, so the list lacks its new name.
+        if (stats === undefined && retries > 0) return this.rotatedFiles(retries - 1);
         if (stats?.isFile() === true) files.set(path, { path, stats });
       }
     }
-    return [...files.values()].sort(compareAge);
+    // A file that's renamed during the scan can turn up under both names.
+    const byId = new Map([...files.values()].map((file) => [stableId(file), file]));
+    return [...byId.values()].sort(compareAge);
   }
 
   async #watchFolders(): Promise<void> {

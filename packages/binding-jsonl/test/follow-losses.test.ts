@@ -1,4 +1,5 @@
 import fs from 'node:fs';
+import { dirname } from 'node:path';
 import { gzipSync } from 'node:zlib';
 
 import { buildSession, tempDir } from '@aepkit/testkit';
@@ -149,6 +150,9 @@ describe('a running follower', () => {
     ['add', { 0: 'add, copy .1, empty, gzip .1, add' }, '0 truncated lost 2'],
     ['add', { 0: 'copy .1, empty, gzip .1, add' }, '0 truncated 1'],
     ['add', { 0: 'move .1, add', 1: 'add .1, empty .1', lost: 'add' }, '0 1 lost 3'],
+    ['add', { 0: 'copy .2, empty, copy .1, gzip .2, gzip .1, add' }, '0 truncated 1'],
+    ['add', { 0: 'move .2, empty, move .1, add', rotated: 'gzip .1' }, '0 1'],
+    ['add', { 0: 'move .3, empty, move .1, gzip .1, add', rotated: 'shift .1.gz .2.gz' }, '0 1'],
     ['empty', { opened: 'add, copy .1, empty' }, '0'],
     ['empty', { opened: 'add, copy .1, empty, add' }, '0 1'],
   ])('after "%s" and then %j yields "%s"', async (before, changes, expected) => {
@@ -158,6 +162,17 @@ describe('a running follower', () => {
       { ...changes, [expected.slice(-1)]: 'stop' },
     );
     expect(seen).toBe(expected);
+  });
+
+  it('recognizes a copy that is compressed during a scan', async () => {
+    await using log = await createLog('add');
+    const listSiblings = (path: string) => {
+      const names = fs.readdirSync(dirname(path));
+      if (names.includes('a.jsonl.1')) log.run('gzip .1');
+      return Promise.resolve(names);
+    };
+    const { seen } = await log.follow({ listSiblings }, { 0: 'copy .1, empty' });
+    expect(seen).toBe('0 truncated');
   });
 
   it('keeps a rotated file open for as long as it grows', async () => {
