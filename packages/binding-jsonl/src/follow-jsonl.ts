@@ -287,6 +287,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     // Spare the scan if it still has what it was opened with.
     if (size > 0n && now?.size === size && now.mtimeNs === mtimeNs) return;
     const rotated = await this.#watcher.rotatedFiles();
+    // A copy that has only just begun must still count as new once it's complete.
+    if (now?.size !== 0n && rotated.at(-1)?.stats.size === 0n) rotated.pop();
     // Check after the scan, or files that were renamed in between would be taken for copies.
     const stats = await statRegularFile(this.#path);
     if (stats === undefined || fileId(stats) !== this.#current.id) return;

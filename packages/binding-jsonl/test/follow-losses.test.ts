@@ -154,6 +154,7 @@ describe('a running follower', () => {
     ['add', { 0: 'move .2, empty, move .1, add', rotated: 'gzip .1' }, '0 1'],
     ['add', { 0: 'move .3, empty, move .1, gzip .1, add', rotated: 'shift .1.gz .2.gz' }, '0 1'],
     ['empty', { opened: 'add, copy .1, empty' }, '0'],
+    ['empty', { opened: 'add, empty .1', 0: 'add, copy .1, empty, add' }, '0 truncated 1 2'],
     ['empty', { opened: 'add, copy .1, empty, add' }, '0 1'],
   ])('after "%s" and then %j yields "%s"', async (before, changes, expected) => {
     await using log = await createLog(before);
