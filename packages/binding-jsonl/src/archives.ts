@@ -3,7 +3,7 @@
 import { open } from 'node:fs/promises';
 
 import { uncompressedName } from './file-names.js';
-import { type FileEntry, fileId, readRange, stableId } from './file-system.js';
+import { type FileEntry, fileId, modifiedMs, readRange, stableId } from './file-system.js';
 import { type FollowNote, lost } from './items.js';
 import { type JsonlPosition } from './position.js';
 
@@ -34,6 +34,7 @@ export async function findLosses(
   from: JsonlPosition,
   gone: readonly JsonlPosition[],
   archives: readonly FileEntry[],
+  rotated: readonly FileEntry[],
 ): Promise<FollowNote[]> {
   const unmatched = new Set(gone);
   const losses: FollowNote[] = [];
@@ -43,6 +44,9 @@ export async function findLosses(
     if (match !== undefined) unmatched.delete(match);
     else if (size !== 0) losses.push(lost({ file: fileId(archive.stats), offset: 0 }));
   }
+  // While the path was missing, `from` was in the newest rotated file, so its archive isn't new.
+  const newest = rotated.find((file) => isArchive(file) && modifiedMs(file) === from.rotatedMs);
+  if (from.offset > 0 && newest && (await contentSize(newest)) === from.offset) return losses;
   // The first of those archives would be the same file.
   return unmatched.has(from) ? [lost(from), ...losses.slice(1)] : losses;
 }

@@ -163,7 +163,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     const archives = newer
       .filter(isArchive)
       .filter((file) => gone.length > 0 || wasEmpty || isWrittenAfter(file, resumed));
-    yield await findLosses(from, gone, archives);
+    yield await findLosses(from, gone, archives, rotated);
 
     yield* this.#readRotated(this.#lateFiles.tails);
     if (this.#current !== undefined) {

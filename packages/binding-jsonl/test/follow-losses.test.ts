@@ -128,6 +128,13 @@ describe('a follower that resumes', () => {
     expect((await log.follow({ from })).seen).toBe('1 2');
   });
 
+  it('reports no loss if it had finished a rotated file while the path was missing', async () => {
+    await using log = await createLog('add, move .1');
+    const { from } = await log.follow({ from: 'oldest' });
+    log.run('gzip .1, add');
+    expect((await log.follow({ from })).seen).toBe('1');
+  });
+
   it('keeps its position if it is aborted before the first item', async () => {
     await using log = await createLog('add');
     const { from } = await log.follow({});
