@@ -292,7 +292,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     // Check after the scan, or files that were renamed in between would be taken for copies.
     const stats = await statRegularFile(this.#path);
     if (stats === undefined || fileId(stats) !== this.#current.id) return;
-    yield* this.#readCopies(await this.#watcher.takeNewRotations(rotated, this.#openFiles()));
+    const copies = await this.#watcher.takeNewRotations(rotated, this.#openFiles());
+    yield* this.#readCopies(copies);
+    if (copies.length > 0) yield* this.#checkEmptyFile();
   }
 
   /** With copy-and-truncate rotation, the copies have the lines written since our last read. */
@@ -300,7 +302,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     for (const file of copies) {
       const copy =
         (position && (await this.#openAtPosition(position, [file]))) ??
-        (yield* this.#openRotated(file, position?.offset));
+        (yield* this.#openRotated(file, file === copies[0] ? position?.offset : 0));
       if (copy === undefined) continue;
       try {
         if (copy.stats.size > copy.offset) yield copy.opened();

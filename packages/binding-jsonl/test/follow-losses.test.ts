@@ -161,6 +161,12 @@ describe('a running follower', () => {
     ['add', { 0: 'move .2, empty, move .1, add', rotated: 'gzip .1' }, '0 1'],
     ['add', { 0: 'move .3, empty, move .1, gzip .1, add', rotated: 'shift .1.gz .2.gz' }, '0 1'],
     ['empty', { opened: 'add, copy .1, empty' }, '0'],
+    ['empty', { opened: 'add, copy .1, empty', 0: 'add, copy .2, empty, add' }, '0 1 2'],
+    [
+      'add, empty, add',
+      { 1: 'copy .1, empty, add, copy .2, empty, gzip .2, add' },
+      '1 truncated lost 3',
+    ],
     ['empty', { opened: 'add, empty .1', 0: 'add, copy .1, empty, add' }, '0 truncated 1 2'],
     ['empty', { opened: 'add, copy .1, empty, add' }, '0 1'],
   ])('after "%s" and then %j yields "%s"', async (before, changes, expected) => {
