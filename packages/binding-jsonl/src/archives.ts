@@ -40,7 +40,7 @@ export async function findLosses(
   const losses: FollowNote[] = [];
   for (const archive of archives) {
     const size = await contentSize(archive);
-    const match = [...unmatched].find(({ offset }) => offset === size);
+    const match = [...unmatched].findLast(({ offset }) => offset === size);
     if (match !== undefined) unmatched.delete(match);
     else if (size !== 0) losses.push(lost({ file: fileId(archive.stats), offset: 0 }));
   }

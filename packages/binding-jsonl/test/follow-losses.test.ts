@@ -135,6 +135,13 @@ describe('a follower that resumes', () => {
     expect((await log.follow({ from })).seen).toBe('1');
   });
 
+  it('reports no loss for an empty file that followed another', async () => {
+    await using log = await createLog('empty, move .1, empty');
+    const { from } = await log.follow({ from: 'oldest' });
+    log.run('move .2, add, gzip .1, gzip .2');
+    expect((await log.follow({ from })).seen).toBe('0');
+  });
+
   it('keeps its position if it is aborted before the first item', async () => {
     await using log = await createLog('add');
     const { from } = await log.follow({});
