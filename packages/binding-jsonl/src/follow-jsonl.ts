@@ -300,9 +300,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   /** With copy-and-truncate rotation, the copies have the lines written since our last read. */
   async *#readCopies(copies: readonly FileEntry[], position?: JsonlPosition): Batches {
     for (const file of copies) {
-      const copy =
-        (position && (await this.#openAtPosition(position, [file]))) ??
-        (yield* this.#openRotated(file, file === copies[0] ? position?.offset : 0));
+      // An archive is only matched by its size, which a later copy could have by chance.
+      const mayMatch = file === copies[0] || !isArchive(file);
+      const copy = yield* this.#openRotated(file, mayMatch ? position : undefined);
       if (copy === undefined) continue;
       try {
         if (copy.stats.size > copy.offset) yield copy.opened();
@@ -316,11 +316,11 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   }
 
   /**
-   * Opens a file from a scan at its start, or reports it as lost.
+   * Opens a file from a scan, or reports it as lost.
    *
-   * @param readBytes how much of its content the caller may already have received
+   * @param position where to start if the content matches, rather than at 0
    */
-  async *#openRotated(file: FileEntry, readBytes = 0): Batches<Tail | undefined> {
+  async *#openRotated(file: FileEntry, position?: JsonlPosition): Batches<Tail | undefined> {
     if (this.#isOpen(file)) return undefined;
     const id = stableId(file);
     let found: FileEntry | undefined = file;
@@ -328,7 +328,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     while (found !== undefined) {
       size = await contentSize(found);
       if (!isArchive(found)) {
-        const tail = await Tail.open(found.path, 'start', this.#settings);
+        const tail =
+          (position && (await Tail.open(found.path, position, this.#settings))) ??
+          (await Tail.open(found.path, 'start', this.#settings));
         if (tail !== undefined && stableId(tail) === id) return tail;
         await tail?.close();
       } else if (size !== undefined) break;
@@ -338,7 +340,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
         (each) => stableId(each) === id && each.path !== tried,
       );
     }
-    if (size !== 0 && size !== readBytes) yield [lost({ file: fileId(file.stats), offset: 0 })];
+    if (size !== 0 && size !== position?.offset) {
+      yield [lost({ file: fileId(file.stats), offset: 0 })];
+    }
     return undefined;
   }
 

@@ -132,18 +132,21 @@ export class Watcher {
       const rotatedNames = names.filter((name) =>
         isRotatedName(uncompressedName(name), basename(log)),
       );
-      for (const name of rotatedNames.sort()) {
+      const originals = new Set(
+        rotatedNames.sort().filter((name) => uncompressedName(name) === name),
+      );
+      const archives = rotatedNames.filter((name) => !originals.has(uncompressedName(name)));
+      // In the other order, we could find both a file and the archive that has replaced it.
+      for (const name of [...archives, ...originals]) {
         const path = join(dirname(log), name);
-        if (files.has(uncompressedName(path))) continue;
         const stats = await statPath(path);
         // It has just been renamed or compressed, so the list lacks its new name.
         if (stats === undefined && retries > 0) return this.rotatedFiles(retries - 1);
-        if (stats?.isFile() === true) files.set(path, { path, stats });
+        // A file that's renamed during the scan can turn up under both names.
+        if (stats?.isFile() === true) files.set(stableId({ stats }), { path, stats });
       }
     }
-    // A file that's renamed during the scan can turn up under both names.
-    const byId = new Map([...files.values()].map((file) => [stableId(file), file]));
-    return [...byId.values()].sort(compareAge);
+    return [...files.values()].sort(compareAge);
   }
 
   async #watchFolders(): Promise<void> {
