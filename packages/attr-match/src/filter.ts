@@ -1,11 +1,15 @@
-import { type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, type WireEvent } from '@aepkit/envelope';
 import { checkUnwrapped } from '@aepkit/envelope/helpers';
 
 import { type Clause, everyClause, type FilterPredicate, type FilterSource } from './clause.js';
 import { explainClause, type Explanation } from './explain.js';
 
 /** Any record but a `WireEvent`, whose attributes are one level down. */
-export type Unwrapped<T> = T extends WireEvent ? T['event'] : T;
+export type Unwrapped<T> =
+  | (T extends WireEvent ? T['event'] : T)
+  // These are for generic callers, where TypeScript can't decide that condition.
+  | AepEvent
+  | (object & { readonly json?: never });
 
 /**
  * An immutable, compiled filter (AEP-0003 §6), as returned by `compileFilter` and `parseFilter`.

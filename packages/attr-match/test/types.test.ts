@@ -1,4 +1,4 @@
-import { wireEvent } from '@aepkit/envelope';
+import { type AepEvent, wireEvent } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
 import { compileFilter, FilterIndex } from '../src/index.js';
@@ -54,4 +54,11 @@ it('an optional member has to be left out, and the error says so', () => {
     type: 'run.*',
   });
   expect(() => compileFilter({ agent } as object)).toThrow(/is undefined.*leave it out/);
+});
+
+it('generic code can match its Events and its records', () => {
+  const filter = compileFilter({ agent: 'ci' });
+  const events = <E extends AepEvent>(all: E[]) => all.filter((each) => filter.matches(each));
+  const records = <R extends object>(all: R[]) => all.filter((each) => filter.matches(each));
+  expect([events([]), records([{ agent: 'ci' }, {}])]).toEqual([[], [{ agent: 'ci' }]]);
 });

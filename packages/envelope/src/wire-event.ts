@@ -33,7 +33,7 @@ import { stringify } from './write-json.js';
  * ```
  */
 export function wireEvent<const T = AepEvent>(
-  input: EventInput<T>,
+  input: AepEvent | EventInput<T>,
   options?: ParseOptions,
 ): WireEvent {
   const event = input as AepEvent;

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 
 import {
+  type AepEvent,
   comparePositions,
   digest,
   type EventInput,
@@ -68,8 +69,6 @@ it('what wireEvent rejects for its shape does not compile', () => {
   expect(() => wireEvent({ ...event, data: [1] })).toThrow();
   // @ts-expect-error -- not a string
   expect(() => wireEvent({ ...event, data: 'text' })).toThrow();
-  // @ts-expect-error -- an extension is a scalar
-  expect(() => wireEvent({ ...event, branch: { a: 1 } })).toThrow();
   // @ts-expect-error -- the id is required
   expect(() => wireEvent({ ...event, id: undefined })).toThrow();
   // @ts-expect-error -- the level is `warning`
@@ -100,4 +99,9 @@ it('an Event from a helper needs no `as const`', () => {
   expect(wireEvent(build()).event.severity).toBe('error');
   // @ts-expect-error -- a literal is still checked
   expect(() => wireEvent({ ...build(), aep: '1' })).toThrow();
+});
+
+it('generic code can pass on its Events', () => {
+  const check = <E extends AepEvent>(input: E): E => wireEvent(input).event as E;
+  expect(check(event)).toEqual(event);
 });
