@@ -69,6 +69,22 @@ export const scenarios = [
       await t.agree('after the build', steps.IDLE);
     },
   },
+  {
+    name: 'both-terminals-work',
+    agents: ['claude', 'opencode'],
+    expects: 'A session is working until both of its terminals are done.',
+    async run(t) {
+      const [first] = await openTwice(t);
+      await steps.startBuilding(t);
+      t.terminal = first;
+      await t.say('Count the refunds', [{ text: 'There are three.' }]);
+      await t.idle('There are three.');
+      const turns = ['finished', 'finished', 'unfinished', 'finished'];
+      await t.keeps('after the quick turn', { ...steps.WORKING, turns });
+      t.finish('build.sh');
+      await t.agree('after the build', steps.IDLE);
+    },
+  },
   ...['first', 'second'].map((which) => ({
     name: `${which}-terminal-closes`,
     agents: ['claude', 'codex-shared', 'opencode', 'opencode2'],

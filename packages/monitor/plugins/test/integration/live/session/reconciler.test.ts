@@ -544,6 +544,14 @@ describe.each(['claude-code', 'codex', 'opencode'])('two processes of %s', (agen
     expect(live.running()?.observe().state).toBe('unknown');
   });
 
+  it('between turns, the process that is still working is followed', async () => {
+    const { live, first, second } = await startTwo();
+    await live.send([second, 'SessionStart']);
+    await live.hook(second.name, 'UserPromptSubmit', { prompt: 'Commit' });
+    await live.send([second, 'Stop']);
+    await expect.poll(() => live.look().then(() => live.running()?.process)).toBe(first.name);
+  });
+
   it("the terminal that reopened a session doesn't count once its agent has called", async () => {
     const { live, first, second } = await startTwo();
     await live.send([first, 'SessionEnd']);
