@@ -9,7 +9,10 @@ interface HonoContext {
 }
 
 interface FastifyRequest {
-  readonly raw: NodeRequest;
+  readonly raw: NodeRequest & {
+    readonly socket: { readonly destroyed: boolean };
+    once(event: 'close', listener: () => void): unknown;
+  };
   readonly method: string;
   readonly url: string;
   readonly signal?: AbortSignal;
@@ -75,6 +78,16 @@ function fromFastify({ raw: incoming, method, url, signal }: FastifyRequest): Ro
     // `Headers` rejects the pseudo-headers of HTTP/2.
     if (!name.startsWith(':')) headers.set(name, String(value));
   }
-  const init = { method, headers, signal: signal ?? null };
-  return { req: { raw: new Request(new URL(url, 'http://localhost'), init) }, env: { incoming } };
+
+  // Fastify's signal is new in 5.8, and misses a client that left during an earlier hook.
+  const closed = new AbortController();
+  const close = (): void => closed.abort();
+  signal?.addEventListener('abort', close);
+  incoming.once('close', close);
+  if (incoming.socket.destroyed) close();
+
+  const raw = new Request(new URL(url, 'http://localhost'), { method, headers });
+  // The constructor would only follow the signal until the request is garbage collected.
+  Object.defineProperty(raw, 'signal', { value: closed.signal });
+  return { req: { raw }, env: { incoming } };
 }

@@ -217,13 +217,17 @@ describe('in Fastify', () => {
     expect(text).toContain(wire.json);
   });
 
-  it('a source learns that its reader has left', async () => {
+  it.each([
+    ['with', 'request'],
+    ['without', "Object.defineProperty(request, 'signal', {})"],
+  ])('%s request.signal, a source learns that its reader has left', async (_, argument) => {
     const called = Promise.withResolvers<SourceQuery>();
     const follow = (_from: unknown, query: SourceQuery) => {
       called.resolve(query);
       return once(query.signal, 'abort').then(() => []);
     };
-    const { origin } = await run('Fastify', snippet('packages/binding-sse/README.md', 'Fastify'), {
+    const code = snippet('packages/binding-sse/README.md', 'Fastify');
+    const { origin } = await run('Fastify', code.replace('(request,', `(${argument},`), {
       modules: { ...modules, './events.mjs': { buffer: { follow } } },
     });
     const request = get(`${origin}/stream`).on('error', () => undefined);
