@@ -16,6 +16,7 @@ type FastifyRequest = Extract<RouteRequest, { raw: unknown }>;
 
 interface FastifyReply extends Pick<ServerResponse, 'getHeader'> {
   readonly raw: Pick<ServerResponse, 'headersSent'>;
+  readonly sent: boolean;
   hijack(): unknown;
   send(payload: unknown): unknown;
 }
@@ -72,6 +73,8 @@ export function mountAt(basePath: string, routes: Hono, takesUpgrades: () => boo
   async function respondInFastify(request: FastifyRequest, reply: FastifyReply): Promise<void> {
     const env = { incoming: request.raw, outgoing: reply.raw };
     const response = await serveRoute('aep.handle', request, ({ req }) => app.fetch(req.raw, env));
+    // After a timeout, Fastify would drop the body unread, and a stream would stay subscribed.
+    if (reply.sent) return response.body?.cancel();
     // Fastify's `handlerTimeout` aborts this signal, and then cuts any stream that isn't hijacked.
     request.signal?.addEventListener('abort', () => {
       if (reply.raw.headersSent) reply.hijack();

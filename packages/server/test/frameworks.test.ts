@@ -4,6 +4,7 @@ import { get, IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
 
+import type { Caller } from '@aepkit/binding';
 import { receiveEvents } from '@aepkit/binding-http';
 import { postEvents } from '@aepkit/binding-http/client';
 import { type SourceQuery, streamEvents } from '@aepkit/binding-sse';
@@ -235,6 +236,19 @@ describe('in Fastify', () => {
     request.destroy();
     await once(signal, 'abort');
     expect((await fetch(`${origin}/stream`, { method: 'HEAD' })).status).toBe(404);
+  });
+
+  it('a stream whose login outlasts handlerTimeout is unsubscribed', async () => {
+    const aep = create();
+    const admitted = Promise.withResolvers<Caller>();
+    vi.spyOn(aep.backend, 'admit').mockReturnValue(admitted.promise);
+    const app = Fastify({ handlerTimeout: 1 }).addHook('onRequest', aep.handle);
+    onTestFinished(() => app.close());
+    expect((await fetch(`${await app.listen()}/aep/stream`)).status).toBe(503);
+
+    const subscribe = vi.fn<Caller['subscribe']>();
+    admitted.resolve({ subscribe } as never);
+    await expect.poll(() => subscribe.mock.lastCall?.[2].aborted).toBe(true);
   });
 
   it('an Event that is too large gets its 413', async () => {
