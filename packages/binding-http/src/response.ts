@@ -2,13 +2,15 @@ import type { IncomingMessage } from 'node:http';
 import { setImmediate } from 'node:timers/promises';
 
 import type { RouteError } from '@aepkit/binding';
-import { systemTimers, within } from '@aepkit/utils';
+import { after, backgroundTimers, systemTimers, within } from '@aepkit/utils';
 
 import { hasBody, type RequestView } from './request.js';
 
 /** Limits on draining the body of a rejected request. */
 const LINGER_BYTES = 64 * 1024 ** 2;
 const LINGER_MS = 3_000;
+/** How long the server then has to finish the response and close the connection by itself. */
+const CLOSE_GRACE_MS = 500;
 
 /** Acknowledges that all the Events of a request are stored (AEP-0003 §3.2). */
 export function receipt(accepted: number, cors?: Record<string, string>): Response {
@@ -55,6 +57,10 @@ export async function errorResponse(
     async start(controller) {
       controller.enqueue(bytes);
       await within(systemTimers, LINGER_MS, discardBody(upload));
+      // Fastify strips `Connection: close` from a `Response`, and would keep reading forever.
+      after(backgroundTimers, CLOSE_GRACE_MS, () => {
+        if (needsDraining(upload)) upload.destroy();
+      });
       controller.close();
     },
   });

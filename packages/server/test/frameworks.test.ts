@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { get, IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
+import { pipeline } from 'node:stream/promises';
 import { gzipSync } from 'node:zlib';
 
 import type { Caller } from '@aepkit/binding';
@@ -249,6 +250,20 @@ describe('in Fastify', () => {
     const subscribe = vi.fn<Caller['subscribe']>();
     admitted.resolve({ subscribe } as never);
     await expect.poll(() => subscribe.mock.lastCall?.[2].aborted).toBe(true);
+  });
+
+  it('a refused upload that never ends is cut off', async () => {
+    const code = snippet('packages/server/README.md', 'Fastify');
+    const { origin } = await run('Fastify', code, { modules });
+    const socket = new Socket().connect(Number(new URL(origin).port), '127.0.0.1');
+    const response = once(socket, 'data');
+    function* upload() {
+      yield `POST /aep/events HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${2 ** 50}\r\n\r\n`;
+      const chunk = Buffer.alloc(2 ** 20);
+      for (;;) yield chunk;
+    }
+    await expect(pipeline(upload, socket)).rejects.toThrow();
+    expect(String(await response)).toContain('401');
   });
 
   it('an Event that is too large gets its 413', async () => {
