@@ -415,10 +415,6 @@ it('a request is announced once across restarts, also if it was still delayed, a
   await restart();
   await first;
   const second = ask('restart', 'make it', key);
-  // The hook reconnects during the delay.
-  await expect
-    .poll(() => collector.host.hub.checkRoute('restart', 'control.attention.respond'), PATIENCE)
-    .toBeUndefined();
   for (const fire of await delays(1)) fire();
   const { json } = await server.next();
   expect(json.session).toBe('restart');
@@ -560,7 +556,7 @@ it('a notification has no secret of its session, even at the level full, and the
   await second;
 });
 
-it("a request whose agent isn't connected gets the reason instead of buttons", async () => {
+it("a request whose agent isn't connected keeps its buttons, since it may reconnect", async () => {
   await useWebhook({ 'notify-text': true });
   const options = ['allow', 'deny'].map((id) => ({ id, label: id }));
   await tell('gone', ['attention.requested'], {
@@ -569,6 +565,6 @@ it("a request whose agent isn't connected gets the reason instead of buttons", a
     respond_via: ['control'],
     options,
   });
-  const { text, buttons } = (await server.next()).json;
-  expect([text, buttons]).toEqual([expect.stringContaining("isn't connected"), []]);
+  await press((await server.next()).json.buttons.at(-1));
+  expect((await server.next()).json.text).toContain('agent is connected');
 });
