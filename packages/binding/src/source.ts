@@ -56,8 +56,11 @@ export type StreamItem =
   | { readonly type: 'event'; readonly wire: WireEvent }
   | { readonly type: 'exhausted'; readonly earliest: Position };
 
-/** A string is an Event's JSON. Strings and plain Events are validated before they're sent. */
-export type SourceItem = string | AepEvent | WireEvent | StreamItem;
+/**
+ * A string is an Event's JSON. Strings and plain Events are validated before they're sent.
+ * `withheld`, which `readStream` may yield, is about your own token, and isn't passed on.
+ */
+export type SourceItem = string | AepEvent | WireEvent | StreamItem | { readonly type: 'withheld' };
 
 type Items<T> = AsyncIterable<T> | Iterable<T>;
 type Checked<T> = T extends SourceItem ? T : EventInput<T>;
@@ -171,6 +174,7 @@ async function deliver(
       const next = await abortable(Promise.resolve(iterator.next()), signal);
       if (next === undefined || signal.aborted) return undefined;
       if (next.done === true) return 'replay-complete';
+      if (own(next.value, 'type') === 'withheld') continue;
       const item = toStreamItem(next.value);
       if (item.type === 'exhausted') sink.exhausted(item.earliest, id);
       // Only `write` says whether the sink is full, so assume that it is after a gap marker.
@@ -191,7 +195,7 @@ async function drainsInTime(sink: Sink, signal: AbortSignal): Promise<boolean> {
 function toStreamItem(item: SourceItem): StreamItem {
   if (isStreamItem(item)) return item;
   // The size was limited when the Event was accepted.
-  return { type: 'event', wire: toWireEvent(item, { maxBytes: Infinity }) };
+  return { type: 'event', wire: toWireEvent(item as AepEvent, { maxBytes: Infinity }) };
 }
 
 /** An Event can't be mistaken for one, because its `type` always has a dot. */

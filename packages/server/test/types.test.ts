@@ -10,11 +10,12 @@ import { type OpenSocket, openSocket } from '@aepkit/binding-ws/client';
 import { connect } from '@aepkit/client';
 import { connect as connectHttp } from '@aepkit/client/http';
 import type { AepEvent } from '@aepkit/envelope';
+import { buildWire } from '@aepkit/testkit';
 import { upgradeWebSocket } from '@hono/node-server';
 import type { Express } from 'express';
 import type { FastifyInstance } from 'fastify';
 import type { Hono } from 'hono';
-import { expectTypeOf, it } from 'vitest';
+import { expect, expectTypeOf, it } from 'vitest';
 import type { WebSocket } from 'ws';
 
 import { type AepServer, createServer } from '../src/index.js';
@@ -105,4 +106,11 @@ it("acceptSocket takes the socket in Hono's onOpen without a cast", () => {
       },
     })),
   ).toBeFunction();
+});
+
+it('a stream that is read can be served again', async () => {
+  expectTypeOf(() => streamEvents(new Request(url), () => readStream(url))).toBeFunction();
+  const wire = buildWire();
+  const response = await streamEvents(new Request(url), () => [{ type: 'withheld' }, wire]);
+  expect(await response.text()).toContain(wire.json);
 });

@@ -52,12 +52,12 @@ export class CborWriter {
   }
 
   /** Returns a copy of the header. */
-  toHeader(): Uint8Array {
+  toHeader(): Uint8Array<ArrayBuffer> {
     return this.#bytes.slice(HEADER_START, this.#position);
   }
 
   /** Returns a copy of the header, preceded by the preamble for a frame kind (weida §3). */
-  toFrame(kind: number): Uint8Array {
+  toFrame(kind: number): Uint8Array<ArrayBuffer> {
     const lengthBytes = this.length < ONE_BYTE_VARINT_LIMIT ? 1 : 2;
     const lengthAt = HEADER_START - lengthBytes;
     if (lengthBytes === 1) this.#view.setUint8(lengthAt, this.length);

@@ -52,7 +52,7 @@ const writer = new CborWriter();
  * encodeFrame({ kind: 'DATA', endpoint: '/t' }); // 57 01 05 a1 00 62 2f 74
  * ```
  */
-export function encodeFrame(frame: Frame, options?: EncodeOptions): Uint8Array {
+export function encodeFrame(frame: Frame, options?: EncodeOptions): Uint8Array<ArrayBuffer> {
   if ((frame as { payload?: unknown }).payload !== undefined) {
     throw new TypeError('pass only the frame, and send its payload after the bytes that you get');
   }
@@ -61,7 +61,7 @@ export function encodeFrame(frame: Frame, options?: EncodeOptions): Uint8Array {
 }
 
 /** Encodes only the header, so that it can be compared with other CBOR encoders. */
-export function encodeHeader(frame: Frame, options?: EncodeOptions): Uint8Array {
+export function encodeHeader(frame: Frame, options?: EncodeOptions): Uint8Array<ArrayBuffer> {
   writeHeader(frame, options);
   return writer.toHeader();
 }

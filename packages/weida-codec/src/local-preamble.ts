@@ -27,7 +27,7 @@ const ROLES = Object.keys(FIRST_BYTE) as LocalPreamble['role'][];
  * @throws RangeError if the token isn't 16 bytes long
  * @throws TypeError if the role is unknown, or the token isn't a `Uint8Array`
  */
-export function encodeLocalPreamble(preamble: LocalPreamble): Uint8Array {
+export function encodeLocalPreamble(preamble: LocalPreamble): Uint8Array<ArrayBuffer> {
   if (!ROLES.includes(preamble.role)) {
     throw new TypeError('the role must be control, transfer or reverse');
   }

@@ -29,7 +29,7 @@ const IS_LITTLE_ENDIAN = true;
  * @throws RangeError if the payload is 2^32 bytes or longer, or the code isn't a {@link Uint}
  * @throws TypeError if the payload isn't a `Uint8Array`
  */
-export function encodePipeChunk(chunk: PipeEvent): Uint8Array {
+export function encodePipeChunk(chunk: PipeEvent): Uint8Array<ArrayBuffer> {
   if (chunk.type === 'fin') return Uint8Array.of(CHUNK.fin);
   if (chunk.type === 'reset') {
     if (!isUint(chunk.code)) throw new RangeError('the code must be an unsigned 64-bit integer');

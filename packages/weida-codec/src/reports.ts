@@ -57,7 +57,7 @@ export interface CursorRecord {
  * @throws {@link WeidaEncodeError} `invalid-field` if the level is reserved (6 to 15) or a value
  * exceeds 2^62−1
  */
-export function encodeRecord({ level, offset }: CursorRecord): Uint8Array {
+export function encodeRecord({ level, offset }: CursorRecord): Uint8Array<ArrayBuffer> {
   if (!isUint(level) || level > MAX_VARINT || !isLevel(level)) {
     throw invalidField('level', 'W-343', 'the level must be from 0 to 5, or from 16 to 2^62-1');
   }
