@@ -63,7 +63,8 @@ export const scenarios = [
       await steps.startBuilding(t);
       await runScript(t);
       const turns = ['finished', 'unfinished', 'finished'];
-      await t.keeps('after the script', { ...steps.WORKING, turns });
+      await t.agree('after the script', { turns });
+      await t.keeps('after the script', steps.WORKING);
       t.finish('build.sh');
       await t.terminal.waitForNo(t.agent.screen.busy);
       await t.agree('after the build', steps.IDLE);
@@ -80,7 +81,8 @@ export const scenarios = [
       await t.say('Count the refunds', [{ text: 'There are three.' }]);
       await t.idle('There are three.');
       const turns = ['finished', 'finished', 'unfinished', 'finished'];
-      await t.keeps('after the quick turn', { ...steps.WORKING, turns });
+      await t.agree('after the quick turn', { turns });
+      await t.keeps('after the quick turn', steps.WORKING);
       t.finish('build.sh');
       await t.agree('after the build', steps.IDLE);
     },
