@@ -1,7 +1,7 @@
 import { FilterError, parseFilter } from '@aepkit/attr-match';
-import { formatEventId, parseEventId } from '@aepkit/binding-sse/client';
+import { formatEventId, parseEventId } from '@aepkit/binding-sse/internal/client';
 import { comparePositions, digest, EnvelopeError, parseEvent, positionOf } from '@aepkit/envelope';
-import { checkExtensions, parseJson } from '@aepkit/envelope/helpers';
+import { checkExtensions, parseJson } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
 import {
   checkEmission,

@@ -1,9 +1,5 @@
-export { aepkit } from './aepkit.js';
-export { AREAS, STREAM_FINDINGS } from './case.js';
-export { checkCorpus } from './check-corpus.js';
-export { CORPUS_FOLDER, loadCorpus, readCorpus } from './load-corpus.js';
+export { loadCorpus } from './load-corpus.js';
 export { isUnexpected, runCorpus } from './run-corpus.js';
-export { sameJson } from './same-json.js';
 
 export type {
   Area,
@@ -27,6 +23,5 @@ export type {
   StreamCase,
   StreamFinding,
 } from './case.js';
-export type { CorpusFile } from './load-corpus.js';
 export type { Answer, Implementation, Verdict } from './implementation.js';
 export type { CaseResult, Outcome, RunOptions } from './run-corpus.js';

@@ -2,7 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 import { describe, expect, it } from 'vitest';
 
-import { AREAS, checkCorpus, type CorpusFile, readCorpus } from '../src/index.js';
+import { AREAS } from '../src/case.js';
+import { checkCorpus } from '../src/check-corpus.js';
+import { type CorpusFile, readCorpus } from '../src/load-corpus.js';
 
 const tables = new URL('../../spec/clauses/', import.meta.url);
 const clauses = new Set(

@@ -2,7 +2,9 @@ import { readFileSync } from 'node:fs';
 
 import { describe, expect, it } from 'vitest';
 
-import { aepkit, AREAS, loadCorpus, runCorpus } from '../src/index.js';
+import { aepkit } from '../src/aepkit.js';
+import { AREAS } from '../src/case.js';
+import { loadCorpus, runCorpus } from '../src/index.js';
 
 const cases = loadCorpus();
 const expectedFailures = JSON.parse(

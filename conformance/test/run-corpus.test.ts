@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
+import { aepkit } from '../src/aepkit.js';
 import {
-  aepkit,
   type CorpusCase,
   type Implementation,
   isUnexpected,

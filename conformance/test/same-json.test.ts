@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { sameJson } from '../src/index.js';
+import { sameJson } from '../src/same-json.js';
 
 describe('sameJson', () => {
   it.each([

@@ -54,7 +54,7 @@ function toManifest({ scripts: _scripts, devDependencies: _development, ...manif
   for (const name of Object.keys({ ...dependencies, ...peerDependencies })) {
     if (!packable.has(name)) continue;
     Reflect.deleteProperty(dependencies, name);
-    peerDependencies[name] = '*';
+    peerDependencies[name] = packable.get(name).packageJson.version;
   }
   return { ...manifest, dependencies, peerDependencies };
 }

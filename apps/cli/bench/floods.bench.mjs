@@ -8,7 +8,7 @@ import { text as readText } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-import { ownerTokenFile, readOwnerToken } from '@aepkit/access/owner-token';
+import { ownerTokenFile, readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { loadAgent } from '@aepkit/agents';
 import { median, openBench, size } from '@aepkit/bench-kit';
 import { buildWire, launchNode } from '@aepkit/testkit';

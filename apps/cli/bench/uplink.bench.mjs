@@ -7,9 +7,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
 import { OWNER } from '@aepkit/access';
-import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
+import { ownerTokenFile, proveOwner } from '@aepkit/access/internal/owner-token';
 import { args, median, openBench, size } from '@aepkit/bench-kit';
-import { SILENT_LOG } from '@aepkit/endpoint';
+import { SILENT_LOG } from '@aepkit/endpoint/internal';
 import { createId } from '@aepkit/envelope';
 import { openData } from '@aepkit/history/storage/maintenance';
 import { gate } from '@aepkit/taxonomy';

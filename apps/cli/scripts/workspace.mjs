@@ -23,10 +23,13 @@ export function findOwnPackages() {
   const packages = new Map([[cli.manifest.name, cli]]);
   // The loop also visits what it adds.
   for (const { folder, manifest } of packages.values()) {
-    // All dependencies of the CLI are for development. Those of its tests use `workspace:*`.
-    const needs = manifest === cli.manifest ? manifest.devDependencies : manifest.dependencies;
+    // All dependencies of the CLI are for development, so `workspace:^` marks the bundled ones.
+    const [needs, marker] =
+      manifest === cli.manifest
+        ? [manifest.devDependencies, 'workspace:^']
+        : [manifest.dependencies, 'workspace:*'];
     for (const [name, range] of Object.entries(needs ?? {})) {
-      if (range === 'workspace:^') packages.set(name, findDependency(folder, name));
+      if (range === marker) packages.set(name, findDependency(folder, name));
     }
   }
   return packages;

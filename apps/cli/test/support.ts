@@ -4,8 +4,8 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { dirname, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { createSecret } from '@aepkit/access';
-import { writeOwnerToken } from '@aepkit/access/owner-token';
+import { createSecret } from '@aepkit/access/internal';
+import { writeOwnerToken } from '@aepkit/access/internal/owner-token';
 import { spoolFolder } from '@aepkit/agents/folders';
 import { createHookProof, hookKeyFile, PROOF_HEADER } from '@aepkit/agents/hook-client/protocol';
 import type { Host } from '@aepkit/commands';
@@ -14,7 +14,7 @@ import {
   startInProcess,
   type TestHostOptions,
 } from '@aepkit/commands/testing';
-import { dataFolder, settingsFile } from '@aepkit/config/folders';
+import { dataFolder, settingsFile } from '@aepkit/config/internal/folders';
 import { type Exit, type Launched, launchNode } from '@aepkit/testkit';
 import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { runCommandLine } from '@aepkit/endpoint';
 
-import { COLLECTOR } from '../dist/index.js';
+import { COLLECTOR } from '../dist/collector.js';
 
 await runCommandLine(COLLECTOR);

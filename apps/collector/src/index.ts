@@ -1,1 +1,1 @@
-export { COLLECTOR, type CollectorSettings, startCollector } from './collector.js';
+export { type CollectorSettings, startCollector } from './collector.js';

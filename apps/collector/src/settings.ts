@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { bufferSettings, choice, dataSettings, integer, string, type Values } from '@aepkit/config';
-import type { UnsetLimitError } from '@aepkit/hub/durable';
+import { choice, integer, string, type Values } from '@aepkit/config';
+import { bufferSettings, dataSettings } from '@aepkit/config/internal';
+import type { UnsetLimitError } from '@aepkit/hub/internal';
 import type { Plugin } from '@aepkit/plugin';
 import { own } from '@aepkit/utils';
 

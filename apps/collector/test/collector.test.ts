@@ -1,7 +1,11 @@
 import { existsSync } from 'node:fs';
 import { readdir, writeFile } from 'node:fs/promises';
 
-import { ownerTokenFile, readOwnerToken, writeOwnerToken } from '@aepkit/access/owner-token';
+import {
+  ownerTokenFile,
+  readOwnerToken,
+  writeOwnerToken,
+} from '@aepkit/access/internal/owner-token';
 import { buildSession, reservePort, tempDir, watchLog } from '@aepkit/testkit';
 import { replaceFile } from '@aepkit/utils/files';
 import { expect, it } from 'vitest';

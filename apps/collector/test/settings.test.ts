@@ -9,7 +9,7 @@ import { buildSession, tempDir, watchLog } from '@aepkit/testkit';
 import { replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it, vi } from 'vitest';
 
-import { COLLECTOR } from '../src/index.js';
+import { COLLECTOR } from '../src/collector.js';
 import { post, replay, start } from './support.js';
 
 const DAY_MS = 86_400_000;

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { runCommandLine } from '@aepkit/endpoint';
 
-import { RELAY } from '../dist/index.js';
+import { RELAY } from '../dist/relay.js';
 
 await runCommandLine(RELAY);

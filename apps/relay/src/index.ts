@@ -1,1 +1,1 @@
-export { RELAY, type RelaySettings, startRelay } from './relay.js';
+export { type RelaySettings, startRelay } from './relay.js';

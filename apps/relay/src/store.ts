@@ -1,4 +1,5 @@
-import { bufferSettings, integer, lockSetting, string } from '@aepkit/config';
+import { integer, string } from '@aepkit/config';
+import { bufferSettings, lockSetting } from '@aepkit/config/internal';
 import { defineStore } from '@aepkit/endpoint';
 import { createId } from '@aepkit/envelope';
 import { memoryLog } from '@aepkit/hub';

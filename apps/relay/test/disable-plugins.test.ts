@@ -1,7 +1,8 @@
 import { buildWire } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { RELAY, startRelay } from '../src/index.js';
+import { startRelay } from '../src/index.js';
+import { RELAY } from '../src/relay.js';
 import { post, stream } from './support.js';
 
 const BARE = { port: 0, 'disable-plugins': RELAY.optional };

@@ -1,13 +1,14 @@
 import { mkdir, readdir, stat } from 'node:fs/promises';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { connect } from '@aepkit/client';
 import { runEndpoint } from '@aepkit/endpoint';
 import { buildSession, buildWire, tempDir, tick } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { RELAY, startRelay } from '../src/index.js';
+import { startRelay } from '../src/index.js';
+import { RELAY } from '../src/relay.js';
 import { launchRelay, post, seqs, stream } from './support.js';
 
 const socketOf = (url: string): string => `${url.replace('http', 'ws')}/socket`;

@@ -1,5 +1,5 @@
 // Checks that a binding passes the real caller to the backend, which enforces permissions.
-import { MAX_SOURCES } from '@aepkit/hub';
+import { MAX_SOURCES } from '@aepkit/hub/internal';
 
 import { expectEqual, expectMembers } from '../endpoint/expect.js';
 import type { BindingCheck } from './trial.js';

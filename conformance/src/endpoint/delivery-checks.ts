@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { CAPTURES, createId } from '@aepkit/envelope';
-import { parseJson } from '@aepkit/envelope/helpers';
+import { parseJson } from '@aepkit/envelope/internal';
 import { own } from '@aepkit/utils';
 
 import { Warning } from './errors.js';

@@ -1,4 +1,4 @@
-import { assertLog } from '@aepkit/hub';
+import { assertLog } from '@aepkit/hub/internal';
 import { systemTimers, within } from '@aepkit/utils';
 
 import type { CheckResult } from '../endpoint/target.js';

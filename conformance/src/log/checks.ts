@@ -1,6 +1,6 @@
 import { deepStrictEqual, ok, rejects } from 'node:assert';
 
-import { isCursor } from '@aepkit/binding';
+import { isCursor } from '@aepkit/binding/internal';
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import { type CommittedBatch, createHub, type EventLog, type ResolvedCursor } from '@aepkit/hub';
 

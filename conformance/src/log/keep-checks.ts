@@ -2,15 +2,9 @@
 import { deepStrictEqual, ok } from 'node:assert';
 
 import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import {
-  type EventLog,
-  type LogOffset,
-  type Replayed,
-  type ReplayFrom,
-  type ReplayHint,
-  replayRemaining,
-  wantsSession,
-} from '@aepkit/hub';
+import type { EventLog, LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
+import { wantsSession } from '@aepkit/hub/durable';
+import { replayRemaining } from '@aepkit/hub/internal';
 
 import type { LogCheck, LogTrial } from './trial.js';
 

@@ -2,7 +2,8 @@
 import { deepStrictEqual, ok, rejects } from 'node:assert';
 
 import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { callbackSink, createHub, createRouter, type EventLog, MAX_SOURCES } from '@aepkit/hub';
+import { callbackSink, createHub, createRouter, type EventLog } from '@aepkit/hub';
+import { MAX_SOURCES } from '@aepkit/hub/internal';
 
 import { type LogCheck, type LogTrial, principalOf } from './trial.js';
 

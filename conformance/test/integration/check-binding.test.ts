@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 
-import { type Backend, type Caller, RouteError, toRejection } from '@aepkit/binding';
+import { type Backend, type Caller, RouteError } from '@aepkit/binding';
+import { toRejection } from '@aepkit/binding/internal';
 import { connect as connectSocket } from '@aepkit/client';
 import { connect as connectHttp } from '@aepkit/client/http';
 import {
@@ -11,8 +12,8 @@ import {
   type SubscribeOptions,
 } from '@aepkit/client/resume';
 import type { WireEvent } from '@aepkit/envelope';
-import { isWireEvent } from '@aepkit/envelope/helpers';
-import { wireBindings } from '@aepkit/server/wiring';
+import { isWireEvent } from '@aepkit/envelope/internal';
+import { wireBindings } from '@aepkit/server/internal/wiring';
 import { reservePort } from '@aepkit/testkit';
 import { getRequestListener } from '@hono/node-server';
 import { expect, it } from 'vitest';

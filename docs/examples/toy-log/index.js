@@ -2,8 +2,13 @@
 // processes, and the engine plays that of your database or broker.
 import { randomUUID } from 'node:crypto';
 
-import { findWrittenSessions, memoryLog, sessionTakenError } from '@aepkit/hub';
-import { DEFAULT_SENDER, SharedRouter } from '@aepkit/hub/durable';
+import { memoryLog } from '@aepkit/hub';
+import {
+  DEFAULT_SENDER,
+  findWrittenSessions,
+  sessionTakenError,
+  SharedRouter,
+} from '@aepkit/hub/durable';
 
 export function createEngine() {
   return {

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 
-import { reportFailure, type RequestInfo } from '@aepkit/binding';
+import type { RequestInfo } from '@aepkit/binding';
+import { reportFailure } from '@aepkit/binding/internal';
 import { backgroundTimers, BoundedMap, within } from '@aepkit/utils';
 
 import type { AdmitOptions } from './access.js';

@@ -1,6 +1,6 @@
-import { OWNER } from '@aepkit/binding';
+import { OWNER } from '@aepkit/binding/internal';
 import type { Capture } from '@aepkit/envelope';
-import { hasSessionPrefix } from '@aepkit/envelope/helpers';
+import { hasSessionPrefix } from '@aepkit/envelope/internal';
 
 /**
  * What a caller is allowed to do.

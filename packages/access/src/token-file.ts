@@ -1,6 +1,6 @@
 import { unescape } from 'node:querystring';
 
-import { isRfc3339 } from '@aepkit/envelope/helpers';
+import { isRfc3339 } from '@aepkit/envelope/internal';
 
 import { AccessConfigError } from './errors.js';
 import { type Scope, SCOPES } from './principal.js';

@@ -1,4 +1,4 @@
-// `@aepkit/access/token-store`: reads and edits a token file on disk.
+// Reads and edits a token file on disk.
 import { randomBytes } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';

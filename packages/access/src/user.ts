@@ -1,5 +1,5 @@
 import { type Capture, CAPTURES } from '@aepkit/envelope';
-import { isCapture } from '@aepkit/envelope/helpers';
+import { isCapture } from '@aepkit/envelope/internal';
 import { defined } from '@aepkit/utils';
 
 import { type Principal, SCOPES } from './principal.js';

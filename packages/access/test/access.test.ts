@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { AccessError, parseTokenFile, singleToken } from '../src/index.js';
+import { AccessError, parseTokenFile } from '../src/index.js';
+import { singleToken } from '../src/tokens.js';
 import { access, ALL, bearer, EMIT, OBSERVE, request, TOKENS, verdict } from './request.js';
 
 describe('with tokens', () => {

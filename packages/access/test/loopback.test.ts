@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { isLoopbackHost } from '../src/index.js';
+import { isLoopbackHost } from '../src/host.js';
 
 describe('a loopback host', () => {
   it.each([

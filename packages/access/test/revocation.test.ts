@@ -1,7 +1,8 @@
 import { honoRequestInfo } from '@aepkit/binding';
 import { expect, it } from 'vitest';
 
-import { isLocal, type Principal } from '../src/index.js';
+import type { Principal } from '../src/index.js';
+import { isLocal } from '../src/request-rules.js';
 import { access, ALL, bearer, request, verdict } from './request.js';
 
 const entry = { name: 'ci', token: ALL, scopes: ['emit', 'observe'] } as const;

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 
-import { emitsAs, isTrusted, type Principal, senderOf } from '../src/index.js';
+import { type Principal, senderOf } from '../src/index.js';
+import { emitsAs, isTrusted } from '../src/principal.js';
 
 const CALLER: Principal = { name: 'owner', scopes: new Set(['emit']), authenticated: true };
 

@@ -2,7 +2,9 @@ import { createHash } from 'node:crypto';
 
 import { describe, expect, it } from 'vitest';
 
-import { AccessConfigError, parseTokenFile, singleToken, tokenLine } from '../src/index.js';
+import { AccessConfigError, parseTokenFile } from '../src/index.js';
+import { tokenLine } from '../src/token-file.js';
+import { singleToken } from '../src/tokens.js';
 
 const hashed = (token: string) => `sha256:${createHash('sha256').update(token).digest('hex')}`;
 

@@ -1,6 +1,6 @@
 // A clause is one member of a filter, such as `"agent": ["a", "b"]`.
 import type { Severity } from '@aepkit/envelope';
-import { DEFAULT_CAPTURE, DEFAULT_EPOCH, DEFAULT_SEVERITY } from '@aepkit/envelope/helpers';
+import { DEFAULT_CAPTURE, DEFAULT_EPOCH, DEFAULT_SEVERITY } from '@aepkit/envelope/internal';
 
 /** A string, an integer or a boolean. Integers beyond ±(2^53−1) are bigints. */
 export type FilterScalar = string | number | bigint | boolean;

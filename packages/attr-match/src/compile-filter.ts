@@ -4,7 +4,7 @@ import {
   isExtensionName,
   isSeverity,
   severityRank,
-} from '@aepkit/envelope/helpers';
+} from '@aepkit/envelope/internal';
 import { defined, isPlainObject, memberPath } from '@aepkit/utils';
 
 import {

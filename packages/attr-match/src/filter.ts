@@ -1,5 +1,5 @@
 import { type AepEvent, type WireEvent } from '@aepkit/envelope';
-import { checkUnwrapped } from '@aepkit/envelope/helpers';
+import { checkUnwrapped } from '@aepkit/envelope/internal';
 
 import { type Clause, everyClause, type FilterPredicate, type FilterSource } from './clause.js';
 import { explainClause, type Explanation } from './explain.js';

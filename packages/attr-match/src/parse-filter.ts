@@ -1,5 +1,5 @@
 import { EnvelopeError } from '@aepkit/envelope';
-import { parseJson } from '@aepkit/envelope/helpers';
+import { parseJson } from '@aepkit/envelope/internal';
 import { resolveLimits } from '@aepkit/utils';
 
 import { compileValue } from './compile-filter.js';

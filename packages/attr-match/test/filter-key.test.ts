@@ -1,4 +1,4 @@
-import { CORE_ATTRIBUTES } from '@aepkit/envelope/helpers';
+import { CORE_ATTRIBUTES } from '@aepkit/envelope/internal';
 import { describe, expect, it } from 'vitest';
 
 import { compileValue as compileFilter } from '../src/compile-filter.js';

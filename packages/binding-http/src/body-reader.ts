@@ -1,4 +1,5 @@
-import { type Limits, toLimits } from '@aepkit/binding';
+import type { Limits } from '@aepkit/binding';
+import { toLimits } from '@aepkit/binding/internal';
 import type { Optional } from '@aepkit/utils';
 
 import { bodyOwner, createBudget } from './body-budget.js';

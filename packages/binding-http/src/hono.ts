@@ -1,5 +1,6 @@
 // `@aepkit/binding-http/hono`: routes for a backend. It's the only entry that needs Hono.
-import { assertBackend, type Backend, type Caller } from '@aepkit/binding';
+import type { Backend, Caller } from '@aepkit/binding';
+import { assertBackend } from '@aepkit/binding/internal';
 import { defined } from '@aepkit/utils';
 import { type Context, Hono } from 'hono';
 

@@ -1,22 +1,24 @@
+import type {
+  CallbackOptions,
+  Caller,
+  FairBudget,
+  Limits,
+  RouteError,
+  RouteRequest,
+} from '@aepkit/binding';
 import {
   assertFunction,
   assertOptions,
   callbackFailure,
-  type CallbackOptions,
-  type Caller,
-  type FairBudget,
-  type Limits,
   OWNER,
   reportFailure,
-  type RouteError,
-  type RouteRequest,
   serveRoute,
   toLimits,
   toRejection,
-} from '@aepkit/binding';
-import { readEvents } from '@aepkit/binding/node';
+} from '@aepkit/binding/internal';
+import { readEvents } from '@aepkit/binding/internal/node';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import { isSupportedVersion, SUPPORTED_VERSIONS } from '@aepkit/envelope/helpers';
+import { isSupportedVersion, SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import type { Optional } from '@aepkit/utils';
 
 import { type BodyOwner, bodyOwner, createBudget } from './body-budget.js';

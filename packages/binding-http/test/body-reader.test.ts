@@ -8,7 +8,7 @@ import { getRequestListener } from '@hono/node-server';
 import { Hono } from 'hono';
 import { describe, expect, it } from 'vitest';
 
-import { bodyReader, type BodyReaderOptions } from '../src/index.js';
+import { bodyReader, type BodyReaderOptions } from '../src/body-reader.js';
 
 const CALLER = 'test';
 

@@ -3,7 +3,8 @@ import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 
-import { Access, singleToken } from '@aepkit/access';
+import { Access } from '@aepkit/access';
+import { singleToken } from '@aepkit/access/internal';
 import { type Commands, createBackend, createHub, type EventLog, HubError } from '@aepkit/hub';
 import { buildEvent, buildSession, buildWire, FROM_LOOPBACK } from '@aepkit/testkit';
 import { getRequestListener } from '@hono/node-server';

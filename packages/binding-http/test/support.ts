@@ -2,7 +2,8 @@ import type { Server } from 'node:http';
 import { createServer as createHttp2 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 
-import { Access, type AccessOptions, singleToken } from '@aepkit/access';
+import { Access, type AccessOptions } from '@aepkit/access';
+import { singleToken } from '@aepkit/access/internal';
 import type { Limits } from '@aepkit/binding';
 import type { WireEvent } from '@aepkit/envelope';
 import {

@@ -1,4 +1,4 @@
-import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/helpers';
+import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
 import { checkLimit, checkOptionsObject, type Resolved, resolveLimits } from '@aepkit/utils';
 
 import { JsonlFollowError } from './errors.js';

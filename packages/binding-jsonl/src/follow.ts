@@ -1,7 +1,6 @@
 // `@aepkit/binding-jsonl/follow`: reads a file as it grows and is rotated.
 export { JsonlFollowError } from './errors.js';
 export { followJsonl } from './follow-jsonl.js';
-export { isJsonlPosition } from './position.js';
 
 export type { JsonlFollowErrorCode } from './errors.js';
 export type { JsonlFollower } from './follow-jsonl.js';

@@ -1,5 +1,5 @@
 import { EnvelopeError, parseEvent } from '@aepkit/envelope';
-import { DEFAULT_MAX_BYTES, isSupportedVersion } from '@aepkit/envelope/helpers';
+import { DEFAULT_MAX_BYTES, isSupportedVersion } from '@aepkit/envelope/internal';
 import { checkInteger, checkLimit, LineBuffer, own, tryParseJson } from '@aepkit/utils';
 
 import type { JsonlItem, JsonlLineRange } from './items.js';

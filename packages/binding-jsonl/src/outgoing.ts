@@ -1,6 +1,6 @@
 // Turns Events into lines, for both files and streams.
 import type { WireEvent } from '@aepkit/envelope';
-import { toWireEvents } from '@aepkit/envelope/helpers';
+import { toWireEvents } from '@aepkit/envelope/internal';
 
 import { JsonlWriteError } from './errors.js';
 

@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '@aepkit/envelope/helpers';
+import { decodeUtf8 } from '@aepkit/envelope/internal';
 import { ignoreErrors, type LineBuffer } from '@aepkit/utils';
 
 const LF = 0x0a;

@@ -1,5 +1,5 @@
 // `@aepkit/binding-jsonl/writer`: appends Events to files and streams.
-export { AGENT_LOG_NAME, isRotatedName, LOG_EXTENSION, logPath } from './file-names.js';
+export { logPath } from './file-names.js';
 export { JsonlLog } from './jsonl-log.js';
 export { JsonlWriter } from './jsonl-writer.js';
 export { JsonlOutput } from './jsonl-output.js';

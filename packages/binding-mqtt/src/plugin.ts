@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { type EndpointValues, integer } from '@aepkit/config';
 import { definePlugin } from '@aepkit/plugin';
 
-import { DEFAULT_PORT, type MqttOptions, type MqttServer, serveMqtt } from './index.js';
+import { DEFAULT_PORT, type MqttOptions, type MqttServer, serveMqtt } from './server.js';
 
 /** Accepts and delivers Events over MQTT 3.1.1. */
 const mqttPlugin = definePlugin({

@@ -1,6 +1,6 @@
 import type { Encoder } from '@aepkit/binding';
 import type { WireEvent } from '@aepkit/envelope';
-import { headOf } from '@aepkit/envelope/helpers';
+import { headOf } from '@aepkit/envelope/internal';
 
 import { formatEventId } from './format.js';
 

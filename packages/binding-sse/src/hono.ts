@@ -1,11 +1,6 @@
 // `@aepkit/binding-sse/hono`: the route for a backend. It's the only entry that needs Hono.
-import {
-  assertBackend,
-  type Backend,
-  type Caller,
-  honoRequestInfo,
-  toStreamError,
-} from '@aepkit/binding';
+import { type Backend, type Caller, honoRequestInfo } from '@aepkit/binding';
+import { assertBackend, toStreamError } from '@aepkit/binding/internal';
 import { Hono } from 'hono';
 
 import { readParameters } from './parameters.js';

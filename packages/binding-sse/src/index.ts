@@ -1,4 +1,3 @@
-export { sseEncoder } from './encoder.js';
 export { streamEvents } from './stream.js';
 export { RouteError } from '@aepkit/binding';
 

@@ -1,10 +1,5 @@
-import {
-  CURSOR,
-  REDELIVERIES,
-  type StreamMessage,
-  type StreamRequest,
-  type StreamResponse,
-} from '@aepkit/binding';
+import type { StreamMessage, StreamRequest, StreamResponse } from '@aepkit/binding';
+import { CURSOR, REDELIVERIES } from '@aepkit/binding/internal';
 import { defined } from '@aepkit/utils';
 import {
   parseRetryAfter,

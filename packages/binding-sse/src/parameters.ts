@@ -1,4 +1,5 @@
-import { CURSOR, type Interest, REDELIVERIES, RouteError } from '@aepkit/binding';
+import { type Interest, RouteError } from '@aepkit/binding';
+import { CURSOR, REDELIVERIES } from '@aepkit/binding/internal';
 import { defined } from '@aepkit/utils';
 import { queryParameters } from '@aepkit/utils/http';
 

@@ -1,12 +1,5 @@
-import {
-  assertOptions,
-  ResponseError,
-  type StreamItem,
-  type StreamMessage,
-  type StreamRequest,
-  type SubscribeRequest,
-  toStreamRequest,
-} from '@aepkit/binding';
+import type { StreamItem, StreamMessage, StreamRequest, SubscribeRequest } from '@aepkit/binding';
+import { assertOptions, ResponseError, toStreamRequest } from '@aepkit/binding/internal';
 import { parseEvent } from '@aepkit/envelope';
 import { CodedError, resolveLimits, systemTimers, within } from '@aepkit/utils';
 import { requestUrl } from '@aepkit/utils/http';

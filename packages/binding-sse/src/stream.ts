@@ -1,16 +1,18 @@
 import {
-  assertFunction,
-  assertOptions,
   type Caller,
   requestInfo,
   type RouteRequest,
-  serveRoute,
   type Source,
   type SourceOptions,
+} from '@aepkit/binding';
+import {
+  assertFunction,
+  assertOptions,
+  serveRoute,
   subscribeToSource,
   toRejection,
   toStreamError,
-} from '@aepkit/binding';
+} from '@aepkit/binding/internal';
 
 import { readParameters } from './parameters.js';
 import { errorResponse, STREAM_HEADERS } from './response.js';

@@ -2,7 +2,7 @@ import { parseEvent, wireEvent } from '@aepkit/envelope';
 import { buildEvent, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { sseEncoder } from '../src/index.js';
+import { sseEncoder } from '../src/encoder.js';
 
 const text = (wire: Parameters<typeof sseEncoder>[0]) =>
   new TextDecoder('utf-8', { ignoreBOM: true }).decode(sseEncoder(wire));

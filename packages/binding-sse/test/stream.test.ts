@@ -10,8 +10,9 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { serve } from '@hono/node-server';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { openStream, readStream, type ReadStreamOptions, streamUrl } from '../src/client.js';
+import { readStream, type ReadStreamOptions } from '../src/client.js';
 import { RouteError, type Source, streamEvents, type StreamOptions } from '../src/index.js';
+import { openStream, streamUrl } from '../src/open-stream.js';
 import { datas, messages } from './support.js';
 
 const URL = 'http://test/stream';

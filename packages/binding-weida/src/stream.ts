@@ -1,5 +1,5 @@
 import { type Backend, type Caller, FairBudget, type Interest, RouteError } from '@aepkit/binding';
-import { parseJson } from '@aepkit/envelope/helpers';
+import { parseJson } from '@aepkit/envelope/internal';
 import { ignoreErrors, isObject } from '@aepkit/utils';
 import type { IncomingRequest } from '@aepkit/weida';
 

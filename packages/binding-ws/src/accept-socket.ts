@@ -1,22 +1,24 @@
 import {
-  assertOptions,
-  assertWebSocket,
-  callbackFailure,
   type Connection,
   type Identity,
   type Limits,
   type Peer,
-  reportFailure,
   type Role,
   RouteError,
   type Sink,
   type Source,
   type SourceOptions,
+} from '@aepkit/binding';
+import {
+  assertOptions,
+  assertWebSocket,
+  callbackFailure,
+  reportFailure,
   subscribeToSource,
   toLimits,
-} from '@aepkit/binding';
+} from '@aepkit/binding/internal';
 import { createId, type JsonObject, type Sendable, type WireEvent } from '@aepkit/envelope';
-import { SUPPORTED_VERSIONS, toWireEvents } from '@aepkit/envelope/helpers';
+import { SUPPORTED_VERSIONS, toWireEvents } from '@aepkit/envelope/internal';
 import { defined, type Optional, withResolvers } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
 

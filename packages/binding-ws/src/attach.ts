@@ -1,6 +1,7 @@
 import type { EventEmitter } from 'node:events';
 
-import { assertFunction, assertUpgrade, RouteError } from '@aepkit/binding';
+import { RouteError } from '@aepkit/binding';
+import { assertFunction, assertUpgrade } from '@aepkit/binding/internal';
 import { rejectUpgrade } from '@aepkit/utils/upgrade';
 
 import type { WebSocketBinding } from './web-socket-binding.js';

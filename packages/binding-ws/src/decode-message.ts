@@ -1,5 +1,5 @@
 import { EnvelopeError, parseEvent, type WireEvent } from '@aepkit/envelope';
-import { decodeUtf8, DEFAULT_MAX_BYTES, parseJson } from '@aepkit/envelope/helpers';
+import { decodeUtf8, DEFAULT_MAX_BYTES, parseJson } from '@aepkit/envelope/internal';
 import { defined, isNonEmptyString, isObject, tryParseJson } from '@aepkit/utils';
 
 import type { Frame } from './frame.js';

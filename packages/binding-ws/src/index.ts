@@ -1,5 +1,5 @@
 export { acceptSocket } from './accept-socket.js';
-export { attachWebSocket, upgradeListener } from './attach.js';
+export { attachWebSocket } from './attach.js';
 export { webSocketBinding } from './web-socket-binding.js';
 export { RouteError } from '@aepkit/binding';
 

@@ -1,4 +1,5 @@
-import { CURSOR, type Identity, isCursor, REDELIVERIES, type RosterEntry } from '@aepkit/binding';
+import type { Identity, RosterEntry } from '@aepkit/binding';
+import { CURSOR, isCursor, REDELIVERIES } from '@aepkit/binding/internal';
 import { defined, isCount, isNonEmptyString, isObject } from '@aepkit/utils';
 
 import type { Frame } from './frame.js';

@@ -1,12 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 
-import {
-  type Connection,
-  CURSOR,
-  type Interest,
-  REDELIVERIES,
-  type RouteError,
-} from '@aepkit/binding';
+import type { Connection, Interest, RouteError } from '@aepkit/binding';
+import { CURSOR, REDELIVERIES } from '@aepkit/binding/internal';
 
 import { type Fault, isRefusal } from './errors.js';
 import type { ErrorFrame, Frame, SubscribeFrame } from './frame.js';

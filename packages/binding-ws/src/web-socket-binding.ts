@@ -1,16 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-import {
-  assertBackend,
-  assertUpgrade,
-  type Backend,
-  type Caller,
-  FairBudget,
-  requestInfo,
-  RouteError,
-  toStreamError,
-} from '@aepkit/binding';
+import { type Backend, type Caller, FairBudget, requestInfo, RouteError } from '@aepkit/binding';
+import { assertBackend, assertUpgrade, toStreamError } from '@aepkit/binding/internal';
 import { after, backgroundTimers, Tally, Wakeup } from '@aepkit/utils';
 import { queryParameters } from '@aepkit/utils/http';
 import { rejectUpgrade } from '@aepkit/utils/upgrade';

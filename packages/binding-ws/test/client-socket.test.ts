@@ -2,7 +2,8 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { systemTimers } from '@aepkit/utils';
 import { describe, expect, it, vi } from 'vitest';
 
-import { ClientSocket, SOCKET_LIMITS, type WebSocketLike } from '../src/client/index.js';
+import { ClientSocket, SOCKET_LIMITS } from '../src/client/client-socket.js';
+import type { WebSocketLike } from '../src/client/index.js';
 import { BOTH } from './server-support.js';
 
 function connecting(limits: Partial<typeof SOCKET_LIMITS> = {}) {

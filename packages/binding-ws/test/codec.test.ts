@@ -1,5 +1,5 @@
 import { parseEvent, wireEvent } from '@aepkit/envelope';
-import { parseJson } from '@aepkit/envelope/helpers';
+import { parseJson } from '@aepkit/envelope/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 

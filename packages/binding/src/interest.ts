@@ -1,6 +1,6 @@
 // What a consumer asks for, and the checks that don't depend on a filter dialect (AEP-0003 §6.5).
 import { type Capture, CAPTURES, type Position } from '@aepkit/envelope';
-import { isCapture, lowestPositions, parseJson } from '@aepkit/envelope/helpers';
+import { isCapture, lowestPositions, parseJson } from '@aepkit/envelope/internal';
 import { errorMessage, isCount, isNonEmptyString, isObject, own } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 

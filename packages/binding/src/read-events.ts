@@ -1,9 +1,8 @@
-// `@aepkit/binding/node`: parses the body of a request, for whoever implements a `Caller`.
 import { isAscii, isUtf8 } from 'node:buffer';
 import { setImmediate } from 'node:timers/promises';
 
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/helpers';
+import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
 import { countJsonValues, isCount, jsonWeight, serial } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 

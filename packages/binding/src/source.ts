@@ -7,7 +7,7 @@ import type {
   Position,
   WireEvent,
 } from '@aepkit/envelope';
-import { parseJson, toWireEvent } from '@aepkit/envelope/helpers';
+import { parseJson, toWireEvent } from '@aepkit/envelope/internal';
 import {
   abortable,
   backgroundTimers,

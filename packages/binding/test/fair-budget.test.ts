@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 
-import { FairBudget, OWNER } from '../src/index.js';
+import { OWNER } from '../src/fair-budget.js';
+import { FairBudget } from '../src/index.js';
 
 function takeAll(budget: FairBudget, name: string): number {
   let count = 0;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { DEFAULT_ACK_WINDOW_MS, parseAccepts, parseAckWindow } from '../src/index.js';
+import { DEFAULT_ACK_WINDOW_MS, parseAccepts, parseAckWindow } from '../src/hello.js';
 
 describe('parseAccepts', () => {
   it('parseAccepts returns the declared types, or undefined', () => {

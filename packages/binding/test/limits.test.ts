@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 
-import { LIMITS, type Limits, toLimits } from '../src/index.js';
+import type { Limits } from '../src/index.js';
+import { LIMITS, toLimits } from '../src/limits.js';
 
 it('toLimits fills in the defaults, and ignores other options', () => {
   const options = Object.freeze({ maxBatch: 5, token: 'secret' });

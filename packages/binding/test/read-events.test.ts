@@ -1,7 +1,8 @@
 import { buildEvent, buildWire, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { type BodyShape, LIMITS, type Limits, RouteError } from '../src/index.js';
+import { type BodyShape, type Limits, RouteError } from '../src/index.js';
+import { LIMITS } from '../src/limits.js';
 import { readEvents } from '../src/read-events.js';
 
 /** Returns the JSON of the stored Events, or the status and the members of the error response. */

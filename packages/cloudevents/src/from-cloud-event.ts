@@ -5,7 +5,7 @@ import {
   type ParseOptions,
   type WireEvent,
 } from '@aepkit/envelope';
-import { isExtensionName, parseJson } from '@aepkit/envelope/helpers';
+import { isExtensionName, parseJson } from '@aepkit/envelope/internal';
 import { CodedError, isObject, own, ownString } from '@aepkit/utils';
 
 import {

@@ -1,6 +1,6 @@
 // Exit codes, errors and flags shared by all commands.
 import { type JsonObject, SEVERITIES, timeMs } from '@aepkit/envelope';
-import { isRfc3339 } from '@aepkit/envelope/helpers';
+import { isRfc3339 } from '@aepkit/envelope/internal';
 import { isObject, tryParseJson } from '@aepkit/utils';
 import {
   Command,

@@ -1,11 +1,10 @@
 import {
-  AGENT,
   checkEndpoint,
   type CheckResult,
   ConformanceError,
-  SESSION_PREFIX,
   type Target,
 } from '@aepkit/conformance/endpoint';
+import { AGENT, SESSION_PREFIX } from '@aepkit/conformance/internal';
 import { formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 

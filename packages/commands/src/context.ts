@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { homedir } from 'node:os';
 import type { Readable, Writable } from 'node:stream';
 
-import type { UserEnvironment } from '@aepkit/config/folders';
+import type { UserEnvironment } from '@aepkit/config/internal/folders';
 import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 
 import { UsageError } from './command.js';
@@ -65,7 +65,7 @@ export class Context {
     return this.host.env;
   }
 
-  /** The environment to pass to `@aepkit/config/folders`. */
+  /** The environment to pass to `@aepkit/config/internal/folders`. */
   get user(): UserEnvironment {
     const home = this.getEnv(process.platform === 'win32' ? 'USERPROFILE' : 'HOME');
     return { platform: process.platform, env: this.env, home: home ?? homedir() };

@@ -1,4 +1,4 @@
-import type { OwnerToken } from '@aepkit/access/owner-token';
+import type { OwnerToken } from '@aepkit/access/internal/owner-token';
 import type { WireEvent } from '@aepkit/envelope';
 
 /** Lets commands find the user's own collector. Supplied by the host program. */

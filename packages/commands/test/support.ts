@@ -1,4 +1,5 @@
-import { RELAY, startRelay } from '@aepkit/relay';
+import { startRelay } from '@aepkit/relay';
+import { RELAY } from '@aepkit/relay/internal';
 
 import {
   Context,

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
-import { loadSettings, loadSomeSettings } from '../src/index.js';
+import { loadSettings } from '../src/index.js';
+import { loadSomeSettings } from '../src/settings-file.js';
 import { collectorSettings } from './settings.js';
 
 let folder: string;

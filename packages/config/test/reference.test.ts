@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 
-import { describeSettings, flagHelp, resolveSettings, settingsList } from '../src/index.js';
+import { resolveSettings } from '../src/index.js';
+import { describeSettings, flagHelp, settingsList } from '../src/reference.js';
 import { collectorSettings } from './settings.js';
 
 it('the reference lists every setting with its names, default and range', () => {

@@ -1,5 +1,5 @@
 // Checks the identifiers and arguments that a program passes to the emitter.
-import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
+import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/internal';
 import { ignoreErrors, isObject } from '@aepkit/utils';
 
 import { EmitterError, type EmitterErrorCode } from './errors.js';

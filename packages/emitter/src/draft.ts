@@ -13,9 +13,9 @@ import {
   isCapture,
   isForeignEmitter,
   isVendorType,
-} from '@aepkit/envelope/helpers';
+} from '@aepkit/envelope/internal';
 import { typeEntry } from '@aepkit/taxonomy';
-import { categoryOf, ceilingOf, type Ceilings, lowerLevel } from '@aepkit/taxonomy/producer';
+import { categoryOf, ceilingOf, type Ceilings, lowerLevel } from '@aepkit/taxonomy/internal';
 import { defined, ignoreErrors, isObject, memberPath, own } from '@aepkit/utils';
 
 import { copyArgument, validateIdentifier, validateSubject } from './check-input.js';

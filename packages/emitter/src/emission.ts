@@ -2,7 +2,7 @@
 import type { EffectiveAnswer, Rejection } from '@aepkit/client/control';
 import type { AepEvent, Capture, ExtensionValue, Severity } from '@aepkit/envelope';
 import type { PayloadOf, PayloadType } from '@aepkit/taxonomy';
-import type { AgentType, RequestMemory, SessionType, VendorType } from '@aepkit/taxonomy/producer';
+import type { AgentType, RequestMemory, SessionType, VendorType } from '@aepkit/taxonomy/internal';
 import { type Optional } from '@aepkit/utils';
 
 import type { FlushOptions, FlushOutcome } from './flush.js';

@@ -1,4 +1,4 @@
-import type { VendorType } from '@aepkit/taxonomy/producer';
+import type { VendorType } from '@aepkit/taxonomy/internal';
 
 import type { Session } from './emission.js';
 import { EmitterError } from './errors.js';

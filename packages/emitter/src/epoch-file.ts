@@ -5,7 +5,7 @@ import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { digest } from '@aepkit/envelope';
-import type { RequestMemory } from '@aepkit/taxonomy/producer';
+import type { RequestMemory } from '@aepkit/taxonomy/internal';
 import {
   checkLimit,
   checkOptionsObject,

@@ -1,5 +1,5 @@
 // A session's epoch increases each time it's opened, so that `seq` can restart at 0.
-import type { RequestMemory } from '@aepkit/taxonomy/producer';
+import type { RequestMemory } from '@aepkit/taxonomy/internal';
 
 import { EmitterError } from './errors.js';
 

@@ -1,5 +1,5 @@
 import { severityOf, type WireEvent } from '@aepkit/envelope';
-import { severityRank } from '@aepkit/envelope/helpers';
+import { severityRank } from '@aepkit/envelope/internal';
 import { Fifo } from '@aepkit/utils';
 
 import type { EmitterSettings } from './options.js';

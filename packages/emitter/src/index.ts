@@ -4,7 +4,7 @@ export { emitFromModel } from './emit-from-model.js';
 export { SESSION_COMMANDS } from './options.js';
 export { memoryTransport } from './transport.js';
 
-export type { AgentType, SessionType, VendorType } from '@aepkit/taxonomy/producer';
+export type { AgentType, SessionType, VendorType } from '@aepkit/taxonomy/internal';
 export type {
   CheckedAnswer,
   CommandDecision,
@@ -19,8 +19,8 @@ export type {
   SessionAttributes,
   SessionEnd,
 } from './emission.js';
-export type { CeilingOptions } from '@aepkit/taxonomy/producer';
-export type { RequestMemory } from '@aepkit/taxonomy/producer';
+export type { CeilingOptions } from '@aepkit/taxonomy/internal';
+export type { RequestMemory } from '@aepkit/taxonomy/internal';
 export type { EpochStore, SessionMemory, SessionChange } from './epoch-store.js';
 export type { Emitter, NewSessionOptions, SessionOptions } from './emitter.js';
 export type { FlushOptions, FlushOutcome } from './flush.js';

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 
 import type { Address } from '@aepkit/client';
 import type { JsonObject } from '@aepkit/envelope';
-import { PREVIEW_DIGEST } from '@aepkit/taxonomy';
+import { PREVIEW_DIGEST } from '@aepkit/taxonomy/internal';
 import {
   backgroundTimers,
   checkOptionsObject,

@@ -1,4 +1,4 @@
-import { isAck } from '@aepkit/envelope/helpers';
+import { isAck } from '@aepkit/envelope/internal';
 import {
   type EventInfo,
   isFinal,
@@ -7,7 +7,7 @@ import {
   requestSize,
   RUN_ENDS,
   SessionState,
-} from '@aepkit/taxonomy/producer';
+} from '@aepkit/taxonomy/internal';
 import { BoundedMap, own, ownString } from '@aepkit/utils';
 
 import type { Draft } from './draft.js';

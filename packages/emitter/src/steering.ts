@@ -2,7 +2,7 @@
 // cooperative, so a command first reports `cancelling` or `pausing`, and the outcome follows once
 // the program complies.
 import type { AepEvent } from '@aepkit/envelope';
-import { type EventInfo, RUN_ENDS } from '@aepkit/taxonomy/producer';
+import { type EventInfo, RUN_ENDS } from '@aepkit/taxonomy/internal';
 import { addListener, BoundedMap, defined, ownString, sanitizeLine } from '@aepkit/utils';
 
 import type { RunScope } from './current-run.js';

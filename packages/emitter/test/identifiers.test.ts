@@ -1,4 +1,4 @@
-import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
+import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/internal';
 import { describe, expect, it } from 'vitest';
 
 import {

@@ -7,7 +7,7 @@ import {
   type WireEvent,
   wireEvent,
 } from '@aepkit/envelope';
-import { captureRank, epochOf } from '@aepkit/envelope/helpers';
+import { captureRank, epochOf } from '@aepkit/envelope/internal';
 import { checkEmission, validatePayload } from '@aepkit/taxonomy';
 import { tick } from '@aepkit/testkit';
 import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';

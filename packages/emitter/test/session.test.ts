@@ -1,5 +1,5 @@
 import { captureOf, validateEvent } from '@aepkit/envelope';
-import { isRfc3339, isVendorType } from '@aepkit/envelope/helpers';
+import { isRfc3339, isVendorType } from '@aepkit/envelope/internal';
 import { checkEmission, type PayloadType, typeEntry, validatePayload } from '@aepkit/taxonomy';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 

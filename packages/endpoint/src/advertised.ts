@@ -1,6 +1,6 @@
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import type { Host } from '@aepkit/plugin';
-import { relativeEndpoints } from '@aepkit/server/wiring';
+import { relativeEndpoints } from '@aepkit/server/internal/wiring';
 import { ignoreErrors } from '@aepkit/utils';
 
 /**

@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 
-import { ConfigError, type Settings, settingsList, type SettingSources } from '@aepkit/config';
+import { ConfigError, type Settings, type SettingSources } from '@aepkit/config';
+import { settingsList } from '@aepkit/config/internal';
 import { errorMessage } from '@aepkit/utils';
 
 import { collectSettings, resolvePlugins } from './configuration.js';

@@ -13,10 +13,10 @@ import {
   type Settings,
   type SettingSources,
   type Values,
-  variableName,
 } from '@aepkit/config';
+import { variableName } from '@aepkit/config/internal';
 import type { Log } from '@aepkit/plugin';
-import { SILENT_LOG } from '@aepkit/server/wiring';
+import { SILENT_LOG } from '@aepkit/server/internal/wiring';
 
 import { callPlugin } from './call-plugin.js';
 import { checkFolder } from './check-folder.js';

@@ -1,10 +1,5 @@
-import {
-  endpointSettings,
-  loadSomeSettings,
-  lockSetting,
-  type Settings,
-  type SettingSources,
-} from '@aepkit/config';
+import { endpointSettings, type Settings, type SettingSources } from '@aepkit/config';
+import { loadSomeSettings, lockSetting } from '@aepkit/config/internal';
 import type { Plugin } from '@aepkit/plugin';
 
 import type { EndpointDefinition } from './definition.js';

@@ -3,7 +3,7 @@ import type { EndpointValues } from '@aepkit/config';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { type EventLog, Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 import type { Ignored, Log } from '@aepkit/plugin';
-import { hubOptions } from '@aepkit/server/wiring';
+import { hubOptions } from '@aepkit/server/internal/wiring';
 
 import type { EndpointAccess } from './endpoint-access.js';
 import { describeStoreError } from './errors.js';

@@ -1,10 +1,12 @@
 import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 
-import { type Principal, senderOf, UNKNOWN } from '@aepkit/access';
-import { describeOrigin, requestInfo } from '@aepkit/binding';
+import { type Principal, senderOf } from '@aepkit/access';
+import { UNKNOWN } from '@aepkit/access/internal/principal';
+import { requestInfo } from '@aepkit/binding';
+import { describeOrigin } from '@aepkit/binding/internal';
 import type { Ignored, IgnoredInput, IgnoredTotal } from '@aepkit/plugin';
-import { PATHS } from '@aepkit/server/wiring';
+import { PATHS } from '@aepkit/server/internal/wiring';
 import { BoundedMap, Tally } from '@aepkit/utils';
 import type { RejectedRequest } from '@aepkit/utils/http';
 

@@ -2,8 +2,10 @@ import { readFile } from 'node:fs/promises';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 
-import { MAX_TOKENS, type Principal } from '@aepkit/access';
-import { LIMITS, type Limits } from '@aepkit/binding';
+import type { Principal } from '@aepkit/access';
+import { MAX_TOKENS } from '@aepkit/access/internal';
+import type { Limits } from '@aepkit/binding';
+import { LIMITS } from '@aepkit/binding/internal';
 import { endpointSettings, type EndpointValues } from '@aepkit/config';
 import { HubError, type Ingress } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';

@@ -4,15 +4,13 @@ import { readFile } from 'node:fs/promises';
 import { type Access, AccessConfigError } from '@aepkit/access';
 import {
   ConfigError,
-  configPath,
   loadSettings,
   type Resolved,
   resolveSettings,
-  saveSettings,
   type SettingChanges,
   type Settings,
-  variableName,
 } from '@aepkit/config';
+import { configPath, saveSettings, variableName } from '@aepkit/config/internal';
 import type { EditableSetting, Log, SettingsControl } from '@aepkit/plugin';
 import { serial } from '@aepkit/utils';
 

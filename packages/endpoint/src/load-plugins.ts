@@ -5,13 +5,9 @@ import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import {
-  configPath,
-  endpointSettings,
-  loadSomeSettings,
-  type SettingSources,
-} from '@aepkit/config';
-import { settingsFile } from '@aepkit/config/folders';
+import { endpointSettings, type SettingSources } from '@aepkit/config';
+import { configPath, loadSomeSettings } from '@aepkit/config/internal';
+import { settingsFile } from '@aepkit/config/internal/folders';
 import type { Plugin } from '@aepkit/plugin';
 import { errorCode } from '@aepkit/utils/files';
 

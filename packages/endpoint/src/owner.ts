@@ -1,6 +1,6 @@
 // Agents can read their user's files, so the token on disk can't answer requests or change the
 // endpoint. The full token stays in memory, for callers who prove they can write next to that file.
-import { createSecret, proofNeeded } from '@aepkit/access';
+import { createSecret, proofNeeded } from '@aepkit/access/internal';
 import {
   localUrl,
   removeOwnerToken,
@@ -8,7 +8,7 @@ import {
   WRITE_PROOF_HEADER,
   WRITE_PROOF_PATH,
   writeOwnerToken,
-} from '@aepkit/access/owner-token';
+} from '@aepkit/access/internal/owner-token';
 import { json, type Log } from '@aepkit/plugin';
 import { backgroundTimers, delay, succeeds } from '@aepkit/utils';
 import { isDiskFull } from '@aepkit/utils/files';

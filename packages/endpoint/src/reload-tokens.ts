@@ -1,4 +1,5 @@
-import { parseTokenFile, singleToken, type TokenEntry } from '@aepkit/access';
+import { parseTokenFile, type TokenEntry } from '@aepkit/access';
+import { singleToken } from '@aepkit/access/internal';
 import { ignoreErrors } from '@aepkit/utils';
 import { readExposedFile } from '@aepkit/utils/files';
 

@@ -1,7 +1,8 @@
 import { isatty } from 'node:tty';
 import { isDeepStrictEqual } from 'node:util';
 
-import { describeSettings, loadSettings, type Resolved, type Settings } from '@aepkit/config';
+import { loadSettings, type Resolved, type Settings } from '@aepkit/config';
+import { describeSettings } from '@aepkit/config/internal';
 import { definePlugin, json, type Plugin } from '@aepkit/plugin';
 import { errorMessage } from '@aepkit/utils';
 import type { DestinationStream, Logger } from 'pino';

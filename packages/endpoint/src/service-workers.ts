@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 
-import { type Access, isLocal } from '@aepkit/access';
+import type { Access } from '@aepkit/access';
+import { isLocal } from '@aepkit/access/internal';
 import { requestInfo } from '@aepkit/binding';
 import type { ServiceWorkers } from '@aepkit/plugin';
 

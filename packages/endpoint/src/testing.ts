@@ -6,9 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
-import { createSecret, OWNER, type Principal, type TokenEntry, tokenLine } from '@aepkit/access';
-import { ownerTokenFile, proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
-import { dataSettings, type SettingSources } from '@aepkit/config';
+import { OWNER, type Principal, type TokenEntry } from '@aepkit/access';
+import { createSecret, tokenLine } from '@aepkit/access/internal';
+import { ownerTokenFile, proveOwner, readOwnerToken } from '@aepkit/access/internal/owner-token';
+import type { SettingSources } from '@aepkit/config';
+import { dataSettings } from '@aepkit/config/internal';
 import { type AepEvent, wireEvent } from '@aepkit/envelope';
 import { memoryLog } from '@aepkit/hub';
 import {
@@ -19,7 +21,7 @@ import {
   type Service,
   type StateStore,
 } from '@aepkit/plugin';
-import { SILENT_LOG } from '@aepkit/server/wiring';
+import { SILENT_LOG } from '@aepkit/server/internal/wiring';
 import { serial, Wakeup } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';
 

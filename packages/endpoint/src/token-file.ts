@@ -2,10 +2,11 @@
 // must not look like one that never had any.
 import { existsSync } from 'node:fs';
 
-import { AccessConfigError, NO_TOKENS_LINE, parseTokenFile } from '@aepkit/access';
+import { AccessConfigError, parseTokenFile } from '@aepkit/access';
+import { NO_TOKENS_LINE } from '@aepkit/access/internal';
 import type { EndpointValues } from '@aepkit/config';
 import type { Log, State, StateDefinition } from '@aepkit/plugin';
-import { readState } from '@aepkit/plugin/state-files';
+import { readState } from '@aepkit/plugin/internal/state-files';
 import { isCount } from '@aepkit/utils';
 
 import { EndpointError } from './errors.js';

@@ -1,6 +1,6 @@
 import { promises } from 'node:fs';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it, vi } from 'vitest';

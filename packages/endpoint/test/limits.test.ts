@@ -1,4 +1,5 @@
-import { type Backend, LIMITS } from '@aepkit/binding';
+import type { Backend } from '@aepkit/binding';
+import { LIMITS } from '@aepkit/binding/internal';
 import { definePlugin } from '@aepkit/plugin';
 import { expect, it } from 'vitest';
 

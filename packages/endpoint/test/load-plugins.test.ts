@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import type { SettingSources } from '@aepkit/config';
-import { settingsFile } from '@aepkit/config/folders';
+import { settingsFile } from '@aepkit/config/internal/folders';
 import { tempDir } from '@aepkit/testkit';
 import { afterAll, expect, it, vi } from 'vitest';
 

@@ -1,5 +1,5 @@
 import { definePlugin } from '@aepkit/plugin';
-import { SILENT_LOG } from '@aepkit/server/wiring';
+import { SILENT_LOG } from '@aepkit/server/internal/wiring';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { startPlugins } from '../src/testing.js';

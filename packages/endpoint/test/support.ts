@@ -1,7 +1,7 @@
 import { on, once } from 'node:events';
 
-import { proveOwner } from '@aepkit/access/owner-token';
-import { dataSettings } from '@aepkit/config';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
+import { dataSettings } from '@aepkit/config/internal';
 import { type EventLog, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire, tempDir, watchLog } from '@aepkit/testkit';

@@ -1,9 +1,9 @@
 import { rm, writeFile } from 'node:fs/promises';
 
-import { NO_TOKENS_LINE } from '@aepkit/access';
-import { addToken, createToken, removeToken } from '@aepkit/access/token-store';
+import { NO_TOKENS_LINE } from '@aepkit/access/internal';
+import { addToken, createToken, removeToken } from '@aepkit/access/internal/token-store';
 import { definePlugin, json } from '@aepkit/plugin';
-import { stateFile } from '@aepkit/plugin/state-files';
+import { stateFile } from '@aepkit/plugin/internal/state-files';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 

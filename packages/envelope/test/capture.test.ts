@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { captureRank, DEFAULT_CAPTURE } from '../src/helpers.js';
 import { type Capture, captureOf, CAPTURES, parseEvent } from '../src/index.js';
+import { captureRank, DEFAULT_CAPTURE } from '../src/internal.js';
 import { full, minimal } from './support.js';
 
 describe('capture', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { decodeUtf8, parseJson } from '../src/helpers.js';
 import { parseEvent } from '../src/index.js';
+import { decodeUtf8, parseJson } from '../src/internal.js';
 import { minimal, thrownBy } from './support.js';
 
 const BAD: readonly (readonly [string, readonly number[]])[] = [

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { canonicalJson } from '../src/helpers.js';
 import { digest, type JsonValue } from '../src/index.js';
+import { canonicalJson } from '../src/internal.js';
 import { json } from './arbitraries.js';
 import { brief, runs, thrownBy } from './support.js';
 

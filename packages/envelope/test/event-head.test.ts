@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { headOf } from '../src/helpers.js';
 import { parseEvent, positionOf, type WireEvent } from '../src/index.js';
+import { headOf } from '../src/internal.js';
 
 const event = (members: Readonly<Record<string, unknown>>): WireEvent =>
   parseEvent(

@@ -2,8 +2,8 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { CORE_ATTRIBUTES } from '../src/helpers.js';
 import { eventSchema, parseEvent, validateEvent } from '../src/index.js';
+import { CORE_ATTRIBUTES } from '../src/internal.js';
 import { dateTime, ODD_NAMES, ODD_VALUES, validEvent } from './arbitraries.js';
 import { full, type Loose, minimal, runs, thrownBy, without } from './support.js';
 

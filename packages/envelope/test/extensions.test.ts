@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { checkExtensions, CORE_ATTRIBUTES, epochOf, isExtensionName } from '../src/helpers.js';
 import {
   type AepEvent,
   captureOf,
@@ -11,6 +10,7 @@ import {
   severityOf,
   wireEvent,
 } from '../src/index.js';
+import { checkExtensions, CORE_ATTRIBUTES, epochOf, isExtensionName } from '../src/internal.js';
 import { validEvent } from './arbitraries.js';
 import { brief, full, minimal, runs, thrownBy } from './support.js';
 

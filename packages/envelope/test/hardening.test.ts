@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 
-import { parseJson } from '../src/helpers.js';
 import {
   type AepEvent,
   EnvelopeError,
@@ -8,6 +7,7 @@ import {
   validateEvent,
   wireEvent,
 } from '../src/index.js';
+import { parseJson } from '../src/internal.js';
 import { oneLine } from '../src/parse-event.js';
 import { full, minimal, thrownBy, without } from './support.js';
 

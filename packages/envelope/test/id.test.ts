@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 
-import { createIdFactory } from '../src/helpers.js';
 import { createId } from '../src/index.js';
+import { createIdFactory } from '../src/internal.js';
 
 const ULID = /^[0-7][0-9A-HJKMNP-TV-Z]{25}$/;
 

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 
 import { describe, expect, it } from 'vitest';
 
-import * as helpers from '../src/helpers.js';
 import * as envelope from '../src/index.js';
+import * as helpers from '../src/internal.js';
 
 describe('the package', () => {
   it('envelope depends on no package of a higher layer [E-117]', () => {

@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { decodeTime, incrementBase32 } from 'ulid';
 import { expect, it } from 'vitest';
 
-import { canonicalJson, createIdFactory } from '../src/helpers.js';
 import type { JsonValue } from '../src/index.js';
+import { canonicalJson, createIdFactory } from '../src/internal.js';
 
 it('canonicalJson writes the same text as the package canonicalize', () => {
   fc.assert(

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { DEFAULT_MAX_BYTES, parseJson } from '../src/helpers.js';
 import { parseEvent, validateEvent, wireEvent } from '../src/index.js';
+import { DEFAULT_MAX_BYTES, parseJson } from '../src/internal.js';
 import { minimal, thrownBy } from './support.js';
 
 const nested = (levels: number): string => '['.repeat(levels) + ']'.repeat(levels);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { parseJson } from '../src/helpers.js';
+import { parseJson } from '../src/internal.js';
 import { json } from './arbitraries.js';
 import { runs, thrownBy } from './support.js';
 

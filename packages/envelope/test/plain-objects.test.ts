@@ -4,8 +4,8 @@ import { runInNewContext } from 'node:vm';
 
 import { expect, it } from 'vitest';
 
-import { parseStored } from '../src/helpers.js';
 import { type AepEvent, parseEvent } from '../src/index.js';
+import { parseStored } from '../src/internal.js';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;

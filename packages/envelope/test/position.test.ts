@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { epochOf } from '../src/helpers.js';
 import { type AepEvent, comparePositions, parseEvent, positionOf } from '../src/index.js';
+import { epochOf } from '../src/internal.js';
 import { full, minimal, runs } from './support.js';
 
 const position = fc.record({ epoch: fc.maxSafeNat(), seq: fc.maxSafeNat() });

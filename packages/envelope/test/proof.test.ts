@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { parseJson } from '../src/helpers.js';
 import type { JsonValue } from '../src/index.js';
 import { inspectText } from '../src/inspect-text.js';
+import { parseJson } from '../src/internal.js';
 import { compactLength, isCompact, isProvenByCount } from '../src/proof.js';
 import { runs, thrownBy } from './support.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { isRfc3339 } from '../src/helpers.js';
+import { isRfc3339 } from '../src/internal.js';
 
 describe('isRfc3339', () => {
   it.each([

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { DEFAULT_SEVERITY, severityRank } from '../src/helpers.js';
 import { parseEvent, SEVERITIES, type Severity, severityOf } from '../src/index.js';
+import { DEFAULT_SEVERITY, severityRank } from '../src/internal.js';
 import { full, minimal } from './support.js';
 
 describe('severity', () => {

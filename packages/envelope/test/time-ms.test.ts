@@ -1,4 +1,4 @@
-import { isRfc3339 } from '@aepkit/envelope/helpers';
+import { isRfc3339 } from '@aepkit/envelope/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 
-import { toWireEvent } from '../src/helpers.js';
 import { type AepEvent, EnvelopeError } from '../src/index.js';
+import { toWireEvent } from '../src/internal.js';
 
 const event: AepEvent = {
   aep: '0.1',

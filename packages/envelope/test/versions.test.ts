@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { isSupportedVersion, SUPPORTED_VERSIONS } from '../src/helpers.js';
 import { AEP_VERSION } from '../src/index.js';
+import { isSupportedVersion, SUPPORTED_VERSIONS } from '../src/internal.js';
 
 describe('versions', () => {
   it('isSupportedVersion accepts only 0.1', () => {

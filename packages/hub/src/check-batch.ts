@@ -1,5 +1,5 @@
 import type { Principal } from '@aepkit/access';
-import { mayAccess } from '@aepkit/access/principal';
+import { mayAccess } from '@aepkit/access/internal/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import { isObject, jsonWeight } from '@aepkit/utils';
 

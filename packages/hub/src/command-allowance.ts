@@ -1,6 +1,6 @@
 // Commands are stored, so without a limit, one user of an app could push everyone else's Events
 // out of the log, or fill the inbox of an agent that they share.
-import { isUser, type Principal } from '@aepkit/access/principal';
+import { isUser, type Principal } from '@aepkit/access/internal/principal';
 import type { WireEvent } from '@aepkit/envelope';
 import { BoundedMap, utf8Length } from '@aepkit/utils';
 

@@ -8,7 +8,7 @@ import {
   severityOf,
   type WireEvent,
 } from '@aepkit/envelope';
-import { headOf } from '@aepkit/envelope/helpers';
+import { headOf } from '@aepkit/envelope/internal';
 import { jsonWeight } from '@aepkit/utils';
 
 import type { Admission } from './event-log.js';

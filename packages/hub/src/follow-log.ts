@@ -1,4 +1,4 @@
-import { reportFailure } from '@aepkit/binding';
+import { reportFailure } from '@aepkit/binding/internal';
 import {
   backgroundTimers,
   checkDuration,

@@ -1,6 +1,6 @@
 import type { Delivery } from '@aepkit/binding';
 import { comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
-import { hasGapBefore } from '@aepkit/replay-buffer';
+import { hasGapBefore } from '@aepkit/replay-buffer/internal';
 import { BoundedMap } from '@aepkit/utils';
 
 import type { Exhausted } from './event-log.js';

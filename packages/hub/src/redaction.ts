@@ -1,7 +1,7 @@
 // A hub with a redaction pipeline is a redacting re-emitter (AEP-0001 §8.2(e), AEP-0003 §6.4). The
 // pipeline is asynchronous so that it can run in a thread, which means preserving order here.
 import type { Principal } from '@aepkit/access';
-import { senderOf } from '@aepkit/access/principal';
+import { senderOf } from '@aepkit/access/internal/principal';
 import { captureOf, type WireEvent } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
 import { withResolvers } from '@aepkit/utils';

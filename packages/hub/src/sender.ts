@@ -1,6 +1,11 @@
 // A session belongs to its first sender. The hub identifies the sender, and a durable log enforces
 // the rule inside its commit, where there's no race. Other logs rely on `SessionOwners`.
-import { emitsAs, isTrusted, LOCAL_PROGRAMS, type Principal } from '@aepkit/access/principal';
+import {
+  emitsAs,
+  isTrusted,
+  LOCAL_PROGRAMS,
+  type Principal,
+} from '@aepkit/access/internal/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 
 import { HubError } from './errors.js';

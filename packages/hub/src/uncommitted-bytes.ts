@@ -1,5 +1,5 @@
 import type { Principal } from '@aepkit/access';
-import { senderOf } from '@aepkit/access/principal';
+import { senderOf } from '@aepkit/access/internal/principal';
 import { FairBudget } from '@aepkit/binding';
 
 /** Larger batches are only charged this much, so that they always fit into an empty budget. */

@@ -3,7 +3,7 @@
 // mark grants nothing, so it needs no secret.
 import { hash } from 'node:crypto';
 
-import { isUser, type Principal } from '@aepkit/access/principal';
+import { isUser, type Principal } from '@aepkit/access/internal/principal';
 
 import { HubError } from './errors.js';
 

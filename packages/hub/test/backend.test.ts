@@ -1,4 +1,5 @@
-import { Access, singleToken } from '@aepkit/access';
+import { Access } from '@aepkit/access';
+import { singleToken } from '@aepkit/access/internal';
 import { connectionInfo, type Peer } from '@aepkit/binding';
 import type { WireEvent } from '@aepkit/envelope';
 import { buildSession, buildWire, loneSharing } from '@aepkit/testkit';

@@ -1,7 +1,8 @@
 import { buildSession, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { type Hub, HubError, IngestQueue, type Ingress } from '../src/index.js';
+import { type Hub, HubError, type Ingress } from '../src/index.js';
+import { IngestQueue } from '../src/ingest-queue.js';
 
 const FROM: Ingress = {
   principal: { name: 'log', scopes: new Set(['emit']), authenticated: true },

@@ -1,6 +1,6 @@
 import { Access, AccessError, type AccessErrorCode } from '@aepkit/access';
 import { EnvelopeError } from '@aepkit/envelope';
-import { ENVELOPE_ERROR_CODES } from '@aepkit/envelope/helpers';
+import { ENVELOPE_ERROR_CODES } from '@aepkit/envelope/internal';
 import { describe, expect, it } from 'vitest';
 
 import { createBackend, createHub, HubError, type HubErrorCode } from '../src/index.js';

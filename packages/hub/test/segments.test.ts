@@ -1,6 +1,6 @@
 import { compileFilter } from '@aepkit/attr-match';
 import type { EventFilter, WireEvent } from '@aepkit/envelope';
-import { headOf } from '@aepkit/envelope/helpers';
+import { headOf } from '@aepkit/envelope/internal';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 

@@ -2,7 +2,7 @@ import { parseEvent } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { withoutAnswerText } from '../src/index.js';
+import { withoutAnswerText } from '../src/stored-command.js';
 
 const command = (type: string, data: object) =>
   buildWire({ type, subject: 'r', seq: undefined, capture: 'full', data });

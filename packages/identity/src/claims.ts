@@ -1,4 +1,4 @@
-import { isRfc3339 } from '@aepkit/envelope/helpers';
+import { isRfc3339 } from '@aepkit/envelope/internal';
 import { isNonEmptyString, own } from '@aepkit/utils';
 
 import { IdentityError } from './errors.js';

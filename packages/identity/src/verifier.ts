@@ -1,5 +1,5 @@
 import { timeMs } from '@aepkit/envelope';
-import { canonicalJson } from '@aepkit/envelope/helpers';
+import { canonicalJson } from '@aepkit/envelope/internal';
 import {
   elementsOf,
   ignoreErrors,

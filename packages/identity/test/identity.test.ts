@@ -1,6 +1,6 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, sign, verify } from 'node:crypto';
 
-import { canonicalJson } from '@aepkit/envelope/helpers';
+import { canonicalJson } from '@aepkit/envelope/internal';
 import { expect, it } from 'vitest';
 
 import {

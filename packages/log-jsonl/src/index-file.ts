@@ -6,8 +6,8 @@ import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 
 import type { SeqPosition } from '@aepkit/envelope';
-import { hasSessionPrefix } from '@aepkit/envelope/helpers';
-import { enclosingKeys, PrefixIndex, prefixKey } from '@aepkit/hub/durable';
+import { hasSessionPrefix } from '@aepkit/envelope/internal';
+import { enclosingKeys, PrefixIndex, prefixKey } from '@aepkit/hub/internal';
 import { ignoreErrors } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
 

@@ -1,8 +1,10 @@
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
-import { type AepEvent, comparePositions, dedupeKey, type StoredPosition } from '@aepkit/envelope';
-import { type LogOffset, toKey } from '@aepkit/hub';
+import { type AepEvent, comparePositions, dedupeKey } from '@aepkit/envelope';
+import type { StoredPosition } from '@aepkit/envelope/internal';
+import type { LogOffset } from '@aepkit/hub';
+import { toKey } from '@aepkit/hub/durable';
 import { serial } from '@aepkit/utils';
 
 import { Entries, type Entry, IndexFile, NONE, ROW_LENGTH, type SeqRange } from './index-file.js';

@@ -1,12 +1,7 @@
 // Decides what a commit stores: who owns each session, and which Events have been stored before.
 import { comparePositions, dedupeKey, positionOf, type WireEvent } from '@aepkit/envelope';
-import {
-  type Admission,
-  findWrittenSessions,
-  type Original,
-  type Sender,
-  sessionTakenError,
-} from '@aepkit/hub';
+import type { Admission, Original, Sender } from '@aepkit/hub';
+import { findWrittenSessions, sessionTakenError } from '@aepkit/hub/durable';
 
 import { hasSession } from './batches.js';
 import { keyOfEvent, keyOfSession, type Row } from './index-part.js';

@@ -1,8 +1,9 @@
 // The files hold everything, in log order, and the buffer is a cache of their end. A replay that
 // names its sessions, or their prefixes, reads only their lines, which the index finds.
-import { lowestPositions } from '@aepkit/envelope/helpers';
+import { lowestPositions } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
-import { type ReplayBuffer, ReplayEvictedError, wantsSession } from '@aepkit/replay-buffer';
+import { type ReplayBuffer, ReplayEvictedError } from '@aepkit/replay-buffer';
+import { wantsSession } from '@aepkit/replay-buffer/internal';
 
 import type { Entry } from './index-file.js';
 import { keyOfSession, type Part, type Row } from './index-part.js';

@@ -4,7 +4,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { comparePositions, type SeqPosition, type WireEvent } from '@aepkit/envelope';
-import { toKey } from '@aepkit/hub';
+import { toKey } from '@aepkit/hub/durable';
 import { ReplayEvictedError } from '@aepkit/replay-buffer';
 import { BoundedMap } from '@aepkit/utils';
 

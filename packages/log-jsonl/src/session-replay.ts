@@ -1,14 +1,10 @@
 // Replays one session from the index, in position order (AEP-0003 §5).
-import {
-  comparePositions,
-  positionOf,
-  type SeqPosition,
-  type StoredPosition,
-} from '@aepkit/envelope';
-import { compareStored } from '@aepkit/envelope/helpers';
+import { comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
+import { compareStored, type StoredPosition } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed } from '@aepkit/hub';
-import { MIN_POSITION, unknownSessionEnd } from '@aepkit/hub/durable';
-import { hasGapBefore, ReplayEvictedError } from '@aepkit/replay-buffer';
+import { MIN_POSITION, unknownSessionEnd } from '@aepkit/hub/internal';
+import { ReplayEvictedError } from '@aepkit/replay-buffer';
+import { hasGapBefore } from '@aepkit/replay-buffer/internal';
 
 import { NONE } from './index-file.js';
 import { keyOfSession, type Part, type Row } from './index-part.js';

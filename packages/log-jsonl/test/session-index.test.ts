@@ -11,7 +11,8 @@ import {
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 
-import { type Replayed, type ReplayFrom, replayRemaining } from '@aepkit/hub';
+import type { Replayed, ReplayFrom } from '@aepkit/hub';
+import { replayRemaining } from '@aepkit/hub/internal';
 import { withResolvers } from '@aepkit/utils';
 import { expect, it, onTestFinished, vi } from 'vitest';
 

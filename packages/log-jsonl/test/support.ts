@@ -2,7 +2,8 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { type FileHandle, open as openFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { type Replayed, replayRemaining, type Sender } from '@aepkit/hub';
+import type { Replayed, Sender } from '@aepkit/hub';
+import { replayRemaining } from '@aepkit/hub/internal';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { onTestFinished } from 'vitest';
 

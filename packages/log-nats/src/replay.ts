@@ -1,9 +1,7 @@
 // The stream holds everything, in log order. The buffer has the latest Events, sorted by position.
 import { comparePositions, type Position, positionOf, type SeqPosition } from '@aepkit/envelope';
-import { lowestPositions } from '@aepkit/envelope/helpers';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
-import { evictedError } from '@aepkit/hub/durable';
-import { wantsSession } from '@aepkit/replay-buffer';
+import { evictedError, lowestPositions, wantsSession } from '@aepkit/hub/durable';
 
 import { SLOTS, toRows } from './format.js';
 import type { Reader } from './reader.js';

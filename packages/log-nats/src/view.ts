@@ -7,9 +7,16 @@ import {
   type SeqPosition,
   type WireEvent,
 } from '@aepkit/envelope';
-import { type Admission, findWrittenSessions, sessionTakenError, toKey } from '@aepkit/hub';
-import { FairMap, type PendingBatch } from '@aepkit/hub/durable';
-import { Losses, ReplayBuffer } from '@aepkit/replay-buffer';
+import type { Admission } from '@aepkit/hub';
+import {
+  FairMap,
+  findWrittenSessions,
+  Losses,
+  type PendingBatch,
+  sessionTakenError,
+  toKey,
+} from '@aepkit/hub/durable';
+import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { BoundedMap, Fifo } from '@aepkit/utils';
 
 import type { Entry } from './entries.js';

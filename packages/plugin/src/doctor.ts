@@ -1,4 +1,5 @@
 // `@aepkit/plugin/doctor`: helpers for a plugin's `aep doctor` checks.
+export { type LoadedState, readState } from './state-files.js';
 
 /** What a plugin's or store's `doctor` knows about the current `aep doctor` run. */
 export interface DoctorContext {

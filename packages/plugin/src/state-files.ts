@@ -1,5 +1,5 @@
-// `@aepkit/plugin/state-files`: the files behind `host.state`. Commands and a plugin's `doctor` use
-// them directly, since they run outside the endpoint.
+// The files behind `host.state`. Commands and a plugin's `doctor` use them directly, since they run
+// outside the endpoint.
 import { chmod, readdir, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 

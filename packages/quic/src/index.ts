@@ -2,7 +2,7 @@
 // it to a UDP socket, and a connection carries streams.
 export { QuicClient } from './client.js';
 export { QuicError } from './errors.js';
-export { createIdentity, isFingerprint, loadIdentity } from './identity.js';
+export { createIdentity, loadIdentity } from './identity.js';
 export { isAvailable } from './quinn.js';
 export { listen } from './server.js';
 

@@ -29,8 +29,7 @@ export interface ReplayHint {
   readonly sessions?: ReadonlySet<string>;
   /**
    * Only sessions under one of these prefixes are wanted, so a log may skip the others. `kim`
-   * covers `kim` and `kim/…`, but not `kimberly`: see `hasSessionPrefix` in
-   * `@aepkit/envelope/helpers`.
+   * covers `kim` and `kim/…`, but not `kimberly`.
    */
   readonly sessionPrefixes?: readonly string[];
   /**
@@ -53,7 +52,8 @@ export interface ReplayHint {
  * Send a gap marker before the session's next live Event, using that Event's position.
  *
  * If the buffer knows nothing about the session, `after` also holds the requested position. In that
- * case, only send the marker if `hasGapBefore(event, after)` is true for the next live Event.
+ * case, send no marker if the next live Event starts the session, directly follows `after`, or is
+ * no later than it.
  */
 export type Replayed =
   | { readonly type: 'event'; readonly wire: WireEvent; readonly offset?: number }

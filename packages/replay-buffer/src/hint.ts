@@ -1,4 +1,4 @@
-import { hasSessionPrefix } from '@aepkit/envelope/helpers';
+import { hasSessionPrefix } from '@aepkit/envelope/internal';
 
 import type { ReplayHint } from './contracts.js';
 

@@ -1,7 +1,4 @@
 export { ReplayEvictedError } from './errors.js';
-export { wantsSession } from './hint.js';
-export { Losses } from './losses.js';
-export { hasGapBefore } from './positions.js';
 export { ReplayBuffer } from './replay-buffer.js';
 
 export type { Admission, Replayed, ReplayFrom, ReplayHint } from './contracts.js';

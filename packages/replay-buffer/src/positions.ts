@@ -1,5 +1,5 @@
 import { type AepEvent, comparePositions, positionOf, type SeqPosition } from '@aepkit/envelope';
-import { isNextPosition } from '@aepkit/envelope/helpers';
+import { isNextPosition } from '@aepkit/envelope/internal';
 
 /** Whether no Event can precede this one: `session.started`, or position (0, 0) (AEP-0003 §5). */
 export function isSessionStart({ type }: AepEvent, { epoch, seq }: SeqPosition): boolean {

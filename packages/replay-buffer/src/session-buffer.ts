@@ -5,7 +5,7 @@ import {
   sessionKey,
   type WireEvent,
 } from '@aepkit/envelope';
-import { compareStored, isNextPosition } from '@aepkit/envelope/helpers';
+import { compareStored, isNextPosition } from '@aepkit/envelope/internal';
 import type { BoundedMap } from '@aepkit/utils';
 
 import { FOREIGN_OVERHEAD_BYTES, nameBytes, SESSION_OVERHEAD_BYTES } from './memory.js';

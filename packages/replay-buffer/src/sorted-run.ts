@@ -1,5 +1,5 @@
 import type { SeqPosition } from '@aepkit/envelope';
-import { compareStored } from '@aepkit/envelope/helpers';
+import { compareStored } from '@aepkit/envelope/internal';
 
 import type { SortedList } from './sorted-list.js';
 import type { StoredEvent } from './stored-event.js';

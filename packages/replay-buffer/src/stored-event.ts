@@ -1,5 +1,5 @@
-import type { AepEvent, EventHead, SeqPosition, StoredPosition, WireEvent } from '@aepkit/envelope';
-import { parseStored } from '@aepkit/envelope/helpers';
+import type { AepEvent, EventHead, SeqPosition, WireEvent } from '@aepkit/envelope';
+import { parseStored, type StoredPosition } from '@aepkit/envelope/internal';
 
 import { EVENT_OVERHEAD_BYTES, nameBytes } from './memory.js';
 import { detachString, restoreText, type StoredText, storeText } from './stored-text.js';

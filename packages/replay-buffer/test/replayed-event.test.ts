@@ -1,4 +1,4 @@
-import { headOf } from '@aepkit/envelope/helpers';
+import { headOf } from '@aepkit/envelope/internal';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 

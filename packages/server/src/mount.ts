@@ -1,11 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
-import {
-  assertNodeRequest,
-  mergeListHeaders,
-  type RouteRequest,
-  serveRoute,
-} from '@aepkit/binding';
+import type { RouteRequest } from '@aepkit/binding';
+import { assertNodeRequest, mergeListHeaders, serveRoute } from '@aepkit/binding/internal';
 import { isObject } from '@aepkit/utils';
 import { getRequestListener } from '@hono/node-server';
 import { Hono } from 'hono';

@@ -1,4 +1,4 @@
-import { type Principal, senderOf, SERVER_PROCESS } from '@aepkit/access/principal';
+import { type Principal, senderOf, SERVER_PROCESS } from '@aepkit/access/internal/principal';
 import { createId, EnvelopeError, parseEvent, type WireEvent } from '@aepkit/envelope';
 import {
   callbackSink,

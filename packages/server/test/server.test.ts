@@ -2,7 +2,8 @@ import { once } from 'node:events';
 import { createServer as createHttpServer, request, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { Access, AccessConfigError, singleToken } from '@aepkit/access';
+import { Access, AccessConfigError } from '@aepkit/access';
+import { singleToken } from '@aepkit/access/internal';
 import { attachWebSocket, webSocketBinding } from '@aepkit/binding-ws';
 import { connect } from '@aepkit/client';
 import { connect as connectHttp, discover } from '@aepkit/client/http';

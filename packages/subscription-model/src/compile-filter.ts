@@ -1,5 +1,5 @@
 import { EnvelopeError, type JsonValue } from '@aepkit/envelope';
-import { parseJson } from '@aepkit/envelope/helpers';
+import { parseJson } from '@aepkit/envelope/internal';
 import {
   deepFreeze,
   ignoreErrors,

@@ -1,5 +1,5 @@
 import { createId, type JsonValue } from '@aepkit/envelope';
-import { canonicalJson, decodeUtf8 } from '@aepkit/envelope/helpers';
+import { canonicalJson, decodeUtf8 } from '@aepkit/envelope/internal';
 import { BoundedMap, defined, own, ownString, Wakeup } from '@aepkit/utils';
 
 import { compileFilter } from './compile-filter.js';

@@ -1,6 +1,6 @@
 // Converts between AEP-0001 Events and subscription model messages.
 import { type AepEvent, dedupeKey, parseEvent, type WireEvent } from '@aepkit/envelope';
-import { CATEGORIES, isEventType, isSource } from '@aepkit/envelope/helpers';
+import { CATEGORIES, isEventType, isSource } from '@aepkit/envelope/internal';
 import { defined } from '@aepkit/utils';
 
 import { type Filter, valuesOf } from './filter.js';

@@ -4,14 +4,8 @@ export { compileFilter, parseFilter } from './compile-filter.js';
 export { SubscriptionConsumer } from './consumer.js';
 export { runConsumer, runProducer } from './duplex.js';
 export { ConsumerError, FilterError, MessageError, StreamError } from './errors.js';
-export {
-  canMatchEvents,
-  decodeEventMessage,
-  encodeEventMessage,
-  eventToMessage,
-} from './event-message.js';
+export { decodeEventMessage } from './event-message.js';
 export { memoryStream } from './event-stream.js';
-export { DELIVERY_MODES, TEXT_WITHHELD } from './message.js';
 export { SubscriptionProducer } from './producer.js';
 export { SubscriptionIndex } from './subscription-index.js';
 

@@ -1,5 +1,5 @@
 import { EnvelopeError, type JsonObject, type JsonValue } from '@aepkit/envelope';
-import { isRfc3339, parseJson } from '@aepkit/envelope/helpers';
+import { isRfc3339, parseJson } from '@aepkit/envelope/internal';
 import { checkLimit, isObject, own, ownString } from '@aepkit/utils';
 
 import { MessageError, type MessageParts } from './errors.js';

@@ -1,7 +1,7 @@
 // Entry `@aepkit/subscription-model/pipe` (Node only).
 import type { Readable, Writable } from 'node:stream';
 
-import { decodeUtf8 } from '@aepkit/envelope/helpers';
+import { decodeUtf8 } from '@aepkit/envelope/internal';
 import { type BufferedLine, checkLimit, ignoreErrors, LineBuffer } from '@aepkit/utils';
 
 import type { TextDuplex } from './duplex.js';

@@ -1,5 +1,5 @@
 import { createId } from '@aepkit/envelope';
-import { decodeUtf8 } from '@aepkit/envelope/helpers';
+import { decodeUtf8 } from '@aepkit/envelope/internal';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 
 import { MessageError, type MessageParts, type WireError, wireError } from './errors.js';

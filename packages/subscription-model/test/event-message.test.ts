@@ -4,11 +4,11 @@ import { describe, expect, it } from 'vitest';
 
 import {
   canMatchEvents,
-  compileFilter,
   decodeEventMessage,
   encodeEventMessage,
   eventToMessage,
-} from '../src/index.js';
+} from '../src/event-message.js';
+import { compileFilter } from '../src/index.js';
 import { parseMessage } from '../src/message.js';
 
 describe('an Event as a message', () => {

@@ -2,7 +2,7 @@
 // tsc, so users need neither ajv nor `eval`.
 import { writeFileSync } from 'node:fs';
 
-import { isRfc3339 } from '@aepkit/envelope/helpers';
+import { isRfc3339 } from '@aepkit/envelope/internal';
 import { _, Ajv } from 'ajv';
 import names from 'ajv/dist/compile/names.js';
 import standaloneCode from 'ajv/dist/standalone/index.js';
@@ -64,7 +64,7 @@ export function checksSource(schemas) {
 
   const lines = [
     '// Made by scripts/checks.mjs from the payload table. Do not edit.',
-    "import { isRfc3339 } from '@aepkit/envelope/helpers';",
+    "import { isRfc3339 } from '@aepkit/envelope/internal';",
     "const formats = { 'date-time': isRfc3339 };",
     standaloneCode(ajv, exports),
     'export const payloadChecks = new Map([',

@@ -1,5 +1,5 @@
 import { type AepEvent, captureOf, type JsonValue, severityOf } from '@aepkit/envelope';
-import { isVendorType, severityRank } from '@aepkit/envelope/helpers';
+import { isVendorType, severityRank } from '@aepkit/envelope/internal';
 import { elementsOf, memberPath, own } from '@aepkit/utils';
 
 import { PAYLOAD_RULES } from './emission-rules.js';

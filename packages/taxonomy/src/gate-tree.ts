@@ -1,7 +1,7 @@
 // Gating removes whatever a capture level doesn't allow. A gate tree gives the level that each
 // payload member needs, and generated/gates.ts has one for each core type.
 import type { Capture, JsonValue } from '@aepkit/envelope';
-import { captureRank } from '@aepkit/envelope/helpers';
+import { captureRank } from '@aepkit/envelope/internal';
 import { own, ownString } from '@aepkit/utils';
 
 import { GateError } from './errors.js';

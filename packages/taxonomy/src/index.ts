@@ -1,19 +1,15 @@
 export { checkEmission } from './check-emission.js';
 export { GateError } from './errors.js';
-export { parseChoices, parseForm } from './form.js';
 export { gateData } from './gate-data.js';
 export { gate } from './gate.js';
-export { mayHaveSecret } from './digests.js';
 export { lowerData } from './lower-data.js';
 export { registry, typeEntry } from './registry.js';
-export { needsWholeText, PREVIEW_DIGEST, SHOWN_IN, shownIn } from './shown-in.js';
 export { StreamValidator } from './stream/stream-validator.js';
 export { payloadSchemas } from './table/payloads.js';
 export { hasContent } from './unlisted.js';
 export { payloadOf, validatePayload } from './validate-payload.js';
 
 export type { GateErrorCode } from './errors.js';
-export type { FormField } from './form.js';
 export type { GateContext } from './gate-data.js';
 export type {
   Answer,
@@ -34,7 +30,6 @@ export type { LowerContext, LoweredData } from './lower-data.js';
 export type { IssueOptions, PayloadIssue, PayloadIssueCode } from './payload-issue.js';
 export type { Redactor } from './redactor.js';
 export type { TypeEntry, TypeScope, TypeStatus } from './registry.js';
-export type { ShownIn } from './shown-in.js';
 export type { StreamIssue, StreamIssueCode } from './stream/stream-issue.js';
 export type { StreamOptions } from './stream/stream-state.js';
 export type { Degraded, GatedLevel, PayloadSchema } from './table/nodes.js';

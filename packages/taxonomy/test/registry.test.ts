@@ -1,4 +1,4 @@
-import { CATEGORIES } from '@aepkit/envelope/helpers';
+import { CATEGORIES } from '@aepkit/envelope/internal';
 import { describe, expect, it } from 'vitest';
 
 import { registry, typeEntry } from '../src/index.js';

@@ -1,5 +1,5 @@
 import type { JsonObject } from '@aepkit/envelope';
-import { isRfc3339 } from '@aepkit/envelope/helpers';
+import { isRfc3339 } from '@aepkit/envelope/internal';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';

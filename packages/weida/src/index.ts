@@ -7,7 +7,7 @@ export { DedupWindow } from './dedup-window.js';
 export { WeidaError } from './errors.js';
 export { connect } from './peer.js';
 export { serve } from './server.js';
-export { checkAddress, unixAddress } from './transport/address.js';
+export { unixAddress } from './transport/address.js';
 
 export type { Identity } from '@aepkit/quic';
 

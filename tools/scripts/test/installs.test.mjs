@@ -41,10 +41,14 @@ it('only programs choose a version of Hono, and libraries have it as a peer', ()
   expect(toNames(choosers)).toEqual(['@aepkit/collector', '@aepkit/relay']);
 });
 
-it('no package has an internal entry', () => {
-  const hasInternal = ({ exports = {} }) =>
-    Object.keys(exports).some((entry) => entry.includes('internal'));
-  expect(toNames(manifests.filter(hasInternal))).toEqual([]);
+it('published packages pin each other exactly, since they share internals', () => {
+  const loose = manifests.filter(({ dependencies, peerDependencies }) =>
+    Object.entries({ ...dependencies, ...peerDependencies }).some(
+      // pnpm replaces this range with the exact version when it packs.
+      ([name, range]) => name.startsWith('@aepkit/') && range !== 'workspace:*',
+    ),
+  );
+  expect(toNames(loose)).toEqual([]);
 });
 
 it('no package of the monitor is published', () => {

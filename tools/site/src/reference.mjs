@@ -1,10 +1,11 @@
-// Generates the API reference: a module for each entry of each published package.
+// Generates the API reference: a module for each public entry of each published package.
 import { join } from 'node:path';
 
 import { getPackages } from '@manypkg/get-packages';
 import { Application, Comment, Converter } from 'typedoc';
 import ts from 'typescript';
 
+import { isInternal } from '../../eslint-config/src/layers.mjs';
 import { ROOT } from './pages.mjs';
 
 /**
@@ -69,7 +70,10 @@ function dependenciesFirst(packages) {
 /** Returns name, declaration file and description of each entry. */
 function listEntries({ dir, packageJson }) {
   return Object.entries(packageJson.exports ?? {})
-    .filter(([entry, target]) => target.types !== undefined && entry !== './internal')
+    .filter(
+      ([entry, target]) =>
+        target.types !== undefined && !isInternal(packageJson.name + entry.slice(1)),
+    )
     .map(([entry, { types }]) => ({
       // Without the scope, the names fit into the navigation.
       name: packageJson.name.replace('@aepkit/', '') + entry.slice(1),

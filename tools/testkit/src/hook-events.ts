@@ -1,5 +1,5 @@
 import type { AepEvent, Capture, JsonValue, WireEvent } from '@aepkit/envelope';
-import { canonicalJson } from '@aepkit/envelope/helpers';
+import { canonicalJson } from '@aepkit/envelope/internal';
 
 /** One hook call of an agent. */
 export interface RecordedCall {

@@ -6,7 +6,7 @@ import { accessSync, constants } from 'node:fs';
 import { readdir, readFile, rm, rmdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { isInFolder } from '@aepkit/agents/folders';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { scratchRoot } from '@aepkit/monitor-commands';

@@ -4,15 +4,9 @@ import { homedir, userInfo } from 'node:os';
 
 import { isInFolder, isSamePath } from '@aepkit/agents/folders';
 import type { Server } from '@aepkit/commands/server';
-import {
-  configPath,
-  endpointSettings,
-  loadSomeSettings,
-  type Settings,
-  type SettingSources,
-  variableName,
-} from '@aepkit/config';
-import { collectSettings } from '@aepkit/endpoint';
+import { endpointSettings, type Settings, type SettingSources } from '@aepkit/config';
+import { configPath, loadSomeSettings, variableName } from '@aepkit/config/internal';
+import { collectSettings } from '@aepkit/endpoint/internal';
 import { historyFile } from '@aepkit/history/storage/data-folder';
 import {
   isHiddenInHome,

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, realpath, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { STARTED_BY_AEPKIT } from '@aepkit/agents/hook-client/protocol';
 import { createClient } from '@aepkit/model/api/client';
 import { readAudit } from '@aepkit/monitor-plugins/core/audit-log';

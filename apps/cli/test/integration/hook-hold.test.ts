@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { connect, type SocketClient } from '@aepkit/client';
 import { createDispatcher, type Dispatcher } from '@aepkit/client/control';
 import type { AepEvent } from '@aepkit/envelope';

@@ -3,7 +3,7 @@
 import { cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-import { settingsFile } from '@aepkit/config/folders';
+import { settingsFile } from '@aepkit/config/internal/folders';
 import { buildSession, rawClient, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { replaceFile } from '@aepkit/utils/files';

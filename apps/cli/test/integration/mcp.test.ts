@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';

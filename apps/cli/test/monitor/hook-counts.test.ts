@@ -1,4 +1,4 @@
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { type Client, createClient } from '@aepkit/model/api/client';
 import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { type Monitor, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';

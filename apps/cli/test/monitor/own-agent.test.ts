@@ -3,11 +3,11 @@ import { readFile, stat, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
 import { connect } from '@aepkit/client';
 import type { Emitter, Session } from '@aepkit/emitter';
-import { type AgentKey, MAX_PREVIEW_BYTES } from '@aepkit/emitter/agent-key';
+import { type AgentKey, MAX_PREVIEW_BYTES } from '@aepkit/emitter/internal/agent-key';
 import { createLocalEmitter } from '@aepkit/emitter/local';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';

@@ -1,6 +1,6 @@
-import { createSecret, tokenLine } from '@aepkit/access';
-import { variableName } from '@aepkit/config';
-import { collectSettings } from '@aepkit/endpoint';
+import { createSecret, tokenLine } from '@aepkit/access/internal';
+import { variableName } from '@aepkit/config/internal';
+import { collectSettings } from '@aepkit/endpoint/internal';
 import { MONITOR } from '@aepkit/monitor-plugins/monitor';
 import { createRedactor } from '@aepkit/redaction';
 import { expect, it } from 'vitest';

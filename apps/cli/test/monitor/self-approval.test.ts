@@ -7,8 +7,8 @@ import { type IncomingMessage, request } from 'node:http';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-import { ownerTokenFile, proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
-import { addToken, createToken } from '@aepkit/access/token-store';
+import { ownerTokenFile, proveOwner, readOwnerToken } from '@aepkit/access/internal/owner-token';
+import { addToken, createToken } from '@aepkit/access/internal/token-store';
 import { connect } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';
 import type { AepEvent } from '@aepkit/envelope';

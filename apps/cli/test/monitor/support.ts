@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import type { WireEvent } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { type Launched, launchNode } from '@aepkit/testkit';

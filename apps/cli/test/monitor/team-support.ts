@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 
 import { connect } from '@aepkit/client';
-import { RESPOND } from '@aepkit/client/control';
+import { RESPOND } from '@aepkit/client/internal/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { createClient } from '@aepkit/model/api/client';
 import { type MonitorValues, startMonitor } from '@aepkit/monitor-plugins/monitor';

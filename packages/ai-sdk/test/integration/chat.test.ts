@@ -8,7 +8,7 @@ import type { Emitter } from '@aepkit/emitter';
 import { createLocalEmitter, type LocalEmitterOptions } from '@aepkit/emitter/local';
 import type { AepEvent } from '@aepkit/envelope';
 import { createServer } from '@aepkit/server';
-import { shownIn } from '@aepkit/taxonomy';
+import { shownIn } from '@aepkit/taxonomy/internal';
 import * as ai from 'ai';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';

@@ -1,6 +1,6 @@
-import { assertOptions, ResponseError } from '@aepkit/binding';
+import { assertOptions, ResponseError } from '@aepkit/binding/internal';
 import type { JsonObject } from '@aepkit/envelope';
-import { parseJson } from '@aepkit/envelope/helpers';
+import { parseJson } from '@aepkit/envelope/internal';
 import {
   defined,
   ignoreErrors,

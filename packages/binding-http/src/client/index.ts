@@ -1,7 +1,7 @@
 // `@aepkit/binding-http/client`: one POST, and discovery. It only needs `fetch`.
 export { discover } from './discover.js';
-export { postEvents, postLines } from './post.js';
-export { ResponseError } from '@aepkit/binding';
+export { postEvents } from './post.js';
+export { ResponseError } from '@aepkit/binding/internal';
 
 export type { DiscoverOptions, Discovery, Endpoints } from './discover.js';
 export type { PostOptions } from './post.js';

@@ -1,6 +1,7 @@
-import { assertOptions, type EndpointResponse, ResponseError } from '@aepkit/binding';
+import type { EndpointResponse } from '@aepkit/binding';
+import { assertOptions, ResponseError } from '@aepkit/binding/internal';
 import { AEP_VERSION, type Sendable } from '@aepkit/envelope';
-import { toWireEvents } from '@aepkit/envelope/helpers';
+import { toWireEvents } from '@aepkit/envelope/internal';
 import { type Optional, resolveLimits, systemTimers, withDeadline } from '@aepkit/utils';
 import {
   isWebPage,

@@ -1,6 +1,7 @@
-import { isCursor, type StreamMessage, type StreamRequest } from '@aepkit/binding';
+import type { StreamMessage, StreamRequest } from '@aepkit/binding';
+import { isCursor } from '@aepkit/binding/internal';
 import type { Transport } from '@aepkit/client/resume';
-import { decodeUtf8 } from '@aepkit/envelope/helpers';
+import { decodeUtf8 } from '@aepkit/envelope/internal';
 import {
   type BufferedLine,
   elementsOf,

@@ -6,7 +6,6 @@ import { dirname } from 'node:path';
 import type { Finding, Host } from '@aepkit/plugin';
 import { readSecretFile } from '@aepkit/utils/files';
 import {
-  checkAddress,
   createIdentity,
   type Identity,
   loadIdentity,
@@ -14,6 +13,7 @@ import {
   type Server,
   unixAddress,
 } from '@aepkit/weida';
+import { checkAddress } from '@aepkit/weida/internal';
 
 import { weidaBinding } from '../weida-binding.js';
 import { isQuic, serverKeyPath, type WeidaValues } from './settings.js';

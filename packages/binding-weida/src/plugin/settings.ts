@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 
 import { list, type Setting, string } from '@aepkit/config';
-import { dataFolder } from '@aepkit/config/folders';
+import { dataFolder } from '@aepkit/config/internal/folders';
 import type { PluginValues } from '@aepkit/plugin';
 
 export type WeidaSettings = Readonly<

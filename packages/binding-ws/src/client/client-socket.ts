@@ -1,5 +1,5 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { isLargerThan } from '@aepkit/envelope/helpers';
+import { isLargerThan } from '@aepkit/envelope/internal';
 import { after, isNonEmptyString, type Timers } from '@aepkit/utils';
 
 import { CLOSE_CODES } from '../close-codes.js';

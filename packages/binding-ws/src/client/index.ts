@@ -1,22 +1,13 @@
 // `@aepkit/binding-ws/client`: one socket, and the frames. It also runs in browsers.
-export { CLOSE_CODES } from '../close-codes.js';
 export { decodeMessage } from '../decode-message.js';
 export { encodeFrame } from '../frame.js';
-export { ClientSocket, SOCKET_LIMITS } from './client-socket.js';
 export { openSocket } from './open-socket.js';
 export { SocketError } from './socket-error.js';
 
 export type { DecodedMessage } from '../decode-message.js';
 export type { ErrorFrame, Frame, HelloFrame, PingFrame, SubscribeFrame } from '../frame.js';
 export type { InvalidMessage, InvalidMessageCode } from '../invalid-message.js';
-export type {
-  ClientHello,
-  ClientSocketInit,
-  ClientSocketSettings,
-  EndpointHello,
-  SocketEvents,
-  SocketFailure,
-} from './client-socket.js';
+export type { ClientHello, EndpointHello } from './client-socket.js';
 export type { SocketMessage } from './inbox.js';
 export type { OpenSocket, OpenSocketOptions } from './open-socket.js';
 export type {

@@ -1,6 +1,7 @@
-import { assertOptions, type SubscribeRequest, toStreamRequest } from '@aepkit/binding';
+import type { SubscribeRequest } from '@aepkit/binding';
+import { assertOptions, toStreamRequest } from '@aepkit/binding/internal';
 import type { Sendable } from '@aepkit/envelope';
-import { parseJson, SUPPORTED_VERSIONS, toWireEvents } from '@aepkit/envelope/helpers';
+import { parseJson, SUPPORTED_VERSIONS, toWireEvents } from '@aepkit/envelope/internal';
 import { type Optional, resolveLimits, systemTimers, withResolvers } from '@aepkit/utils';
 
 import { CLOSE_CODES } from '../close-codes.js';

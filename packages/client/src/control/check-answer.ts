@@ -1,5 +1,5 @@
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
-import { type FormField, parseForm } from '@aepkit/taxonomy';
+import { type FormField, parseForm } from '@aepkit/taxonomy/internal';
 import { defined, elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
 /** A valid `answer` is what to apply, and to record in `attention.answered` (AEP-0002 §5.3). */

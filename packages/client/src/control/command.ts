@@ -9,7 +9,7 @@ import {
   type WireEvent,
   wireEvent,
 } from '@aepkit/envelope';
-import { captureRank, isVendorType } from '@aepkit/envelope/helpers';
+import { captureRank, isVendorType } from '@aepkit/envelope/internal';
 import { type FieldSpec, gateData, hasContent, validatePayload } from '@aepkit/taxonomy';
 import { defined, isObject, own } from '@aepkit/utils';
 

@@ -1,5 +1,5 @@
 import { type AepEvent, dedupeKey, isCommand } from '@aepkit/envelope';
-import { isAck } from '@aepkit/envelope/helpers';
+import { isAck } from '@aepkit/envelope/internal';
 import { BoundedMap } from '@aepkit/utils';
 
 /** How many commands are tracked. Acks and answers share a second limit of the same size. */

@@ -1,6 +1,6 @@
-import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding/internal';
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
-import { isAck } from '@aepkit/envelope/helpers';
+import { isAck } from '@aepkit/envelope/internal';
 import type { FieldSpec } from '@aepkit/taxonomy';
 import {
   after,

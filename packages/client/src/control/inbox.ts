@@ -1,4 +1,4 @@
-import { assertFunction, assertOptions, DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
+import { assertFunction, assertOptions, DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding/internal';
 import {
   type AepEvent,
   type Capture,
@@ -6,7 +6,7 @@ import {
   isCommand,
   type WireEvent,
 } from '@aepkit/envelope';
-import { captureRank, isAck } from '@aepkit/envelope/helpers';
+import { captureRank, isAck } from '@aepkit/envelope/internal';
 import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/utils';
 
 import type { RejectReason } from './acks.js';

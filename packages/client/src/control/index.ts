@@ -4,14 +4,7 @@ export { checkAnswer } from './check-answer.js';
 export { createCorrelation } from './correlation.js';
 export { ControlError } from './errors.js';
 export { createInbox } from './inbox.js';
-export {
-  isAnswerable,
-  isSameRequest,
-  OpenRequests,
-  REQUEST_TYPES,
-  RESPOND,
-  acceptsRespond,
-} from './open-requests.js';
+export { isAnswerable, OpenRequests, REQUEST_TYPES } from './open-requests.js';
 export { createDispatcher } from './dispatcher.js';
 
 export type { CommandOutcome, RejectReason } from './acks.js';

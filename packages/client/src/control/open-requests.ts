@@ -6,7 +6,7 @@ import {
   positionOf,
   type WireEvent,
 } from '@aepkit/envelope';
-import { canonicalJson, captureRank, isWireEvent } from '@aepkit/envelope/helpers';
+import { canonicalJson, captureRank, isWireEvent } from '@aepkit/envelope/internal';
 import { gate } from '@aepkit/taxonomy';
 import { BoundedMap, own, ownString } from '@aepkit/utils';
 

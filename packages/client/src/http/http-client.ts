@@ -1,4 +1,4 @@
-import { assertOptions } from '@aepkit/binding';
+import { assertOptions } from '@aepkit/binding/internal';
 import { defined } from '@aepkit/utils';
 import type { FetchLike } from '@aepkit/utils/http';
 

@@ -1,5 +1,6 @@
-import { type PostBatch, ResponseError } from '@aepkit/binding';
-import { postLines } from '@aepkit/binding-http/client';
+import type { PostBatch } from '@aepkit/binding';
+import { ResponseError } from '@aepkit/binding/internal';
+import { postLines } from '@aepkit/binding-http/internal/client';
 import type { FetchLike } from '@aepkit/utils/http';
 
 import type { AddressLookup } from '../address.js';

@@ -1,5 +1,5 @@
 import type { StreamTransport } from '@aepkit/binding';
-import { openStream, streamUrl } from '@aepkit/binding-sse/client';
+import { openStream, streamUrl } from '@aepkit/binding-sse/internal/client';
 import { type Optional, resolveLimits } from '@aepkit/utils';
 import type { FetchLike } from '@aepkit/utils/http';
 

@@ -1,4 +1,4 @@
-import { isCursor } from '@aepkit/binding';
+import { isCursor } from '@aepkit/binding/internal';
 
 /** On a busier stream, a bookmark has only the last Event. */
 const MAX_DIGESTS = 64;

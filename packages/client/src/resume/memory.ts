@@ -8,7 +8,7 @@ import {
   sessionKey,
   type WireEvent,
 } from '@aepkit/envelope';
-import { captureRank, isNextPosition, lowestPositions } from '@aepkit/envelope/helpers';
+import { captureRank, isNextPosition, lowestPositions } from '@aepkit/envelope/internal';
 import { BoundedMap, type Optional, resolveLimits } from '@aepkit/utils';
 
 import { type Bookmark, digest } from './bookmark.js';

@@ -1,4 +1,5 @@
-import { assertOptions, type PostBatch, type StreamTransport } from '@aepkit/binding';
+import type { PostBatch, StreamTransport } from '@aepkit/binding';
+import { assertOptions } from '@aepkit/binding/internal';
 import { own } from '@aepkit/utils';
 
 import type { Client, ClientOptions, Sendable, SendOptions } from '../client.js';

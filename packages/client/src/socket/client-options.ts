@@ -1,12 +1,9 @@
-import { assertOptions, type Identity, type Role } from '@aepkit/binding';
-import {
-  type EndpointHello,
-  type ErrorFrame,
-  SOCKET_LIMITS,
-  type WebSocketConstructor,
-} from '@aepkit/binding-ws/client';
+import type { Identity, Role } from '@aepkit/binding';
+import { assertOptions } from '@aepkit/binding/internal';
+import type { EndpointHello, ErrorFrame, WebSocketConstructor } from '@aepkit/binding-ws/client';
+import { SOCKET_LIMITS } from '@aepkit/binding-ws/internal/client';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
-import { SUPPORTED_VERSIONS } from '@aepkit/envelope/helpers';
+import { SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import {
   backgroundTimers,
   type Optional,

@@ -1,5 +1,5 @@
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
-import { RUN_ENDS } from '@aepkit/taxonomy/producer';
+import { RUN_ENDS } from '@aepkit/taxonomy/internal';
 import { after, BoundedMap, systemTimers } from '@aepkit/utils';
 
 import { isAnswerable, OpenRequests, REQUEST_TYPES } from '../control/open-requests.js';

@@ -1,4 +1,5 @@
-import { CLOSE_CODES, type ErrorFrame } from '@aepkit/binding-ws/client';
+import type { ErrorFrame } from '@aepkit/binding-ws/client';
+import { CLOSE_CODES } from '@aepkit/binding-ws/internal/client';
 import type { WireEvent } from '@aepkit/envelope';
 import {
   defined,

@@ -9,8 +9,8 @@ import {
   sourceUri,
   type WireEvent,
 } from '@aepkit/envelope';
-import { isAck } from '@aepkit/envelope/helpers';
-import { RUN_ENDS } from '@aepkit/taxonomy/producer';
+import { isAck } from '@aepkit/envelope/internal';
+import { RUN_ENDS } from '@aepkit/taxonomy/internal';
 import {
   abortable,
   checkDuration,

@@ -1,4 +1,4 @@
-import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding/internal';
 import { type AepEvent, parseEvent } from '@aepkit/envelope';
 import { checkEmission, validatePayload } from '@aepkit/taxonomy';
 import { buildEvent, tick } from '@aepkit/testkit';

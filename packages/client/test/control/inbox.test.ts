@@ -1,4 +1,4 @@
-import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding/internal';
 import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { buildWire, tick } from '@aepkit/testkit';

@@ -1,4 +1,4 @@
-import { parseAckWindow } from '@aepkit/binding';
+import { parseAckWindow } from '@aepkit/binding/internal';
 import { connect, type SocketClient, type SocketStatus } from '@aepkit/client';
 import {
   type CommandOutcome,

@@ -1,5 +1,6 @@
 // The part of `aep emit` that sends a command, which needs a duplex connection (AEP-0004 §4.1).
-import { type CommandRequest, createDispatcher, RESPOND } from '@aepkit/client/control';
+import { type CommandRequest, createDispatcher } from '@aepkit/client/control';
+import { RESPOND } from '@aepkit/client/internal/control';
 import { defined } from '@aepkit/utils';
 
 import { CliError, EXIT } from '../command.js';

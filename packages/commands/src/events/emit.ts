@@ -10,7 +10,7 @@ import {
   type WireEvent,
   wireEvent,
 } from '@aepkit/envelope';
-import { isAgentScoped, isForeignEmitter } from '@aepkit/envelope/helpers';
+import { isAgentScoped, isForeignEmitter } from '@aepkit/envelope/internal';
 import { checkEmission, hasContent } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 import { Command, Option } from '@commander-js/extra-typings';

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 import type { PositionStore, SavedPosition } from '@aepkit/client/http';
-import { stateFolder } from '@aepkit/config/folders';
+import { stateFolder } from '@aepkit/config/internal/folders';
 import type { CursorStore } from '@aepkit/subscription-model/client';
 import { errorMessage, ignoreErrors, isNonEmptyString, isObject, own } from '@aepkit/utils';
 import { makeFolder, replaceFile, resolveLinks } from '@aepkit/utils/files';

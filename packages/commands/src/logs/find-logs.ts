@@ -2,7 +2,7 @@ import { type Dirent, statSync } from 'node:fs';
 import { readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, sep } from 'node:path';
 
-import { AGENT_LOG_NAME, isRotatedName, LOG_EXTENSION } from '@aepkit/binding-jsonl/writer';
+import { AGENT_LOG_NAME, isRotatedName, LOG_EXTENSION } from '@aepkit/binding-jsonl/internal';
 import { groupBy, ignoreErrors } from '@aepkit/utils';
 
 import { JsonlLogsError, readError } from './errors.js';

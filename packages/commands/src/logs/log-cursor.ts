@@ -1,9 +1,5 @@
-import {
-  type FollowItem,
-  isJsonlPosition,
-  type JsonlFollower,
-  type JsonlPosition,
-} from '@aepkit/binding-jsonl/follow';
+import type { FollowItem, JsonlFollower, JsonlPosition } from '@aepkit/binding-jsonl/follow';
+import { isJsonlPosition } from '@aepkit/binding-jsonl/internal';
 import { isObject, serial } from '@aepkit/utils';
 
 /** Positions keyed by log path, relative to the followed folder. */

@@ -3,7 +3,7 @@ import { addAbortSignal, type Readable } from 'node:stream';
 
 import { type JsonlItem, JsonlReader } from '@aepkit/binding-jsonl/reader';
 import { timeMs } from '@aepkit/envelope';
-import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/helpers';
+import { DEFAULT_MAX_BYTES } from '@aepkit/envelope/internal';
 
 import { readError } from './errors.js';
 

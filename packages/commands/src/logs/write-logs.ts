@@ -4,7 +4,8 @@ import { lstat, open, opendir, readdir, realpath, rename, rm } from 'node:fs/pro
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { Readable } from 'node:stream';
 
-import { JsonlLog, LOG_EXTENSION } from '@aepkit/binding-jsonl/writer';
+import { LOG_EXTENSION } from '@aepkit/binding-jsonl/internal';
+import { JsonlLog } from '@aepkit/binding-jsonl/writer';
 import type { WireEvent } from '@aepkit/envelope';
 import { makeFolder, syncFolder } from '@aepkit/utils/files';
 

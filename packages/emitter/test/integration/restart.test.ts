@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 
 import { readJsonl } from '@aepkit/binding-jsonl/reader';
 import type { AepEvent } from '@aepkit/envelope';
-import { epochOf } from '@aepkit/envelope/helpers';
+import { epochOf } from '@aepkit/envelope/internal';
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 

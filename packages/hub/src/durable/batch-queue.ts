@@ -1,4 +1,4 @@
-import { OWNER } from '@aepkit/access/principal';
+import { OWNER } from '@aepkit/access/internal/principal';
 import type { WireEvent } from '@aepkit/envelope';
 import { Fifo } from '@aepkit/utils';
 

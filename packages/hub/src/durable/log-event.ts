@@ -1,5 +1,5 @@
 import type { AepEvent, EventHead, WireEvent } from '@aepkit/envelope';
-import { parseStored } from '@aepkit/envelope/helpers';
+import { parseStored } from '@aepkit/envelope/internal';
 
 import { LogError } from '../errors.js';
 import type { LogOffset } from '../event-log.js';

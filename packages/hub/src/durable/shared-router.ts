@@ -1,6 +1,6 @@
 // A replica is one of the processes that share a log. A command's target is the connection that has
 // claimed its session.
-import { senderOf } from '@aepkit/access/principal';
+import { senderOf } from '@aepkit/access/internal/principal';
 import type { RosterEntry } from '@aepkit/binding';
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import { systemTimers, within } from '@aepkit/utils';

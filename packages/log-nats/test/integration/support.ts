@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 
 import type { WireEvent } from '@aepkit/envelope';
-import { type EventLog, replayRemaining, type Sender } from '@aepkit/hub';
+import type { EventLog, Sender } from '@aepkit/hub';
+import { replayRemaining } from '@aepkit/hub/internal';
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
 import { hasNats, type NatsCluster, NEEDS_NATS } from '@aepkit/testkit/nats';
 import { skipUnless } from '@aepkit/testkit/system';

@@ -7,7 +7,7 @@ import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 
 import { ADAPTERS } from '@aepkit/adapters';
 import type { HookSettings } from '@aepkit/adapters/kit';
-import { stateFolder } from '@aepkit/config/folders';
+import { stateFolder } from '@aepkit/config/internal/folders';
 import { elementsOf, ignoreErrors, own, ownString } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 

@@ -4,7 +4,7 @@ import { constants, readFileSync } from 'node:fs';
 import { access, readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
-import { stateFolder } from '@aepkit/config/folders';
+import { stateFolder } from '@aepkit/config/internal/folders';
 import { errorMessage, ignoreErrors } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 

@@ -1,5 +1,5 @@
 // Users paste this command into a shell, but any sender of Events controls its inputs.
-import { isTrusted, LOCAL_PROGRAMS, OWNER } from '@aepkit/access/principal';
+import { isTrusted, LOCAL_PROGRAMS, OWNER } from '@aepkit/access/internal/principal';
 import { quoteWord } from '@aepkit/utils';
 
 import { withTilde } from './folders/index.js';

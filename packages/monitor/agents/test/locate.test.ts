@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import fs, { mkdir, rm, symlink } from 'node:fs/promises';
 
 import { HAS_DETOURS, listWarnings } from '@aepkit/model/preview';
-import { shownIn } from '@aepkit/taxonomy';
+import { shownIn } from '@aepkit/taxonomy/internal';
 import { tempDir } from '@aepkit/testkit';
 import { needs, replaceBuiltins } from '@aepkit/testkit/system';
 import { afterAll, expect, it, onTestFinished } from 'vitest';

@@ -3,7 +3,7 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { dataFolder } from '@aepkit/config/folders';
+import { dataFolder } from '@aepkit/config/internal/folders';
 import { expect, it } from 'vitest';
 
 import { privateFolders } from '../src/folders/index.js';

@@ -2,7 +2,7 @@
 import type { AdapterOptions, HookRecord } from '@aepkit/adapters/kit';
 import { MAY_HAVE_WARNING } from '@aepkit/model/preview';
 import { createRedactor } from '@aepkit/redaction';
-import { shownIn } from '@aepkit/taxonomy';
+import { shownIn } from '@aepkit/taxonomy/internal';
 import { describe, expect, it } from 'vitest';
 
 import { loadAgent } from '../src/index.js';

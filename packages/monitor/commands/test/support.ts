@@ -1,17 +1,17 @@
 import { createRequire } from 'node:module';
 import { relative, resolve } from 'node:path';
 
-import { COLLECTOR } from '@aepkit/collector';
+import { COLLECTOR } from '@aepkit/collector/internal';
 import { type Host, runProgram } from '@aepkit/commands';
 import { startInProcess, type TestHostOptions } from '@aepkit/commands/testing';
-import { dataFolder, settingsFile } from '@aepkit/config/folders';
+import { dataFolder, settingsFile } from '@aepkit/config/internal/folders';
 import { consoleFolder, renderSessionHtml } from '@aepkit/console';
 import {
   defineProgram,
   type MonitorSettings,
   startMonitor as start,
 } from '@aepkit/monitor-plugins/monitor';
-import { RELAY } from '@aepkit/relay';
+import { RELAY } from '@aepkit/relay/internal';
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
 import { borrowEnv, cleanEnv } from '@aepkit/testkit/commands';
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { args, median, openBench, size } from '@aepkit/bench-kit';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { pageAddress } from '@aepkit/monitor-plugins/core';

@@ -7,7 +7,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { createClient } from '@aepkit/model/api/client';

@@ -1,8 +1,8 @@
 // The only way a stored Event ever changes: it's replaced by a copy at a higher capture level. Its
 // source, id and position stay the same, just as when an Event is gated (AEP-0001 §8.2).
 import { captureOf } from '@aepkit/envelope';
-import { captureRank, parseStored } from '@aepkit/envelope/helpers';
-import { SEQUENCED } from '@aepkit/hub/durable';
+import { captureRank, parseStored } from '@aepkit/envelope/internal';
+import { SEQUENCED } from '@aepkit/hub/internal';
 
 import type { Database } from './database.js';
 import { type ChangedEvent, rederive } from './derive.js';

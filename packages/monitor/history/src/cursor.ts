@@ -2,8 +2,8 @@
 // which tells whether a restore has reused the offset, and about where the two histories parted.
 import { hash, randomInt } from 'node:crypto';
 
-import { type LogOffset, type ResolvedCursor, splitCursor } from '@aepkit/hub';
-import { findLast } from '@aepkit/hub/durable';
+import type { LogOffset, ResolvedCursor } from '@aepkit/hub';
+import { findLast, splitCursor } from '@aepkit/hub/durable';
 
 import type { Database } from './database.js';
 import { setCheckpoint } from './marks.js';

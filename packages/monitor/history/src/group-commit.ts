@@ -1,17 +1,15 @@
 // A batch holds the Events of one `append`, and a group holds the batches that the writer thread
 // stores in one commit.
 import { timeMs, type WireEvent } from '@aepkit/envelope';
-import { epochOf } from '@aepkit/envelope/helpers';
+import { epochOf } from '@aepkit/envelope/internal';
+import type { Admission, CommittedBatch, LogOffset, Loss, Sender } from '@aepkit/hub';
 import {
-  type Admission,
-  type CommittedBatch,
+  BatchQueue,
+  DEFAULT_SENDER,
   findWrittenSessions,
-  type LogOffset,
-  type Loss,
-  type Sender,
+  type PendingBatch,
   sessionTakenError,
-} from '@aepkit/hub';
-import { BatchQueue, DEFAULT_SENDER, type PendingBatch } from '@aepkit/hub/durable';
+} from '@aepkit/hub/durable';
 import { Wakeup } from '@aepkit/utils';
 
 import { fromFailure, type HistoryError } from './errors.js';

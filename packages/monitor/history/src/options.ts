@@ -1,4 +1,4 @@
-import { REPLAY_LIMITS } from '@aepkit/hub/durable';
+import { REPLAY_LIMITS } from '@aepkit/hub/internal';
 import { checkLimit, resolveLimits } from '@aepkit/utils';
 
 import { PAGE_SIZES, type PageSizes } from './page-sizes.js';

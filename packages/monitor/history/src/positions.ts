@@ -1,7 +1,8 @@
 import { hash } from 'node:crypto';
 
-import type { SeqPosition, StoredPosition } from '@aepkit/envelope';
-import { MIN_POSITION, UPPER_BOUND } from '@aepkit/hub/durable';
+import type { SeqPosition } from '@aepkit/envelope';
+import type { StoredPosition } from '@aepkit/envelope/internal';
+import { MIN_POSITION, UPPER_BOUND } from '@aepkit/hub/internal';
 
 import type { Database } from './database.js';
 

@@ -1,13 +1,12 @@
 // A sequenced Event has its own position. A foreign-emitter Event, such as a command, is anchored
 // at the session's highest position when it arrives.
 import type { SeqPosition } from '@aepkit/envelope';
-import { lowestPositions } from '@aepkit/envelope/helpers';
+import { lowestPositions } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom } from '@aepkit/hub';
+import { evictedError, LogEvent } from '@aepkit/hub/durable';
 import {
   ANCHORED,
-  evictedError,
   isExhausted,
-  LogEvent,
   MAX_LOOKUPS,
   MIN_POSITION,
   planRuns,
@@ -16,7 +15,7 @@ import {
   type ReplayWindow,
   SEQUENCED,
   unknownSessionEnd,
-} from '@aepkit/hub/durable';
+} from '@aepkit/hub/internal';
 
 import { conditions, type Database, IN_LIST } from './database.js';
 import type { PageSizes } from './page-sizes.js';

@@ -1,4 +1,4 @@
-import { SEQUENCED, UNANCHORED } from '@aepkit/hub/durable';
+import { SEQUENCED, UNANCHORED } from '@aepkit/hub/internal';
 import { MAX_CLOCK_SKEW_MS } from '@aepkit/model/activity';
 import { ignoreErrors } from '@aepkit/utils';
 

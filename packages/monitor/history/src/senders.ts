@@ -1,5 +1,5 @@
 // Reads and changes session ownership. `Writer` assigns each session to its first sender.
-import { findDeliverer } from '@aepkit/access/principal';
+import { findDeliverer } from '@aepkit/access/internal/principal';
 
 import { conditions, type Database, IN_LIST } from './database.js';
 import { reportChange } from './marks.js';

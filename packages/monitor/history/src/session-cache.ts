@@ -1,8 +1,8 @@
 // A sequenced Event has a position (epoch and seq). A foreign-emitter Event, such as a command, has
 // none, and is sorted after a sequenced Event, its anchor.
-import { UNKNOWN } from '@aepkit/access/principal';
+import { UNKNOWN } from '@aepkit/access/internal/principal';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
-import { MIN_POSITION, SEQUENCED } from '@aepkit/hub/durable';
+import { MIN_POSITION, SEQUENCED } from '@aepkit/hub/internal';
 import { fitToHeap } from '@aepkit/utils';
 
 import type { Database } from './database.js';

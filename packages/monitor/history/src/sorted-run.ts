@@ -1,7 +1,6 @@
 // A run is a list of Events that an index returns in order. A session has one run per source and
 // `kind`, and reading the session merges them.
-import type { StoredPosition } from '@aepkit/envelope';
-import { compareStored } from '@aepkit/envelope/helpers';
+import { compareStored, type StoredPosition } from '@aepkit/envelope/internal';
 import { lowerBound } from '@aepkit/utils';
 
 import { PAGE_SIZES } from './page-sizes.js';

@@ -1,9 +1,9 @@
 // Each Event gets an `Admission`. `admitted` Events are stored and replayed, and a `duplicate`
 // isn't stored. `unbuffered` Events (those without a session) are stored, but never replayed.
-import { UNKNOWN } from '@aepkit/access/principal';
+import { UNKNOWN } from '@aepkit/access/internal/principal';
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 import type { Admission, LogOffset } from '@aepkit/hub';
-import { ANCHORED, MIN_POSITION, SEQUENCED, UNANCHORED } from '@aepkit/hub/durable';
+import { ANCHORED, MIN_POSITION, SEQUENCED, UNANCHORED } from '@aepkit/hub/internal';
 import { MAX_CLOCK_SKEW_MS, vendorName } from '@aepkit/model/activity';
 import { ignoreErrors } from '@aepkit/utils';
 

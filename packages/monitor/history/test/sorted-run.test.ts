@@ -1,5 +1,5 @@
-import { compareStored } from '@aepkit/envelope/helpers';
-import { MIN_POSITION } from '@aepkit/hub/durable';
+import { compareStored } from '@aepkit/envelope/internal';
+import { MIN_POSITION } from '@aepkit/hub/internal';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-import { closedError } from '@aepkit/client/resume';
+import { closedError } from '@aepkit/client/internal';
 import { resolveLimits } from '@aepkit/utils';
 import { bearer, endpointUrl } from '@aepkit/utils/http';
 

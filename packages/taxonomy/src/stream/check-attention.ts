@@ -1,6 +1,6 @@
 // Stream rules for `attention.*` Events.
 import { type AepEvent, captureOf, comparePositions, type JsonValue } from '@aepkit/envelope';
-import { captureRank } from '@aepkit/envelope/helpers';
+import { captureRank } from '@aepkit/envelope/internal';
 import { isObject, memberPath, own, ownString } from '@aepkit/utils';
 
 import { type FormField, isChoice, isStructuralAnswer, parseForm } from '../form.js';

@@ -1,6 +1,6 @@
 // Stream rules within a session: ordering, starts and ends, and command acks.
 import { type AepEvent, comparePositions, type JsonValue } from '@aepkit/envelope';
-import { isAck } from '@aepkit/envelope/helpers';
+import { isAck } from '@aepkit/envelope/internal';
 import { own } from '@aepkit/utils';
 
 import { neverClosed } from './check-attention.js';

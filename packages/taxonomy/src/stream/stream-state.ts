@@ -1,5 +1,5 @@
 import { type AepEvent, digest, type JsonObject, type SeqPosition } from '@aepkit/envelope';
-import { CORE_ATTRIBUTES } from '@aepkit/envelope/helpers';
+import { CORE_ATTRIBUTES } from '@aepkit/envelope/internal';
 import { BoundedMap, resolveLimits } from '@aepkit/utils';
 
 import type { FormField } from '../form.js';

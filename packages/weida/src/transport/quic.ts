@@ -3,13 +3,13 @@ import { BlockList, isIPv6 } from 'node:net';
 
 import {
   isAvailable,
-  isFingerprint,
   type Limits,
   listen,
   QuicClient,
   type QuicConnection,
   QuicError,
 } from '@aepkit/quic';
+import { isFingerprint } from '@aepkit/quic/internal';
 import { systemTimers, withDeadline } from '@aepkit/utils';
 import { ALPN } from '@aepkit/weida-codec';
 

@@ -1,7 +1,8 @@
 // Plays a scenario on real hubs, a real log and the real client. Only the network and the timers
 // are imitated. Each step runs until nothing moves.
 import type { WireEvent } from '@aepkit/envelope';
-import { createHub, type Hub, type LogOffset, replayRemaining } from '@aepkit/hub';
+import { createHub, type Hub, type LogOffset } from '@aepkit/hub';
+import { replayRemaining } from '@aepkit/hub/internal';
 import { buildWire } from '@aepkit/testkit';
 import { backgroundTimers } from '@aepkit/utils';
 

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 
-import { loadConfiguration } from '@aepkit/endpoint';
+import { loadConfiguration } from '@aepkit/endpoint/internal';
 import { MONITOR, type MonitorSettings, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';

@@ -1,6 +1,6 @@
 import { mkdir, readdir, rmdir, stat } from 'node:fs/promises';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { connect } from '@aepkit/client';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { startMonitor } from '@aepkit/monitor-plugins/monitor';

@@ -1,7 +1,7 @@
 // Nobody allows what they cannot see, whichever client they use.
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
 import { connect } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import type { AepEvent } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { startMonitor } from '@aepkit/monitor-plugins/monitor';

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 
-import { RESPOND } from '@aepkit/client/control';
+import { RESPOND } from '@aepkit/client/internal/control';
 import { type AepEvent, createId } from '@aepkit/envelope';
 import { ROUTES } from '@aepkit/model/api';
 import { createClient } from '@aepkit/model/api/client';

@@ -1,6 +1,6 @@
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { type Monitor, type MonitorProgram, startMonitor } from '@aepkit/monitor-plugins/monitor';
 import { type TempDir, tempDir } from '@aepkit/testkit';

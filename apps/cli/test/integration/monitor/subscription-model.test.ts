@@ -8,13 +8,9 @@ import type { WireEvent } from '@aepkit/envelope';
 import { historyStore } from '@aepkit/history/storage';
 import { createClient } from '@aepkit/model/api/client';
 import { apiPlugin, historyApiPlugin } from '@aepkit/monitor-plugins/core';
-import {
-  type ConsumerItem,
-  DELIVERY_MODES,
-  runConsumer,
-  SubscriptionConsumer,
-} from '@aepkit/subscription-model';
+import { type ConsumerItem, runConsumer, SubscriptionConsumer } from '@aepkit/subscription-model';
 import { connect, type SubscribeOptions } from '@aepkit/subscription-model/client';
+import { DELIVERY_MODES } from '@aepkit/subscription-model/internal';
 import { openWebSocket } from '@aepkit/subscription-model/websocket';
 import { buildSession, buildWire, reservePort, tempDir } from '@aepkit/testkit';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';

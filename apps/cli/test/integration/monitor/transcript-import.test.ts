@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { createClient } from '@aepkit/model/api/client';
 import { startMonitor } from '@aepkit/monitor-plugins/monitor';

@@ -1,5 +1,5 @@
-import { toStranger } from '@aepkit/access';
-import { type RedactionValues, redactorOptions } from '@aepkit/config/redaction';
+import { toStranger } from '@aepkit/access/internal/principal';
+import { type RedactionValues, redactorOptions } from '@aepkit/config/internal/redaction';
 import { definePlugin, defineService, type Log } from '@aepkit/plugin';
 import { createRedactor, type Redactor, SessionSecrets } from '@aepkit/redaction';
 
@@ -8,7 +8,7 @@ import { pickRedactionValues, settings } from './settings.js';
 
 /** The user's redaction settings, for a plugin that redacts the Events it creates. */
 export interface Redaction {
-  /** The current values, as `redactorOptions` in `@aepkit/config/redaction` expects them. */
+  /** The current values. `redactorOptions` turns them into options for `createRedactor`. */
   values(): RedactionValues;
   /** Calls `apply` before new values take effect. If it rejects, the old ones are kept. */
   onChange(apply: (values: RedactionValues) => void | Promise<void>): void;

@@ -1,6 +1,8 @@
-import { emitsAs, MAX_TOKENS, type Principal, senderOf, toStranger } from '@aepkit/access';
+import { type Principal, senderOf } from '@aepkit/access';
+import { MAX_TOKENS } from '@aepkit/access/internal';
+import { emitsAs, toStranger } from '@aepkit/access/internal/principal';
 import type { WireEvent } from '@aepkit/envelope';
-import { parseStored } from '@aepkit/envelope/helpers';
+import { parseStored } from '@aepkit/envelope/internal';
 import type { RedactorOptions, SessionSecrets } from '@aepkit/redaction';
 import { BoundedMap, serial } from '@aepkit/utils';
 import { Thread, threadUrl } from '@aepkit/utils/threads';

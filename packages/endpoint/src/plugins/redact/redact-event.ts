@@ -1,12 +1,6 @@
 import type { AepEvent, JsonObject, JsonValue, WireEvent } from '@aepkit/envelope';
-import {
-  gate,
-  lowerData,
-  type LoweredData,
-  type Redactor,
-  SHOWN_IN,
-  shownIn,
-} from '@aepkit/taxonomy';
+import { gate, lowerData, type LoweredData, type Redactor } from '@aepkit/taxonomy';
+import { SHOWN_IN, shownIn } from '@aepkit/taxonomy/internal';
 import { elementsOf, isObject, JsonEditor, own, ownString, utf8Length } from '@aepkit/utils';
 
 /** Headroom for the members that are added after the payload is truncated. */

@@ -1,5 +1,5 @@
 // The worker thread that `Pipeline` starts. Other files may only import its types.
-import { parseStored } from '@aepkit/envelope/helpers';
+import { parseStored } from '@aepkit/envelope/internal';
 import { createRedactor, type RedactorOptions, SessionSecrets } from '@aepkit/redaction';
 import { serveTasks } from '@aepkit/utils/threads';
 

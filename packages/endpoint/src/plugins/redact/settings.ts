@@ -1,5 +1,5 @@
 import { boolean, choice, list, string } from '@aepkit/config';
-import { type RedactionValues, splitPatterns } from '@aepkit/config/redaction';
+import { type RedactionValues, splitPatterns } from '@aepkit/config/internal/redaction';
 
 export const settings = {
   'redact-at': choice({

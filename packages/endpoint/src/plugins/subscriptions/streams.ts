@@ -1,4 +1,4 @@
-import { mayAccess, type Principal, senderOf } from '@aepkit/access/principal';
+import { mayAccess, type Principal, senderOf } from '@aepkit/access/internal/principal';
 import { type Capture, CAPTURES } from '@aepkit/envelope';
 import type { Host } from '@aepkit/plugin';
 import type { EventStream } from '@aepkit/subscription-model';

@@ -1,7 +1,8 @@
-import { isLoopbackHost } from '@aepkit/access';
-import { ownerTokenFile, readOwnerToken } from '@aepkit/access/owner-token';
-import { dataSettings, loadSomeSettings, type Values } from '@aepkit/config';
-import { settingsFile } from '@aepkit/config/folders';
+import { isLoopbackHost } from '@aepkit/access/internal';
+import { ownerTokenFile, readOwnerToken } from '@aepkit/access/internal/owner-token';
+import type { Values } from '@aepkit/config';
+import { dataSettings, loadSomeSettings } from '@aepkit/config/internal';
+import { settingsFile } from '@aepkit/config/internal/folders';
 
 import { readTokenFile } from '../../endpoint-access.js';
 import { EndpointError } from '../../errors.js';

@@ -6,7 +6,7 @@ import {
   type Discovery,
   type PositionStore,
 } from '@aepkit/client/http';
-import { SUPPORTED_VERSIONS } from '@aepkit/envelope/helpers';
+import { SUPPORTED_VERSIONS } from '@aepkit/envelope/internal';
 import { defined } from '@aepkit/utils';
 
 import { type Chain, type LocalChain, readChain } from './chain.js';

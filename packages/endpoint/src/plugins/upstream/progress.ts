@@ -1,6 +1,7 @@
 import type { PositionStore, SavedPosition } from '@aepkit/client/http';
 import { comparePositions, positionOf, sessionKey } from '@aepkit/envelope';
-import { type LogOffset, replayRemaining } from '@aepkit/hub';
+import type { LogOffset } from '@aepkit/hub';
+import { replayRemaining } from '@aepkit/hub/internal';
 import type { ReadableLog } from '@aepkit/plugin';
 import { BoundedMap } from '@aepkit/utils';
 

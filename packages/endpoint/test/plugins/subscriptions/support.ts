@@ -1,4 +1,4 @@
-import { dataSettings } from '@aepkit/config';
+import { dataSettings } from '@aepkit/config/internal';
 import type { EventLog } from '@aepkit/hub';
 import { connect, type SubscribeOptions } from '@aepkit/subscription-model/client';
 import { onTestFinished } from 'vitest';

@@ -1,6 +1,6 @@
 import type { Capture, JsonObject } from '@aepkit/envelope';
 import type { SessionSecrets } from '@aepkit/redaction';
-import type { CeilingOptions, RequestMemory } from '@aepkit/taxonomy/producer';
+import type { CeilingOptions, RequestMemory } from '@aepkit/taxonomy/internal';
 
 import type { HookEvent } from './hook-event.js';
 import type { Observation } from './observation.js';

@@ -1,6 +1,6 @@
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
 import { type VendorName, vendorType } from '@aepkit/model/activity/vendor-events';
-import { ceilingOf, type OpenCall } from '@aepkit/taxonomy/producer';
+import { ceilingOf, type OpenCall } from '@aepkit/taxonomy/internal';
 import { defined } from '@aepkit/utils';
 
 import type { PlaceOptions } from './adapter-types.js';

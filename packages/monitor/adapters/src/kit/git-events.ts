@@ -1,6 +1,6 @@
 // Events for a session's repository and branch, which no hook reports.
 import { type VendorData, vendorEvent } from '@aepkit/model/activity/vendor-events';
-import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
+import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/internal';
 import { defined } from '@aepkit/utils';
 
 import type { HookEvent } from './hook-event.js';

@@ -19,7 +19,7 @@ import {
   resolveCeilings,
   UNFINISHED,
   UNITS,
-} from '@aepkit/taxonomy/producer';
+} from '@aepkit/taxonomy/internal';
 import { BoundedMap, checkLimit, defined, elementsOf, own, ownString } from '@aepkit/utils';
 
 import type { AdapterSpec } from './adapter-spec.js';

@@ -2,7 +2,7 @@
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { createRedactor } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
-import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
+import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/internal';
 import { isCount, isObject, own } from '@aepkit/utils';
 
 import { AdapterError, type AdapterErrorCode } from './errors.js';

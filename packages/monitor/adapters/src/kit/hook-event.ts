@@ -9,15 +9,16 @@ import {
 } from '@aepkit/envelope';
 import { withoutSecretLines } from '@aepkit/model/activity/stored-edits';
 import { vendorName } from '@aepkit/model/activity/vendor-events';
-import { type FieldSpec, gateData, lowerData, mayHaveSecret } from '@aepkit/taxonomy';
+import { type FieldSpec, gateData, lowerData } from '@aepkit/taxonomy';
 import {
   type AgentType,
   ceilingOf,
   type Ceilings,
   lowerLevel,
+  mayHaveSecret,
   type SessionType,
   type VendorType,
-} from '@aepkit/taxonomy/producer';
+} from '@aepkit/taxonomy/internal';
 import { defined, ignoreErrors, own, ownString } from '@aepkit/utils';
 
 import { withoutFiles, writesSecretFile } from './file-contents.js';

@@ -2,8 +2,13 @@
 import { type Capture, CAPTURES, type JsonObject, SEVERITIES } from '@aepkit/envelope';
 import { vendorName } from '@aepkit/model/activity/vendor-events';
 import type { Preview } from '@aepkit/model/preview';
-import { mayHaveSecret } from '@aepkit/taxonomy';
-import { ceilingOf, type Ceilings, lowerCeilings, lowerLevel } from '@aepkit/taxonomy/producer';
+import {
+  ceilingOf,
+  type Ceilings,
+  lowerCeilings,
+  lowerLevel,
+  mayHaveSecret,
+} from '@aepkit/taxonomy/internal';
 import { defined } from '@aepkit/utils';
 
 import { AdapterError } from './errors.js';

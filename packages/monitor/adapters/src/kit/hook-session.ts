@@ -6,7 +6,7 @@ import {
   sourceUri,
   type WireEvent,
 } from '@aepkit/envelope';
-import { wireOwnEvent } from '@aepkit/envelope/helpers';
+import { wireOwnEvent } from '@aepkit/envelope/internal';
 import { plainType, vendorName } from '@aepkit/model/activity/vendor-events';
 import {
   type EventInfo,
@@ -17,7 +17,7 @@ import {
   RUN_ENDS,
   SessionState,
   startsUnit,
-} from '@aepkit/taxonomy/producer';
+} from '@aepkit/taxonomy/internal';
 import { BoundedMap, defined, ownString } from '@aepkit/utils';
 
 import type { Payload, RecordedEvent } from './hook-event.js';

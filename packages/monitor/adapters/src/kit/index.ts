@@ -12,7 +12,7 @@ export {
   withDiffs,
 } from '@aepkit/model/activity/stored-edits';
 export { vendorEvent, vendorType } from '@aepkit/model/activity/vendor-events';
-export { type Ceilings, lowerCeilings, resolveCeilings } from '@aepkit/taxonomy/producer';
+export { type Ceilings, lowerCeilings, resolveCeilings } from '@aepkit/taxonomy/internal';
 export { AdapterError } from './errors.js';
 export { branchEvent, projectEvent, toRemoteName } from './git-events.js';
 export { defineAdapter } from './define-adapter.js';
@@ -47,7 +47,7 @@ export {
   TokenSums,
   usageEvent,
 } from './tokens.js';
-export { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
+export { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/internal';
 export { ownCount, firstString, messageText, objects, ownNumber, ownTime } from './read-json.js';
 export {
   commonHooks,

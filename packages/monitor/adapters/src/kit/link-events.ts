@@ -2,7 +2,7 @@
 // Events. This file fills in `run` and `cause`, drops duplicates, and infers the missing ends. For
 // a run's states and the other stages, see docs/contributing/turns.md.
 import type { WireEvent } from '@aepkit/envelope';
-import { captureRank } from '@aepkit/envelope/helpers';
+import { captureRank } from '@aepkit/envelope/internal';
 import { UNREPORTED, type VendorName, vendorName } from '@aepkit/model/activity/vendor-events';
 import {
   ceilingOf,
@@ -12,7 +12,7 @@ import {
   TOOL_ENDS,
   UNFINISHED,
   unfinishedCall,
-} from '@aepkit/taxonomy/producer';
+} from '@aepkit/taxonomy/internal';
 import { defined, own, ownString } from '@aepkit/utils';
 
 import { EventWriter, type InferredAttributes, type LinkOptions } from './event-writer.js';

@@ -1,12 +1,12 @@
 import { digest, type JsonObject } from '@aepkit/envelope';
-import { captureRank } from '@aepkit/envelope/helpers';
+import { captureRank } from '@aepkit/envelope/internal';
 import { gateData } from '@aepkit/taxonomy';
 import {
   ceilingOf,
   type OpenCall,
   type OpenRequest,
   toRequestMemory,
-} from '@aepkit/taxonomy/producer';
+} from '@aepkit/taxonomy/internal';
 import { defined, isObject, own } from '@aepkit/utils';
 
 import type { EventWriter, InferredAttributes } from './event-writer.js';

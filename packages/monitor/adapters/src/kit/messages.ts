@@ -1,7 +1,7 @@
 // An agent's messages, other than a turn's final answer. The core type is still reserved, so these
 // use a vendor type with the payload from AEP-0007 §2.
 import { vendorEvent } from '@aepkit/model/activity/vendor-events';
-import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
+import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/internal';
 import { ownString } from '@aepkit/utils';
 
 import type { HookCall } from './hook-call.js';

@@ -7,7 +7,7 @@ import {
   lowerCeilings,
   MAX_IDENTIFIER_LENGTH,
   resolveCeilings,
-} from '@aepkit/taxonomy/producer';
+} from '@aepkit/taxonomy/internal';
 import { defined, isNonEmptyString } from '@aepkit/utils';
 
 import type { AdapterSpec } from './adapter-spec.js';

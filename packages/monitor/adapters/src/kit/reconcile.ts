@@ -2,7 +2,7 @@
 // docs/contributing/turns.md for how this affects the end of a turn.
 import type { WireEvent } from '@aepkit/envelope';
 import { vendorType } from '@aepkit/model/activity/vendor-events';
-import type { OpenRequest } from '@aepkit/taxonomy/producer';
+import type { OpenRequest } from '@aepkit/taxonomy/internal';
 
 import type { LinkOptions } from './event-writer.js';
 import { type HookEvent, type LowerOptions, recordEvent } from './hook-event.js';

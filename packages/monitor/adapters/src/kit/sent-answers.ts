@@ -1,7 +1,7 @@
 // A remote answer only counts once the agent acts on it. Until then, the session has just the
 // command's ack, which means "going to try" (AEP-0004 §1).
 import type { AepEvent, Capture, JsonObject } from '@aepkit/envelope';
-import { canonicalJson } from '@aepkit/envelope/helpers';
+import { canonicalJson } from '@aepkit/envelope/internal';
 import { isAllowing } from '@aepkit/model/preview';
 import { defined, own, ownString } from '@aepkit/utils';
 

@@ -9,7 +9,7 @@
 // In any state, a promptless start is deferred until work follows. It then continues the turn, or
 // opens a new one if that has ended. For the other stages, see docs/contributing/turns.md.
 import { plainType, vendorEvent, vendorType } from '@aepkit/model/activity/vendor-events';
-import { RUN_ENDS } from '@aepkit/taxonomy/producer';
+import { RUN_ENDS } from '@aepkit/taxonomy/internal';
 import { BoundedMap, ignoreErrors, ownString } from '@aepkit/utils';
 
 import type { AdapterDefinition } from './define-adapter.js';

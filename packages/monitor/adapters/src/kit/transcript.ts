@@ -1,6 +1,6 @@
 import type { JsonObject } from '@aepkit/envelope';
 import { vendorEvent } from '@aepkit/model/activity/vendor-events';
-import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
+import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/internal';
 import { defined } from '@aepkit/utils';
 
 import type { Gauges } from './gauges.js';

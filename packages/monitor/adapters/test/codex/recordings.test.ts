@@ -1,5 +1,5 @@
 import { captureOf } from '@aepkit/envelope';
-import { captureRank } from '@aepkit/envelope/helpers';
+import { captureRank } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
 import { describe, expect, it } from 'vitest';
 

@@ -6,7 +6,7 @@ import {
   settingsFile,
   stateFolder,
   type UserEnvironment,
-} from '@aepkit/config/folders';
+} from '@aepkit/config/internal/folders';
 import { isNonEmptyString } from '@aepkit/utils';
 
 import { isInFolder, isSamePath } from './spellings.js';

@@ -1,6 +1,6 @@
 // Reads settings from the agent's environment. They're the same variables as the collector's, but
 // loading `@aepkit/config` would keep the agent waiting.
-import { splitPatterns } from '@aepkit/config/redaction';
+import { splitPatterns } from '@aepkit/config/internal/redaction';
 
 import type { CaptureSettings } from './protocol/capture-options.js';
 

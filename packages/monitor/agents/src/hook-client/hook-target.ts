@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
-import { type OwnerToken, readOwnerToken } from '@aepkit/access/owner-token';
-import type { UserEnvironment } from '@aepkit/config/folders';
+import { type OwnerToken, readOwnerToken } from '@aepkit/access/internal/owner-token';
+import type { UserEnvironment } from '@aepkit/config/internal/folders';
 import { hasLines } from '@aepkit/spool';
 import { isLoopback } from '@aepkit/utils/http';
 

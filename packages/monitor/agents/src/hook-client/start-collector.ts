@@ -3,7 +3,7 @@ import { mkdir, open, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 
-import { stateFolder } from '@aepkit/config/folders';
+import { stateFolder } from '@aepkit/config/internal/folders';
 import { errorMessage, succeeds } from '@aepkit/utils';
 
 import { hookFolder, isSamePath } from '../folders/index.js';

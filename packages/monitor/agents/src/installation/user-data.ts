@@ -3,7 +3,7 @@ import { lstat, readdir, rm, rmdir, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 
-import { dataFolder, settingsFile, stateFolder } from '@aepkit/config/folders';
+import { dataFolder, settingsFile, stateFolder } from '@aepkit/config/internal/folders';
 import { orMissing } from '@aepkit/utils/files';
 
 import { hookFolder, isInFolder } from '../folders/index.js';

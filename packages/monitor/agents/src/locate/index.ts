@@ -6,7 +6,7 @@ import { dirname, isAbsolute, normalize, parse } from 'node:path';
 
 import type { HookRecord } from '@aepkit/adapters/kit';
 import { type Detour, HAS_DETOURS, LEAVES_PROJECT, type Preview } from '@aepkit/model/preview';
-import { SHOWN_IN, shownIn } from '@aepkit/taxonomy';
+import { SHOWN_IN, shownIn } from '@aepkit/taxonomy/internal';
 import { systemTimers, within } from '@aepkit/utils';
 
 import { isInFolder, isSamePath } from '../folders/index.js';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-import { dataFolder, stateFolder } from '@aepkit/config/folders';
+import { dataFolder, stateFolder } from '@aepkit/config/internal/folders';
 import { tempDir } from '@aepkit/testkit';
 import { needs, stubHome } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';

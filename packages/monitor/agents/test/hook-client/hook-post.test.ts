@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 
-import { createIdFactory } from '@aepkit/envelope/helpers';
+import { createIdFactory } from '@aepkit/envelope/internal';
 import { tempDir } from '@aepkit/testkit';
 import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';

@@ -7,7 +7,7 @@ import { isInFolder, isSamePath } from '@aepkit/agents/folders';
 import { checkPath } from '@aepkit/agents/installation/programs';
 import { findWorktreeSync } from '@aepkit/agents/installation/repository';
 import { findAgentFolder, findRunningAgent } from '@aepkit/agents/running-agent';
-import { dataFolder, settingsFile, stateFolder } from '@aepkit/config/folders';
+import { dataFolder, settingsFile, stateFolder } from '@aepkit/config/internal/folders';
 import { ignoreErrors } from '@aepkit/utils';
 import { realPath } from '@aepkit/utils/files';
 

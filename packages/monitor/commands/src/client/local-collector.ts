@@ -1,4 +1,4 @@
-import { proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner, readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import type { LocalCollector } from '@aepkit/commands';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';

@@ -1,8 +1,8 @@
 import { agentFolderVariables } from '@aepkit/agents/hook-client';
 import { selectVariables, Service, type ServiceStatus } from '@aepkit/agents/installation/service';
 import { addSubcommands, escapeText, EXIT } from '@aepkit/commands';
-import { variableName } from '@aepkit/config';
-import { collectSettings } from '@aepkit/endpoint';
+import { variableName } from '@aepkit/config/internal';
+import { collectSettings } from '@aepkit/endpoint/internal';
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';

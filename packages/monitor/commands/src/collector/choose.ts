@@ -1,14 +1,8 @@
 // `aep collector` runs the monitor, or the kit's plain collector if a store is set.
 import { CliError } from '@aepkit/commands';
 import type { Server } from '@aepkit/commands/server';
-import {
-  configPath,
-  loadSomeSettings,
-  lockSetting,
-  type Settings,
-  type SettingSources,
-  string,
-} from '@aepkit/config';
+import { type Settings, type SettingSources, string } from '@aepkit/config';
+import { configPath, loadSomeSettings, lockSetting } from '@aepkit/config/internal';
 import { describePlainCollector, findCollector } from '@aepkit/history/storage/running-collector';
 
 import type { MonitorContext, Servers } from '../context.js';

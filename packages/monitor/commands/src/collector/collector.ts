@@ -3,7 +3,8 @@ import { Service } from '@aepkit/agents/installation/service';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
 import { addSubcommands } from '@aepkit/commands';
 import { createServerCommand } from '@aepkit/commands/server';
-import { dataSettings, loadSomeSettings, type SettingSources } from '@aepkit/config';
+import type { SettingSources } from '@aepkit/config';
+import { dataSettings, loadSomeSettings } from '@aepkit/config/internal';
 import { errorMessage } from '@aepkit/utils';
 
 import type { MonitorContext, Servers } from '../context.js';

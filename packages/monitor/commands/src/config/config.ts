@@ -1,14 +1,10 @@
 import { existsSync } from 'node:fs';
 
 import { paint } from '@aepkit/commands';
-import {
-  configPath,
-  describeSettings,
-  endpointSettings,
-  type Settings,
-  settingsList,
-} from '@aepkit/config';
-import { checkConfiguration, resolvePlugins } from '@aepkit/endpoint';
+import { endpointSettings, type Settings } from '@aepkit/config';
+import { configPath, describeSettings, settingsList } from '@aepkit/config/internal';
+import { checkConfiguration } from '@aepkit/endpoint';
+import { resolvePlugins } from '@aepkit/endpoint/internal';
 import { Argument, Command } from '@commander-js/extra-typings';
 
 import { chooseCollector, hasStore } from '../collector/choose.js';

@@ -3,13 +3,8 @@ import { escapeText, oneLine, paint } from '@aepkit/commands';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
 import { nameGuardrailOption, readGuardrailReason } from '@aepkit/model/activity';
 import { ALWAYS_ALLOW, describeBlocks, isAllowing, type Preview } from '@aepkit/model/preview';
-import {
-  type Choice,
-  type FormField,
-  needsWholeText,
-  parseChoices,
-  parseForm,
-} from '@aepkit/taxonomy';
+import type { Choice } from '@aepkit/taxonomy';
+import { type FormField, needsWholeText, parseChoices, parseForm } from '@aepkit/taxonomy/internal';
 import { elementsOf, own, ownString } from '@aepkit/utils';
 
 import { choiceText } from './request-text.js';

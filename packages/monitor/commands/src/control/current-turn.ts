@@ -1,4 +1,4 @@
-import { OWNER } from '@aepkit/access/principal';
+import { OWNER } from '@aepkit/access/internal/principal';
 import { AGENTS } from '@aepkit/agents';
 import { CliError, type EndpointFlags, EXIT, findEndpoint } from '@aepkit/commands';
 import { storedEvents } from '@aepkit/commands/control';

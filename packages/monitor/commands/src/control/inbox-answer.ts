@@ -1,4 +1,5 @@
-import { checkAnswer, isSameRequest } from '@aepkit/client/control';
+import { checkAnswer } from '@aepkit/client/control';
+import { isSameRequest } from '@aepkit/client/internal/control';
 import {
   CliError,
   type Endpoint,
@@ -11,7 +12,7 @@ import {
 import { type CreateCommand, storedEvents } from '@aepkit/commands/control';
 import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
 import { findAllowProblem, HAS_DETOURS } from '@aepkit/model/preview';
-import { needsWholeText, parseChoices, shownIn } from '@aepkit/taxonomy';
+import { needsWholeText, parseChoices, shownIn } from '@aepkit/taxonomy/internal';
 import { defined, own } from '@aepkit/utils';
 
 import { HistoryClient } from '../client/history-client.js';

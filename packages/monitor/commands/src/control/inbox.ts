@@ -17,7 +17,7 @@ import {
 import { openLink, outcomeText } from '@aepkit/commands/control';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
 import { findAllowProblem, withRealText } from '@aepkit/model/preview';
-import { shownIn } from '@aepkit/taxonomy';
+import { shownIn } from '@aepkit/taxonomy/internal';
 import { capitalize, defined, Wakeup } from '@aepkit/utils';
 
 import { connect } from '../client/api.js';

@@ -12,7 +12,7 @@ import {
   type Preview,
 } from '@aepkit/model/preview';
 import { type Line, toLines } from '@aepkit/model/preview/lines';
-import { shownIn } from '@aepkit/taxonomy';
+import { shownIn } from '@aepkit/taxonomy/internal';
 import { capitalize } from '@aepkit/utils';
 
 import { connect, RequestError } from '../client/api.js';

@@ -1,5 +1,5 @@
 // Where a request comes from, so that nobody allows a command without knowing where it runs.
-import { LOCAL_PROGRAMS, OWNER, UNKNOWN } from '@aepkit/access/principal';
+import { LOCAL_PROGRAMS, OWNER, UNKNOWN } from '@aepkit/access/internal/principal';
 import { clip, oneLine } from '@aepkit/commands';
 import type { AepEvent } from '@aepkit/envelope';
 import { describeTests, findToolAction } from '@aepkit/model/activity';

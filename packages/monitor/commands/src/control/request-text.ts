@@ -11,7 +11,8 @@ import {
   readPermission,
 } from '@aepkit/model/activity';
 import { findRule, HAS_DETOURS, type Preview } from '@aepkit/model/preview';
-import { type Choice, parseChoices } from '@aepkit/taxonomy';
+import type { Choice } from '@aepkit/taxonomy';
+import { parseChoices } from '@aepkit/taxonomy/internal';
 import { elementsOf, own, ownString, quoteWord } from '@aepkit/utils';
 
 import {

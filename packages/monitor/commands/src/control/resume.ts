@@ -1,4 +1,4 @@
-import { OWNER } from '@aepkit/access/principal';
+import { OWNER } from '@aepkit/access/internal/principal';
 import { AGENTS, isPlainId, resumeCommand as findResumeCommand } from '@aepkit/agents';
 import { EXAMPLE_AGENT } from '@aepkit/agents/example';
 import { withTilde } from '@aepkit/agents/folders';

@@ -1,6 +1,6 @@
 import { UsageError } from '@aepkit/commands';
-import { flagHelp, variableName } from '@aepkit/config';
-import { collectSettings } from '@aepkit/endpoint';
+import { flagHelp, variableName } from '@aepkit/config/internal';
+import { collectSettings } from '@aepkit/endpoint/internal';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 
 import { type MonitorContext } from '../context.js';

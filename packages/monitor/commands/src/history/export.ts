@@ -1,5 +1,6 @@
+import { LOG_EXTENSION } from '@aepkit/binding-jsonl/internal';
 import { readJsonl } from '@aepkit/binding-jsonl/reader';
-import { JsonlWriteError, LOG_EXTENSION } from '@aepkit/binding-jsonl/writer';
+import { JsonlWriteError } from '@aepkit/binding-jsonl/writer';
 import {
   CliError,
   type Endpoint,

@@ -6,7 +6,7 @@ import { CliError, EXIT } from '@aepkit/commands';
 import { MAX_LINE_BYTES } from '@aepkit/commands/events';
 import type { Line } from '@aepkit/commands/logs';
 import { EnvelopeError } from '@aepkit/envelope';
-import { decodeUtf8 } from '@aepkit/envelope/helpers';
+import { decodeUtf8 } from '@aepkit/envelope/internal';
 import { type BufferedLine, errorMessage, LineBuffer } from '@aepkit/utils';
 
 import type { MonitorContext } from '../context.js';

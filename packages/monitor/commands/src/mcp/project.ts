@@ -2,7 +2,7 @@
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 
-import { isTrusted } from '@aepkit/access/principal';
+import { isTrusted } from '@aepkit/access/internal/principal';
 import { folderNames, isInFolder, toStoredPath, withTilde } from '@aepkit/agents/folders';
 import { findProject, listWorktrees } from '@aepkit/agents/installation/repository';
 import { isInScope } from '@aepkit/model/activity';

@@ -1,5 +1,5 @@
 // The history contains text from web pages, files and other models, so it must be treated as data.
-import { OWNER } from '@aepkit/access/principal';
+import { OWNER } from '@aepkit/access/internal/principal';
 import { describeTests, describeWork, visibleText } from '@aepkit/model/activity';
 import type { ConversationItem, Session } from '@aepkit/model/api';
 import type { CallToolResult } from '@modelcontextprotocol/server';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { createApp } from '@aepkit/endpoint';
+import { createApp } from '@aepkit/endpoint/internal';
 import { describeStop } from '@aepkit/history/storage/running-collector';
 import { DEMO_PATHS, serveDemo } from '@aepkit/monitor-plugins/core';
 import { Command } from '@commander-js/extra-typings';

@@ -7,7 +7,7 @@ import {
   installHooks,
 } from '@aepkit/agents/hooks';
 import { escapeText, findEndpoint, pastTime } from '@aepkit/commands';
-import { dataSettings, loadSomeSettings, saveSettings } from '@aepkit/config';
+import { dataSettings, loadSomeSettings, saveSettings } from '@aepkit/config/internal';
 import { findCollector } from '@aepkit/history/storage/running-collector';
 import { hookSettings } from '@aepkit/monitor-plugins/live/settings';
 import { Command } from '@commander-js/extra-typings';

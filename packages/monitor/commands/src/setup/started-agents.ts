@@ -1,5 +1,5 @@
 // The agents that aepkit started have no window, so they would outlive it unnoticed.
-import { OWNER } from '@aepkit/access/principal';
+import { OWNER } from '@aepkit/access/internal/principal';
 import { withTilde } from '@aepkit/agents/folders';
 import { oneLine } from '@aepkit/commands';
 import { closePrivateTerminal, type PrivateTerminal } from '@aepkit/monitor-plugins/live/launch';

@@ -6,7 +6,7 @@ import { hookFolder } from '@aepkit/agents/folders';
 import { removeHookPrograms, uninstallAll } from '@aepkit/agents/hooks';
 import { installPaths, UserData } from '@aepkit/agents/installation';
 import { CliError, EXIT, type FlagsOf } from '@aepkit/commands';
-import { dataFolder } from '@aepkit/config/folders';
+import { dataFolder } from '@aepkit/config/internal/folders';
 import { DATA_LAYOUT } from '@aepkit/history/storage/data-folder';
 import { stopCollector } from '@aepkit/history/storage/running-collector';
 import { listPrivateTerminals } from '@aepkit/monitor-plugins/live/launch';

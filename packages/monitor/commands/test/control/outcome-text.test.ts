@@ -1,6 +1,6 @@
 import { formatJson } from '@aepkit/commands';
 import { parseEvent } from '@aepkit/envelope';
-import { parseJson } from '@aepkit/envelope/helpers';
+import { parseJson } from '@aepkit/envelope/internal';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 

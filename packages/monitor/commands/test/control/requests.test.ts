@@ -1,6 +1,6 @@
 // How `aep inbox` copes with a collector that refuses, fails, or has lost a request.
 import { createTestHost } from '@aepkit/commands/testing';
-import { SHOWN_IN } from '@aepkit/taxonomy';
+import { SHOWN_IN } from '@aepkit/taxonomy/internal';
 import { buildEvent } from '@aepkit/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 
-import { ownerTokenFile, writeOwnerToken } from '@aepkit/access/owner-token';
+import { ownerTokenFile, writeOwnerToken } from '@aepkit/access/internal/owner-token';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';

@@ -1,6 +1,6 @@
 // Announces new requests through the tab's title and icon, screen readers and browser
 // notifications. Crashes also trigger a notification.
-import { isTrusted } from '@aepkit/access/principal';
+import { isTrusted } from '@aepkit/access/internal/principal';
 import { describeWant } from '@aepkit/model/activity';
 import { effect, untracked } from '@preact/signals';
 

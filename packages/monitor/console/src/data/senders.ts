@@ -1,6 +1,6 @@
 // Lazy-loads the team features. A single-user collector never needs them, since every session and
 // decision is the owner's.
-import { OWNER, UNKNOWN } from '@aepkit/access/principal';
+import { OWNER, UNKNOWN } from '@aepkit/access/internal/principal';
 import { signal } from '@preact/signals';
 
 import type * as Team from './team.js';

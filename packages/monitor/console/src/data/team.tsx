@@ -1,5 +1,11 @@
 // Sender names and the person filter, for collectors with more than one sender.
-import { ANONYMOUS, findDeliverer, LOCAL_PROGRAMS, OWNER, UNKNOWN } from '@aepkit/access/principal';
+import {
+  ANONYMOUS,
+  findDeliverer,
+  LOCAL_PROGRAMS,
+  OWNER,
+  UNKNOWN,
+} from '@aepkit/access/internal/principal';
 import type { SenderInfo } from '@aepkit/model/api';
 import { isOwnSender } from '@aepkit/model/api/client';
 import { signal } from '@preact/signals';

@@ -1,5 +1,5 @@
 // Plays the sample sessions into the history, and serves the routes that would reach their agents.
-import { wireOwnEvent } from '@aepkit/envelope/helpers';
+import { wireOwnEvent } from '@aepkit/envelope/internal';
 import type { MemoryHistory } from '@aepkit/history/memory';
 import { type Reply, type ReplyState, ROUTES } from '@aepkit/model/api';
 import type { AddRoute } from '@aepkit/model/api/server';

@@ -1,7 +1,7 @@
 // Answers the page's requests without a network. History, search and Insights are the collector's
 // own code. Only the agents are made up.
 import type { Principal } from '@aepkit/access';
-import { OWNER } from '@aepkit/access/principal';
+import { OWNER } from '@aepkit/access/internal/principal';
 import { openMemoryHistory } from '@aepkit/history/memory';
 import { ApiError } from '@aepkit/model/api/client';
 import type { AddRoute, Contract, EventStream, Handler } from '@aepkit/model/api/server';

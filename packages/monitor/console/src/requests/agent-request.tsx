@@ -9,7 +9,7 @@ import {
   listWarnings,
   type Preview,
 } from '@aepkit/model/preview';
-import { shownIn } from '@aepkit/taxonomy';
+import { shownIn } from '@aepkit/taxonomy/internal';
 import { ownString } from '@aepkit/utils';
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';

@@ -1,7 +1,7 @@
 // The body of a request card, shared by Now, the session view and the phone sheet.
 import './request-body.css';
 
-import { isTrusted } from '@aepkit/access/principal';
+import { isTrusted } from '@aepkit/access/internal/principal';
 import { readGuardrailReason } from '@aepkit/model/activity';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';

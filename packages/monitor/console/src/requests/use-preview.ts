@@ -1,6 +1,6 @@
 import { describeWant, findToolAction, readPermission } from '@aepkit/model/activity';
 import { describeBlocks, type Preview, withRealText } from '@aepkit/model/preview';
-import { shownIn } from '@aepkit/taxonomy';
+import { shownIn } from '@aepkit/taxonomy/internal';
 import { ownString } from '@aepkit/utils';
 import { useRef } from 'preact/hooks';
 

@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { ANONYMOUS } from '@aepkit/access/principal';
+import { ANONYMOUS } from '@aepkit/access/internal/principal';
 import { GUARDRAIL_SUBJECT } from '@aepkit/model/activity';
 import {
   ACCEPT_EDITS,
@@ -9,7 +9,7 @@ import {
   type Preview,
   type Rule,
 } from '@aepkit/model/preview';
-import { SHOWN_IN } from '@aepkit/taxonomy';
+import { SHOWN_IN } from '@aepkit/taxonomy/internal';
 import { screen } from '@testing-library/dom';
 import { h } from 'preact';
 import { describe, expect, vi } from 'vitest';

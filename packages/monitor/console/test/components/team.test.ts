@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { LOCAL_PROGRAMS, OWNER } from '@aepkit/access/principal';
+import { LOCAL_PROGRAMS, OWNER } from '@aepkit/access/internal/principal';
 import { screen } from '@testing-library/dom';
 import { expect } from 'vitest';
 

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 
 import { connect } from '@aepkit/client';
-import { RESPOND } from '@aepkit/client/control';
+import { RESPOND } from '@aepkit/client/internal/control';
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
 import { hasChromium, NO_CHROMIUM } from '@aepkit/testkit/browser';
 import { skipUnless } from '@aepkit/testkit/system';

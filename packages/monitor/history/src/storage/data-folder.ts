@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
-import { pluginStateFolder } from '@aepkit/plugin/state-files';
+import { pluginStateFolder } from '@aepkit/plugin/internal/state-files';
 
-export { ownerTokenFile } from '@aepkit/access/owner-token';
+export { ownerTokenFile } from '@aepkit/access/internal/owner-token';
 
 /** The plugin state that tracks which transcripts have been imported. */
 export const IMPORTS_STATE = 'transcripts';

@@ -1,6 +1,6 @@
 import { createId } from '@aepkit/envelope';
 import type { Notice } from '@aepkit/plugin';
-import { readState, stateFile, writeState } from '@aepkit/plugin/state-files';
+import { readState, stateFile, writeState } from '@aepkit/plugin/internal/state-files';
 
 import { historyFile } from './data-folder.js';
 

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { type OwnerToken, proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
+import { type OwnerToken, proveOwner, readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { hookFolder } from '@aepkit/agents/folders';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
@@ -23,6 +23,7 @@ const POLL_INTERVAL_MS = 50;
  * file.
  */
 const loadEndpoint = () => import('@aepkit/endpoint');
+const loadVersion = async () => (await import('@aepkit/endpoint/internal')).VERSION;
 
 /** A collector that runs in another process. */
 export interface RunningCollector extends OwnerToken {
@@ -57,8 +58,8 @@ export async function findCollector(
     const isPlain = (await fetchStatus(owner, '/api/sessions?limit=1')) === 404;
     if (isPlain) return { ...owner, version, isPlain, isOutdated: false };
   }
-  const { VERSION } = await loadEndpoint();
-  const order = version?.localeCompare(VERSION, 'en', { numeric: true }) ?? 0;
+  const ownVersion = await loadVersion();
+  const order = version?.localeCompare(ownVersion, 'en', { numeric: true }) ?? 0;
   // The token file is written at startup, so its mtime is the collector's start time.
   const isRebuilt =
     builtFile !== undefined &&

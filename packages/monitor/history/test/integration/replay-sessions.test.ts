@@ -1,4 +1,4 @@
-import { headOf } from '@aepkit/envelope/helpers';
+import { headOf } from '@aepkit/envelope/internal';
 import { describe, expect, it } from 'vitest';
 
 import { ALL, at, command, from, position, replay, testStore, told } from '../support.js';

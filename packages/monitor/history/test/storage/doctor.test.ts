@@ -1,6 +1,6 @@
 import { chmod } from 'node:fs/promises';
 
-import { dataSettings, loadSomeSettings } from '@aepkit/config';
+import { dataSettings, loadSomeSettings } from '@aepkit/config/internal';
 import { tempDir } from '@aepkit/testkit';
 import { writeFiles } from '@aepkit/testkit/commands';
 import { needs } from '@aepkit/testkit/system';

@@ -1,7 +1,7 @@
 // An activity summarizes one session, and rows hold its details, such as turns and calls. The
 // protocol calls a turn a "run".
 import { type AepEvent, timeMs } from '@aepkit/envelope';
-import { epochOf } from '@aepkit/envelope/helpers';
+import { epochOf } from '@aepkit/envelope/internal';
 
 import {
   type Change,

@@ -1,6 +1,6 @@
 // Tracks an agent's requests and the decisions on them.
 import { type AepEvent, timeMs } from '@aepkit/envelope';
-import { isRfc3339 } from '@aepkit/envelope/helpers';
+import { isRfc3339 } from '@aepkit/envelope/internal';
 import { elementsOf } from '@aepkit/utils';
 
 import { type Step, stringAt } from './activity.js';

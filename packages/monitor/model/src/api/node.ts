@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 
-import { isLoopbackHost } from '@aepkit/access';
+import { isLoopbackHost } from '@aepkit/access/internal';
 import { LineBuffer, parseBoundedJson } from '@aepkit/utils';
 
 import type { FetchInit, FetchResponse } from './client/client.js';

@@ -1,6 +1,6 @@
 // The flags that aepkit adds to a permission prompt's `attention.requested`. They carry no content,
 // so they're kept at `metadata`.
-import type { ShownIn } from '@aepkit/taxonomy';
+import type { ShownIn } from '@aepkit/taxonomy/internal';
 import { own } from '@aepkit/utils';
 
 /** True if the call can run outside the agent's sandbox. */

@@ -1,4 +1,4 @@
-import { shownIn } from '@aepkit/taxonomy';
+import { shownIn } from '@aepkit/taxonomy/internal';
 import { expect, it } from 'vitest';
 
 import { markText, toMarkedString, withRealText } from '../../src/preview/index.js';

@@ -4,7 +4,8 @@ import { relative } from 'node:path';
 
 import { type Principal, senderOf } from '@aepkit/access';
 import { followLogs, isLogPositions, type LogNote, type LogPositions } from '@aepkit/commands/logs';
-import { type Hub, IngestQueue } from '@aepkit/hub';
+import type { Hub } from '@aepkit/hub';
+import { IngestQueue } from '@aepkit/hub/internal';
 import type { Ignored, IgnoredInput, Log, State, StateDefinition } from '@aepkit/plugin';
 import { delay, errorMessage, own, systemTimers } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';

@@ -1,11 +1,12 @@
 // The monitor as a program: it takes over from an outdated one, and greets its user.
 import { resolve } from 'node:path';
 
-import { localUrl, ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
+import { localUrl, ownerTokenFile, proveOwner } from '@aepkit/access/internal/owner-token';
 import { writeHookFolder } from '@aepkit/agents/hooks';
 import { Installation } from '@aepkit/agents/installation';
 import { findRunningAgent } from '@aepkit/agents/running-agent';
-import { configPath, dataSettings, endpointSettings, loadSomeSettings } from '@aepkit/config';
+import { endpointSettings } from '@aepkit/config';
+import { configPath, dataSettings, loadSomeSettings } from '@aepkit/config/internal';
 import {
   checkConfiguration,
   type EndpointDefinition,

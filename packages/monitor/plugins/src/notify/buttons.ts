@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 
-import { createSecret } from '@aepkit/access';
+import { createSecret } from '@aepkit/access/internal';
 import { type Log, RouteError } from '@aepkit/plugin';
 import { backgroundTimers, delay } from '@aepkit/utils';
 import { bearer, resolveBelow } from '@aepkit/utils/http';

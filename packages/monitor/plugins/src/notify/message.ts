@@ -1,4 +1,4 @@
-import { LOCAL_PROGRAMS, OWNER } from '@aepkit/access/principal';
+import { LOCAL_PROGRAMS, OWNER } from '@aepkit/access/internal/principal';
 import { AGENTS } from '@aepkit/agents';
 import type { Redaction } from '@aepkit/endpoint/plugins';
 import { type AepEvent, createId } from '@aepkit/envelope';
@@ -22,7 +22,7 @@ import {
   type Work,
 } from '@aepkit/model/activity';
 import { listWarnings, toMarkedString } from '@aepkit/model/preview';
-import { shownIn } from '@aepkit/taxonomy';
+import { shownIn } from '@aepkit/taxonomy/internal';
 import { cutText, elementsOf, own } from '@aepkit/utils';
 
 import type { Trigger } from './triggers.js';

@@ -1,4 +1,4 @@
-import { isLoopbackHost } from '@aepkit/access';
+import { isLoopbackHost } from '@aepkit/access/internal';
 import { boolean, choice, ConfigError, integer, list, string } from '@aepkit/config';
 import type { PluginValues } from '@aepkit/plugin';
 

@@ -1,4 +1,4 @@
-import { isTrusted } from '@aepkit/access/principal';
+import { isTrusted } from '@aepkit/access/internal/principal';
 import type { History, SessionSummary } from '@aepkit/history';
 import {
   CHECKER_AGENT,

@@ -1,7 +1,7 @@
 import { type Principal, senderOf } from '@aepkit/access';
-import { mayAccess } from '@aepkit/access/principal';
+import { mayAccess } from '@aepkit/access/internal/principal';
 import { isToken } from '@aepkit/adapters/kit';
-import { type BodyReader, bodyReader } from '@aepkit/binding-http';
+import { type BodyReader, bodyReader } from '@aepkit/binding-http/internal';
 import { type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
 import { Slices } from '@aepkit/utils/slices';
 

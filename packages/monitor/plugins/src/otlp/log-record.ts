@@ -8,7 +8,7 @@ import {
   severityOf,
   timeMs,
 } from '@aepkit/envelope';
-import { captureRank } from '@aepkit/envelope/helpers';
+import { captureRank } from '@aepkit/envelope/internal';
 import { defined } from '@aepkit/utils';
 
 import { parseTraceparent } from './span.js';

@@ -1,8 +1,9 @@
 // Tailscale keeps serving after the collector exits, so we record the tunnel to close it later.
-import { endpointSettings, loadSomeSettings, saveSettings } from '@aepkit/config';
+import { endpointSettings } from '@aepkit/config';
+import { loadSomeSettings, saveSettings } from '@aepkit/config/internal';
 import { standardSchema } from '@aepkit/model/api/server';
 import type { StateDefinition } from '@aepkit/plugin';
-import { readState, writeState } from '@aepkit/plugin/state-files';
+import { readState, writeState } from '@aepkit/plugin/internal/state-files';
 import { errorCode } from '@aepkit/utils/files';
 import * as Type from 'typebox';
 

@@ -1,8 +1,8 @@
 // Implements the `uplink-answers` setting.
 import type { Principal } from '@aepkit/access';
-import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding/internal';
 import { connect, type SocketClient } from '@aepkit/client';
-import { acceptsRespond, RESPOND } from '@aepkit/client/control';
+import { acceptsRespond, RESPOND } from '@aepkit/client/internal/control';
 import type { WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import type { PeerConnection } from '@aepkit/hub';

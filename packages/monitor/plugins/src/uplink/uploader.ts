@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { isTrusted } from '@aepkit/access';
+import { isTrusted } from '@aepkit/access/internal/principal';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import {

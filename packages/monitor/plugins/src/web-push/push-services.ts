@@ -1,6 +1,6 @@
 // The browser chooses the URL that the collector posts to. Without an allowlist, a stolen phone
 // could make the collector call any host on its network.
-import { isLoopbackHost } from '@aepkit/access';
+import { isLoopbackHost } from '@aepkit/access/internal';
 import { ConfigError } from '@aepkit/config';
 
 /** The push services of Chrome, Firefox, Safari and Edge. */

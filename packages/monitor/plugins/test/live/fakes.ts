@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 
 import type { Observation } from '@aepkit/adapters/kit';
-import { SILENT_LOG } from '@aepkit/endpoint';
+import { SILENT_LOG } from '@aepkit/endpoint/internal';
 import type { History, SessionQuery, SessionSummary } from '@aepkit/history';
 import { tempDir } from '@aepkit/testkit';
 import { needs, stubHome } from '@aepkit/testkit/system';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { SILENT_LOG } from '@aepkit/endpoint';
+import { SILENT_LOG } from '@aepkit/endpoint/internal';
 import { openHistory } from '@aepkit/history';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { systemTimers } from '@aepkit/utils';

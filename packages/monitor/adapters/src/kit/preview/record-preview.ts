@@ -1,7 +1,7 @@
 // Adds a preview to a waiting call's record, and notes in its request where the whole call can be
 // seen. The collector only accepts "allow" from there.
 import type { Capture, JsonObject } from '@aepkit/envelope';
-import { captureRank } from '@aepkit/envelope/helpers';
+import { captureRank } from '@aepkit/envelope/internal';
 import {
   type Block,
   BLOCK_TYPES,
@@ -12,8 +12,8 @@ import {
   type Preview,
 } from '@aepkit/model/preview';
 import type { Redactor as FindingRedactor } from '@aepkit/redaction';
-import { type Redactor, SHOWN_IN, type ShownIn, shownIn } from '@aepkit/taxonomy';
-import { ceilingOf } from '@aepkit/taxonomy/producer';
+import type { Redactor } from '@aepkit/taxonomy';
+import { ceilingOf, SHOWN_IN, type ShownIn, shownIn } from '@aepkit/taxonomy/internal';
 import { defined, elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
 import { AdapterError } from '../errors.js';

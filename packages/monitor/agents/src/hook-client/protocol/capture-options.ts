@@ -4,9 +4,9 @@ import {
   lowerCeilings,
   resolveCeilings,
 } from '@aepkit/adapters/kit';
-import { type RedactionValues, redactorOptions } from '@aepkit/config/redaction';
+import { type RedactionValues, redactorOptions } from '@aepkit/config/internal/redaction';
 import { type Capture, CAPTURES } from '@aepkit/envelope';
-import { isCapture } from '@aepkit/envelope/helpers';
+import { isCapture } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
 
 /** Capture and redaction settings, from the collector or from a hook's environment. */

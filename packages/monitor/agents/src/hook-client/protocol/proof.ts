@@ -1,7 +1,7 @@
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import { join } from 'node:path';
 
-import { dataFolder, type UserEnvironment } from '@aepkit/config/folders';
+import { dataFolder, type UserEnvironment } from '@aepkit/config/internal/folders';
 
 /**
  * The hook command sends its `challenge` in this header with `GET /hooks/{agent}`, and the

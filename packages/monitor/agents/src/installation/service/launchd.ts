@@ -1,7 +1,7 @@
 import { fstatSync, ftruncateSync } from 'node:fs';
 import { join } from 'node:path';
 
-import type { UserEnvironment } from '@aepkit/config/folders';
+import type { UserEnvironment } from '@aepkit/config/internal/folders';
 import { ignoreErrors } from '@aepkit/utils';
 
 import { escapeXml, RESTART_S, type ServiceManager } from './manager.js';

@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { UserEnvironment } from '@aepkit/config/folders';
+import type { UserEnvironment } from '@aepkit/config/internal/folders';
 import { errorMessage, succeeds } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 

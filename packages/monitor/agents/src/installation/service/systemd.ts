@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 
-import { settingsFile, type UserEnvironment } from '@aepkit/config/folders';
+import { settingsFile, type UserEnvironment } from '@aepkit/config/internal/folders';
 
 import {
   type CommandLine,

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-import { stateFolder, type UserEnvironment } from '@aepkit/config/folders';
+import { stateFolder, type UserEnvironment } from '@aepkit/config/internal/folders';
 
 import {
   DESCRIPTION,

@@ -1,4 +1,4 @@
-import { OWNER } from '@aepkit/access/principal';
+import { OWNER } from '@aepkit/access/internal/principal';
 import { createTestHost } from '@aepkit/commands/testing';
 import { describe, expect, it } from 'vitest';
 

@@ -1,5 +1,5 @@
 import { type AepEvent, createId } from '@aepkit/envelope';
-import { SHOWN_IN } from '@aepkit/taxonomy';
+import { SHOWN_IN } from '@aepkit/taxonomy/internal';
 import type { EventOverrides } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 

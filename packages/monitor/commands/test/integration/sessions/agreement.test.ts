@@ -1,5 +1,5 @@
 // Every view of a session tells the same story, for every recording of every agent.
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
 import {

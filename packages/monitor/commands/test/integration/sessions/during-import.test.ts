@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';

@@ -1,5 +1,5 @@
 // A row's buttons, which appear on hover or focus if the agent supports them.
-import { OWNER } from '@aepkit/access/principal';
+import { OWNER } from '@aepkit/access/internal/principal';
 import type { Session } from '@aepkit/model/api';
 import { useState } from 'preact/hooks';
 

@@ -1,4 +1,4 @@
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
 import { digest } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';

@@ -1,4 +1,4 @@
-import { ANONYMOUS, LOCAL_PROGRAMS, OWNER, UNKNOWN } from '@aepkit/access/principal';
+import { ANONYMOUS, LOCAL_PROGRAMS, OWNER, UNKNOWN } from '@aepkit/access/internal/principal';
 
 const OWN_SENDERS: ReadonlySet<string> = new Set([
   OWNER,

@@ -1,5 +1,5 @@
 import type { Principal } from '@aepkit/access';
-import { VERSION } from '@aepkit/endpoint';
+import { VERSION } from '@aepkit/endpoint/internal';
 import { ROUTES } from '@aepkit/model/api';
 import {
   type AddRoute,

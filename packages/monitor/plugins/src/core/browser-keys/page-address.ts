@@ -1,4 +1,4 @@
-import type { OwnerToken } from '@aepkit/access/owner-token';
+import type { OwnerToken } from '@aepkit/access/internal/owner-token';
 import { resolveBelow, responseObject } from '@aepkit/utils/http';
 
 const TIMEOUT_MS = 5000;

@@ -1,7 +1,7 @@
 import type { Principal } from '@aepkit/access';
-import { listTokens } from '@aepkit/access/token-store';
+import { listTokens } from '@aepkit/access/internal/token-store';
 import { ADAPTERS } from '@aepkit/adapters';
-import { createApp } from '@aepkit/endpoint';
+import { createApp } from '@aepkit/endpoint/internal';
 import { mapHistoryError } from '@aepkit/history/storage';
 import { tokenFile } from '@aepkit/history/storage/data-folder';
 import { openData } from '@aepkit/history/storage/maintenance';

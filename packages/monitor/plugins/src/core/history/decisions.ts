@@ -6,16 +6,17 @@ import {
   createDispatcher,
   type Dispatcher,
   explainOutcome,
-  RESPOND,
 } from '@aepkit/client/control';
+import { RESPOND } from '@aepkit/client/internal/control';
 import { type AepEvent, createId, type JsonObject, sourceUri } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
-import { callbackSink, type Hub, HubError, MAX_SOURCES, type PeerConnection } from '@aepkit/hub';
+import { callbackSink, type Hub, HubError, type PeerConnection } from '@aepkit/hub';
+import { MAX_SOURCES } from '@aepkit/hub/internal';
 import { computeOutcome, findWaitingRequests } from '@aepkit/model/activity';
 import { FIRST_DECISION, type FirstDecision } from '@aepkit/model/api';
 import { mayReadContent, visibleTo } from '@aepkit/model/api/server';
 import { findAllowProblem } from '@aepkit/model/preview';
-import { needsWholeText, shownIn } from '@aepkit/taxonomy';
+import { needsWholeText, shownIn } from '@aepkit/taxonomy/internal';
 import { capitalize } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 

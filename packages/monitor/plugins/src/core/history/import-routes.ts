@@ -2,7 +2,8 @@
 // collector's history to this one. Each uplink's progress is stored in a checkpoint.
 import { AsyncLocalStorage } from 'node:async_hooks';
 
-import { emitsAs, type Principal, toKeylessSender } from '@aepkit/access';
+import type { Principal } from '@aepkit/access';
+import { emitsAs, toKeylessSender } from '@aepkit/access/internal/principal';
 import { httpBinding } from '@aepkit/binding-http/hono';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';

@@ -1,4 +1,5 @@
-import { LOCAL_PROGRAMS, mayAccessSender, OWNER, toKeylessSender } from '@aepkit/access';
+import { mayAccessSender, OWNER } from '@aepkit/access';
+import { LOCAL_PROGRAMS, toKeylessSender } from '@aepkit/access/internal/principal';
 import type { History, HistoryReader } from '@aepkit/history';
 import { ROUTES } from '@aepkit/model/api';
 import type { AddRoute } from '@aepkit/model/api/server';

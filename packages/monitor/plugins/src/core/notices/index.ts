@@ -1,4 +1,4 @@
-import { readNotices } from '@aepkit/endpoint';
+import { readNotices } from '@aepkit/endpoint/internal';
 import { ROUTES } from '@aepkit/model/api';
 import { definePlugin } from '@aepkit/plugin';
 import { warning } from '@aepkit/plugin/doctor';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { localUrl } from '@aepkit/access/owner-token';
+import { localUrl } from '@aepkit/access/internal/owner-token';
 import {
   definePlugin,
   defineService,

@@ -1,8 +1,9 @@
-import { emitsAs, OWNER, type Principal, senderOf } from '@aepkit/access';
+import { OWNER, type Principal, senderOf } from '@aepkit/access';
+import { emitsAs } from '@aepkit/access/internal/principal';
 import type { HookAdapter, HookRecord } from '@aepkit/adapters/kit';
 import { locateRequest } from '@aepkit/agents/locate';
 import { FairBudget } from '@aepkit/binding';
-import { acceptsRespond, RESPOND } from '@aepkit/client/control';
+import { acceptsRespond, RESPOND } from '@aepkit/client/internal/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { Ingress } from '@aepkit/hub';
 

@@ -8,7 +8,7 @@ import {
   isEventOfCall,
   type Observation,
 } from '@aepkit/adapters/kit';
-import { acceptsRespond } from '@aepkit/client/control';
+import { acceptsRespond } from '@aepkit/client/internal/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { CONFIRM_WITHIN_MS } from '@aepkit/model/activity';

@@ -21,7 +21,7 @@ import {
 } from '@aepkit/adapters/kit';
 import type { Agent } from '@aepkit/agents';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { createIdFactory } from '@aepkit/envelope/helpers';
+import { createIdFactory } from '@aepkit/envelope/internal';
 import type { Host } from '@aepkit/plugin';
 import { after, backgroundTimers } from '@aepkit/utils';
 

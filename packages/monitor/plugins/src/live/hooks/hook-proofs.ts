@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 
-import { createSecret } from '@aepkit/access';
-import { localUrl, removeOwnerToken, writeOwnerToken } from '@aepkit/access/owner-token';
+import { createSecret } from '@aepkit/access/internal';
+import { localUrl, removeOwnerToken, writeOwnerToken } from '@aepkit/access/internal/owner-token';
 import {
   createHookProof,
   folderHookKeyFile,

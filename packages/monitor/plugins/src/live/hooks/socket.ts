@@ -3,7 +3,7 @@ import { chmod, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 
-import { createApp } from '@aepkit/endpoint';
+import { createApp } from '@aepkit/endpoint/internal';
 import { mapHistoryError } from '@aepkit/history/storage';
 import type { Log, RouteHandler } from '@aepkit/plugin';
 import { systemTimers, within } from '@aepkit/utils';

@@ -1,4 +1,5 @@
-import { emitsAs, type Principal, toStranger } from '@aepkit/access';
+import type { Principal } from '@aepkit/access';
+import { emitsAs, toStranger } from '@aepkit/access/internal/principal';
 import {
   AdapterError,
   type HookAdapter,

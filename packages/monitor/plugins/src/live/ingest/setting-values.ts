@@ -1,8 +1,9 @@
 import { resolve } from 'node:path';
 
 import { captureOptions, type CaptureSettings } from '@aepkit/agents/hook-client/protocol';
-import { variableName } from '@aepkit/config';
-import { EndpointError, wrapErrors } from '@aepkit/endpoint';
+import { variableName } from '@aepkit/config/internal';
+import { EndpointError } from '@aepkit/endpoint';
+import { wrapErrors } from '@aepkit/endpoint/internal';
 
 import type { HookValues } from './settings.js';
 

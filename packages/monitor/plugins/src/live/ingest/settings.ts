@@ -2,7 +2,7 @@
 // imports light.
 import { spoolFolder } from '@aepkit/agents/folders';
 import { boolean, choice, folder, list } from '@aepkit/config';
-import type { RedactionValues } from '@aepkit/config/redaction';
+import type { RedactionValues } from '@aepkit/config/internal/redaction';
 import type { PluginValues } from '@aepkit/plugin';
 
 export const hookSettings = {

@@ -1,7 +1,7 @@
 import type { AdapterOptions } from '@aepkit/adapters/kit';
 import { type WireEvent, wireEvent } from '@aepkit/envelope';
 import { lowerData } from '@aepkit/taxonomy';
-import { ceilingOf, lowerLevel, resolveCeilings } from '@aepkit/taxonomy/producer';
+import { ceilingOf, lowerLevel, resolveCeilings } from '@aepkit/taxonomy/internal';
 import { defined } from '@aepkit/utils';
 
 /** Longer text is truncated, which also bounds the cost of redacting it. */

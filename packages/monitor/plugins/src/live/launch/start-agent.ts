@@ -1,4 +1,4 @@
-import { OWNER } from '@aepkit/access/principal';
+import { OWNER } from '@aepkit/access/internal/principal';
 import type { Startup } from '@aepkit/adapters/kit';
 import { type Agent, isPlainId } from '@aepkit/agents';
 import { isConnected } from '@aepkit/agents/hooks';

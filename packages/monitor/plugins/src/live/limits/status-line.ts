@@ -1,8 +1,9 @@
 // Receives an agent's status line input from `status-line.sh` in `@aepkit/agents`, and responds
 // with aepkit's part of the line.
-import { isTrusted, senderOf } from '@aepkit/access';
+import { senderOf } from '@aepkit/access';
+import { isTrusted } from '@aepkit/access/internal/principal';
 import { type Gauges, parsePayload } from '@aepkit/adapters/kit';
-import { bodyReader } from '@aepkit/binding-http';
+import { bodyReader } from '@aepkit/binding-http/internal';
 import type { HistoryReader } from '@aepkit/history';
 import { computeStatus } from '@aepkit/model/activity';
 import { RouteError, type RouteHandler } from '@aepkit/plugin';

@@ -11,7 +11,7 @@ import { type AepEvent, type Capture, sourceUri } from '@aepkit/envelope';
 import type { History, SessionSummary } from '@aepkit/history';
 import { type Checkout, guessProject, type SessionActivity } from '@aepkit/model/activity';
 import type { Log } from '@aepkit/plugin';
-import { ceilingOf, resolveCeilings } from '@aepkit/taxonomy/producer';
+import { ceilingOf, resolveCeilings } from '@aepkit/taxonomy/internal';
 import { backgroundTimers, BoundedMap, coalesced, delay, ownString, within } from '@aepkit/utils';
 import { Slices } from '@aepkit/utils/slices';
 

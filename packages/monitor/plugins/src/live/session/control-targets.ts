@@ -1,7 +1,7 @@
 // The collector receives commands on behalf of agents that report through hooks (AEP-0004 §7).
 import type { Principal } from '@aepkit/access';
 import type { HookAdapter } from '@aepkit/adapters/kit';
-import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding';
+import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/binding/internal';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
 import { callbackSink, type Connection, type Hub, type PeerConnection } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';

@@ -1,9 +1,16 @@
 import { hash } from 'node:crypto';
 import { readFile, rm } from 'node:fs/promises';
 
-import { createSecret, LOCAL_PROGRAMS, type Principal } from '@aepkit/access';
-import { localUrl } from '@aepkit/access/owner-token';
-import { type AgentKey, agentKeyFile, createProof, PROOF_PATH } from '@aepkit/emitter/agent-key';
+import type { Principal } from '@aepkit/access';
+import { createSecret } from '@aepkit/access/internal';
+import { localUrl } from '@aepkit/access/internal/owner-token';
+import { LOCAL_PROGRAMS } from '@aepkit/access/internal/principal';
+import {
+  type AgentKey,
+  agentKeyFile,
+  createProof,
+  PROOF_PATH,
+} from '@aepkit/emitter/internal/agent-key';
 import { DATA_FOLDER } from '@aepkit/history/storage';
 import { definePlugin, json } from '@aepkit/plugin';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';

@@ -1,6 +1,6 @@
 // Commands over HTTP, since the page has no WebSocket. They go through the hub like any other.
 import { OWNER, type Principal } from '@aepkit/access';
-import { parseAccepts } from '@aepkit/binding';
+import { parseAccepts } from '@aepkit/binding/internal';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 import { callbackSink, type Hub } from '@aepkit/hub';
 import { type Abilities, ROUTES } from '@aepkit/model/api';

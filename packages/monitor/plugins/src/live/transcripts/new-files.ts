@@ -1,6 +1,6 @@
 // Decides which transcripts an import has to read.
 import { type Transcript, TRANSCRIPT_FORMATS, transcriptLines } from '@aepkit/agents/transcripts';
-import { captureRank } from '@aepkit/envelope/helpers';
+import { captureRank } from '@aepkit/envelope/internal';
 import type { FoundTranscripts } from '@aepkit/model/api';
 
 import type { Checkpoint } from './checkpoint.js';

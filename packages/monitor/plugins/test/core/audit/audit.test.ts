@@ -1,7 +1,7 @@
 import { appendFile, writeFile } from 'node:fs/promises';
 
-import { tokenLine } from '@aepkit/access';
-import { createToken } from '@aepkit/access/token-store';
+import { tokenLine } from '@aepkit/access/internal';
+import { createToken } from '@aepkit/access/internal/token-store';
 import { tempDir } from '@aepkit/testkit';
 import { stubHome } from '@aepkit/testkit/system';
 import { expect, it } from 'vitest';

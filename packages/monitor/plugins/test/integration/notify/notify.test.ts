@@ -2,8 +2,10 @@ import { createHmac } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 
 import { fetchAsHook } from '@aepkit/agents/hook-client/testing';
-import { changeSettings, type SettingChanges } from '@aepkit/config';
-import { collectSettings, httpPlugin } from '@aepkit/endpoint';
+import type { SettingChanges } from '@aepkit/config';
+import { changeSettings } from '@aepkit/config/internal';
+import { httpPlugin } from '@aepkit/endpoint';
+import { collectSettings } from '@aepkit/endpoint/internal';
 import { redactPlugin } from '@aepkit/endpoint/plugins';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import { createId } from '@aepkit/envelope';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 
 import { connect } from '@aepkit/client';
-import { RESPOND } from '@aepkit/client/control';
+import { RESPOND } from '@aepkit/client/internal/control';
 import { httpPlugin } from '@aepkit/endpoint';
 import { startPlugins, type TestEndpoint } from '@aepkit/endpoint/testing';
 import type { Capture, WireEvent } from '@aepkit/envelope';

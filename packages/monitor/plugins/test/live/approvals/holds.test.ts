@@ -1,5 +1,5 @@
 import { loadAgent } from '@aepkit/agents';
-import { SILENT_LOG } from '@aepkit/endpoint';
+import { SILENT_LOG } from '@aepkit/endpoint/internal';
 import { buildEvent } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it } from 'vitest';

@@ -1,11 +1,11 @@
 // The real text of a local program's question: who can supply it, and who gets it.
-import { RESPOND } from '@aepkit/client/control';
-import { digestPreview, PREVIEW_PATH } from '@aepkit/emitter/agent-key';
+import { RESPOND } from '@aepkit/client/internal/control';
+import { digestPreview, PREVIEW_PATH } from '@aepkit/emitter/internal/agent-key';
 import { type Caller, startPlugins } from '@aepkit/endpoint/testing';
 import { createId, type WireEvent } from '@aepkit/envelope';
 import { type Hub, HubError } from '@aepkit/hub';
 import { definePlugin } from '@aepkit/plugin';
-import { PREVIEW_DIGEST, SHOWN_IN } from '@aepkit/taxonomy';
+import { PREVIEW_DIGEST, SHOWN_IN } from '@aepkit/taxonomy/internal';
 import { buildEvent } from '@aepkit/testkit';
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 

@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import { PassThrough } from 'node:stream';
 
 import { loadAgent } from '@aepkit/agents';
-import { SILENT_LOG } from '@aepkit/endpoint';
+import { SILENT_LOG } from '@aepkit/endpoint/internal';
 import { buildEvent, tick } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { expect, it, onTestFinished, vi } from 'vitest';

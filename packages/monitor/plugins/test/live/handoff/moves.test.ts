@@ -1,7 +1,7 @@
 import { OWNER } from '@aepkit/access';
 import { adapter as claude } from '@aepkit/adapters/claude-code';
 import { transcriptStep, unannouncedPromptEvent } from '@aepkit/adapters/kit';
-import { SILENT_LOG } from '@aepkit/endpoint';
+import { SILENT_LOG } from '@aepkit/endpoint/internal';
 import { expect, it, vi } from 'vitest';
 
 import { Moves } from '../../../src/live/handoff/moves.js';

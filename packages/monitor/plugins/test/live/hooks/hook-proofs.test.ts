@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { createHookProof, hookKeyFile, isSameProof } from '@aepkit/agents/hook-client/protocol';
 import { tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';

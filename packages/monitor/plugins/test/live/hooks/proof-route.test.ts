@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { createHookProof, hookKeyFile, PROOF_HEADER } from '@aepkit/agents/hook-client/protocol';
 import { HISTORY } from '@aepkit/history/storage';
 import { expect, it } from 'vitest';

@@ -1,11 +1,12 @@
-import { ANONYMOUS, OWNER } from '@aepkit/access';
+import { OWNER } from '@aepkit/access';
+import { ANONYMOUS } from '@aepkit/access/internal/principal';
 import { type Caller, fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import type { History } from '@aepkit/history';
 import { HISTORY } from '@aepkit/history/storage';
 import { emptyActivity } from '@aepkit/model/activity';
 import type { Limits } from '@aepkit/model/api';
 import { definePlugin } from '@aepkit/plugin';
-import { writeState } from '@aepkit/plugin/state-files';
+import { writeState } from '@aepkit/plugin/internal/state-files';
 import { tempDir } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it, onTestFinished, vi } from 'vitest';

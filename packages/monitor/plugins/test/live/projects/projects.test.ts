@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { OWNER } from '@aepkit/access';
 import { findProject } from '@aepkit/agents/installation/repository';
-import { SILENT_LOG } from '@aepkit/endpoint';
+import { SILENT_LOG } from '@aepkit/endpoint/internal';
 import { sourceUri } from '@aepkit/envelope';
 import { HubError } from '@aepkit/hub';
 import { buildWire } from '@aepkit/testkit';

@@ -11,7 +11,7 @@ import { HISTORY } from '@aepkit/history/storage';
 import { buildActivity, QUIET_AFTER_MS } from '@aepkit/model/activity';
 import type { ReplyState } from '@aepkit/model/api';
 import { definePlugin } from '@aepkit/plugin';
-import { readState } from '@aepkit/plugin/state-files';
+import { readState } from '@aepkit/plugin/internal/state-files';
 import { tempDir } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it, onTestFinished } from 'vitest';

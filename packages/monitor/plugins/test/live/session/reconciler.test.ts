@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 
 import { loadAgent } from '@aepkit/agents';
 import { identifyProcess } from '@aepkit/agents/process';
-import { SILENT_LOG } from '@aepkit/endpoint';
+import { SILENT_LOG } from '@aepkit/endpoint/internal';
 import { buildWire } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it, vi } from 'vitest';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 
-import { type AgentKey, createProof, PROOF_PATH } from '@aepkit/emitter/agent-key';
+import { type AgentKey, createProof, PROOF_PATH } from '@aepkit/emitter/internal/agent-key';
 import { fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import { DATA_FOLDER } from '@aepkit/history/storage';
 import { definePlugin, json } from '@aepkit/plugin';

@@ -1,4 +1,5 @@
-import { ANONYMOUS, OWNER } from '@aepkit/access';
+import { OWNER } from '@aepkit/access';
+import { ANONYMOUS } from '@aepkit/access/internal/principal';
 import type { Observation } from '@aepkit/adapters/kit';
 import { type Caller, fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import { DATA_FOLDER, HISTORY } from '@aepkit/history/storage';

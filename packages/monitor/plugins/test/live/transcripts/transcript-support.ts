@@ -7,7 +7,7 @@ import { adapter as codex } from '@aepkit/adapters/codex';
 import { adapter as gemini } from '@aepkit/adapters/gemini-cli';
 import type { AdapterDefinition } from '@aepkit/adapters/kit';
 import { loadAgent } from '@aepkit/agents';
-import { SILENT_LOG } from '@aepkit/endpoint';
+import { SILENT_LOG } from '@aepkit/endpoint/internal';
 import { createStateStore } from '@aepkit/endpoint/testing';
 import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
 import { type History, openHistory } from '@aepkit/history';

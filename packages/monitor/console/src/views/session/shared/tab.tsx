@@ -1,5 +1,5 @@
 // Components shared by a session's tabs.
-import { OWNER } from '@aepkit/access/principal';
+import { OWNER } from '@aepkit/access/internal/principal';
 import { describeWant } from '@aepkit/model/activity';
 import type { ChangedFiles, Conversation, Session, Turn } from '@aepkit/model/api';
 import type { ComponentChildren } from 'preact';

@@ -1,6 +1,6 @@
 // The one filter that the session list, search, usage and insights share.
 import type { Principal } from '@aepkit/access';
-import { isTrusted } from '@aepkit/access/principal';
+import { isTrusted } from '@aepkit/access/internal/principal';
 import { isInFolder, isSamePath, withTilde } from '@aepkit/agents/folders';
 import { isInScope, isProjectNamed } from '@aepkit/model/activity';
 import type { SessionFilter } from '@aepkit/model/api';

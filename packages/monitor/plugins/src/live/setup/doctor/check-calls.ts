@@ -1,7 +1,7 @@
 import { hookFolder } from '@aepkit/agents/folders';
 import { findSpools, readSpoolStats } from '@aepkit/agents/hook-client';
 import { lostCalls } from '@aepkit/agents/lost-calls';
-import { dataFolder } from '@aepkit/config/folders';
+import { dataFolder } from '@aepkit/config/internal/folders';
 import { formatDuration } from '@aepkit/model/activity';
 import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 import { formatCount } from '@aepkit/utils';

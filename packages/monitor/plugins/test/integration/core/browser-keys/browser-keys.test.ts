@@ -3,10 +3,10 @@ import { readFile } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
 
-import { proveOwner } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/internal/owner-token';
 import type { TestEndpoint } from '@aepkit/endpoint/testing';
 import { ownerTokenFile } from '@aepkit/history/storage/data-folder';
-import { stateFile } from '@aepkit/plugin/state-files';
+import { stateFile } from '@aepkit/plugin/internal/state-files';
 import { reservePort, tempDir } from '@aepkit/testkit';
 import { callApi as call, codeIn, createBrowser } from '@aepkit/testkit/browser-keys';
 import { expect, it, onTestFinished } from 'vitest';

@@ -5,7 +5,7 @@ import { callbackSink, type PeerConnection } from '@aepkit/hub';
 import type { SessionRequest } from '@aepkit/model/api';
 import { ALWAYS_ALLOW } from '@aepkit/model/preview';
 import { definePlugin } from '@aepkit/plugin';
-import { SHOWN_IN } from '@aepkit/taxonomy';
+import { SHOWN_IN } from '@aepkit/taxonomy/internal';
 import { buildEvent, type EventOverrides } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 

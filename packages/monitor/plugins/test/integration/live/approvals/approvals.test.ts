@@ -3,7 +3,7 @@ import { adapter as claudeCode } from '@aepkit/adapters/claude-code';
 import { adapter as codex } from '@aepkit/adapters/codex';
 import type { Sink } from '@aepkit/binding';
 import { createDispatcher, type Dispatcher } from '@aepkit/client/control';
-import { SILENT_LOG } from '@aepkit/endpoint';
+import { SILENT_LOG } from '@aepkit/endpoint/internal';
 import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
 import {

@@ -2,7 +2,8 @@ import { mkdirSync, renameSync, symlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { LOCAL_PROGRAMS, OWNER } from '@aepkit/access';
+import { OWNER } from '@aepkit/access';
+import { LOCAL_PROGRAMS } from '@aepkit/access/internal/principal';
 import { installHooks } from '@aepkit/agents/hooks';
 import { sourceUri } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';

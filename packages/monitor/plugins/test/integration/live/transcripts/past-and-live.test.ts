@@ -1,5 +1,5 @@
 import { AGENTS } from '@aepkit/agents';
-import { SILENT_LOG } from '@aepkit/endpoint';
+import { SILENT_LOG } from '@aepkit/endpoint/internal';
 import { createStateStore } from '@aepkit/endpoint/testing';
 import type { WireEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';

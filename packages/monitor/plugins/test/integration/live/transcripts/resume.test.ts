@@ -11,7 +11,7 @@ import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { type History, openHistory } from '@aepkit/history';
 import { IMPORTS_STATE } from '@aepkit/history/storage/data-folder';
 import { standardSchema } from '@aepkit/model/api/server';
-import { resolveCeilings } from '@aepkit/taxonomy/producer';
+import { resolveCeilings } from '@aepkit/taxonomy/internal';
 import { copyTranscripts, tempDir } from '@aepkit/testkit';
 import { stubHome } from '@aepkit/testkit/system';
 import * as Type from 'typebox';

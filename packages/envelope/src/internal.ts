@@ -1,7 +1,7 @@
-// Low-level helpers for packages that implement the protocol, such as logs and bindings.
 export { TRACEPARENT } from './check-envelope.js';
 export { canonicalJson } from './digest.js';
 export { ENVELOPE_ERROR_CODES } from './errors.js';
+export { checkUnwrapped, isSupportedVersion, isWireEvent, SUPPORTED_VERSIONS } from './event.js';
 export {
   CATEGORIES,
   isAck,
@@ -10,7 +10,6 @@ export {
   isForeignEmitter,
   isVendorType,
 } from './event-type.js';
-export { checkUnwrapped, isSupportedVersion, isWireEvent, SUPPORTED_VERSIONS } from './event.js';
 export { checkExtensions, CORE_ATTRIBUTES, isExtensionName } from './extensions.js';
 export { createIdFactory } from './id.js';
 export { decodeUtf8, isLargerThan } from './input.js';
@@ -31,6 +30,7 @@ export {
   headOf,
   isNextPosition,
   lowestPositions,
+  type StoredPosition,
 } from './position.js';
 export { hasSessionPrefix } from './session-prefix.js';
 export { isSource } from './source.js';

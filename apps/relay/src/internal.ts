@@ -1,0 +1,1 @@
+export { RELAY } from './relay.js';

@@ -1,0 +1,1 @@
+export { AGENT, SESSION_PREFIX } from './endpoint/target.js';

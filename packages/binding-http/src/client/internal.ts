@@ -1,0 +1,1 @@
+export { postLines } from './post.js';

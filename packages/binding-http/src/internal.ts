@@ -1,0 +1,1 @@
+export { type BodyReader, bodyReader } from './body-reader.js';

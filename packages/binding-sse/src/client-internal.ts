@@ -1,0 +1,2 @@
+export { formatEventId, parseEventId } from './format.js';
+export { openStream, streamUrl } from './open-stream.js';

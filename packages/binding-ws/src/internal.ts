@@ -1,0 +1,1 @@
+export { upgradeListener } from './attach.js';

@@ -1,0 +1,20 @@
+export {
+  assertBackend,
+  assertFunction,
+  assertNodeRequest,
+  assertOptions,
+  assertUpgrade,
+  assertWebSocket,
+} from './arguments.js';
+export { callbackFailure, reportFailure } from './callback-errors.js';
+export { toStreamRequest } from './client-input.js';
+export { CURSOR, isCursor, REDELIVERIES } from './cursor.js';
+export { OWNER } from './fair-budget.js';
+export { DEFAULT_ACK_WINDOW_MS, parseAccepts, parseAckWindow } from './hello.js';
+export { MAX_POSITIONS, parseCapture, parseFrom } from './interest.js';
+export { LIMITS, toLimits } from './limits.js';
+export { toRejection, toStreamError } from './rejection.js';
+export { describeOrigin } from './request-info.js';
+export { ResponseError } from './response-error.js';
+export { mergeListHeaders, serveRoute } from './route.js';
+export { subscribeToSource } from './source.js';

@@ -1,0 +1,1 @@
+export { acceptsRespond, isSameRequest, RESPOND } from './open-requests.js';

@@ -1,0 +1,2 @@
+export { closedError, rejectionError } from './errors.js';
+export { RetryPolicy, type SendFailure } from './resume/retry-policy.js';

@@ -1,0 +1,7 @@
+export { checkFolder } from './check-folder.js';
+export { collectSettings, loadConfiguration, resolvePlugins } from './configuration.js';
+export { wrapErrors } from './errors.js';
+export { createApp } from './http-statuses.js';
+export { VERSION } from './router.js';
+export { readNotices } from './state-store.js';
+export { SILENT_LOG } from '@aepkit/server/internal/wiring';

@@ -1,0 +1,23 @@
+export {
+  ANCHORED,
+  isExhausted,
+  MAX_LOOKUPS,
+  maxPosition,
+  MIN_POSITION,
+  planRuns,
+  REPLAY_LIMITS,
+  type ReplayBounds,
+  type ReplayRun,
+  type ReplayWindow,
+  SEQUENCED,
+  UNANCHORED,
+  unknownSessionEnd,
+  UPPER_BOUND,
+} from './durable/replay-rules.js';
+export { formatLimit, UnsetLimitError } from './durable/retention.js';
+export { assertLog, replayRemaining } from './event-log.js';
+export { IngestQueue } from './ingest-queue.js';
+export { enclosingKeys, PrefixIndex, prefixKey } from './prefix-index.js';
+export { toRouteError } from './route-error.js';
+export { MAX_SOURCES } from './session-sources.js';
+export { subscriptionBudget, subscriptionBytes } from './subscription-budget.js';

@@ -1,0 +1,1 @@
+export { isFingerprint } from './identity.js';

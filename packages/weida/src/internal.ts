@@ -1,0 +1,1 @@
+export { checkAddress } from './transport/address.js';
