@@ -11,6 +11,7 @@ import tseslint from 'typescript-eslint';
 import { agentRule } from './agent-rule.mjs';
 import { cycleRule, folderCycleRule } from './cycle-rule.mjs';
 import { inputsRule } from './inputs-rule.mjs';
+import { internalRule, markdownImports } from './internal-rule.mjs';
 import { layerRule } from './layer-rule.mjs';
 
 const ROOT = join(import.meta.dirname, '../../..');
@@ -83,6 +84,7 @@ export const config = defineConfig(
           'no-agent-names': agentRule,
           'no-cycles': cycleRule,
           'no-folder-cycles': folderCycleRule,
+          'no-internal-imports': internalRule,
         },
       },
     },
@@ -211,6 +213,22 @@ export const config = defineConfig(
         })),
       ],
     },
+  },
+  {
+    files: ['**/*.md'],
+    extends: [tseslint.configs.disableTypeChecked],
+    processor: markdownImports,
+  },
+  {
+    files: ['**/*.md', '**/examples/**'],
+    // These are about working on aepkit itself.
+    ignores: ['.changeset/**', 'docs/contributing/**'],
+    rules: { 'aepkit/no-internal-imports': 'error' },
+  },
+  {
+    // They show that an outside binding or log can do all that ours do.
+    files: ['packages/{binding-mqtt,log-nats}/src/**'],
+    rules: { 'aepkit/no-internal-imports': ['error', 'utils'] },
   },
   { files: ['**/test/**'], rules: { 'aepkit/declared-inputs': 'error' } },
   {

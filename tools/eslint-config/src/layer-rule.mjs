@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 
 import { BINDING_ENTRIES, listedName, mayImport } from './layers.mjs';
 
-const IMPORTS = 'ImportDeclaration, ImportExpression, ExportNamedDeclaration, TSImportType';
+export const IMPORTS = 'ImportDeclaration, ImportExpression, ExportNamedDeclaration, TSImportType';
 
 /**
  * The rule `aepkit/layers`: imports point down the list in `layers.mjs`, and name other packages
