@@ -62,6 +62,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   /** Only advances once the files of a scan have been read or reported. */
   #rotatedMs = 0;
 
+  /** @internal */
   constructor(path: string, settings: FollowSettings) {
     this.#path = path;
     this.#settings = settings;

@@ -62,6 +62,7 @@ export class WebSocketBinding {
   readonly #unfinishedBytes = new Tally<string>();
   #isClosed = false;
 
+  /** @internal */
   constructor(backend: Backend, options: ResolvedBindingOptions) {
     this.#backend = backend;
     this.#options = options;

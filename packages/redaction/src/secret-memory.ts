@@ -67,7 +67,11 @@ export class SecretMemory {
     this.#onAdd?.(copy);
   }
 
-  /** Returns where the remembered secrets occur in a text, or in the source of a JSON value. */
+  /**
+   * Returns where the remembered secrets occur in a text, or in the source of a JSON value.
+   *
+   * @internal
+   */
   find(text: string, kind: 'text' | 'json', spend?: Spend): Edit[] {
     const edits: Edit[] = [];
     for (const secret of this.#secrets.values()) {

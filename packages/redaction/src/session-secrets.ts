@@ -41,7 +41,7 @@ export class SessionSecrets {
       .map((key) => [key.slice(prefix.length), sessions.get(key)?.values() ?? []]);
   }
 
-  /** Adds the secrets that another thread has found. */
+  /** @internal Adds the secrets that another thread has found. */
   addAll(
     entries: Iterable<readonly [session: string, secrets: readonly string[]]>,
     sender?: string,

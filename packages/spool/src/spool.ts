@@ -26,6 +26,7 @@ export class Spool {
   #appends: Promise<unknown> = Promise.resolve();
   #draining: Promise<DrainOutcome | undefined> | undefined;
 
+  /** @internal */
   constructor(folder: Folder) {
     this.#folder = folder;
   }

@@ -39,6 +39,7 @@ export class Message implements AsyncIterable<Uint8Array> {
   #hasReader = false;
   #reporter: Reporter | undefined;
 
+  /** @internal */
   constructor(transfer: Transfer) {
     this.transfer = transfer;
     this.header = transfer.header;

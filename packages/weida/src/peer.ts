@@ -84,6 +84,7 @@ export class Peer implements AsyncDisposable {
   readonly #changed = new Condition();
   #isClosing = false;
 
+  /** @internal */
   constructor(connector: Connector) {
     this.#connector = connector;
   }

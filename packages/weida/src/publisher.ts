@@ -64,6 +64,7 @@ export class Publisher {
   #dropped = 0;
   #isClosed = false;
 
+  /** @internal */
   constructor(endpoints: Endpoints, path: string) {
     this.#endpoints = endpoints;
     this.#path = path;

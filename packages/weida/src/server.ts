@@ -68,6 +68,7 @@ export class Server implements AsyncDisposable {
   readonly #links: ReadonlySet<Link>;
   #stopping: Promise<unknown> | undefined;
 
+  /** @internal */
   constructor(endpoints: Endpoints, listeners: readonly Listener[], links: ReadonlySet<Link>) {
     this.endpoints = endpoints;
     this.#listeners = listeners;

@@ -126,7 +126,7 @@ export class OpenSocket implements AsyncIterable<SocketMessage>, AsyncDisposable
   readonly #inbox: Inbox;
   #unconfirmedLength = 0;
 
-  /** Use {@link openSocket}. */
+  /** @internal Use {@link openSocket}. */
   constructor({ client, calls, inbox, endpoint }: SocketParts) {
     this.endpoint = endpoint;
     this.#client = client;

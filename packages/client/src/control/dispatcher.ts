@@ -112,6 +112,7 @@ export class Dispatcher {
   readonly #correlation = createCorrelation();
   #closed = false;
 
+  /** @internal */
   constructor(options: DispatcherOptions) {
     this.#options = options;
     this.#windowMs = checkDuration('ackWindowMs', options.ackWindowMs ?? DEFAULT_ACK_WINDOW_MS);

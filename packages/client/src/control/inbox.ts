@@ -162,6 +162,7 @@ export class Inbox {
   readonly #pending = new Set<() => void>();
   #closed = false;
 
+  /** @internal */
   constructor(options: InboxOptions) {
     const windowMs = checkInteger(
       'ackWindowMs',

@@ -50,6 +50,7 @@ export class RequestClient implements Client {
   /** Aborts when the client is closed, by `close` or by the signal in its options. */
   readonly #closed: AbortSignal;
 
+  /** @internal */
   constructor(transport: Transport, options: RequestClientOptions) {
     this.#transport = transport;
     this.#options = options;

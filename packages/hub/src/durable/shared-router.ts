@@ -145,6 +145,7 @@ export class SharedRouter implements Commands {
     return encodePeer({ ...connection, id, ...this.#router.claimsOf(connection) });
   }
 
+  /** @internal */
   countClaims(connection: PeerConnection): number {
     return this.#router.countClaims(connection);
   }

@@ -11,6 +11,7 @@ export class SubscriptionClient implements AsyncDisposable {
   readonly #options: ClientOptions & typeof LIMITS;
   readonly #stop = new AbortController();
 
+  /** @internal */
   constructor(url: string | URL, options: ClientOptions) {
     this.#url = toSocketUrl(url);
     this.#options = { ...options, ...resolveLimits(options, LIMITS) };

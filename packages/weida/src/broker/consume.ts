@@ -40,6 +40,7 @@ export class Delivery extends Message {
   readonly #onSettled: () => void;
   #settling: Promise<boolean> | undefined;
 
+  /** @internal */
   constructor(transfer: Transfer, onSettled: () => void) {
     super(transfer);
     this.#onSettled = onSettled;
