@@ -42,7 +42,7 @@ export async function follow(
   const quoted = runtime.map((word) => `'${word}'`).join(' ');
   await writeFile(folder.file('node'), `#!/bin/sh\nexec ${quoted} "$@"\n`, { mode: 0o755 });
 
-  await using model = await startFakeOpenAi(['Hello!']);
+  await using model = await startFakeOpenAi(Array<string>(10).fill('Hello!'));
   await using shell = openShell(folder.path, {
     ...plainEnvironment(folder.file('node'), folder.path),
     NO_COLOR: '1',

@@ -1,0 +1,20 @@
+// Runs where the package is installed alone: see tools/packaging/README.md.
+const source = 'aep://h/agent/a';
+const failure = {
+  aep: '0.1',
+  id: 'e1',
+  type: 'tool.failed',
+  time: '2026-01-01T00:00:00Z',
+  source,
+  agent: 'a',
+  session: 's',
+  seq: 0,
+  data: { tool: { name: 'Bash' }, error: { type: 'exit' } },
+};
+
+export const expected = true;
+
+export function run({ programs: [{ report }], logged }) {
+  report(source, 's', [failure]);
+  return logged.some(([line]) => String(line).startsWith('Bash failed'));
+}
