@@ -1,7 +1,10 @@
 // The recipes as printed, behind real middleware, and called from a page on another origin.
+import { once } from 'node:events';
+
 import * as http from '@aepkit/binding-http';
 import * as sse from '@aepkit/binding-sse';
 import * as ws from '@aepkit/binding-ws';
+import { createEmitter, SESSION_COMMANDS } from '@aepkit/emitter';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire } from '@aepkit/testkit';
 import { hasChromium, launchBrowser, NO_CHROMIUM, openBlankPage } from '@aepkit/testkit/browser';
@@ -11,6 +14,7 @@ import fastifyCookie from '@fastify/cookie';
 import fastifyCors from '@fastify/cors';
 import expressCompress from 'compression';
 import expressCors from 'cors';
+import { build } from 'esbuild';
 import type { Express } from 'express';
 import type { FastifyInstance } from 'fastify';
 import type { Hono } from 'hono';
@@ -189,5 +193,36 @@ describe('in Chromium', () => {
     server.closeAllConnections();
     buffer.admit(buildWire({ session: 's1', seq: 1, type: 'session.ended' }));
     expect(await inPage('lines')).toEqual(['0 session.started', '1 session.ended']);
+  });
+
+  it("the buttons in the client's README allow, deny and stop", async () => {
+    const aep = createServer({
+      basePath: '/aep',
+      login: () => ({ name: 'kim', scopes: ['observe', 'control'], sessions: 'all' }),
+    });
+    onTestFinished(aep.close);
+    const { transport } = aep;
+    const session = await createEmitter({
+      agent: 'a',
+      transport,
+      accepts: SESSION_COMMANDS,
+    }).session();
+
+    const contents = snippet('packages/client/README.md', 'Show buttons in a page');
+    const stdin = { contents, resolveDir: import.meta.dirname };
+    const { outputFiles } = await build({ stdin, bundle: true, format: 'esm', write: false });
+    await using page = await browser.newPage();
+    // Any document from the server's origin will do.
+    await page.goto(`${await aep.listen(0)}/.well-known/aep`);
+    await page.addScriptTag({ type: 'module', content: outputFiles[0]!.text });
+
+    for (const name of ['Allow', 'Deny']) {
+      const answer = session.ask(`${name} this?`);
+      await page.getByText(`${name} this?`).getByRole('button', { name }).click();
+      expect(await answer).toMatchObject({ option: name.toLowerCase() });
+    }
+    const stopped = once(session.startRun('Clean up').signal, 'abort');
+    await page.getByRole('button', { name: 'Stop' }).click();
+    await stopped;
   });
 });

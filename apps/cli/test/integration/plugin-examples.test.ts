@@ -1,0 +1,59 @@
+// Loads the plugins that the docs show into one collector, as they're printed.
+import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { tempDir } from '@aepkit/testkit';
+import { afterAll, expect, it } from 'vitest';
+
+import { asOwner } from '../monitor/support.js';
+import { aepIn, DATA, startCollector } from '../support.js';
+
+const ROOT = join(import.meta.dirname, '../../../..');
+const PAGES = [
+  'packages/plugin/README.md',
+  'packages/monitor/plugins/docs/core.md',
+  'packages/monitor/plugins/docs/live.md',
+];
+const LINKS = {
+  '@aepkit': 'apps/cli',
+  typebox: 'packages/monitor/model',
+  zod: 'packages/ai-sdk',
+};
+
+const home = await tempDir();
+await mkdir(home.file('node_modules'));
+for (const [name, dependent] of Object.entries(LINKS)) {
+  const path = `node_modules/${name}`;
+  await symlink(join(ROOT, dependent, path), home.file(path), 'junction');
+}
+
+const files: string[] = [];
+for (const page of PAGES) {
+  const text = await readFile(join(ROOT, page), 'utf8');
+  for (const [code] of text.matchAll(/(?<=^```[jt]s\n)[^]*?(?=^```$)/gm)) {
+    if (!code.includes('definePlugin')) continue;
+    const file = home.file(`plugin-${files.length}.mjs`);
+    await writeFile(file, code);
+    files.push(file);
+  }
+}
+
+const flags = files.flatMap((file) => ['--plugins', file]);
+const collector = await startCollector(aepIn(home.path), [...flags, '--greeting', 'hi']);
+afterAll(async () => {
+  await collector.process.stop();
+  await home.remove();
+});
+
+it.each([
+  ['GET', '/hello', { text: 'hi' }],
+  ['POST', '/visit', { count: 1 }],
+  ['GET', '/size', expect.objectContaining({ sessions: 0 })],
+  ['GET', '/api/weather', { sky: 'clear' }],
+  ['POST', '/freeze/s1/r1', {}],
+  ['GET', '/screen/s1', {}],
+])('the example plugin serves %s %s', async (method, path, body: unknown) => {
+  const headers = await asOwner({ data: home.file(DATA) });
+  const response = await fetch(collector.url + path, { method, headers });
+  expect(await response.json()).toEqual(body);
+});
