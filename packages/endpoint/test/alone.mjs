@@ -1,6 +1,6 @@
 // Runs in a project that has only this package installed: see tools/packaging/README.md.
-export const expected = '{"text":"hello"}';
+export const expected = ['{"text":"hello"}', 'pong 403'];
 
 export function run({ logged }) {
-  return logged[0][0];
+  return logged.map((line) => line.join(' '));
 }

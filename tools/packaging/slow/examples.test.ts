@@ -13,9 +13,10 @@ const EXPORTED_NAME = /(?<=^export )default|(?<=^export (?:async function|functi
 
 /** How many of a page's examples are run by another test than `readmes` or `alone`. */
 const RUN_ELSEWHERE = {
-  // apps/cli: binding-guide, own-agent and plugin-examples. Here: frameworks
+  // apps/cli: binding-guide, own-agent, plugin-examples and toy-log. Here: frameworks
   'docs/kit/own-agent.md': 7,
   'docs/kit/write-a-binding.md': 6,
+  'docs/kit/write-a-log.md': 2,
   'packages/monitor/plugins/docs/core.md': 1,
   'packages/monitor/plugins/docs/live.md': 2,
   'packages/plugin/README.md': 3,
@@ -47,9 +48,6 @@ const RUN_ELSEWHERE = {
   'packages/endpoint/docs/subscriptions.md': 2,
   // tools/site: schemas
   'docs/reference/schemas.md': 1,
-  // Not run yet
-  'docs/kit/write-a-log.md': 2,
-  'packages/utils/README.md': 1,
 };
 
 /** Returns the files of a walkthrough that a command runs, and those that they import. */

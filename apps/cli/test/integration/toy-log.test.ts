@@ -1,8 +1,8 @@
 // The example log runs in the built `aep`, with its own copies of our packages.
-import { cp, mkdir, symlink } from 'node:fs/promises';
-import { join } from 'node:path';
+import { cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 
-import { buildWire, tempDir } from '@aepkit/testkit';
+import { buildWire, launch, tempDir } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
 import { replaceFile } from '@aepkit/utils/files';
 import { expect, it, onTestFinished } from 'vitest';
@@ -14,12 +14,33 @@ needs('symbolic links');
 const ROOT = join(import.meta.dirname, '../../../..');
 const tokenOf = (name: string): string => `token-of-${name}-0123456789`;
 
-it("aep collector loads a log from a folder, knows its errors, and never prints its URL's password", async () => {
+/** Copies the example, and adds the files that its guide shows. */
+async function createProject() {
   const home = await tempDir();
   onTestFinished(home.remove);
   await cp(join(ROOT, 'docs/examples/toy-log'), home.file('toy-log'), { recursive: true });
-  await mkdir(home.file('node_modules'));
-  await symlink(join(ROOT, 'packages'), home.file('node_modules', '@aepkit'), 'junction');
+  await mkdir(home.file('node_modules', '@aepkit'), { recursive: true });
+  for (const folder of ['packages/hub', 'packages/plugin', 'conformance']) {
+    const link = home.file('node_modules', '@aepkit', basename(folder));
+    await symlink(join(ROOT, folder), link, 'junction');
+  }
+  const guide = await readFile(join(ROOT, 'docs/kit/write-a-log.md'), 'utf8');
+  for (const [, name, code] of guide.matchAll(/^```js\n\/\/ (\S+)\n([^]*?)^```$/gm)) {
+    await writeFile(home.file('toy-log', name!), code!);
+  }
+  return home;
+}
+
+it("the example log passes the guide's check.js", async () => {
+  const home = await createProject();
+  const args = [home.file('toy-log', 'check.js')];
+  const { code, stdout, stderr } = await launch(process.execPath, { args }).exit;
+  expect(code, stdout + stderr).toBe(0);
+  expect(stdout).toContain('passed router');
+});
+
+it("aep collector loads a log from a folder, knows its errors, and never prints its URL's password", async () => {
+  const home = await createProject();
   const tokens = ['ada', 'kim'].map((name) => `${name} emit ${tokenOf(name)}\n`);
   await replaceFile(home.file('tokens'), tokens.join(''));
 
