@@ -115,6 +115,9 @@ export const CHECKS: readonly LogCheck[] = [
       await rejects(sendAs(hub, 'kim', trial.events(1)), SESSION_TAKEN);
       await sendAs(hub, 'ada', trial.events(2));
       deepStrictEqual(seqs(await trial.replay(log, ALL)), [0, 2]);
+      if (log.findSessions === undefined) return;
+      const sessions = await log.findSessions(['ada']);
+      ok(sessions.includes(trial.session), "findSessions leaves out a sender's newest session");
     },
   },
   {

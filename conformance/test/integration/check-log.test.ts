@@ -103,6 +103,7 @@ it.each<[string, (log: EventLog) => Partial<EventLog>]>([
   ],
   ['replay-order', (log) => ({ replay: (from) => log.replay(from, Infinity) })],
   ['senders', () => ({ findOwner: async () => undefined })],
+  ['senders', () => ({ findSessions: async () => [] })],
   ['flood', (log) => ({ append: (batch) => log.append(batch) })],
   ['command-ids', () => ({ findOriginal: async () => undefined })],
   ['cursor', (log) => ({ resolveCursor: async () => ({ offset: log.offset(), hasGap: false }) })],
