@@ -1,10 +1,12 @@
 // Sends the model's text as it comes, and then whole (AEP-0007). A message is the text of one
 // response, up to its end or its next tool call. The emitter decides how much of it may be sent.
-import type { Run, Session } from '@aepkit/emitter';
+import type { Emission, Run, Session } from '@aepkit/emitter';
 import { after, backgroundTimers, defined } from '@aepkit/utils';
 
 const PIECE_INTERVAL_MS = 100;
 const HALF_CHARACTER = /[\uD800-\uDBFF]$/;
+
+type MessageType = 'x.aepkit.message.delta' | 'x.aepkit.message.replied';
 
 /** A provider's response: `stream` for `streamText`, and `content` for `generateText`. */
 interface ModelResponse {
@@ -104,10 +106,10 @@ export class Messages {
   }
 
   /** Like the rest of a turn's reporting, this never throws into the call. */
-  #emit(type: `x.aepkit.message.${string}`, emission: object): void {
+  #emit<Type extends MessageType>(type: Type, emission: Emission<Type>): void {
     const { id: run, traceparent } = this.#run;
     try {
-      this.#session.emit(type, {
+      this.#session.emit<MessageType>(type, {
         ...emission,
         ...defined({ subject: this.#id, run, traceparent }),
       });

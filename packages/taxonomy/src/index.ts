@@ -33,3 +33,4 @@ export type { TypeEntry, TypeScope, TypeStatus } from './registry.js';
 export type { StreamIssue, StreamIssueCode } from './stream/stream-issue.js';
 export type { StreamOptions } from './stream/stream-state.js';
 export type { Degraded, GatedLevel, PayloadSchema } from './table/nodes.js';
+export type { VendorPayloads } from './producer/event-types.js';

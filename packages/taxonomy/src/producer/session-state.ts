@@ -4,6 +4,7 @@ import { BoundedMap, defined, own, ownString } from '@aepkit/utils';
 import { parseChoices } from '../form.js';
 import { gateData } from '../gate-data.js';
 import type { Choice, FieldSpec } from '../generated/payloads.js';
+import type { VendorPayloads } from './event-types.js';
 
 /** Types that end a run. */
 export const RUN_ENDS: ReadonlySet<string> = new Set([
@@ -309,12 +310,9 @@ export function unfinishedCall({
   subject,
   run,
 }: OpenCall): Pick<EventInfo, 'cause' | 'subject' | 'run'> & { readonly data: JsonObject } {
-  return {
-    cause: id,
-    subject,
-    run,
-    data: { tool: defined({ name, call_id: callId }), inferred: true },
-  };
+  const tool = { name, ...defined({ call_id: callId }) };
+  const data = { tool, inferred: true } satisfies VendorPayloads[typeof UNFINISHED];
+  return { cause: id, subject, run, data };
 }
 
 /** Returns an `attention.requested` without content, so that a store can write it to disk. */

@@ -1,19 +1,21 @@
 // The Event types that aepkit adds to AEP-0002 for things that its taxonomy can't express. Each is
 // sent as `x.{agent}.{name}`. Keep the README's table in sync.
 import type { JsonObject } from '@aepkit/envelope';
+import type { PayloadOf } from '@aepkit/taxonomy';
+import type { VendorPayloads } from '@aepkit/taxonomy/producer';
 
 type Text = string | undefined;
-type Count = number | undefined;
 type NoData = Readonly<Record<string, never>>;
-type Tool = Readonly<{ name: string; call_id?: Text }>;
+type Tool = VendorPayloads['tool.unfinished']['tool'];
 /** The same as in `run.finished`. */
 type Answer = Readonly<Partial<Record<'summary' | 'reason', Text>>>;
 
 /**
- * The `data` of each vendor type as an adapter creates it. A capture level can remove members or
- * all of it, and any sender can use these types, so readers still check what they get.
+ * The `data` of each vendor type as the kit or an adapter creates it. A capture level can remove
+ * members or all of it, and any sender can use these types, so readers still check what they
+ * get.
  */
-export interface VendorData {
+export interface VendorData extends VendorPayloads {
   /** A resumed session has ended again. AEP-0002 allows only one `session.ended`. */
   'session.ended': { readonly reason?: Text };
   /**
@@ -50,34 +52,16 @@ export interface VendorData {
   'run.answer': Answer;
   /** The turn has failed, even if hooks have already reported another end. */
   'run.error': { readonly error: { readonly message: string } };
-  /** One response's tokens, for each model that was billed. */
-  'run.usage': {
-    readonly models: readonly {
-      readonly model?: Text;
-      readonly tier?: Text;
-      readonly requests?: Count;
-      readonly input?: Count;
-      readonly output?: Count;
-      readonly cache_read?: Count;
-      readonly cache_write?: Count;
-      /** The part of `cache_write` that the cache keeps for an hour. */
-      readonly cache_write_1h?: Count;
-    }[];
-    /** The cost that the agent reported, as in `run.finished`. */
-    readonly cost?: { readonly total: number; readonly currency: string };
-  };
   /** A prompt that a person typed during the turn. */
   'message.submitted': { readonly text: string };
   /** Something the agent said or thought during the turn. */
-  'message.replied': {
-    readonly message_id: string;
-    readonly kind: string;
+  'message.replied': Omit<PayloadOf<'x.aepkit.message.replied'>, 'text'> & {
     readonly text?: Text;
+    /** The kit leaves this out, since it only sends plain messages. */
+    readonly kind?: Text;
     readonly subagent?: Text;
     readonly is_answer?: true | undefined;
   };
-  /** A call was denied or interrupted, or its turn ended without its result. */
-  'tool.unfinished': { readonly tool: Tool };
   /** The outcome of a call that hooks left out: `success`, `error` or `denied`. */
   'tool.status': { readonly tool: Tool; readonly status: string; readonly reason?: Text };
   /** A command has ended after its call. `task` is the id of the command, or of that call. */
