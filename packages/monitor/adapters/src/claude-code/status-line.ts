@@ -2,6 +2,7 @@
 import {
   clampPercent,
   own,
+  ownMs,
   ownNumber,
   ownString,
   type ReadStatusLine,
@@ -20,7 +21,7 @@ export const readStatusLine: ReadStatusLine = (input) => {
   const limits = Object.entries(WINDOWS_MS).map(([name, windowMs]) => {
     const limit = own(own(input, 'rate_limits'), name);
     const usedPercent = ownNumber(limit, 'used_percentage');
-    return { windowMs, usedPercent, resetsAt: 1000 * ownNumber(limit, 'resets_at') };
+    return { windowMs, usedPercent, resetsAt: ownMs(limit, 'resets_at') };
   });
   const contextPercent = clampPercent(ownNumber(own(input, 'context_window'), 'used_percentage'));
   return {

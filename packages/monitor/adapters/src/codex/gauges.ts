@@ -3,6 +3,7 @@ import {
   type Gauges,
   own,
   ownCount,
+  ownMs,
   ownNumber,
   ownString,
   sanitizeLimits,
@@ -25,13 +26,21 @@ function parseLimits(limits: unknown, time: number): UsageLimit[] {
   if ((ownString(limits, 'limit_id') ?? 'codex') !== 'codex') return [];
   const windows = ['primary', 'secondary'].map((name) => {
     const window = own(limits, name);
-    // Older versions report the time remaining instead.
-    const resetsAt =
-      1000 * ownNumber(window, 'resets_at') || time + 1000 * ownNumber(window, 'resets_in_seconds');
-    const windowMs = 60_000 * ownNumber(window, 'window_minutes');
-    return { windowMs, usedPercent: ownNumber(window, 'used_percent'), resetsAt };
+    return {
+      windowMs: ownMs(window, 'window_minutes', 60_000),
+      usedPercent: ownNumber(window, 'used_percent'),
+      resetsAt: parseResetTime(window, time),
+    };
   });
   return sanitizeLimits(windows);
+}
+
+function parseResetTime(window: unknown, now: number): number | undefined {
+  const resetsAt = ownMs(window, 'resets_at');
+  if (resetsAt !== undefined && resetsAt !== 0) return resetsAt;
+  // Older versions report the time remaining instead.
+  const remainingMs = ownMs(window, 'resets_in_seconds');
+  return remainingMs === undefined ? undefined : now + remainingMs;
 }
 
 function parseContext(info: unknown): number | undefined {

@@ -1,4 +1,5 @@
 // Only a gauge's latest value matters, so gauges aren't stored as Events.
+import type { Optional } from '@aepkit/utils';
 
 /** How much of a subscription has been used in one window, such as five hours or a week. */
 export interface UsageLimit {
@@ -32,17 +33,17 @@ const MAX_WINDOW_MS = 366 * 86_400_000;
 /** The year 2286. Anything later must be in the wrong unit. */
 const MAX_TIME_MS = 1e13;
 
-/** Caps a percentage at 100. Returns undefined if it's negative or NaN. */
-export function clampPercent(percent: number): number | undefined {
-  return percent >= 0 ? Math.min(100, percent) : undefined;
+/** Caps a percentage at 100. Returns undefined if it's missing or negative. */
+export function clampPercent(percent: number | undefined): number | undefined {
+  return percent !== undefined && percent >= 0 ? Math.min(100, percent) : undefined;
 }
 
-/** Filters out limits with implausible values. */
-export function sanitizeLimits(limits: readonly UsageLimit[]): UsageLimit[] {
+/** Filters out limits with missing or implausible values. */
+export function sanitizeLimits(limits: readonly Optional<UsageLimit>[]): UsageLimit[] {
   return limits.flatMap(({ windowMs, usedPercent: rawPercent, resetsAt }) => {
     const usedPercent = clampPercent(rawPercent);
-    const hasWindow = windowMs > 0 && windowMs <= MAX_WINDOW_MS;
-    const hasReset = resetsAt > 0 && resetsAt < MAX_TIME_MS;
+    const hasWindow = windowMs !== undefined && windowMs > 0 && windowMs <= MAX_WINDOW_MS;
+    const hasReset = resetsAt !== undefined && resetsAt > 0 && resetsAt < MAX_TIME_MS;
     if (usedPercent === undefined || !hasWindow || !hasReset) return [];
     return { windowMs, usedPercent, resetsAt };
   });

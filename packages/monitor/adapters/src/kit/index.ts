@@ -47,8 +47,16 @@ export {
   TokenSums,
   usageEvent,
 } from './tokens.js';
-export { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/internal';
-export { ownCount, firstString, messageText, objects, ownNumber, ownTime } from './read-json.js';
+export { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
+export {
+  ownCount,
+  firstString,
+  messageText,
+  objects,
+  ownMs,
+  ownNumber,
+  ownTime,
+} from './read-json.js';
 export {
   commonHooks,
   commonSpec,

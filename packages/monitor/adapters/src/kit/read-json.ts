@@ -40,8 +40,14 @@ export function ownTime(value: unknown, name = 'timestamp'): number {
   return Date.parse(ownString(value, name) ?? '');
 }
 
-/** Returns an own property if it's a number, and NaN otherwise. */
-export function ownNumber(value: unknown, name: string): number {
+/** Returns an own property if it's a number. */
+export function ownNumber(value: unknown, name: string): number | undefined {
   const member = own(value, name);
-  return typeof member === 'number' ? member : NaN;
+  return typeof member === 'number' ? member : undefined;
+}
+
+/** Returns an own property that's in seconds, or in another unit, as milliseconds. */
+export function ownMs(value: unknown, name: string, unitMs = 1000): number | undefined {
+  const amount = ownNumber(value, name);
+  return amount === undefined ? undefined : amount * unitMs;
 }

@@ -26,8 +26,8 @@ export interface ResponseTokens {
   /** The part of `cacheWrite` that went to the more expensive one-hour cache. */
   readonly cacheWrite1h?: number | undefined;
   /**
-   * The cost in US dollars, according to the agent. Both NaN and 0 mean unknown, since agents also
-   * report 0 for subscriptions and unpriced models.
+   * The cost in US dollars, according to the agent. 0 counts as unknown, since agents also report
+   * it for subscriptions and unpriced models.
    */
   readonly usd?: number | undefined;
 }
