@@ -57,10 +57,8 @@ export {
   ownNumber,
   ownTime,
 } from './read-json.js';
+export { commonHooks, commonSpec, commonTool, startEvent } from './common-hooks.js';
 export {
-  commonHooks,
-  commonSpec,
-  commonTool,
   hookOutput,
   type Denial,
   permissionAnswer,
@@ -68,8 +66,7 @@ export {
   permissionPrompt,
   permissionRequest,
   questionRequest,
-  startEvent,
-} from './common-hooks.js';
+} from './permissions.js';
 export { ACCEPT_EDITS } from '@aepkit/model/preview';
 export { own, ownString } from '@aepkit/utils';
 export { SessionCalls } from './session-calls.js';
@@ -78,7 +75,8 @@ export { isFromTraces, TRACE_HOST } from './trace-source.js';
 
 export type { AdapterDefinition } from './define-adapter.js';
 export type { AdapterSpec, HookMapping, RequestHook } from './adapter-spec.js';
-export type { CommonHook, CommonSpec, PermissionDetails } from './common-hooks.js';
+export type { CommonHook, CommonSpec } from './common-hooks.js';
+export type { PermissionDetails } from './permissions.js';
 export type { PluginHost, PluginMessage } from './plugin-host.js';
 export type { LineReader, SessionHeader } from './session-reader.js';
 export type { AdapterErrorCode } from './errors.js';
