@@ -1,0 +1,66 @@
+// Finds the current user's collector, and checks that it's the one that wrote the agent key.
+import { randomUUID } from 'node:crypto';
+import { homedir } from 'node:os';
+import { join, resolve } from 'node:path';
+
+import { ignoreErrors, ownString } from '@aepkit/utils';
+import { errorCode, readPrivateFile } from '@aepkit/utils/files';
+import { resolveBelow, responseObject } from '@aepkit/utils/http';
+
+import { type AgentKey, agentKeyFile, createProof, PROOF_PATH } from './agent-key.js';
+
+const MAX_KEY_BYTES = 4096;
+const PROOF_TIMEOUT_MS = 5000;
+
+/** Errors from here are shown to users, so they must not contain secrets. */
+export async function discoverLocalCollector(): Promise<AgentKey> {
+  const { AEP_URL: url = '' } = process.env;
+  const key = await readKey();
+  if (url !== '' && !isSameCollector(url, key?.url)) {
+    throw new Error(
+      'AEP_URL does not point to your running collector, so this program needs AEP_TOKEN. The owner of that collector creates one: aep access create-token NAME --scope emit',
+    );
+  }
+  if (key === undefined || !(await verifyCollector(key))) {
+    throw new Error(
+      'no collector is running for this user. Start it: aep. If it has its own data folder, set AEP_DATA for this program. For another endpoint, set AEP_URL and AEP_TOKEN',
+    );
+  }
+  return key;
+}
+
+/** Returns undefined if no collector has left a key. */
+async function readKey(): Promise<AgentKey | undefined> {
+  const { AEP_DATA = '' } = process.env;
+  // Mirrors `hookFolder` in `@aepkit/agents`, which this package doesn't depend on.
+  const dataFolder =
+    AEP_DATA === '' ? join(homedir(), '.local', 'share', 'aepkit') : resolve(AEP_DATA);
+  const file = agentKeyFile(join(dataFolder, 'hook'));
+  const text = await readPrivateFile(file, MAX_KEY_BYTES).catch((error: unknown) => {
+    if (errorCode(error) === 'ENOENT') return '';
+    throw error;
+  });
+
+  const key: unknown = ignoreErrors(() => JSON.parse(text) as unknown);
+  const url = ownString(key, 'url');
+  const token = ownString(key, 'token');
+  return url === undefined || token === undefined ? undefined : { url, token };
+}
+
+function isSameCollector(configuredUrl: string, keyUrl: string | undefined): boolean {
+  const origin = URL.parse(configuredUrl)?.origin.replace('//localhost:', '//127.0.0.1:');
+  return keyUrl !== undefined && origin === URL.parse(keyUrl)?.origin;
+}
+
+async function verifyCollector({ url, token }: AgentKey): Promise<boolean> {
+  const nonce = randomUUID();
+  try {
+    const response = await fetch(`${resolveBelow(url, PROOF_PATH)}?nonce=${nonce}`, {
+      redirect: 'error',
+      signal: AbortSignal.timeout(PROOF_TIMEOUT_MS),
+    });
+    return ownString(await responseObject(response), 'proof') === createProof(token, nonce);
+  } catch {
+    return false;
+  }
+}
