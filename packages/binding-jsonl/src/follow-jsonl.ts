@@ -1,16 +1,16 @@
-import { contentSize, findLosses, isArchive, isWrittenAfter } from './archives.js';
+import { findLosses, isArchive, isWrittenAfter } from './archives.js';
 import { followError } from './errors.js';
+import { FileOpener } from './file-opener.js';
 import {
   compareAge,
   type FileEntry,
   fileId,
   modifiedMs,
   pathOption,
-  stableId,
   statRegularFile,
 } from './file-system.js';
 import { type FollowOptions, type FollowSettings, resolveFollowOptions } from './follow-options.js';
-import { type FollowItem, lost } from './items.js';
+import type { FollowItem } from './items.js';
 import { LateFiles } from './late-files.js';
 import type { JsonlPosition } from './position.js';
 import { type Batches, Tail } from './tail.js';
@@ -54,6 +54,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   readonly #settings: FollowSettings;
   readonly #watcher: Watcher;
   readonly #lateFiles: LateFiles;
+  readonly #opener: FileOpener;
   #isStarted = false;
   #isReportedMissing = false;
   #current: Tail | undefined;
@@ -68,6 +69,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     this.#settings = settings;
     this.#watcher = new Watcher(path, settings);
     this.#lateFiles = new LateFiles(settings.lateMs);
+    this.#opener = new FileOpener(settings, this.#watcher, () => this.#tails());
   }
 
   /**
@@ -120,7 +122,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     } catch (cause) {
       throw followError(cause, this.#path);
     } finally {
-      await Promise.all(this.#openFiles().map((tail) => tail.close()));
+      await Promise.all(this.#tails().map((tail) => tail.close()));
     }
   }
 
@@ -130,7 +132,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
    */
   async *#openFirstFile(): Batches {
     const { from } = this.#settings;
-    const rotated = await this.#takeNewRotations();
+    const rotated = await this.#scanForRotations();
     if (typeof from === 'object') return yield* this.#resume(from, rotated);
     const readable = rotated.filter((file) => !isArchive(file));
     if (from === 'oldest' && readable.length > 0) return yield* this.#switchFile(readable);
@@ -150,7 +152,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     this.#rotatedMs = from.rotatedMs ?? 0;
     // Open every file before the first item, or a position saved at that item would omit the rest.
     const gone = await this.#openLateFiles(from.late ?? [], files);
-    const resumed = await this.#openAtPosition(from, files);
+    const resumed = await this.#opener.openAtPosition(from, files);
     if (resumed === undefined) gone.push(from);
     else if (resumed.path !== this.#path) this.#lateFiles.add(resumed);
     else if (resumed.offset > 0) this.#current = resumed;
@@ -188,31 +190,11 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   ): Promise<JsonlPosition[]> {
     const gone: JsonlPosition[] = [];
     for (const position of positions) {
-      const tail = await this.#openAtPosition(position, files);
+      const tail = await this.#opener.openAtPosition(position, files);
       if (tail === undefined) gone.push(position);
       else this.#lateFiles.add(tail);
     }
     return gone;
-  }
-
-  /** Opens the file whose content matches a position. Tries its inode first, then the newest. */
-  async #openAtPosition(
-    position: JsonlPosition,
-    files: readonly FileEntry[],
-  ): Promise<Tail | undefined> {
-    const candidates = files
-      .filter(
-        (file) => !isArchive(file) && file.stats.size >= position.offset && !this.#isOpen(file),
-      )
-      .reverse();
-    const sameInode = candidates.filter(({ stats }) => fileId(stats) === position.file);
-    // At offset 0 any content would match, so only the inode counts.
-    const others = position.offset === 0 ? [] : candidates;
-    for (const { path } of new Set([...sameInode, ...others])) {
-      const tail = await Tail.open(path, position, this.#settings);
-      if (tail !== undefined) return tail;
-    }
-    return undefined;
   }
 
   /** Switches files until the current one is the file at the path. */
@@ -224,10 +206,10 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       const id = fileId(stats);
       if (id === this.#current?.id) return;
       // A late file may have been moved back to the path.
-      this.#next = this.#lateFiles.take(id) ?? (await this.#openNew(this.#path));
+      this.#next = this.#lateFiles.take(id) ?? (await this.#opener.openNew(this.#path));
       // If the file has moved since `stat`, an empty batch lets the caller abort before we retry.
       if (this.#next === undefined) yield [];
-      else yield* this.#switchFile(await this.#takeNewRotations());
+      else yield* this.#switchFile(await this.#scanForRotations());
     }
   }
 
@@ -237,7 +219,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       yield [{ type: 'missing', path: this.#path }];
       this.#isReportedMissing = true;
     }
-    const rotated = await this.#takeNewRotations();
+    const rotated = await this.#scanForRotations();
     if (rotated.length > 0) yield* this.#switchFile(rotated);
   }
 
@@ -254,7 +236,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
 
     for (const file of rotatedFiles) {
-      const tail = yield* this.#openRotated(file);
+      const tail = yield* this.#opener.openRotated(file);
       if (tail !== undefined) yield* this.#readRotated([tail]);
     }
     this.#rotatedMs = this.#watcher.rotatedMs;
@@ -271,17 +253,17 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     const tail = this.#current;
     if (tail === undefined) return;
     for (;;) {
-      yield* this.#checkEmptyFile();
+      yield* this.#readCopiesOfUnreadFile();
       const ending = yield* tail.read();
       if (ending === 'end') return;
       yield [{ type: 'truncated', file: tail.id, offset: tail.offset }];
-      yield* this.#readCopies(await this.#takeNewRotations(), tail.position());
+      yield* this.#readCopies(await this.#scanForRotations(), tail.position());
       await tail.seek(0);
     }
   }
 
   /** Until something has been read from a file, only a new copy shows that it was truncated. */
-  async *#checkEmptyFile(): Batches {
+  async *#readCopiesOfUnreadFile(): Batches {
     if (this.#current?.offset !== 0) return;
     const { size, mtimeNs } = this.#current.stats;
     const now = await statRegularFile(this.#path);
@@ -293,9 +275,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     // Check after the scan, or files that were renamed in between would be taken for copies.
     const stats = await statRegularFile(this.#path);
     if (stats === undefined || fileId(stats) !== this.#current.id) return;
-    const copies = await this.#watcher.takeNewRotations(rotated, this.#openFiles());
+    const copies = await this.#watcher.takeNewRotations(rotated, this.#tails());
     yield* this.#readCopies(copies);
-    if (copies.length > 0) yield* this.#checkEmptyFile();
+    if (copies.length > 0) yield* this.#readCopiesOfUnreadFile();
   }
 
   /** With copy-and-truncate rotation, the copies have the lines written since our last read. */
@@ -303,7 +285,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     for (const file of copies) {
       // An archive is only matched by its size, which a later copy could have by chance.
       const mayMatch = file === copies[0] || !isArchive(file);
-      const copy = yield* this.#openRotated(file, mayMatch ? position : undefined);
+      const copy = yield* this.#opener.openRotated(file, mayMatch ? position : undefined);
       if (copy === undefined) continue;
       try {
         if (copy.stats.size > copy.offset) yield copy.opened();
@@ -314,37 +296,6 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       }
     }
     this.#rotatedMs = this.#watcher.rotatedMs;
-  }
-
-  /**
-   * Opens a file from a scan, or reports it as lost.
-   *
-   * @param position where to start if the content matches, rather than at 0
-   */
-  async *#openRotated(file: FileEntry, position?: JsonlPosition): Batches<Tail | undefined> {
-    if (this.#isOpen(file)) return undefined;
-    const id = stableId(file);
-    let found: FileEntry | undefined = file;
-    let size: number | undefined;
-    while (found !== undefined) {
-      size = await contentSize(found);
-      if (!isArchive(found)) {
-        const tail =
-          (position && (await Tail.open(found.path, position, this.#settings))) ??
-          (await Tail.open(found.path, 'start', this.#settings));
-        if (tail !== undefined && stableId(tail) === id) return tail;
-        await tail?.close();
-      } else if (size !== undefined) break;
-      // While the caller was busy, another rotation may have renamed `log.1` to `log.2`.
-      const tried: string = found.path;
-      found = (await this.#watcher.rotatedFiles()).find(
-        (each) => stableId(each) === id && each.path !== tried,
-      );
-    }
-    if (size !== 0 && size !== position?.offset) {
-      yield [lost({ file: fileId(file.stats), offset: 0 })];
-    }
-    return undefined;
   }
 
   /** Reads rotated files to their end, and keeps them open for late lines. */
@@ -358,27 +309,13 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     yield* this.#lateFiles.trim(this.#settings.maxLateFiles + 1);
   }
 
-  async #takeNewRotations(): Promise<FileEntry[]> {
-    return this.#watcher.takeNewRotations(await this.#watcher.rotatedFiles(), this.#openFiles());
+  async #scanForRotations(): Promise<FileEntry[]> {
+    return this.#watcher.takeNewRotations(await this.#watcher.rotatedFiles(), this.#tails());
   }
 
-  /**
-   * Opens a file at its start. Returns `undefined` if it was just moved away, or replaced by one
-   * that is already open.
-   */
-  async #openNew(path: string): Promise<Tail | undefined> {
-    const tail = await Tail.open(path, 'start', this.#settings);
-    if (tail === undefined || !this.#isOpen(tail)) return tail;
-    await tail.close();
-    return undefined;
-  }
-
-  #openFiles(): Tail[] {
+  /** Returns every file that's open. */
+  #tails(): Tail[] {
     const tails = [this.#current, this.#next, ...this.#lateFiles.tails];
     return tails.filter((tail) => tail !== undefined);
-  }
-
-  #isOpen({ stats }: FileEntry): boolean {
-    return this.#openFiles().some(({ id }) => id === fileId(stats));
   }
 }
