@@ -1,10 +1,8 @@
 // Finds the current user's collector, and checks that it's the one that wrote the agent key.
 import { randomUUID } from 'node:crypto';
-import { homedir } from 'node:os';
-import { join, resolve } from 'node:path';
 
 import { ignoreErrors, ownString } from '@aepkit/utils';
-import { errorCode, readPrivateFile } from '@aepkit/utils/files';
+import { errorCode, readPrivateFile, resolveHookFolder } from '@aepkit/utils/files';
 import { resolveBelow, responseObject } from '@aepkit/utils/http';
 
 import { type AgentKey, agentKeyFile, createProof, PROOF_PATH } from './agent-key.js';
@@ -31,11 +29,7 @@ export async function discoverLocalCollector(): Promise<AgentKey> {
 
 /** Returns undefined if no collector has left a key. */
 async function readKey(): Promise<AgentKey | undefined> {
-  const { AEP_DATA = '' } = process.env;
-  // Mirrors `hookFolder` in `@aepkit/agents`, which this package doesn't depend on.
-  const dataFolder =
-    AEP_DATA === '' ? join(homedir(), '.local', 'share', 'aepkit') : resolve(AEP_DATA);
-  const file = agentKeyFile(join(dataFolder, 'hook'));
+  const file = agentKeyFile(resolveHookFolder(process.env.AEP_DATA));
   const text = await readPrivateFile(file, MAX_KEY_BYTES).catch((error: unknown) => {
     if (errorCode(error) === 'ENOENT') return '';
     throw error;

@@ -11,6 +11,7 @@ import {
   statSync,
 } from 'node:fs';
 import { open, readlink, realpath, rename, rm, stat, statfs } from 'node:fs/promises';
+import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 
 import { CodedError } from './errors.js';
@@ -270,4 +271,15 @@ export async function syncFolder(path: string): Promise<void> {
     // Windows cannot open folders, and some file systems cannot flush them.
     if (!['EISDIR', 'EPERM', 'EACCES', 'EINVAL'].includes(errorCode(error) ?? '')) throw error;
   }
+}
+
+/**
+ * Returns where hook commands and local emitters look for a user's collector.
+ *
+ * @param data a custom data folder, if there is one
+ */
+export function resolveHookFolder(data: string | undefined, home?: string): string {
+  return data
+    ? resolve(data, 'hook')
+    : join(home ?? homedir(), '.local', 'share', 'aepkit', 'hook');
 }

@@ -8,6 +8,7 @@ import {
   type UserEnvironment,
 } from '@aepkit/config/internal/folders';
 import { isNonEmptyString } from '@aepkit/utils';
+import { resolveHookFolder } from '@aepkit/utils/files';
 
 import { isInFolder, isSamePath } from './spellings.js';
 
@@ -21,8 +22,8 @@ export function hookFolder(
   data?: string,
   environment: UserEnvironment = userEnvironment(),
 ): string {
-  if (data && !isSamePath(data, dataFolder(environment))) return resolve(data, 'hook');
-  return join(environment.home, '.local', 'share', 'aepkit', 'hook');
+  const isDefault = !data || isSamePath(data, dataFolder(environment));
+  return resolveHookFolder(isDefault ? undefined : data, environment.home);
 }
 
 /**
