@@ -66,8 +66,3 @@ export function copyArgument<T extends object>(
   if (copy === undefined) throw new EmitterError(code, 'must be a plain object', { path });
   return copy as Partial<T>;
 }
-
-/** @throws TypeError with the right call, if a callback is missing or in the wrong place */
-export function checkCallback(callback: unknown, usage: string): void {
-  if (typeof callback !== 'function') throw new TypeError(`pass a function, as in ${usage}`);
-}
