@@ -48,10 +48,10 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
   server.addRoutes();
 
   async function start(url: string): Promise<void> {
-    server.watchSpools(url);
+    const spools = server.watchSpools(url);
     server.markArmed(false);
     void reconciler.watch();
-    await server.listen(url);
+    await server.listen(url, spools);
     await within(backgroundTimers, RECOVERY_TIMEOUT_MS, sessions.recover());
   }
 
@@ -67,7 +67,7 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
     programPreviews.close();
     // The sockets close first, so that new hook calls go to the spool.
     await Promise.all([server.close(), sessions.close(), reconciler.close()]);
-    await Promise.all([ingest.spools.close(), ingest.largeCalls.close()]);
+    await Promise.all([ingest.findSpools()?.close(), ingest.largeCalls.close()]);
     await ingest.stats.close();
   }
 
@@ -80,7 +80,7 @@ function wireSessions(
   markArmed: SessionsDeps['markArmed'],
 ) {
   const { id: instance, hub, state, log } = host;
-  const { adapters, hookIngest, largeCalls, spools } = ingest;
+  const { adapters, hookIngest, largeCalls, flushSpools } = ingest;
   const sessions = new Sessions({ hub, hookIngest, history, instance, markArmed, log });
   const moves = new Moves({ sessions, history, log });
   const reconciler = new Reconciler({
@@ -94,7 +94,7 @@ function wireSessions(
     createAdapter: (agent) => adapters.createForTranscript(agent),
     readStep: (step, adapter, options) =>
       largeCalls.readStep(step, { adapter, options, caller: HOOKS }),
-    flushSpools: () => spools.flush(),
+    flushSpools,
     checkRequests: (adapter, observation) => reopenIfAnswerIsLost(history, adapter, observation),
     onMove: (from, move) => moves.add(from, move),
   });

@@ -19,7 +19,7 @@ import { HOOKS } from '../ingest/hook-principal.js';
 import type { Ingest } from '../ingest/index.js';
 import { captureVariables } from '../ingest/setting-values.js';
 import type { HookValues } from '../ingest/settings.js';
-import { spoolFolders } from '../ingest/spools.js';
+import { type HookSpools, spoolFolders } from '../ingest/spools.js';
 import { hookFolders } from '../shared/hook-folders.js';
 import { createHookProofs, type HookProofs } from './hook-proofs.js';
 import type { HookRoute } from './route.js';
@@ -28,7 +28,7 @@ import { openHookSocket } from './socket.js';
 interface HookServerDeps {
   readonly host: Pick<Host, 'access' | 'log' | 'route'>;
   readonly data: string;
-  readonly ingest: Pick<Ingest, 'adapters' | 'spools'>;
+  readonly ingest: Pick<Ingest, 'adapters' | 'watchSpools'>;
   readonly route: HookRoute;
   readonly startCommand: (() => Promise<CommandSettings['start']>) | undefined;
 }
@@ -60,19 +60,21 @@ export class HookServer {
     this.socketRoutes.set('/hooks/:agent', (c, caller) => route.handle(c, caller));
   }
 
-  /** Call this before `listen`, so that a new call can't overtake older ones in a spool. */
-  watchSpools(url: string): void {
-    const { adapters, spools } = this.#deps.ingest;
+  watchSpools(url: string): HookSpools {
+    const { adapters, watchSpools } = this.#deps.ingest;
     const { values } = adapters.config;
     this.#folders = hookFolders(this.#deps.data, url);
     // Hook commands can't see the `spool` setting, so it doesn't apply to the hook folders.
     const ownSpools = this.#folders.map((folder) => join(folder, 'spool'));
     const otherSpools = values.spool === 'off' ? [] : spoolFolders(url, values);
-    void spools.watch([...ownSpools, ...otherSpools]);
+    return watchSpools([...ownSpools, ...otherSpools]);
   }
 
-  /** Opens the sockets, and writes the files that lead hook commands to the collector at `url`. */
-  async listen(url: string): Promise<void> {
+  /**
+   * Opens the sockets, and writes the files that lead hook commands to the collector at `url`. The
+   * spools come first, so that a new call can't overtake the older ones there.
+   */
+  async listen(url: string, spools: HookSpools): Promise<void> {
     const { host, data, ingest } = this.#deps;
     const { values } = ingest.adapters.config;
     const closers = await Promise.all(
@@ -80,7 +82,7 @@ export class HookServer {
     );
     this.#socketClosers = closers.filter((close) => close !== undefined);
 
-    if (values.spool !== 'off') await ingest.spools.keepReserve(join(hookFolder(data), 'spool'));
+    if (values.spool !== 'off') await spools.keepReserve(join(hookFolder(data), 'spool'));
     prepareLostCalls(hookFolder(data));
     await this.writeSettings(values).catch((err: unknown) => {
       host.log.warn({ err }, 'cannot write the hook settings, so spooled calls will have no text');

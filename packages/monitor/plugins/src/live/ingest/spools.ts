@@ -35,20 +35,14 @@ export class HookSpools {
   readonly #closing = new AbortController();
   /** Spools whose error has been logged, so that it isn't repeated every second. */
   readonly #failingSpools = new Set<string>();
-  #folders: readonly string[] = [];
+  readonly #folders: readonly string[];
   #reservePath: string | undefined;
 
-  constructor(deps: HookSpoolsDeps) {
-    this.#deps = deps;
-  }
-
-  /** Polls these folders until `close`, without creating them. Never rejects. */
-  async watch(folders: readonly string[]): Promise<void> {
+  /** Polls the folders until `close`, without creating them. */
+  constructor(folders: readonly string[], deps: HookSpoolsDeps) {
     this.#folders = folders;
-    while (!this.#closing.signal.aborted) {
-      await this.flush({ maxTries: 1 });
-      await delay(backgroundTimers, POLL_INTERVAL_MS, this.#closing.signal);
-    }
+    this.#deps = deps;
+    void this.#watch();
   }
 
   /**
@@ -88,6 +82,13 @@ export class HookSpools {
   close(): Promise<void> {
     this.#closing.abort();
     return this.flush();
+  }
+
+  async #watch(): Promise<void> {
+    while (!this.#closing.signal.aborted) {
+      await this.flush({ maxTries: 1 });
+      await delay(backgroundTimers, POLL_INTERVAL_MS, this.#closing.signal);
+    }
   }
 
   async #drain(path: string, maxTries: number): Promise<void> {

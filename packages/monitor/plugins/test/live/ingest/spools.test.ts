@@ -24,8 +24,7 @@ describe('hook calls that wait', () => {
       got.push(...records);
       return Promise.resolve(TAKEN);
     };
-    const early = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll }, log });
-    void early.watch([path]);
+    const early = new HookSpools([path], { onLost: () => undefined, hookIngest: { takeAll }, log });
     await early.flush();
     expect(hasLines(path)).toBe(false);
     const spool = await openSpool({ path });
@@ -33,8 +32,7 @@ describe('hook calls that wait', () => {
     await expect.poll(() => got).toHaveLength(2);
     await early.close();
     await spool.append([{ text: '3' }]);
-    const late = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll }, log });
-    void late.watch([path]);
+    const late = new HookSpools([path], { onLost: () => undefined, hookIngest: { takeAll }, log });
     await late.flush();
     expect(got).toEqual([1, 2, 3]);
     await late.close();
@@ -49,8 +47,11 @@ describe('hook calls that wait', () => {
     let tries = 0;
     const takeAll = (): Promise<BatchResult> =>
       (tries += 1) < 4 ? Promise.reject(new Error('the disk is full')) : Promise.resolve(TAKEN);
-    const spools = new HookSpools({ onLost: () => undefined, hookIngest: { takeAll }, log });
-    void spools.watch([path]);
+    const spools = new HookSpools([path], {
+      onLost: () => undefined,
+      hookIngest: { takeAll },
+      log,
+    });
     for (const _try of [2, 3, 4]) await spools.flush();
     await spools.close();
     expect([(await spool.stats()).lines, logged.map(([message]) => message)]).toEqual([
@@ -79,7 +80,7 @@ describe('hook calls that wait', () => {
         },
       ],
     };
-    const spools = new HookSpools({
+    const spools = new HookSpools([path], {
       onLost: () => undefined,
       hookIngest: {
         takeAll: (records) => {
@@ -89,7 +90,6 @@ describe('hook calls that wait', () => {
       },
       log,
     });
-    void spools.watch([path]);
     await spools.flush();
     await spools.close();
     expect([got, await spool.stats()]).toEqual([
@@ -117,12 +117,11 @@ describe('hook calls that wait', () => {
       return held.promise;
     });
     await begun.promise;
-    const spools = new HookSpools({
+    const spools = new HookSpools([path], {
       onLost: () => undefined,
       hookIngest: { takeAll: () => Promise.reject(new Error('never')) },
       log: createLog().log,
     });
-    void spools.watch([path]);
     expect(await spools.countByAgent()).toEqual(new Map([['codex', 1]]));
     const order: number[] = [];
     const direct = [1, 2].map((call) => spools.flush().then(() => order.push(call)));
