@@ -53,13 +53,13 @@ export const hooksPlugin = definePlugin({
 
     const deps = { ...services, host, agents: await loadAgents(), secrets: redaction.secrets };
     const hooks = await wireHooks(deps, initial);
-    const { ingest, sessions, reconciler, server, start, reload, stop } = hooks;
+    const { ingest, sessions, trackers, server, start, reload, stop } = hooks;
     redaction.onChange((changed) => reload({ ...ingest.adapters.config.values, ...changed }));
     host.provide(INGEST, ingest);
     host.provide(TRACE_STEPS, ingest.traces);
     host.provide(LIVE_SESSIONS, sessions);
     host.provide(SESSIONS, sessions);
-    host.provide(REOPEN_SESSION, (name, process) => reconciler.reopen(name, process));
+    host.provide(REOPEN_SESSION, (name, process) => trackers.reopen(name, process));
     host.provide(HOOK_SOCKET, (path, handle) => void server.socketRoutes.set(path, handle));
     return { start, reload: (changed) => reload({ ...changed, ...redaction.values() }), stop };
   },

@@ -18,6 +18,7 @@ import type { HookValues } from './ingest/settings.js';
 import { lowerCommand } from './ingest/stored-commands.js';
 import { Reconciler } from './session/reconciler.js';
 import { Sessions, type SessionsDeps } from './session/sessions.js';
+import { Trackers, type TrackersDeps } from './session/trackers.js';
 import { agentsRoute } from './setup/agents-route.js';
 import type { Program } from './setup/program.js';
 
@@ -32,19 +33,18 @@ interface WiringDeps extends IngestDeps {
 export async function wireHooks(deps: WiringDeps, values: HookValues) {
   const { host, api, history, data, program } = deps;
   const ingest = createIngest(deps, values);
-  const live = wireSessions(deps, ingest, (isArmed) => server.markArmed(isArmed));
-  const { sessions, reconciler } = live;
+  const live = await wireSessions(deps, ingest, (isArmed) => server.markArmed(isArmed));
+  const { sessions, trackers, reconciler } = live;
   const { approvals, serverPrompts } = wireApprovals(deps, ingest, live);
   const { limits } = host.backend;
   const route = new HookRoute({ ...ingest, ...live, limits, approvals, serverPrompts });
   const startCommand = program?.startCommand;
   const server: HookServer = new HookServer({ host, data, ingest, route, startCommand });
-  await reconciler.load();
 
   host.hub.storeCommandsAs((command) => lowerCommand(command, ingest.adapters.config.options));
   const programPreviews = serveProgramPreviews(host, history);
   previewRoute(api, [approvals, programPreviews]);
-  agentsRoute(api, { data, ingest, reconciler });
+  agentsRoute(api, { data, ingest, trackers });
   server.addRoutes();
 
   async function start(url: string): Promise<void> {
@@ -71,10 +71,10 @@ export async function wireHooks(deps: WiringDeps, values: HookValues) {
     await ingest.stats.close();
   }
 
-  return { ingest, sessions, reconciler, server, start, reload, stop };
+  return { ingest, sessions, trackers, server, start, reload, stop };
 }
 
-function wireSessions(
+async function wireSessions(
   { host, agents, history }: WiringDeps,
   ingest: Ingest,
   markArmed: SessionsDeps['markArmed'],
@@ -83,7 +83,7 @@ function wireSessions(
   const { adapters, hookIngest, largeCalls, flushSpools } = ingest;
   const sessions = new Sessions({ hub, hookIngest, history, instance, markArmed, log });
   const moves = new Moves({ sessions, history, log });
-  const reconciler = new Reconciler({
+  const deps: TrackersDeps = {
     sessions,
     agents,
     adapters: adapters.byAgent,
@@ -95,6 +95,11 @@ function wireSessions(
     readStep: (step, adapter, options) =>
       largeCalls.readStep(step, { adapter, options, caller: HOOKS }),
     flushSpools,
+  };
+  const trackers = await Trackers.open(deps);
+  const reconciler = new Reconciler({
+    ...deps,
+    trackers,
     checkRequests: (adapter, observation) => reopenIfAnswerIsLost(history, adapter, observation),
     onMove: (from, move) => moves.add(from, move),
   });
@@ -103,21 +108,21 @@ function wireSessions(
       await moves.follow(record);
       await reconciler.beforeCall(record);
     },
-    consultSources: (record) => reconciler.consultSources(record),
+    consultSources: (record) => trackers.consultSources(record),
     findClaimant: (agent) => sessions.targets.find(agent),
     onStored(record) {
-      reconciler.hookCalled(record);
+      trackers.hookCalled(record);
       void moves.follow(record);
     },
     onEvents: (name, events) => sessions.get(name)?.onEvents(events),
   });
-  return { sessions, reconciler };
+  return { sessions, trackers, reconciler };
 }
 
 function wireApprovals(
   { host, agents, history }: WiringDeps,
   { adapters, hookIngest }: Ingest,
-  { sessions, reconciler }: ReturnType<typeof wireSessions>,
+  { sessions, reconciler }: Awaited<ReturnType<typeof wireSessions>>,
 ) {
   const { id: instance, ignored, log } = host;
   const times = approvalTimes(adapters.config.values.hold, [...AGENTS.keys()]);

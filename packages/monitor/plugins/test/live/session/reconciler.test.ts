@@ -8,7 +8,8 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it, vi } from 'vitest';
 
 import type { HookIngest } from '../../../src/live/ingest/ingest.js';
-import { Reconciler } from '../../../src/live/session/reconciler.js';
+import { Reconciler, type ReconcilerDeps } from '../../../src/live/session/reconciler.js';
+import { Trackers, type TrackersDeps } from '../../../src/live/session/trackers.js';
 import { createSessions, freshHome } from '../fakes.js';
 
 const NAME = { agent: 'claude-code', session: 's' };
@@ -23,7 +24,7 @@ async function load(host = hostname()) {
   const sessions = createSessions({ hookIngest: { add } });
   const saved = { ...NAME, levels: {}, process: identifyProcess(process.pid) };
   const save = vi.fn().mockResolvedValue(undefined);
-  const reconciler = new Reconciler({
+  const liveDeps = {
     sessions,
     agents: [agent],
     adapters: new Map([[NAME.agent, adapter]]),
@@ -31,8 +32,9 @@ async function load(host = hostname()) {
     flushSpools: () => Promise.resolve(),
     checkRequests: () => [],
     log: SILENT_LOG,
-  } as never);
-  await reconciler.load();
+  } as unknown as ReconcilerDeps & TrackersDeps;
+  const trackers = await Trackers.open(liveDeps);
+  const reconciler = new Reconciler({ ...liveDeps, trackers });
   return { reconciler, adapter, reconcile, add, save, tracker: sessions.get(NAME)?.tracker };
 }
 

@@ -20,6 +20,7 @@ import { reopenIfAnswerIsLost } from '../../../src/live/approvals/held-requests.
 import { HookIngest } from '../../../src/live/ingest/ingest.js';
 import { Reconciler, type ReconcilerDeps } from '../../../src/live/session/reconciler.js';
 import type { TranscriptDeps } from '../../../src/live/session/store-steps.js';
+import { Trackers } from '../../../src/live/session/trackers.js';
 import { Imports } from '../../../src/live/transcripts/import-job.js';
 import type { ImportDeps } from '../../../src/live/transcripts/import-run.js';
 import type { ImportQuery } from '../../../src/live/transcripts/imported-files.js';
@@ -141,15 +142,16 @@ export async function withMachine<T>(
   const deps = createDeps({ adapter, history, hookIngest, ceiling });
   const imports = await Imports.open(createStateStore(dir.path), deps);
   const agents = [await loadAgent(adapter.agent)];
-  const reconciler = new Reconciler({
+  const liveDeps = {
     ...deps,
     sessions: createSessions({ hookIngest }),
     agents,
     adapters,
     state: createStateStore(dir.path),
     log: SILENT_LOG,
-  });
-  await reconciler.load();
+  };
+  const trackers = await Trackers.open(liveDeps);
+  const reconciler = new Reconciler({ ...liveDeps, trackers });
   const reader = adapter.create(options);
   const hook = async (
     payload: object,
@@ -158,9 +160,9 @@ export async function withMachine<T>(
   ): Promise<readonly WireEvent[]> => {
     const record = reader.read(payload, { time, ceiling });
     const events = await hookIngest.take(record, ANYBODY);
-    reconciler.hookCalled(record);
+    trackers.hookCalled(record);
     if ('transcript_path' in payload) {
-      reconciler.setPaths(record, { transcript: payload.transcript_path, folder: undefined });
+      trackers.setPaths(record, { transcript: payload.transcript_path, folder: undefined });
     }
     return events;
   };

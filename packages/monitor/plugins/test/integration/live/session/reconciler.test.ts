@@ -17,6 +17,7 @@ import { mayStillWait } from '../../../../src/live/approvals/holds.js';
 import { FROM_HOOKS } from '../../../../src/live/ingest/hook-principal.js';
 import { HookIngest } from '../../../../src/live/ingest/ingest.js';
 import { Reconciler } from '../../../../src/live/session/reconciler.js';
+import { Trackers } from '../../../../src/live/session/trackers.js';
 import { createSessions } from '../../../live/fakes.js';
 import { createDeps } from '../../../live/transcripts/transcript-support.js';
 
@@ -77,19 +78,20 @@ async function follow(agent = 'claude-code') {
     const hookIngest = new HookIngest({ adapters, history, hub: { ingest } });
     hookIngest.setObserver({
       beforeCall: (record) => reconciler.beforeCall(record),
-      consultSources: (record) => reconciler.consultSources(record),
-      onStored: (record) => reconciler.hookCalled(record),
+      consultSources: (record) => trackers.consultSources(record),
+      onStored: (record) => trackers.hookCalled(record),
     });
     const table = createSessions({ hookIngest });
-    const reconciler: Reconciler = new Reconciler({
+    const liveDeps = {
       sessions: table,
       agents: [loaded],
       adapters,
       state: createStateStore(data),
       ...createDeps({ adapter: loaded.adapter, history, hookIngest, ceiling: options.ceiling }),
-    });
-    await reconciler.load();
-    return { hookIngest, reconciler, table };
+    };
+    const trackers = await Trackers.open(liveDeps);
+    const reconciler = new Reconciler({ ...liveDeps, trackers });
+    return { hookIngest, trackers, reconciler, table };
   }
   let collector = await start();
 
@@ -102,7 +104,7 @@ async function follow(agent = 'claude-code') {
     const record = read(process, name, members, time);
     const events = await collector.hookIngest.take(record, FROM_HOOKS);
     const named = ownString(members, 'transcript_path') ?? transcript;
-    collector.reconciler.setPaths(record, { transcript: named, folder: undefined });
+    collector.trackers.setPaths(record, { transcript: named, folder: undefined });
     return events;
   }
 
@@ -120,7 +122,7 @@ async function follow(agent = 'claude-code') {
       return events.map(({ event }) => event.type);
     },
     running: () => current().running,
-    reconciler: () => collector.reconciler,
+    trackers: () => collector.trackers,
     table: () => collector.table,
     mayStillWait: (request: AepEvent) => mayStillWait(request, current().observe()),
     mayBeExiting: () => current().tracker?.mayBeExiting(current().observe()),
@@ -240,7 +242,7 @@ describe('the reconciler, with /proc of Linux', () => {
     await live.ask('999999999@other-boot/pid:[1]@1');
     expect(await live.look()).toEqual([]);
     expect(await findAgentProcess(`${process.pid}@other-boot/pid:[1]`)).toBeUndefined();
-    expect(live.reconciler().describeSignals('claude-code')).toContainEqual({
+    expect(live.trackers().describeSignals('claude-code')).toContainEqual({
       signal: 'process',
       works: false,
     });
@@ -407,7 +409,7 @@ describe('the reconciler, with /proc of Linux', () => {
     await live.ask(process.name);
     writeFileSync(live.transcript, '{"v":2,"entry":"interrupted"}\n');
     expect(await live.look()).toEqual([]);
-    const signals = live.reconciler().describeSignals('claude-code');
+    const signals = live.trackers().describeSignals('claude-code');
     expect(signals).toContainEqual({ signal: 'transcript', works: false });
   });
 
@@ -555,7 +557,7 @@ describe.each(['claude-code', 'codex', 'opencode'])('two processes of %s', (agen
   it("the terminal that reopened a session doesn't count once its agent has called", async () => {
     const { live, first, second } = await startTwo();
     await live.send([first, 'SessionEnd']);
-    await live.reconciler().reopen({ agent, session: live.session }, second.name);
+    await live.trackers().reopen({ agent, session: live.session }, second.name);
     await live.send([first, 'SessionStart']);
     expect(live.running()).toMatchObject({ process: first.name, otherProcesses: [] });
   });

@@ -10,6 +10,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { FROM_HOOKS } from '../../../../src/live/ingest/hook-principal.js';
 import { HookIngest } from '../../../../src/live/ingest/ingest.js';
 import { Reconciler } from '../../../../src/live/session/reconciler.js';
+import { Trackers } from '../../../../src/live/session/trackers.js';
 import { Imports } from '../../../../src/live/transcripts/import-job.js';
 import { createSessions } from '../../../live/fakes.js';
 import { recordingsOf } from '../../../live/support.js';
@@ -36,14 +37,15 @@ async function machine(agent: string, variable: string, folder: string) {
   const parts = createDeps({ adapter, history, hookIngest });
   const place = { state: createStateStore(dir.path), log: SILENT_LOG };
   const sessions = createSessions({ hookIngest });
-  const reconciler = new Reconciler({
+  const liveDeps = {
     ...parts,
     ...place,
     sessions,
     agents: [loaded],
     adapters,
-  });
-  await reconciler.load();
+  };
+  const trackers = await Trackers.open(liveDeps);
+  const reconciler = new Reconciler({ ...liveDeps, trackers });
   onTestFinished(async () => {
     await reconciler.close();
     await history.close();
@@ -61,7 +63,7 @@ async function machine(agent: string, variable: string, folder: string) {
       );
       for (const record of lines.map(({ payload }) => live.read(payload))) {
         await hookIngest.take(record, FROM_HOOKS);
-        reconciler.hookCalled(record);
+        trackers.hookCalled(record);
       }
     },
   };
