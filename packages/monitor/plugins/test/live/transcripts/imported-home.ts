@@ -63,6 +63,13 @@ export function writeText(name: string, content: string | Buffer): string {
   return path;
 }
 
+/** Like {@link write}, for an agent that keeps its sessions in SQLite. */
+export function writeDatabase(file: string, sql: string): void {
+  const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
+  using database = new DatabaseSync(write(file));
+  database.exec(sql);
+}
+
 export async function runImport(): Promise<ImportProgress | null> {
   await api.call('POST /api/import', { body: {} });
   const read = async () => (await api.call('GET /api/import')).import;

@@ -237,3 +237,20 @@ export function opencode(...messages: readonly (readonly [object, ...object[]])[
     ${rows.join(' ')}`;
   return { id, file: '.local/share/opencode/opencode.db', sql };
 }
+
+/** Returns Claude Code's lines for a tool call with this input, and for its result. */
+export function claudeCall(
+  s: ReturnType<typeof claude>,
+  seconds: number,
+  [name, input]: [string, object],
+  result: object = {},
+  output = 'ok',
+) {
+  const id = newId();
+  return [
+    s.answer(seconds, { content: [{ type: 'tool_use', id, name, input }], stop: 'tool_use' }),
+    s.user(seconds + 1, [{ type: 'tool_result', tool_use_id: id, content: output }], {
+      toolUseResult: result,
+    }),
+  ];
+}
