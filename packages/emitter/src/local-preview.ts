@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 
 import type { JsonObject } from '@aepkit/envelope';
-import { PREVIEW_DIGEST } from '@aepkit/taxonomy';
+import { PREVIEW_DIGEST } from '@aepkit/taxonomy/internal';
 import { backgroundTimers, delay } from '@aepkit/utils';
 import { bearer, resolveBelow } from '@aepkit/utils/http';
 

@@ -47,7 +47,7 @@ export {
   TokenSums,
   usageEvent,
 } from './tokens.js';
-export { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
+export { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/internal';
 export {
   ownCount,
   firstString,

@@ -1,8 +1,7 @@
 // The Event types that aepkit adds to AEP-0002 for things that its taxonomy can't express. Each is
 // sent as `x.{agent}.{name}`. Keep the README's table in sync.
 import type { JsonObject } from '@aepkit/envelope';
-import type { PayloadOf } from '@aepkit/taxonomy';
-import type { VendorPayloads } from '@aepkit/taxonomy/producer';
+import type { PayloadOf, VendorPayloads } from '@aepkit/taxonomy';
 
 type Text = string | undefined;
 type NoData = Readonly<Record<string, never>>;
