@@ -142,7 +142,7 @@ export default {
       project: ['*.mjs', '{slow,test}/**'],
     },
     'tools/packaging': workspace({ entry: ['drivers/*.mjs', 'src/global-setup.ts'] }),
-    'tools/site': workspace({ entry: ['run.mjs'] }),
+    'tools/site': workspace({ entry: ['{api,run}.mjs'] }),
     'tools/scripts': workspace({ entry: ['*.mjs'] }),
   },
 };

@@ -3,9 +3,8 @@ import { join } from 'node:path';
 
 import { getPackages } from '@manypkg/get-packages';
 import { Application, Comment, Converter } from 'typedoc';
-import ts from 'typescript';
 
-import { isInternal } from '../../eslint-config/src/layers.mjs';
+import { createProgram, listEntries } from './entries.mjs';
 import { ROOT } from './pages.mjs';
 
 /**
@@ -17,9 +16,7 @@ import { ROOT } from './pages.mjs';
 export async function writeReference(folder, site) {
   const { packages } = await getPackages(ROOT);
   // TypeDoc puts a re-exported name into the first module that has it.
-  const entries = dependenciesFirst(packages)
-    .filter(({ packageJson }) => packageJson.private !== true)
-    .flatMap(listEntries);
+  const entries = dependenciesFirst(packages).flatMap(listEntries);
 
   const app = await Application.bootstrap({
     name: 'aepkit',
@@ -65,34 +62,6 @@ function dependenciesFirst(packages) {
   }
   for (const each of packages) add(each);
   return [...sorted];
-}
-
-/** Returns name, declaration file and description of each entry. */
-function listEntries({ dir, packageJson }) {
-  return Object.entries(packageJson.exports ?? {})
-    .filter(
-      ([entry, target]) =>
-        target.types !== undefined && !isInternal(packageJson.name + entry.slice(1)),
-    )
-    .map(([entry, { types }]) => ({
-      // Without the scope, the names fit into the navigation.
-      name: packageJson.name.replace('@aepkit/', '') + entry.slice(1),
-      file: join(dir, types),
-      description: `Import from \`${packageJson.name}${entry.slice(1)}\`. ${packageJson.description}`,
-    }));
-}
-
-/** The declarations have our comments, and are what users get. */
-function createProgram(files) {
-  const options = {
-    module: ts.ModuleKind.NodeNext,
-    target: ts.ScriptTarget.ESNext,
-    strict: true,
-    skipLibCheck: true,
-    types: ['node'],
-    typeRoots: [join(ROOT, 'node_modules/@types')],
-  };
-  return ts.createProgram(files, options);
 }
 
 /** Starts the page of each entry with its full name, and the description of its package. */
