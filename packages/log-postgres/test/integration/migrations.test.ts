@@ -30,8 +30,8 @@ describe('the version of a database (needs an installed server)', { timeout: 120
       'CREATE TABLE public.aep_version AS SELECT 4 AS version',
       /retention would delete.*aep history export/,
     ],
-    ['a log of version 2', oldLog(2), /too old.*Use a new database/],
-    ['a log of version 5', oldLog(5), /too old.*Use a new database/],
+    ['a log of version 6', oldLog(6), /too old.*Use a new database/],
+    ['a log of version 7', oldLog(7), /too old.*Use a new database/],
   ])('a database with %s is refused untouched', async (_, sql, message) => {
     await db.read(sql);
     const before = await dump();
@@ -51,7 +51,7 @@ describe('the version of a database (needs an installed server)', { timeout: 120
 
   it('a new database locks out the versions that were never released', async () => {
     await open();
-    const unreleased = [{ from: 0, to: 5, sql: '' }];
+    const unreleased = [{ from: 0, to: 7, sql: '' }];
     await expect(migrate(db.log, unreleased)).rejects.toMatchObject({ code: 'newer-schema' });
   });
 
