@@ -48,3 +48,11 @@ it('the quick tests print no color codes to a pipe, leave no files, and name the
   expect(stdout).toMatch(/^tests: 0 passed, 0 failed[^]*\.ci\/run --all$/m);
   expect(readdirSync(dir.path)).toEqual([]);
 });
+
+it("a package's test script leaves out its integration tests", async () => {
+  const { stdout, stderr } = await launchNode(RUN_TESTS, {
+    args: ['integration/run-tests', '-t', 'no such title'],
+    cwd: join(ROOT, 'tools/scripts'),
+  }).exit;
+  expect(stdout + stderr).toContain('No test files found');
+});
