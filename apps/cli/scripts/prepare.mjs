@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { withProgress } from './progress.mjs';
-import { buildStep, installStep, runUnlessCurrent } from './stamp.mjs';
+import { buildStep, installStep, isInstalledByPnpm, runUnlessCurrent } from './stamp.mjs';
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** The workspace's version of pnpm, as npx names it. */
@@ -23,12 +23,13 @@ export function findNode() {
 }
 
 /** Installs the dependencies, unless they're current. Rejects with pnpm's output. */
-export function install() {
+export async function install() {
+  if (isInstalledByPnpm(ROOT, process.env)) return;
   // Install everything. With `--filter`, pnpm 12.21 waits a minute before its first download.
   const command = `npx --yes --prefer-offline ${PNPM} install --frozen-lockfile`;
   // On Windows, `npx` is a `.cmd` file, which only a shell runs.
   const work = () => succeed(spawn(command, { ...QUIET, shell: true }));
-  return prepare(installStep(ROOT), 'Installing dependencies', work);
+  await prepare(installStep(ROOT), 'Installing dependencies', work);
 }
 
 /** Builds every package without checking its types, unless the build is current. */

@@ -9,10 +9,12 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 
 /** What a package holds besides the inputs of its build. Anything else counts as an input. */
 const NOT_INPUTS = new Set(['dist', 'node_modules', 'recordings', 'slow', 'test']);
+/** pnpm's record of the versions that it installed last. */
+const INSTALLED_LOCKFILE = 'node_modules/.pnpm/lock.yaml';
 
 /**
  * Runs `work`, unless the step's inputs and outputs are exactly as its last successful run left
@@ -21,16 +23,30 @@ const NOT_INPUTS = new Set(['dist', 'node_modules', 'recordings', 'slow', 'test'
  *
  * @param step the result of {@link installStep} or {@link buildStep}
  */
-export async function runUnlessCurrent({ stampFile, hashInputs, hashOutputs }, work) {
+export async function runUnlessCurrent(step, work) {
+  const { stampFile, hashInputs, hashOutputs } = step;
+  const stamp = readText(stampFile);
+  if (stamp !== undefined && stamp === `${hashInputs()} ${hashOutputs()}\n`) return;
+  await runAndStamp(step, work);
+}
+
+/** Runs `work`, and marks the step as current unless it throws. */
+export async function runAndStamp({ stampFile, hashInputs, hashOutputs }, work) {
   // Hashed before the work starts, so that a file saved in the meantime counts as changed.
   const inputs = hashInputs();
-  const stamp = () => `${inputs} ${hashOutputs()}\n`;
-  if (existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp()) return;
-
   rmSync(stampFile, { force: true });
   await work();
   mkdirSync(dirname(stampFile), { recursive: true });
-  writeFileSync(stampFile, stamp());
+  writeFileSync(stampFile, `${inputs} ${hashOutputs()}\n`);
+}
+
+/**
+ * Whether pnpm started this script, and has installed the lockfile. It does that before every
+ * script, unless it's an old version or was told not to.
+ */
+export function isInstalledByPnpm(root, { npm_execpath: runner = '' }) {
+  if (!basename(runner).startsWith('pnpm')) return false;
+  return readText(join(root, INSTALLED_LOCKFILE)) === readText(join(root, 'pnpm-lock.yaml'));
 }
 
 /** Describes what `pnpm install` reads and writes in the clone at `root`. */
@@ -42,8 +58,7 @@ export function installStep(root) {
     hashOutputs() {
       const modules = [root, ...findPackages(root)].map((folder) => join(folder, 'node_modules'));
       const links = modules.flatMap(listDependencies).filter((path) => existsSync(path));
-      // pnpm's record of the versions that it installed last.
-      return hashFiles([join(root, 'node_modules/.pnpm/lock.yaml')], links);
+      return hashFiles([join(root, INSTALLED_LOCKFILE)], links);
     },
   };
 }
@@ -64,6 +79,10 @@ export function buildStep(root) {
       return hashFiles(outputs.flatMap(walk));
     },
   };
+}
+
+function readText(path) {
+  return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
 }
 
 function listInstallInputs(root) {

@@ -5,7 +5,13 @@ import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { withProgress } from '../scripts/progress.mjs';
-import { buildStep, installStep, runUnlessCurrent } from '../scripts/stamp.mjs';
+import {
+  buildStep,
+  installStep,
+  isInstalledByPnpm,
+  runAndStamp,
+  runUnlessCurrent,
+} from '../scripts/stamp.mjs';
 
 const HUB = 'packages/group/hub';
 const SOURCES = ['package.json', 'pnpm-lock.yaml', `${HUB}/package.json`, `${HUB}/src/index.ts`];
@@ -35,7 +41,7 @@ async function createClone() {
     await runUnlessCurrent(buildStep(dir.path), () => work('build'));
     return ran;
   }
-  return { file: dir.file, write, start };
+  return { root: dir.path, file: dir.file, write, start };
 }
 
 describe('the stamps of npm start', () => {
@@ -98,6 +104,26 @@ describe('the stamps of npm start', () => {
     const clone = await createClone();
     await clone.start(() => clone.write(`${HUB}/src/index.ts`));
     expect(await clone.start()).toEqual(['build']);
+  });
+
+  it('a full build replaces a current quick build, and npm start keeps it', async () => {
+    const clone = await createClone();
+    await clone.start();
+    const build = vi.fn(() => clone.write(`${HUB}/dist/index.d.ts`));
+    await runAndStamp(buildStep(clone.root), build);
+    expect(build).toHaveBeenCalledOnce();
+    expect(await clone.start()).toEqual([]);
+  });
+
+  it('a script leaves the install to pnpm only if pnpm runs it and has installed the lockfile', async () => {
+    const clone = await createClone();
+    const isInstalled = (runner) => isInstalledByPnpm(clone.root, { npm_execpath: runner });
+    expect(isInstalled('/bin/pnpm')).toBe(false);
+    await clone.start();
+    expect(isInstalled('/bin/pnpm')).toBe(true);
+    expect(isInstalled('/pnpm/npm-cli.js')).toBe(false);
+    clone.write('pnpm-lock.yaml');
+    expect(isInstalled('/bin/pnpm')).toBe(false);
   });
 
   it('npm start never trusts the output of a failed build', async () => {
