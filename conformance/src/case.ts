@@ -60,7 +60,7 @@ export const STREAM_FINDINGS = [
   'ack',
 ] as const;
 
-/** One of {@link STREAM_FINDINGS}. */
+/** What a case can expect to be wrong with a stream. */
 export type StreamFinding = (typeof STREAM_FINDINGS)[number];
 
 /** Which issues do these Events have, taken in emission order? */

@@ -114,9 +114,8 @@ export function isUser({ loginExpiresAt }: Principal): boolean {
 }
 
 /**
- * Returns who a caller acts for: {@link OWNER}, the name of a token, or {@link ANONYMOUS}. Its
- * limits count under this name, and its commands are stored with it. For its Events, see
- * {@link emitsAs}.
+ * Returns who a caller acts for: {@link OWNER}, the name of a token, or `anonymous`. Its limits
+ * count under this name, and its commands are stored with it.
  */
 export function senderOf({ sender, name }: Principal): string {
   return sender ?? name;

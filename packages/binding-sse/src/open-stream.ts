@@ -26,7 +26,7 @@ const NOT_A_STREAM = {
   detail: 'the response is not a text/event-stream. Check the URL',
 };
 
-/** Options of {@link openStream}. */
+/** Options for opening a stream. */
 export interface OpenStreamOptions extends RequestOptions {
   /**
    * Maximum message size in bytes.

@@ -49,7 +49,8 @@ export function upgradeListener(
 }
 
 /**
- * Adds an {@link upgradeListener} to a Node server, and returns a function that removes it.
+ * Serves the binding at `path` on a Node server, and returns a function that detaches it. Other
+ * paths are left to the server's other `upgrade` listeners, or get a 404 if it has none.
  *
  * @throws TypeError if an argument is invalid
  * @example

@@ -88,7 +88,7 @@ export function encodeEventMessage({ event, json }: WireEvent): string {
 }
 
 /**
- * Reverses {@link encodeEventMessage}. Returns `undefined` if the message doesn't contain an Event.
+ * Returns the AEP Event in a message from a collector or relay, or `undefined` if there's none.
  *
  * @param text a valid message, such as a consumer's `item.text`
  * @throws EnvelopeError if the Event is invalid

@@ -65,14 +65,10 @@ export interface Session {
 }
 
 /** The producer's state for a subscription (§3, C5). */
-export interface ActiveSubscription {
+export interface ActiveSubscription extends Pick<SubscriptionInfo, 'mode' | 'expiresAt'> {
   readonly id: string;
   readonly filter: Filter;
-  /** Delivery mode (§4). */
-  readonly mode: DeliveryMode;
   readonly session: Session;
-  /** Epoch milliseconds, or `Infinity`. */
-  readonly expiresAt: number;
   /** Live delivery starts after this `order`. Earlier events are only sent in a replay. */
   liveAfter: number;
   /**
@@ -82,19 +78,23 @@ export interface ActiveSubscription {
   catchingUp: boolean;
   indexed?: IndexEntry<ActiveSubscription>;
   readonly cancelExpiry: () => void;
-  /** `delivery.sequence` of the last delivered event. */
-  lastSequence?: number | undefined;
-  /** The cursor up to which events have been acknowledged (C4). */
-  acknowledgedCursor?: string | undefined;
+  lastSequence?: SubscriptionInfo['lastSequence'];
+  acknowledgedCursor?: SubscriptionInfo['acknowledgedCursor'];
 }
 
 /** A snapshot of an active subscription. */
-export interface SubscriptionInfo extends Readonly<
-  Pick<ActiveSubscription, 'mode' | 'expiresAt' | 'lastSequence' | 'acknowledgedCursor'>
-> {
+export interface SubscriptionInfo {
   readonly sessionId: string;
   readonly subscriptionId: string;
   readonly filter: Filter['source'];
+  /** Delivery mode (§4). */
+  readonly mode: DeliveryMode;
+  /** Epoch milliseconds, or `Infinity`. */
+  readonly expiresAt: number;
+  /** `delivery.sequence` of the last delivered event. */
+  readonly lastSequence?: number | undefined;
+  /** The cursor up to which events have been acknowledged (C4). */
+  readonly acknowledgedCursor?: string | undefined;
   /** Number of unacknowledged events. */
   readonly pending: number;
 }

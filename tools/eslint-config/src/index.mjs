@@ -65,7 +65,7 @@ const CLASS_SELECTOR = {
 
 /** The lint rules of the workspace. Prettier owns the layout. */
 export const config = defineConfig(
-  globalIgnores(['**/dist/', '**/generated/', '**/recordings/']),
+  globalIgnores(['api/', '**/dist/', '**/generated/', '**/recordings/']),
   js.configs.recommended,
   tseslint.configs.strictTypeChecked,
   tseslint.configs.stylisticTypeChecked,

@@ -69,7 +69,7 @@ function runByAlone(each: Published): string[] {
 }
 
 it('every example in the documentation is run by a test', () => {
-  const pages = globSync('**/*.md', { cwd: ROOT, exclude: ['**/node_modules', '**/dist'] });
+  const pages = globSync('**/*.md', { cwd: ROOT, exclude: ['api', '**/node_modules', '**/dist'] });
   const counts = pages.flatMap((page) => {
     const path = join(ROOT, page);
     const run = inject('packages')

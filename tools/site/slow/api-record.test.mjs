@@ -31,6 +31,7 @@ it('a record has the public entries and the types they reach, and nothing else',
         export declare function open(clock: Clock): Hub;
         export declare class Hub {
           #private;
+          protected rewire(): Wiring;
           id: Id;
           /** @internal */
           wiring: Wiring;

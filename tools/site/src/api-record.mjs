@@ -106,6 +106,7 @@ function listStatements({ declarations = [] }) {
 function isHiddenMember(node) {
   if (!ts.isClassElement(node) && !ts.isTypeElement(node)) return false;
   if (node.name !== undefined && ts.isPrivateIdentifier(node.name)) return true;
+  if (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Protected) return true;
   return ts.getJSDocTags(node).some(({ tagName }) => tagName.text === 'internal');
 }
 

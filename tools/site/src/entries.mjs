@@ -3,15 +3,17 @@ import { join } from 'node:path';
 
 import ts from 'typescript';
 
+import { isInternal } from '../../eslint-config/src/layers.mjs';
 import { ROOT } from './pages.mjs';
-
-const INTERNAL = /^\.\/internal(?:\/|$)/;
 
 /** Returns name, declaration file and description of each public entry. */
 export function listEntries({ dir, packageJson }) {
-  if (packageJson.private || packageJson.name === '@aepkit/utils') return [];
+  if (packageJson.private) return [];
   return Object.entries(packageJson.exports ?? {})
-    .filter(([entry, target]) => target.types !== undefined && !INTERNAL.test(entry))
+    .filter(
+      ([entry, target]) =>
+        target.types !== undefined && !isInternal(packageJson.name + entry.slice(1)),
+    )
     .map(([entry, { types }]) => ({
       // Without the scope, the names fit into the navigation.
       name: packageJson.name.replace('@aepkit/', '') + entry.slice(1),

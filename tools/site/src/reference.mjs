@@ -23,6 +23,7 @@ export async function writeReference(folder, site) {
     readme: join(import.meta.dirname, 'reference.md'),
     navigationLinks: { Documentation: site.pathname },
     excludePrivate: true,
+    excludeProtected: true,
     excludeInternal: true,
     excludeExternals: true,
     disableSources: true,

@@ -7,7 +7,7 @@ export { SocketError } from './socket-error.js';
 export type { DecodedMessage } from '../decode-message.js';
 export type { ErrorFrame, Frame, HelloFrame, PingFrame, SubscribeFrame } from '../frame.js';
 export type { InvalidMessage, InvalidMessageCode } from '../invalid-message.js';
-export type { ClientHello, EndpointHello } from './client-socket.js';
+export type { ClientHello, EndpointHello, SocketFailure } from './client-socket.js';
 export type { SocketMessage } from './inbox.js';
 export type { OpenSocket, OpenSocketOptions } from './open-socket.js';
 export type {

@@ -1,7 +1,2 @@
 export { CLOSE_CODES } from '../close-codes.js';
-export {
-  ClientSocket,
-  SOCKET_LIMITS,
-  type SocketEvents,
-  type SocketFailure,
-} from './client-socket.js';
+export { ClientSocket, SOCKET_LIMITS, type SocketEvents } from './client-socket.js';

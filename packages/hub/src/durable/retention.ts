@@ -49,8 +49,8 @@ export class UnsetLimitError extends LogError<'limit-unset'> {
 /**
  * Returns the limit to open a log with. Call it before changing anything, and record the result.
  *
- * @throws {@link UnsetLimitError} if the option isn't set, and the log was kept under a limit above
- * the default, or `used` exceeds the default by over a tenth.
+ * @throws {@link LogError} `limit-unset` if the option isn't set, and the log was kept under a
+ * limit above the default, or `used` exceeds the default by over a tenth.
  * @example
  * ```ts
  * const limits = { given: options.retentionMs, fallback: DEFAULT_RETENTION_MS, recorded };
