@@ -39,3 +39,4 @@ export type {
   StateStore,
 } from './state.js';
 export { RouteError } from '@aepkit/utils/http';
+export type { RejectedRequest } from '@aepkit/utils/http';

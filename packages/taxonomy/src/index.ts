@@ -34,3 +34,4 @@ export type { StreamIssue, StreamIssueCode } from './stream/stream-issue.js';
 export type { StreamOptions } from './stream/stream-state.js';
 export type { Degraded, GatedLevel, PayloadSchema } from './table/nodes.js';
 export type { VendorPayloads } from './producer/event-types.js';
+export type { JsonObject, WireEvent } from '@aepkit/envelope';

@@ -5,7 +5,7 @@ import type { Identity } from '@aepkit/weida';
 import { toTarget } from './dial.js';
 import { weidaTransport } from './transport.js';
 
-export { ClientError } from '@aepkit/client/resume';
+export { ClientError, type RequestClient } from '@aepkit/client/resume';
 export { createIdentity, type Identity, loadIdentity } from '@aepkit/weida';
 
 /** Set a limit to `Infinity` to disable it. */
