@@ -10,7 +10,7 @@ export interface CorpusFile {
 }
 
 /** The location of the bundled corpus. */
-export const CORPUS_FOLDER: URL = new URL('../corpus/', import.meta.url);
+const CORPUS_FOLDER: URL = new URL('../corpus/', import.meta.url);
 
 /**
  * Reads every file in a corpus.

@@ -230,7 +230,12 @@ export const config = defineConfig(
     files: ['packages/{binding-mqtt,log-nats}/src/**'],
     rules: { 'aepkit/no-internal-imports': ['error', 'utils'] },
   },
-  { files: ['**/test/**'], rules: { 'aepkit/declared-inputs': 'error' } },
+  {
+    files: ['**/test/**'],
+    // turbo only runs the quick tests.
+    ignores: ['**/test/integration/**', 'tools/network/**'],
+    rules: { 'aepkit/declared-inputs': 'error' },
+  },
   {
     files: SCRIPTS,
     languageOptions: { globals: { ...globals.node, ...globals.browser } },

@@ -150,6 +150,13 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
     expect(newer.map(({ name }) => name)).toEqual([]);
   });
 
+  if (each.short === 'utils') {
+    it('README says that the package is internal', () => {
+      expect(readReadme(each)).toContain('is internal');
+    });
+    return;
+  }
+
   it('README says how to install the package and starts with a program', () => {
     const readme = readReadme(each);
     expect(findInstalledNames(readme)).toContain(each.name);
