@@ -1,4 +1,6 @@
-export { loadCorpus } from './load-corpus.js';
+export { aepkit } from './aepkit.js';
+export { checkCorpus } from './check-corpus.js';
+export { type CorpusFile, loadCorpus, readCorpus } from './load-corpus.js';
 export { isUnexpected, runCorpus } from './run-corpus.js';
 
 export type {
