@@ -106,6 +106,16 @@ export const TOLERATED: Readonly<Record<string, Excuse>> = {
     commitsOf(event).some(({ wasGone }) => wasGone),
   ),
 
+  // Memory keeps a resend of an evicted Event only for cursors. By position it's still evicted, so
+  // its marker waits for the session's next Event.
+  'resent after its eviction': forEvents(
+    ['still stored, but never delivered'],
+    ({ attempts }, { log, consumer }) =>
+      log === 'memory' &&
+      consumer.resumesBy === 'positions' &&
+      attempts.some(({ admission, wasGone }) => admission === 'late' && wasGone),
+  ),
+
   // A consumer knows its position, and a log knows where a session starts. Neither shows that an
   // Event is missing from the middle of a session, or from the end of an epoch.
   'hole between positions': forEvents(UNTOLD, (event, history) => {
