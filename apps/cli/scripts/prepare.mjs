@@ -23,13 +23,15 @@ export function findNode() {
 }
 
 /** Installs the dependencies, unless they're current. Rejects with pnpm's output. */
-export async function install() {
-  if (isInstalledByPnpm(ROOT, process.env)) return;
+export function install() {
+  const step = installStep(ROOT);
+  // Stamp it, because a nested `npm run` can't tell that pnpm started the script.
+  if (isInstalledByPnpm(ROOT, process.env)) return runUnlessCurrent(step, () => undefined);
   // Install everything. With `--filter`, pnpm 12.21 waits a minute before its first download.
   const command = `npx --yes --prefer-offline ${PNPM} install --frozen-lockfile`;
   // On Windows, `npx` is a `.cmd` file, which only a shell runs.
   const work = () => succeed(spawn(command, { ...QUIET, shell: true }));
-  await prepare(installStep(ROOT), 'Installing dependencies', work);
+  return prepare(step, 'Installing dependencies', work);
 }
 
 /** Builds every package without checking its types, unless the build is current. */
