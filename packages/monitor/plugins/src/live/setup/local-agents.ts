@@ -13,7 +13,7 @@ import {
 } from '@aepkit/emitter/internal/agent-key';
 import { DATA_FOLDER } from '@aepkit/history/storage';
 import { definePlugin, json } from '@aepkit/plugin';
-import { makeFolder, replaceFile } from '@aepkit/utils/files';
+import { makeFolder, replaceFile, resolveHookFolder } from '@aepkit/utils/files';
 
 import { hookFolders } from '../shared/hook-folders.js';
 
@@ -46,7 +46,8 @@ export const localAgentsPlugin = definePlugin({
     return {
       async start(url) {
         const key: AgentKey = { url: localUrl(url), token };
-        for (const folder of hookFolders(data, url)) {
+        // An emitter looks inside `AEP_DATA` even if that's the default data folder.
+        for (const folder of new Set([...hookFolders(data, url), resolveHookFolder(data)])) {
           try {
             makeFolder(folder);
             await replaceFile(agentKeyFile(folder), `${JSON.stringify(key)}\n`);

@@ -1,13 +1,15 @@
 import { existsSync } from 'node:fs';
 import { readFile, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 
+import { dataFolder } from '@aepkit/config/internal/folders';
 import { type AgentKey, createProof, PROOF_PATH } from '@aepkit/emitter/internal/agent-key';
 import { fakeService, startPlugins } from '@aepkit/endpoint/testing';
 import { DATA_FOLDER } from '@aepkit/history/storage';
 import { definePlugin, json } from '@aepkit/plugin';
 import { tempDir, watchLog } from '@aepkit/testkit';
 import { needs } from '@aepkit/testkit/system';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { localAgentsPlugin } from '../../../src/live/setup/local-agents.js';
 
@@ -71,6 +73,15 @@ it('the key file is private, and a collector removes only its own', async () => 
   expect((await readKey()).token).not.toBe(token);
   await second.close();
   expect(existsSync(file)).toBe(false);
+});
+
+it('a program finds the key if AEP_DATA names the default data folder', async () => {
+  await using dir = await tempDir();
+  // As on macOS and Windows, the default hook folder is then outside the data folder.
+  vi.stubEnv('XDG_DATA_HOME', dir.path);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await using _ = await startPlugins([fakeService(DATA_FOLDER, dataFolder()), localAgentsPlugin]);
+  expect(existsSync(join(dataFolder(), 'hook', 'agent-key'))).toBe(true);
 });
 
 it('a collector that cannot write the key says so, and runs', async () => {
