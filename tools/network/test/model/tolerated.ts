@@ -89,16 +89,16 @@ export const TOLERATED: Readonly<Record<string, Excuse>> = {
     ),
   ),
 
-  // An Event that was lost can be in a backup. Once that's restored, it comes after newer ones.
-  'brought back by a restore': forEvents(['delivered out of order'], (event, { undos }) =>
-    undos.some(
-      (loss) =>
-        loss.events.includes(event) &&
-        undos.some(
-          ({ cause, at, partedAt }) =>
-            cause === 'restore' && event.at < partedAt && partedAt < loss.at && loss.at < at,
-        ),
-    ),
+  // A lost or expired Event can be in a backup. Once that's restored, it comes after newer ones.
+  'brought back by a restore': forEvents(['delivered out of order'], (event, history) =>
+    history.undos.some(({ cause, at, partedAt }) => {
+      const wasStored = history.snapshots
+        .filter((snapshot) => snapshot.at > partedAt && snapshot.at < at)
+        .map(({ ids }) => ids.includes(event.id));
+      // The last of these snapshots is of the restored log.
+      const isBack = wasStored.includes(false) && wasStored.at(-1) === true;
+      return cause === 'restore' && event.at < partedAt && isBack;
+    }),
   ),
 
   // A log only recognizes the Events that it still has.
