@@ -75,7 +75,7 @@ it('the key file is private, and a collector removes only its own', async () => 
   expect(existsSync(file)).toBe(false);
 });
 
-it('a program finds the key if AEP_DATA names the default data folder', async () => {
+it('the key is written to the data folder, even if that is the default one', async () => {
   await using dir = await tempDir();
   // As on macOS and Windows, the default hook folder is then outside the data folder.
   vi.stubEnv('XDG_DATA_HOME', dir.path);
