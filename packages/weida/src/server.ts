@@ -110,7 +110,10 @@ export class Server implements AsyncDisposable {
     cleanups.push(
       this.endpoints.add(path, {
         pattern: 'puller',
-        onTransfer: (transfer) => inbox.add(transfer),
+        onTransfer(transfer) {
+          transfer.stream.hasPuller = true;
+          inbox.add(transfer);
+        },
         onClose: () => inbox.end(),
       }),
     );

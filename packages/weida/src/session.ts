@@ -30,7 +30,7 @@ import { encodeHead } from './payload.js';
 import { Reports } from './reports.js';
 import type { Link } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
-import { Semaphore } from './waiting.js';
+import { peerTimeout, Semaphore } from './waiting.js';
 
 /** How long a message waits for its predecessors, which never arrive if they were dropped. */
 const REORDER_WAIT_MS = 1000;
@@ -95,7 +95,7 @@ export class Session {
     this.ready.catch(noop);
     this.#handler = handler;
     this.#headerSlots = new Semaphore(settings.maxHeaderStreams);
-    this.#cancelHelloTimer = after(systemTimers, settings.helloTimeoutMs, () => {
+    this.#cancelHelloTimer = peerTimeout(settings.helloTimeoutMs, () => {
       link.close(
         new WeidaError(
           'negotiation-failed',

@@ -2,6 +2,28 @@ import { after, systemTimers } from '@aepkit/utils';
 
 import { WeidaError } from './errors.js';
 
+/**
+ * Starts a timeout for something that the peer has to send, and returns a function that cancels it.
+ * If the application has blocked the event loop, timers fire before sockets are read, so this one
+ * lets us read first.
+ */
+export function peerTimeout(ms: number, callback: () => void): () => void {
+  let immediate: NodeJS.Immediate | undefined;
+  const cancelTimer = after(systemTimers, ms, () => {
+    immediate = setImmediate(callback);
+  });
+  return () => {
+    cancelTimer();
+    clearImmediate(immediate);
+  };
+}
+
+/** Returns a function that says how many of the given milliseconds are left. */
+export function countdown(ms: number): () => number {
+  const deadline = performance.now() + ms;
+  return () => Math.max(0, Math.ceil(deadline - performance.now()));
+}
+
 /** A counting semaphore that serves waiters in FIFO order. */
 export class Semaphore {
   readonly #waiters = new Set<() => void>();
@@ -81,6 +103,47 @@ export class Condition {
       };
       this.#checks.push(check);
     });
+  }
+}
+
+/** Counts unfinished tasks, so that a shutdown can wait for them. */
+export class WaitGroup {
+  readonly #changed = new Condition();
+  #startedCount = 0;
+  #doneCount = 0;
+
+  get isEmpty(): boolean {
+    return this.#doneCount >= this.#startedCount;
+  }
+
+  add(): void {
+    this.#startedCount++;
+  }
+
+  done(): void {
+    this.#doneCount++;
+    this.#changed.notify();
+  }
+
+  /** Gives up on the unfinished tasks. Add no more after this. */
+  abandon(): void {
+    this.#startedCount = 0;
+    this.#changed.notify();
+  }
+
+  /** Resolves to true once no task is left, or to false on timeout. */
+  wait(timeoutMs?: number): Promise<boolean> {
+    return this.#changed.until(() => this.isEmpty, timeoutMs);
+  }
+
+  /** Like `wait`, but each finished task restarts the timeout. */
+  async waitWhileProgressing(timeoutMs: number): Promise<boolean> {
+    while (!this.isEmpty) {
+      const doneCount = this.#doneCount;
+      const hasProgressed = (): boolean => this.isEmpty || this.#doneCount > doneCount;
+      if (!(await this.#changed.until(hasProgressed, timeoutMs))) return false;
+    }
+    return true;
   }
 }
 

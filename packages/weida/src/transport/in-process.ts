@@ -53,6 +53,8 @@ export function connectInProcess(name: string, settings: Settings): Promise<Link
 /** One end of a connection. The client's end creates the server's. */
 class MemoryLink extends Link {
   readonly other: MemoryLink;
+  /** Nothing is ever in transit. */
+  protected override readonly graceMs: number = 0;
   readonly #server: MemoryServer;
   /** Receives the peer's HELLO. */
   readonly #control = new MemoryStream('control', Infinity);
@@ -90,9 +92,7 @@ class MemoryLink extends Link {
 
   protected disconnect(reason: WeidaError): void {
     this.#control.abort(reason);
-    if (this.other.endReason === undefined) {
-      this.other.close(fromWire('application', toApplicationCode(reason)));
-    }
+    this.other.end(fromWire('application', toApplicationCode(reason)));
   }
 
   /** Creates a stream, hands one end to the peer and returns the other. */

@@ -17,7 +17,7 @@ export interface LocalCredentials {
 export interface LocalGroup {
   readonly token: Uint8Array;
   readonly credentials: LocalCredentials;
-  /** False once the control connection has ended (NOTE-20). */
+  /** False once the client has left, and the connections it had opened were read (NOTE-20). */
   readonly live: boolean;
 }
 
