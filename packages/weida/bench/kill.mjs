@@ -95,7 +95,7 @@ const PROGRAMS = {
       );
     },
     async receiver() {
-      for await (const delivery of consume(connect(address), '/x')) {
+      for await (const delivery of consume(connect(address), '/x', { credit: 32 })) {
         await receive(delivery, delivery.attempt > 1 ? 'redelivered' : 'received');
         if (Math.random() < 20 / total) {
           log('died');

@@ -60,7 +60,7 @@ describe.each(TRANSPORTS)('queues over %s', (transport) => {
 
   it('queue gives each message to one matching consumer, in turn [W-371, W-383]', async () => {
     const { peer } = await withQueue(transport);
-    const consumers = ['a', '#', 'b'].map((filter) => consume(peer, '/q', { filter }));
+    const consumers = ['a', '#', 'b'].map((filter) => consume(peer, '/q', { filter, credit: 2 }));
     for (const { ready } of consumers) await ready;
     const seen = consumers.map(collect);
     for (let i = 0; i < 4; i++) await peer.push('/q', i, { topic: 'a' });
@@ -71,7 +71,7 @@ describe.each(TRANSPORTS)('queues over %s', (transport) => {
   it('released or abandoned message is delivered again after the others, with its attempt [W-244, W-245, W-246]', async () => {
     const { peer } = await withQueue(transport);
     for (const text of ['a', 'b']) await peer.request('/q', text);
-    const consumer = consume(peer, '/q', { credit: 1 });
+    const consumer = consume(peer, '/q');
     await (await take(consumer)).release();
     const second = await take(consumer);
     expect([await second.text(), second.header.deliveryAttempt, await second.processed()]).toEqual([
@@ -93,7 +93,7 @@ describe.each(TRANSPORTS)('queues over %s', (transport) => {
   it('consumer settles large messages, read or not, with more credit than streams', async () => {
     const { peer, client, stats } = await withQueue(transport);
     for (let i = 0; i < 12; i++) await peer.request('/q', Buffer.alloc(500_000));
-    const consumer = consume(client({ maxLocalStreams: 4 }), '/q');
+    const consumer = consume(client({ maxLocalStreams: 4 }), '/q', { credit: 32 });
     for (let i = 0; i < 12; i++) {
       const delivery = await take(consumer);
       if (i % 3 === 0) expect((await delivery.bytes()).length).toBe(500_000);
@@ -107,7 +107,7 @@ describe.each(TRANSPORTS)('queues over %s', (transport) => {
     const { peer, stats } = await withQueue(transport, { redeliveryDelayMs: undefined });
     const advance = stopTimers();
     await peer.request('/q', 'a');
-    const consumer = consume(peer, '/q');
+    const consumer = consume(peer, '/q', { credit: 2 });
     await (await take(consumer)).release();
     await peer.request('/q', 'b');
     expect(await textOf(take(consumer))).toBe('b');
@@ -139,7 +139,7 @@ describe.each(TRANSPORTS)('queues over %s', (transport) => {
       report: { levels: [5, 2, 16, 3, 4, 2], onRecord: (record) => records.push(record) },
     });
     await until(() => records.length);
-    const consumer = consume(peer, '/q');
+    const consumer = consume(peer, '/q', { credit: 2 });
     await take(consumer);
     const delivery = await take(consumer);
     delivery.report(3, 3);
@@ -152,6 +152,67 @@ describe.each(TRANSPORTS)('queues over %s', (transport) => {
       { level: 16, offset: 1 },
       { level: 5, offset: 3 },
     ]);
+  });
+});
+
+describe.each(TRANSPORTS)('workers over %s', (transport) => {
+  async function withJobs(count: number, options?: QueueOptions) {
+    const queue = await withQueue(transport, options);
+    for (let id = 0; id < count; id++) await queue.peer.request('/q', id);
+    return { ...queue, worker: queue.client() };
+  }
+
+  it('worker that fails costs only its own job an attempt', async () => {
+    const { worker, stats } = await withJobs(5, { maxAttempts: 1, deadLetters: '/dead' });
+    const jobs = consume(worker, '/q');
+    await take(jobs);
+    jobs.close();
+    await until(() => stats().unsettled === 0);
+    expect([stats().waiting, stats('/dead').waiting]).toEqual([4, 1]);
+  });
+
+  it('worker gets no further job until its loop asks for one', async () => {
+    const { worker, stats } = await withJobs(2);
+    stopTimers();
+    const jobs = consume(worker, '/q');
+    await (await take(jobs)).processed();
+    await settle();
+    expect(stats()).toMatchObject({ waiting: 1, unsettled: 0 });
+    expect(await textOf(take(jobs))).toBe('1');
+  });
+
+  it.each(['signal', 'drain', 'close'] as const)(
+    'worker that stops by %s lets its running jobs make calls and settle, and starts no other',
+    async (method) => {
+      const { peer, worker, stats } = await withJobs(3);
+      const advance = stopTimers();
+      const stopping = new AbortController();
+      const jobs = consume(worker, '/q', { credit: 8, signal: stopping.signal });
+      const running = [await take(jobs), await take(jobs)];
+      await settle();
+      const stopped = method === 'signal' ? stopping.abort() : worker[method]();
+      expect((await jobs.next()).done).toBe(true);
+      for (const job of running) {
+        await advance(4000);
+        expect(await textOf(worker.request('/echo', 'result'))).toBe('result');
+        expect(await job.processed()).toBe(true);
+      }
+      expect(await stopped).not.toBe(false);
+      await until(() => stats().unsettled === 0);
+      expect([stats().waiting, (await take(consume(peer, '/q'))).attempt]).toEqual([1, 2]);
+    },
+  );
+
+  it('worker gives up on a hung job at the timeout of drain, and at once if its loop is left', async () => {
+    const { peer, worker, stats } = await withJobs(2);
+    const advance = stopTimers();
+    const left = consume(peer, '/q');
+    await Promise.all([take(left), take(consume(worker, '/q'))]);
+    const [closed, drained] = [peer.close(), worker.drain(5000)];
+    await left.return!();
+    await closed;
+    await advance(5000);
+    expect([await drained, stats().waiting]).toEqual([false, 2]);
   });
 });
 

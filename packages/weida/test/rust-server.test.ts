@@ -127,6 +127,7 @@ describe('a server that behaves like the Rust one', () => {
     parked[0]!.socket.end(whole(header, 'job'));
     const delivery = await take(consumer);
     expect([await delivery.text(), await delivery.processed()]).toEqual(['job', true]);
+    void consumer.next();
     await settle();
     expect(received.map(({ frame }) => frame)).toMatchObject([
       { kind: 'SUBSCRIBE' },
