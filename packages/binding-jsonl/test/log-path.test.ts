@@ -1,16 +1,20 @@
+import { join, sep } from 'node:path';
+
 import { describe, expect, it } from 'vitest';
 
 import { AGENT_LOG_NAME, encodeName, LOG_EXTENSION, logPath } from '../src/file-names.js';
 
 describe('logPath', () => {
   it('logPath returns a folder per agent and a file per session [B-015]', () => {
-    expect(logPath('/r', { agent: 'claude', session: 's1' })).toBe('/r/claude/s1.jsonl');
+    expect(logPath('/r', { agent: 'claude', session: 's1' })).toBe(join('/r/claude/s1.jsonl'));
   });
 
   it('logPath uses a file name for Events without a session that no session can have', () => {
-    expect(logPath('/r', { agent: 'claude' })).toBe('/r/claude/%agent.jsonl');
+    expect(logPath('/r', { agent: 'claude' })).toBe(join('/r/claude/%agent.jsonl'));
     expect(encodeName('%agent') + LOG_EXTENSION).not.toBe(AGENT_LOG_NAME);
-    expect(logPath('/r', { agent: 'claude', session: '%agent' })).toBe('/r/claude/%25agent.jsonl');
+    expect(logPath('/r', { agent: 'claude', session: '%agent' })).toBe(
+      join('/r/claude/%25agent.jsonl'),
+    );
   });
 
   it('logPath stays below the root for any agent and session [B-207]', () => {
@@ -27,7 +31,7 @@ describe('logPath', () => {
       'c:',
     ];
     const paths = hostile.flatMap((agent) =>
-      hostile.map((session) => logPath('/r', { agent, session })),
+      hostile.map((session) => logPath('/r', { agent, session }).replaceAll(sep, '/')),
     );
     expect(new Set(paths).size).toBe(hostile.length ** 2);
     for (const path of paths) expect(path).toMatch(/^\/r\/[^/\0\\]+\/[^/\0\\]+\.jsonl$/);

@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 
 import type { Replayed, ReplayFrom } from '@aepkit/hub';
+import { needs } from '@aepkit/testkit/system';
 import { replayRemaining } from '@aepkit/hub/internal';
 import { withResolvers } from '@aepkit/utils';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -98,6 +99,7 @@ it('a session is found after a restart without scanning the log, alone or with o
 });
 
 it('a start reads the index instead of the Events, and keeps it private', async () => {
+  needs('file modes');
   const { open, folder, indexFiles } = await spread();
   const [scans, fileScans] = [countScans(), countFileScans()];
   await open(UNCACHED);
