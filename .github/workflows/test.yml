@@ -67,7 +67,7 @@ jobs:
       - run: npm test
       - run: npm run test:integration
         if: ${{ !cancelled() }}
-      - name: Use the packed command for a day
+      - name: Use the packed command for a day, and check the protections of Windows pipes
         if: ${{ !cancelled() && runner.os != 'Linux' }}
         run: npm run test:smoke
       - name: Install the service twice, stop it, and remove it

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { WeidaError } from '../src/index.js';
 import { resolveSettings } from '../src/options.js';
 import { Session } from '../src/session.js';
-import { connectUnix } from '../src/transport/unix-client.js';
+import { connectUnix } from '../src/transport/unix.js';
 import { pair } from './support.js';
 
 it('stops waiting for reverse sockets if the link ends before any can open', async () => {

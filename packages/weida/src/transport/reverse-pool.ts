@@ -5,11 +5,11 @@ import { backgroundTimers, delay } from '@aepkit/utils';
 import { noop, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { Condition, Semaphore } from '../waiting.js';
+import type { Connection } from './local-handshake.js';
 import { endOfBurst, nextReplacementTick } from './pacing.js';
 import { ReservedSlots } from './reserved-slots.js';
 import type { SocketStream } from './socket-stream.js';
 import { writeNow } from './system-calls.js';
-import type { Connection } from './unix-connection.js';
 
 const PARK_RETRY_MS = 50;
 

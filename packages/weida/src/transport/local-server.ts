@@ -1,10 +1,8 @@
-// Unix sockets aren't multiplexed, so each client opens a group of them, tied together by a secret
-// token (weida §2.1). unix-client.ts describes the `control`, `transfer` and `reverse` roles.
+// Sockets and pipes aren't multiplexed, so each client opens a group of them, tied together by a
+// secret token (weida §2.1). local-client.ts describes their roles.
 import { randomBytes } from 'node:crypto';
-import { createServer, type Socket } from 'node:net';
-import { setImmediate } from 'node:timers/promises';
+import type { Socket } from 'node:net';
 
-import { checkInteger } from '@aepkit/utils';
 import { APPLICATION_CODE } from '@aepkit/weida-codec';
 import {
   decodeLocalPreamble,
@@ -16,47 +14,26 @@ import {
 import { toApplicationCode, toWeidaError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { type Cancellation, peerTimeout, Semaphore } from '../waiting.js';
-import { Link, type LinkHandler, type StopListening, type UnixPeer } from './link.js';
+import { Link, type LinkHandler, type LocalPeer } from './link.js';
 import { belongsToGroup, type LocalCredentials, type LocalGroup } from './local-group.js';
 import { OpenQueue } from './open-queue.js';
 import { endOfBurst } from './pacing.js';
 import { ReservedSlots } from './reserved-slots.js';
-import { BACKLOG, bindSocketFile } from './socket-file.js';
 import { EMPTY, onPeerGone, SocketStream, toWire } from './socket-stream.js';
 import type { Stream } from './stream.js';
-import { type Identify, loadIdentify } from './system-calls.js';
+import type { Identify } from './system-calls.js';
 
 /** How many sockets may be waiting for their preamble or a slot, per allowed connection. */
 const PENDING_PER_CONNECTION = 4;
 const MIN_PENDING = 256;
 
-/** Listens at a Unix socket, and groups its connections into one link per peer (weida §2.1). */
-export async function listenUnix(
-  path: string,
-  settings: Settings,
-  onLink: (link: Link) => void,
-): Promise<StopListening> {
-  const mode = checkInteger('socketMode', settings.options.socketMode ?? 0o600, 0, 0o777);
-  const acceptor = new Acceptor(await loadIdentify(), settings, onLink);
-  // The low high-water mark keeps Node.js from reading ahead on a paused socket.
-  const server = createServer({ allowHalfOpen: true, highWaterMark: 1 }, (socket) =>
-    acceptor.accept(socket),
-  );
-  const removeFile = await bindSocketFile(server, path, mode);
-  server.on('error', (cause) =>
-    settings.options.onError?.(
-      new WeidaError(
-        'limit-exceeded',
-        `cannot accept a connection: ${cause.message}. Raise ulimit -n`,
-        { cause },
-      ),
-    ),
-  );
-  return async () => {
-    removeFile();
-    await acceptor.finish();
-    server.close();
-  };
+/** What a server needs from Unix sockets or Windows pipes. */
+interface LocalListener {
+  readonly identify: Identify;
+  /** Resolves once the connections that have sent something by now were accepted and read. */
+  readonly readBacklog: () => Promise<void>;
+  /** Set if the transport has only this framing. Otherwise, each stream's first byte tells. */
+  readonly framing?: 'chunks';
 }
 
 /** A socket that does not belong to a link yet. */
@@ -73,9 +50,14 @@ interface PendingSocket {
 /** Groups are looked up by a token's first six bytes, then compared in full in constant time. */
 const groupKey = (token: Uint8Array): number => Buffer.from(token).readUIntBE(0, 6);
 
+const credentialsOf = (peer: LocalPeer): LocalCredentials => ({
+  user: peer.sid ?? peer.uid,
+  pid: peer.pid,
+});
+
 /** Reads the preamble of each new socket, checks its sender, and passes it to its link. */
-class Acceptor {
-  readonly #identify: Identify;
+export class Acceptor {
+  readonly #listener: LocalListener;
   readonly #settings: Settings;
   readonly #onLink: (link: Link) => void;
   /** Limits the links to `maxConnections`. */
@@ -83,17 +65,15 @@ class Acceptor {
   readonly #links = new Map<number, ServerLink>();
   /** Oldest first. */
   readonly #pendingSockets = new Set<PendingSocket>();
-  #acceptedCount = 0;
 
-  constructor(identify: Identify, settings: Settings, onLink: (link: Link) => void) {
-    this.#identify = identify;
+  constructor(listener: LocalListener, settings: Settings, onLink: (link: Link) => void) {
+    this.#listener = listener;
     this.#settings = settings;
     this.#onLink = onLink;
     this.#slots = new Semaphore(settings.maxConnections);
   }
 
   accept(socket: Socket): void {
-    this.#acceptedCount++;
     this.#makeRoom();
 
     const pending: PendingSocket = {
@@ -121,21 +101,9 @@ class Acceptor {
 
   /** Reads the backlog, and drops the pending sockets that carry no message. */
   async finish(): Promise<void> {
-    await this.#readBacklog();
+    await this.#listener.readBacklog();
     for (const pending of this.#pendingSockets) {
       if (pending.role !== 'transfer') this.#drop(pending);
-    }
-  }
-
-  /** Resolves once we've read the connections that the kernel now holds for us. */
-  async #readBacklog(): Promise<void> {
-    // Other clients may keep connecting, but they queue behind those.
-    const maxCount = this.#acceptedCount + BACKLOG;
-    for (let lastCount = -1; lastCount !== this.#acceptedCount && lastCount <= maxCount;) {
-      lastCount = this.#acceptedCount;
-      // One tick accepts a connection, and the next one reads it.
-      await setImmediate();
-      await setImmediate();
     }
   }
 
@@ -151,7 +119,7 @@ class Acceptor {
   }
 
   #route(pending: PendingSocket, preamble: LocalPreamble): void {
-    const identity = this.#identify(pending.socket);
+    const identity = this.#listener.identify(pending.socket);
     if (identity === undefined) {
       throw new WeidaError(
         'rejected',
@@ -164,7 +132,7 @@ class Acceptor {
     }
 
     const link = this.#links.get(groupKey(preamble.token));
-    const credentials = { user: identity.uid, pid: identity.pid };
+    const credentials = credentialsOf(identity);
     if (link !== undefined && belongsToGroup(preamble.token, credentials, link)) {
       if (preamble.role === 'transfer') {
         // Its sender may already consider it delivered, so only `#makeRoom` limits its wait.
@@ -177,7 +145,7 @@ class Acceptor {
       // Probably parked by a subscriber that just left, so nothing is lost.
       this.#drop(pending);
     } else {
-      const message = `closed a connection of user ${identity.uid}: its token has expired or belongs to another process`;
+      const message = `closed a connection of user ${credentials.user}: its token has expired or belongs to another process`;
       this.#drop(pending, new WeidaError('rejected', message));
     }
   }
@@ -196,10 +164,10 @@ class Acceptor {
     });
   }
 
-  #addLink(pending: PendingSocket, identity: UnixPeer): void {
+  #addLink(pending: PendingSocket, identity: LocalPeer): void {
     // Nothing may be read before the link has started.
     pending.socket.pause();
-    const link = new ServerLink(pending, this.#settings, identity, () => this.#readBacklog());
+    const link = new ServerLink(pending, this.#settings, identity, this.#listener);
     this.#links.set(groupKey(link.token), link);
     void link.closed().then(() => {
       this.#links.delete(groupKey(link.token));
@@ -230,12 +198,12 @@ class Acceptor {
 
   #drop(pending: PendingSocket, error?: WeidaError): void {
     if (!this.#pendingSockets.delete(pending)) return;
-    const { socket, rest, role } = pending;
+    const { socket, rest, role = 'transfer' } = pending;
     pending.cancelTimer();
     pending.stopWaiting?.();
-    // A silent close would look like success, so send a reset if the stream is chunked (first byte
-    // 0).
-    if (role === 'transfer' && rest[0] === 0 && socket.writable) {
+    // A silent close would look like success, so reset whatever may be a transfer in chunks.
+    const isChunked = this.#listener.framing === 'chunks' || rest[0] === 0;
+    if (role === 'transfer' && isChunked && socket.writable) {
       const code = error === undefined ? APPLICATION_CODE.shutdown : toApplicationCode(error);
       socket.write(encodePipeChunk({ type: 'reset', code }));
     }
@@ -257,7 +225,7 @@ class ServerLink extends Link implements LocalGroup {
   live = true;
   readonly reverseSlots = new ReservedSlots(this.slots, this.settings.maxParkedReverse);
   readonly #control: PendingSocket;
-  readonly #readBacklog: () => Promise<void>;
+  readonly #listener: LocalListener;
   readonly #helloStream: SocketStream;
   readonly #parked = new Set<Socket>();
   readonly #openQueue = new OpenQueue();
@@ -275,14 +243,14 @@ class ServerLink extends Link implements LocalGroup {
   constructor(
     control: PendingSocket,
     settings: Settings,
-    identity: UnixPeer,
-    readBacklog: () => Promise<void>,
+    identity: LocalPeer,
+    listener: LocalListener,
   ) {
     super(settings, identity);
-    this.#readBacklog = readBacklog;
-    this.credentials = { user: identity.uid, pid: identity.pid };
+    this.#listener = listener;
+    this.credentials = credentialsOf(identity);
     this.#control = control;
-    this.#helloStream = new SocketStream(control.socket, 'control', settings);
+    this.#helloStream = new SocketStream(control.socket, 'control', settings, listener.framing);
   }
 
   get canOpen(): boolean {
@@ -309,7 +277,7 @@ class ServerLink extends Link implements LocalGroup {
     // The protocol has no goodbye, so a client that dies looks like one that leaves. Neither is an
     // error.
     const reason = new WeidaError('shutdown');
-    await this.#readBacklog();
+    await this.#listener.readBacklog();
     this.disconnect(reason);
     this.startGrace(reason);
     // Queue behind the transfers that are waiting for a slot.
@@ -322,7 +290,7 @@ class ServerLink extends Link implements LocalGroup {
   add(pending: PendingSocket): void {
     this.#hasTransfers = true;
     const stream = this.releaseSlotOnClose(
-      new SocketStream(pending.socket, 'transfer', this.settings),
+      new SocketStream(pending.socket, 'transfer', this.settings, this.#listener.framing),
     );
     if (this.endReason === undefined) {
       pipeToStream(stream, pending);

@@ -1,4 +1,4 @@
-// Unix sockets aren't multiplexed, so a client opens several (weida §2.1). Each starts with a
+// Sockets and pipes aren't multiplexed, so a client opens several (weida §2.1). Each starts with a
 // preamble that gives its role:
 //
 // - `control`: opened first, and kept for the life of the link. The server sends a secret token,
@@ -13,22 +13,12 @@ import { toWeidaError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import type { Cancellation } from '../waiting.js';
 import { Link, type LinkHandler } from './link.js';
+import { type Connection, type HandshakeResult, startHandshake } from './local-handshake.js';
 import { ReversePool } from './reverse-pool.js';
 import { EMPTY, type Framing, SocketStream } from './socket-stream.js';
 import type { Stream } from './stream.js';
-import { loadIdentify } from './system-calls.js';
-import { type Connection, openSocket } from './unix-connection.js';
-import { type HandshakeResult, startHandshake } from './unix-handshake.js';
 
-/** Opens the control connection to a Unix socket (weida §2.1). */
-export async function connectUnix(path: string, settings: Settings): Promise<Link> {
-  const identify = await loadIdentify();
-  const control = await openSocket(path, identify, settings.options.serverUid);
-  // Check each further connection too, because another user could replace the socket file.
-  return new ClientLink(control, () => openSocket(path, identify, control.identity.uid), settings);
-}
-
-class ClientLink extends Link {
+export class ClientLink extends Link {
   /** Only servers use `tryOpen`. A client uses `open`. */
   readonly canOpen = false;
   #control: Connection;
@@ -71,6 +61,15 @@ class ClientLink extends Link {
   }
 
   async #redial(hello: Uint8Array): Promise<void> {
+    if (this.#control.framing !== undefined) {
+      this.end(
+        new WeidaError(
+          'protocol-violation',
+          'the server must send chunks on a pipe. Check that it speaks weida 0',
+        ),
+      );
+      return;
+    }
     this.#control.socket.destroy();
     try {
       this.#control = await this.#openSocket();

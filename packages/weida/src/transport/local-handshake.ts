@@ -1,7 +1,18 @@
+import type { Socket } from 'node:net';
+
 import { encodeLocalPreamble, GROUP_TOKEN_BYTES } from '@aepkit/weida-codec/local';
 
+import type { LocalPeer } from './link.js';
 import { detectFraming, type Framing, onPeerGone, toWire } from './socket-stream.js';
-import type { Connection } from './unix-connection.js';
+
+/** A client's open socket or pipe. Its owner must set `onBytes` in the same tick. */
+export interface Connection {
+  readonly socket: Socket;
+  readonly identity: LocalPeer;
+  /** Set if the transport has only this framing, because it has no half-close. */
+  readonly framing?: 'chunks';
+  onBytes?: (bytes: Buffer) => void;
+}
 
 export interface HandshakeResult {
   readonly token: Uint8Array;
@@ -25,6 +36,7 @@ interface HandshakeOptions {
 /** Reads the group token from a control connection, and sends HELLO in the server's framing. */
 export function startHandshake(control: Connection, options: HandshakeOptions): void {
   const { socket } = control;
+  const canHalfClose = control.framing === undefined;
   let state: 'pending' | 'established' | 'abandoned' = 'pending';
   let buffer = Buffer.alloc(0);
   let sentFraming: Framing | undefined;
@@ -42,7 +54,7 @@ export function startHandshake(control: Connection, options: HandshakeOptions): 
     const helloBytes = buffer.subarray(GROUP_TOKEN_BYTES);
     const serverFraming = helloBytes.length === 0 ? undefined : detectFraming(helloBytes);
     if (sentFraming === undefined) {
-      sentFraming = serverFraming ?? options.defaultFraming;
+      sentFraming = control.framing ?? serverFraming ?? options.defaultFraming;
       // No FIN, although weida §2.2 asks for one: the Rust server would end the link (NOTE-20).
       socket.write(toWire(sentFraming, [options.hello], 'more'));
     }
@@ -56,11 +68,11 @@ export function startHandshake(control: Connection, options: HandshakeOptions): 
 
   function onHangUp(): void {
     // A plain server that reads our HELLO first hangs up when it sees chunks.
-    if (sentFraming === 'chunks' && state !== 'established') abandon();
+    if (canHalfClose && sentFraming === 'chunks' && state !== 'established') abandon();
     else options.onDisconnect();
   }
 
   control.onBytes = onBytes;
-  onPeerGone(socket, () => state === 'established', onHangUp);
+  onPeerGone(socket, () => canHalfClose && state === 'established', onHangUp);
   socket.write(encodeLocalPreamble({ role: 'control' }));
 }
