@@ -25,13 +25,18 @@ const MAX_REQUEST_BYTES = 1_048_576;
  * few slow readers would stall all the others.
  */
 export function weidaTransport(target: Target): Transport {
-  const sender = dial(target);
+  let sender = dial(target);
   return {
     async post(lines, signal) {
       const options = { signal, timeoutMs: Infinity, contentType: 'application/x-ndjson' };
       try {
         return await readReply(await sender.request('/events', `${lines.join('\n')}\n`, options));
       } catch (error) {
+        // After a timeout the connection may be dead, so the retry gets a new one.
+        if (signal.aborted) {
+          void sender.drain(0);
+          sender = dial(target);
+        }
         throw toFatalError(error, target) ?? error;
       }
     },

@@ -39,6 +39,25 @@ export interface RetryLimits {
   readonly maxRetryMs?: number;
 }
 
+/** When a client's `send` gives up by default, on every transport. */
+export const SEND_LIMITS = {
+  /**
+   * How many attempts in a row may fail before `send` rejects.
+   * @defaultValue 8
+   */
+  maxAttempts: 8,
+  /**
+   * How long `send` keeps retrying after the first of those failures, in milliseconds.
+   * @defaultValue 60_000
+   */
+  maxRetryMs: 60_000,
+  /**
+   * How long the endpoint has to respond, in milliseconds. After that, the connection is replaced.
+   * @defaultValue 30_000
+   */
+  requestTimeoutMs: 30_000,
+};
+
 /**
  * The retry policy that all uploaders share: exponential backoff with jitter, never sooner than
  * `Retry-After` (up to five minutes), and bisection to find a rejected Event.

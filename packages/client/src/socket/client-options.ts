@@ -18,6 +18,7 @@ import { type Address, type AddressLookup, resolveTarget } from '../address.js';
 import type { ClientOptions } from '../client.js';
 import type { BatchOptions } from '../resume/batch-uploader.js';
 import type { Closed, Rejected, ResumeItem } from '../resume/items.js';
+import { SEND_LIMITS } from '../resume/retry-policy.js';
 import { routeUrl } from '../route-url.js';
 
 /**
@@ -27,7 +28,7 @@ import { routeUrl } from '../route-url.js';
  *   `shutdown`.
  * - `cut`: the connection was lost.
  * - `no-response`: it could not be opened, or there was no `hello` in time.
- * - `silent`: nothing arrived for `idleTimeoutMs`.
+ * - `silent`: nothing arrived for `idleTimeoutMs`, or no response within `requestTimeoutMs`.
  * - `unavailable`: the endpoint responded with 408, 425, 429, 5xx, or close code 1013.
  * - `protocol`: one side violated AEP-0003, for example with a binary message.
  * - `overrun`: Events arrived faster than you read them, and the socket cannot be paused. The
@@ -44,11 +45,6 @@ export type SocketStatus =
   { readonly type: 'open'; readonly endpoint: EndpointHello } | Closed<ClosedReason> | Rejected;
 
 const CLIENT_LIMITS = {
-  /**
-   * Timeout for a `roster` request, in milliseconds.
-   * @defaultValue 10_000
-   */
-  requestTimeoutMs: 10_000,
   /**
    * Maximum bytes of unread Events per subscription, including 512 bytes of overhead for each.
    * @defaultValue 16 MiB
@@ -71,7 +67,11 @@ const CLIENT_LIMITS = {
   maxEventBytes: 1_048_576,
 };
 
-const LIMITS: typeof SOCKET_LIMITS & typeof CLIENT_LIMITS = { ...SOCKET_LIMITS, ...CLIENT_LIMITS };
+const LIMITS: typeof SOCKET_LIMITS & typeof SEND_LIMITS & typeof CLIENT_LIMITS = {
+  ...SOCKET_LIMITS,
+  ...SEND_LIMITS,
+  ...CLIENT_LIMITS,
+};
 
 /** Never log `url`: it contains the token if `tokenIn` is `query`. */
 export interface SocketTarget {
@@ -84,16 +84,6 @@ export interface SocketTarget {
 /** Set a limit to `Infinity` to disable it. */
 export interface SocketClientOptions
   extends ClientOptions, Pick<BatchOptions, 'onRetry'>, Optional<typeof LIMITS> {
-  /**
-   * Maximum number of connections that one `send` tries.
-   * @defaultValue Infinity
-   */
-  readonly maxAttempts?: number | undefined;
-  /**
-   * How long one `send` keeps retrying, in milliseconds.
-   * @defaultValue Infinity
-   */
-  readonly maxRetryMs?: number | undefined;
   /**
    * How to send the token. `header` uses `Authorization: Bearer`, which needs a WebSocket that
    * supports headers, such as `ws`. `query` puts `access_token` in the URL, which is the only
@@ -139,7 +129,7 @@ export interface SocketClientOptions
 
 export type SocketClientSettings = SocketClientOptions &
   typeof LIMITS &
-  Resolved<Pick<SocketClientOptions, 'role' | 'versions' | 'maxAttempts' | 'maxRetryMs'>> & {
+  Resolved<Pick<SocketClientOptions, 'role' | 'versions'>> & {
     readonly target: SocketTarget | (() => Promise<SocketTarget>);
     readonly timers: Timers;
   };
@@ -157,7 +147,7 @@ export function resolveClientOptions(
     'onStatus',
   ]);
   const { versions = SUPPORTED_VERSIONS } = options;
-  const limits = resolveLimits(options, { ...LIMITS, maxAttempts: Infinity, maxRetryMs: Infinity });
+  const limits = resolveLimits(options, LIMITS);
   const role = resolveRole(options);
   if (versions.length === 0) throw new RangeError('versions must not be empty');
   if (limits.pingIntervalMs > limits.idleTimeoutMs) {

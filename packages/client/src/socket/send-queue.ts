@@ -2,6 +2,7 @@ import type { ErrorFrame } from '@aepkit/binding-ws/client';
 import { CLOSE_CODES } from '@aepkit/binding-ws/internal/client';
 import type { WireEvent } from '@aepkit/envelope';
 import {
+  after,
   defined,
   groupAdjacent,
   ignoreErrors,
@@ -11,7 +12,13 @@ import {
 } from '@aepkit/utils';
 
 import type { SendOptions } from '../client.js';
-import { abortedError, ClientError, type ClientErrorDetails, rejectionError } from '../errors.js';
+import {
+  abortedError,
+  ClientError,
+  type ClientErrorDetails,
+  describeStatus,
+  rejectionError,
+} from '../errors.js';
 import type { Closed } from '../resume/items.js';
 import { type ClientConnection, rejectedItem } from './client-connection.js';
 import type { SocketClientSettings } from './client-options.js';
@@ -39,7 +46,7 @@ interface SendCall {
   readonly settle: Resolvers<undefined>;
   /** Number of its Events that are neither confirmed nor rejected. */
   unsettledCount: number;
-  /** How many connections have ended without settling it, and when the first one did. */
+  /** How many connections in a row have ended without progress, and when the first one did. */
   failures?: { count: number; readonly since: number };
   /** Whether the call has failed, so its Events are not sent again. */
   isAbandoned?: true;
@@ -78,6 +85,9 @@ export class SendQueue {
    * naming the culprit, so Events of at least this size go one at a time until one is confirmed.
    */
   #suspectBytes = Infinity;
+  /** Whether the endpoint has settled an Event on this connection. */
+  #hasProgressed = false;
+  #cancelTimeout: (() => void) | undefined;
 
   constructor(settings: SocketClientSettings, connection: ClientConnection) {
     this.#settings = settings;
@@ -115,29 +125,35 @@ export class SendQueue {
   /** Called after the connection has ended. */
   closed(end: Closed): void {
     if (end.code === CLOSE_CODES.tooLarge) this.#handleTooLarge();
+    this.#clearTimeout();
     const unconfirmed = this.#inFlight.splice(0);
     this.#inFlightBytes = 0;
     this.#unsent = [...unconfirmed, ...this.#unsent];
     this.#abandon(
       unconfirmed.filter(({ call }) => call.once),
-      disconnectedError('written'),
+      disconnectedError(end, { reason: 'written' }),
     );
     this.#abandon(
       this.#unsent.filter(({ call }) => call.once),
-      disconnectedError('not-written'),
+      disconnectedError(end, { reason: 'not-written' }),
     );
     // The Events of a call are adjacent, and settled in order.
     for (const [first] of groupAdjacent(this.#unsent, (a, b) => a.call === b.call)) {
       this.#countFailure(first, end);
     }
+    this.#removeAbandoned();
+    this.#hasProgressed = false;
   }
 
   /** Fails an entry's call if it has run out of attempts or time. */
-  #countFailure(first: Entry, { status, retryInMs: delayMs = 0 }: Closed): void {
+  #countFailure(first: Entry, end: Closed): void {
+    const { status, retryInMs: delayMs = 0 } = end;
     const { maxAttempts, maxRetryMs, onRetry } = this.#settings;
     const { call, index: accepted, ping } = first;
     const now = performance.now();
-    call.failures ??= { count: 0, since: now };
+    if (call.failures === undefined || this.#hasProgressed) {
+      call.failures = { count: 0, since: now };
+    }
     call.failures.count += 1;
     const { count: attempts, since } = call.failures;
     if (attempts < maxAttempts && now + delayMs - since <= maxRetryMs) {
@@ -145,10 +161,8 @@ export class SendQueue {
       return;
     }
     const reason = ping > 0 ? 'written' : 'not-written';
-    this.#abandon(
-      [first],
-      call.rejection ?? disconnectedError(reason, { status, accepted, attempts }),
-    );
+    call.isAbandoned = true;
+    call.settle.reject(call.rejection ?? disconnectedError(end, { reason, accepted, attempts }));
   }
 
   /**
@@ -156,6 +170,7 @@ export class SendQueue {
    * gets the reason `written`.
    */
   end(error: ClientError): void {
+    this.#clearTimeout();
     const entries = [...this.#inFlight, ...this.#unsent];
     if (error.code === 'closed') {
       this.#abandon(
@@ -229,7 +244,9 @@ export class SendQueue {
   /** Writes as many Events as may be in flight, and then a ping. */
   flush(): void {
     // `endpoint` is only set while the connection is open.
-    if (this.#connection.endpoint === undefined) return;
+    if (this.#connection.endpoint === undefined || this.bytes === 0) return;
+    const { timers, requestTimeoutMs } = this.#settings;
+    this.#cancelTimeout ??= after(timers, requestTimeoutMs, () => this.#connection.timeOut());
     const previousCount = this.#inFlight.length;
     for (const entry of this.#unsent) {
       if (!this.#hasRoomFor(entry)) break;
@@ -245,6 +262,11 @@ export class SendQueue {
     // If the ping fails, the socket is closing, and the next connection will resend the Events.
     this.#lastPing += 1;
     this.#connection.send({ type: 'ping', t: `kept-${this.#lastPing}` });
+  }
+
+  #clearTimeout(): void {
+    this.#cancelTimeout?.();
+    this.#cancelTimeout = undefined;
   }
 
   /** One Event may always be in flight, but one that may be too large has to be sent alone. */
@@ -272,6 +294,9 @@ export class SendQueue {
       if (call.rejection === undefined) call.settle.resolve(undefined);
       else call.settle.reject(call.rejection);
     }
+    // An endpoint that's slow but keeps confirming is never timed out.
+    this.#hasProgressed = true;
+    this.#clearTimeout();
     this.flush();
   }
 
@@ -281,6 +306,10 @@ export class SendQueue {
       call.isAbandoned = true;
       call.settle.reject(reason);
     }
+    this.#removeAbandoned();
+  }
+
+  #removeAbandoned(): void {
     for (const { call, bytes } of this.#unsent) {
       if (call.isAbandoned) this.bytes -= bytes;
     }
@@ -288,13 +317,10 @@ export class SendQueue {
   }
 }
 
-function disconnectedError(
-  reason: 'written' | 'not-written',
-  details?: ClientErrorDetails,
-): ClientError {
-  return new ClientError(
-    'disconnected',
-    'the connection ended before the endpoint confirmed the Events. Send them again',
-    { ...details, reason },
-  );
+function disconnectedError({ status, detail }: Closed, details: ClientErrorDetails): ClientError {
+  const cause = detail ?? (status === undefined ? 'the connection ended' : describeStatus(status));
+  return new ClientError('disconnected', `the Events weren't confirmed: ${cause}`, {
+    ...details,
+    status,
+  });
 }

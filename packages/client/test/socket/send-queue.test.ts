@@ -37,6 +37,55 @@ describe('send', () => {
     await client.close();
   });
 
+  it('send gives up by default, and names the last cause', async () => {
+    const { client, socket } = scripted(emitter);
+    const sending = client.send(event(0));
+    for (let attempt = 1; attempt <= 8; attempt += 1) {
+      client.reconnect();
+      socket().error({ error: { code: attempt < 8 ? 'ECONNRESET' : 'ECONNREFUSED' } });
+      socket().end();
+    }
+    expect(client.stats().queuedBytes).toBe(0);
+    await expect(sending).rejects.toMatchObject({
+      code: 'disconnected',
+      reason: 'not-written',
+      message: expect.stringContaining('ECONNREFUSED'),
+    });
+    await client.close();
+  });
+
+  it('send keeps going for as long as each connection confirms something', async () => {
+    const { client, socket } = scripted({ ...emitter, maxAttempts: 2, maxUnconfirmedBytes: 1 });
+    const calls = [client.send([event(0), event(1), event(2)]), client.send(event(3))];
+    for (let connections = 0; connections < 4; connections += 1) {
+      client.reconnect();
+      socket().greet();
+      socket().confirm();
+      socket().end();
+    }
+    await expect(Promise.all(calls)).resolves.toHaveLength(2);
+    await client.close();
+  });
+
+  it('send replaces a connection that has stopped confirming, but not a slow or idle one', async () => {
+    const limits = { requestTimeoutMs: 1000, maxUnconfirmedBytes: 1 };
+    const { client, socket, sockets, clock } = scripted({ ...emitter, ...limits });
+    const sending = client.send([event(0), event(1)]);
+    socket().greet();
+    await clock.advance(999);
+    socket().confirm();
+    await clock.advance(999);
+    expect(socket().closedWith).toBeUndefined();
+    await clock.advance(500);
+    expect(sockets).toHaveLength(2);
+    socket().greet();
+    socket().confirm();
+    await sending;
+    await clock.advance(5000);
+    expect(sockets).toHaveLength(2);
+    await client.close();
+  });
+
   it('send repeats unconfirmed Events first and in order after a reconnect', async () => {
     const { client, socket, clock } = scripted({ ...emitter, maxUnconfirmedBytes: 1 });
     const calls = [0, 1, 2, 3].map((seq) => client.send([event(seq)]));
@@ -440,8 +489,10 @@ describe('roster', () => {
     socket().say({ type: 'error', id: 'r-1', code: 'unauthorized', detail: 'no' });
     await expect(rejected).rejects.toMatchObject({ code: 'unauthorized' });
     void silent.catch(() => undefined);
-    await clock.advance(10_000);
+    await clock.advance(30_000);
     await expect(silent).rejects.toMatchObject({ code: 'timeout' });
+    expect(socket().closedWith).toBeDefined();
+    client.reconnect();
     const cut = client.roster();
     socket().end();
     await expect(cut).rejects.toMatchObject({ code: 'disconnected' });
