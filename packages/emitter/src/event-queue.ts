@@ -1,5 +1,6 @@
 import { severityOf, type WireEvent } from '@aepkit/envelope';
 import { severityRank } from '@aepkit/envelope/internal';
+import { CLAIM_TYPE } from '@aepkit/taxonomy/internal';
 import { Fifo } from '@aepkit/utils';
 
 import type { EmitterSettings } from './options.js';
@@ -13,10 +14,11 @@ const NOTICE: number = severityRank('notice');
 const PRIORITY = { debug: 0, info: 1, essential: 2 } as const;
 type Priority = (typeof PRIORITY)[keyof typeof PRIORITY];
 
-/** `control.*` Events get top priority, because a command's sender is waiting for its ack. */
+/** Commands depend on claims, and their senders wait for acks, so both get top priority. */
 export function priorityOf({ event }: WireEvent): Priority {
   const rank = severityRank(severityOf(event));
-  if (rank >= NOTICE || event.type.startsWith('control.')) return PRIORITY.essential;
+  const isForCommands = event.type === CLAIM_TYPE || event.type.startsWith('control.');
+  if (rank >= NOTICE || isForCommands) return PRIORITY.essential;
   return event.severity === 'debug' ? PRIORITY.debug : PRIORITY.info;
 }
 
@@ -25,11 +27,12 @@ export function isDroppable(wire: WireEvent): boolean {
   return priorityOf(wire) !== PRIORITY.essential;
 }
 
-interface QueueEntry {
+export interface QueueEntry {
   readonly wire: WireEvent;
   readonly bytes: number;
   /** One-based arrival order. */
   readonly order: number;
+  readonly isClaim?: true;
 }
 
 /** The queued Events with one priority. */
@@ -52,6 +55,8 @@ export class EventQueue {
   /** `order` of the newest Event that was ever added. */
   newest = 0;
   inFlight: readonly QueueEntry[] = [];
+  /** The claims' share of `count` and `bytes`. */
+  readonly #claims = { count: 0, bytes: 0 };
   readonly #limits: QueueLimits;
   readonly #levels = [new PriorityLevel(), new PriorityLevel(), new PriorityLevel()] as const;
 
@@ -73,12 +78,19 @@ export class EventQueue {
     const bytes = size + ENTRY_OVERHEAD_BYTES;
     const dropped = this.#hasRoom(1, bytes) ? [] : this.#makeRoom(bytes, priority);
     if (dropped === undefined) return undefined;
-    this.newest += 1;
-    this.#levels[priority].entries.push({ wire, bytes, order: this.newest });
-    this.#levels[priority].bytes += bytes;
-    this.count += 1;
-    this.bytes += bytes;
+    this.#push({ wire, bytes, order: this.newest + 1 }, priority);
     return dropped;
+  }
+
+  /**
+   * Adds a claim outside the limits. The queue is often full after an outage, and a claim must
+   * neither be dropped nor push out the program's own Events.
+   */
+  addClaim(wire: WireEvent, size: number): void {
+    const bytes = size + ENTRY_OVERHEAD_BYTES;
+    this.#push({ wire, bytes, order: this.newest + 1, isClaim: true }, PRIORITY.essential);
+    this.#claims.count += 1;
+    this.#claims.bytes += bytes;
   }
 
   /**
@@ -116,11 +128,19 @@ export class EventQueue {
     return this.settle(() => true);
   }
 
+  #push(entry: QueueEntry, priority: Priority): void {
+    this.newest = entry.order;
+    this.#levels[priority].entries.push(entry);
+    this.#levels[priority].bytes += entry.bytes;
+    this.count += 1;
+    this.bytes += entry.bytes;
+  }
+
   /** Whether the queue can grow by these amounts, which may be negative. */
   #hasRoom(count: number, bytes: number): boolean {
     return (
-      this.count + count <= this.#limits.maxQueuedEvents &&
-      this.bytes + bytes <= this.#limits.maxQueuedBytes
+      this.count - this.#claims.count + count <= this.#limits.maxQueuedEvents &&
+      this.bytes - this.#claims.bytes + bytes <= this.#limits.maxQueuedBytes
     );
   }
 
@@ -150,8 +170,11 @@ export class EventQueue {
     );
   }
 
-  #subtract({ bytes }: QueueEntry): void {
+  #subtract({ bytes, isClaim }: QueueEntry): void {
     this.count -= 1;
     this.bytes -= bytes;
+    if (isClaim !== true) return;
+    this.#claims.count -= 1;
+    this.#claims.bytes -= bytes;
   }
 }

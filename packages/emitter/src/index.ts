@@ -41,6 +41,7 @@ export type { Loss, LossReason, LostEvent } from './losses.js';
 export type {
   MemoryTransport,
   QuestionPreview,
+  SessionClaims,
   Transport,
   TransportFailure,
   TransportOptions,

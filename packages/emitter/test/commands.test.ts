@@ -21,7 +21,7 @@ describe('emitter', () => {
     const attach = vi.fn();
     createEmitter({ agent: 'a', transport: { ...memoryTransport(), attach } });
     expect(attach.mock.calls).toEqual([
-      [{ agent: 'a', openSessions: new Map(), close: expect.any(Function) }],
+      [{ agent: 'a', claims: expect.any(Object), close: expect.any(Function) }],
     ]);
   });
 

@@ -70,6 +70,27 @@ it('an agent that waits for an answer stays reachable after a database failover'
   expect(await asking).toMatchObject({ option: 'allow' });
 });
 
+it('a session is claimed with a fresh Event, also if a second failover interrupts that', async () => {
+  const onReset = vi.fn((_listener: () => void) => () => undefined);
+  const failOver = () => onReset.mock.calls.forEach(([reset]) => reset());
+  const log = memoryLog();
+  const append = vi.fn(log.append);
+  const shared = { ...loneSharing(), createRouter, onReset };
+  const { startAgent } = await start({ token, events: { ...log, append, shared } });
+  const { emitter, session } = await startAgent();
+  session.emit('progress.status');
+  await emitter.flush();
+
+  append.mockImplementationOnce((...args) => {
+    failOver();
+    return log.append(...args);
+  });
+  failOver();
+  await expect
+    .poll(() => append.mock.calls.flatMap(([events]) => events.map(({ event }) => event.seq)))
+    .toEqual([0, 1, 2]);
+});
+
 it("an Event that's too large, or for another sender's session, is dropped alone", async () => {
   const { aep, client, startAgent } = await start({ token, maxEventBytes: 1000 });
   await client.send([buildWire({ session: 'taken' })]);
@@ -86,7 +107,7 @@ it("an Event that's too large, or for another sender's session, is dropped alone
 it('aep.transport stores nothing once the server has closed', async () => {
   const aep = createServer();
   const transport = aep.transport.fork();
-  transport.attach({ agent: 'a1', openSessions: new Set(['s1']) });
+  transport.attach({ agent: 'a1' });
   await transport.send([buildWire()]);
   await aep.close();
   await expect(transport.send([buildWire()])).rejects.toMatchObject({ code: 'closing' });

@@ -21,6 +21,7 @@ export {
   startsUnit,
   TOOL_ENDS,
   toRequestMemory,
+  CLAIM_TYPE,
   UNFINISHED,
   unfinishedCall,
   UNITS,

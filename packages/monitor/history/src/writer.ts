@@ -60,10 +60,12 @@ interface SummaryDelta {
   readonly lastTime: number;
   readonly offset: number;
   readonly type: string;
+  /** The last type other than a claim, which says nothing about its session. */
+  readonly shownType: string | null;
   /** An estimate: each character counts as one byte. */
   readonly bytes: number;
   readonly arrivedAt: number;
-  /** False if an old session has only gained its project, which must not delay its deletion. */
+  /** False if it has only gained its project or a claim, which must not delay its deletion. */
   readonly resetsAge: boolean;
 }
 
@@ -82,7 +84,7 @@ const INSERT = `INSERT INTO events (offset, source, id, session, kind, late, epo
  * future timestamp would keep the session at the top of every list. The `ended` column is unused.
  */
 const SUMMARIZE = `UPDATE sessions SET events = ?, first_time = min(ifnull(first_time, 9e99), ?), last_time = min(max(ifnull(last_time, -9e99), ?), ?),
-  last_offset = ?, last_type = ?, bytes = bytes + ?, arrived_at = coalesce(?, arrived_at, ?) WHERE session = ?`;
+  last_offset = ?, last_type = coalesce(?, last_type, ?), bytes = bytes + ?, arrived_at = coalesce(?, arrived_at, ?) WHERE session = ?`;
 
 /**
  * Stores Events and updates their sessions' summaries in one transaction, along with activities and
@@ -164,6 +166,7 @@ export class Writer {
         lastTime,
         arrivedAt + MAX_CLOCK_SKEW_MS,
         offset,
+        delta.shownType,
         type,
         bytes,
         delta.resetsAge ? arrivedAt : null,
@@ -275,18 +278,22 @@ export class Writer {
     const {
       firstTime = time,
       lastTime = time,
+      shownType = null,
       bytes = 0,
       resetsAge = false,
     } = this.#deltas.get(session) ?? {};
+    const name = vendorName(type);
+    const isClaim = name === 'session.claimed';
     session.events += 1;
     this.#deltas.set(session, {
       firstTime: Math.min(firstTime, time),
       lastTime: Math.max(lastTime, time),
       offset: this.offset,
       type,
+      shownType: isClaim ? shownType : type,
       bytes: bytes + Buffer.byteLength(json),
       arrivedAt: this.#batch.arrivedAt,
-      resetsAge: resetsAge || vendorName(type) !== 'session.project',
+      resetsAge: resetsAge || (!isClaim && name !== 'session.project'),
     });
   }
 

@@ -8,6 +8,8 @@ export type VendorType = `x.${string}.${string}.${string}`;
  * `x.aepkit.`. Messages have schemas, so they're in `Payloads`.
  */
 export interface VendorPayloads {
+  /** The session's emitter has a new connection. Nothing has happened in the session. */
+  'session.claimed': undefined;
   /** One response's tokens, for each model that was billed. */
   'run.usage': {
     readonly models: readonly {

@@ -30,6 +30,12 @@ export const REQUEST_ENDS: ReadonlySet<string> = new Set([
  */
 export const UNFINISHED = 'tool.unfinished';
 
+/**
+ * The Event with which an emitter claims a session on a new connection (AEP-0003 §4.1). It has no
+ * data, and says nothing about the session.
+ */
+export const CLAIM_TYPE = 'x.aepkit.session.claimed';
+
 /** Maximum number of open requests in a session. */
 export const MAX_REQUESTS = 1_000;
 

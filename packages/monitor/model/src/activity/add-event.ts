@@ -66,6 +66,12 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
       'the Event is out of order, or from another session. Start over with buildActivity',
     );
   }
+  const type = plainType(event.type);
+  // A claim only takes up a position, unless it's all that we know of the session.
+  if (type === 'session.claimed' && activity.last !== null) {
+    moveTo(activity, orderOf(event));
+    return [];
+  }
   const statedTime = timeMs(event.time);
   const time = clampTime(statedTime, arrivedAt ?? Infinity);
   rewindClock(activity, arrivedAt ?? Infinity);
@@ -78,7 +84,6 @@ export function addEvent(activity: SessionActivity, event: AepEvent, arrivedAt?:
 
   // An Event can change a row several times, but each row should be returned once.
   const changes = new Map<Change['row'], Change>();
-  const type = plainType(event.type);
   const handler = HANDLERS.get(type);
   handler?.({
     activity,

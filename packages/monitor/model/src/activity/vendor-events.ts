@@ -83,6 +83,7 @@ export const VENDOR_NAMES = Object.keys({
   'session.rewound': true,
   'session.busy': true,
   'session.idle': true,
+  'session.claimed': true,
   'run.prompt': true,
   'run.continued': true,
   'run.end_proposed': true,

@@ -15,3 +15,13 @@ it.each([
   });
   expect(buildActivity(SOURCE, 's', events).missingEvents).toBe(count);
 });
+
+it('a claim takes up a position, and changes nothing else', () => {
+  const first = { ...writer()('progress.status', {}), seq: 0 };
+  const time = '2030-01-01T00:00:00Z';
+  const claim = { ...first, id: 'claim', type: 'x.aepkit.session.claimed', seq: 1, time };
+  expect(buildActivity(SOURCE, 's', [first, claim])).toEqual({
+    ...buildActivity(SOURCE, 's', [first]),
+    last: [first.epoch ?? 0, 1, 'claim'],
+  });
+});

@@ -5,6 +5,7 @@ import { Forwarder, type Outgoing, sentCheckpoint } from '@aepkit/history/storag
 import type { OtlpExportState } from '@aepkit/model/api';
 import type { Log } from '@aepkit/plugin';
 import { gate } from '@aepkit/taxonomy';
+import { CLAIM_TYPE } from '@aepkit/taxonomy/internal';
 
 import { encodeLogs, encodeTraces, toLogRecord } from '../otlp/index.js';
 import { OtlpClient } from './otlp-client.js';
@@ -103,8 +104,8 @@ export class Exporter {
     const { event } = stored;
     // Re-exporting a received trace could create a loop, and its sender can export it directly.
     if (isFromTraces(event.source) || timeMs(event.time) < this.#since) return undefined;
-    // The whole message follows its pieces (AEP-0007 §7).
-    if (event.type === 'x.aepkit.message.delta') return undefined;
+    // The whole message follows its pieces (AEP-0007 §7), and a claim only concerns our routing.
+    if (event.type === 'x.aepkit.message.delta' || event.type === CLAIM_TYPE) return undefined;
     if (capture === 'redacted' && captureOf(event) === 'full') this.#warnAboutFullCapture();
     const wire = gate(stored, capture);
     return filter?.matches(wire.event) === false ? undefined : wire;

@@ -1,0 +1,86 @@
+import { StreamValidator } from '@aepkit/taxonomy';
+import { tick } from '@aepkit/testkit';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { isDroppable } from '../src/event-queue.js';
+import {
+  createEmitter,
+  type EmitterOptions,
+  memoryTransport,
+  type TransportPeer,
+} from '../src/index.js';
+
+const CLAIM = 'x.aepkit.session.claimed';
+const STATUS = 'progress.status';
+const time = '2026-01-01T09:00:00Z';
+
+/** Starts an emitter with an idle session, whose only Event has been accepted. */
+async function start(options: Partial<EmitterOptions> = {}) {
+  const attach = vi.fn<(peer: TransportPeer) => void>();
+  const transport = { ...memoryTransport(), attach };
+  const emitter = createEmitter({ agent: 'a', transport, onError: vi.fn(), ...options });
+  onTestFinished(async () => void (await emitter.close({ timeoutMs: 0 })));
+  const { claims } = attach.mock.calls[0]![0];
+  const session = await emitter.session();
+  session.emit(STATUS, { time });
+  await emitter.flush();
+  claims.track(transport.events);
+  const sent = () => transport.events.map(({ event }) => `${event.seq} ${event.type}`);
+  return { emitter, session, transport, claims, sent };
+}
+
+it("a claim is a valid Event with its predecessor's time, and skips the batch delay", async () => {
+  const { transport, claims } = await start({ batchDelayMs: 3_600_000 });
+  claims.renew();
+  await tick();
+  const [first, claim] = transport.events;
+  expect(claim?.event).toEqual({
+    ...first!.event,
+    id: expect.any(String),
+    type: CLAIM,
+    seq: 1,
+    severity: 'debug',
+  });
+  const validator = new StreamValidator();
+  expect(transport.events.flatMap(({ event }) => validator.push(event))).toEqual([]);
+  // A full spool would otherwise drop it.
+  expect(isDroppable(claim!)).toBe(false);
+});
+
+it('a claim keeps its place among the queued Events, and takes none of their room', async () => {
+  const { emitter, session, claims, sent } = await start({ maxQueuedEvents: 2 });
+  session.emit(STATUS);
+  claims.renew();
+  session.emit(STATUS);
+  await emitter.flush();
+  expect(sent()).toEqual([`0 ${STATUS}`, `1 ${STATUS}`, `2 ${CLAIM}`, `3 ${STATUS}`]);
+});
+
+it("claims don't pile up while the endpoint accepts nothing", async () => {
+  const { emitter, transport, claims } = await start();
+  transport.fail(true);
+  claims.renew();
+  await tick();
+  claims.renew();
+  expect(emitter.stats().queued).toBe(1);
+});
+
+it("a lost claim isn't reported as a loss, and the next connection makes up for it", async () => {
+  const { emitter, transport, claims, sent } = await start({ maxAttempts: 1 });
+  transport.fail(true);
+  claims.renew();
+  expect(await emitter.flush()).toMatchObject({ done: true, lost: 0 });
+  transport.fail(undefined);
+  claims.renew();
+  await emitter.flush();
+  expect(sent()).toEqual([`0 ${STATUS}`, `2 ${CLAIM}`]);
+});
+
+it.each(['end', 'release', 'close'] as const)('nothing is claimed after %s', async (action) => {
+  const { emitter, session, claims } = await start();
+  if (action === 'close') void emitter.close();
+  else session[action]();
+  const { emitted } = emitter.stats();
+  claims.renew([session.name]);
+  expect(emitter.stats().emitted).toBe(emitted);
+});
