@@ -11,7 +11,7 @@ export interface FlushOptions {
 
 /** Result of `flush` and `close`. */
 export interface FlushOutcome {
-  /** Whether every Event has left memory, by being delivered, spooled or lost. */
+  /** Whether every Event has left memory, by being delivered, spooled or lost. Check `lost` too. */
   readonly done: boolean;
   /** Number of Events that are still in memory. After `close`, they are lost. */
   readonly left: number;
