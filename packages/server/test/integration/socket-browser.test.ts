@@ -75,6 +75,7 @@ describe('client entry', () => {
       identity: { agent: 'a1' },
       minBackoffMs: 20,
       maxBackoffMs: 50,
+      maxAttempts: Infinity,
     });
     const watcher = connect(url, { token: TOKEN });
     const events = (first: number, count: number) =>

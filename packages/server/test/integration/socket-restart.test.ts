@@ -19,7 +19,7 @@ const connectAsPage: typeof connect = (url, options) =>
 
 const TOKEN = 'a-token-of-the-test-0123456789abcdef';
 const PROGRAM = fileURLToPath(new URL('../socket-server-program.mjs', import.meta.url));
-const fast = { token: TOKEN, minBackoffMs: 5, maxBackoffMs: 20 };
+const fast = { token: TOKEN, minBackoffMs: 5, maxBackoffMs: 20, maxAttempts: Infinity };
 
 async function start(
   folder: string,
