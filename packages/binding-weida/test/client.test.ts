@@ -1,18 +1,18 @@
 // The server here is scripted, and shares no code with the binding.
 import { createId } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';
-import { serve } from '@aepkit/weida';
-import { expect, it, onTestFinished } from 'vitest';
+import { connect as connectWeida, type Peer, serve } from '@aepkit/weida';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { connect } from '../src/client/index.js';
+import { connect, type WeidaClientOptions } from '../src/client/index.js';
 
 const FIRST = buildWire({ id: 'first', seq: 0 });
 const SECOND = buildWire({ id: 'second', seq: 1 });
 
-async function start() {
+async function start(options: WeidaClientOptions = {}) {
   const address = `weida+inproc://${createId().toLowerCase()}`;
   const server = await serve(address);
-  const client = connect(address, { minBackoffMs: 1, maxBackoffMs: 1 });
+  const client = connect(address, { minBackoffMs: 1, maxBackoffMs: 1, ...options });
   onTestFinished(async () => {
     await client.close();
     await server.close();
@@ -28,7 +28,7 @@ async function start() {
     });
     return requests;
   }
-  return { server, client, stream };
+  return { address, server, client, stream };
 }
 
 function byteByByte(...lines: readonly string[]) {
@@ -46,6 +46,15 @@ it('sends the same bytes again after a 503, and resolves with the receipt', asyn
   });
   expect(await client.send([FIRST])).toMatchObject({ accepted: 1 });
   expect(bodies).toEqual([`${FIRST.json}\n`, `${FIRST.json}\n`]);
+});
+
+it('retries on a new connection after a timeout', async () => {
+  const { address, server, client } = await start({ requestTimeoutMs: 50, maxAttempts: 2 });
+  server.reply('/events', () => new Promise<string>(() => undefined));
+  const request = vi.spyOn(Object.getPrototypeOf(connectWeida(address)) as Peer, 'request');
+  onTestFinished(() => request.mockRestore());
+  await expect(client.send([FIRST])).rejects.toThrow("didn't respond within 50 ms");
+  expect(new Set(request.mock.contexts).size).toBe(2);
 });
 
 it.each(['ok', '{}', '{"status":200}'])(
