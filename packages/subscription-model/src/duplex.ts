@@ -3,6 +3,9 @@ import type { Incoming } from './peer.js';
 import type { SubscriptionProducer } from './producer.js';
 import type { ConnectOptions } from './producer-connection.js';
 
+/** How much text a producer adds to a full transport before it stops reading, in UTF-16 units. */
+const MAX_OVERFLOW_LENGTH = 65_536;
+
 /**
  * A transport that carries each message as one string (C6), for example a socket, a pipe or a
  * worker port.
@@ -19,9 +22,8 @@ export interface TextDuplex {
 }
 
 /**
- * Serves a consumer over a transport until it closes. Reading pauses under backpressure, so
- * responses can't pile up for a peer that never reads. A transport error ends the sessions and is
- * then rethrown.
+ * Serves a consumer over a transport until it closes. Reading pauses if responses pile up for a
+ * peer that doesn't read them. A transport error ends the sessions and is then rethrown.
  *
  * @example
  * ```ts
@@ -34,9 +36,11 @@ export async function runProducer<I>(
   options: Omit<ConnectOptions<I>, 'send' | 'close'>,
 ): Promise<void> {
   let draining: Promise<void> | undefined;
+  let overflowLength = 0;
   const connection = producer.connect({
     ...options,
     send: (text) => {
+      if (draining !== undefined) overflowLength += text.length;
       const hasRoom = duplex.send(text);
       if (!hasRoom) draining ??= waitForDrain();
       return hasRoom;
@@ -52,12 +56,14 @@ export async function runProducer<I>(
       connection.close();
     }
     draining = undefined;
+    overflowLength = 0;
     connection.drained();
   }
   try {
     for await (const input of duplex.incoming) {
       connection.receive(input);
-      while (draining !== undefined) await draining;
+      // A backlog keeps the transport full, and its acknowledgements must still be read in time.
+      if (overflowLength > MAX_OVERFLOW_LENGTH) await draining;
       if (connection.closed) return;
     }
   } finally {

@@ -193,8 +193,8 @@ export interface RetryPolicy {
    */
   readonly maxBackoffMs?: number;
   /**
-   * Acknowledgement timeout in milliseconds. With `Infinity`, only rejected events are delivered
-   * again.
+   * Acknowledgement timeout in milliseconds. It restarts whenever the consumer acknowledges or
+   * rejects an earlier event. With `Infinity`, only rejected events are delivered again.
    *
    * @defaultValue 30_000
    */

@@ -46,6 +46,7 @@ describe('the root entry', () => {
         TextEncoder,
         TextDecoder,
         crypto: globalThis.crypto,
+        performance,
         setTimeout: () => 0,
         clearTimeout: () => undefined,
       }),

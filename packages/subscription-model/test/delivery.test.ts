@@ -187,6 +187,44 @@ describe.each(['at_least_once', 'replayable'] as const)('%s', (mode) => {
     expect(clock.pending()).toBe(0);
   });
 
+  it.each([1, 3])(
+    'producer waits for a consumer that works through a backlog, with maxAttempts %i',
+    async (maxAttempts) => {
+      const { peer, publish, clock } = rig({ retry: { maxAttempts } });
+      const one = peer().open();
+      one.subscribe({ types: '*', delivery_mode: mode });
+      for (let at = 1; at <= 10; at += 1) publish(`e${String(at)}`);
+      for (const id of events(one.take()).slice(0, -1)) {
+        await clock.advance(29_000);
+        one.acknowledge(id);
+      }
+      await clock.advance(29_000);
+      expect(one.take()).toEqual([]);
+      await clock.advance(2_000);
+      expect(part(one.take()[0], 'original_event_id')).toBe('e10');
+    },
+  );
+
+  it('producer times out a skipped event, but not a rejected one that waits behind the backlog', async () => {
+    const { peer, publish, clock, incidents } = rig();
+    const one = peer().open();
+    one.subscribe({ types: '*', delivery_mode: mode });
+    const backlog = ['e1', 'e2', 'e3', 'e4', 'e5'];
+    for (const id of ['skipped', 'rejected', ...backlog]) publish(id);
+    one.take();
+    await clock.advance(20_000);
+    one.say('event.rejected', {
+      acknowledged_event_id: 'rejected',
+      error: { code: 'internal_error', message: 'later', retryable: true },
+    });
+    for (const id of [...backlog, 'rejected']) {
+      await clock.advance(20_000);
+      one.acknowledge(id);
+    }
+    expect(events(one.take())).toEqual(['rejected', 'skipped', 'skipped']);
+    expect(incidents).toMatchObject([{ type: 'dead-letter', message: { id: 'skipped' } }]);
+  });
+
   it('producer continues with waiting events after it has given up on a full window', async () => {
     const { peer, publish, clock } = rig({ maxUnacknowledged: 1, retry: { maxAttempts: 1 } });
     const one = peer().open();

@@ -429,6 +429,29 @@ describe('a producer that does not accept acknowledgements', () => {
 });
 
 describe('serving a consumer', () => {
+  it('runProducer reads acknowledgements from a full transport, until its responses pile up', async () => {
+    const { producer, publish } = rig();
+    const text = (type: string, payload: object) => JSON.stringify(message({ type, payload }));
+    let isFull = false;
+    let requests = 0;
+    async function* incoming() {
+      yield text('subscription.requested', DURABLE);
+      publish('e1');
+      isFull = true;
+      publish('e2');
+      for (const id of ['e1', 'e2']) {
+        yield text('event.acknowledged', { acknowledged_event_id: id });
+      }
+      for (; requests < 1000; requests += 1) yield text('capabilities.requested', {});
+    }
+    const drained = () => new Promise<void>(() => undefined);
+    const duplex = { send: () => !isFull, drained, incoming: incoming(), close: vi.fn() };
+    void runProducer(producer, duplex, { transport: 'test' });
+    await tick();
+    expect(producer.subscriptions()).toMatchObject([{ acknowledgedCursor: 'stream_01:2' }]);
+    expect(requests).toBeLessThan(1000);
+  });
+
   it('runConsumer does not leak memory per message', async () => {
     const consumer = new SubscriptionConsumer({
       source: 'a',

@@ -106,8 +106,8 @@ describe('stdio transport', () => {
       await new Promise((resolve) => setImmediate(resolve));
       if (written > 1_000) break;
     }
-    expect(written).toBeLessThan(100);
-    expect(output.writableLength).toBeLessThan(10_000);
+    expect(written).toBeLessThan(300);
+    expect(output.writableLength).toBeLessThan(100_000);
     output.destroy();
     await run;
     expect(producer.stats().connections).toBe(0);

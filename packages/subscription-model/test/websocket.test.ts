@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 
 import { connect } from '../src/client/index.js';
@@ -113,6 +113,8 @@ describe('the client', () => {
 });
 
 describe('a WebSocket', () => {
+  afterEach(() => void vi.useRealTimers());
+
   it('WebSocket uses the subprotocol aep-0.1, with one message per text frame [S-147]', async () => {
     const one = await serve();
     const socket = new WebSocket(one.url, 'aep-0.1');
@@ -205,6 +207,31 @@ describe('a WebSocket', () => {
     await Promise.all(one.connections);
     expect(one.producer.stats().connections).toBe(0);
     socket.terminate();
+  });
+
+  it("server keeps a peer that sends messages, although it hasn't got to the pings", async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    const one = await serve();
+    const socket = new WebSocket(one.url, 'aep-0.1', { autoPong: false });
+    await once(socket, 'open');
+    const closed = once(socket, 'close');
+    for (let count = 0; count < 5; count += 1) {
+      vi.advanceTimersByTime(30_000);
+      socket.send(opened());
+      await Promise.race([once(socket, 'message'), closed]);
+    }
+    expect(socket.readyState).toBe(WebSocket.OPEN);
+  });
+
+  it("a socket that's too busy to read pings sends pongs by itself", async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    const accepted = Promise.withResolvers<TextDuplex>();
+    const socket = new WebSocket(await listen(accepted.resolve), 'aep-0.1');
+    await once(socket, 'open');
+    socket.send('work');
+    await (await accepted.promise).incoming[Symbol.asyncIterator]().next();
+    vi.advanceTimersByTime(15_000);
+    await expect(once(socket, 'pong')).resolves.toBeDefined();
   });
 
   it('sessions end when the WebSocket closes, cleanly or not', async () => {

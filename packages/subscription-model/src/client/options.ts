@@ -12,7 +12,7 @@ export const LIMITS = {
    */
   connectTimeoutMs: 15_000,
   /**
-   * How long pings can go unanswered before reconnecting, in milliseconds.
+   * How long the producer can stay silent, despite pings, before we reconnect, in milliseconds.
    *
    * @defaultValue 45_000
    */
