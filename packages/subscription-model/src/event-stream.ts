@@ -4,6 +4,15 @@ import { addListener, BoundedMap, checkLimit, fitToHeap } from '@aepkit/utils';
 import { StreamError } from './errors.js';
 import type { Message } from './message.js';
 
+/** The cursor for everything that's still stored, or with `:CURSOR`, for what follows that one. */
+export const EARLIEST = 'earliest';
+
+/** Returns the cursor that follows `earliest`, which may be empty, and whether it had that prefix. */
+export function splitEarliest(text: string): { isEarliest: boolean; cursor: string } {
+  const cursor = text.replace(/^(?:earliest(?::|$))+/, '');
+  return { isEarliest: cursor !== text, cursor };
+}
+
 /** A position between two events of a stream. */
 export interface StreamPosition {
   /** Increases with each replayable event. Only comparable within one running stream. */
@@ -57,7 +66,8 @@ export interface EventStream {
   onAppend(listener: (entries: readonly StreamEntry[]) => void): () => void;
   /**
    * Reads after a consumer's cursor (S-O15). Returns `undefined` if the cursor belongs to another
-   * stream or its events were dropped (S-O18).
+   * stream or its events were dropped (S-O18). Our client then reports a gap and asks for
+   * `earliest:CURSOR`, meaning whatever is left. If that fails too, it continues with new events.
    */
   open(cursor: string): Promise<StreamReader | undefined> | StreamReader | undefined;
   /** Reads the events after a position. */
@@ -99,7 +109,7 @@ export interface MemoryStreamOptions {
 /**
  * Creates an {@link EventStream} that keeps recent events in memory. Cursors have the form
  * `<id>:<sequence>` (C6), and are rejected once a later event has been evicted, so gaps never go
- * unnoticed (S-O18).
+ * unnoticed (S-O18). `earliest` and `earliest:CURSOR` skip whatever is gone.
  *
  * @throws RangeError if a limit is invalid
  * @example
@@ -143,13 +153,15 @@ export function memoryStream(
   return {
     head: () => positionAt(headOrder),
     onAppend: (listener) => addListener(listeners, listener),
-    open(cursor) {
+    open(text) {
+      const { isEarliest, cursor } = splitEarliest(text);
       const order = Number(cursor.slice(id.length + 1));
       const isStored =
         order === headOrder || (Number.isInteger(order) && buffer.has(String(order + 1)));
       // Comparing the strings rejects other streams' cursors and non-canonical numbers such as
       // `01`.
-      return isStored && cursor === positionAt(order).cursor ? read(positionAt(order)) : undefined;
+      if (isStored && cursor === positionAt(order).cursor) return read(positionAt(order));
+      return isEarliest ? read(positionAt(headOrder - buffer.size)) : undefined;
     },
     read,
     append(message, text) {

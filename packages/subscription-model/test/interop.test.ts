@@ -208,6 +208,21 @@ describe('the client, with a Harmovela producer over WebSocket', () => {
     expect(seen).toEqual(['open', 'message', 'closed', 'open', 'gap']);
   });
 
+  it('continues with new events if the producer knows neither its cursor nor `earliest`', async () => {
+    const url = await producer((request, say) => {
+      const error = { code: 'subscription_rejected', message: 'Unknown cursor', retryable: false };
+      if (part(request, 'from_cursor') === undefined) created(say);
+      else say('subscription.rejected', { error });
+      say('memory.updated', {});
+    });
+    await using client = connect(url);
+    const seen: string[] = [];
+    const onStatus = ({ type }: { type: string }) => seen.push(type);
+    for await (const _ of client.subscribe({ from: { cursor: 'c1' }, onStatus })) break;
+    expect(seen).toEqual(['gap', 'open', 'gap']);
+    await expect(Array.fromAsync(client.subscribe({ from: 'all' }))).rejects.toThrow("from: 'all'");
+  });
+
   it('ends a replay that the producer never reports as finished', async () => {
     const url = await producer((_, say) => {
       created(say);

@@ -22,6 +22,19 @@ describe('from_cursor', () => {
     ]);
   });
 
+  it.each([
+    ['earliest', ['e3', 'e4']],
+    ['earliest:stream_01:1', ['e3', 'e4']],
+    ['earliest:stream_01:3', ['e4']],
+    ['earliest:restarted:3', ['e3', 'e4']],
+  ])('producer replays what it still has from %s', (cursor, expected) => {
+    const { peer, publish } = rig({ stream: memoryStream({ id: 'stream_01', maxEvents: 2 }) });
+    for (const id of ['e1', 'e2', 'e3', 'e4']) publish(id);
+    const one = peer().open();
+    one.subscribe({ types: '*', from_cursor: cursor });
+    expect(events(one.all)).toEqual(expected);
+  });
+
   it('producer reports the end of a replay [S-142]', () => {
     const { peer, publish } = rig();
     for (let at = 1; at <= 99; at += 1) publish(`e${String(at)}`);

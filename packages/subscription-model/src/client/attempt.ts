@@ -222,13 +222,15 @@ function endedResult(detail: string | undefined): AttemptResult {
 }
 
 function resultFromRejection({ code, message, retryable, details }: WireError): AttemptResult {
-  if (ownString(details, 'reason') === 'cursor not available') return { type: 'lost' };
   // §5 prescribes this phrase, but not which field it appears in (S-O19).
   if (JSON.stringify([message, details]).includes('replay not supported')) {
     return { type: 'no-replay' };
   }
-  return retryable
-    ? { type: 'closed', reason: 'unavailable', detail: code }
+  if (retryable) return { type: 'closed', reason: 'unavailable', detail: code };
+  // The draft has no error for an unknown cursor, so every producer has its own words (S-O18).
+  const reason = ownString(details, 'reason') ?? message;
+  return code === 'subscription_rejected' && /cursor/i.test(reason)
+    ? { type: 'lost' }
     : { type: 'rejected', code, detail: message };
 }
 

@@ -70,8 +70,8 @@ export interface SubscribeOptions {
    */
   readonly delivery?: DeliveryMode;
   /**
-   * Where to start without a saved cursor: after a cursor, or `all` for everything that an aepkit
-   * endpoint has stored.
+   * Where to start without a saved cursor: after a cursor, or `all` for everything that a relay,
+   * a collector or a `memoryStream` has stored.
    *
    * @defaultValue only new events
    */
