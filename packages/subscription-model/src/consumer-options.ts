@@ -93,7 +93,7 @@ export type ConsumerItem =
    * producer will redeliver it.
    */
   | { readonly type: 'postponed'; readonly message: Message }
-  /** The replay is complete (C4). */
+  /** The replay is complete (C4), or the cursor has moved past events that didn't match (S-O43). */
   | {
       readonly type: 'replayed';
       readonly fromCursor: string | undefined;

@@ -7,7 +7,7 @@ import type { Message } from './message.js';
 /** The cursor for everything that's still stored, or with `:CURSOR`, for what follows that one. */
 export const EARLIEST = 'earliest';
 
-/** Returns the cursor that follows `earliest`, which may be empty, and whether it had that prefix. */
+/** Splits off any `earliest` prefix. The remaining cursor may be empty. */
 export function splitEarliest(text: string): { isEarliest: boolean; cursor: string } {
   const cursor = text.replace(/^(?:earliest(?::|$))+/, '');
   return { isEarliest: cursor !== text, cursor };
@@ -60,8 +60,9 @@ export interface EventStream {
   /** Returns the position after the newest event. */
   head(): StreamPosition;
   /**
-   * Calls the listener for new events, in order and after `head` has moved. Returns a function that
-   * removes the listener.
+   * Calls the listener for new events, in order and after `head` has moved. An empty batch says
+   * that `head` has moved past events that aren't for this stream. Returns a function that removes
+   * the listener.
    */
   onAppend(listener: (entries: readonly StreamEntry[]) => void): () => void;
   /**

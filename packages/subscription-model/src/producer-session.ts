@@ -377,6 +377,7 @@ export class ProducerSession implements Session {
       session: this,
       expiresAt,
       liveAfter: settings.stream.head().order,
+      toldUpTo: settings.stream.head().order,
       catchingUp: readers.length > 0,
       cancelExpiry: schedule(expiresAt - now, () => this.expire(subscription)),
     };

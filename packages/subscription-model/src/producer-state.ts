@@ -71,6 +71,8 @@ export interface ActiveSubscription extends Pick<SubscriptionInfo, 'mode' | 'exp
   readonly session: Session;
   /** Live delivery starts after this `order`. Earlier events are only sent in a replay. */
   liveAfter: number;
+  /** The highest `order` that the consumer has been given a cursor for. */
+  toldUpTo: number;
   /**
    * True until the subscription reaches the head of the stream. Meanwhile, even `best_effort`
    * events aren't dropped.

@@ -4,15 +4,19 @@ import { StreamError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import { DEFAULT_VERSION, isControlType, type Message, parseMessage } from './message.js';
 import { DeliveryEncoder, toSingleLine } from './message-text.js';
-import { createMessage } from './peer.js';
+import { createMessage, schedule } from './peer.js';
 import {
   ConnectionCore,
   type ConnectOptions,
   type ProducerConnection,
 } from './producer-connection.js';
 import { type ProducerOptions, resolveProducerOptions } from './producer-options.js';
+import type { ProducerSession } from './producer-session.js';
 import type { ProducerCore, SubscriptionInfo } from './producer-state.js';
 import { SubscriptionIndex } from './subscription-index.js';
+
+/** How often idle subscriptions get a new cursor while the stream is moving. */
+export const CHECKPOINT_INTERVAL_MS = 5000;
 
 /** An event to publish. Missing envelope fields are filled in. */
 export type Publication = Pick<Message, 'type' | 'payload'> & Partial<Message>;
@@ -53,6 +57,7 @@ export class SubscriptionProducer<I = unknown> {
   readonly #queue: StreamEntry[] = [];
   /** Position after the last event that was offered to the sessions. */
   #position: StreamPosition;
+  #cancelCheckpoint: (() => void) | undefined;
   #closed = false;
 
   constructor(options: ProducerOptions<I>) {
@@ -118,21 +123,16 @@ export class SubscriptionProducer<I = unknown> {
 
   /** Returns all active subscriptions. */
   subscriptions(): SubscriptionInfo[] {
-    return [...this.#connections].flatMap((connection) =>
-      [...connection.sessions.values()].flatMap((session) => session.info()),
-    );
+    return this.#sessions().flatMap((session) => session.info());
   }
 
   /**
    * Returns the current numbers of connections, sessions and subscriptions, and the losses so far.
    */
   stats(): ProducerStats {
-    const sessions = [...this.#connections].flatMap((connection) => [
-      ...connection.sessions.values(),
-    ]);
     return {
       connections: this.#connections.size,
-      sessions: sessions.filter(({ ended }) => !ended).length,
+      sessions: this.#sessions().filter(({ ended }) => !ended).length,
       subscriptions: this.#core.index.size,
       ...this.#core.counts,
     };
@@ -145,9 +145,28 @@ export class SubscriptionProducer<I = unknown> {
   close(reason = 'shutdown'): void {
     this.#closed = true;
     this.#unlisten();
+    this.#cancelCheckpoint?.();
+    // During a fan-out, some sessions haven't been offered the event at `#position` yet.
+    if (this.#queue.length === 0) this.#checkpoint();
     for (const connection of [...this.#connections]) {
       for (const { id } of connection.sessions.values()) connection.endSession(id, reason);
       connection.close();
+    }
+  }
+
+  #sessions(): ProducerSession[] {
+    return [...this.#connections].flatMap(({ sessions }) => [...sessions.values()]);
+  }
+
+  #scheduleCheckpoint(): void {
+    if (this.#closed || this.#core.index.size === 0) return;
+    this.#cancelCheckpoint ??= schedule(CHECKPOINT_INTERVAL_MS, () => this.#checkpoint());
+  }
+
+  #checkpoint(): void {
+    this.#cancelCheckpoint = undefined;
+    for (const { delivery } of this.#sessions()) {
+      if (!delivery.checkpoint(this.#position)) this.#scheduleCheckpoint();
     }
   }
 
@@ -156,6 +175,8 @@ export class SubscriptionProducer<I = unknown> {
     const isBusy = this.#queue.length > 0;
     for (const entry of entries) this.#queue.push(entry);
     if (isBusy) return;
+    if (entries.length === 0) this.#position = this.#core.settings.stream.head();
+    this.#scheduleCheckpoint();
     try {
       // The array can grow during this loop.
       for (const entry of this.#queue) this.#fanOut(entry);

@@ -82,6 +82,22 @@ export class SessionDelivery {
     this.catchUp();
   }
 
+  /**
+   * Moves cursors past the events that didn't match, before the stream drops those and the cursors
+   * go stale (S-O43). Returns `false` if that has to wait until the session is idle.
+   */
+  checkpoint({ order, cursor }: StreamPosition): boolean {
+    const { link, subscriptions } = this.#session;
+    if (!link.replay) return true;
+    for (const subscription of subscriptions.values()) {
+      if (subscription.toldUpTo >= order) continue;
+      if (!link.canSend || !this.#isUpToDate() || !this.window.isEmpty) return false;
+      subscription.toldUpTo = order;
+      this.#reportReplay(subscription, cursor, cursor, 0);
+    }
+    return true;
+  }
+
   /** Releases the readers and timers of a subscription that has ended. */
   remove(subscription: ActiveSubscription): void {
     this.window.remove(subscription);
@@ -162,13 +178,7 @@ export class SessionDelivery {
     if (readers.length > 0) return;
     this.#backlogs.delete(backlog);
     if (replayOf !== undefined) {
-      const payload = {
-        subscription_id: replayOf.id,
-        from_cursor: replayOf.filter.fromCursor ?? '',
-        to_cursor: upTo.cursor,
-        events_replayed: count,
-      };
-      this.#session.send({ type: 'event.replayed', payload });
+      this.#reportReplay(replayOf, replayOf.filter.fromCursor ?? '', upTo.cursor, count);
     } else {
       this.#handledUpTo = Math.max(this.#handledUpTo, upTo.order);
       this.#catchUpFrom =
@@ -182,6 +192,13 @@ export class SessionDelivery {
       // Prevent duplicates, since the producer may still offer events that the backlog delivered.
       subscription.liveAfter = Math.max(subscription.liveAfter, this.#handledUpTo);
     }
+  }
+
+  #reportReplay({ id }: ActiveSubscription, from: string, to: string, count: number): void {
+    this.#session.send({
+      type: 'event.replayed',
+      payload: { subscription_id: id, from_cursor: from, to_cursor: to, events_replayed: count },
+    });
   }
 
   /**
@@ -232,7 +249,10 @@ export class SessionDelivery {
         subscriptions.filter((subscription) => subscription.mode !== 'best_effort'),
       );
     }
-    for (const subscription of subscriptions) subscription.lastSequence = entry.sequence;
+    for (const subscription of subscriptions) {
+      subscription.lastSequence = entry.sequence;
+      if (entry.stored) subscription.toldUpTo = Math.max(subscription.toldUpTo, entry.order);
+    }
     this.#session.sendEvent(entry, mode);
   }
 

@@ -305,10 +305,8 @@ function expectPromisesKept(
     // In durable modes, all events since the subscription was created, or since the start if
     // requested, were processed.
     expect(mine.filter(({ id }) => !done.has(id))).toEqual([]);
-    // The cursor is after the last event.
-    expect(subscription.cursor).toBe(
-      mine.length === 0 ? subscription.cursor : `s:${mine.at(-1)?.id.slice(1) ?? ''}`,
-    );
+    // The cursor is after the last event, whether or not that matched.
+    expect(subscription.cursor).toBe(`s:${published.length}`);
   }
   for (const { mode, message } of all) expect(message.delivery?.mode).toBe(mode);
 }

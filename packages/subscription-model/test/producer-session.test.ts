@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { wireError } from '../src/errors.js';
+import { CHECKPOINT_INTERVAL_MS } from '../src/producer.js';
 import { errorOf, events, part, rig } from './support.js';
 
 describe('a session', () => {
@@ -159,7 +160,7 @@ describe('a session', () => {
     expect(events(one.take())).toEqual(['e1']);
   });
 
-  it('producer can end a session with its subscriptions [S-102, S-104]', () => {
+  it('producer can end a session with its subscriptions [S-102, S-104]', async () => {
     const { peer, producer, publish, clock } = rig();
     const one = peer().open();
     one.subscribe({ types: '*', delivery_mode: 'at_least_once' });
@@ -178,6 +179,7 @@ describe('a session', () => {
     expect(producer.stats()).toMatchObject({ sessions: 0, subscriptions: 0 });
     publish('e2');
     expect(one.take()).toEqual([]);
+    await clock.advance(CHECKPOINT_INTERVAL_MS);
     expect(clock.pending()).toBe(0);
   });
 
@@ -192,6 +194,7 @@ describe('a session', () => {
     two.connection.close();
     two.connection.close();
     expect(producer.stats()).toMatchObject({ connections: 1, sessions: 0, subscriptions: 0 });
+    await clock.advance(CHECKPOINT_INTERVAL_MS);
     expect(clock.pending()).toBe(0);
     one.take();
     two.take();

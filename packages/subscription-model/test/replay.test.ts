@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { type EventStream, memoryStream, StreamError } from '../src/index.js';
-import { errorOf, events, message, modes, part, rig } from './support.js';
+import { errorOf, events, message, modes, part, type Peer, rig } from './support.js';
 
 describe('from_cursor', () => {
   it('producer replays events after the cursor, followed by live events [S-081, S-089, S-095, S-097]', () => {
@@ -442,4 +442,51 @@ it('memoryStream rejects all cursors before an event that was too large to store
     false,
     true,
   ]);
+});
+
+describe('a filter that rarely matches', () => {
+  const OTHER = { type: 'task.progress' };
+  const cursors = (one: Peer) => one.take().flatMap((each) => part(each, 'to_cursor') ?? []);
+
+  it('an idle subscription gets the current cursor while the stream moves, and at the close', async () => {
+    const { peer, publish, clock, producer } = rig();
+    const [rare, all, pipe] = [peer().open(), peer().open(), peer({ transport: 'stdio' }).open()];
+    for (const one of [rare, pipe]) one.subscribe({ types: 'memory.*' });
+    all.subscribe({ types: '*' });
+    for (const id of ['e1', 'e2']) publish(id, OTHER);
+    await clock.advance(60_000);
+    publish('e3', OTHER);
+    producer.close();
+    expect([rare, all, pipe].map(cursors)).toEqual([['stream_01:2', 'stream_01:3'], [], []]);
+    expect(clock.pending()).toBe(0);
+  });
+
+  it('a new cursor waits for an unacknowledged event', async () => {
+    const { peer, publish, clock } = rig();
+    const one = peer().open();
+    one.subscribe({ types: 'memory.*', delivery_mode: 'replayable' });
+    publish('e1');
+    publish('e2', OTHER);
+    await clock.advance(10_000);
+    expect(cursors(one)).toEqual([]);
+    one.acknowledge('e1');
+    await clock.advance(5_000);
+    expect(cursors(one)).toEqual(['stream_01:2']);
+  });
+
+  it('a new cursor overtakes neither a slow replay nor the notice of dropped events', async () => {
+    const stream = memoryStream();
+    const reader = {
+      ...stream.read(stream.head()),
+      next: () => new Promise<never>(() => undefined),
+    };
+    const { peer, publish, clock } = rig({ stream: { ...stream, open: () => reader } });
+    const [replaying, full] = [peer().open(), peer().open()];
+    replaying.subscribe({ types: '*', from_cursor: 'earliest' });
+    full.free = false;
+    full.subscribe({ types: '*' });
+    publish('e1');
+    await clock.advance(10_000);
+    expect([replaying, full].map(cursors)).toEqual([[], []]);
+  });
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { type EventStream, memoryStream, type StreamEntry } from '../src/index.js';
+import { CHECKPOINT_INTERVAL_MS } from '../src/producer.js';
 import { events, type message, Peer, rig } from './support.js';
 
 /** A memory stream that reports several events together. */
@@ -95,7 +96,7 @@ describe('a transport in the same process', () => {
     }
   });
 
-  it('consumer can acknowledge while it receives an event, which frees the window immediately', () => {
+  it('consumer can acknowledge while it receives an event, which frees the window immediately', async () => {
     const { producer, publish, clock } = rig({ maxUnacknowledged: 1 });
     const one: Peer = new Peer(producer, {
       send: (text) => {
@@ -112,6 +113,7 @@ describe('a transport in the same process', () => {
       pending: 0,
       acknowledgedCursor: 'stream_01:3',
     });
+    await clock.advance(CHECKPOINT_INTERVAL_MS);
     expect(clock.pending()).toBe(0);
   });
 

@@ -54,6 +54,21 @@ it.each([0, 3])(
   },
 );
 
+it("a cursor moves past the Events that a token can't see", async () => {
+  const log = memoryLog();
+  const { subscribe, authorize, replay, close } = await serve(log);
+  const headers = await authorize({ name: 'ann', scopes: ['observe'], only: { agent: ['rare'] } });
+  const subscription = subscribe({}, headers);
+  const items = take(subscription.items(), 2);
+  await subscription.opened;
+  await log.append(buildSession(3));
+  // A replay only starts once the stream has handled that commit.
+  await replay('earliest', {}, headers);
+  await close();
+  expect(await items).toMatchObject([{ type: 'open' }, { type: 'closed' }]);
+  expect(subscription.cursor).toBe(`3@${log.cursor()}`);
+});
+
 it('a consumer is disconnected when too many Events are waiting for redaction', async () => {
   const log = memoryLog();
   const { host, subscribe } = await serve(log);
