@@ -1,5 +1,3 @@
-import { randomInt } from 'node:crypto';
-
 import { it } from 'vitest';
 
 import { checkModel, UNTIMED } from '../test/model/check.js';
@@ -14,6 +12,5 @@ it.for([
   ['PostgreSQL', 300],
   ['JetStream', 300],
 ] as const)('the log keeps its promises in random scenarios: %s', UNTIMED, async ([log, count]) => {
-  const seed = AEPKIT_SEED === 'random' ? randomInt(2 ** 31) : Number(AEPKIT_SEED);
-  console.log(`${log}: ${await checkModel(log, count, seed)}`);
+  console.log(`${log}: ${await checkModel(log, count, AEPKIT_SEED)}`);
 });

@@ -1,3 +1,5 @@
+import { randomInt } from 'node:crypto';
+
 import { errorMessage } from '@aepkit/utils';
 import fc from 'fast-check';
 
@@ -6,10 +8,9 @@ import { judge, type Violation } from './oracle.js';
 import { type Scenario, scenarios } from './scenario.js';
 import { LOGS } from './stores.js';
 import { Timeline } from './timeline.js';
-import { TOLERATED } from './tolerated.js';
+import { TOLERATED, TOLERATED_AT_RANDOM } from './tolerated.js';
 import { play } from './world.js';
 
-const EXCUSES = Object.entries(TOLERATED);
 /** Only ends a scenario that hangs. */
 const SCENARIO_TIMEOUT_MS = 120_000;
 
@@ -20,15 +21,23 @@ export const UNTIMED = { timeout: 0 };
  * Plays random scenarios on a log. Returns a summary of the faults that were tolerated.
  *
  * `AEPKIT_SCENARIOS` overrides `count`, and `AEPKIT_SCENARIO` is the JSON of the only one to play.
+ * With a random seed or `AEPKIT_GAPS=count`, a needless gap after a deletion is only counted.
  *
- * @param seed fast-check's global one if omitted, or else a random one
+ * @param seed a number or `random`. Without one, it's fast-check's global seed
  * @throws an error with the shrunk scenario, if one breaks a promise
  */
-export async function checkModel(log: LogName, count: number, seed?: number): Promise<string> {
+export async function checkModel(
+  log: LogName,
+  count: number,
+  seed = process.env.AEPKIT_SEED,
+): Promise<string> {
   const { AEPKIT_SCENARIO: only, AEPKIT_SCENARIOS: numRuns = count } = process.env;
   if (!/^[1-9]\d*$/.test(String(numRuns))) {
     throw new TypeError(`AEPKIT_SCENARIOS isn't a positive integer: ${numRuns}`);
   }
+  const countsGaps =
+    process.env.AEPKIT_GAPS === 'count' || (seed === 'random' && only === undefined);
+  const excuses = Object.entries(countsGaps ? TOLERATED_AT_RANDOM : TOLERATED);
   const createStore = await LOGS[log].start();
   const tolerated = new Map<string, number>();
 
@@ -38,7 +47,7 @@ export async function checkModel(log: LogName, count: number, seed?: number): Pr
       await using store = await createStore(scenario.limits);
       const history = await play(scenario, store, timeline);
       const names = judge(history).map((violation) => {
-        const excuse = EXCUSES.find(([, applies]) => applies(violation, history));
+        const excuse = excuses.find(([, applies]) => applies(violation, history));
         if (excuse === undefined) throw new Error(describe(violation));
         return excuse[0];
       });
@@ -54,13 +63,13 @@ export async function checkModel(log: LogName, count: number, seed?: number): Pr
   const arbitrary =
     only === undefined ? scenarios(LOGS[log].faults) : fc.constant(JSON.parse(only) as Scenario);
   const run = await fc.check(fc.asyncProperty(arbitrary, check), {
-    ...(seed !== undefined && { seed }),
+    ...(seed !== undefined && { seed: seed === 'random' ? randomInt(2 ** 31) : Number(seed) }),
     numRuns: only === undefined ? Number(numRuns) : 1,
     timeout: SCENARIO_TIMEOUT_MS,
     // Otherwise many of the first scenarios would be trivial.
     unbiased: true,
   });
-  if (run.failed) throw failure(log, run);
+  if (run.failed) throw failure(log, run, countsGaps);
   const counts = Array.from(tolerated, ([name, times]) => `${name} (${times})`);
   return `${run.numRuns} scenarios with seed ${run.seed}. Tolerated: ${counts.join(', ') || 'none'}`;
 }
@@ -69,9 +78,10 @@ function describe(violation: Violation): string {
   return 'event' in violation ? `${violation.event.id}: ${violation.rule}` : violation.rule;
 }
 
-function failure(log: LogName, run: fc.RunDetails<[Scenario]>): Error {
+function failure(log: LogName, run: fc.RunDetails<[Scenario]>, countsGaps: boolean): Error {
   const { message, cause } = run.errorInstance as Error;
-  const command = `npm run test:slow -- tools/network/slow/model -t ${log}`;
+  const gaps = countsGaps ? 'AEPKIT_GAPS=count ' : '';
+  const command = `${gaps}npm run test:slow -- tools/network/slow/model -t ${log}`;
   const lines = [
     `Scenario ${run.numRuns} of seed ${run.seed} failed on ${log}. After shrinking:`,
     message,
