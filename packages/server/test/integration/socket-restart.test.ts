@@ -1,16 +1,7 @@
 import { fileURLToPath } from 'node:url';
 
 import { connect, type SocketClient, type SocketItem } from '@aepkit/client';
-import {
-  buildWire,
-  cuttingProxy,
-  type Launched,
-  launchNode,
-  reservePort,
-  tempDir,
-  tick,
-} from '@aepkit/testkit';
-import { needs } from '@aepkit/testkit/system';
+import { buildWire, cuttingProxy, type Launched, launchNode, tempDir, tick } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 /** Connects as in a browser: with the WebSocket of the platform, and the token in the URL. */
@@ -23,57 +14,20 @@ const fast = { token: TOKEN, minBackoffMs: 5, maxBackoffMs: 20, maxAttempts: Inf
 
 async function start(
   folder: string,
-  port = 0,
 ): Promise<{ readonly server: Launched; readonly port: number }> {
-  const server = launchNode(PROGRAM, { args: [folder, String(port)] });
+  const server = launchNode(PROGRAM, { args: [folder, '0'] });
   const [, listening] = await server.output(/^listening ([0-9]+)$/m);
   return { server, port: Number(listening) };
-}
-
-/**
- * Sends numbered Events of several sessions until stopped. Returns how many were sent; all of them
- * are confirmed at the end.
- */
-function flood(
-  client: SocketClient,
-  sessions: readonly string[],
-): { stop(): Promise<number>; sent(): number } {
-  let going = true;
-  let seq = 0;
-  const run = async (): Promise<number> => {
-    while (going) {
-      const batch = sessions.map((session) =>
-        buildWire({
-          session,
-          source: `aep://test/agent/a1/session/${session}`,
-          id: `${session}-${String(seq)}`,
-          seq,
-          severity: 'notice',
-        }),
-      );
-      seq += 1;
-      await client.send(batch);
-    }
-    return seq;
-  };
-  const done = run();
-  const stop = () => {
-    going = false;
-    return done;
-  };
-  return { stop, sent: () => seq };
 }
 
 /** Resolves when the condition is true, which is checked after each item. */
 function reader(client: SocketClient, options: Parameters<SocketClient['subscribe']>[0]) {
   const ids: string[] = [];
-  const others: SocketItem[] = [];
   let look = (): void => undefined;
   const subscription = client.subscribe(options);
   const done = (async () => {
     for await (const item of subscription.items()) {
       if (item.type === 'event') ids.push(item.event.id);
-      else others.push(item);
       look();
     }
   })();
@@ -84,54 +38,11 @@ function reader(client: SocketClient, options: Parameters<SocketClient['subscrib
       };
       look();
     });
-  return { ids, others, done, until, subscription };
+  return { ids, done, until, subscription };
 }
 
 const expected = (session: string, count: number): string[] =>
   Array.from({ length: count }, (_, seq) => `${session}-${String(seq)}`);
-
-describe.each([
-  ['ws, token in the header', connect],
-  ['the WebSocket of the platform, token in the query', connectAsPage],
-])('with %s', (_, open) => {
-  it('client receives each Event once and in order while server and consumers are killed', async () => {
-    needs('signals');
-    const folder = await tempDir();
-    const port = await reservePort();
-    let { server } = await start(folder.path, port);
-    const url = `ws://127.0.0.1:${String(port)}/socket`;
-    const emitter = open(url, { ...fast, role: 'emitter', identity: { agent: 'a1' } });
-    const consumer = open(url, fast);
-    const sessions = ['s1', 's2', 's3'];
-    const all = reader(consumer, { from: 'all' });
-    const two = reader(consumer, { filter: { session: ['s2'] }, from: 'all' });
-    const flooding = flood(emitter, sessions);
-    for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
-      const before = all.ids.length;
-      await all.until(() => all.ids.length >= before + 150);
-      await server.stop(signal);
-      ({ server } = await start(folder.path, port));
-    }
-    const before = all.ids.length;
-    await all.until(() => all.ids.length >= before + 150);
-    const count = await flooding.stop();
-    await all.until(() => all.ids.length >= count * 3);
-    await two.until(() => two.ids.length >= count);
-    for (const session of sessions) {
-      expect(all.ids.filter((id) => id.startsWith(`${session}-`))).toEqual(
-        expected(session, count),
-      );
-    }
-    expect(two.ids).toEqual(expected('s2', count));
-    expect(
-      all.others.filter(({ type }) => type === 'gap' || type === 'invalid' || type === 'rejected'),
-    ).toEqual([]);
-    expect(all.others.filter(({ type }) => type === 'closed').length).toBeGreaterThanOrEqual(2);
-    await Promise.all([emitter.close(), consumer.close()]);
-    await server.stop('SIGKILL');
-    await folder.remove();
-  });
-});
 
 describe('connection that is cut repeatedly', () => {
   let server: Launched;

@@ -1,0 +1,3 @@
+import { testOutages } from '../outages/table.js';
+
+testOutages({ slow: false });
