@@ -73,6 +73,20 @@ describe('a sender that leaves', () => {
     },
   );
 
+  it('server notices that a client has left while others keep its backlog full', async () => {
+    const { path, peer } = await pair();
+    const { control } = await rawClient(path);
+    let requests = 0;
+    const keepBusy = async (): Promise<void> => {
+      while (!control.isEnded) {
+        await peer.request('/echo');
+        if (++requests === 20) control.socket.end();
+      }
+    };
+    await Promise.all(Array.from({ length: 16 }, keepBusy));
+    expect(requests).toBeLessThan(200);
+  });
+
   it('server runs every request of a sender that has left, and gives each ten seconds', async () => {
     const { path, server } = await pair('unix', { maxLocalStreams: 1 });
     const advance = stopTimers();
@@ -182,6 +196,12 @@ describe.each(TRANSPORTS.filter((each) => each !== 'quic'))(
       const closed = codeOf(peer.close());
       await server.drain(0);
       expect(await closed).toBe('shutdown');
+    });
+
+    it('close rejects if the puller leaves before it has room for the pushes', async () => {
+      const { peer, jobs } = await withBacklog(transport);
+      jobs.close();
+      await expect(peer.close()).rejects.toThrow('3 pushes');
     });
 
     it('close and drain report a push that was refused earlier', async () => {

@@ -1,9 +1,9 @@
-import { createConnection, createServer } from 'node:net';
+import { createConnection, createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 
 import { checkInteger } from '@aepkit/utils';
 
-import { WeidaError } from '../errors.js';
+import { noop, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import type { Link, LocalPeer, StopListening } from './link.js';
 import { ClientLink } from './local-client.js';
@@ -23,16 +23,27 @@ export async function listenUnix(
 ): Promise<StopListening> {
   const mode = checkInteger('socketMode', settings.options.socketMode ?? 0o600, 0, 0o777);
   let acceptedCount = 0;
+  let isListening = true;
+
+  /** Resolves to false if the backlog is empty. */
+  async function readNext(): Promise<boolean> {
+    const lastCount = acceptedCount;
+    // One tick accepts a connection, and the next one reads it.
+    await setImmediate();
+    await setImmediate();
+    return acceptedCount > lastCount;
+  }
 
   async function readBacklog(): Promise<void> {
-    // Other clients may keep connecting, but they queue behind those that we're waiting for.
+    // A full backlog refuses the marker, so count as well.
     const maxCount = acceptedCount + BACKLOG;
-    for (let lastCount = -1; lastCount !== acceptedCount && lastCount <= maxCount;) {
-      lastCount = acceptedCount;
-      // One tick accepts a connection, and the next one reads it.
-      await setImmediate();
-      await setImmediate();
+    let marker: Socket | undefined;
+    while ((await readNext()) && marker?.readableEnded !== true && acceptedCount <= maxCount) {
+      // A busy server's backlog never empties, so join it with an empty connection. By the time we
+      // hang up on that one, we've read all those ahead of it.
+      if (isListening) marker ??= createConnection(path).on('error', noop).end().resume();
     }
+    marker?.destroy();
   }
 
   const acceptor = new Acceptor({ identify: await loadIdentify(), readBacklog }, settings, onLink);
@@ -52,6 +63,7 @@ export async function listenUnix(
     ),
   );
   return async () => {
+    isListening = false;
     removeFile();
     await acceptor.finish();
     server.close();
