@@ -1,5 +1,5 @@
-import { createHash, generateKeyPairSync, type KeyObject } from 'node:crypto';
-import { readdirSync, statSync } from 'node:fs';
+import { createHash, generateKeyPairSync, type KeyObject, X509Certificate } from 'node:crypto';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { inspect } from 'node:util';
 
 import { tempDir } from '@aepkit/testkit';
@@ -58,4 +58,11 @@ it('key file is created only on request, is private, and is the same for all who
   const { fingerprint } = await loadIdentity(path);
   expect(created.map((each) => each.fingerprint)).toEqual([fingerprint, fingerprint, fingerprint]);
   expect([readdirSync(folder.path), statSync(path).mode & 0o777]).toEqual([['key.pem'], 0o600]);
+});
+
+it("new key file has the key's certificate, which other implementations need", async () => {
+  await using folder = await tempDir();
+  const path = folder.file('key.pem');
+  const { privateKey } = await loadIdentity(path, { create: true });
+  expect(new X509Certificate(readFileSync(path)).checkPrivateKey(privateKey)).toBe(true);
 });
