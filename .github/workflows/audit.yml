@@ -2,7 +2,7 @@ name: Audit
 
 on:
   pull_request:
-    paths: ['**/pnpm-lock.yaml', packages/quic/release/Cargo.lock, .github/workflows/audit.yml]
+    paths: ['**/pnpm-lock.yaml', packages/quic/rust/Cargo.lock, .github/workflows/audit.yml]
   # Advisories also appear for code that hasn't changed.
   schedule:
     - cron: '43 5 * * 1'
@@ -36,4 +36,4 @@ jobs:
         with:
           persist-credentials: false
       - run: cargo install --locked cargo-audit
-      - run: cargo audit --file packages/quic/release/Cargo.lock
+      - run: cargo audit --file packages/quic/rust/Cargo.lock

@@ -1,7 +1,7 @@
 // `npm run build:quic`: compiles the crate in `rust` to `wasm/quinn.wasm`. It needs no installed
 // package, and runs on Node 20.
 //
-//   --force            build even if the sources have not changed, to get newer crates.
+//   --force            build even if the sources have not changed, to use a newer compiler.
 //   --work-dir FOLDER  keep the compiler and its output there, so that the next build is quick.
 import {
   cpSync,
@@ -21,35 +21,35 @@ import { hashSources, isCurrent, OUTPUT, SOURCES } from './sources.mjs';
 import { canUnpackDebian, findRustup, TARGET, unpackDebian } from './toolchains.mjs';
 
 const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'aepkit/quic');
+const ADVICE = `
+If a download failed, run npm run build:quic again. Otherwise, do one of these:
+- Build in a container, from the top folder of this clone:
+    docker run --rm -v "$PWD:/src" -w /src node:24-bookworm npm run build:quic
+- Install rustup and a clang that targets wasm32, then run:
+    rustup target add ${TARGET} && npm run build:quic
+  Apple's clang doesn't, so on a Mac, first run:
+    brew install llvm && export PATH="$(brew --prefix llvm)/bin:$PATH"`;
 
 function findToolchain(workFolder) {
   const rustup = findRustup();
   if (rustup !== undefined) return rustup;
   if (canUnpackDebian()) return unpackDebian(workFolder);
-  throw new Error(
-    [
-      'no compiler found. Do one of these, then run npm run build:quic again:',
-      '- On Ubuntu: sudo apt install debian-archive-keyring',
-      `- Install clang and rustup, and run: rustup target add ${TARGET}`,
-      '- Or build in a container, from the root of this clone:',
-      '  docker run --rm -v "$PWD:/src" -w /src node:24-bookworm npm run build:quic',
-    ].join('\n'),
-  );
+  throw new Error('no compiler for WebAssembly was found');
 }
 
-/** Returns the paths of the module and its lock file, and the crates that the build used. */
+/** Returns the path of the module, and the crates that the build used. */
 function compile(toolchain, workFolder) {
   const crate = join(workFolder, 'crate');
   for (const name of ['Cargo.toml', 'Cargo.lock', 'src']) {
     rmSync(join(crate, name), { recursive: true, force: true });
-  }
-  for (const name of ['Cargo.toml', 'src']) {
     cpSync(join(SOURCES, name), join(crate, name), { recursive: true });
   }
   // Panic messages contain source paths, which would name the folders of whoever built the module.
   const remaps = [`${homedir()}=/home`, `${workFolder}=/build`];
+  if (process.env.CARGO_HOME) remaps.push(`${process.env.CARGO_HOME}=/cargo`);
   const rustFlags = remaps.map((remap) => `--remap-path-prefix=${remap}`);
   const flags = [
+    '--locked',
     '--release',
     `--target=${TARGET}`,
     `--manifest-path=${join(crate, 'Cargo.toml')}`,
@@ -57,7 +57,7 @@ function compile(toolchain, workFolder) {
     '--message-format=json-render-diagnostics',
   ];
   const artifacts = toolchain
-    .run('cargo', ['build', ...flags, ...toolchain.cargoFlags])
+    .run('cargo', ['build', ...flags])
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line))
@@ -72,18 +72,12 @@ function compile(toolchain, workFolder) {
   }
   return {
     module: ours.filenames.find((path) => path.endsWith('.wasm')),
-    lockFile: join(crate, 'Cargo.lock'),
     crates: [...crates.values()].sort((a, b) => a.name.localeCompare(b.name)),
   };
 }
 
-/** Debian's crates have a sentence in place of a checksum, which `cargo audit` can't parse. */
-function readLockFile(path) {
-  return readFileSync(path, 'utf8').replace(/^checksum = "(?![\da-f]{64}").*\n/gm, '');
-}
-
 function formatNotice(title, files) {
-  const found = files.filter((file) => file !== undefined && existsSync(file));
+  const found = files.filter((file) => existsSync(file));
   if (found.length === 0) throw new Error(`the licence of ${title} is missing`);
   const texts = found.map((file) => readFileSync(file, 'utf8').trim());
   return `${[title, ...texts].join('\n\n')}\n`;
@@ -92,12 +86,8 @@ function formatNotice(title, files) {
 function collectNotices(toolchain, crates) {
   const notices = crates.map(({ name, version, folder }) => {
     const names = readdirSync(folder).filter((file) => /^(?:licen[cs]e|copyright)/i.test(file));
-    const own = names.sort().map((file) => join(folder, file));
-    const files = own.filter((file) => existsSync(file));
-    return formatNotice(
-      `${name} ${version}`,
-      files.length > 0 ? files : [toolchain.findNotice(name)],
-    );
+    const files = names.sort().map((file) => join(folder, file));
+    return formatNotice(`${name} ${version}`, files);
   });
   notices.push(formatNotice('the standard libraries', toolchain.libraryNotices));
   return notices.join('\n----\n\n');
@@ -106,7 +96,7 @@ function collectNotices(toolchain, crates) {
 function build(workFolder, target) {
   const sources = hashSources();
   const toolchain = findToolchain(workFolder);
-  const { module, lockFile, crates } = compile(toolchain, workFolder);
+  const { module, crates } = compile(toolchain, workFolder);
   const record = {
     sources,
     rustc: toolchain.run('rustc', ['--version']).trim(),
@@ -116,7 +106,7 @@ function build(workFolder, target) {
   rmSync(target, { recursive: true, force: true });
   mkdirSync(target, { recursive: true });
   writeFileSync(join(target, 'quinn.wasm'), readFileSync(module));
-  writeFileSync(join(target, 'Cargo.lock'), readLockFile(lockFile));
+  cpSync(join(SOURCES, 'Cargo.lock'), join(target, 'Cargo.lock'));
   writeFileSync(join(target, 'licenses.txt'), collectNotices(toolchain, crates));
   // This file comes last, because it marks the build as complete.
   writeFileSync(join(target, 'build.json'), `${JSON.stringify(record, undefined, 2)}\n`);
@@ -146,6 +136,6 @@ try {
   main();
   console.error(`${join(OUTPUT, 'quinn.wasm')} is up to date`);
 } catch (error) {
-  console.error(`cannot build QUIC: ${error.message}`);
+  console.error(`cannot build QUIC: ${error.message}\n${ADVICE}`);
   process.exitCode = 1;
 }

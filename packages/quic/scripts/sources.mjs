@@ -11,11 +11,11 @@ export const SOURCES = join(PACKAGE, 'rust');
 /** The folder of quinn.wasm, Cargo.lock, licenses.txt and build.json. Git ignores it. */
 export const OUTPUT = join(PACKAGE, 'wasm');
 
-/** Returns the SHA-256 of the crate. */
+/** Returns the SHA-256 of the crate, including its lock file. */
 export function hashSources() {
   const modules = readdirSync(join(SOURCES, 'src')).map((name) => `src/${name}`);
   const hash = createHash('sha256');
-  for (const file of ['Cargo.toml', ...modules.sort()]) {
+  for (const file of ['Cargo.toml', 'Cargo.lock', ...modules.sort()]) {
     hash.update(JSON.stringify([file, readFileSync(join(SOURCES, file), 'utf8')]));
   }
   return hash.digest('hex');

@@ -3,9 +3,7 @@
 /**
  * @typedef {object} Toolchain
  * @property {(program: string, args: string[]) => string} run Runs a tool and returns its output.
- * @property {string[]} cargoFlags Extra arguments for `cargo build`.
  * @property {string[]} libraryNotices Files with the licences of the standard libraries.
- * @property {(name: string) => string | undefined} findNotice The licence of a crate without one.
  * @property {string[]} [packages] Name and version of every Debian package that was unpacked.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -24,21 +22,27 @@ import { basename, join } from 'node:path';
 
 export const TARGET = 'wasm32-wasip1';
 
-/** Debian testing. The stable release has an older quinn, with known vulnerabilities. */
+/** Debian testing, since the crates soon outgrow the compiler of a stable release. */
 const SUITE = 'forky';
 const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg';
 const APT_SOURCES = '/etc/apt/sources.list.d/debian.sources';
 const DEFAULT_MIRROR = 'http://deb.debian.org/debian';
-const PACKAGES = [
-  'cargo',
-  'clang',
-  'librust-quinn-proto-dev',
-  'libstd-rust-dev-wasm32',
-  'lld',
-  'wasi-libc',
-];
+const PACKAGES = ['cargo', 'clang', 'libstd-rust-dev-wasm32', 'lld', 'wasi-libc'];
 /** The crate `ring` has C code, and only clang compiles that to WebAssembly. */
 const C_COMPILER = { CC_wasm32_wasip1: 'clang' };
+/** What cargo needs to reach the registry: its own settings, proxies and certificates. */
+const NETWORK_VARIABLES = /^(?:CARGO_(?:HOME|HTTP_\w+|NET_\w+)|\w+_PROXY|SSL_CERT_(?:DIR|FILE))$/i;
+/** What installed compilers need to find their own files, and the system's linker. */
+const TOOL_VARIABLES =
+  /^(?:PATH|HOME|TMPDIR|RUSTUP_\w+|\w+_wasm32_wasip1|SDKROOT|DEVELOPER_DIR|LIB|Program(?:Data|Files.*))$/i;
+
+/**
+ * Returns the matching part of our environment. The rest could change the module, as `RUSTFLAGS`
+ * does, or show a secret to the crates' build scripts.
+ */
+function inherit(names) {
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => names.test(name)));
+}
 
 function run(program, args, options) {
   return execFileSync(program, args, {
@@ -51,19 +55,21 @@ function run(program, args, options) {
   });
 }
 
-/** Returns rustup's toolchain, or `undefined` if the target, its licence or clang is missing. */
+/** Returns rustup's toolchain, or `undefined` unless both it and clang target WebAssembly. */
 export function findRustup() {
-  const sysroot = spawnSync('rustc', ['--print', 'sysroot'], { encoding: 'utf8' }).stdout?.trim();
+  const env = { ...C_COMPILER, ...inherit(NETWORK_VARIABLES), ...inherit(TOOL_VARIABLES) };
+  const ask = (program, ...args) =>
+    spawnSync(program, args, { cwd: '/', env, encoding: 'utf8' }).stdout?.trim();
+
+  const sysroot = ask('rustc', '--print', 'sysroot');
   if (!sysroot || !existsSync(join(sysroot, 'lib/rustlib', TARGET))) return undefined;
   const notice = join(sysroot, 'share/doc/rust/COPYRIGHT-library.html');
-  if (!existsSync(notice) || spawnSync('clang', ['--version']).status !== 0) return undefined;
+  if (!existsSync(notice)) return undefined;
+  if (!ask(env.CC_wasm32_wasip1, '--print-targets')?.includes('wasm32')) return undefined;
 
-  const env = { ...C_COMPILER, ...process.env };
   return {
     run: (program, args) => run(program, args, { env }),
-    cargoFlags: [],
     libraryNotices: [notice],
-    findNotice: () => undefined,
   };
 }
 
@@ -71,7 +77,7 @@ export function findRustup() {
 export const canUnpackDebian = () =>
   existsSync(KEYRING) && spawnSync('apt-get', ['--version']).status === 0;
 
-/** Unpacks the compiler and the crates from Debian's packages. Needs no root, installs nothing. */
+/** Unpacks the compiler from Debian's packages. Needs no root, installs nothing. */
 export function unpackDebian(workFolder) {
   const root = join(workFolder, 'root');
   const packageList = join(root, 'packages.txt');
@@ -84,20 +90,20 @@ export function unpackDebian(workFolder) {
 
   const bin = join(workFolder, 'bin');
   writeLaunchers(root, bin);
-  const env = { ...C_COMPILER, AR_wasm32_wasip1: 'ar', HOME: workFolder, PATH: bin };
+  const env = {
+    ...C_COMPILER,
+    ...inherit(NETWORK_VARIABLES),
+    AR_wasm32_wasip1: 'ar',
+    HOME: workFolder,
+    PATH: bin,
+  };
   const docs = join(root, 'usr/share/doc');
   return {
     run: (program, args) => run(join(bin, program), args, { env }),
-    cargoFlags: [
-      '--offline',
-      '--config=source.crates-io.replace-with="debian"',
-      `--config=source.debian.directory=${JSON.stringify(join(root, 'usr/share/cargo/registry'))}`,
-    ],
     libraryNotices: [
       join(docs, 'libstd-rust-dev-wasm32/copyright'),
       join(docs, 'wasi-libc/copyright'),
     ],
-    findNotice: (name) => join(docs, `librust-${name.replaceAll('_', '-')}-dev/copyright`),
     packages: readFileSync(packageList, 'utf8').split('\n'),
   };
 }

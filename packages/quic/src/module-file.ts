@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 
 /** The hash of the crate that this code was written for. A test keeps it current. */
-export const SOURCES_HASH = '5c7cf25df02d82bfefee421c98b42b65b4f6c684b50b1e9f762a74d0cb7770ef';
+export const SOURCES_HASH = '6955a69550e1d209528803623b5d5dc8fc05827efbffa73a7d0f82eca814609d';
 
 /**
  * Locates the WebAssembly module. It falls back to the build cache, because an installed `aep` or a
