@@ -1,6 +1,10 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
 import { weidaPlugin } from '@aepkit/binding-weida/plugin';
 import { buildWire, watchLog } from '@aepkit/testkit';
-import { connect } from '@aepkit/weida';
+import { describeQuic } from '@aepkit/testkit/quic';
+import { connect, createIdentity } from '@aepkit/weida';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { startPlugins } from '../../src/testing.js';
@@ -18,4 +22,27 @@ it('a bad message gets a final reply and a warning, and the next one is stored',
   expect(await send(buildWire().json)).toEqual({ accepted: 1 });
   expect(endpoint.events).toHaveLength(1);
   expect(messages).toMatchObject([['a request was rejected', { binding: 'weida', status: 400 }]]);
+});
+
+describeQuic('weida over QUIC', () => {
+  it('dropped pushes are all counted, and get one warning', async () => {
+    const { log, messages } = watchLog();
+    const settings = { weida: ['weida://127.0.0.1:0'] };
+    await using endpoint = await startPlugins([weidaPlugin], { settings, log });
+    const identity = createIdentity();
+    const line = `far emit key:${identity.fingerprint}\n`;
+    writeFileSync(join(endpoint.data, 'tokens'), line, { mode: 0o600 });
+    await endpoint.reload();
+    const peer = connect(endpoint.host.endpoints('/').weida!, { identity });
+    onTestFinished(() => peer.close());
+
+    // The refusal may or may not arrive in time to fail a push.
+    await Promise.allSettled(
+      ['/events', '/events', '/typo'].map((path) => peer.push(path, buildWire().json)),
+    );
+    await expect
+      .poll(() => endpoint.host.ignored.list())
+      .toMatchObject([{ count: 3, remedy: expect.stringContaining('as requests') }]);
+    expect(messages.filter(([, { error }]) => error === 'push-instead-of-request')).toHaveLength(1);
+  });
 });
