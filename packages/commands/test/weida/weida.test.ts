@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { tempDir } from '@aepkit/testkit';
 import { describeQuic, hasQuic } from '@aepkit/testkit/quic';
 import { needs } from '@aepkit/testkit/system';
+import { unixAddress } from '@aepkit/weida';
 import { afterAll, afterEach, beforeEach, expect, it } from 'vitest';
 
 import type { RunningCommand } from '../../src/testing.js';
@@ -74,6 +75,37 @@ it('aep weida serve removes its socket at Ctrl-C, and a request then says what t
   expect(await weida('request', ['/echo'])).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('Start it'),
+  });
+});
+
+it('aep weida serve and request take an address that ends in its path', async () => {
+  const address = `${unixAddress(home.file('other.sock'))}/v1/echo`;
+  const other = aep.start(['weida', 'serve', address, '--echo']);
+  await other.output(/listening/);
+  const reply = await aep.run(['weida', 'request', address, 'hello']);
+  await other.stop();
+  expect(reply).toMatchObject({ code: 0, stdout: 'hello' });
+});
+
+it('aep weida sub takes a filter after an address that ends in its path', async () => {
+  const sub = aep.start(['weida', 'sub', `${unixAddress(socket)}/prices`, 'px.*', '--count', '1']);
+  await sub.output(/subscribed/);
+  server.stdin.write('fx.usd 2\npx.eur 1\n');
+  expect(await sub.exit).toMatchObject({ code: 0, stdout: 'px.eur 1\n' });
+});
+
+it.each([
+  ['request weida+pipe://app', 'the path is missing'],
+  ['push weida+pipe://app/jobs /jobs', 'already ends in the path /jobs'],
+  ['push weida://[::1]:7443/jobs a b', 'use weida://[::1]:7443\n'],
+  ['request weida+unix:///run/app.sock /echo', 'is not a weida address'],
+  ['serve weida+inproc://app --echo', 'give each path once'],
+  ['serve weida+inproc://app/a --echo /b', 'give each path once'],
+  ['serve weida+inproc://app/a --echo --pull', 'give each path once'],
+])("aep weida %s doesn't guess the path", async (command, message) => {
+  expect(await aep.run(['weida', ...command.split(' ')])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(message),
   });
 });
 
