@@ -9,7 +9,7 @@ const PROGRAMS = [
   'src/**/*-thread.ts!',
   'src/main.ts!',
   'test/**/*.mjs',
-  '{slow,smoke}/**/*.test.{mjs,ts}',
+  '{interop,slow,smoke}/**/*.test.{mjs,ts}',
   'test/**/{example,*-program}.ts',
   '{bench,scripts}/*.mjs',
   'examples/*.ts',
@@ -20,7 +20,7 @@ function workspace({ entry = [], ...others } = {}) {
     entry: [...PROGRAMS, ...entry],
     project: [
       '{bin,src}/**/*.{js,mjs,ts,tsx}!',
-      '{bench,examples,lib,scripts,slow,smoke,test}/**/*.{mjs,ts}',
+      '{bench,examples,interop,lib,scripts,slow,smoke,test}/**/*.{mjs,ts}',
     ],
     ...others,
   };
@@ -40,14 +40,13 @@ export default {
   ignoreBinaries: [
     'apt-get',
     'bwrap',
-    'clang',
+    'cargo',
     'jq',
     'mount',
     'nats-server',
     'nsenter',
     'perl',
     'ps',
-    'rustc',
     'script',
     'tmux',
     'umount',
@@ -123,6 +122,7 @@ export default {
     'packages/monitor/plugins': workspace({ ignore: ['slow/otlp-ingest/frameworks/**'] }),
     // koffi is optional. A benchmark compares with the other two, if you install them.
     'packages/weida': workspace({
+      entry: ['interop/{build-rust,node-peer}.mjs'],
       ignoreDependencies: ['koffi', '@nats-io/transport-node', 'zeromq'],
     }),
     'tools/bench': workspace({ entry: ['*.mjs', 'lib/{chat-server,peer-server}.mjs'] }),

@@ -1,5 +1,5 @@
 # Adds what pull requests leave out: most real-agent cases, some slow tests, the imitations of macOS
-# and Windows, and the network suite.
+# and Windows, and the interop and network suites.
 name: Nightly
 
 on:

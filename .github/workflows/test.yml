@@ -25,8 +25,8 @@ jobs:
       matrix:
         suite: >-
           ${{ fromJSON(format('["check", "test", "test:integration", "test:slow",
-          "test:agents"{0}]', inputs.all && ', "test:macos", "test:smoke", "test:network"' || ''))
-          }}
+          "test:agents"{0}]', inputs.all && ', "test:interop", "test:macos", "test:smoke",
+          "test:network"' || '')) }}
     runs-on: ubuntu-latest
     # The oldest Node that `npm test` supports. In a container, the script can install what it needs.
     container:
@@ -39,6 +39,13 @@ jobs:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
           persist-credentials: false
+      # Debian's own compiler is too old for weida's crates.
+      - name: Install Rust
+        if: matrix.suite == 'test:interop'
+        shell: bash
+        run: |
+          curl --proto '=https' -sSf https://sh.rustup.rs | sh -s -- -y --profile minimal
+          echo "$HOME/.cargo/bin" >> "$GITHUB_PATH"
       - run: .ci/run ${{ inputs.all && '--all' || '' }} ${{ matrix.suite }}
 
   # As a new contributor: only Node 20 and npm, in a folder with a space.

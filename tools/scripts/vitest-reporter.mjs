@@ -75,7 +75,7 @@ function describeSkipped(tests) {
 
 function rerunCommand(failure) {
   const path = pathOf(failure.module ?? failure);
-  const suite = /\/(slow|smoke)\//.exec(path)?.[1];
+  const suite = /\/(interop|slow|smoke)\//.exec(path)?.[1];
   const command = suite === undefined ? 'npx vitest run' : `npm run test:${suite} --`;
   if (failure.type !== 'test') return `${command} ${path}`;
   // Dots stand in for whatever a shell or a regular expression would interpret.

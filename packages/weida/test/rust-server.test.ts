@@ -1,19 +1,12 @@
-// A script of what the Rust implementation's socket transport (1eb20cf3) was seen to do. No Rust
-// code runs here. See "Differences from the Rust implementation" in spec/weida-wire-v0.md.
+// Imitates the three quirks of the Rust server's socket, which spec/weida-wire-v0.md lists under
+// "Differences from the Rust implementation". `npm run test:interop` runs the real one.
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-import {
-  APPLICATION_CODE,
-  type DecodedFrame,
-  decodeFrame,
-  encodeRecord,
-  LEVEL,
-} from '@aepkit/weida-codec';
+import { APPLICATION_CODE, type DecodedFrame, decodeFrame } from '@aepkit/weida-codec';
 import { GROUP_TOKEN_BYTES, PipeReader } from '@aepkit/weida-codec/local';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
-import { consume } from '../src/broker/index.js';
 import {
   chunk,
   codeOf,
@@ -103,39 +96,6 @@ describe('a server that behaves like the Rust one', () => {
     }
     expect(received.map(({ payload }) => String(Buffer.from(payload)))).toEqual(['a', 'b', 'c']);
     expect([controls.length, statuses, errors]).toEqual([1, ['connected'], []]);
-  });
-
-  it('reports on a push with a plain CURSOR frame (ERRATUM-9)', async () => {
-    const { peer, errors, statuses, parked, received } = await rustServer();
-    const record = { level: LEVEL.accepted, offset: 1 };
-    const records: unknown[] = [];
-    const report = { levels: [record.level], onRecord: (each: unknown) => records.push(each) };
-    await peer.push('/q', 'a', { report });
-    await settle();
-    expect(received.map(({ frame }) => frame.kind)).toEqual(['DATA']);
-    // This step comes from the server's source, and wasn't observed.
-    parked[0]!.socket.end(whole({ kind: 'CURSOR', reportId: 1 }, encodeRecord(record)));
-    await settle();
-    expect([records, statuses, errors]).toEqual([[record], ['connected'], []]);
-  });
-
-  it('takes the SUBSCRIBE, CREDIT and CURSOR frames of a consumer on one link', async () => {
-    const { peer, errors, controls, parked, received } = await rustServer();
-    const consumer = consume(peer, '/q', { credit: 1 });
-    await consumer.ready;
-    const header = data('/q', { contentLen: 3, reportId: 1, report: [LEVEL.processed] });
-    parked[0]!.socket.end(whole(header, 'job'));
-    const delivery = await take(consumer);
-    expect([await delivery.text(), await delivery.processed()]).toEqual(['job', true]);
-    void consumer.next();
-    await settle();
-    expect(received.map(({ frame }) => frame)).toMatchObject([
-      { kind: 'SUBSCRIBE' },
-      { kind: 'CREDIT', limit: 1 },
-      { kind: 'CURSOR', reportId: 1 },
-      { kind: 'CREDIT', limit: 2 },
-    ]);
-    expect([controls.length, errors]).toEqual([1, []]);
   });
 
   it('keeps a subscriber on one link, and is noticed when it dies after its half-close', async () => {

@@ -17,7 +17,7 @@ import { layerRule } from './layer-rule.mjs';
 const ROOT = join(import.meta.dirname, '../../..');
 const SCRIPTS = ['**/*.{js,mjs}', 'vitest.config.ts'];
 const SOURCES = ['{apps,packages}/**/src/**', 'conformance/src/**'];
-const TESTS = ['**/test/**', '**/{slow,smoke}/**', '**/bench/**', 'tools/testkit/**'];
+const TESTS = ['**/test/**', '**/{interop,slow,smoke}/**', '**/bench/**', 'tools/testkit/**'];
 
 /** Typed rules more than double the time that tests take to lint, so only a weekly run has them. */
 const UNTYPED = process.env.AEPKIT_LINT_TESTS === '1' ? SCRIPTS : [...SCRIPTS, ...TESTS];
