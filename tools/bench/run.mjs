@@ -4,7 +4,7 @@
 //   npm run bench -- --docs            runs what results.md shows, and rewrites it and the page
 //   npm run bench -- --docs NAME…      repeats only these, and keeps the other saved results
 //   npm run bench -- --render          rewrites the page from the saved results
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, type } from 'node:os';
@@ -167,6 +167,7 @@ function listMissingPeers() {
       'packages/weida/bench/peers/node_modules',
     ),
     'npm run build:quic': has('packages/quic/wasm/quinn.wasm'),
+    'install cargo': spawnSync('cargo', ['--version']).status === 0,
     'install nats-server': hasNats,
     'install PostgreSQL': hasPostgres,
     'install nginx and libnginx-mod-nchan': hasNchan,

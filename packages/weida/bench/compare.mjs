@@ -114,7 +114,7 @@ async function launch(role, config) {
 }
 
 /** Returns the processor time of a Linux process, in microseconds. */
-function readCpu(pid) {
+export function readCpu(pid) {
   const read = (thread) => readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8');
   const threads = readdirSync(`/proc/${pid}/task`);
   return threads.reduce((sum, thread) => sum + Number.parseInt(read(thread), 10) / 1000, 0);
