@@ -2,6 +2,7 @@
 // socket on the agent's behalf, or send the user's token to a server that the agent picked.
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { unescape } from 'node:querystring';
 
 import { isInWorkspace, isUserOnlyPath, type MonitorContext } from '@aepkit/monitor-commands';
 import { ignoreErrors } from '@aepkit/utils';
@@ -79,9 +80,10 @@ function checkPath(context: MonitorContext, path: string): string | undefined {
 /** A Unix socket authenticates by user id, so the collector's would grant the agent full access. */
 function checkSocket(context: MonitorContext, address: string): string | undefined {
   if (address.startsWith('weida://')) return undefined;
-  const encoded = /^weida\+unix:\/\/([^/?#]+)/.exec(address)?.[1];
+  // Decode it exactly as weida does, or we'd check a different file from the one that it opens.
+  const encoded = /^weida\+unix:\/\/([^/]+)/.exec(address)?.[1];
   if (encoded === undefined && WEIDA.test(address)) return 'use this kind of weida address';
-  return checkPath(context, ignoreErrors(() => encoded && decodeURIComponent(encoded)) ?? address);
+  return checkPath(context, encoded === undefined ? address : unescape(encoded));
 }
 
 function checkUrl(context: MonitorContext, url: string): string | undefined {
