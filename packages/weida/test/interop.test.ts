@@ -18,6 +18,7 @@ import {
   take,
   textOf,
   until,
+  whole,
 } from './support.js';
 
 const TOKEN = Buffer.alloc(16, 7);
@@ -107,6 +108,16 @@ it('the client gives up on a server that hangs up on both framings', async () =>
   });
   expect(await codeOf(client({ reconnect: false }).request('/echo'))).toBe('connection-lost');
   expect(controls.map(({ bytes }) => bytes[1])).toEqual([0, MAGIC]);
+});
+
+it('the client reads the refusal of a server with chunks that first hung up without a HELLO', async () => {
+  const { client } = await plainServer(async (control) => {
+    control.socket.write(TOKEN);
+    await until(() => control.bytes.length > 1);
+    if (control.bytes[1] === MAGIC) control.socket.write(whole({ ...hello(), versions: [7] }));
+    else control.socket.destroy();
+  });
+  expect(await codeOf(client().request('/echo'))).toBe('negotiation-failed');
 });
 
 it('the client notices the end of a server that half-closed after its HELLO', async () => {

@@ -62,7 +62,7 @@ export function startHandshake(control: Connection, options: HandshakeOptions): 
       abandon();
     } else if (serverFraming !== undefined) {
       state = 'established';
-      options.onEstablished({ token, framing: sentFraming, helloBytes });
+      options.onEstablished({ token, framing: serverFraming, helloBytes });
     }
   }
 
