@@ -24,6 +24,8 @@ import { type ClientConnection, rejectedItem } from './client-connection.js';
 import type { SocketClientSettings } from './client-options.js';
 
 const ENTRY_OVERHEAD_BYTES = 512;
+/** A ping follows this much text, so that a slow link shows progress before the timeout. */
+const PING_INTERVAL_LENGTH = 131_072;
 
 export interface SocketSendOptions extends SendOptions {
   /**
@@ -248,6 +250,7 @@ export class SendQueue {
     const { timers, requestTimeoutMs } = this.#settings;
     this.#cancelTimeout ??= after(timers, requestTimeoutMs, () => this.#connection.timeOut());
     const previousCount = this.#inFlight.length;
+    let lengthSincePing = 0;
     for (const entry of this.#unsent) {
       if (!this.#hasRoomFor(entry)) break;
       const isSent = this.#connection.send(entry.text);
@@ -255,10 +258,17 @@ export class SendQueue {
       entry.ping = this.#lastPing + 1;
       this.#inFlight.push(entry);
       this.#inFlightBytes += entry.bytes;
+      lengthSincePing += entry.text.length;
+      if (lengthSincePing >= PING_INTERVAL_LENGTH) {
+        this.#ping();
+        lengthSincePing = 0;
+      }
     }
     this.#unsent.splice(0, this.#inFlight.length - previousCount);
-    if (this.#inFlight.length === previousCount) return;
+    if (lengthSincePing > 0) this.#ping();
+  }
 
+  #ping(): void {
     // If the ping fails, the socket is closing, and the next connection will resend the Events.
     this.#lastPing += 1;
     this.#connection.send({ type: 'ping', t: `kept-${this.#lastPing}` });

@@ -37,6 +37,18 @@ describe('send', () => {
     await client.close();
   });
 
+  it('a large send is confirmed in parts, so that a slow link shows progress', async () => {
+    const { client, socket } = scripted(emitter);
+    const events = [0, 1, 2].map((seq) => event(seq, { data: { text: 'x'.repeat(70_000) } }));
+    const sending = client.send(events);
+    socket().greet();
+    socket().confirm(1);
+    expect(client.stats().queuedBytes).toBe(size(events[2]!));
+    socket().confirm();
+    await sending;
+    await client.close();
+  });
+
   it('send gives up by default, and names the last cause', async () => {
     const { client, socket } = scripted(emitter);
     const sending = client.send(event(0));
