@@ -1,5 +1,5 @@
 import { StreamValidator } from '@aepkit/taxonomy';
-import { tick } from '@aepkit/testkit';
+import { tempDir, tick } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { isDroppable } from '../src/event-queue.js';
@@ -9,6 +9,7 @@ import {
   memoryTransport,
   type TransportPeer,
 } from '../src/index.js';
+import { spoolTransport } from '../src/spool.js';
 
 const CLAIM = 'x.aepkit.session.claimed';
 const STATUS = 'progress.status';
@@ -54,6 +55,35 @@ it('a claim keeps its place among the queued Events, and takes none of their roo
   session.emit(STATUS);
   await emitter.flush();
   expect(sent()).toEqual([`0 ${STATUS}`, `1 ${STATUS}`, `2 ${CLAIM}`, `3 ${STATUS}`]);
+});
+
+it.each([
+  ['its own process', 1],
+  ['another process', 2],
+])('a session gets one claim on its own connection if %s drains the spool', async (who, seq) => {
+  const { path, remove } = await tempDir();
+  onTestFinished(remove);
+  const options = { path, onError: vi.fn(), directTimeoutMs: 60_000, minBackoffMs: 30_000 };
+  const own = { ...memoryTransport(), attach: vi.fn<(peer: TransportPeer) => void>() };
+  const transport = await spoolTransport({ ...options, transport: own });
+  await using emitter = createEmitter({ agent: 'a', transport, onError: vi.fn() });
+  const { claims } = own.attach.mock.calls[0]![0];
+  (await emitter.session()).emit(STATUS);
+  await emitter.flush();
+  claims.track(own.events);
+  own.fail(true);
+  claims.renew();
+  expect(await emitter.flush({ timeoutMs: 60_000 })).toMatchObject({ spooled: 1 });
+
+  if (who === 'another process') {
+    const other = await spoolTransport({ ...options, transport: memoryTransport() });
+    await other.flush({ signal: new AbortController().signal });
+    await other.close();
+  }
+  own.fail(undefined);
+  await emitter.flush({ timeoutMs: 60_000 });
+  await emitter.flush();
+  expect(own.events.map(({ event }) => event.seq)).toEqual([0, seq]);
 });
 
 it("claims don't pile up while the endpoint accepts nothing", async () => {
