@@ -141,7 +141,11 @@ export default {
       entry: ['{run,uploader,lossy-proxy}.mjs', '{slow,test}/**/*.{mjs,test.ts}'],
       project: ['*.mjs', '{slow,test}/**'],
     },
-    'tools/packaging': workspace({ entry: ['drivers/*.mjs', 'src/global-setup.ts'] }),
+    'tools/packaging': workspace({
+      entry: ['drivers/*.mjs', 'src/global-setup.ts'],
+      // The smoke test installs it for its drivers.
+      ignoreDependencies: ['koffi'],
+    }),
     'tools/site': workspace({ entry: ['{api,run}.mjs'] }),
     'tools/scripts': workspace({ entry: ['*.mjs'] }),
   },

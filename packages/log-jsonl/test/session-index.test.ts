@@ -12,8 +12,8 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 
 import type { Replayed, ReplayFrom } from '@aepkit/hub';
-import { needs } from '@aepkit/testkit/system';
 import { replayRemaining } from '@aepkit/hub/internal';
+import { needs } from '@aepkit/testkit/system';
 import { withResolvers } from '@aepkit/utils';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
