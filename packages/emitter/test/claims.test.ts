@@ -76,9 +76,11 @@ it.each([
   expect(await emitter.flush({ timeoutMs: 60_000 })).toMatchObject({ spooled: 1 });
 
   if (who === 'another process') {
-    const other = await spoolTransport({ ...options, transport: memoryTransport() });
+    const foreign = memoryTransport();
+    const other = await spoolTransport({ ...options, transport: foreign });
     await other.flush({ signal: new AbortController().signal });
     await other.close();
+    expect(foreign.events).toEqual([]);
   }
   own.fail(undefined);
   await emitter.flush({ timeoutMs: 60_000 });
