@@ -145,4 +145,20 @@ bench.row('With a dead transport, held', (process.memoryUsage().heapUsed - heapB
   note: `the queue counts ${Math.round(emitter.stats().queuedBytes / 1024)} KiB`,
 });
 await emitter.close({ timeoutMs: 0 });
+
+// A web server gives each message a session.
+const server = createEmitter({ agent: 'a', transport: { async send() {} } });
+const SESSIONS = size(20_000, 200);
+globalThis.gc?.();
+const heapAtStart = process.memoryUsage().heapUsed;
+for (let count = 1; count <= SESSIONS; count += 1) {
+  const message = await server.session({ prefix: 'kim' });
+  await message.run('Hello', (run) => run.tool('find', {}, () => 'OK'));
+  message.end();
+  if (count % 100 === 0) await server.flush();
+}
+globalThis.gc?.();
+const heldMb = (process.memoryUsage().heapUsed - heapAtStart) / 1e6;
+bench.row(`After ${SESSIONS} ended sessions, held`, heldMb, { unit: 'MB', atMost: 10 });
+await server.close();
 bench.done();

@@ -6,6 +6,7 @@ import type { SessionClaims } from './transport.js';
 interface ClaimsHost {
   /** The names of the open sessions. */
   names(): Iterable<string>;
+  /** Returns a session if it's open. */
   find(name: string): OwnedSession | undefined;
   /** Sends the queued Events without waiting for a batch to fill, or for a backoff. */
   flush(): void;
@@ -35,7 +36,7 @@ export class Claims implements SessionClaims {
     let hasClaimed = false;
     for (const name of names) {
       const session = this.#host.find(name);
-      if (session === undefined || session.ended || !this.#claimable.delete(session)) continue;
+      if (session === undefined || !this.#claimable.delete(session)) continue;
       if (session.claim()) hasClaimed = true;
     }
     if (hasClaimed) this.#host.flush();
