@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 
 import { median, openBench, size } from '@aepkit/bench-kit';
 import { connect } from '@aepkit/client';
-import { createEmitter, SESSION_COMMANDS } from '@aepkit/emitter';
+import { createEmitter } from '@aepkit/emitter';
 import { openPostgresLog } from '@aepkit/log-postgres';
 import { createServer } from '@aepkit/server';
 import { hasPostgres, startPostgres } from '@aepkit/testkit/postgres';
@@ -23,7 +23,7 @@ async function startApp(postgres) {
   for (const _ of range(2)) logs.push(await openPostgresLog({ url, password: postgres.password }));
   const servers = logs.map((events) => createServer({ token, events }));
   const [{ transport }] = servers;
-  const emitter = createEmitter({ agent: 'support', transport, accepts: SESSION_COMMANDS });
+  const emitter = createEmitter({ agent: 'support', transport });
   const page = connect(await servers[0].listen(0), { token });
 
   /** Starts a session, awaits `use`, and ends it. */

@@ -7,7 +7,7 @@ import { checkOptionsObject, defined, ignoreErrors } from '@aepkit/utils';
 import { createEmitter, type Emitter } from './emitter.js';
 import { discoverLocalCollector } from './local-collector.js';
 import { createPreview } from './local-preview.js';
-import { type EmitterOptions, SESSION_COMMANDS } from './options.js';
+import type { EmitterOptions } from './options.js';
 import type { Transport } from './transport.js';
 import { webSocketTransport, type WebSocketTransportOptions } from './websocket.js';
 
@@ -66,6 +66,7 @@ export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
       maxBackoffMs: MAX_BACKOFF_MS,
       ...defined({ unref, lazy }),
     }),
+    steerable: true,
     // Only send unredacted text to a collector that proves the agent key, never to a configured
     // URL.
     preview: (request) =>
@@ -73,8 +74,7 @@ export function createLocalEmitter(options: LocalEmitterOptions): Emitter {
   };
   // Deno needs a permission for the host name.
   const host = ignoreErrors(hostname) ?? '';
-  const defaults = { host: host || 'localhost', accepts: SESSION_COMMANDS };
-  return createEmitter({ ...defaults, ...defined(emitterOptions), transport });
+  return createEmitter({ host: host || 'localhost', ...defined(emitterOptions), transport });
 }
 
 function configuredAddress(

@@ -1,7 +1,7 @@
 // What keeps the users of one app from hurting it, or each other.
 import { connect } from '@aepkit/client';
 import { connect as connectHttp } from '@aepkit/client/http';
-import { createEmitter, SESSION_COMMANDS } from '@aepkit/emitter';
+import { createEmitter } from '@aepkit/emitter';
 import { type AepEvent, createId, parseEvent } from '@aepkit/envelope';
 import { callbackSink } from '@aepkit/hub';
 import { buildWire, rawClient, upgradeRequest } from '@aepkit/testkit';
@@ -24,7 +24,6 @@ async function start(options: ServerOptions = { login }) {
     agent: 'support',
     ceiling: 'full',
     transport,
-    accepts: SESSION_COMMANDS,
   });
 
   /** Opens a tab that calls itself the manager, with a request waiting in it. */

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import * as http from '@aepkit/binding-http';
 import * as sse from '@aepkit/binding-sse';
 import * as ws from '@aepkit/binding-ws';
-import { createEmitter, SESSION_COMMANDS } from '@aepkit/emitter';
+import { createEmitter } from '@aepkit/emitter';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire } from '@aepkit/testkit';
 import { hasChromium, launchBrowser, NO_CHROMIUM, openBlankPage } from '@aepkit/testkit/browser';
@@ -205,7 +205,6 @@ describe('in Chromium', () => {
     const session = await createEmitter({
       agent: 'a',
       transport,
-      accepts: SESSION_COMMANDS,
     }).session();
 
     const contents = snippet('packages/client/README.md', 'Show buttons in a page');
