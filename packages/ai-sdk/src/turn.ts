@@ -1,6 +1,6 @@
 // One call of `generateText` or `streamText`, reported as a turn.
 import type { Run, RunOptions, Session, ToolCall } from '@aepkit/emitter';
-import { MAX_TIMER_MS, own, sanitizeLine, withResolvers } from '@aepkit/utils';
+import { MAX_TIMER_MS, own, withResolvers } from '@aepkit/utils';
 import type {
   ContentPart,
   LanguageModelUsage,
@@ -11,12 +11,9 @@ import type {
 
 import type { Question, RequestedCall } from './approval.js';
 import { cutOnAbort } from './cut.js';
-import { type DescribeError, maskError } from './errors.js';
 import { Messages } from './messages.js';
 import { onAbort } from './on-abort.js';
 import { Timeouts } from './timeouts.js';
-
-const MAX_WARNING_LENGTH = 2000;
 
 type Part = ContentPart<ToolSet>;
 type ToolOutput = Extract<Part, { type: 'tool-result' | 'tool-error' }>;
@@ -24,8 +21,6 @@ type ToolOutput = Extract<Part, { type: 'tool-result' | 'tool-error' }>;
 export interface ReportOptions extends RunOptions {
   /** Whether to send the model's text as messages. */
   readonly stream: boolean | undefined;
-  /** Without it, errors are reported as they are. */
-  readonly describeError: DescribeError | undefined;
 }
 
 interface TurnOptions extends ReportOptions {
@@ -53,8 +48,7 @@ export class Turn {
   hasEnded = false;
   /** Until the model has responded, a tool call can only have come from the history. */
   hasResponse = false;
-  readonly #session: Session;
-  readonly #describeError: DescribeError | undefined;
+  readonly #hidesErrors: boolean;
   readonly #isStream: boolean;
   readonly #controller = new AbortController();
   readonly #timeouts: Timeouts;
@@ -71,10 +65,9 @@ export class Turn {
 
   constructor(
     session: Session,
-    { isStream, stream, describeError, timeout, tools, onEnd, signal, ...options }: TurnOptions,
+    { isStream, stream, timeout, tools, onEnd, signal, ...options }: TurnOptions,
   ) {
-    this.#session = session;
-    this.#describeError = describeError;
+    this.#hidesErrors = options.hideErrors === true;
     this.#onEnd = onEnd;
     this.tools = tools;
     this.#isStream = isStream;
@@ -124,17 +117,7 @@ export class Turn {
   }
 
   fail(error: unknown): void {
-    this.end((run) => run.fail(this.#mask('a turn', error)));
-  }
-
-  #mask(subject: string, error: unknown): unknown {
-    if (this.#describeError === undefined) return error;
-    return maskError(error, this.#describeError, (message, name) => {
-      if (name === 'AbortError' && this.run.signal.aborted) return;
-      const warning = `${subject} failed in session ${this.#session.name}: ${message}`;
-      // It may quote a customer's text, which must not forge lines in the server's log.
-      this.#session.warn(sanitizeLine(warning, MAX_WARNING_LENGTH));
-    });
+    this.end((run) => run.fail(error));
   }
 
   /** The SDK reports nothing more about a stream that nobody reads, so we don't wait for it. */
@@ -187,7 +170,7 @@ export class Turn {
       // After a denial in its last step, `generateText` would return as if nothing had happened.
       if (!this.#isStream) this.run.signal.throwIfAborted();
       // `useChat` gets this reason, and any error but a denial may reveal the server's details.
-      const isShown = this.#describeError === undefined || own(error, 'code') === 'denied';
+      const isShown = !this.#hidesErrors || own(error, 'code') === 'denied';
       return isShown ? toDenial(error) : { type: 'denied', reason: 'nobody could allow this call' };
     } finally {
       cancelTimeout();
@@ -262,7 +245,7 @@ export class Turn {
   #endCall(output: ToolOutput, state: OpenCall['state'], durationMs?: number): void {
     const call = this.#takeCall(output.toolCallId, state);
     if (output.type === 'tool-result') call?.complete(output.output, durationMs);
-    else call?.fail(this.#mask(`the tool ${output.toolName}`, output.error), durationMs);
+    else call?.fail(output.error, durationMs);
   }
 }
 

@@ -1,5 +1,7 @@
 import type { PayloadOf } from '@aepkit/taxonomy';
 
+import type { DescribeError } from './failures.js';
+
 /** Describes a turn. Passing a string instead is short for `{ prompt }`. */
 export interface RunOptions {
   /** What the agent was asked to do. */
@@ -28,6 +30,13 @@ export interface RunOptions {
    * turn is cancelled. The signal can't tell you that once it has aborted. Exceptions are ignored.
    */
   readonly onShutdown?: (() => void) | undefined;
+  /** Replaces the emitter's `describeError` for this turn and its calls. */
+  readonly describeError?: DescribeError | undefined;
+  /**
+   * Leaves errors' messages out even if there's no `describeError`. It's meant for integrations,
+   * which can't know who reads an emitter's Events.
+   */
+  readonly hideErrors?: true | undefined;
 }
 
 /** The question to ask before a tool runs. A string is short for `{ prompt }`. */
@@ -178,6 +187,6 @@ export interface ToolCall {
   deny(): void;
   /** `durationMs` defaults to the time since the call started, or since it was allowed. */
   complete(result?: unknown, durationMs?: number): void;
-  /** Ends the call as failed, with the error's name and message. */
+  /** Ends the call as failed. The emitter's `describeError` decides what its Event says. */
   fail(error: unknown, durationMs?: number): void;
 }

@@ -17,17 +17,22 @@ export function oncePerCause(report: (message: string) => unknown): Warn {
   };
 }
 
-/** Shared by the whole process, since a server may create an emitter for each request. */
-// eslint-disable-next-line no-console
-export const warnOnConsole: Warn = oncePerCause((message) => console.warn(`aepkit: ${message}`));
+export function printWarning(message: string): void {
+  // eslint-disable-next-line no-console
+  console.warn(`aepkit: ${message}`);
+}
 
-/** Calls a user-supplied handler, ignoring any exception or rejection. */
+/** Shared by the whole process, since a server may create an emitter for each request. */
+export const warnOnConsole: Warn = oncePerCause(printWarning);
+
+/** Calls a user-supplied handler and returns its result, ignoring any exception or rejection. */
 export function notify<Args extends unknown[]>(
   handler: ((...args: Args) => unknown) | undefined,
   ...args: Args
-): void {
+): unknown {
   const result = ignoreErrors(() => handler?.(...args));
   if (result instanceof Promise) result.catch(() => undefined);
+  return result;
 }
 
 /**

@@ -1,0 +1,58 @@
+// What an Event says about the program's errors. An app's users must not read them: a message can
+// hold a query, a host or a password, and even a name tells them which libraries to attack.
+import type { ErrorInfo } from '@aepkit/taxonomy';
+import { defined, ignoreErrors, isObject, sanitizeLine } from '@aepkit/utils';
+
+import { notify } from './warnings.js';
+
+/** Returns what the readers of your Events may learn about an error, if anything. */
+export type DescribeError = (error: unknown) => string | undefined;
+
+export const describeNothing: DescribeError = () => undefined;
+
+/** Larger than an Event can hold, so that the visible truncation happens after redaction. */
+export const MAX_TEXT_LENGTH = 2_097_152;
+const MAX_WARNING_LENGTH = 2000;
+const HIDDEN = 'An error occurred.';
+/** These only say that something was stopped or took too long. */
+const KEPT_NAMES: readonly string[] = ['AbortError', 'TimeoutError'];
+
+/** Anything can be thrown, including values that throw again when they're read. */
+export function toErrorInfo(error: unknown): ErrorInfo {
+  const read = (name: string): string | undefined => {
+    const value = ignoreErrors(() => (error as Record<string, unknown>)[name]);
+    return typeof value === 'string' ? value : undefined;
+  };
+  // The type stays visible at `metadata`, so it must be the name of a class, and not free text.
+  const type = /^[\w$.]{1,100}$/.exec(read('name') ?? '')?.[0];
+  const text = (): string => (isObject(error) ? JSON.stringify(error) : String(error));
+  const message = read('message') ?? ignoreErrors(text);
+  return defined({ type, message: message?.slice(0, MAX_TEXT_LENGTH) });
+}
+
+/** Returns what to report in place of an error, and whether that hides its message. */
+export function maskError(
+  error: unknown,
+  describe: DescribeError,
+): { readonly info: ErrorInfo; readonly isHidden: boolean } {
+  const { type = '', message = '' } = toErrorInfo(error);
+  const description = notify(describe, error);
+  const isDescribed = typeof description === 'string';
+  return {
+    info: {
+      type: KEPT_NAMES.includes(type) ? type : 'Error',
+      message: isDescribed ? description.slice(0, MAX_TEXT_LENGTH) : HIDDEN,
+    },
+    isHidden: !isDescribed || !description.includes(message),
+  };
+}
+
+/** Wraps a hidden error for the developer. */
+export function toWarning(heading: string, error: unknown): Error {
+  // `fetch` has its reason in `cause`.
+  const cause = ignoreErrors(() => (error as Error).cause);
+  const reason = cause instanceof Error ? ` (${toErrorInfo(cause).message ?? ''})` : '';
+  const text = `${heading}: ${toErrorInfo(error).message ?? ''}${reason}`;
+  // It may quote a customer's text, which must not forge lines in the server's log.
+  return new Error(sanitizeLine(text, MAX_WARNING_LENGTH), { cause: error });
+}
