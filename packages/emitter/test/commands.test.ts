@@ -21,7 +21,14 @@ describe('emitter', () => {
     const attach = vi.fn();
     createEmitter({ agent: 'a', transport: { ...memoryTransport(), attach } });
     expect(attach.mock.calls).toEqual([
-      [{ agent: 'a', claims: expect.any(Object), close: expect.any(Function) }],
+      [
+        {
+          agent: 'a',
+          claims: expect.any(Object),
+          hideErrors: expect.any(Function),
+          close: expect.any(Function),
+        },
+      ],
     ]);
   });
 

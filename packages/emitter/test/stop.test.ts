@@ -194,7 +194,7 @@ it('an abort listener can end the session while the emitter closes', async () =>
 it('the developer is warned when nobody can be asked, since a framework tells only its model', async () => {
   const { session, issues } = await agent({ accepts: [] });
   await errorOf(session.startRun().tool('refund', {}, () => 1, { ask: true }));
-  expect(String(issues[0]?.error)).toMatch(/a call was denied.*Use createLocalEmitter/);
+  expect(String(issues[0]?.error)).toMatch(/a call was denied.*Give it accepts/);
 });
 
 it('sessions with the same prefix are different sessions', async () => {

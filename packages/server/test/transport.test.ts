@@ -1,13 +1,14 @@
 import { connect } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';
-import { createEmitter, type EmitterOptions } from '@aepkit/emitter';
+import { createEmitter, type EmitterOptions, type Transport } from '@aepkit/emitter';
 import { createRouter, memoryLog } from '@aepkit/hub';
 import { buildWire, loneSharing } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { createServer, type ServerOptions } from '../src/index.js';
+import { createServer, type Login, type ServerOptions } from '../src/index.js';
 
 const token = 'a-token-of-the-tests';
+const login: Login = () => ({ name: 'kim', scopes: ['observe', 'control'], sessions: ['kim'] });
 
 async function start(options: ServerOptions) {
   const aep = createServer(options);
@@ -17,32 +18,29 @@ async function start(options: ServerOptions) {
   const { transport } = aep;
 
   async function startAgent(more: Partial<EmitterOptions> = {}) {
-    const accepts = ['control.attention.respond'];
-    const emitter = createEmitter({ agent: 'a', transport, accepts, ...more });
+    const emitter = createEmitter({ agent: 'a', transport, ...more });
     onTestFinished(async () => void (await emitter.close({ timeoutMs: 0 })));
     return { emitter, session: await emitter.session({ prefix: 'kim' }) };
   }
 
-  async function findRequest(session: string) {
-    const filter = { session, type: 'attention.requested' };
-    for await (const request of client.subscribe({ from: 'all', filter })) return request;
+  async function find(session: string, type: string) {
+    const filter = { session, type };
+    for await (const event of client.subscribe({ from: 'all', filter })) return event;
     throw new Error('the subscription has ended');
   }
+  const findRequest = (session: string) => find(session, 'attention.requested');
 
   async function answer(session: string, option: string) {
     const dispatcher = createDispatcher({ source: 'aep://test/agent/page', agent: 'page' });
     onTestFinished(() => dispatcher.close());
     return client.command(dispatcher.respond(await findRequest(session), { option }).wire);
   }
-  return { aep, client, startAgent, findRequest, answer };
+  return { aep, client, startAgent, find, findRequest, answer };
 }
 
 it.each<[string, ServerOptions]>([
   ['a token', { token }],
-  [
-    'a login',
-    { login: () => ({ name: 'kim', scopes: ['observe', 'control'], sessions: ['kim'] }) },
-  ],
+  ['a login', { login }],
 ])('emitters share aep.transport beside %s, and each gets its own answer', async (_, options) => {
   const { client, startAgent, answer } = await start(options);
   const [first, second] = [await startAgent(), await startAgent()];
@@ -54,6 +52,44 @@ it.each<[string, ServerOptions]>([
   expect(await client.roster()).toMatchObject([{ session: second.session.name, agent: 'a' }]);
   await answer(second.session.name, 'deny');
   expect(await answers[1]).toMatchObject({ option: 'deny' });
+});
+
+it('an emitter on aep.transport can be stopped, unless it accepts nothing', async () => {
+  const { client, startAgent, find } = await start({ login });
+  async function stop(options: Partial<EmitterOptions>) {
+    const { session } = await startAgent(options);
+    const run = session.startRun();
+    await client.cancel(await find(session.name, 'run.started'));
+    return run.signal.aborted;
+  }
+  expect(await stop({})).toBe(true);
+  await expect(stop({ accepts: [] })).rejects.toThrow('accept');
+});
+
+const wrap = (inner: Transport): Transport => ({
+  attach: (peer) => inner.attach?.(peer),
+  send: (batch, options) => inner.send(batch, options),
+});
+
+it.each<[string, ServerOptions, (fork: Transport) => Partial<EmitterOptions>, string]>([
+  ['shown with a token', { token }, () => ({}), 'no orders_v2'],
+  ['hidden with a login', { login }, () => ({}), 'An error occurred.'],
+  [
+    'hidden behind a wrapper',
+    { login },
+    (fork) => ({ transport: wrap(fork) }),
+    'An error occurred.',
+  ],
+  ['up to describeError', { login }, () => ({ describeError: String }), 'Error: no orders_v2'],
+])("an error's message is %s", async (_, options, toOptions, message) => {
+  const { aep, startAgent, find } = await start(options);
+  const more = toOptions(aep.transport.fork());
+  const { session } = await startAgent({ ceiling: 'full', onIssue: vi.fn(), ...more });
+  const fail = () => Promise.reject(new Error('no orders_v2'));
+  await expect(session.run('Hi', (run) => run.tool('find', {}, fail))).rejects.toThrow('orders_v2');
+  for (const type of ['tool.failed', 'run.failed']) {
+    expect((await find(session.name, type)).data?.error).toMatchObject({ message });
+  }
 });
 
 it('an agent that waits for an answer stays reachable after a database failover', async () => {
