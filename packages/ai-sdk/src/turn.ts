@@ -11,7 +11,7 @@ import type {
 
 import type { Question, RequestedCall } from './approval.js';
 import { cutOnAbort } from './cut.js';
-import { Messages } from './messages.js';
+import { reportText } from './messages.js';
 import { onAbort } from './on-abort.js';
 import { Timeouts } from './timeouts.js';
 
@@ -52,7 +52,7 @@ export class Turn {
   readonly #isStream: boolean;
   readonly #controller = new AbortController();
   readonly #timeouts: Timeouts;
-  readonly #messages: Messages | undefined;
+  readonly #reportsText: boolean;
   /** Not a map, because some providers give several calls of one response the same id. */
   readonly #openCalls = new Set<OpenCall>();
   /** Calls of the current step. Providers may use the same ids again in the next one. */
@@ -75,7 +75,7 @@ export class Turn {
     // A shutdown doesn't wait for running tools, whose outcomes couldn't be reported anyway.
     const onShutdown = (): void => this.cancel();
     this.run = session.startRun({ ...options, signal: this.#controller.signal, onShutdown });
-    this.#messages = stream === true ? new Messages(session, this.run) : undefined;
+    this.#reportsText = stream === true;
     this.#timeouts = new Timeouts(timeout, (reason) => this.abort(reason));
     onAbort(this.run.signal, (reason) => {
       if (!this.hasEnded) this.abort(reason);
@@ -103,7 +103,6 @@ export class Turn {
     this.hasEnded = true;
     this.#timeouts.stop();
     this.#unfollow();
-    this.#messages?.close();
     for (const { call, state } of this.#openCalls) {
       if (state === 'waiting') call.fail(new DOMException('it never started', 'AbortError'));
     }
@@ -134,7 +133,7 @@ export class Turn {
     await keepAlive(this.run.checkpoint());
     const response = await cutOnAbort(Promise.resolve(execute()), this.signal);
     this.hasResponse = true;
-    this.#messages?.read(response as object);
+    if (this.#reportsText) reportText(this.run, response as object);
     return response;
   }
 

@@ -3,7 +3,6 @@ import { generateText, streamText } from 'ai';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { observe } from '../src/index.js';
-import { Messages } from '../src/messages.js';
 import {
   call,
   FUNCTIONS,
@@ -16,7 +15,6 @@ import {
 
 const DELTA = 'x.aepkit.message.delta';
 const REPLIED = 'x.aepkit.message.replied';
-const SECRET = `ghp_${'a1B2c3'.repeat(6)}`;
 
 const textsOf = (events: AepEvent[]) => events.map(({ data }) => data?.text);
 /** Returns each Event's text, or else its type. */
@@ -26,8 +24,8 @@ const outline = (events: AepEvent[]) =>
     .map(({ type, data }) => (type.includes('.message.') ? [type, data?.text] : type));
 
 /** Starts an answer that the test writes, with timers that only the test moves. */
-async function startAnswer(options?: Parameters<typeof openSession>[0]) {
-  const page = await openSession(options);
+async function startAnswer() {
+  const page = await openSession();
   const { model, write, push } = typingModel();
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
@@ -67,24 +65,6 @@ describe('pieces', () => {
       [REPLIED, 'One two three four five'],
       'run.finished',
     ]);
-  });
-
-  it('a piece never ends in half of a character', async () => {
-    const { type, end, events } = await startAnswer();
-    await type('Hi \uD83D', '\uDC4B');
-    await end();
-    expect(textsOf(await events(DELTA))).toEqual(['Hi ', '👋']);
-  });
-
-  it.each([
-    ['redacted', 'Use [REDACTED:secret]'],
-    ['metadata', undefined],
-  ] as const)('at %s, no piece has its half of a secret', async (message, whole) => {
-    const { type, end, events } = await startAnswer({ ceilings: { message } });
-    await type(`Use ${SECRET.slice(0, 10)}`, SECRET.slice(10));
-    await end();
-    expect((await events(DELTA)).map(({ data }) => data)).toEqual([{ chars: 14 }, { chars: 30 }]);
-    expect(textsOf(await events(REPLIED))).toEqual([whole]);
   });
 
   it.each([
@@ -180,16 +160,13 @@ it.each([
   expect([(data?.text as string).length, data?.chars]).toEqual([kept, chars]);
 });
 
-it("text that a provider sends after its error isn't reported after the turn's end", async () => {
-  const { session, events } = await openSession();
-  const run = session.startRun();
-  const messages = new Messages(session, run);
-  const response = {
-    stream: ReadableStream.from([{ type: 'text-delta', delta: 'Late' }, { type: 'finish' }]),
-  };
-  messages.read(response);
-  messages.close();
-  run.fail(new Error('overloaded'));
-  await response.stream.pipeTo(new WritableStream());
-  expect(outline(await events())).toEqual(['run.started', 'run.failed']);
+it('a call that starts late does not split the text that follows it', async () => {
+  const { session, events, answer } = await openSession();
+  const words = Array<string>(50).fill('tea ');
+  const model = mockModel([call('refund', { order: 7 }), ...words.map((word) => text(word))]);
+  const observed = observe({ session, stream: true, ask: true });
+  const { tools } = refunding().settings;
+  const result = streamText({ model, tools, prompt: 'Hi', ...observed });
+  await Promise.all([result.consumeStream(), answer({ option: 'allow' })]);
+  expect(textsOf(await events(REPLIED))).toEqual([words.join('')]);
 });

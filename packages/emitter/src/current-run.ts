@@ -6,6 +6,7 @@ import { ignoreErrors } from '@aepkit/utils';
 export interface RunScope {
   readonly id: string;
   readonly signal: AbortSignal;
+  readonly messages: { interrupt(): void };
   /** Whether it was aborted or has ended, so that nothing more may start in it. */
   readonly isClosed: boolean;
   /** Whether it has ended, and none of its code is still running. */

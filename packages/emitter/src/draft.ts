@@ -26,6 +26,9 @@ import { type OptionalMember, snapshot } from './snapshot.js';
 /** Name of the extension attribute that counts dropped Events (AEP-0003 §8.4). */
 export const DROPS_ATTRIBUTE = 'aepkitdrops';
 
+/** Larger than an Event can hold, so that the visible truncation happens after redaction. */
+export const MAX_TEXT_LENGTH = 2_097_152;
+
 const VENDOR_FORM = 'x.{vendor}.{category}.{rest}';
 
 /** Limits on the raw payload. `data` is nested one level below the Event. */

@@ -3,6 +3,7 @@
 import type { ErrorInfo } from '@aepkit/taxonomy';
 import { defined, ignoreErrors, isObject, sanitizeLine } from '@aepkit/utils';
 
+import { MAX_TEXT_LENGTH } from './draft.js';
 import { notify } from './warnings.js';
 
 /** Returns what the readers of your Events may learn about an error, if anything. */
@@ -10,8 +11,6 @@ export type DescribeError = (error: unknown) => string | undefined;
 
 export const describeNothing: DescribeError = () => undefined;
 
-/** Larger than an Event can hold, so that the visible truncation happens after redaction. */
-export const MAX_TEXT_LENGTH = 2_097_152;
 const MAX_WARNING_LENGTH = 2000;
 const HIDDEN = 'An error occurred.';
 /** These only say that something was stopped or took too long. */

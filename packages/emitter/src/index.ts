@@ -31,6 +31,7 @@ export type {
   Run,
   RunOptions,
   Subagent,
+  TextOptions,
   ToolCall,
   ToolOptions,
   ToolQuestion,

@@ -60,6 +60,15 @@ export interface ToolOptions {
   readonly callId?: string | undefined;
 }
 
+export interface TextOptions {
+  /**
+   * `true` ends the message with this piece, and `false` keeps it open even if a call starts.
+   *
+   * @defaultValue it ends at the turn's next call or question
+   */
+  readonly end?: boolean | undefined;
+}
+
 export interface EnterOptions {
   /** Stops those questions and turns while this turn carries on, as a tool's own timeout should. */
   readonly signal?: AbortSignal | undefined;
@@ -102,6 +111,20 @@ export interface Run {
    * once instead of waiting for you.
    */
   readonly signal: AbortSignal;
+  /**
+   * Streams the next piece of the agent's message, and ignores an empty one. Pieces are joined into
+   * one `x.aepkit.message.delta` about every 100 ms, which never ends in half a character. At the
+   * next call or question, or when the turn stops or ends, the whole message follows as
+   * `x.aepkit.message.replied` (AEP-0007).
+   *
+   * A secret can span two pieces, so they only have text if the ceiling for `message` is `full`.
+   *
+   * @example
+   * ```ts
+   * for await (const chunk of stream) run.text(chunk.text);
+   * ```
+   */
+  text(piece: string | null | undefined, options?: TextOptions): void;
   /**
    * Calls `execute(args, { signal })`, and reports the call with its duration and outcome. You get
    * exactly the value that `execute` returned or threw. It passes a {@link checkpoint} first.
@@ -162,7 +185,7 @@ export interface Run {
    * ```
    */
   usage(usage: Usage): void;
-  /** Ends the turn, optionally with the agent's final message. */
+  /** Ends the turn, optionally with a final message. One that you've streamed isn't repeated. */
   finish(summary?: string): void;
   /** Ends the turn as failed, or as cancelled for an `AbortError`. */
   fail(error: unknown): void;
