@@ -14,7 +14,7 @@ const EXPORTED_NAME = /(?<=^export )default|(?<=^export (?:async function|functi
 /** How many of a page's examples are run by another test than `readmes` or `alone`. */
 const RUN_ELSEWHERE = {
   // apps/cli: binding-guide, own-agent, plugin-examples and toy-log. Here: frameworks
-  'docs/kit/own-agent.md': 7,
+  'docs/kit/own-agent.md': 8,
   'docs/kit/write-a-binding.md': 6,
   'docs/kit/write-a-log.md': 2,
   'packages/monitor/plugins/docs/core.md': 1,

@@ -1,11 +1,17 @@
 // A stand-in for OpenAI's two APIs, so that the recipes run unchanged with their real clients.
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
-/** What the model does next: call `refund` for an order, say something, or never respond. */
-export type Reply = { readonly order: number } | string | undefined;
+/** The model says something, calls `refund` for an order, or does both. */
+interface Output {
+  readonly text?: string;
+  readonly order?: number;
+}
+
+/** A string is short for `{ text }`, an error is a 400, and `undefined` never responds. */
+export type Reply = Output | string | Error | undefined;
 
 /** A running model. `await using` stops it. */
 export interface FakeOpenAi extends AsyncDisposable {
@@ -26,9 +32,18 @@ export async function startFakeOpenAi(replies: readonly Reply[]): Promise<FakeOp
       const reply = replies[requests.length];
       requests.push(body);
       if (reply === undefined) return;
-      const format = request.url === '/responses' ? toResponse : toChatCompletion;
-      response.setHeader('content-type', 'application/json');
-      response.end(JSON.stringify({ id: `reply-${requests.length}`, ...format(reply) }));
+      if (reply instanceof Error) {
+        sendJson(response, 400, { error: { message: reply.message } });
+        return;
+      }
+      const output = typeof reply === 'string' ? { text: reply } : reply;
+      const id = `reply-${requests.length}`;
+      if ((JSON.parse(body) as { stream?: boolean }).stream === true) {
+        const toEvents = request.url === '/responses' ? toResponseEvents : toChatChunks;
+        sendStream(response, toEvents(id, output));
+      } else {
+        sendJson(response, 200, toResponse(id, output));
+      }
     });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -42,16 +57,28 @@ export async function startFakeOpenAi(replies: readonly Reply[]): Promise<FakeOp
   };
 }
 
-const toCall = (args: object) => ({ name: 'refund', arguments: JSON.stringify(args) });
+function sendJson(response: ServerResponse, status: number, body: object): void {
+  response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+}
 
-function toResponse(reply: NonNullable<Reply>): object {
-  const content = [{ type: 'output_text', text: reply, annotations: [] }];
-  const item =
-    typeof reply === 'string'
-      ? { type: 'message', role: 'assistant', id: 'message-1', content }
-      : { type: 'function_call', call_id: 'call-1', ...toCall(reply) };
+/** It all arrives in one burst, so a recipe that lags behind its framework gets the order wrong. */
+function sendStream(response: ServerResponse, events: readonly object[]): void {
+  response.writeHead(200, { 'content-type': 'text/event-stream' });
+  response.end(events.map((event) => `data: ${JSON.stringify(event)}\n\n`).join(''));
+}
+
+const toCall = (order: number) => ({ name: 'refund', arguments: JSON.stringify({ order }) });
+/** Like a tokenizer, this can split an emoji. */
+const toTokens = (text = '') => text.match(/[^]{1,4}/g) ?? [];
+
+function toResponse(id: string, { text, order }: Output): object {
+  const items: object[] = [];
+  const content = [{ type: 'output_text', text, annotations: [] }];
+  if (text !== undefined) items.push({ type: 'message', role: 'assistant', id, content });
+  if (order !== undefined) items.push({ type: 'function_call', call_id: id, ...toCall(order) });
   return {
-    output: [{ ...item, status: 'completed' }],
+    id,
+    output: items.map((item) => ({ ...item, status: 'completed' })),
     usage: {
       input_tokens: TOKENS.input,
       output_tokens: TOKENS.output,
@@ -60,17 +87,23 @@ function toResponse(reply: NonNullable<Reply>): object {
   };
 }
 
-function toChatCompletion(reply: NonNullable<Reply>): object {
-  const message =
-    typeof reply === 'string'
-      ? { content: reply }
-      : { tool_calls: [{ type: 'function', id: 'call-1', function: toCall(reply) }] };
-  return {
-    choices: [{ message: { role: 'assistant', ...message } }],
-    usage: {
-      prompt_tokens: TOKENS.input,
-      completion_tokens: TOKENS.output,
-      prompt_tokens_details: { cached_tokens: TOKENS.cache_read },
-    },
+function toResponseEvents(id: string, output: Output): object[] {
+  return [
+    ...toTokens(output.text).map((delta) => ({ type: 'response.output_text.delta', delta })),
+    { type: 'response.completed', response: toResponse(id, output) },
+  ];
+}
+
+function toChatChunks(id: string, { text, order }: Output): object[] {
+  const deltas: object[] = toTokens(text).map((content) => ({ content }));
+  if (order !== undefined) {
+    deltas.push({ tool_calls: [{ index: 0, type: 'function', id, function: toCall(order) }] });
+  }
+  const usage = {
+    prompt_tokens: TOKENS.input,
+    completion_tokens: TOKENS.output,
+    prompt_tokens_details: { cached_tokens: TOKENS.cache_read },
   };
+  const choices = deltas.map((delta) => ({ index: 0, delta: { role: 'assistant', ...delta } }));
+  return [...choices.map((choice) => ({ id, choices: [choice] })), { id, choices: [], usage }];
 }

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { connect } from '@aepkit/client';
+import { type Client, connect } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';
 import { createServer, type ServerOptions } from '@aepkit/server';
 import { launch } from '@aepkit/testkit';
@@ -21,33 +21,28 @@ const PATIENT = { timeout: 60_000 };
 const token = 'a-token-for-the-frameworks';
 const lab = inject('lab');
 
-/** Installs a recipe's packages beside the packed emitter, and writes its program. */
+const readSection = (heading: string) =>
+  PAGE.split(/^#+ /m).find((each) => each.startsWith(`${heading}\n`)) ?? '';
+const readProgram = (heading: string) => /^```js\n([^]*?)^```$/m.exec(readSection(heading))![1]!;
+
+/** Installs a recipe's packages beside our packed ones. */
 async function install(heading: string, folder: string): Promise<void> {
-  const section = PAGE.split(/^#+ /m).find((each) => each.startsWith(`${heading}\n`)) ?? '';
-  const emitter = inject('packages').find(({ short }) => short === 'emitter')!;
-  const pinned = findInstalledNames(section).map(
+  const ours = inject('packages')
+    .filter(({ short }) => short === 'emitter' || short === 'server')
+    .map((each) => [each.name, `link:${installedFolder(lab, each)}`] as const);
+  const pinned = findInstalledNames(readSection(heading)).map(
     (name) => name.split(/(?<=.)@/) as [string, string],
   );
-  await download(folder, {
-    ...Object.fromEntries(pinned),
-    [emitter.name]: `link:${installedFolder(lab, emitter)}`,
-  });
-  writeFileSync(join(folder, 'agent.mjs'), /^```js\n([^]*?)^```$/m.exec(section)?.[1] ?? '');
+  await download(folder, Object.fromEntries([...pinned, ...ours]));
 }
 
-/** Starts a server, a model and the recipe, and waits until it asks for approval. */
-async function start(folder: string, replies: readonly Reply[]) {
-  const events: AepEvent[] = [];
-  const server = createServer({ token, onEvent: (event) => void events.push(event) });
-  const url = await server.listen(0);
+/** Runs a program beside a model that gives these replies. */
+async function launchWithModel(file: string, replies: readonly Reply[], env = {}) {
   const model = await startFakeOpenAi(replies);
-  const client = connect(url, { token });
-  const dispatcher = createDispatcher({ source: 'aep://host/agent/kim', agent: 'kim' });
   const program = launch(process.execPath, {
-    args: [join(folder, 'agent.mjs')],
+    args: [file],
     env: {
-      AEP_URL: url,
-      AEP_TOKEN: token,
+      ...env,
       OPENAI_BASE_URL: model.url,
       OPENAI_API_KEY: 'none',
       OPENAI_AGENTS_DISABLE_TRACING: '1',
@@ -59,10 +54,26 @@ async function start(folder: string, replies: readonly Reply[]) {
     },
   });
   onTestFinished(async () => {
-    dispatcher.close();
-    await Promise.all([program.stop('SIGKILL'), client.close()]);
-    await Promise.all([model[Symbol.asyncDispose](), server.close()]);
+    await program.stop('SIGKILL');
+    await model[Symbol.asyncDispose]();
   });
+  return { model, program };
+}
+
+/** Starts a server, a model and the recipe, and waits until it asks for approval. */
+async function start(folder: string, replies: readonly Reply[]) {
+  const events: AepEvent[] = [];
+  const server = createServer({ token, onEvent: (event) => void events.push(event) });
+  const url = await server.listen(0);
+  const client = connect(url, { token });
+  const dispatcher = createDispatcher({ source: 'aep://host/agent/kim', agent: 'kim' });
+  onTestFinished(async () => {
+    dispatcher.close();
+    await client.close();
+    await server.close();
+  });
+  const env = { AEP_URL: url, AEP_TOKEN: token };
+  const { model, program } = await launchWithModel(join(folder, 'agent.mjs'), replies, env);
 
   const find = (type: string) =>
     vi.waitUntil(() => events.find((event) => event.type === type), PATIENT);
@@ -93,7 +104,10 @@ async function start(folder: string, replies: readonly Reply[]) {
 describe.each(['OpenAI Agents SDK', 'LangGraph'])('the recipe for %s', (heading) => {
   const folder = join(lab, heading.replaceAll(' ', '-'));
   const usage = { data: { models: [{ model: 'gpt-5.4', ...TOKENS }] } };
-  beforeAll(() => install(heading, folder), 600_000);
+  beforeAll(async () => {
+    await install(heading, folder);
+    writeFileSync(join(folder, 'agent.mjs'), readProgram(heading));
+  }, 600_000);
 
   it('runs an allowed tool, and reports the turn with its tokens', async () => {
     const { request, model, answer, end } = await start(folder, [{ order: 7 }, 'Done']);
@@ -110,8 +124,9 @@ describe.each(['OpenAI Agents SDK', 'LangGraph'])('the recipe for %s', (heading)
     expect(sent('x.aepkit.run.usage')).toMatchObject([usage, usage]);
     expect(sent('run.')).toMatchObject([
       { data: { prompt: 'Refund order 7' } },
-      { data: { summary: 'Done', 'gen_ai.usage.input_tokens': 2 * TOKENS.input } },
+      { data: { 'gen_ai.usage.input_tokens': 2 * TOKENS.input } },
     ]);
+    expect(sent('').flatMap(({ data }) => data?.summary ?? data?.text ?? [])).toEqual(['Done']);
   });
 
   it.each([
@@ -123,7 +138,7 @@ describe.each(['OpenAI Agents SDK', 'LangGraph'])('the recipe for %s', (heading)
 
     const { stdout, sent } = await end();
     expect(stdout).toBe('Sorry\n');
-    expect(model.requests[1]).toContain(message);
+    expect(model.requests[1]).toContain(option === 'deny' ? message : 'The tool failed.');
     expect(sent('tool.')).toMatchObject([
       { type: 'tool.requested' },
       {
@@ -151,5 +166,59 @@ describe.each(['OpenAI Agents SDK', 'LangGraph'])('the recipe for %s', (heading)
 
     const { sent } = await end();
     expect(sent('run.').at(-1)).toMatchObject({ type: 'run.cancelled', data: { by: 'control' } });
+  });
+});
+
+describe('the recipe for your own app', () => {
+  const folder = join(lab, 'own-app');
+  beforeAll(async () => {
+    await install('OpenAI Agents SDK', folder);
+    const [agent] = readProgram('OpenAI Agents SDK').split('const prompt');
+    const login = 'const findUser = (cookie) => ({ id: cookie });';
+    writeFileSync(join(folder, 'your-app.mjs'), `${agent}${login} export { agent, findUser };`);
+    const route = "console.log(await aep.listen(0)); await answer({ id: 'kim' }, 'Refund it');";
+    writeFileSync(join(folder, 'app.mjs'), readProgram('In your own app') + route);
+  }, 600_000);
+
+  /** Follows a turn in the customer's tab, which responds to its request by calling `react`. */
+  async function chat(replies: Reply[], react: (tab: Client, request: AepEvent) => unknown) {
+    const { model, program } = await launchWithModel(join(folder, 'app.mjs'), replies);
+    const [url] = await program.output(/http\S+/);
+    const tab = connect(url, { headers: { cookie: 'kim' } });
+    onTestFinished(() => tab.close());
+    const events: AepEvent[] = [];
+    for await (const event of tab.subscribe({ from: 'all' })) {
+      if (event.type === 'session.ended') break;
+      events.push(event);
+      if (event.type === 'attention.requested') await react(tab, event);
+    }
+    const { stdout, stderr } = await program.stop();
+    return { model, events, stdout, stderr };
+  }
+  const allow = (tab: Client, request: AepEvent) => tab.respond(request, { option: 'allow' });
+
+  it('streams the text before and after an allowed call', async () => {
+    const text = `Hi 👋${' tea'.repeat(500)}`;
+    const { events, stdout } = await chat([{ text, order: 7 }, 'It is refunded.'], allow);
+    const textsOf = (kind: string) =>
+      events.filter(({ type }) => type.endsWith(kind)).map(({ data }) => data?.text as string);
+    expect(textsOf('message.replied')).toEqual([text, 'It is refunded.']);
+    expect(textsOf('message.delta').join('')).toBe(`${text}It is refunded.`);
+    expect(stdout).toContain('Paying back');
+    expect(events.at(-1)?.type).toBe('run.finished');
+  });
+
+  it('shows errors to the developer, but neither to the customer nor to the model', async () => {
+    const { events, model, stderr } = await chat([{ order: 8 }, new Error('unpaid bill')], allow);
+    expect(events.slice(-2)).toMatchObject([{ type: 'tool.failed' }, { type: 'run.failed' }]);
+    expect(JSON.stringify([events, model.requests])).not.toMatch(/no order 8|unpaid bill/);
+    expect(stderr).toMatch(/no order 8\n.*unpaid bill/);
+  });
+
+  it('stops without running the tool, or logging an error', async () => {
+    const { events, model, ...output } = await chat([{ order: 7 }], (tab, to) => tab.cancel(to));
+    expect(events.at(-1)).toMatchObject({ type: 'run.cancelled', data: { by: 'control' } });
+    expect(output.stdout).not.toContain('Paying back');
+    expect([output.stderr, model.requests.length]).toEqual(['', 1]);
   });
 });
