@@ -81,6 +81,7 @@ function toSpan(value: unknown, origin: Pick<Span, 'resource' | 'scope'>): Span 
     startMs,
     endMs,
     attributes: readAttributes(own(value, 'attributes')),
+    hasDroppedAttributes: (readInteger(own(value, 'droppedAttributesCount')) ?? 0n) > 0n,
     error: readError(own(value, 'status')),
     events: elementsOf(own(value, 'events')).map((event) => ({
       name: ownString(event, 'name') ?? '',

@@ -19,6 +19,7 @@ message Span {
   fixed64 startTimeUnixNano = 7;
   fixed64 endTimeUnixNano = 8;
   repeated KeyValue attributes = 9;
+  uint32 droppedAttributesCount = 10;
   repeated SpanEvent events = 11;
   repeated Link links = 13;
   Status status = 15;

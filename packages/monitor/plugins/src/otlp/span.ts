@@ -13,6 +13,8 @@ export interface Span extends SpanLink {
   readonly startMs: number;
   readonly endMs: number;
   readonly attributes: JsonObject;
+  /** Whether the sender left out attributes to stay within its limit. Decoded, but not encoded. */
+  readonly hasDroppedAttributes?: boolean | undefined;
   /** The status message, possibly empty, if the status is "error". */
   readonly error?: string | undefined;
   readonly events?: readonly SpanEvent[] | undefined;

@@ -6,6 +6,8 @@ const MAX_TOTALS = 4;
 export interface TurnSpans {
   /** The agent span, or undefined for tool and model spans that have no such ancestor. */
   readonly span: AgentSpan | undefined;
+  /** Why the agent failed, if it did. */
+  readonly error?: string | undefined;
   readonly parts: Part[];
   readonly usages: Usage[];
 }
@@ -64,7 +66,12 @@ export function findTurns(
       return { ...context, subagent: span.spanId, enclosingRole: undefined };
     }
     if (turn !== orphanTurn || subagent !== undefined) return context;
-    const newTurn: TurnSpans = { span, parts: [], usages: [] };
+    const newTurn: TurnSpans = {
+      span,
+      error: findFailure(span, childrenOf),
+      parts: [],
+      usages: [],
+    };
     turns.push(newTurn);
     return { ...context, turn: newTurn, enclosingRole: undefined };
   }
@@ -96,6 +103,27 @@ export function findTurns(
     }
   }
   return orphanTurn.parts.length === 0 ? turns : [...turns, orphanTurn];
+}
+
+/**
+ * OpenAI Agents marks an agent's span as failed, but not the workflow around it. So a turn has also
+ * failed if it ends with an agent that did, unless a span around that agent has an answer.
+ */
+function findFailure(
+  turnSpan: AgentSpan,
+  childrenOf: ReadonlyMap<string | undefined, readonly AgentSpan[]>,
+): string | undefined {
+  let span = turnSpan;
+  let { error } = span;
+  while (error === undefined && span.output === undefined) {
+    const children = childrenOf.get(span.spanId)?.filter(({ role }) => role !== undefined);
+    const last = children?.sort((a, b) => a.endMs - b.endMs || a.startMs - b.startMs).at(-1);
+    if (last?.role !== 'agent' && last?.role !== 'chain') break;
+    // A graph's node also reports an error when it pauses for approval.
+    if (last.role === 'agent') error = last.error;
+    span = last;
+  }
+  return error;
 }
 
 function findTokenAncestors(spans: readonly AgentSpan[]): ReadonlySet<string | undefined> {

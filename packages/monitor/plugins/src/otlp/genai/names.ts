@@ -1,6 +1,6 @@
 // The GenAI conventions aren't stable, so every name lives in this file. Each list starts with the
 // current standard name, which is also the one we write, followed by older names and those used by
-// OpenInference, the AI SDK, OpenLLMetry, Strands and Claude Code.
+// OpenInference, the AI SDK, OpenLLMetry, Pydantic AI, Strands and Claude Code.
 
 /** Attribute names, grouped by meaning. */
 export const NAMES = {
@@ -32,11 +32,7 @@ export const NAMES = {
   ],
   outputMessages: ['gen_ai.output.messages', 'gen_ai.completion'],
   prompt: ['user_prompt'],
-  answer: [
-    'gen_ai.completion.0.content',
-    'ai.response.text',
-    'llm.output_messages.0.message.content',
-  ],
+  answer: ['ai.response.text', 'final_result'],
   toolName: ['gen_ai.tool.name', 'tool.name', 'ai.toolCall.name', 'traceloop.entity.name'],
   toolStatus: ['gen_ai.tool.status'],
   callId: ['gen_ai.tool.call.id'],
@@ -46,7 +42,7 @@ export const NAMES = {
   functionInput: ['traceloop.entity.input'],
   functionOutput: ['traceloop.entity.output'],
   /** On a span event. */
-  eventContent: ['content', 'message', 'output'],
+  eventContent: ['content', 'message', 'output', 'exception.message'],
   responseModel: ['gen_ai.response.model'],
   model: ['gen_ai.request.model', 'llm.model_name', 'ai.model.id'],
   inputTokens: [
@@ -88,11 +84,13 @@ export const DETAIL_EVENTS: ReadonlySet<string> = new Set([
   'gen_ai.content.completion',
 ]);
 
-/** Attribute prefixes for input messages that are flattened to one attribute per field. */
-export const FLAT_PROMPTS: readonly ((index: number) => string)[] = [
-  (index) => `gen_ai.prompt.${index}`,
-  (index) => `llm.input_messages.${index}.message`,
-];
+/** Attribute prefixes of flattened lists, capturing the index. The last two are within a message. */
+export const FLAT_LISTS = {
+  input: /^(?:gen_ai\.prompt|llm\.input_messages)\.(\d{1,9})\.(?:message\.)?/,
+  output: /^(?:gen_ai\.completion|llm\.output_messages)\.(\d{1,9})\.(?:message\.)?/,
+  parts: /^contents\.(\d{1,9})\.message_content\./,
+  calls: /^tool_calls\.(\d{1,9})\.tool_call\.function\./,
+} as const;
 
 /**
  * A `step` only groups other spans, and a `chain` can be an agent or a step. `execution` and

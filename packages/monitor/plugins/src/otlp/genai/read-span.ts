@@ -12,12 +12,14 @@ import { KINDS, type Meaning, type Role, ROLES } from './names.js';
 import {
   findAnswer,
   findArguments,
+  findError,
   findPrompt,
   findResult,
   findString,
   findValue,
   withEventDetails,
 } from './read-texts.js';
+import { type ArgumentName, findArgumentNames, readToolMessage } from './tool-values.js';
 
 const MAX_AGENT_CHARS = 64;
 
@@ -48,11 +50,16 @@ export interface AgentSpan extends Pick<
   readonly output?: JsonValue | undefined;
   readonly model?: string | undefined;
   readonly tokens?: Omit<ResponseTokens, 'model'> | undefined;
+  /** For a `model` span, from the calls that it asked for. */
+  readonly argumentNames?: readonly ArgumentName[] | undefined;
   /** For a `permission` span, who denied the call. */
   readonly deniedBy?: 'person' | 'rule' | undefined;
 }
 
-type Details = Pick<AgentSpan, 'name' | 'input' | 'output' | 'error' | 'deniedBy'>;
+type Details = Pick<
+  AgentSpan,
+  'name' | 'input' | 'output' | 'error' | 'argumentNames' | 'deniedBy'
+>;
 
 /**
  * Normalizes a span from the GenAI conventions, OpenInference, OpenLLMetry, Strands, the AI SDK or
@@ -83,7 +90,7 @@ export function readSpan(rawSpan: Span): AgentSpan {
   return {
     ...common,
     session,
-    error: span.error,
+    error: findError(span),
     ...readLocation(span),
     ...readDetails(span, role),
   };
@@ -111,24 +118,27 @@ function readDetails(span: Span, role: Role): Details {
     default:
       return {
         name: toIdentifier(findString(attributes, 'agentName')),
-        input: findPrompt(span),
+        input: findPrompt(span, role),
         output: findAnswer(span),
+        argumentNames: role === 'model' ? findArgumentNames(span) : undefined,
       };
   }
 }
 
 function readTool(span: Span): Details {
-  const { name, attributes, error } = span;
+  const { name, attributes } = span;
   // Tool names are stored as metadata, but a span name can contain anything.
   const spanName = isToken(name) ? name : 'tool';
-  const output = findResult(span);
+  const result = findResult(span);
+  const message = readToolMessage(result);
+  const output = message?.content ?? result;
   const reason = typeof output === 'string' ? output : '';
-  const isFailure = findString(attributes, 'toolStatus') === 'error';
+  const isFailure = (message?.status ?? findString(attributes, 'toolStatus')) === 'error';
   return {
     name: toIdentifier(findString(attributes, 'toolName')) ?? spanName,
     input: findArguments(span),
     output,
-    error: error ?? (isFailure ? reason : undefined),
+    error: findError(span) ?? (isFailure ? reason : undefined),
   };
 }
 

@@ -11,7 +11,8 @@ import {
 
 import { parseOtlpJson } from '../count-parts.js';
 import type { Span } from '../span.js';
-import { DETAIL_EVENTS, FLAT_PROMPTS, type Meaning, NAMES } from './names.js';
+import { readFlatInput, readFlatOutput } from './flat-messages.js';
+import { DETAIL_EVENTS, type Meaning, NAMES, type Role } from './names.js';
 
 /** Claude Code's placeholder when prompt logging is disabled. */
 const NO_PROMPT = '<REDACTED>';
@@ -43,8 +44,11 @@ export function parseEmbedded(value: JsonValue | undefined): JsonValue | undefin
   return parsed ?? value;
 }
 
-/** Returns the last user message in a span's input. */
-export function findPrompt(span: Span): string | undefined {
+/**
+ * Returns the text of the last user message in a span's input. If that's only an image, there is
+ * none: earlier messages belong to other turns.
+ */
+export function findPrompt(span: Span, role: Role): string | undefined {
   const { attributes } = span;
   const plainPrompt = findString(attributes, 'prompt');
   if (plainPrompt !== undefined) return plainPrompt === NO_PROMPT ? undefined : plainPrompt;
@@ -54,9 +58,10 @@ export function findPrompt(span: Span): string | undefined {
   // Skip truncated JSON, since it starts with the system prompt, which we never store.
   if (typeof messages === 'string' && !/^\[?\s*\{\s*"/.test(messages)) return messages;
   return (
-    findLastText(messages, 'user') ??
-    findFlatPrompt(attributes) ??
-    findEventValues(span, 'gen_ai.user.message').map(toText).findLast(isNonEmptyString) ??
+    findText(withRole(messages, 'user').at(-1)) ??
+    // On a graph's span, OpenInference only lists the chat's first message.
+    (role === 'model' ? findFlatPrompt(span) : undefined) ??
+    toText(findEventValues(span, 'gen_ai.user.message').at(-1)) ??
     findOnlyText(findFunctionInput(attributes))
   );
 }
@@ -67,8 +72,9 @@ export function findAnswer(span: Span): string | undefined {
   const messages = parseEmbedded(findValue(attributes, 'outputMessages'));
   const returnValue = parseEmbedded(findValue(attributes, 'functionOutput'));
   return (
-    findLastText(messages, 'assistant') ??
+    withRole(messages, 'assistant').map(findText).findLast(isNonEmptyString) ??
     findString(attributes, 'answer') ??
+    findFlatAnswer(span) ??
     findEventValues(span, 'gen_ai.choice').map(toText).findLast(isNonEmptyString) ??
     (isNonEmptyString(returnValue) ? returnValue : undefined)
   );
@@ -92,6 +98,13 @@ export function findResult(span: Span): JsonValue | undefined {
     findEventValues(span, 'tool.output')[0] ??
     findEventValues(span, 'gen_ai.choice').at(-1)
   );
+}
+
+/** Returns why a span failed, which may be empty, or undefined if it didn't. */
+export function findError(span: Span): string | undefined {
+  if (span.error === '') return findEventValues(span, 'exception').findLast(isNonEmptyString) ?? '';
+  // LangChain appends its own stack trace directly to the exception's `repr`.
+  return span.error?.split(/(?<=\))Traceback \(most recent call last\)/, 1)[0];
 }
 
 /** Returns the content of each span event with this name. */
@@ -118,21 +131,20 @@ function findOnlyText(input: JsonValue | undefined): string | undefined {
 }
 
 /** An event's content is plain text, or JSON for a message or its content blocks. */
-function toText(content: JsonValue): string | undefined {
+function toText(content: JsonValue | undefined): string | undefined {
   const parsed = parseEmbedded(content);
   if (Array.isArray(parsed) && parsed.some(isObject)) return findText({ parts: parsed });
   if (own(parsed, 'role') !== undefined) return findText(parsed);
-  return typeof content === 'string' ? content : findText(content);
+  return isNonEmptyString(content) ? content : findText(content);
 }
 
-function findLastText(messages: JsonValue | undefined, role: string): string | undefined {
-  const matches = elementsOf(messages).filter((message) => own(message, 'role') === role);
-  return matches.map(findText).findLast(isNonEmptyString);
+function withRole(messages: JsonValue | undefined, role: string): unknown[] {
+  return elementsOf(messages).filter((message) => own(message, 'role') === role);
 }
 
 function findText(message: unknown): string | undefined {
   const parts = own(message, 'parts') ?? own(message, 'content');
-  if (typeof parts === 'string') return parts;
+  if (isNonEmptyString(parts)) return parts;
   // Blocks from Strands and Bedrock have no type.
   return elementsOf(parts)
     .filter((part) => (own(part, 'type') ?? 'text') === 'text')
@@ -140,14 +152,15 @@ function findText(message: unknown): string | undefined {
     .findLast(isNonEmptyString);
 }
 
-function findFlatPrompt(attributes: JsonObject): string | undefined {
-  const prompts: (string | undefined)[] = [];
-  for (const prefixOf of FLAT_PROMPTS) {
-    for (let index = 0; own(attributes, `${prefixOf(index)}.role`) !== undefined; index += 1) {
-      const read = (name: string) => ownString(attributes, `${prefixOf(index)}.${name}`);
-      const content = read('content') ?? read('contents.0.message_content.text') ?? '';
-      if (read('role') === 'user') prompts.push(toText(content));
-    }
-  }
-  return prompts.findLast(isNonEmptyString);
+function findFlatPrompt(span: Span): string | undefined {
+  const message = readFlatInput(span).findLast(({ role }) => role === 'user');
+  return toText(message?.content) ?? findText(message);
+}
+
+/** Gemini calls the assistant `model`, and older OpenLLMetry can leave out the role. */
+function findFlatAnswer(span: Span): string | undefined {
+  return readFlatOutput(span)
+    .filter(({ role = 'assistant' }) => role === 'assistant' || role === 'model')
+    .flatMap((message) => [findText(message), message.content])
+    .findLast(isNonEmptyString);
 }

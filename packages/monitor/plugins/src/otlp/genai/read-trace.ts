@@ -12,6 +12,7 @@ import {
 import { findTurns, type Part, type TurnSpans, type Usage } from './find-turns.js';
 import type { AgentSpan } from './read-span.js';
 import { parseEmbedded } from './read-texts.js';
+import { toArguments } from './tool-values.js';
 
 /** A turn, as the hook calls that would have reported it. */
 export interface TraceTurn {
@@ -63,7 +64,8 @@ export function readTrace(
   return turns.map((turn) => (turn === last ? { ...turn, steps: withExit(turn.steps) } : turn));
 }
 
-function readTurn({ span, parts, usages }: TurnSpans, { agent, traceId }: AgentSpan): TraceTurn {
+function readTurn(turn: TurnSpans, { agent, traceId }: AgentSpan): TraceTurn {
+  const { span, parts, usages } = turn;
   const sortedParts = parts.toSorted((a, b) => a.span.startMs - b.span.startMs);
   const turnSpans = [
     ...(span === undefined ? [] : [span]),
@@ -76,9 +78,12 @@ function readTurn({ span, parts, usages }: TurnSpans, { agent, traceId }: AgentS
     const common = { hook_event_name: hook, session_id: session, turn_id: run, agent_id: subagent };
     return transcriptStep(common, { id: `${hook} ${name}`, ...rest });
   };
-  const { model, prompt, answer, error, startMs, endMs } = summarize(span, sortedParts);
+  const { model, prompt, answer, error, startMs, endMs } = summarize(turn, sortedParts);
+  const argumentNames = new Map(parts.flatMap((part) => part.span.argumentNames ?? []));
   const partSteps = sortedParts.flatMap((part) =>
-    readPart(part).map((call) => toStep(`${traceId} ${part.span.spanId}`, call, part.subagent)),
+    readPart(part, argumentNames).map((call) =>
+      toStep(`${traceId} ${part.span.spanId}`, call, part.subagent),
+    ),
   );
   const countedBy = new Map<string, string[]>();
   const usageSteps = usages.map((usage) => {
@@ -131,18 +136,18 @@ function listCoveringSteps({ span: { role, traceId, spanId }, totals }: Usage): 
 }
 
 /** Fills in whatever the agent span lacks from the first or last model span. */
-function summarize(span: AgentSpan | undefined, parts: readonly Part[]) {
+function summarize({ span, error }: TurnSpans, parts: readonly Part[]) {
   const mainSpans = parts.filter(({ subagent }) => subagent === undefined).map((part) => part.span);
   const models = mainSpans.filter(({ role }) => role === 'model');
   // If two libraries report the last request, either can have its text.
   const lastEndMs = models.at(-1)?.endMs ?? 0;
   const lastRequests = models.filter(({ endMs }) => endMs >= lastEndMs);
-  const extent = span ?? { ...timeRange(mainSpans), error: lastRequests[0]?.error };
+  const extent = span ?? timeRange(mainSpans);
   return {
     model: models.find(({ model }) => model !== undefined)?.model ?? span?.model,
     prompt: span?.input ?? models.find(({ input }) => input !== undefined)?.input,
     answer: span?.output ?? lastRequests.findLast(({ output }) => output !== undefined)?.output,
-    error: extent.error,
+    error: span === undefined ? lastRequests[0]?.error : error,
     startMs: extent.startMs,
     endMs: extent.endMs,
   };
@@ -155,21 +160,24 @@ function timeRange(spans: readonly AgentSpan[]): { startMs: number; endMs: numbe
   };
 }
 
-function readPart({ span, children }: Part): Call[] {
-  const { role, startMs, endMs } = span;
-  if (role === 'tool') return readToolCall(span, children);
+function readPart(part: Part, argumentNames: ReadonlyMap<string, string>): Call[] {
+  const { role, name, startMs, endMs } = part.span;
+  if (role === 'tool') return readToolCall(part, argumentNames);
   if (role === 'model') return [];
-  const members = { agent_type: span.name };
+  const members = { agent_type: name };
   return [
     { hook: 'SubagentStart', time: startMs, members },
     { hook: 'SubagentStop', time: endMs, members },
   ];
 }
 
-function readToolCall(span: AgentSpan, children: readonly AgentSpan[]): Call[] {
+function readToolCall(
+  { span, children }: Part,
+  argumentNames: ReadonlyMap<string, string>,
+): Call[] {
   const { name = '', spanId, startMs, endMs } = span;
   // Use the span id, because some models reuse call ids in every turn.
-  const tool = { name, call: spanId, input: parseEmbedded(span.input) ?? null };
+  const tool = { name, call: spanId, input: toArguments(name, span.input, argumentNames) };
   const members = { tool_name: name, tool_call_id: spanId, tool_input: tool.input };
   const start: Call = { hook: 'PreToolUse', time: startMs, members };
 

@@ -1,0 +1,67 @@
+// Instrumentations of LangChain report what its callbacks receive, which isn't quite what the tool
+// took and returned.
+import { MAX_IDENTIFIER_LENGTH } from '@aepkit/adapters/kit';
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { isObject, own, ownString } from '@aepkit/utils';
+
+import type { Span } from '../span.js';
+import { readFlatOutput } from './flat-messages.js';
+import { parseEmbedded } from './read-texts.js';
+
+/** Identifies a call by its tool and its only argument's value, and gives that argument's name. */
+export type ArgumentName = readonly [call: string, name: string];
+
+/**
+ * OpenInference sends a tool's only argument without its name, which redaction needs to recognize
+ * a `password`. The model's response still has it.
+ */
+export function findArgumentNames(modelSpan: Span): ArgumentName[] {
+  const calls = readFlatOutput(modelSpan).flatMap((message) => message.calls);
+  return calls.flatMap((call): ArgumentName[] => {
+    const args = parseEmbedded(own(call, 'arguments'));
+    const [first, ...others] = isObject(args) ? Object.entries(args) : [];
+    if (first === undefined || others.length > 0) return [];
+    const [name, value] = first;
+    // Any number of calls can repeat the name.
+    if (name.length > MAX_IDENTIFIER_LENGTH) return [];
+    return [[identifyCall(ownString(call, 'name'), value), name]];
+  });
+}
+
+/** Returns a call's arguments as an object, which is the only form that an Event can hold. */
+export function toArguments(
+  tool: string,
+  input: JsonValue | undefined,
+  argumentNames: ReadonlyMap<string, string>,
+): JsonObject | null {
+  if (input === undefined || input === '') return null;
+  const name = argumentNames.get(identifyCall(tool, input));
+  if (name !== undefined) return { [name]: input };
+
+  const parsed = parseEmbedded(input);
+  if (!isObject(parsed)) return { input: Array.isArray(parsed) ? parsed : input };
+  // OpenLLMetry sends all of the callback's parameters, including the graph's metadata.
+  const { input_str: text, inputs } = parsed;
+  if (text === undefined || inputs === undefined) return parsed;
+  return isObject(inputs) ? inputs : { input: text };
+}
+
+/** Unwraps a serialized `ToolMessage`, whose status is the only sign of a handled error. */
+export function readToolMessage(
+  result: JsonValue | undefined,
+): { content: string; status: string | undefined } | undefined {
+  const parsed = parseEmbedded(result);
+  const wrapper = own(parsed, 'output') ?? parsed;
+  const message = own(wrapper, own(wrapper, 'type') === 'tool' ? 'data' : 'kwargs');
+  const content = own(message, 'content');
+  if (content === undefined || own(message, 'tool_call_id') === undefined) return undefined;
+  return { content: serialize(content), status: ownString(message, 'status') };
+}
+
+function identifyCall(tool: string | undefined, value: JsonValue): string {
+  return `${tool} ${serialize(value)}`;
+}
+
+function serialize(value: unknown): string {
+  return typeof value === 'string' ? value : JSON.stringify(value);
+}
