@@ -1,7 +1,7 @@
 // Instrumentations of LangChain report what its callbacks receive, which isn't quite what the tool
 // took and returned.
 import { MAX_IDENTIFIER_LENGTH } from '@aepkit/adapters/kit';
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import type { JsonValue } from '@aepkit/envelope';
 import { isObject, own, ownString } from '@aepkit/utils';
 
 import type { Span } from '../span.js';
@@ -28,18 +28,21 @@ export function findArgumentNames(modelSpan: Span): ArgumentName[] {
   });
 }
 
-/** Returns a call's arguments as an object, which is the only form that an Event can hold. */
+/**
+ * Returns a call's arguments by name. A value whose name we can't find stays bare, so that it isn't
+ * stored at the level `redacted`.
+ */
 export function toArguments(
   tool: string,
   input: JsonValue | undefined,
   argumentNames: ReadonlyMap<string, string>,
-): JsonObject | null {
-  if (input === undefined || input === '') return null;
+): JsonValue {
+  if (input === undefined) return null;
   const name = argumentNames.get(identifyCall(tool, input));
   if (name !== undefined) return { [name]: input };
 
   const parsed = parseEmbedded(input);
-  if (!isObject(parsed)) return { input: Array.isArray(parsed) ? parsed : input };
+  if (!isObject(parsed)) return parsed ?? null;
   // OpenLLMetry sends all of the callback's parameters, including the graph's metadata.
   const { input_str: text, inputs } = parsed;
   if (text === undefined || inputs === undefined) return parsed;
