@@ -20,6 +20,12 @@ const MAX_REPORTED_TURNS = 1000;
 
 export type Explanation = Pick<IgnoredInput, 'reason' | 'remedy'>;
 
+const ABANDONED_TURN: Explanation = {
+  reason: 'stored without its outermost span: the buffer was full, or ten idle minutes had passed',
+  remedy:
+    "The rest may appear as a separate turn. Check that all of the agent's spans are sent, and spread busy agents over more collectors.",
+};
+
 /** Buffers spans until their trace is due, then stores its turns. */
 export class OpenTraces {
   /** How many steps were accepted but couldn't be stored. */
@@ -70,7 +76,11 @@ export class OpenTraces {
   /** Never rejects. */
   async #storeAll(traces: readonly DueTrace<Principal>[]): Promise<void> {
     for (const trace of traces) {
-      for (const turn of readTrace(trace.spans, trace)) await this.#store(turn, trace);
+      const turns = readTrace(trace.spans, trace);
+      for (const turn of turns) await this.#store(turn, trace);
+      // Without their parent, the steps of one turn can each look like a turn, so count only one.
+      const last = turns.at(-1);
+      if (trace.isAbandoned && last !== undefined) this.#report(last, trace.caller, ABANDONED_TURN);
     }
   }
 

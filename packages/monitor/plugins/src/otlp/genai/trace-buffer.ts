@@ -12,21 +12,33 @@ const MAX_SPANS = 10_000;
 /** Across all spans, at up to two bytes per character. */
 const MAX_CHARS = fitToHeap(32 * 1024 ** 2);
 
+/**
+ * In the order of eviction. A `spare` trace has ended, or isn't about an agent. In a `rootless`
+ * one, every agent that we know of has ended, but another may follow.
+ */
+const STAGES = ['spare', 'rootless', 'running'] as const;
+type Stage = (typeof STAGES)[number];
+
 /** A trace that's ready to read. It may have been returned before, with fewer spans. */
 export interface DueTrace<Caller> {
   readonly caller: Caller;
   readonly spans: readonly AgentSpan[];
   /** Whether the buffer has stopped waiting for more of its spans. */
   readonly isComplete: boolean;
+  /** Whether it stopped in the middle of a turn, whose remaining spans will look like another. */
+  readonly isAbandoned: boolean;
 }
 
 interface Trace<Caller> {
   readonly key: string;
   readonly owner: SenderTraces<Caller>;
   readonly spans: Map<string, AgentSpan>;
+  /** The ids of the missing spans that would link a turn's parts to their agent span. */
+  readonly awaited: Set<string>;
   caller: Caller;
   chars: number;
   hasRoot: boolean;
+  hasAgent: boolean;
   lastAt: number;
   /** When to read the trace, even though more spans may follow. */
   dueAt: number;
@@ -36,6 +48,8 @@ interface SenderTraces<Caller> {
   readonly name: string;
   /** Least recently active first. */
   readonly traces: Map<string, Trace<Caller>>;
+  /** The same traces by stage, in the same order. */
+  readonly stages: Record<Stage, Set<Trace<Caller>>>;
   /** How much of the buffer's capacity this sender uses. */
   load: number;
 }
@@ -44,8 +58,8 @@ interface SenderTraces<Caller> {
  * Collects spans into traces. Spans are sent as they end, so children arrive before their parents,
  * often in earlier requests. A trace is kept after it's due, so that late spans find their turn.
  *
- * Beyond either limit, the largest sender's oldest trace is evicted. There's no timer, so
- * poll {@link takeDue}. All times are in milliseconds.
+ * Beyond either limit, the largest sender's traces are evicted, oldest first and running turns
+ * last. There's no timer, so poll {@link takeDue}. All times are in milliseconds.
  */
 export class TraceBuffer<Caller> {
   readonly #senders = new Map<string, SenderTraces<Caller>>();
@@ -69,7 +83,8 @@ export class TraceBuffer<Caller> {
     const evicted: DueTrace<Caller>[] = [];
     while (this.#spanCount > MAX_SPANS || this.#chars > MAX_CHARS) {
       const largest = [...this.#senders.values()].reduce((a, b) => (b.load > a.load ? b : a));
-      const [oldest] = largest.traces.values();
+      const [oldest] =
+        STAGES.map((stage) => largest.stages[stage]).find(({ size }) => size > 0) ?? [];
       if (oldest !== undefined) evicted.push(this.#remove(oldest));
     }
     return evicted;
@@ -88,6 +103,7 @@ export class TraceBuffer<Caller> {
             caller: trace.caller,
             spans: [...trace.spans.values()],
             isComplete: false,
+            isAbandoned: false,
           });
         }
       }
@@ -99,35 +115,60 @@ export class TraceBuffer<Caller> {
     const trace = this.#getOrCreateTrace(span, caller);
     if (trace.spans.has(span.spanId)) return;
     const chars = JSON.stringify(span).length;
+    trace.owner.stages[stageOf(trace)].delete(trace);
     trace.spans.set(span.spanId, span);
     trace.caller = caller;
     trace.chars += chars;
     trace.hasRoot ||= span.isRoot;
+    trace.hasAgent ||= span.role === 'agent';
+    updateAwaited(trace, span);
     trace.lastAt = now;
     if (trace.hasRoot) trace.dueAt = now + AFTER_ROOT_MS;
     else trace.dueAt = span.role === 'agent' ? now + AFTER_AGENT_MS : Infinity;
 
     trace.owner.traces.delete(trace.key);
     trace.owner.traces.set(trace.key, trace);
+    trace.owner.stages[stageOf(trace)].add(trace);
     this.#adjustLoad(trace.owner, 1, chars);
   }
 
   /** Traces are split by service, so that no turn is counted in two sessions. */
   #getOrCreateTrace({ agent, traceId }: AgentSpan, caller: Caller): Trace<Caller> {
     const name = this.#identify(caller);
-    const traces = new Map<string, Trace<Caller>>();
-    const owner = this.#senders.get(name) ?? { name, traces, load: 0 };
+    const owner: SenderTraces<Caller> = this.#senders.get(name) ?? {
+      name,
+      traces: new Map(),
+      stages: { spare: new Set(), rootless: new Set(), running: new Set() },
+      load: 0,
+    };
     this.#senders.set(name, owner);
     const key = `${agent} ${traceId}`;
-    const initialState = { chars: 0, hasRoot: false, lastAt: 0, dueAt: Infinity };
-    return owner.traces.get(key) ?? { key, owner, caller, spans: new Map(), ...initialState };
+    const initialState = { chars: 0, hasRoot: false, hasAgent: false, lastAt: 0, dueAt: Infinity };
+    return (
+      owner.traces.get(key) ?? {
+        key,
+        owner,
+        caller,
+        spans: new Map(),
+        awaited: new Set(),
+        ...initialState,
+      }
+    );
   }
 
-  #remove({ key, owner, caller, spans, chars }: Trace<Caller>): DueTrace<Caller> {
+  #remove(trace: Trace<Caller>): DueTrace<Caller> {
+    const { key, owner, caller, spans, chars } = trace;
+    const stage = stageOf(trace);
+    owner.stages[stage].delete(trace);
     owner.traces.delete(key);
     if (owner.traces.size === 0) this.#senders.delete(owner.name);
     this.#adjustLoad(owner, -spans.size, -chars);
-    return { caller, spans: [...spans.values()], isComplete: true };
+    return {
+      caller,
+      spans: [...spans.values()],
+      isComplete: true,
+      isAbandoned: stage === 'running',
+    };
   }
 
   #adjustLoad(owner: SenderTraces<Caller>, spans: number, chars: number): void {
@@ -135,4 +176,20 @@ export class TraceBuffer<Caller> {
     this.#chars += chars;
     owner.load += spans / MAX_SPANS + chars / MAX_CHARS;
   }
+}
+
+/**
+ * The root doesn't tell us whether a turn has ended: it may never be sent here, or be an HTTP
+ * request that returned while the agent kept working.
+ */
+function updateAwaited({ awaited, spans }: Trace<unknown>, span: AgentSpan): void {
+  const { spanId, parentSpanId, role, isRoot } = span;
+  const wasAwaited = awaited.delete(spanId);
+  if (role === 'agent' || isRoot || parentSpanId === undefined || spans.has(parentSpanId)) return;
+  if (wasAwaited || role !== undefined) awaited.add(parentSpanId);
+}
+
+function stageOf({ awaited, hasAgent, hasRoot }: Trace<unknown>): Stage {
+  if (awaited.size > 0) return 'running';
+  return hasAgent && !hasRoot ? 'rootless' : 'spare';
 }
