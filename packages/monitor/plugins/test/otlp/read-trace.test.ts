@@ -122,6 +122,43 @@ describe('readTrace', () => {
     expect(length).toBeLessThan(5 * input.length);
   });
 
+  const CHAIN = { 'openinference.span.kind': 'CHAIN' };
+  const fail = (number: number, parent: number, attributes: JsonObject) =>
+    buildSpan(number, parent, attributes, { error: 'broke' });
+
+  it.each([
+    [
+      'StopFailure',
+      'its last agent fails',
+      [buildSpan(2, 1, CHAIN), fail(3, 2, AGENT), buildSpan(4, 1)],
+    ],
+    [
+      'StopFailure',
+      'its agent fails after a message',
+      [fail(2, 1, AGENT), buildSpan(3, 2, { ...MODEL, 'ai.response.text': 'One moment.' })],
+    ],
+    ['Stop', 'a fallback follows a failed agent', [buildSpan(3, 1, CHAIN), fail(2, 1, AGENT)]],
+    [
+      'Stop',
+      'an agent answers for one that failed',
+      [buildSpan(2, 1, { ...AGENT, final_result: 'Sorry.' }), fail(3, 2, AGENT)],
+    ],
+    ['Stop', 'only a subagent fails', [buildSpan(2, 1, TOOL), fail(3, 2, AGENT)]],
+    ['Stop', "only a graph's node fails", [fail(2, 1, CHAIN)]],
+  ])('ends a workflow with %s if %s', (hook, _what, spans) => {
+    const [turn] = toPayloads([buildSpan(1, 0, SESSION), ...spans]);
+    expect(turn?.at(-1)?.hook_event_name).toBe(hook);
+  });
+
+  it.each([
+    ['{"input_str":"7","inputs":null,"metadata":{}}', { input: '7' }],
+    ['{"input_str":"7"}', { input_str: '7' }],
+    ['{"inputs":{"a":1}}', { inputs: { a: 1 } }],
+  ])('reads the arguments %s as %j', (input, expected) => {
+    const [turn] = toPayloads([buildSpan(1, 0, { ...TOOL, 'input.value': input })]);
+    expect(turn?.[2]?.tool_input).toEqual(expected);
+  });
+
   it('reads the ai.* names of the AI SDK', () => {
     const prompt = JSON.stringify({
       messages: [{ role: 'user', content: [{ type: 'text', text: 'Hi' }] }],
@@ -207,6 +244,58 @@ it('readSpan does not take messages that were cut off for the prompt', () => {
   expect(readSpan(buildSpan(1, 0, cut)).input).toBeUndefined();
 });
 
+/** Flattens user messages, keyed by index. */
+const flatten = (texts: Record<number, string | null>): JsonObject =>
+  Object.fromEntries(
+    Object.entries(texts).flatMap(([index, text]) => [
+      [`llm.input_messages.${index}.message.role`, 'user'],
+      [`llm.input_messages.${index}.message.content`, text],
+    ]),
+  );
+
+it('readSpan orders flattened messages by index', () => {
+  const attributes = { ...MODEL, ...flatten({ 10: 'New' }), ...flatten({ 9: 'Old' }) };
+  expect(readSpan(buildSpan(1, 0, attributes)).input).toBe('New');
+});
+
+const OLD_THEN_IMAGE = [
+  { role: 'user', content: 'Old' },
+  { role: 'user', content: [{ type: 'image' }] },
+];
+
+it.each<[string, JsonObject, Partial<Span>]>([
+  ['the last messages were dropped', flatten({ 1: 'Old' }), { hasDroppedAttributes: true }],
+  ['a graph only lists its first message', { ...AGENT, ...flatten({ 0: 'Old' }) }, {}],
+  ['the last flattened message has no text', flatten({ 0: 'Old', 2: null }), {}],
+  ['the last message is an image', { 'gen_ai.input.messages': OLD_THEN_IMAGE }, {}],
+  [
+    'the last event is an image',
+    {},
+    { events: OLD_THEN_IMAGE.map((attributes) => ({ name: 'gen_ai.user.message', attributes })) },
+  ],
+])("readSpan doesn't take an earlier turn's prompt if %s", (_what, attributes, more) => {
+  expect(readSpan(buildSpan(1, 0, { ...MODEL, ...attributes }, more)).input).toBeUndefined();
+});
+
+it("readSpan doesn't take reasoning for the answer", () => {
+  const part = 'llm.output_messages.0.message.contents.0.message_content';
+  const attributes = { ...MODEL, [`${part}.type`]: 'reasoning', [`${part}.text`]: 'Hmm.' };
+  expect(readSpan(buildSpan(1, 0, attributes)).output).toBeUndefined();
+});
+
+it("readSpan keeps a result that only resembles LangChain's wrapper", () => {
+  const output = '{"type":"tool","data":{"content":"hammer","status":"error"}}';
+  const span = readSpan(buildSpan(1, 0, { ...TOOL, 'output.value': output }));
+  expect(span).toMatchObject({ output, error: undefined });
+});
+
+it("readSpan removes LangChain's stack trace from an error, but not a command's", () => {
+  const stack = 'Traceback (most recent call last): …';
+  const read = (error: string) => readSpan(buildSpan(1, 0, TOOL, { error })).error;
+  expect(read(`KeyError('id')${stack}`)).toBe("KeyError('id')");
+  expect(read(`Exit code 1\n${stack}`)).toContain(stack);
+});
+
 it('readSpan sees that a call of Strands has failed, also without an error status', () => {
   expect(readSpan(buildSpan(1, 0, { ...TOOL, 'gen_ai.tool.status': 'error' })).error).toBe('');
 });
@@ -258,6 +347,43 @@ describe('TraceBuffer', () => {
     for (const caller of ['ann', 'bob']) buffer.add(ofTrace(1, 1), caller, 0);
     expect(buffer.takeDue(Infinity).map(({ caller }) => caller)).toEqual(['ann', 'bob']);
     expect(buffer.size).toBe(0);
+  });
+
+  const buildNeighbors = (parent: number, attributes: JsonObject) => {
+    const span = readSpan(buildSpan(2, parent, attributes));
+    return Array.from({ length: 10_000 }, (_, index) => ({ ...span, traceId: `other ${index}` }));
+  };
+  const RUNNING = [buildSpan(4, 3, MODEL)];
+
+  it.each<[string, string, Span[], number, JsonObject]>([
+    ['a running turn', 'HTTP requests', RUNNING, 0, {}],
+    ['a running turn', 'spans whose root is elsewhere', RUNNING, 1, {}],
+    ['a running turn', 'finished turns', RUNNING, 0, AGENT],
+    ['a running turn', 'finished turns whose root is elsewhere', RUNNING, 1, AGENT],
+    ['a turn that outlives its HTTP request', 'others', [buildSpan(1, 0), ...RUNNING], 0, {}],
+    ['a turn with an unknown step', 'HTTP requests', [...RUNNING, buildSpan(3, 2)], 0, {}],
+    ['a turn between two agents', 'finished turns', [...RUNNING, buildSpan(3, 2, AGENT)], 0, AGENT],
+  ])('keeps %s while %s fill the buffer', (_turn, _neighbors, spans, parent, attributes) => {
+    const buffer = createBuffer();
+    buffer.add(spans.map(readSpan), 'ann', 0);
+    const evicted = buffer.add(buildNeighbors(parent, attributes), 'ann', 1);
+    expect(evicted).toMatchObject(
+      spans.map((_, index) => ({ spans: [{ traceId: `other ${index}` }], isAbandoned: false })),
+    );
+    expect(buffer.size).toBe(10_000);
+  });
+
+  it.each([
+    ['is still running', RUNNING, true],
+    ['has ended', [...RUNNING, buildSpan(3, 0, AGENT)], false],
+    ['has ended below an open HTTP request', [...RUNNING, buildSpan(3, 1, AGENT)], false],
+    ['arrived in reverse', [buildSpan(3, 0, AGENT), ...RUNNING], false],
+  ])('says whether it has abandoned an evicted turn that %s', (_state, spans, isAbandoned) => {
+    const buffer = createBuffer();
+    buffer.add(spans.map(readSpan), 'ann', 0);
+    expect(buffer.add(buildNeighbors(1, MODEL), 'ann', 1)).toMatchObject([
+      { spans: spans.map(() => ({ traceId: TRACE_ID })), isAbandoned },
+    ]);
   });
 
   it('at its limits, the sender with the most gives up its oldest trace', () => {

@@ -34,13 +34,25 @@ it.each(['ai-sdk/01', 'ai-sdk/02', 'langchain/01'])(
   },
 );
 
+it('reads from protobuf that a span has lost attributes', () => {
+  const span = Buffer.concat([
+    wrap(1, Buffer.from(TRACE_ID, 'hex')),
+    wrap(2, Buffer.from(idOf(1), 'hex')),
+    // The start and end times, then `dropped_attributes_count`.
+    protobuf.Writer.create().uint32(0x39).fixed64(1).uint32(0x41).fixed64(1).finish(),
+    Buffer.from([0x50, 40]),
+  ]);
+  const { spans } = decodeTraces(inSpans(wrap(2, span)), 'protobuf');
+  expect(spans).toMatchObject([{ hasDroppedAttributes: true }]);
+});
+
 describe.each(['protobuf', 'json'] as const)('in %s', (encoding) => {
   it('a span is read as it was written', () => {
     const attributes = { zero: 0, no: false, empty: '', minus: -5, nested: { list: [0.5, null] } };
     const events = [{ name: 'tool.output', attributes: { output: 'ä' } }];
     const span = buildSpan(2, 1, attributes, { error: '', events, hasRemoteParent: false });
     expect(decodeTraces(encodeTraces([span], encoding), encoding)).toEqual({
-      spans: [span],
+      spans: [{ ...span, hasDroppedAttributes: false }],
       rejected: 0,
     });
   });
