@@ -21,7 +21,7 @@ const MAX_REPORTED_TURNS = 1000;
 export type Explanation = Pick<IgnoredInput, 'reason' | 'remedy'>;
 
 const ABANDONED_TURN: Explanation = {
-  reason: 'stored without its outermost span: the buffer was full, or ten idle minutes had passed',
+  reason: 'stored unfinished: the buffer was full, or ten idle minutes had passed',
   remedy:
     "The rest may appear as a separate turn. Check that all of the agent's spans are sent, and spread busy agents over more collectors.",
 };

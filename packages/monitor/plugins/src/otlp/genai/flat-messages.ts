@@ -41,7 +41,7 @@ function toMessage(fields: JsonObject): FlatMessage {
 
 /** Returns each item's fields by index, in order. Indexes can be huge, and can have gaps. */
 function readList(attributes: JsonObject, prefix: RegExp): Map<number, JsonObject> {
-  const items = new Map<number, [string, JsonValue][]>();
+  const items = new Map<number, [name: string, value: JsonValue][]>();
   for (const [key, value] of Object.entries(attributes)) {
     const match = prefix.exec(key);
     if (match === null) continue;

@@ -84,7 +84,7 @@ export const DETAIL_EVENTS: ReadonlySet<string> = new Set([
   'gen_ai.content.completion',
 ]);
 
-/** Attribute prefixes of flattened lists, capturing the index. The last two are within a message. */
+/** Attribute prefixes of flattened lists, capturing the index. The last two are in a message. */
 export const FLAT_LISTS = {
   input: /^(?:gen_ai\.prompt|llm\.input_messages)\.(\d{1,9})\.(?:message\.)?/,
   output: /^(?:gen_ai\.completion|llm\.output_messages)\.(\d{1,9})\.(?:message\.)?/,
