@@ -103,8 +103,9 @@ export class Turn {
     this.hasEnded = true;
     this.#timeouts.stop();
     this.#unfollow();
+    this.run.text('', { end: true });
     for (const { call, state } of this.#openCalls) {
-      if (state === 'waiting') call.fail(new DOMException('it never started', 'AbortError'));
+      if (state === 'waiting') call.cancel();
     }
     report(this.run);
     this.#onEnd();

@@ -1,13 +1,18 @@
 // What an Event says about the program's errors. An app's users must not read them: a message can
 // hold a query, a host or a password, and even a name tells them which libraries to attack.
 import type { ErrorInfo } from '@aepkit/taxonomy';
-import { defined, ignoreErrors, isObject, sanitizeLine } from '@aepkit/utils';
+import {
+  defined,
+  ignoreErrors,
+  isNonEmptyString,
+  isObject,
+  own,
+  sanitizeLine,
+} from '@aepkit/utils';
 
 import { MAX_TEXT_LENGTH } from './draft.js';
+import type { DescribeError } from './run-types.js';
 import { notify } from './warnings.js';
-
-/** Returns what the readers of your Events may learn about an error, if anything. */
-export type DescribeError = (error: unknown) => string | undefined;
 
 export const describeNothing: DescribeError = () => undefined;
 
@@ -42,7 +47,7 @@ export function maskError(
       type: KEPT_NAMES.includes(type) ? type : 'Error',
       message: isDescribed ? description.slice(0, MAX_TEXT_LENGTH) : HIDDEN,
     },
-    isHidden: !isDescribed || !description.includes(message),
+    isHidden: !isDescribed || message === '' || !description.includes(message),
   };
 }
 
@@ -50,8 +55,14 @@ export function maskError(
 export function toWarning(heading: string, error: unknown): Error {
   // `fetch` has its reason in `cause`.
   const cause = ignoreErrors(() => (error as Error).cause);
-  const reason = cause instanceof Error ? ` (${toErrorInfo(cause).message ?? ''})` : '';
-  const text = `${heading}: ${toErrorInfo(error).message ?? ''}${reason}`;
+  const reason = cause instanceof Error ? ` (${toText(cause)})` : '';
+  const text = `${heading}: ${toText(error)}${reason}`;
   // It may quote a customer's text, which must not forge lines in the server's log.
   return new Error(sanitizeLine(text, MAX_WARNING_LENGTH), { cause: error });
+}
+
+/** If all of a host's addresses refuse a connection, Node's error has a code but no message. */
+function toText(error: unknown): string {
+  const { type, message } = toErrorInfo(error);
+  return [message, ignoreErrors(() => own(error, 'code')), type].find(isNonEmptyString) ?? '';
 }

@@ -33,7 +33,7 @@ export class Messages {
     this.#emit = emit;
   }
 
-  isLatest(text: string): boolean {
+  isLatest(text: string | undefined): boolean {
     return text === this.#text;
   }
 

@@ -1,6 +1,7 @@
 import type { PayloadOf } from '@aepkit/taxonomy';
 
-import type { DescribeError } from './failures.js';
+/** Returns what the readers of your Events may learn about an error, if anything. */
+export type DescribeError = (error: unknown) => string | undefined;
 
 /** Describes a turn. Passing a string instead is short for `{ prompt }`. */
 export interface RunOptions {
@@ -193,8 +194,11 @@ export interface Run {
   cancel(): void;
 }
 
-/** Reports the calls of a subagent. Its tokens count toward the turn. */
-export type Subagent = Pick<Run, 'signal' | 'tool' | 'startTool' | 'usage'>;
+/**
+ * Reports the calls of a subagent, and can stand in for its turn. Its tokens count toward the turn,
+ * and `text` is ignored, since that isn't part of the turn's answer.
+ */
+export type Subagent = Pick<Run, 'signal' | 'text' | 'tool' | 'startTool' | 'usage'>;
 
 /** A tool call in progress. Only the first outcome you report counts. */
 export interface ToolCall {
@@ -208,6 +212,8 @@ export interface ToolCall {
   ask(question?: string | ToolQuestion): Promise<void>;
   /** Ends the call as blocked by a rule of your program. */
   deny(): void;
+  /** Ends a call that never started, and tells every reader so. */
+  cancel(): void;
   /** `durationMs` defaults to the time since the call started, or since it was allowed. */
   complete(result?: unknown, durationMs?: number): void;
   /** Ends the call as failed. The emitter's `describeError` decides what its Event says. */

@@ -51,6 +51,19 @@ it.each<[RunOptions, RunOptions['describeError'], string]>([
   expect((await sent()).at(-1)!.data?.error).toMatchObject({ message });
 });
 
+it('an error without a message is logged by its code', async () => {
+  const { session, issues } = await agent({ describeError: () => 'Try again' });
+  session.startRun().fail(Object.assign(new AggregateError([]), { code: 'ECONNREFUSED' }));
+  expect(String(issues[0]?.error)).toMatch(/: ECONNREFUSED$/);
+});
+
+it('a user is still told that a call never started', async () => {
+  const { session, sent, issues } = await agent({ describeError: hide });
+  session.startRun().startTool('refund', {}).cancel();
+  expect((await sent()).at(-1)!.data?.error).toMatchObject({ message: 'it never started' });
+  expect(issues).toEqual([]);
+});
+
 it('the console gets an error each time that it happens', async () => {
   const warn = vi.spyOn(console, 'warn').mockReturnValue();
   onTestFinished(() => warn.mockRestore());

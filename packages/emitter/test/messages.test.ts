@@ -72,6 +72,17 @@ it.each<[string, (answer: Answer) => unknown, string[]]>([
   expect(answer.issues).toEqual([]);
 });
 
+it("a subagent neither adds to its turn's message nor splits it", async () => {
+  const { run, answer, outline } = await startAnswer([]);
+  await run.subagent('billing', 'Check', async (subagent) => {
+    run.text('a');
+    subagent.text('x');
+    await Promise.all([subagent.startTool('find', {}).ask(), answer({ option: 'allow' })]);
+    run.text('b', { end: true });
+  });
+  expect(await outline()).toContain('=ab');
+});
+
 it('a program can decide where its messages end', async () => {
   const { run, outline } = await startAnswer([]);
   run.text('a', { end: false });
@@ -81,13 +92,17 @@ it('a program can decide where its messages end', async () => {
 });
 
 it.each([
-  ['ab', undefined],
-  ['Done', 'Done'],
-])('after streaming "ab", finishing with %j gives the summary %j', async (result, summary) => {
-  const { run, sent } = await startAnswer(['a', 'b']);
-  run.finish(result);
-  expect((await sent('run.finished'))[0]!.data?.summary).toBe(summary);
-});
+  ['ab', 'full', undefined],
+  ['ab', 'metadata', 'ab'],
+  ['Done', 'full', 'Done'],
+] as const)(
+  'after "ab", the result %j at %s has the summary %j',
+  async (result, message, summary) => {
+    const { run, sent } = await startAnswer(['a', 'b'], { ceilings: { message } });
+    run.finish(result);
+    expect((await sent('run.finished'))[0]!.data?.summary).toBe(summary);
+  },
+);
 
 it('empty pieces are ignored, and anything else but a string is an issue', async () => {
   const { outline, issues } = await startAnswer(['', null, undefined, [{}]] as string[]);
