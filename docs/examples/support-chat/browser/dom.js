@@ -22,14 +22,16 @@ document.body.dataset.user = /\buser=(\w+)/.exec(document.cookie)?.[1];
 const drawnItems = new WeakMap();
 
 /**
- * Draws items of the form `{ key, kind, text, detail, status, actions }`. Unchanged ones
- * are left alone, so that a button isn't replaced in the middle of a click.
+ * Draws items of the form `{ key, kind, text, detail, status, actions }`. One that's unchanged, or
+ * whose text has only grown, keeps its element. Replacing it would lose a click or a selection.
  */
 export function drawList(list, items) {
   const wanted = new Map(items.map((item) => [item.key, item]));
   for (const element of [...list.children]) {
     const drawn = drawnItems.get(element);
-    if (!looksSame(drawn, wanted.get(drawn.key))) element.remove();
+    const item = wanted.get(drawn.key);
+    if (item && continues(item, drawn)) appendText(element, item);
+    else element.remove();
   }
   let next = list.firstElementChild;
   for (const item of items) {
@@ -39,8 +41,16 @@ export function drawList(list, items) {
   while (next?.isConnected) list.lastElementChild.remove();
 }
 
-const looksSame = (a, b) =>
-  ['text', 'detail', 'status'].every((name) => a[name] === b?.[name]) && !a.actions === !b.actions;
+const continues = (item, drawn) =>
+  item.text.startsWith(drawn.text) &&
+  ['kind', 'detail', 'status'].every((name) => item[name] === drawn[name]) &&
+  !item.actions === !drawn.actions;
+
+function appendText(element, item) {
+  const added = item.text.slice(drawnItems.get(element).text.length);
+  if (added) element.querySelector('p').firstChild.appendData(added);
+  drawnItems.set(element, item);
+}
 
 function createItem(item) {
   const { kind, text, detail, status, actions } = item;

@@ -199,6 +199,32 @@ describe('the support chat in Chromium', () => {
     });
   });
 
+  it('a selected word stays selected while its answer grows', async () => {
+    const app = await startApp();
+    const tab = await (await logIn(browser, app.origin, 'kim'))();
+    await tab.send('Hello');
+    app.write(3);
+    await tab.shows('.agent', [words(3)]);
+    await tab.page.locator('.agent p').dblclick({ position: { x: 5, y: 10 } });
+    app.write();
+    await tab.shows('.agent', [GREETING]);
+    await tab.button('Stop').waitFor({ state: 'hidden' });
+    expect(await tab.page.evaluate('getSelection().toString().trim()')).toBe('Thanks');
+  });
+
+  it('a message stays in the input if the server is down', async () => {
+    const app = await startApp();
+    const tab = await (await logIn(browser, app.origin, 'kim'))();
+    await tab.page.getByText('How can we help?').waitFor();
+    await app.kill();
+    await tab.send('Hello');
+    await tab.shows('[role=alert]', ["That didn't work. Please try again."]);
+    await app.start();
+    await tab.button('Send').click();
+    await tab.shows('li', ['Hello']);
+    await tab.shows('[role=alert]', ['']);
+  });
+
   it("a new message cancels the chat's open turn, and Deny cancels nothing", async () => {
     const app = await startApp();
     const tab = await (await logIn(browser, app.origin, 'kim'))();
