@@ -79,8 +79,9 @@ async function streamReply(turn) {
     ...observed,
     messages,
     abortSignal: signal,
-    // Before a tool acts, check whether another server has ended this turn.
-    onToolExecutionStart: () => saveProgress(turn),
+    // Before a tool acts, save its call, and check whether another server has ended this turn.
+    // The pause lets the stream's reader catch up, or the reply might not have the call yet.
+    onToolExecutionStart: () => sleep(0).then(() => saveProgress(turn)),
   });
 
   let status = 'finished';

@@ -26,9 +26,11 @@ createInterface({ input: process.stdin }).on('line', (count) => {
 process.stdin.unref();
 
 const { doStream } = scriptedModel;
-scriptedModel.doStream = (options) => {
+scriptedModel.doStream = async (options) => {
   const prompt = JSON.stringify(options.prompt);
   console.log(`Prompt: ${prompt}`);
   if (prompt.includes('Break the model')) throw new Error('the key hunter2 has no credit');
-  return doStream(options);
+  const { stream } = await doStream(options);
+  if (!prompt.includes('in one burst')) return { stream };
+  return { stream: ReadableStream.from(await Array.fromAsync(stream)) };
 };

@@ -208,6 +208,20 @@ it("the model's history has a call that was cut short", async () => {
   await expect.poll(() => app.printed(/^Prompt: .*/gm).at(-1)).toMatch(/cancelOrder.*cut short/);
 });
 
+it("the model's history has a call that took effect just before a crash", async () => {
+  const { app, query } = await oneServer();
+  const kim = as('kim', app);
+  // Nothing more is saved once the tool has acted, as if the process had died at that moment.
+  query(`CREATE TRIGGER crash BEFORE UPDATE ON turns
+    WHEN old.id IN (SELECT turn_id FROM refunds) BEGIN SELECT raise(IGNORE); END`);
+  app.write();
+  await kim.send('Refund order 1042 in one burst');
+  await expect.poll(() => query('SELECT id FROM refunds')).toHaveLength(1);
+  await app.restart();
+  await kim.send('Hello');
+  await expect.poll(() => app.printed(/^Prompt: .*/gm).at(-1)).toMatch(/requestRefund.*cut short/);
+});
+
 it('an answer is saved whole if the database was failing when it ended', async () => {
   const { app, query } = await oneServer();
   const kim = as('kim', app);
