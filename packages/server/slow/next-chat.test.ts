@@ -5,12 +5,23 @@ import { hasChromium, launchBrowser, NO_CHROMIUM } from '@aepkit/testkit/browser
 import { needs, skipUnless } from '@aepkit/testkit/system';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 
-import { buildApp, NGINX, type Project, SLOW_ORDER, SLOW_TO_SAVE, startApp } from './next-chat.js';
+import {
+  buildApp,
+  CREDIT,
+  NGINX,
+  type Project,
+  SLOW_ORDER,
+  SLOW_TO_SAVE,
+  startApp,
+  TRANSFER,
+} from './next-chat.js';
 import { createProject } from './next-project.js';
 
 needs('sh');
 needsNginx();
 skipUnless(hasChromium, NO_CHROMIUM);
+
+const CUT_SHORT = ['assistant: tool-call', 'tool: Outcome unknown.'];
 
 let project: Project;
 let browser: Awaited<ReturnType<typeof launchBrowser>>;
@@ -31,7 +42,10 @@ async function openTab(origin: string, user = 'kim') {
   return {
     page,
     button,
+    errors: () => page.locator('main').getByRole('alert').allTextContents(),
+    input: () => page.getByLabel('Message').inputValue(),
     async send(text: string) {
+      await button('Send').waitFor();
       await page.getByLabel('Message').fill(text);
       await button('Send').click();
     },
@@ -130,7 +144,7 @@ it('the chat carries on after Stop while a call waits for approval', async () =>
   answer.end('Sure', { order: 1042 });
   await other.button('Allow').waitFor();
   await other.button('Stop').click();
-  expect(await carryOn()).toEqual(['user: Hi', 'assistant: Sure']);
+  expect(await carryOn()).toEqual(['user: Hi', 'assistant: Sure', ...CUT_SHORT]);
 });
 
 it('the chat carries on after Stop while an allowed call is running', async () => {
@@ -139,16 +153,100 @@ it('the chat carries on after Stop while an allowed call is running', async () =
   await other.button('Allow').click();
   await nextHold();
   await other.button('Stop').click();
-  expect((await carryOn()).slice(2)).toEqual(['assistant: tool-call', 'tool: Outcome unknown.']);
+  expect((await carryOn()).slice(2)).toEqual(CUT_SHORT);
+});
+
+it.each([CREDIT, TRANSFER])('Stop keeps a running call of $toolName', async (call) => {
+  const { other, answer, nextHold, carryOn } = await startChat();
+  answer.end('Sure', call);
+  const payment = await nextHold();
+  await other.page.reload();
+  await other.shows('Hi', 'Sure');
+  await other.button('Stop').click();
+  await other.button('Send').waitFor();
+  payment.end('Paid.');
+  expect(await carryOn()).toEqual(['user: Hi', 'assistant: Sure', ...CUT_SHORT]);
+});
+
+it('a call is kept when the model fails after it', async () => {
+  const { sender, answer, nextAnswer, nextHold, carryOn } = await startChat();
+  answer.end('Sure', CREDIT);
+  (await nextHold()).end('Paid.');
+  (await nextAnswer()).fail();
+  await expect.poll(sender.errors).toHaveLength(1);
+  expect(await carryOn()).toContain('tool: Paid.');
+});
+
+it('a crash keeps both a finished call and a running one', async () => {
+  const { server, startServer, answer, nextAnswer, nextHold, carryOn } = await startChat();
+  answer.end('Sure', CREDIT);
+  (await nextHold()).end('Paid.');
+  (await nextAnswer()).end('And another', CREDIT);
+  await nextHold();
+  await server.stop('SIGKILL');
+  await startServer();
+  const [call, result] = CUT_SHORT;
+  expect(await carryOn()).toEqual(['user: Hi', call, call, result, result]);
+});
+
+it('an outage in mid-answer shows an error only while it lasts', async () => {
+  const { proxy, startProxy, sender, answer, bothShow } = await startChat();
+  answer.say('One');
+  await bothShow('Hi', 'One');
+  await proxy.stop('SIGKILL');
+  await expect.poll(sender.errors).toHaveLength(1);
+  await startProxy();
+  answer.say(' two');
+  await bothShow('Hi', 'One two');
+  await expect.poll(sender.errors).toEqual([]);
+});
+
+it.each([
+  ['proxy', 'startProxy'],
+  ['server', 'startServer'],
+] as const)('a message stays in the input if the %s is down', async (program, restart) => {
+  const app = await startApp(project);
+  const tab = await openTab(app.origin);
+  await tab.button('Send').waitFor();
+  await app[program].stop('SIGKILL');
+  await tab.send('Hi');
+  await expect.poll(tab.errors).toHaveLength(1);
+  await app[restart]();
+  await tab.shows();
+  expect(await tab.input()).toBe('Hi');
+  expect(await tab.errors()).toEqual(["Your message couldn't be sent."]);
+
+  await tab.button('Send').click();
+  expect((await app.nextAnswer()).history).toEqual(['user: Hi']);
+  await expect.poll(tab.input).toBe('');
+  expect(await tab.errors()).toEqual([]);
+});
+
+it('a selected word stays selected in both tabs while its answer grows', async () => {
+  const { sender, other, answer, bothShow } = await startChat();
+  answer.say('One two');
+  await bothShow('Hi', 'One two');
+  for (const { page } of [sender, other]) {
+    await page.getByText('One two').dblclick({ position: { x: 5, y: 10 } });
+  }
+  answer.end(' three');
+  await bothShow('Hi', 'One two three');
+  for (const { page, button } of [sender, other]) {
+    await button('Send').waitFor();
+    expect(await page.evaluate('getSelection().toString()')).toBe('One');
+  }
 });
 
 it('an answer is kept when the connection to the model breaks', async () => {
-  const { sender, answer, bothShow, carryOn } = await startChat();
+  const { sender, other, answer, bothShow, carryOn } = await startChat();
   answer.say('One');
   await bothShow('Hi', 'One');
   answer.fail();
-  await sender.page.locator('main').getByRole('alert').waitFor();
+  for (const tab of [sender, other]) {
+    await expect.poll(tab.errors).toEqual(['Something went wrong.']);
+  }
   expect(await carryOn()).toEqual(['user: Hi', 'assistant: One']);
+  for (const tab of [sender, other]) await expect.poll(tab.errors).toEqual([]);
 });
 
 it("a tool's error doesn't reach the browser", async () => {
@@ -231,7 +329,7 @@ it('SIGTERM saves a turn that is waiting for approval, and exits', async () => {
   save.end();
   expect((await exit).code).toBe(0);
   await startServer();
-  expect(await carryOn()).toEqual(['user: Hi', `assistant: ${SLOW_TO_SAVE}`]);
+  expect(await carryOn()).toEqual(['user: Hi', `assistant: ${SLOW_TO_SAVE}`, ...CUT_SHORT]);
 });
 
 it('the open tabs carry on after a crash in the middle of an answer', async () => {

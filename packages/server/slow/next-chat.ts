@@ -17,6 +17,10 @@ const PINNED = Object.entries({ ...VERSIONS, '@ai-sdk/react': '4.0.192' });
 
 export const SLOW_TO_SAVE = 'Slow to save';
 export const SLOW_ORDER = 1;
+/** A slow call that needs no approval. */
+export const CREDIT = { toolName: 'giveCredit', order: 1042 };
+/** The same, but it reports its progress. */
+export const TRANSFER = { toolName: 'transfer', order: 1042 };
 
 /** These let a test dictate the model's answer, and hold up a save or a tool. */
 const PUPPETS = {
@@ -39,6 +43,19 @@ const PUPPETS = {
     'async ({ order }) =>',
     `async ({ order }, { abortSignal: signal }) =>
       order === ${SLOW_ORDER} ? (await fetch(process.env.HOLD_URL!, { signal })).text() :`,
+  ).replace(
+    'tools: {',
+    `$& ${CREDIT.toolName}: tool({
+      inputSchema: z.object({ order: z.number() }),
+      execute: async () => (await fetch(process.env.HOLD_URL!)).text(),
+    }),
+    ${TRANSFER.toolName}: tool({
+      inputSchema: z.object({ order: z.number() }),
+      async *execute() {
+        yield 'Paying.';
+        yield (await fetch(process.env.HOLD_URL!)).text();
+      },
+    }),`,
   ),
 };
 
@@ -81,7 +98,7 @@ export async function startApp({ run, shell }: Project, location = NGINX) {
   onTestFinished(() => [model, holds].forEach((receiver) => receiver.close()));
   onTestFinished(dir.remove);
   await run('rm -f chats.db');
-  await startNginx(dir.path, proxyPort, location.replace(':3000', `:${port}`));
+  const startProxy = () => startNginx(dir.path, proxyPort, location.replace(':3000', `:${port}`));
 
   async function startServer() {
     const command = /scripts\.start="(.*?)"/.exec(GUIDE)![1]!;
@@ -106,12 +123,15 @@ export async function startApp({ run, shell }: Project, location = NGINX) {
     const response = await model.nextStream();
     const write = (part: object) => response.write(`data: ${JSON.stringify(part)}\n\n`);
     const say = (delta: string) => write({ type: 'text-delta', id: 'text', delta });
-    function end(delta: string, cancel?: { order: number }) {
+    function end(delta: string, call?: { toolName?: string; order: number }) {
       say(delta);
       write({ type: 'text-end', id: 'text' });
-      const call = { toolCallId: crypto.randomUUID(), toolName: 'cancelOrder' };
-      if (cancel) write({ type: 'tool-call', ...call, input: JSON.stringify(cancel) });
-      const finishReason = { unified: cancel ? 'tool-calls' : 'stop' };
+      if (call) {
+        const { toolName = 'cancelOrder', order } = call;
+        const input = JSON.stringify({ order });
+        write({ type: 'tool-call', toolCallId: crypto.randomUUID(), toolName, input });
+      }
+      const finishReason = { unified: call ? 'tool-calls' : 'stop' };
       write({ type: 'finish', finishReason, usage: { inputTokens: {}, outputTokens: {} } });
       response.end();
     }
@@ -121,6 +141,8 @@ export async function startApp({ run, shell }: Project, location = NGINX) {
 
   return {
     origin: `http://127.0.0.1:${proxyPort}`,
+    proxy: await startProxy(),
+    startProxy,
     server: await startServer(),
     startServer,
     nextAnswer,

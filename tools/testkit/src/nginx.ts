@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 
 import { onTestFinished } from 'vitest';
 
-import { launch } from './process.js';
+import { launch, type Launched } from './process.js';
 import { skipUnless } from './system.js';
 
 const findNginx = () =>
@@ -14,7 +14,11 @@ export function needsNginx(): void {
 }
 
 /** Serves these `location` blocks on loopback until the test ends. Its files go into `folder`. */
-export async function startNginx(folder: string, port: number, locations: string): Promise<void> {
+export async function startNginx(
+  folder: string,
+  port: number,
+  locations: string,
+): Promise<Launched> {
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
     (name) => `${name}_temp_path ${name};`,
   );
@@ -30,4 +34,5 @@ export async function startNginx(folder: string, port: number, locations: string
   const nginx = launch(findNginx() ?? '', { args: ['-p', folder, '-c', `${folder}/nginx.conf`] });
   onTestFinished(() => void nginx.child.kill('SIGKILL'));
   await nginx.output(/using the "\w+" event method/);
+  return nginx;
 }
