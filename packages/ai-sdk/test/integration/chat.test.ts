@@ -14,7 +14,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 
 import { observe } from '../../src/index.js';
-import { call, mockModel, refunding, text, typingModel, until } from '../support.js';
+import { call, lastPrompt, mockModel, refunding, text, typingModel, until } from '../support.js';
 
 const token = 'a-token-for-these-tests-only';
 const [route = '', streaming = '', chatPage = ''] = await readExamples('README.md');
@@ -138,8 +138,9 @@ it.each(['on the page', 'in the chat'])(
   },
 );
 
-it('after a stop while an allowed tool is running, the chat carries on', async () => {
-  const { page, chat, shows, spy } = await openChat(mockModel(refund, [text('Still here')]));
+it('after a stop while an allowed tool is running, the chat carries on with that call', async () => {
+  const model = mockModel(refund, [text('Still here')]);
+  const { page, chat, shows, spy } = await openChat(model);
   spy.mockReturnValue(new Promise(() => undefined));
   const stopped = chat.sendMessage({ text: 'Refund order 7' });
   await page.allow(await page.find('attention.requested'));
@@ -147,6 +148,7 @@ it('after a stop while an allowed tool is running, the chat carries on', async (
   await Promise.all([chat.stop(), stopped]);
   await chat.sendMessage({ text: 'Hello?' });
   expect(shows('Still here')).toBe(true);
+  expect(lastPrompt(model)).toContain('Outcome unknown.');
 });
 
 it('an agent asks with the settings that prepareCall gives it, and keeps its own rules', async () => {
