@@ -135,7 +135,8 @@ it('the Python program prints valid Events (needs python3)', async () => {
   expect(await waitFor('run.finished')).toMatchObject({ agent: 'night-shift' });
 });
 
-it('the Python program that asks gets its answer (needs websockets)', async () => {
+/** Starts `ask.py` with a collector of its own, and waits for its question. */
+async function askFromPython() {
   skipUnless(
     spawnSync(PYTHON, ['-c', 'import websockets.sync.client']).status === 0,
     'needs websockets 11 or later. Install it, and set AEPKIT_PYTHON to its Python',
@@ -154,6 +155,18 @@ it('the Python program that asks gets its answer (needs websockets)', async () =
   const first = async (type: string) =>
     (await aep.run(['tail', '--json', '--from-start', '--count', '1', '--type', type])).stdout;
   const { id, session = '' } = parseEvent(await first('attention.requested')).event;
+  return { aep, ownCollector, program, first, id, session };
+}
+
+it('the Python program that asks says that the connection closed if the collector stops', async () => {
+  const { ownCollector, program } = await askFromPython();
+  await ownCollector.stop();
+  const stderr = expect.stringContaining('ConnectionClosed') as string;
+  expect(await program.exit).toMatchObject({ code: 1, stdout: '', stderr });
+});
+
+it('the Python program that asks gets its answer (needs websockets)', async () => {
+  const { aep, program, first, id, session } = await askFromPython();
 
   // The answer to another request must not count.
   const stray = ['--subject', 'another', '--data', '{"answer":{"option":"deny"}}'];
