@@ -6,11 +6,11 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 
 import { reservePort, tempDir } from '@aepkit/testkit';
+import { startFakeOpenAi } from '@aepkit/testkit/fake-openai';
 import { expect, vi } from 'vitest';
 
 import { plainEnvironment } from '../src/nodes.js';
 import type { Walkthrough } from '../src/walkthrough.js';
-import { startFakeOpenAi } from './fake-openai.js';
 
 /** The ports that READMEs use. A free one takes their place. */
 const PORT = /\b(?:3000|8787)\b/g;

@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 /** The model says something, calls `refund` for an order, or does both. */
 interface Output {
   readonly text?: string;
-  readonly order?: number;
+  readonly order?: number | string;
 }
 
 /** A string is short for `{ text }`, an error is a 400, and `undefined` never responds. */
@@ -67,21 +67,28 @@ function sendStream(response: ServerResponse, events: readonly object[]): void {
   response.end(events.map((event) => `data: ${JSON.stringify(event)}\n\n`).join(''));
 }
 
-const toCall = (order: number) => ({ name: 'refund', arguments: JSON.stringify({ order }) });
+const toCall = (order: number | string) => ({
+  name: 'refund',
+  arguments: JSON.stringify({ order }),
+});
 /** Like a tokenizer, this can split an emoji. */
 const toTokens = (text = '') => text.match(/[^]{1,4}/g) ?? [];
 
 function toResponse(id: string, { text, order }: Output): object {
-  const items: object[] = [];
+  const items: object[] = [{ type: 'reasoning', id: `${id}-reasoning`, summary: [] }];
   const content = [{ type: 'output_text', text, annotations: [] }];
   if (text !== undefined) items.push({ type: 'message', role: 'assistant', id, content });
   if (order !== undefined) items.push({ type: 'function_call', call_id: id, ...toCall(order) });
   return {
     id,
+    model: 'gpt-5.4',
+    created_at: 1,
     output: items.map((item) => ({ ...item, status: 'completed' })),
     usage: {
       input_tokens: TOKENS.input,
       output_tokens: TOKENS.output,
+      total_tokens: TOKENS.input + TOKENS.output,
+      output_tokens_details: { reasoning_tokens: 0 },
       input_tokens_details: { cached_tokens: TOKENS.cache_read },
     },
   };
