@@ -77,7 +77,7 @@ export default {
     // The programs choose the version of Hono, which is a peer of their packages.
     'apps/{collector,relay}': workspace({ ignoreDependencies: ['hono'] }),
     'apps/cli': workspace({
-      entry: ['src/agent-guard/hook.ts!'],
+      entry: ['src/agent-guard/hook.ts!', 'interop/python/install.mjs'],
       ignoreDependencies: [
         // A test runs the programs of docs/kit/own-agent.md, which import these three.
         '@aepkit/ai-sdk',

@@ -13,10 +13,11 @@ const EXPORTED_NAME = /(?<=^export )default|(?<=^export (?:async function|functi
 
 /** How many of a page's examples are run by another test than `readmes` or `alone`. */
 const RUN_ELSEWHERE = {
-  // apps/cli: binding-guide, own-agent, plugin-examples and toy-log. Here: frameworks
-  'docs/kit/own-agent.md': 8,
+  // apps/cli: binding-guide, own-agent, plugin-examples, toy-log and interop. Here: frameworks
+  'docs/kit/own-agent.md': 10,
   'docs/kit/write-a-binding.md': 6,
   'docs/kit/write-a-log.md': 2,
+  'docs/reference/compatibility.md': 1,
   'packages/monitor/plugins/docs/core.md': 1,
   'packages/monitor/plugins/docs/live.md': 2,
   'packages/plugin/README.md': 3,

@@ -17,7 +17,8 @@ const hasPython = spawnSync('python3', ['--version']).status === 0;
 const page = await readFile(new URL('../../../../docs/kit/own-agent.md', import.meta.url), 'utf8');
 // `tools/packaging` runs the recipes for other frameworks.
 const [asking = '', working = '', aiSdk = ''] = page.match(/(?<=^```js\n)[^]*?(?=^```$)/gm) ?? [];
-const [python = '', askingPython = ''] = page.match(/(?<=^```python\n)[^]*?(?=^```$)/gm) ?? [];
+// `interop/python` runs the two in between.
+const [python = '', , , askingPython = ''] = page.match(/(?<=^```python\n)[^]*?(?=^```$)/gm) ?? [];
 
 const home = await tempDir();
 const aep = aepIn(home.path);
