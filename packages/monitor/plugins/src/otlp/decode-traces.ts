@@ -9,7 +9,8 @@ import { isValidId, type Span } from './span.js';
 import { NANOS_PER_MS, readAttributes, readInteger } from './values.js';
 
 /** The span flags `CONTEXT_HAS_IS_REMOTE` and `CONTEXT_IS_REMOTE`. */
-const REMOTE_PARENT = 0x300;
+const HAS_IS_REMOTE = 0x100;
+const IS_REMOTE = 0x200;
 const MAX_NANOS = 2n ** 63n;
 
 export interface DecodedTraces {
@@ -76,7 +77,7 @@ function toSpan(value: unknown, origin: Pick<Span, 'resource' | 'scope'>): Span 
     traceId,
     spanId,
     parentSpanId: isRoot ? undefined : parent,
-    hasRemoteParent: (flags & REMOTE_PARENT) === REMOTE_PARENT,
+    hasRemoteParent: (flags & HAS_IS_REMOTE) === 0 ? undefined : (flags & IS_REMOTE) !== 0,
     name: ownString(value, 'name') ?? '',
     startMs,
     endMs,

@@ -7,7 +7,7 @@ export const OWN_SCOPE = 'aepkit';
 export interface Span extends SpanLink {
   /** Missing on the root of a trace. */
   readonly parentSpanId?: string | undefined;
-  /** Whether the sender says that the parent is in another process. */
+  /** Whether the parent is in another process. Older SDKs don't say. */
   readonly hasRemoteParent?: boolean | undefined;
   readonly name: string;
   readonly startMs: number;

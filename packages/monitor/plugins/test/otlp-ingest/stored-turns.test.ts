@@ -48,16 +48,11 @@ const RECORDINGS: [string, number, unknown[]][] = [
   ['langgraph-openinference-chat', 4, chat('^there is no order 9$')],
   ['langgraph-openinference-long', 2, WHERE],
   ['langgraph-openllmetry-chat', 4, chat('^there is no order 9$')],
-  // JavaScript drops the last attributes, so only earlier turns' messages are left.
+  // JavaScript drops the last attributes, so only the graph's own input has the prompt.
   [
     'langchain-js-long',
     2,
-    [
-      ['run.started', undefined],
-      ['tool.requested', undefined],
-      LOOKUP[2],
-      ['run.finished', undefined],
-    ],
+    [LOOKUP[0], ['tool.requested', undefined], LOOKUP[2], ['run.finished', undefined]],
   ],
 ];
 

@@ -137,6 +137,11 @@ describe('readTrace', () => {
       'its agent fails after a message',
       [fail(2, 1, AGENT), buildSpan(3, 2, { ...MODEL, 'ai.response.text': 'One moment.' })],
     ],
+    [
+      'StopFailure',
+      "a guardrail fails its agent's step",
+      [buildSpan(2, 1, AGENT), fail(3, 2, CHAIN)],
+    ],
     ['Stop', 'a fallback follows a failed agent', [buildSpan(3, 1, CHAIN), fail(2, 1, AGENT)]],
     [
       'Stop',
@@ -151,12 +156,37 @@ describe('readTrace', () => {
   });
 
   it.each([
-    ['{"input_str":"7","inputs":null,"metadata":{}}', { input: '7' }],
+    ['{"input_str":"7","inputs":null,"metadata":{}}', '7'],
     ['{"input_str":"7"}', { input_str: '7' }],
     ['{"inputs":{"a":1}}', { inputs: { a: 1 } }],
   ])('reads the arguments %s as %j', (input, expected) => {
     const [turn] = toPayloads([buildSpan(1, 0, { ...TOOL, 'input.value': input })]);
     expect(turn?.[2]?.tool_input).toEqual(expected);
+  });
+
+  const saying = (text: string) => ({ ...MODEL, 'gen_ai.prompt': text, 'ai.response.text': text });
+
+  it("counts a guardrail's request, but leaves out its text", () => {
+    const guardrail = buildSpan(2, 1, { 'openinference.span.kind': 'GUARDRAIL' });
+    const spans = [buildSpan(1, 0, SESSION), guardrail, buildSpan(3, 2, saying('Is it safe?'))];
+    expect(toHooks(spans)).toEqual(['SessionStart UserPromptSubmit Usage Stop']);
+    expect(JSON.stringify(toPayloads(spans))).not.toContain('safe');
+  });
+
+  it.each([
+    [['user', 'Hi'], 'Hi'],
+    [{ role: 'user', content: 'Hi' }, 'Hi'],
+    [{ type: 'human', data: { type: 'human', content: 'Hi' } }, 'Hi'],
+    [{ lc: 1, kwargs: { type: 'human', content: 'Hi' } }, 'Hi'],
+    [['system', 'Be brief'], 'Summarize'],
+  ])('a graph whose input ends with %j has the prompt %j', (message, prompt) => {
+    const input = JSON.stringify({ messages: [['user', 'Old'], message] });
+    const [turn] = toPayloads([
+      buildSpan(1, 0, AGENT),
+      buildSpan(2, 1, { ...AGENT, 'input.value': input }),
+      buildSpan(3, 2, saying('Summarize')),
+    ]);
+    expect(turn?.[1]?.prompt).toBe(prompt);
   });
 
   it('reads the ai.* names of the AI SDK', () => {
@@ -277,6 +307,30 @@ it.each<[string, JsonObject, Partial<Span>]>([
   expect(readSpan(buildSpan(1, 0, { ...MODEL, ...attributes }, more)).input).toBeUndefined();
 });
 
+it("readSpan joins a message's parts", () => {
+  const parts = ['One', '.'].map((content) => ({ type: 'text', content }));
+  const attributes = {
+    ...MODEL,
+    'gen_ai.input.messages': [{ role: 'user', parts }],
+    'gen_ai.output.messages': [{ role: 'assistant', parts }],
+  };
+  expect(readSpan(buildSpan(1, 0, attributes))).toMatchObject({ input: 'One\n.', output: 'One.' });
+});
+
+it.each<JsonObject>([
+  {
+    'gen_ai.output.messages': [
+      { role: 'assistant', parts: [{ text: 'Wait' }, { type: 'tool_call' }] },
+    ],
+  },
+  {
+    'llm.output_messages.0.message.content': 'Wait',
+    'llm.output_messages.0.message.tool_calls.0.tool_call.function.name': 'find',
+  },
+])("readSpan doesn't take the text before a call for the answer (%#)", (attributes) => {
+  expect(readSpan(buildSpan(1, 0, { ...MODEL, ...attributes })).output).toBeUndefined();
+});
+
 it("readSpan doesn't take reasoning for the answer", () => {
   const part = 'llm.output_messages.0.message.contents.0.message_content';
   const attributes = { ...MODEL, [`${part}.type`]: 'reasoning', [`${part}.text`]: 'Hmm.' };
@@ -322,6 +376,12 @@ describe('TraceBuffer', () => {
     ['its root', buildSpan(1, 0), 1000, false],
     ['a span with a remote parent', buildSpan(2, 1, {}, { hasRemoteParent: true }), 1000, false],
     ['an agent span', buildSpan(2, 1, AGENT), 30_000, false],
+    [
+      'an agent inside another span',
+      buildSpan(2, 1, AGENT, { hasRemoteParent: false }),
+      600_000,
+      true,
+    ],
     ['a step of a chain', buildSpan(2, 1, { 'openinference.span.kind': 'CHAIN' }), 600_000, true],
   ])('waits for the right time after %s', (_name, span, ms, isComplete) => {
     const buffer = createBuffer();

@@ -50,7 +50,7 @@ describe.each(['protobuf', 'json'] as const)('in %s', (encoding) => {
   it('a span is read as it was written', () => {
     const attributes = { zero: 0, no: false, empty: '', minus: -5, nested: { list: [0.5, null] } };
     const events = [{ name: 'tool.output', attributes: { output: 'ä' } }];
-    const span = buildSpan(2, 1, attributes, { error: '', events, hasRemoteParent: false });
+    const span = buildSpan(2, 1, attributes, { error: '', events });
     expect(decodeTraces(encodeTraces([span], encoding), encoding)).toEqual({
       spans: [{ ...span, hasDroppedAttributes: false }],
       rejected: 0,

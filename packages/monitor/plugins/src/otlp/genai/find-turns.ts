@@ -8,6 +8,8 @@ export interface TurnSpans {
   readonly span: AgentSpan | undefined;
   /** Why the agent failed, if it did. */
   readonly error?: string | undefined;
+  /** The input of its agent span, or of the workflow that this only wraps. */
+  readonly prompt?: AgentSpan['input'];
   readonly parts: Part[];
   readonly usages: Usage[];
 }
@@ -59,6 +61,10 @@ export function findTurns(
       turn.parts.push({ span, children, subagent });
       return { ...context, enclosingRole: span.role };
     }
+    if (span.role === 'guardrail' && turn !== orphanTurn) {
+      // Its tokens count, but its text is neither the prompt nor the answer.
+      return { ...context, turn: { ...turn, parts: [] } };
+    }
     if (span.role !== 'agent' && span.role !== 'chain') return context;
 
     if (enclosingRole === 'tool') {
@@ -66,8 +72,10 @@ export function findTurns(
       return { ...context, subagent: span.spanId, enclosingRole: undefined };
     }
     if (turn !== orphanTurn || subagent !== undefined) return context;
+    const wrapped = children.length === 1 ? children[0] : undefined;
     const newTurn: TurnSpans = {
       span,
+      prompt: span.input ?? (wrapped?.role === 'agent' ? wrapped.input : undefined),
       error: findFailure(span, childrenOf),
       parts: [],
       usages: [],
@@ -119,8 +127,9 @@ function findFailure(
     const children = childrenOf.get(span.spanId)?.filter(({ role }) => role !== undefined);
     const last = children?.sort((a, b) => a.endMs - b.endMs || a.startMs - b.startMs).at(-1);
     if (last?.role !== 'agent' && last?.role !== 'chain') break;
-    // A graph's node also reports an error when it pauses for approval.
-    if (last.role === 'agent') error = last.error;
+    // A guardrail only fails an inner agent's step. A graph's node also fails when it just pauses.
+    const isAgentStep = span !== turnSpan && span.role === 'agent';
+    if (last.role === 'agent' || isAgentStep) error = last.error;
     span = last;
   }
   return error;

@@ -31,6 +31,7 @@ export const NAMES = {
     'gen_ai.agent.input',
   ],
   outputMessages: ['gen_ai.output.messages', 'gen_ai.completion'],
+  graphInput: ['input.value', 'gen_ai.task.input'],
   prompt: ['user_prompt'],
   answer: ['ai.response.text', 'final_result'],
   toolName: ['gen_ai.tool.name', 'tool.name', 'ai.toolCall.name', 'traceloop.entity.name'],
@@ -96,7 +97,8 @@ export const FLAT_LISTS = {
  * A `step` only groups other spans, and a `chain` can be an agent or a step. `execution` and
  * `permission` are phases of a tool call.
  */
-export type Role = 'agent' | 'chain' | 'step' | 'tool' | 'model' | 'execution' | 'permission';
+export type Role =
+  'agent' | 'chain' | 'step' | 'tool' | 'model' | 'guardrail' | 'execution' | 'permission';
 
 /** Keyed by the `operation` attribute, or else by span name. */
 export const ROLES: ReadonlyMap<string, Role> = new Map([
@@ -111,6 +113,7 @@ export const ROLES: ReadonlyMap<string, Role> = new Map([
   ['CHAIN', 'chain'],
   ['TOOL', 'tool'],
   ['LLM', 'model'],
+  ['GUARDRAIL', 'guardrail'],
 
   ['ai.generateText', 'agent'],
   ['ai.streamText', 'agent'],

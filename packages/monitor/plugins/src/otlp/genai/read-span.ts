@@ -35,6 +35,8 @@ export interface AgentSpan extends Pick<
   readonly agent: string;
   /** Whether it has no parent in the sending process. */
   readonly isRoot: boolean;
+  /** Whether it certainly has one there. Older SDKs don't say. */
+  readonly isNested: boolean;
   /** Undefined for unrecognized spans, which can still link others and carry tokens. */
   readonly role: Role | undefined;
   readonly session?: string | undefined;
@@ -80,6 +82,7 @@ export function readSpan(rawSpan: Span): AgentSpan {
     endMs,
     agent: toAgentName(ownString(span.resource, 'service.name') ?? ''),
     isRoot: parentSpanId === undefined || span.hasRemoteParent === true,
+    isNested: parentSpanId !== undefined && span.hasRemoteParent === false,
     role,
     model: toIdentifier(findString(attributes, 'responseModel') ?? findString(attributes, 'model')),
     tokens: readTokens(attributes),
@@ -113,6 +116,7 @@ function readDetails(span: Span, role: Role): Details {
     case 'permission':
       return { deniedBy: findDenier(attributes) };
     case 'execution':
+    case 'guardrail':
     case 'step':
       return {};
     default:

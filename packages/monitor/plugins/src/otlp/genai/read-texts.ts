@@ -60,19 +60,19 @@ export function findPrompt(span: Span, role: Role): string | undefined {
   return (
     findText(withRole(messages, 'user').at(-1)) ??
     // On a graph's span, OpenInference only lists the chat's first message.
-    (role === 'model' ? findFlatPrompt(span) : undefined) ??
+    (role === 'model' ? findFlatPrompt(span) : findGraphPrompt(span)) ??
     toText(findEventValues(span, 'gen_ai.user.message').at(-1)) ??
     findOnlyText(findFunctionInput(attributes))
   );
 }
 
-/** Returns the model's last text in a span's output. */
+/** Returns the text that ends a span's output. What comes before a call isn't an answer. */
 export function findAnswer(span: Span): string | undefined {
   const { attributes } = span;
   const messages = parseEmbedded(findValue(attributes, 'outputMessages'));
   const returnValue = parseEmbedded(findValue(attributes, 'functionOutput'));
   return (
-    withRole(messages, 'assistant').map(findText).findLast(isNonEmptyString) ??
+    findText(withRole(messages, 'assistant').at(-1)) ??
     findString(attributes, 'answer') ??
     findFlatAnswer(span) ??
     findEventValues(span, 'gen_ai.choice').map(toText).findLast(isNonEmptyString) ??
@@ -142,14 +142,34 @@ function withRole(messages: JsonValue | undefined, role: string): unknown[] {
   return elementsOf(messages).filter((message) => own(message, 'role') === role);
 }
 
+/** Joins a message's text parts, after its last call if it has any. */
 function findText(message: unknown): string | undefined {
-  const parts = own(message, 'parts') ?? own(message, 'content');
-  if (isNonEmptyString(parts)) return parts;
-  // Blocks from Strands and Bedrock have no type.
-  return elementsOf(parts)
+  const content = own(message, 'parts') ?? own(message, 'content');
+  if (isNonEmptyString(content)) return content;
+  const parts = elementsOf(content);
+  const texts = parts
+    .slice(parts.findLastIndex((part) => own(part, 'type') === 'tool_call') + 1)
+    // Blocks from Strands and Bedrock have no type.
     .filter((part) => (own(part, 'type') ?? 'text') === 'text')
     .map((part) => ownString(part, 'content') ?? ownString(part, 'text'))
-    .findLast(isNonEmptyString);
+    .filter(isNonEmptyString);
+  // A citation splits an answer in the middle of a sentence.
+  const separator = (own(message, 'role') ?? 'user') === 'user' ? '\n' : '';
+  return texts.length === 0 ? undefined : texts.join(separator);
+}
+
+/**
+ * A graph's first request may be a router's or a summarizer's, so its own input knows better.
+ * LangChain takes a message as a pair, a plain object or a class, which has two serialized forms.
+ */
+function findGraphPrompt({ attributes }: Span): string | undefined {
+  const input = parseEmbedded(findValue(attributes, 'graphInput'));
+  const last = elementsOf(own(own(input, 'inputs') ?? input, 'messages')).at(-1);
+  const fields = own(last, 'data') ?? own(last, 'kwargs') ?? last;
+  const [role, content] = Array.isArray(last)
+    ? elementsOf(last)
+    : [own(fields, 'role') ?? own(fields, 'type'), own(fields, 'content')];
+  return role === 'user' || role === 'human' ? findText({ content }) : undefined;
 }
 
 function findFlatPrompt(span: Span): string | undefined {
@@ -159,8 +179,9 @@ function findFlatPrompt(span: Span): string | undefined {
 
 /** Gemini calls the assistant `model`, and older OpenLLMetry can leave out the role. */
 function findFlatAnswer(span: Span): string | undefined {
-  return readFlatOutput(span)
-    .filter(({ role = 'assistant' }) => role === 'assistant' || role === 'model')
-    .flatMap((message) => [findText(message), message.content])
-    .findLast(isNonEmptyString);
+  const message = readFlatOutput(span).findLast(
+    ({ role = 'assistant' }) => role === 'assistant' || role === 'model',
+  );
+  if (message === undefined || message.calls.length > 0) return undefined;
+  return isNonEmptyString(message.content) ? message.content : findText(message);
 }

@@ -136,7 +136,7 @@ function listCoveringSteps({ span: { role, traceId, spanId }, totals }: Usage): 
 }
 
 /** Fills in whatever the agent span lacks from the first or last model span. */
-function summarize({ span, error }: TurnSpans, parts: readonly Part[]) {
+function summarize({ span, prompt, error }: TurnSpans, parts: readonly Part[]) {
   const mainSpans = parts.filter(({ subagent }) => subagent === undefined).map((part) => part.span);
   const models = mainSpans.filter(({ role }) => role === 'model');
   // If two libraries report the last request, either can have its text.
@@ -145,7 +145,7 @@ function summarize({ span, error }: TurnSpans, parts: readonly Part[]) {
   const extent = span ?? timeRange(mainSpans);
   return {
     model: models.find(({ model }) => model !== undefined)?.model ?? span?.model,
-    prompt: span?.input ?? models.find(({ input }) => input !== undefined)?.input,
+    prompt: prompt ?? models.find(({ input }) => input !== undefined)?.input,
     answer: span?.output ?? lastRequests.findLast(({ output }) => output !== undefined)?.output,
     error: span === undefined ? lastRequests[0]?.error : error,
     startMs: extent.startMs,

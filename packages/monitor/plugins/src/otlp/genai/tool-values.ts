@@ -46,7 +46,7 @@ export function toArguments(
   // OpenLLMetry sends all of the callback's parameters, including the graph's metadata.
   const { input_str: text, inputs } = parsed;
   if (text === undefined || inputs === undefined) return parsed;
-  return isObject(inputs) ? inputs : { input: text };
+  return isObject(inputs) ? inputs : text;
 }
 
 /** Unwraps a serialized `ToolMessage`, whose status is the only sign of a handled error. */

@@ -4,7 +4,7 @@ import type { AgentSpan } from './read-span.js';
 
 /** How long to wait after a root span for others sent in concurrent requests. */
 const AFTER_ROOT_MS = 1000;
-/** How long to wait for an agent span's parent, which may be in another process. */
+/** How long to wait for an agent span's parent, if that may be in another process. */
 const AFTER_AGENT_MS = 30_000;
 /** After this time without a new span, a trace counts as complete. */
 const IDLE_MS = 600_000;
@@ -124,7 +124,7 @@ export class TraceBuffer<Caller> {
     updateAwaited(trace, span);
     trace.lastAt = now;
     if (trace.hasRoot) trace.dueAt = now + AFTER_ROOT_MS;
-    else trace.dueAt = span.role === 'agent' ? now + AFTER_AGENT_MS : Infinity;
+    else trace.dueAt = span.role === 'agent' && !span.isNested ? now + AFTER_AGENT_MS : Infinity;
 
     trace.owner.traces.delete(trace.key);
     trace.owner.traces.set(trace.key, trace);
