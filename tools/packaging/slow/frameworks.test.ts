@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { type Client, connect } from '@aepkit/client';
+import { connect, type SocketClient } from '@aepkit/client';
 import { createDispatcher } from '@aepkit/client/control';
 import { createServer, type ServerOptions } from '@aepkit/server';
 import { launch } from '@aepkit/testkit';
@@ -181,7 +181,7 @@ describe('the recipe for your own app', () => {
   }, 600_000);
 
   /** Follows a turn in the customer's tab, which responds to its request by calling `react`. */
-  async function chat(replies: Reply[], react: (tab: Client, request: AepEvent) => unknown) {
+  async function chat(replies: Reply[], react: (tab: SocketClient, request: AepEvent) => unknown) {
     const { model, program } = await launchWithModel(join(folder, 'app.mjs'), replies);
     const [url] = await program.output(/http\S+/);
     const tab = connect(url, { headers: { cookie: 'kim' } });
@@ -195,7 +195,7 @@ describe('the recipe for your own app', () => {
     const { stdout, stderr } = await program.stop();
     return { model, events, stdout, stderr };
   }
-  const allow = (tab: Client, request: AepEvent) => tab.respond(request, { option: 'allow' });
+  const allow = (tab: SocketClient, request: AepEvent) => tab.respond(request, { option: 'allow' });
 
   it('streams the text before and after an allowed call', async () => {
     const text = `Hi 👋${' tea'.repeat(500)}`;
