@@ -18,6 +18,10 @@ const LOOKUP = [
   ['tool.completed', { order: '7', state: 'shipped', password: '[REDACTED:secret]' }],
 ];
 const WHERE = [...LOOKUP, ['run.finished', 'It has shipped.']];
+const ADK_CALL = [
+  LOOKUP[1],
+  ['tool.completed', expect.objectContaining({ response: LOOKUP[2]![1] })],
+];
 const chat = (error: string) => [
   ...WHERE,
   ['run.started', 'Refund order 9'],
@@ -48,6 +52,28 @@ const RECORDINGS: [string, number, unknown[]][] = [
   ['langgraph-openinference-chat', 4, chat('^there is no order 9$')],
   ['langgraph-openinference-long', 2, WHERE],
   ['langgraph-openllmetry-chat', 4, chat('^there is no order 9$')],
+  // A streamed run with a planning step, whose agent span has the system prompt in its output.
+  [
+    'smolagents-planned',
+    3,
+    [
+      ...LOOKUP,
+      ['tool.requested', { answer: 'It has shipped.' }],
+      ['tool.completed', 'It has shipped.'],
+      ['run.finished', undefined],
+    ],
+  ],
+  // A failed run has two steps, but no agent span.
+  [
+    'smolagents-refused',
+    1,
+    [
+      ['run.started', 'New task:\nWhere is order 7?'],
+      ...LOOKUP.slice(1),
+      ['run.failed', expect.stringContaining('the context is too long')],
+    ],
+  ],
+  ['adk-parallel', 2, [WHERE[0], ...ADK_CALL, ...ADK_CALL, WHERE.at(-1)]],
   // JavaScript drops the last attributes, so only the graph's own input has the prompt.
   [
     'langchain-js-long',
@@ -117,8 +143,10 @@ describe('at the level redacted', () => {
   it.each(RECORDINGS)('stores the turns, calls and tokens of %s', (name, responses, steps) => {
     expect(listSteps(eventsOf(name))).toEqual(steps);
     const usages = eventsOf(name).flatMap(({ data }) => data?.models ?? []);
+    // smolagents doesn't report cached tokens.
+    const cached = name.startsWith('smolagents') ? 0 : 400;
     expect(usages.filter((usage) => own(usage, 'input') !== 0)).toMatchObject(
-      Array.from({ length: responses }, () => ({ input: 1000, output: 50, cache_read: 400 })),
+      Array.from({ length: responses }, () => ({ input: 1000, output: 50, cache_read: cached })),
     );
   });
 

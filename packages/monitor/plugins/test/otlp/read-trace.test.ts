@@ -30,6 +30,19 @@ describe('readTrace', () => {
     ]);
   });
 
+  it.each([
+    ['during the request', 1000, 1500, 'Done.'],
+    ['in the same millisecond as the whole request', 2000, 2000, 'Done.'],
+    ['as the request ends', 1000, 2000, undefined],
+  ])('tells an answer from reasoning if a call starts %s', (_when, startMs, callMs, answer) => {
+    const [turn] = toPayloads([
+      buildSpan(1, 0, SESSION),
+      buildSpan(2, 1, { ...MODEL, 'ai.response.text': 'Done.' }, { startMs, endMs: 2000 }),
+      buildSpan(3, 1, TOOL, { startMs: callMs, endMs: callMs }),
+    ]);
+    expect(turn!.at(-1)!.last_assistant_message).toBe(answer);
+  });
+
   const CHAT = { 'gen_ai.operation.name': 'chat' };
   const tokens = (count: number | string) => ({ 'gen_ai.usage.input_tokens': count });
 

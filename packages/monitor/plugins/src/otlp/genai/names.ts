@@ -136,6 +136,12 @@ export const ROLES: ReadonlyMap<string, Role> = new Map([
   ['claude_code.tool.blocked_on_user', 'permission'],
 ]);
 
+/** The name of a chain that's one step of an agent, even if the agent's span never arrives. */
+export const NUMBERED_STEP = /^Step \d+$/;
+
+/** After parallel calls, Google's ADK adds a tool span with this name, which isn't a call. */
+export const MERGED_CALLS = 'execute_tool (merged)';
+
 /** Keyed by the `kind` attribute. These words are too generic to trust as span names. */
 export const KINDS: ReadonlyMap<string, Role> = new Map([
   ['workflow', 'agent'],

@@ -8,7 +8,7 @@ import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { isCount, ownString } from '@aepkit/utils';
 
 import type { Span } from '../span.js';
-import { KINDS, type Meaning, type Role, ROLES } from './names.js';
+import { KINDS, type Meaning, MERGED_CALLS, NUMBERED_STEP, type Role, ROLES } from './names.js';
 import {
   findAnswer,
   findArguments,
@@ -70,10 +70,7 @@ type Details = Pick<
 export function readSpan(rawSpan: Span): AgentSpan {
   const span = withEventDetails(rawSpan);
   const { traceId, spanId, parentSpanId, startMs, endMs, attributes } = span;
-  const role =
-    ROLES.get(findString(attributes, 'operation') ?? '') ??
-    KINDS.get(findString(attributes, 'kind') ?? '') ??
-    ROLES.get(span.name);
+  const role = findRole(span);
   const common = {
     traceId,
     spanId,
@@ -97,6 +94,15 @@ export function readSpan(rawSpan: Span): AgentSpan {
     ...readLocation(span),
     ...readDetails(span, role),
   };
+}
+
+function findRole({ name, attributes }: Span): Role | undefined {
+  const role =
+    ROLES.get(findString(attributes, 'operation') ?? '') ??
+    KINDS.get(findString(attributes, 'kind') ?? '') ??
+    ROLES.get(name);
+  const isStep = name === MERGED_CALLS || (role === 'chain' && NUMBERED_STEP.test(name));
+  return isStep ? 'step' : role;
 }
 
 function readLocation({

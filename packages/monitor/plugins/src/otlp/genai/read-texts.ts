@@ -61,6 +61,7 @@ export function findPrompt(span: Span, role: Role): string | undefined {
     findText(withRole(messages, 'user').at(-1)) ??
     // On a graph's span, OpenInference only lists the chat's first message.
     (role === 'model' ? findFlatPrompt(span) : findGraphPrompt(span)) ??
+    (role === 'agent' ? findTask(attributes) : undefined) ??
     toText(findEventValues(span, 'gen_ai.user.message').at(-1)) ??
     findOnlyText(findFunctionInput(attributes))
   );
@@ -115,9 +116,17 @@ function findEventValues({ events = [] }: Span, name: string): JsonValue[] {
     .filter((value) => value !== undefined);
 }
 
-/** OpenLLMetry wraps function arguments Python-style, as `{ args, kwargs }`. */
+/** An agent's `task` argument is the prompt before the framework puts it into a template. */
+function findTask(attributes: JsonObject): string | undefined {
+  return ownString(parseEmbedded(findValue(attributes, 'arguments')), 'task');
+}
+
 function findFunctionInput(attributes: JsonObject): JsonValue | undefined {
-  const input = parseEmbedded(findValue(attributes, 'functionInput'));
+  return unwrapArguments(parseEmbedded(findValue(attributes, 'functionInput')));
+}
+
+/** Unwraps Python-style `{ args, kwargs }`. Any other value passes through. */
+export function unwrapArguments(input: JsonValue | undefined): JsonValue | undefined {
   const args = own(input, 'args');
   const kwargs = own(input, 'kwargs');
   if (!Array.isArray(args) || !isObject(kwargs)) return input;

@@ -146,11 +146,19 @@ function summarize({ span, prompt, error }: TurnSpans, parts: readonly Part[]) {
   return {
     model: models.find(({ model }) => model !== undefined)?.model ?? span?.model,
     prompt: prompt ?? models.find(({ input }) => input !== undefined)?.input,
-    answer: span?.output ?? lastRequests.findLast(({ output }) => output !== undefined)?.output,
+    answer: span?.output ?? findFinalText(lastRequests, mainSpans),
     error: span === undefined ? lastRequests[0]?.error : error,
     startMs: extent.startMs,
     endMs: extent.endMs,
   };
+}
+
+/** Text that's followed by a call is the model's reasoning or code, not the turn's answer. */
+function findFinalText(requests: readonly AgentSpan[], spans: readonly AgentSpan[]) {
+  const request = requests.findLast(({ output }) => output !== undefined);
+  if (request === undefined) return undefined;
+  const callMs = spans.findLast(({ role }) => role === 'tool')?.startMs ?? 0;
+  return callMs > request.startMs && callMs >= request.endMs ? undefined : request.output;
 }
 
 function timeRange(spans: readonly AgentSpan[]): { startMs: number; endMs: number } {

@@ -1,4 +1,4 @@
-// Instrumentations of LangChain report what its callbacks receive, which isn't quite what the tool
+// Instrumentations report what a framework's callbacks receive, which isn't quite what the tool
 // took and returned.
 import { MAX_IDENTIFIER_LENGTH } from '@aepkit/adapters/kit';
 import type { JsonValue } from '@aepkit/envelope';
@@ -6,7 +6,7 @@ import { isObject, own, ownString } from '@aepkit/utils';
 
 import type { Span } from '../span.js';
 import { readFlatOutput } from './flat-messages.js';
-import { parseEmbedded } from './read-texts.js';
+import { parseEmbedded, unwrapArguments } from './read-texts.js';
 
 /** Identifies a call by its tool and its only argument's value, and gives that argument's name. */
 export type ArgumentName = readonly [call: string, name: string];
@@ -43,6 +43,8 @@ export function toArguments(
 
   const parsed = parseEmbedded(input);
   if (!isObject(parsed)) return parsed ?? null;
+  // This option marks smolagents' wrapper. A tool's own parameters can be `args` and `kwargs` too.
+  if (parsed.sanitize_inputs_outputs !== undefined) return unwrapArguments(parsed) ?? null;
   // OpenLLMetry sends all of the callback's parameters, including the graph's metadata.
   const { input_str: text, inputs } = parsed;
   if (text === undefined || inputs === undefined) return parsed;
