@@ -344,6 +344,15 @@ it.each<JsonObject>([
   expect(readSpan(buildSpan(1, 0, { ...MODEL, ...attributes })).output).toBeUndefined();
 });
 
+it("readSpan doesn't join Gemini's thoughts to its answer", () => {
+  const parts = ['Hmm.', 'Yes.'].map((content) => ({ type: 'text', content }));
+  const attributes = {
+    'gen_ai.operation.name': 'generate_content',
+    'gen_ai.output.messages': [{ role: 'assistant', parts }],
+  };
+  expect(readSpan(buildSpan(1, 0, attributes)).output).toBe('Yes.');
+});
+
 it("readSpan doesn't take reasoning for the answer", () => {
   const part = 'llm.output_messages.0.message.contents.0.message_content';
   const attributes = { ...MODEL, [`${part}.type`]: 'reasoning', [`${part}.text`]: 'Hmm.' };

@@ -70,10 +70,9 @@ export function findPrompt(span: Span, role: Role): string | undefined {
 /** Returns the text that ends a span's output. What comes before a call isn't an answer. */
 export function findAnswer(span: Span): string | undefined {
   const { attributes } = span;
-  const messages = parseEmbedded(findValue(attributes, 'outputMessages'));
   const returnValue = parseEmbedded(findValue(attributes, 'functionOutput'));
   return (
-    findText(withRole(messages, 'assistant').at(-1)) ??
+    findText(findLastMessage(attributes)) ??
     findString(attributes, 'answer') ??
     findFlatAnswer(span) ??
     findEventValues(span, 'gen_ai.choice').map(toText).findLast(isNonEmptyString) ??
@@ -145,6 +144,15 @@ function toText(content: JsonValue | undefined): string | undefined {
   if (Array.isArray(parsed) && parsed.some(isObject)) return findText({ parts: parsed });
   if (own(parsed, 'role') !== undefined) return findText(parsed);
   return isNonEmptyString(content) ? content : findText(content);
+}
+
+function findLastMessage(attributes: JsonObject): unknown {
+  const messages = parseEmbedded(findValue(attributes, 'outputMessages'));
+  const message = withRole(messages, 'assistant').at(-1);
+  const parts = own(message, 'parts');
+  // Gemini's thoughts come first, and are labeled as text too.
+  const isGemini = findString(attributes, 'operation') === 'generate_content';
+  return isGemini && Array.isArray(parts) ? { parts: parts.slice(-1) } : message;
 }
 
 function withRole(messages: JsonValue | undefined, role: string): unknown[] {
