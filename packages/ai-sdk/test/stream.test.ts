@@ -3,6 +3,7 @@ import { generateText, streamText } from 'ai';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { observe } from '../src/index.js';
+import { reportText } from '../src/messages.js';
 import {
   call,
   FUNCTIONS,
@@ -161,12 +162,15 @@ it.each([
 });
 
 it('a call that starts late does not split the text that follows it', async () => {
-  const { session, events, answer } = await openSession();
-  const words = Array<string>(50).fill('tea ');
-  const model = mockModel([call('refund', { order: 7 }), ...words.map((word) => text(word))]);
-  const observed = observe({ session, stream: true, ask: true });
-  const { tools } = refunding().settings;
-  const result = streamText({ model, tools, prompt: 'Hi', ...observed });
-  await Promise.all([result.consumeStream(), answer({ option: 'allow' })]);
-  expect(textsOf(await events(REPLIED))).toEqual([words.join('')]);
+  const { session, events } = await openSession();
+  const run = session.startRun();
+  const parts = ['One', ' two'].map((delta) => ({ type: 'text-delta', delta }));
+  const response = { stream: ReadableStream.from(parts) };
+  reportText(run, response);
+  const reader = response.stream.getReader();
+  await reader.read();
+  run.startTool('refund', { order: 7 });
+  await reader.read();
+  run.finish();
+  expect(textsOf(await events(REPLIED))).toEqual(['One two']);
 });
