@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { choice, integer, string, type Values } from '@aepkit/config';
-import { bufferSettings, dataSettings } from '@aepkit/config/internal';
+import { BUFFER_BYTES, bufferSettings, dataSettings } from '@aepkit/config/internal';
 import type { UnsetLimitError } from '@aepkit/hub/internal';
 import type { Plugin } from '@aepkit/plugin';
 import { own } from '@aepkit/utils';
@@ -40,7 +40,11 @@ export const settings = {
     default: 'normal',
     help: 'Durability of a folder store: `normal` survives a process crash, `full` a power failure.',
   }),
-  ...bufferSettings,
+  buffer: bufferSettings.buffer,
+  'buffer-bytes': integer({
+    ...BUFFER_BYTES,
+    defaultText: '16 MiB for a folder, otherwise up to 256 MiB',
+  }),
 };
 
 export type StoreValues = Values<typeof settings>;

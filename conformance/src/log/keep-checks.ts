@@ -101,6 +101,7 @@ export const KEEP_CHECKS: readonly LogCheck[] = [
       deepStrictEqual(new Set(await readOwn(log, trial, { type: 'all' })), new Set(ids));
       deepStrictEqual(await readOwn(log, trial, start, { sessions: new Set(ids) }), ids);
       deepStrictEqual(await readOwn(log, trial, start, { typePrefixes: ['progress.'] }), ids);
+      deepStrictEqual(await readOwn(log, trial, start, { severities: new Set(['info']) }), ids);
       deepStrictEqual(await log.append(events.slice(0, 1)), ['duplicate']);
     },
   },

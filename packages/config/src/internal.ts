@@ -1,5 +1,5 @@
 export { changeSettings, saveSettings } from './change-settings.js';
 export { describeSettings, flagHelp, flagUsage, settingsList } from './reference.js';
 export { lockSetting, variableName } from './setting.js';
-export { bufferSettings, dataSettings } from './settings.js';
+export { BUFFER_BYTES, bufferSettings, dataSettings } from './settings.js';
 export { configPath, loadSomeSettings } from './settings-file.js';

@@ -125,17 +125,22 @@ describe('a replay', () => {
     expect((await replay(endpoint, { from: 'all' })).events).toEqual([event]);
   });
 
-  it('replay tells the log which sessions and types the filter names', async () => {
+  it('replay tells the log which sessions, types and severities the filter names', async () => {
     const endpoint = testEndpoint();
     await replay(endpoint, { from: 'all', filter: { value: { session: ['a', 'b'] } } });
     await replay(endpoint, {
       from: 'all',
       filter: { value: { type: ['run.*', 'tool.failed', 1] } },
     });
+    for (const severity of [{ gte: 'error' }, ['info', 'loud', 1]]) {
+      await replay(endpoint, { from: 'all', filter: { value: { severity, agent: 'a' } } });
+    }
     await replay(endpoint, { from: 'all' });
     expect(endpoint.log.replays.map(({ hint }) => hint)).toEqual([
       { sessions: new Set(['a', 'b']) },
       { typePrefixes: ['run.', 'tool.failed'] },
+      { severities: new Set(['error', 'critical']) },
+      { severities: new Set(['info']) },
       {},
     ]);
   });

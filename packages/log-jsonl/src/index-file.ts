@@ -63,12 +63,19 @@ export class Entries {
     );
     return [...candidates].filter(({ key }) => hasSessionPrefix(key, [prefix]));
   }
+
+  /** Returns the entries whose keys have any of the starts, which must be sorted. */
+  findStarting(starts: readonly string[]): Entry[] {
+    return [...this.byKey.values()].filter(({ key }) => hasStart(key, starts));
+  }
 }
 
 export type SeqRange = readonly [min: number, max: number];
 
 interface Page {
   readonly firstKey: string;
+  /** Whether that's its only key. Such a page can be large, so it's only read for that key. */
+  readonly isSingle: boolean;
   /** Counted from the end of the header. */
   readonly position: number;
   readonly size: number;
@@ -124,11 +131,16 @@ export class IndexFile {
     let position = 0;
     for (const page of paginate(sorted)) {
       const bytes = Buffer.from(JSON.stringify(page));
-      const firstKey = page[0]?.key ?? '';
-      const size = bytes.length;
-      pages.push({ firstKey, position, size, checksum: crc32(bytes), seqs: findSeqRange(page) });
+      pages.push({
+        firstKey: page[0]?.key ?? '',
+        isSingle: page.length === 1,
+        position,
+        size: bytes.length,
+        checksum: crc32(bytes),
+        seqs: findSeqRange(page),
+      });
       contents.push(bytes);
-      position += size;
+      position += bytes.length;
     }
     const keys = [...entries.keys()];
     const filter = createFilter([...keys, ...new Set(keys.flatMap(enclosingKeys))]);
@@ -176,10 +188,28 @@ export class IndexFile {
       const lowestWanted = firstKey <= prefix ? prefix : from;
       return firstKey < to && (nextKey === undefined || nextKey > lowestWanted);
     });
+    return await this.#select(pages, (key) => hasSessionPrefix(key, [prefix]));
+  }
+
+  /**
+   * Returns the entries whose keys have any of the starts, which must be sorted.
+   *
+   * @throws if the file is missing or damaged
+   */
+  findStarting(starts: readonly string[]): Promise<Entry[]> {
+    const pages = this.#pages.filter(({ firstKey, isSingle }, index) => {
+      if (hasStart(firstKey, starts)) return true;
+      const nextStart = isSingle ? undefined : starts.find((start) => start > firstKey);
+      const nextKey = this.#pages[index + 1]?.firstKey;
+      return nextStart !== undefined && (nextKey === undefined || nextStart < nextKey);
+    });
+    return this.#select(pages, (key) => hasStart(key, starts));
+  }
+
+  async #select(pages: readonly Page[], isWanted: (key: string) => boolean): Promise<Entry[]> {
     const found: Entry[][] = [];
-    for (const page of pages) {
-      found.push((await this.#read(page)).filter(({ key }) => hasSessionPrefix(key, [prefix])));
-    }
+    for (const page of pages)
+      found.push((await this.#read(page)).filter(({ key }) => isWanted(key)));
     return found.flat();
   }
 
@@ -191,6 +221,11 @@ export class IndexFile {
     }
     return JSON.parse(bytes.toString()) as Entry[];
   }
+}
+
+/** Most keys are below the first start, so they take one comparison, however long the list is. */
+function hasStart(key: string, sortedStarts: readonly string[]): boolean {
+  return key >= (sortedStarts[0] ?? '') && sortedStarts.some((start) => key.startsWith(start));
 }
 
 /** Synchronous, since a start reads thousands of these, and the thread pool would triple that. */

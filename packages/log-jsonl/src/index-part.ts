@@ -1,7 +1,13 @@
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
-import { type AepEvent, comparePositions, dedupeKey } from '@aepkit/envelope';
+import {
+  type AepEvent,
+  comparePositions,
+  dedupeKey,
+  type Severity,
+  severityOf,
+} from '@aepkit/envelope';
 import type { StoredPosition } from '@aepkit/envelope/internal';
 import type { LogOffset } from '@aepkit/hub';
 import { toKey } from '@aepkit/hub/durable';
@@ -13,7 +19,7 @@ import type { Segment, Summary } from './segment.js';
 import type { LocatedBatch, Segments } from './segments.js';
 
 /** Raise it when the format, the keys or the hash change. Files of other versions are rebuilt. */
-const VERSION = 3;
+const VERSION = 4;
 
 /** Where an Event is. Its epoch and seq may be `NONE`. */
 export interface Row extends StoredPosition {
@@ -34,6 +40,14 @@ export function keyOfSession(session: string): string {
 
 export function sessionOfKey(key: string): string {
   return key.slice(1);
+}
+
+/**
+ * An Event's kind is its severity and its type. The type comes last, so the start of a key selects
+ * a severity, a category within it, or one type.
+ */
+export function keyOfKind(severity: Severity, type: string): string {
+  return `t${severity} ${type}`;
 }
 
 /** Only an Event without a position is listed under this key. */
@@ -78,6 +92,11 @@ export class Part {
     return !this.segment.isDamaged && !this.isExpired;
   }
 
+  /** Whether its log file is finished, but has no usable index file. */
+  get needsRebuild(): boolean {
+    return this.#entries instanceof Entries && !this.#context.segments.isOpen(this.segment);
+  }
+
   get #path(): string {
     return join(this.#context.folder, this.name);
   }
@@ -97,27 +116,23 @@ export class Part {
   }
 
   /** @param seqs if given, an entry without a seq in this range may be left out */
-  async find(key: string, seqs?: SeqRange): Promise<Entry | undefined> {
-    try {
-      return await this.#entries.find(key, seqs);
-    } catch (error) {
-      return (await this.#recover(error)).find(key);
-    }
+  find(key: string, seqs?: SeqRange): Promise<Entry | undefined> {
+    return this.#lookUp((entries) => entries.find(key, seqs));
   }
 
   /** Returns the entries of the sessions under any of the prefixes, once each. */
   async findUnder(prefixes: readonly string[]): Promise<Entry[]> {
     const found = new Map<string, Entry>();
     for (const key of prefixes.map(keyOfSession)) {
-      let entries: Entry[];
-      try {
-        entries = await this.#entries.findUnder(key);
-      } catch (error) {
-        entries = (await this.#recover(error)).findUnder(key);
-      }
-      for (const entry of entries) found.set(entry.key, entry);
+      const under = await this.#lookUp((entries) => entries.findUnder(key));
+      for (const entry of under) found.set(entry.key, entry);
     }
     return [...found.values()];
+  }
+
+  /** Returns the entries whose keys have any of the starts, which must be sorted. */
+  findStarting(starts: readonly string[]): Promise<Entry[]> {
+    return this.#lookUp((entries) => entries.findStarting(starts));
   }
 
   *rowsOf({ rows }: Entry): Generator<Row> {
@@ -140,9 +155,8 @@ export class Part {
 
   /** Builds the entries, unless `open` has found them. A part that can grow stays in memory. */
   async load(): Promise<void> {
-    if (this.#entries instanceof IndexFile) return;
-    if (this.#context.segments.isOpen(this.segment)) this.#entries = await this.#scan();
-    else await this.#rebuild();
+    if (this.needsRebuild) await this.#rebuild();
+    else if (this.#entries instanceof Entries) this.#entries = await this.#scan();
   }
 
   /** Moves the entries to the disk. Nothing may be added afterwards. */
@@ -152,6 +166,14 @@ export class Part {
 
   remove(): Promise<void> {
     return this.#writes(() => rm(this.#path, { force: true }).catch(this.#context.onError));
+  }
+
+  async #lookUp<T>(find: (entries: Entries | IndexFile) => T | Promise<T>): Promise<T> {
+    try {
+      return await find(this.#entries);
+    } catch (error) {
+      return await find(await this.#recover(error));
+    }
   }
 
   /** Rebuilds a file that couldn't be read, unless retention has deleted it. */
@@ -198,10 +220,12 @@ export class Part {
 }
 
 function addBatch(entries: Entries, { lines, sender, missed }: LocatedBatch): void {
-  // Consecutive Events usually share a session.
+  // Consecutive Events usually share a session, and often a kind.
   let last: { readonly session: string; readonly entry: Entry } | undefined;
+  let kind:
+    { readonly severity: Severity; readonly type: string; readonly entry: Entry } | undefined;
   for (const { event, offset, position, size } of lines) {
-    const { session, epoch = 0, seq } = event;
+    const { type, session, epoch = 0, seq } = event;
     const hasPosition = session !== undefined && seq !== undefined;
     if (!hasPosition) {
       const entry = entries.ensure(keyOfEvent(event));
@@ -212,6 +236,12 @@ function addBatch(entries: Entries, { lines, sender, missed }: LocatedBatch): vo
     if (last?.session !== session) last = { session, entry: entries.ensure(keyOfSession(session)) };
     if (hasPosition) last.entry.sender = sender;
     last.entry.rows.push(offset, hasPosition ? epoch : NONE, seq ?? NONE, position, size);
+
+    const severity = severityOf(event);
+    if (kind?.type !== type || kind.severity !== severity) {
+      kind = { severity, type, entry: entries.ensure(keyOfKind(severity, type)) };
+    }
+    kind.entry.rows.push(offset, NONE, NONE, position, size);
   }
 
   if (typeof missed !== 'object') return;

@@ -6,7 +6,7 @@ import { findWrittenSessions, sessionTakenError } from '@aepkit/hub/durable';
 import { hasSession } from './batches.js';
 import { keyOfEvent, keyOfSession, type Row } from './index-part.js';
 import type { Contents } from './replay.js';
-import type { Head, SessionIndex } from './session-index.js';
+import type { Head, LogIndex } from './log-index.js';
 
 interface Submission {
   readonly events: readonly WireEvent[];
@@ -100,7 +100,7 @@ function isAbovePeak(position: Head['peak'], head: Head | undefined): boolean {
 
 /** Yields those of a session's Events that are in the files. */
 async function* findInSession(
-  index: SessionIndex,
+  index: LogIndex,
   session: string,
   wires: readonly WireEvent[],
 ): AsyncGenerator<WireEvent> {
@@ -116,6 +116,6 @@ async function* findInSession(
   yield* wires.filter(({ event }) => !keys.has(dedupeKey(event)));
 }
 
-async function* readEvents(index: SessionIndex, rows: readonly Row[]): AsyncGenerator<WireEvent> {
+async function* readEvents(index: LogIndex, rows: readonly Row[]): AsyncGenerator<WireEvent> {
   for await (const page of index.read(rows)) yield* page.flatMap(({ wire }) => wire ?? []);
 }

@@ -1,14 +1,14 @@
 // The files hold everything, in log order, and the buffer is a cache of their end. A replay that
-// names its sessions, or their prefixes, reads only their lines, which the index finds.
+// names sessions, types or severities reads only their lines, which the index finds.
 import { lowestPositions } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { type ReplayBuffer, ReplayEvictedError } from '@aepkit/replay-buffer';
 import { wantsSession } from '@aepkit/replay-buffer/internal';
 
-import type { Entry } from './index-file.js';
-import { keyOfSession, type Part, type Row } from './index-part.js';
+import { namesKinds, namesSessions, rowFinder } from './find-rows.js';
+import type { Row } from './index-part.js';
 import type { Segments } from './segments.js';
-import type { SessionIndex } from './session-index.js';
+import type { LogIndex } from './log-index.js';
 import { replaySession } from './session-replay.js';
 
 type OffsetFrom = Omit<Extract<ReplayFrom, { type: 'offset' }>, 'type'>;
@@ -16,9 +16,8 @@ type Step = Required<Extract<Replayed, { type: 'event' }>>;
 
 export interface Contents {
   readonly segments: Segments;
-  /** It's replaced once it may hold Events that are too old. */
-  buffer: ReplayBuffer;
-  readonly index: SessionIndex;
+  readonly buffer: ReplayBuffer;
+  readonly index: LogIndex;
 }
 
 /** Implements `EventLog.replay`. */
@@ -36,20 +35,21 @@ export async function* replay(
       if (wantsSession(hint, session)) yield* replaySession({ ...view, session }, after);
       else yield [{ type: 'session-end', session }];
     }
-  } else if (sessions === undefined && sessionPrefixes === undefined) {
-    yield* from.type === 'all' ? replayAll(contents, upTo) : replayLog(contents, from, upTo);
+  } else if (!namesSessions(hint)) {
+    if (from.type === 'all') yield* replayAll(contents, upTo, hint);
+    else yield* replayLog(contents, from, upTo, hint);
   } else if (from.type === 'all') {
     const named = sessions && Array.from(sessions, (session) => ({ session }));
     for await (const found of named ?? index.sessionsUnder(sessionPrefixes ?? [])) {
       if (wantsSession(hint, found.session)) yield* replaySession({ ...view, ...found }, undefined);
     }
   } else {
-    yield* replaySessions(contents, from, upTo, hint);
+    yield* readIndexed(contents, from, upTo, hint);
   }
 }
 
-/** Replays some sessions in log order, and scans any range that the index can't vouch for. */
-async function* replaySessions(
+/** Reads the wanted lines in log order, and scans any range that the index can't vouch for. */
+async function* readIndexed(
   contents: Contents,
   { offset: after, skipEvicted = false }: OffsetFrom,
   upTo: LogOffset,
@@ -66,15 +66,12 @@ async function* replaySessions(
     offset = end;
   }
 
-  const findEntries = entryFinder(hint);
+  const findRows = rowFinder(hint, segments.pageSizes);
   for (const part of index.parts) {
     if (part.end <= offset || part.after >= upTo) continue;
     yield* scanTo(part.after);
     const end = Math.min(part.end, upTo);
-    const rows = (await findEntries(part))
-      .flatMap((entry) => [...part.rowsOf(entry)])
-      .filter((row) => row.offset > offset && row.offset <= end)
-      .sort((a, b) => a.offset - b.offset);
+    const rows = await findRows(part, offset, end);
     if (!part.isComplete) continue;
     const { lastRead } = yield* readRows(index, rows, hint);
     offset = lastRead === rows.at(-1) ? end : (lastRead?.offset ?? offset);
@@ -86,24 +83,9 @@ function sessionOf({ wire }: Pick<Step, 'wire'>): string {
   return wire.event.session ?? '';
 }
 
-/** Returns a function that finds the entries of the wanted sessions in a part. */
-function entryFinder(hint: ReplayHint): (part: Part) => Promise<Entry[]> {
-  const { sessions, sessionPrefixes = [] } = hint;
-  if (sessions === undefined) return (part) => part.findUnder(sessionPrefixes);
-  const keys = [...sessions].filter((session) => wantsSession(hint, session)).map(keyOfSession);
-  return async (part) => {
-    const entries: Entry[] = [];
-    for (const key of keys) {
-      const entry = part.mayHave(key) ? await part.find(key) : undefined;
-      if (entry !== undefined) entries.push(entry);
-    }
-    return entries;
-  };
-}
-
 /** Stops before the first page with an unreadable line. */
 async function* readRows(
-  index: SessionIndex,
+  index: LogIndex,
   rows: readonly Row[],
   hint: ReplayHint,
 ): AsyncGenerator<readonly Step[], { readonly lastRead: Row | undefined }> {
@@ -121,29 +103,30 @@ async function* readRows(
 
 /** Reads from the buffer if it has everything, and otherwise from the files. */
 async function* replayAll(
-  { segments, buffer }: Contents,
+  contents: Contents,
   upTo: LogOffset,
+  hint: ReplayHint,
 ): AsyncGenerator<readonly Replayed[]> {
+  const { buffer } = contents;
   if (buffer.stats().evicted === 0) {
     yield* buffer.replay({ type: 'all' }, upTo);
     // The buffer passes over what a session has lost before its turn.
     if (buffer.stats().evicted > 0) throw new ReplayEvictedError();
-    return;
+  } else {
+    yield* replayLog(contents, { offset: 0, skipEvicted: true }, upTo, hint);
   }
-  // A quiet session can stay in the buffer after its file has been deleted.
-  const { start } = segments;
-  if (start > 0) yield* buffer.replay({ type: 'all' }, Math.min(start, upTo));
-  if (start < Math.min(segments.start, upTo)) throw new ReplayEvictedError();
-  yield* readFiles(segments, { offset: start, skipEvicted: true }, upTo);
 }
 
 /** Reads from the buffer until it lacks an Event, and from the files from there on. */
 async function* replayLog(
-  { segments, buffer }: Contents,
+  contents: Contents,
   { offset: after, skipEvicted = false }: OffsetFrom,
   upTo: LogOffset,
+  hint: ReplayHint = {},
 ): AsyncGenerator<readonly Replayed[]> {
+  const { segments, buffer } = contents;
   let offset = skipEvicted ? Math.max(after, segments.start) : after;
+  if (offset < Math.min(segments.start, upTo)) throw new ReplayEvictedError();
   try {
     for (const chunk of buffer.replay({ type: 'offset', offset }, upTo)) {
       offset = chunk.findLast((step) => step.type === 'event')?.offset ?? offset;
@@ -152,7 +135,8 @@ async function* replayLog(
   } catch (error) {
     if (!(error instanceof ReplayEvictedError)) throw error;
     if (offset < segments.start) throw error;
-    yield* readFiles(segments, { offset, skipEvicted }, upTo);
+    if (namesKinds(hint)) yield* readIndexed(contents, { offset, skipEvicted }, upTo, hint);
+    else yield* readFiles(segments, { offset, skipEvicted }, upTo);
   }
 }
 

@@ -8,7 +8,7 @@ import { hasGapBefore } from '@aepkit/replay-buffer/internal';
 
 import { NONE } from './index-file.js';
 import { keyOfSession, type Part, type Row } from './index-part.js';
-import { type Found, higher, type SessionIndex } from './session-index.js';
+import { type Found, higher, type LogIndex } from './log-index.js';
 
 /** A row at its place in a replay. An Event without a position takes that of its anchor. */
 interface Placed extends StoredPosition {
@@ -17,7 +17,7 @@ interface Placed extends StoredPosition {
 
 /** One session's Events, up to an offset. */
 interface View {
-  readonly index: SessionIndex;
+  readonly index: LogIndex;
   readonly session: string;
   readonly upTo: LogOffset;
   /** How many Events a replay by position can have. */
@@ -71,7 +71,7 @@ export async function* replaySession(
 }
 
 /** The index doesn't list what was already unreadable, so only a jump in position gives it away. */
-function findDamageStart({ parts }: SessionIndex): LogOffset {
+function findDamageStart({ parts }: LogIndex): LogOffset {
   return parts.find(({ segment }) => segment.isDamaged)?.after ?? Infinity;
 }
 
@@ -118,7 +118,7 @@ async function* readInOrder(
   view: View,
   isDue: Start['isDue'],
   oldest: Part | undefined,
-): ReturnType<SessionIndex['read']> {
+): ReturnType<LogIndex['read']> {
   let last: Placed | undefined;
   do {
     const after = last;

@@ -55,7 +55,10 @@ describe('a lower size limit', () => {
     const log = await open({ maxBytes: 80_000, onWarning });
     expect(await read(log)).toEqual(['gap', ...range(5, 12)]);
     expect(size()).toBeLessThan(80_000);
-    expect(onWarning.mock.calls).toEqual([['deleted 5 old Events, to keep at most 0.1 MB']]);
+    expect(onWarning.mock.calls).toEqual([
+      ['deleted 5 old Events, to keep at most 0.1 MB'],
+      [expect.stringContaining('rebuilding the index of 7 log files (0.1 MB)')],
+    ]);
     expect(await log.resolveCursor(cursors[9]!)).toEqual({ offset: 10, hasGap: false });
     expect(await log.append([padded(6, 10_000)], sender('ada'))).toEqual(['duplicate']);
   });
@@ -73,7 +76,7 @@ describe('a lower size limit', () => {
     const { open } = await setupLargeFile();
     const onWarning = vi.fn();
     await (await open({ maxBytes: 300_000, onWarning })).close();
-    expect(onWarning).not.toHaveBeenCalled();
+    expect(onWarning).not.toHaveBeenCalledWith(expect.stringContaining('deleted'));
     expect(await read(await open({ maxBytes: 75_000 }))).toEqual(['gap', ...range(6, 12)]);
   });
 
@@ -329,7 +332,7 @@ it.each([
   const onWarning = vi.fn();
   await (await setup()).open({ maxBytes, onWarning });
   expect(onWarning.mock.calls).toEqual(
-    Array(count).fill([expect.stringMatching(/room for about 96 MB.*Lower maxBytes/)]),
+    Array(count).fill([expect.stringMatching(/room for about 93 MB.*Lower maxBytes/)]),
   );
 });
 

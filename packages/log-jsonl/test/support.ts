@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import type { Replayed, Sender } from '@aepkit/hub';
 import { replayRemaining } from '@aepkit/hub/internal';
 import { buildWire, tempDir } from '@aepkit/testkit';
-import { onTestFinished } from 'vitest';
+import { onTestFinished, vi } from 'vitest';
 
 import { type FileLog, type FileLogOptions, openFileLog } from '../src/index.js';
+import { Segments } from '../src/segments.js';
 
 export const event = (seq: number, more = {}) => buildWire({ id: `e${seq}`, seq, ...more });
 export const padded = (seq: number, length: number, more = {}) =>
@@ -53,6 +54,13 @@ export async function read(log: FileLog, offset = 0, upTo = log.offset()) {
 
 export async function readAll(log: FileLog) {
   return seqsOf((await Array.fromAsync(log.replay({ type: 'all' }, log.offset()))).flat());
+}
+
+/** Counts the blocks that are read in full. */
+export function countScans() {
+  const read = vi.spyOn(Segments.prototype, 'read');
+  onTestFinished(() => read.mockRestore());
+  return read;
 }
 
 /** Returns the prototype of all file handles, to spy on. */

@@ -49,6 +49,7 @@ function admitNumbered(
     position,
     offset: contents.offset + 1,
     copy: contents.options.copy,
+    compact: contents.options.compact,
     type: contents.types.intern(type),
   });
   if (event.bytes + sessionBytes(owner) > contents.maxEventBytes) {

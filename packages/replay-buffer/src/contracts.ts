@@ -1,4 +1,4 @@
-import type { Position, SeqPosition, WireEvent } from '@aepkit/envelope';
+import type { Position, SeqPosition, Severity, WireEvent } from '@aepkit/envelope';
 
 /**
  * The outcome of storing an Event. Live consumers receive the Event regardless (AEP-0003 §5).
@@ -38,6 +38,11 @@ export interface ReplayHint {
    * depth still count every Event. The strings are untrusted input.
    */
   readonly typePrefixes?: readonly string[];
+  /**
+   * Only Events with one of these severities are wanted, where `info` includes those without one.
+   * A log may leave out others, as it may for `typePrefixes`.
+   */
+  readonly severities?: ReadonlySet<Severity>;
 }
 
 /**

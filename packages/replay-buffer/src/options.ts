@@ -56,6 +56,8 @@ export interface ReplayBufferOptions {
    * @defaultValue true
    */
   readonly copy?: boolean | undefined;
+  /** @internal If this and `copy` are false, text beyond Latin-1 stays a string, twice as large. */
+  readonly compact?: boolean | undefined;
 }
 
 export type ResolvedOptions = Resolved<ReplayBufferOptions>;
@@ -68,5 +70,6 @@ export function resolveOptions(options: ReplayBufferOptions): ResolvedOptions {
     ...resolveLimits(options, DEFAULT_LIMITS),
     evictedSessions: checkLimit('evictedSessions', evictedSessions, 0),
     copy: options.copy ?? true,
+    compact: options.compact ?? true,
   };
 }

@@ -22,6 +22,7 @@ export interface StoreOptions {
    * Whether to copy the text. Without a copy, a line of a batch keeps the whole batch in memory.
    */
   readonly copy: boolean;
+  readonly compact?: boolean;
   /** The Event's type. Without it, every replay has to parse the Event. */
   readonly type?: string | undefined;
   /** Memory that the Event takes besides its text, its id and the usual overhead. */
@@ -44,7 +45,7 @@ export class StoredEvent implements StoredPosition {
 
   constructor(wire: WireEvent, options: StoreOptions) {
     const { owner, position, offset, copy, type, extraBytes = 0 } = options;
-    const { text, bytes } = storeText(wire.json, { copy });
+    const { text, bytes } = storeText(wire.json, options);
     this.owner = owner;
     this.epoch = position.epoch;
     this.seq = position.seq;

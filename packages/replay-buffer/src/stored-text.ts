@@ -26,13 +26,14 @@ export function detachString(text: string): string {
 
 /**
  * Returns a JSON text in its stored form, with its size. Pass `copy: false` if it shares no memory
- * with another string.
+ * with another string, and `compact: false` as well if time matters more than memory.
  */
 export function storeText(
   json: string,
-  { copy }: { readonly copy: boolean },
+  { copy, compact = true }: { readonly copy: boolean; readonly compact?: boolean },
 ): { readonly text: StoredText; readonly bytes: number } {
   if (WIDE.test(json) && json.isWellFormed()) {
+    if (!copy && !compact) return { text: json, bytes: 2 * json.length };
     const text = encoder.encode(json);
     return { text, bytes: text.length + ARRAY_OVERHEAD_BYTES };
   }

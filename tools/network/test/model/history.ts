@@ -24,6 +24,8 @@ export interface Emitted {
   readonly source: string;
   readonly session: string;
   readonly type: string;
+  /** A consumer without cursors may lose anything less severe (AEP-0003 §8.4). */
+  readonly severity: 'notice' | 'error';
   readonly position?: { readonly epoch: number; readonly seq: number };
   readonly at: Moment;
   /** Empty if an upstream has lost it. */

@@ -1,6 +1,8 @@
 // The promises of "What's guaranteed" (docs/kit/production.md) and spec/aepkit-cursor.md. They go
 // both ways: what's stored must arrive, and a gap needs a reason. "Delivered or told" alone would
 // accept a server that reports a gap instead of replaying.
+import { compileFilter } from '@aepkit/attr-match';
+
 import {
   caughtUpBefore,
   commitsOf,
@@ -163,8 +165,7 @@ function receiptsOf({ receipts }: History, event: Emitted): Receipt[] {
 }
 
 function matchesFilter({ consumer }: History, event: Emitted): boolean {
-  const filter = Object.entries(FILTERS[consumer.filter] ?? {});
-  return filter.every(([name, value]) => event[name as keyof Emitted] === value);
+  return compileFilter(FILTERS[consumer.filter] ?? {}).matches(event);
 }
 
 /** Whether it came after the consumer had subscribed, or was among those that it asked for. */

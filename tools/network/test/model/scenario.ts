@@ -8,6 +8,10 @@ export const FILTERS = {
   none: undefined,
   session: { session: 'a' },
   type: { type: 'x.demo.job.even' },
+  wildcard: { type: 'x.demo.*' },
+  severity: { severity: { gte: 'warning' } },
+  combined: { session: 'a', type: 'x.demo.*', severity: 'notice' },
+  nothing: { type: 'tool.*' },
 } as const;
 
 export interface Limits {
@@ -150,7 +154,10 @@ export function scenarios(storeFaults: readonly StepName[]): fc.Arbitrary<Scenar
       consumer: fc.record({
         resumesBy: fc.constantFrom('cursor', 'cursor', 'cursor', 'positions'),
         from: fc.constantFrom('live', 'all'),
-        filter: fc.constantFrom('none', 'none', 'session', 'type'),
+        filter: fc.oneof(
+          fc.constantFrom('none', 'none', 'none', 'session'),
+          fc.constantFrom(...(Object.keys(FILTERS) as ConsumerOptions['filter'][])),
+        ),
         window: fc.constantFrom(AMPLE, 1),
       }),
     })

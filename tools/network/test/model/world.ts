@@ -84,6 +84,7 @@ class Emitter {
       source: `aep://${this.#isSecond ? 'second' : 'first'}/agent/demo`,
       session: this.#session,
       type: seq % 2 === 0 ? 'x.demo.job.even' : 'x.demo.job.odd',
+      severity: seq % 3 === 1 ? 'error' : 'notice',
       position: { epoch, seq },
     };
   }
@@ -166,7 +167,8 @@ class World implements Steps, AsyncDisposable {
 
   unnumbered({ session, replica }: Arguments<'unnumbered'>): Promise<void> {
     const id = `${session}#${this.#events.length}`;
-    const draft = { id, source: 'aep://router/agent/demo', session, type: 'attention.routed' };
+    const source = 'aep://router/agent/demo';
+    const draft: Draft = { id, source, session, type: 'attention.routed', severity: 'notice' };
     return this.#send([this.#emit(draft, { subject: 'q', data: { sink: 'chat' } })], replica);
   }
 
@@ -335,8 +337,6 @@ class World implements Steps, AsyncDisposable {
       epoch: position?.epoch,
       seq: position?.seq,
       time: new Date().toISOString(),
-      // A consumer without cursors may lose anything less severe (AEP-0003 §8.4).
-      severity: 'notice',
       data: {},
       ...attributes,
     });

@@ -10,6 +10,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { crc32 } from 'node:zlib';
 
 import type { Replayed, ReplayFrom } from '@aepkit/hub';
 import { replayRemaining } from '@aepkit/hub/internal';
@@ -22,7 +23,7 @@ import { IndexFile } from '../src/index-file.js';
 import { createFilter, hashKey, mayInclude } from '../src/key-filter.js';
 import { Segment } from '../src/segment.js';
 import { Segments } from '../src/segments.js';
-import { event, padded, range, sender, setup } from './support.js';
+import { countScans, event, padded, range, sender, setup } from './support.js';
 
 /** Only the index can answer, since the buffer holds nothing. */
 const UNCACHED = { bytes: 1 };
@@ -52,13 +53,6 @@ const after = (seq: number): ReplayFrom => ({
 async function byCursor(log: FileLog, offset = 0, hint = ONLY_S1) {
   const chunks = await Array.fromAsync(replayRemaining(log, offset, log.offset(), hint));
   return chunks.flatMap((chunk) => (chunk === 'gap' ? chunk : chunk.flatMap(describeStep)));
-}
-
-/** Counts the blocks that are read in full. */
-function countScans() {
-  const read = vi.spyOn(Segments.prototype, 'read');
-  onTestFinished(() => read.mockRestore());
-  return read;
 }
 
 function countFileScans() {
@@ -109,6 +103,23 @@ it('a start reads the index instead of the Events, and keeps it private', async 
   expect([folder, indexFiles()[0]!].map((path) => statSync(path).mode & 0o777)).toEqual([
     0o700, 0o600,
   ]);
+});
+
+it('a start rebuilds the index files of an older version, and says so once', async () => {
+  const { open, indexFiles } = await spread();
+  for (const file of indexFiles().slice(1)) {
+    const bytes = readFileSync(file);
+    const header = bytes.subarray(8, 8 + bytes.readUInt32LE(4));
+    header.write('{"signature":"3');
+    bytes.writeUInt32LE(crc32(header));
+    writeFileSync(file, bytes);
+  }
+  const onWarning = vi.fn();
+  await (await open({ onWarning })).close();
+  await expectFound(await open({ ...UNCACHED, onWarning }));
+  expect(onWarning).toHaveBeenCalledExactlyOnceWith(
+    expect.stringContaining('rebuilding the index of 2 log files'),
+  );
 });
 
 it('a start scans a file that was edited, even to the same size, but only once', async () => {

@@ -1,12 +1,12 @@
-// Finds a session's Events in the log files. The files are the truth: the index is derived from
-// them, and each line that it points to is checked when it's read.
+// Finds Events in the log files, by session or by kind. The files are the truth: the index is
+// derived from them, and each line that it points to is checked when it's read.
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { comparePositions, type SeqPosition, type WireEvent } from '@aepkit/envelope';
 import { toKey } from '@aepkit/hub/durable';
 import { ReplayEvictedError } from '@aepkit/replay-buffer';
-import { BoundedMap } from '@aepkit/utils';
+import { BoundedMap, formatCount, formatMegabytes } from '@aepkit/utils';
 
 import { type Entry, NONE, type SeqRange } from './index-file.js';
 import { keyOfSession, Part, type PartContext, type Row, sessionOfKey } from './index-part.js';
@@ -37,7 +37,7 @@ export interface ReadRow {
   readonly wire: WireEvent | undefined;
 }
 
-export class SessionIndex {
+export class LogIndex {
   /** Oldest first. Only the last one grows. */
   parts: readonly Part[] = [];
   readonly #context: PartContext;
@@ -57,7 +57,7 @@ export class SessionIndex {
   }
 
   /** Builds the parts that couldn't be opened, and deletes the files that belong to none. */
-  async load(): Promise<void> {
+  async load(warn: (message: string) => void): Promise<void> {
     const { folder, segments, onError } = this.#context;
     this.parts = segments.files
       .filter(({ blocks }) => blocks.length > 0)
@@ -66,6 +66,13 @@ export class SessionIndex {
     const names = new Set(this.parts.map(({ name }) => name));
     for (const name of await readdir(folder).catch(() => [])) {
       if (name.endsWith('.index') && !names.has(name)) await rm(join(folder, name)).catch(onError);
+    }
+    const stale = this.parts.filter((part) => part.needsRebuild);
+    if (stale.length > 0) {
+      const size = formatMegabytes(stale.reduce((sum, { segment }) => sum + segment.bytes, 0));
+      warn(
+        `rebuilding the index of ${formatCount(stale.length, 'log file')} (${size}), since it's missing or out of date`,
+      );
     }
     for (const part of this.parts) await part.load();
   }
