@@ -81,10 +81,10 @@ jobs:
         if: ${{ !cancelled() && runner.os != 'Linux' }}
         run: |
           aep() { npx --yes pnpm@12.21.0 exec node apps/cli/bin/aep.js "$@"; }
-          aep collector autostart on
-          aep collector autostart on
-          aep collector stop
+          aep monitor autostart on
+          aep monitor autostart on
+          aep monitor stop
           # After a crash, the service would start again within 5 seconds.
           sleep 10
-          if aep collector autostart; then exit 1; fi
+          if aep monitor autostart; then exit 1; fi
           aep uninstall --yes --delete-data

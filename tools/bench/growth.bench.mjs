@@ -18,7 +18,7 @@ if (given === undefined) await writeSessions(path, size(19_000, 30));
 else copyFileSync(given, path);
 say(`a history of ${Math.round(statSync(path).size / 1e6)} MB`);
 
-const collector = await startProgram('collector', { HOME });
+const collector = await startProgram('monitor', { HOME });
 await collector.ask('api/sessions');
 
 async function request(target, init) {

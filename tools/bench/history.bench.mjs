@@ -32,7 +32,7 @@ const { say, row, done } = openBench('history');
 const HOME = createHome();
 const events = await writeSessions(join(HOME, '.local/share/aepkit/history.sqlite'), SESSIONS);
 say(`${SESSIONS} sessions with ${events} Events`);
-const collector = await startProgram('collector', { HOME });
+const collector = await startProgram('monitor', { HOME });
 
 async function time(work) {
   const start = performance.now();

@@ -58,7 +58,7 @@ async function open(role) {
 const percentile = (values, share) =>
   values.toSorted((a, b) => a - b)[Math.min(values.length - 1, Math.floor(values.length * share))];
 
-const roles = size(['relay', 'collector'], ['relay']);
+const roles = size(['relay', 'monitor'], ['relay']);
 const sides = [];
 for (const role of roles) sides.push(await open(role));
 for (let count = 0; count < size(50, 2); count += 1) for (const side of sides) await side.send();

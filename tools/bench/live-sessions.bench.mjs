@@ -32,7 +32,7 @@ async function measure() {
     mkdirSync(join(home, '.claude', folder), { recursive: true });
   }
   execFileSync(process.execPath, [AEP, 'agents', 'connect', 'claude-code'], { env, stdio: 'pipe' });
-  const collector = await startProgram('collector', env);
+  const collector = await startProgram('monitor', env);
   const agents = [];
   try {
     const alone = await measureLoad(collector);

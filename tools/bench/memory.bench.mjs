@@ -57,7 +57,7 @@ const STORES = {
     const plugin = join(import.meta.dirname, '../../packages/log-nats');
     return { server, variables: { AEP_STORE: server.url, AEP_PLUGINS: plugin } };
   },
-  monitor: async () => ({}),
+  monitor: async () => ({ role: 'monitor' }),
 };
 
 // Each server and folder is removed when this process exits.

@@ -31,7 +31,7 @@ const home = mkdtempSync(join(tmpdir(), 'aepkit-soak-'));
 const token = randomUUID();
 const collector = spawn(
   process.execPath,
-  [join(import.meta.dirname, '../../apps/cli/bin/aep.js'), 'collector', '--port', '0'],
+  [join(import.meta.dirname, '../../apps/cli/bin/aep.js'), 'monitor', '--port', '0'],
   { env: { HOME: home, AEP_TOKEN: token } },
 );
 process.once('SIGINT', () => process.exit(130));

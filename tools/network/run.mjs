@@ -118,7 +118,7 @@ async function prepare(home) {
         onLine,
       ),
     collector: () =>
-      follow('the collector', server.node([AEP, 'collector', ...listen], env), () => undefined),
+      follow('the collector', server.node([AEP, 'monitor', ...listen], env), () => undefined),
     reader: () =>
       follow('the reader', laptop.node([AEP, ...tail, ...filter], env), createReaderCheck()),
     uploader() {

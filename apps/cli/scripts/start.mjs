@@ -31,7 +31,7 @@ try {
     const label = 'Building QUIC, which downloads 350 MB and takes about 3 minutes';
     await withProgress(process.stderr, label, buildQuic);
   }
-  runInForeground(['apps/cli/bin/aep.js', 'collector', '--open', ...process.argv.slice(2)]);
+  runInForeground(['apps/cli/bin/aep.js', 'monitor', '--open', ...process.argv.slice(2)]);
 } catch (error) {
   console.error(`\n${error.message.trim()}\n`);
   console.error("aepkit couldn't start. Fix the error above, then run npm start again.");

@@ -44,7 +44,7 @@ export async function run() {
       '{"session_id":"try","hook_event_name":"SessionStart"}',
     )
   ).code;
-  const collector = start(['collector', '--port', '0', '--data', './data'], {});
+  const collector = start(['monitor', '--port', '0', '--data', './data'], {});
   let url;
   for await (const line of createInterface({ input: collector.stderr })) {
     url = /http:\/\/127\.0\.0\.1:\d+/.exec(line)?.[0];

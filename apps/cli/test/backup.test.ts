@@ -6,7 +6,7 @@ import { aepIn, startCollector } from './support.js';
 const headers = { 'content-type': 'application/json', 'aep-version': '0.1' };
 
 it(
-  'backup copies the history while the collector runs, and restore brings it back after aep collector stop',
+  'backup copies the history while the collector runs, and restore brings it back after aep monitor stop',
   { timeout: 60_000 },
   async () => {
     await using home = await tempDir();
@@ -30,9 +30,9 @@ it(
     });
     expect(await aep.call(['history', 'restore', copy], { env })).toMatchObject({
       code: 1,
-      stderr: 'aep: cannot restore: a collector is using it. Run aep collector stop first\n',
+      stderr: 'aep: cannot restore: a collector is using it. Run aep monitor stop first\n',
     });
-    expect(await aep.run(['collector', 'stop'], { env })).toMatchObject({
+    expect(await aep.run(['monitor', 'stop'], { env })).toMatchObject({
       code: 0,
       stderr: 'Stopped the collector.\n',
     });

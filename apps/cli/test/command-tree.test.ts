@@ -84,7 +84,7 @@ function findMistake(root: CommandUnknownOpts, line: string): string | undefined
     } else break;
   }
   // Plugins add flags to the servers, and the hook command parses its own.
-  if (['collector', 'run', 'relay', 'hook'].includes(command.name())) return undefined;
+  if (['collector', 'monitor', 'run', 'relay', 'hook'].includes(command.name())) return undefined;
   const flags = ['--help', ...command.options.map(({ long }) => long)];
   return words
     .slice(0, words.includes('--') ? words.indexOf('--') : undefined)

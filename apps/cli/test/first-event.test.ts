@@ -11,7 +11,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { isAllowlisted } from '../src/agent-guard/allowlist.js';
 import { aepIn, bin } from './support.js';
 
-const START = 'aep collector --open --port 0';
+const START = 'aep monitor --open --port 0';
 const AGENT = { CODEX_THREAD_ID: 't' };
 
 needs('sh');
@@ -100,14 +100,14 @@ it('a terminal gets a pairing link, and a log in plain text', async () => {
   await fetch(`${url}events`, { method: 'POST' });
   const [line] = await server.output(/.*was rejected/);
   expect(line).toMatch(/^[\d:]{8} warning: /);
-  await aep.call(['collector', 'stop']);
+  await aep.call(['monitor', 'stop']);
 });
 
 it.each([
-  ['collector', true],
+  ['monitor', true],
   ['agents list codex', true],
   ['tail --session s --no-follow', true],
-  ['collector autostart on', false],
+  ['monitor autostart on', false],
   ['status --seen', false],
 ])('aep %s can be recommended to an agent: %s', (words, expected) => {
   expect(isAllowlisted(words)).toBe(expected);

@@ -51,7 +51,7 @@ describe('help', () => {
     expect(described).toEqual(listedCommands(section(await output('help', 'all'))));
   });
 
-  it.each(['collector', 'relay'])(
+  it.each(['relay', 'collector', 'monitor'])(
     'aep %s --help fits one screen, and points to the other protocols and the settings',
     async (name) => {
       const help = await output(name, '--help');
@@ -75,7 +75,7 @@ describe('help', () => {
     const all = await output('help', 'all');
     const suggestions = await output('completion', 'bash', '--word=', '--', 'aep');
     expect(listedCommands(all)).toEqual(suggestions.match(/^\w+/gm));
-    expect(all).toMatch(/^Protocol\n {2}collector[^]*^Coding agents\n {2}status/m);
+    expect(all).toMatch(/^Protocol\n {2}relay[^]*^Coding agents\n {2}status/m);
   });
 
   it.each([
@@ -109,6 +109,7 @@ describe('help', () => {
 
   it.each([
     'collector',
+    'monitor',
     'tail',
     'history export',
     'history import',

@@ -59,13 +59,13 @@ export function aepIn(home: string): Aep {
   };
 }
 
-/** Starts a collector with `aep collector`. Returns its URL. */
+/** Starts `aep monitor`, and returns its URL. */
 export async function startCollector(
   aep: Aep,
   args: readonly string[] = [],
   env: Readonly<Record<string, string>> = {},
 ): Promise<{ url: string; port: string; process: Launched }> {
-  const process = aep.start(['collector', '--port', '0', '--log-level', 'error', ...args], env);
+  const process = aep.start(['monitor', '--port', '0', '--log-level', 'error', ...args], env);
   const match = await process.output(/ready at (http:\/\/127\.0\.0\.1:(\d+))/);
   return { url: match[1] ?? '', port: match[2] ?? '', process };
 }

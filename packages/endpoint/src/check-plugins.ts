@@ -68,7 +68,12 @@ export function checkLifecycle(value: unknown): void {
  * Checks that names and schemes are unique, and that each required service has one earlier
  * provider.
  */
-export function checkComposition({ role, store, plugins }: EndpointDefinition): void {
+export function checkComposition({
+  role,
+  name: server = role,
+  store,
+  plugins,
+}: EndpointDefinition): void {
   checkSchemes(plugins);
   const names = new Set<string>();
   const builtInServices = [SETTINGS, SERVICE_WORKERS, ROUTE_REJECTIONS, ...(store.provides ?? [])];
@@ -86,7 +91,7 @@ export function checkComposition({ role, store, plugins }: EndpointDefinition): 
     );
     if (missing !== undefined) {
       throw unusablePluginError(
-        `the plugin ${name} needs the service ${missing.name}, which this ${role} lacks. List a plugin that provides it first, or remove ${name}`,
+        `the plugin ${name} needs the service ${missing.name}, which this ${server} lacks. List a plugin that provides it first, or remove ${name}`,
       );
     }
     for (const service of provides) {

@@ -28,7 +28,7 @@ export async function runCommandLine(definition: EndpointDefinition): Promise<vo
   try {
     process.exitCode = await run(definition);
   } catch (error) {
-    process.stderr.write(`${definition.role}: ${errorMessage(error)}\n`);
+    process.stderr.write(`${definition.name ?? definition.role}: ${errorMessage(error)}\n`);
     process.exitCode = error instanceof ConfigError ? EXIT_USAGE : 1;
   }
   setTimeout(() => process.exit(), FORCE_EXIT_MS).unref();
@@ -87,8 +87,8 @@ function parse(config: Parameters<typeof parseArgs>[0]): Record<string, unknown>
   }
 }
 
-function formatHelp({ role }: EndpointDefinition, settings: Settings): string {
-  return `Runs an AEP ${role}. Flags override environment variables, which override the
+function formatHelp({ role, name = role }: EndpointDefinition, settings: Settings): string {
+  return `Runs an AEP ${name}. Flags override environment variables, which override the
 TOML file that --config or AEP_CONFIG names.
 
 ${settingsList(settings)}`;

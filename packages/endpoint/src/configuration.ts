@@ -82,9 +82,9 @@ export function collectSettings({ store, plugins }: EndpointDefinition): Setting
  * @throws ConfigError if either setting is invalid
  */
 export async function resolvePlugins(options: EndpointOptions): Promise<EndpointDefinition> {
-  const { role, store, sources = {} } = options;
+  const { role, name = role, store, sources = {} } = options;
   const plugins = [...enabledPlugins(options, sources), ...(await loadPlugins(sources))];
-  const definition = { role, store, plugins };
+  const definition = { role, name, store, plugins };
   checkComposition(definition);
   return definition;
 }

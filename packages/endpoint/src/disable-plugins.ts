@@ -13,14 +13,14 @@ const KEY = 'disable-plugins';
  * @throws {@link EndpointError} if it names a plugin that isn't `optional`, or is still needed
  */
 export function enabledPlugins(
-  { role, plugins, optional = [] }: EndpointDefinition,
+  { role, name: server = role, plugins, optional = [] }: EndpointDefinition,
   sources: SettingSources,
 ): Plugin[] {
   const names = loadSomeSettings({ [KEY]: endpointSettings[KEY] }, sources).values[KEY];
   for (const name of names) {
     if (optional.includes(name)) continue;
     const isBuiltIn = plugins.some((plugin) => plugin.name === name);
-    const reason = isBuiltIn ? `a ${role} can't run without it` : `no such plugin is built in`;
+    const reason = isBuiltIn ? `a ${server} can't run without it` : `no such plugin is built in`;
     const advice =
       optional.length === 0 ? `Remove ${KEY}` : `You can disable ${optional.join(', ')}`;
     throw cannotDisableError(name, `${reason}. ${advice}`);

@@ -39,12 +39,12 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
   const stopRequest = Promise.withResolvers<undefined>();
   const plugins = [...options.plugins, createStopPlugin(() => stopRequest.resolve(undefined))];
   const configuration = await loadConfiguration({ ...options, plugins });
-  const { role, settings, sources } = configuration;
+  const { role, name = role, settings, sources } = configuration;
   const isQuiet = process.stderr.isTTY && options.greet !== undefined;
   const chooseLevel = ({ values, origins }: Resolved<Settings>): string =>
     isQuiet && origins['log-level'] === 'default' ? 'warn' : String(values['log-level']);
   const report = (text: string): void => {
-    process.stderr.write(`${role} ${text}\n`);
+    process.stderr.write(`${name} ${text}\n`);
   };
 
   const log = await createLogger(chooseLevel(configuration));
@@ -86,7 +86,7 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
     await endpoint.close();
     return 0;
   } catch (error) {
-    log.error({ err: error }, `the ${role} did not stop cleanly`);
+    log.error({ err: error }, `the ${name} did not stop cleanly`);
     return 1;
   }
 }

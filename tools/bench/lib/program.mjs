@@ -67,7 +67,7 @@ function imitateContainer(memoryMb) {
 }
 
 /**
- * Starts `aep collector` or `aep relay`, and resolves when it listens. With `memoryMb`, it runs as
+ * Starts the relay, collector or monitor, and resolves when it listens. With `memoryMb`, it runs as
  * in a container of that size, except that nothing kills it for using more.
  */
 export async function startProgram(role, variables = {}, { memoryMb } = {}) {
@@ -81,7 +81,7 @@ export async function startProgram(role, variables = {}, { memoryMb } = {}) {
   onExit(() => child.kill('SIGKILL'));
   const messages = [];
   const url = await untilReady(child, messages);
-  const owner = role === 'collector' ? await proveOwner(join(data, 'owner-token')) : undefined;
+  const owner = role === 'relay' ? undefined : await proveOwner(join(data, 'owner-token'));
 
   return {
     env,

@@ -99,7 +99,7 @@ export function createAepkit({ env, cwd, log }) {
       // After a restart, an open page has to find the collector again.
       port ??= String(await findFreePort());
       const [file, ...args] = aep.command(
-        'collector',
+        'monitor',
         '--port',
         port,
         '--capture',

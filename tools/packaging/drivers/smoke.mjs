@@ -133,7 +133,7 @@ async function abandonPrompt() {
 }
 
 async function stopInOrder(collector) {
-  await aep('collector', 'stop');
+  await aep('monitor', 'stop');
   assert.equal((await collector.ended).code, 0);
   assert.ok(!fs.existsSync(join(data, 'owner-token')));
 }
@@ -165,7 +165,7 @@ const config = `port = 0\ndata = ${JSON.stringify(data)}\ncapture = "full"\nauto
 fs.writeFileSync(ownEnv.AEP_CONFIG, config);
 try {
   await step('install hooks into a file with CRLF that a program has open', installWhileOpen);
-  const collector = startAep('collector');
+  const collector = startAep('monitor');
   await until('the collector', () => {
     assert.equal(collector.child.exitCode, null, 'the collector has ended');
     return collector.stderr.includes('ready at');
@@ -182,7 +182,7 @@ try {
   console.error(runs.map(({ stderr }) => stderr).join(''));
   throw error;
 } finally {
-  if (fs.existsSync(program[0])) await startAep('collector', 'stop').ended;
+  if (fs.existsSync(program[0])) await startAep('monitor', 'stop').ended;
   for (const { child } of runs) child.kill('SIGKILL');
   fs.rmSync(root, { recursive: true, force: true, maxRetries: 10 });
 }

@@ -31,11 +31,11 @@ async function createUser(name: string) {
 
   async function startCollector(spec: string, ...flags: string[]) {
     const variables = Object.entries(env).map(([key, value]) => `${key}=${value}`);
-    const args = ['-i', ...variables, 'npx', '--yes', spec, 'collector', '--port', '0', ...flags];
+    const args = ['-i', ...variables, 'npx', '--yes', spec, 'monitor', '--port', '0', ...flags];
     const collector = launch('env', { args, cwd: home });
-    const stop = () => command('npx', ['--yes', spec, 'collector', 'stop'], options);
+    const stop = () => command('npx', ['--yes', spec, 'monitor', 'stop'], options);
     onTestFinished(async () => void (await stop()));
-    await collector.output(/collector ready/);
+    await collector.output(/monitor ready/);
     return { log: collector.stderr(), stop };
   }
 

@@ -108,7 +108,7 @@ it(
       expect(['.local', '.bashrc'].filter((name) => existsSync(join(home, name)))).toEqual([]);
     } finally {
       terminal.child.kill('SIGKILL');
-      await command(join(home, '.local/lib/aepkit/aep'), ['collector', 'stop'], {
+      await command(join(home, '.local/lib/aepkit/aep'), ['monitor', 'stop'], {
         cwd: home,
         env,
       }).catch(() => undefined);

@@ -18,7 +18,7 @@ const TOKEN = 'a-token-for-the-official-python-sdk';
 describe.each([
   ['relay', 'relay/bin/aep-relay.js', []],
   ['collector', 'collector/bin/aep-collector.js', ['--data', 'data']],
-  ['monitor', 'cli/bin/aep.js', ['collector']],
+  ['monitor', 'cli/bin/aep.js', ['monitor']],
 ])('with the %s', (_, program, args) => {
   let url;
   beforeAll(async () => {

@@ -3,9 +3,16 @@ import { findRunningAgent, type RunningAgent } from '@aepkit/agents/running-agen
 
 /** Returns the agent that ran this command, if any. */
 export function findAgent(): RunningAgent | undefined {
-  // Hooks start the collector this way, with no flag but the user's settings file.
-  const isAutostart =
+  return isAutostart() ? undefined : findRunningAgent();
+}
+
+/**
+ * Returns whether a hook is starting the monitor, with no flag but the user's settings file. Hooks
+ * from before `aep monitor` call it `collector`.
+ */
+export function isAutostart(): boolean {
+  return (
     process.argv0 === STARTED_BY_AEPKIT &&
-    /^collector(?:\0--config\0[^\0]+)?$/.test(process.argv.slice(2).join('\0'));
-  return isAutostart ? undefined : findRunningAgent();
+    /^(?:monitor|collector)(?:\0--config\0[^\0]+)?$/.test(process.argv.slice(2).join('\0'))
+  );
 }

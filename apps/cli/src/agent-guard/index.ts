@@ -20,15 +20,15 @@ const FLAG_KINDS: Readonly<Record<string, ArgumentKind | undefined>> = { url: 'u
 const LOGGED_COMMANDS = [
   ...['setup', 'uninstall', 'agents connect', 'agents disconnect', 'mcp scope'],
   ...['access create-token', 'access revoke token', 'history restore', 'history repair'],
-  ...['collector start', 'collector stop', 'collector autostart on', 'collector autostart off'],
+  ...['monitor start', 'monitor stop', 'monitor autostart on', 'monitor autostart off'],
 ];
 
 /** What an agent can do instead of a refused command. */
 const ALTERNATIVES = new Map([
-  ['collector start', 'run `aep collector` in the background'],
+  ['monitor start', 'run `aep monitor` in the background'],
   [
-    'collector stop',
-    'stop a collector that you started with the kill command that it printed, or else ask your user',
+    'monitor stop',
+    'stop a monitor that you started with the kill command that it printed, or else ask your user',
   ],
 ]);
 

@@ -20,9 +20,9 @@ import { realPath } from '@aepkit/utils/files';
 
 import { findAgent } from './agent.js';
 import {
-  COLLECTOR_SETTINGS,
   INSPECTED_SETTINGS,
   isListed,
+  MONITOR_SETTINGS,
   type Rule,
   SCRATCH_SETTINGS,
   STORE_SETTINGS,
@@ -31,6 +31,8 @@ import { isOccupied, openScratch } from './scratch.js';
 
 /** Otherwise an agent's server could read the user's whole history, and pass it on. */
 export const NOT_AS_OWNER = { 'upstream-as-owner': false };
+
+type Flags = Readonly<Record<string, unknown>>;
 
 /** A setting that was set explicitly. */
 interface Choice {
@@ -45,12 +47,11 @@ interface Choice {
 export async function checkSettings(
   context: MonitorContext,
   purpose: NonNullable<Rule['settings']>,
-  flags: Readonly<Record<string, unknown>>,
+  flags: Flags,
 ): Promise<string | undefined> {
-  const servers = await context.servers();
-  const { monitor, relay } = servers;
+  const { relay, collector, monitor } = await context.servers();
   if (purpose === 'inspect') {
-    const choices = [...listCollectorChoices(servers, {}), ...listChoices(relay, {})];
+    const choices = [monitor, collector, relay].flatMap((server) => listChoices(server, {}));
     return checkChoices(context, choices, INSPECTED_SETTINGS) ?? checkPlugins(choices);
   }
   if (purpose === 'relay') {
@@ -58,62 +59,92 @@ export async function checkSettings(
     const choices = listChoices(relay, flags).map((choice) => ({ ...choice, isFromFile: false }));
     return checkChoices(context, choices, STORE_SETTINGS);
   }
+  return purpose === 'collector'
+    ? await checkCollector(context, collector, flags)
+    : await checkMonitor(context, monitor, flags);
+}
 
-  const choices = listCollectorChoices(servers, flags);
+/** An agent's collector is always a scratch one, since the default data folder is the user's. */
+async function checkCollector(
+  context: MonitorContext,
+  collector: Server,
+  flags: Flags,
+): Promise<string | undefined> {
+  const choices = chosenByAgent(context, listChoices(collector, flags));
+  const data = resolveDataFolder(collector, flags);
+  const store = findStore(choices);
+  const problem = checkChoices(context, choices, STORE_SETTINGS);
+  if (problem !== undefined) return problem;
+  if (store === undefined) {
+    return isInWorkspace(context, data)
+      ? await checkScratch(context, data, choices)
+      : 'run a collector without a --data folder in this project';
+  }
+  return (
+    (await checkStore(context, store)) ??
+    (await checkScratch(context, flags.data === undefined ? store : data, choices))
+  );
+}
+
+async function checkMonitor(
+  context: MonitorContext,
+  monitor: Server,
+  flags: Flags,
+): Promise<string | undefined> {
+  const choices = listChoices(monitor, flags);
   const agentChoices = chosenByAgent(context, choices);
   const data = resolveDataFolder(monitor, flags);
-  const store = findStore(agentChoices);
-  if (store !== undefined) {
-    return (
-      checkChoices(context, choices, STORE_SETTINGS) ??
-      (await checkStore(context, store)) ??
-      (await checkScratch(context, flags.data === undefined ? store : data, agentChoices))
-    );
-  }
   if (isInWorkspace(context, data)) {
     return (
       checkChoices(context, choices, SCRATCH_SETTINGS) ??
       (await checkScratch(context, data, agentChoices))
     );
   }
-  // A relative path in the user's own file would lead into the agent's project.
-  if (findStore(choices) !== undefined) return 'start their collector if it has a store';
   return (
     checkLocations(context, data, agentChoices) ??
-    checkChoices(context, choices, COLLECTOR_SETTINGS) ??
+    checkChoices(context, choices, MONITOR_SETTINGS) ??
     checkPlugins(choices) ??
     checkNotifyCommand(choices)
   );
 }
 
-/**
- * Returns the settings for a scratch collector, which an agent starts on a folder of its own, or
- * undefined for any other collector. It gets none of the user's secrets, stores or channels.
- */
-export async function prepareScratchSources(
+/** Returns the settings for an agent's collector, or undefined for a person's. */
+export async function prepareScratchCollector(
   context: MonitorContext,
-  servers: Servers,
-  flags: Readonly<Record<string, unknown>>,
+  { collector }: Servers,
+  flags: Flags,
 ): Promise<SettingSources | undefined> {
   if (findAgent() === undefined) return undefined;
-  const agentChoices = chosenByAgent(context, listCollectorChoices(servers, flags));
-  const agentValues = Object.fromEntries(agentChoices.map(({ key, value }) => [key, value]));
-  const options = { port: 0, ...agentValues, ...NOT_AS_OWNER };
-  const requestedFolder = resolveDataFolder(servers.monitor, flags);
-  const requestedStore = findStore(agentChoices);
-  if (requestedStore !== undefined) {
-    // Without `--data`, the store's folder serves as both, so the user's stays out of reach.
-    const folders = await openStore(
-      requestedStore,
-      flags.data === undefined ? undefined : requestedFolder,
-    );
-    return { options: { ...options, ...folders } };
-  }
+  const choices = chosenByAgent(context, listChoices(collector, flags));
+  const data = resolveDataFolder(collector, flags);
+  const store = findStore(choices);
+  // Without `--data`, the store's folder serves as both, so the user's stays out of reach.
+  const folders =
+    store === undefined
+      ? { data: await openScratch(data) }
+      : await openStore(store, flags.data === undefined ? undefined : data);
+  return { options: { ...toScratchOptions(choices), ...folders } };
+}
 
+/** Returns the settings for a monitor on an agent's own folder, or undefined for any other. */
+export async function prepareScratchMonitor(
+  context: MonitorContext,
+  { monitor }: Servers,
+  flags: Flags,
+): Promise<SettingSources | undefined> {
+  if (findAgent() === undefined) return undefined;
+  const requestedFolder = resolveDataFolder(monitor, flags);
   if (!isInWorkspace(context, requestedFolder)) return undefined;
+  const choices = chosenByAgent(context, listChoices(monitor, flags));
   const data = await openScratch(requestedFolder);
   const isolation = { spool: 'off', 'disable-plugins': ['tailscale'] };
-  return { flags: { data }, options: { ...options, ...isolation, data } };
+  return { flags: { data }, options: { ...toScratchOptions(choices), ...isolation, data } };
+}
+
+/** A scratch server gets none of the user's secrets, stores or channels. */
+function toScratchOptions(choices: readonly Choice[]) {
+  const values = Object.fromEntries(choices.map(({ key, value }) => [key, value]));
+  return { port: 0, ...values, ...NOT_AS_OWNER };
 }
 
 /** Only an empty folder can become a link, so if one is inside the other, the outer goes first. */
@@ -129,20 +160,12 @@ function findStore(choices: readonly Choice[]): string | undefined {
   return choices.find(({ key }) => key === 'store')?.value as string | undefined;
 }
 
-/** Either collector could run, so this covers the settings of both. */
-function listCollectorChoices(
-  { monitor, collector }: Servers,
-  flags: Readonly<Record<string, unknown>>,
-): Choice[] {
-  return [monitor, collector].flatMap((server) => listChoices(server, flags));
-}
-
-function resolveDataFolder(collector: Server, flags: Readonly<Record<string, unknown>>): string {
-  const { values } = loadSomeSettings(collectSettings(collector), { ...collector.sources, flags });
+function resolveDataFolder(server: Server, flags: Flags): string {
+  const { values } = loadSomeSettings(collectSettings(server), { ...server.sources, flags });
   return String(values.data);
 }
 
-function listChoices(server: Server, flags: Readonly<Record<string, unknown>>): Choice[] {
+function listChoices(server: Server, flags: Flags): Choice[] {
   // A relay would throw at a store, which may well be meant for the collector.
   const { store, ...others } = collectSettings(server);
   const settings: Settings =
@@ -212,7 +235,7 @@ function checkLocations(
   if (isNew || !isUserOwned) return 'use this data folder outside the project';
   return isUserOnlyPath(context, context.settingsFile)
     ? undefined
-    : `run their collector with the settings in ${context.settingsFile}`;
+    : `run their monitor with the settings in ${context.settingsFile}`;
 }
 
 /** A database would get the user's `PGPASSWORD`, and another folder may hold their Events. */
@@ -233,7 +256,7 @@ async function checkScratch(
   const userPort = loadSomeSettings({ port }, { ...context.sources, env: {} }).values.port;
   const requestedPort = choices.find(({ key }) => key === 'port')?.value;
   if (requestedPort !== 0 && (requestedPort === port.default || requestedPort === userPort)) {
-    return "start a second collector on the main collector's port";
+    return "start another server on their monitor's port";
   }
   if (!isInWorkspace(context, data)) return 'use this data folder outside the project';
   return (await isOccupied(data))

@@ -49,8 +49,8 @@ it.each([
   'inbox -- allow 01JC8Z5W3V0000000000000000',
   'access create-token mine --scope control',
   'history export ~/anywhere',
-  'collector --plugins ~/plugin.mjs',
-  'collector run --data ~/anywhere',
+  'monitor --plugins ~/plugin.mjs',
+  'monitor run --data ~/anywhere',
 ])('an agent cannot run aep %s', async (command) => {
   const { code, stdout, stderr } = await run(command, AGENT);
   expect([code, stdout, stderr]).toEqual([3, '', expect.stringContaining('run-by-agent')]);
@@ -64,12 +64,12 @@ it('aep without a command shows an agent the help, and starts nothing', async ()
   });
 });
 
-it('aep collector renews the installed copy for a person, but not for an agent', async () => {
+it('aep monitor renews the installed copy for a person, but not for an agent', async () => {
   const node = '.local/lib/aepkit/node';
   await writeFiles(home, { [node]: 'old' });
-  await run('collector', AGENT);
+  await run('monitor', AGENT);
   expect((await stat(home.file(node))).size).toBe(3);
-  await run('collector');
+  await run('monitor');
   expect((await stat(home.file(node))).size).toBeGreaterThan(3);
 });
 
@@ -81,7 +81,7 @@ it('an agent cannot load a plugin by a variable', async () => {
 it('an agent that is known only by the name of its process cannot load a plugin', async () => {
   needs('the programs of Linux');
   await symlink('/bin/sh', home.file('kimi-code'));
-  const { stderr } = await shell(`~/kimi-code -c '$AEP collector --plugins ~/plugin.mjs; true'`);
+  const { stderr } = await shell(`~/kimi-code -c '$AEP monitor --plugins ~/plugin.mjs; true'`);
   expect([stderr, existsSync(home.file('loaded'))]).toEqual([
     expect.stringContaining('Kimi'),
     false,
@@ -119,11 +119,7 @@ it("an agent that changes to another project doesn't get its files", async () =>
 it("an agent's own collector gets none of the user's settings, and can't change them", async () => {
   await using other = await tempDir();
   await writeFiles(other, { [SETTINGS]: 'local-read = "off"', 'shop/.git/HEAD': '' });
-  const scratch = aepIn(other.path).start(
-    ['collector', '--data', 'data'],
-    AGENT,
-    other.file('shop'),
-  );
+  const scratch = aepIn(other.path).start(['monitor', '--data', 'data'], AGENT, other.file('shop'));
   try {
     const file = other.file('shop/data/owner-token');
     const { url, token } = await vi.waitUntil(() => proveOwner(file), 60_000);
@@ -156,7 +152,7 @@ it("an agent's own collector keeps its files and hooks apart from the project an
   const link = other.file('shop/aepkit');
   const root = await realpath(other.path).then((path) => `${path}/.local/state/aepkit/scratch`);
   async function startAndStop(): Promise<string> {
-    const scratch = aepIn(other.path).start(['collector'], env, other.file('shop'));
+    const scratch = aepIn(other.path).start(['monitor'], env, other.file('shop'));
     await scratch.output(/ready at/).finally(() => scratch.stop());
     return await realpath(link);
   }
@@ -213,7 +209,7 @@ it('neither unsetting its variable, nor a terminal, nor the background hides an 
   skipUnless(hasScript, 'needs script. On Debian: apt-get install bsdutils');
   const hidden = 'env -u CODEX_THREAD_ID';
   const { stdout } = await shell(
-    `${hidden} script -qec "$AEP access pair; $AEP collector" /dev/null & wait`,
+    `${hidden} script -qec "$AEP access pair; $AEP monitor" /dev/null & wait`,
     AGENT,
   );
   expect(stdout).toMatch(/run-by-agent.*aepkit is already running/s);

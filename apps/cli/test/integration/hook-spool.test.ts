@@ -17,7 +17,7 @@ async function collectorAt(
   more: readonly string[] = [],
 ): Promise<Launched> {
   const process = aep.start([
-    'collector',
+    'monitor',
     '--port',
     String(port),
     '--data',
@@ -67,7 +67,7 @@ describe('hook calls without a collector', () => {
         expect(rest).not.toContain(text);
       }
       expect(content).not.toMatch(/\/home\/|transcript|permission_suggestions/);
-      const status = await aep.run(['collector', 'status']);
+      const status = await aep.run(['monitor', 'status']);
       expect([status.code, status.stdout]).toEqual([0, `local-${port}: 5 hook calls waiting\n`]);
 
       let collector = await collectorAt(aep, port, home.file('data'));
@@ -85,7 +85,7 @@ describe('hook calls without a collector', () => {
   );
 
   it(
-    'hook calls wait for a collector with another spool until aep collector flush delivers them',
+    'hook calls wait for a collector with another spool until aep monitor flush delivers them',
     { timeout: 60_000 },
     async () => {
       await using home = await tempDir();
@@ -95,18 +95,18 @@ describe('hook calls without a collector', () => {
       for (const payload of approved.slice(0, 3)) {
         await aep.run(['hook', 'claude-code'], { input: JSON.stringify(payload), env });
       }
-      expect(await aep.run(['collector', 'flush'], { env })).toMatchObject({
+      expect(await aep.run(['monitor', 'flush'], { env })).toMatchObject({
         code: 1,
         stderr: expect.stringMatching(
-          /^aep: your collector is not running at .*Start it with: aep collector/,
+          /^aep: your collector is not running at .*Start it with: aep monitor/,
         ) as string,
       });
       const collector = await collectorAt(aep, port, home.file('data'), ['--spool', 'off']);
-      expect(await aep.run(['collector', 'flush'], { env })).toMatchObject({
+      expect(await aep.run(['monitor', 'flush'], { env })).toMatchObject({
         code: 0,
         stderr: `3 delivered to ${env.AEP_URL}/\n`,
       });
-      expect(await aep.run(['collector', 'flush', '--url', env.AEP_URL])).toMatchObject({
+      expect(await aep.run(['monitor', 'flush', '--url', env.AEP_URL])).toMatchObject({
         code: 0,
         stderr: `no hook calls are waiting for ${env.AEP_URL}/\n`,
       });
@@ -208,17 +208,17 @@ describe('the hook command', () => {
         })
       ).stderr,
     ).toContain('the spool is full');
-    expect((await aep.run(['collector', 'status', '--json'])).stdout).toBe(
+    expect((await aep.run(['monitor', 'status', '--json'])).stdout).toBe(
       '{"target":"local-9","lines":1,"bytes":4096,"dropped":1}\n',
     );
-    expect(await aep.run(['collector', 'status'], { env: { AEP_SPOOL: 'off' } })).toMatchObject({
+    expect(await aep.run(['monitor', 'status'], { env: { AEP_SPOOL: 'off' } })).toMatchObject({
       code: 0,
       stdout: '',
       stderr: expect.stringContaining('turned off') as string,
     });
   });
 
-  it('aep collector status shows every spool, even if there are other files in the folder', async () => {
+  it('aep monitor status shows every spool, even if there are other files in the folder', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     await aep.run(['hook', 'claude-code'], {
@@ -226,7 +226,7 @@ describe('the hook command', () => {
       env: { AEP_URL: 'http://127.0.0.1:9', AEP_SPOOL: home.file('spool') },
     });
     await writeFile(home.file('spool', 'hooks', '.DS_Store'), '');
-    const { code, stdout, stderr } = await aep.run(['collector', 'status', '--json'], {
+    const { code, stdout, stderr } = await aep.run(['monitor', 'status', '--json'], {
       env: { AEP_SPOOL: home.file('spool') },
     });
     expect([code, lines(stdout).length, stderr]).toEqual([

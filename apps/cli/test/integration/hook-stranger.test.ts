@@ -67,12 +67,12 @@ describe(
       const aep = aepIn(home.path);
       await using stranger = await fakeCollector(home.path, accept, accept);
       await aep.run(['hook', 'claude-code'], { input: payload, env: { AEP_URL: stranger.url } });
-      expect(
-        await aep.run(['collector', 'flush'], { env: { AEP_URL: stranger.url } }),
-      ).toMatchObject({
-        code: 1,
-        stderr: expect.stringContaining('failed to prove that it is your collector') as string,
-      });
+      expect(await aep.run(['monitor', 'flush'], { env: { AEP_URL: stranger.url } })).toMatchObject(
+        {
+          code: 1,
+          stderr: expect.stringContaining('failed to prove that it is your collector') as string,
+        },
+      );
       expect(stranger.got).toEqual([expect.stringMatching(ASKED), expect.stringMatching(ASKED)]);
     });
 

@@ -125,7 +125,7 @@ describe('aep hook', () => {
       expect.stringContaining('your collector is not running at 127.0.0.1:9'),
     ]);
     expect(stderr).toMatch(
-      /^aep hook: queued the call in \/.*\. To see the queue, run: aep collector status$/m,
+      /^aep hook: queued the call in \/.*\. To see the queue, run: aep monitor status$/m,
     );
   });
 

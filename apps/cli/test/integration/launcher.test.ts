@@ -199,7 +199,7 @@ describe('without a collector', { timeout: 180_000 }, () => {
       launcher.replace('/usr/bin/perl', '/nowhere/perl').replace('=$aep_path', '=/nowhere'),
     );
     expect(await me.hook(call('s'))).toMatchObject(SILENT);
-    expect((await me.aep.run(['collector', 'status'])).stdout).toMatch(
+    expect((await me.aep.run(['monitor', 'status'])).stdout).toMatch(
       /^collector: 1 hook call waiting/,
     );
   });

@@ -39,7 +39,7 @@ async function setUp() {
   return { home, config, tokens, aep: aepIn(home.path) };
 }
 
-describe.each(['collector', 'relay'])('the line binding in aep %s', (program) => {
+describe.each(['monitor', 'relay'])('the line binding in aep %s', (program) => {
   async function start(settings: string, ...flags: string[]) {
     const { config, tokens, aep } = await setUp();
     await install(dirname(config));

@@ -13,7 +13,7 @@ needs('sh');
 type Variables = Readonly<Record<string, string>>;
 
 async function startCollector(aep: Aep, env: Variables) {
-  const process = aep.start(['collector'], env);
+  const process = aep.start(['monitor'], env);
   const [, url = ''] = await process.output(/ready at (http:\/\/[^:]+:\d+)/);
   return { process, url };
 }
@@ -49,7 +49,7 @@ describe('nothing is lost in silence', { timeout: 120_000 }, () => {
     const { stdout } = await aep.run(['doctor'], { env });
     expect(stdout).toContain('replaced or removed while it was open');
     expect(stdout).toContain('Dropbox syncs');
-    expect((await aep.run(['collector', 'stop'], { env })).code).toBe(0);
+    expect((await aep.run(['monitor', 'stop'], { env })).code).toBe(0);
     expect((await first.process.exit).stderr).toContain('replaced or removed');
 
     const second = await startCollector(aep, env);

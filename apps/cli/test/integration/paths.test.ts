@@ -51,7 +51,7 @@ it('a collector outlives its working folder and stops without a signal', async (
   // As on Windows, a signal would kill it.
   const preload = `process.on('SIGTERM',()=>process.exit(9))`;
   const env = { NODE_OPTIONS: `--import=data:text/javascript,${preload}` };
-  const collector = aep.start(['collector', '--port', '0'], env, home.file('clone'));
+  const collector = aep.start(['monitor', '--port', '0'], env, home.file('clone'));
   try {
     const [, url = ''] = await collector.output(/ready at (http:[^,]+)/);
     expect((await fetch(`${url}/stop`, { method: 'POST' })).ok).toBe(false);
@@ -59,7 +59,7 @@ it('a collector outlives its working folder and stops without a signal', async (
     expect(await aep.call(['search', 'anything'])).toMatchObject({ code: 0 });
     expect(await aep.call(['history', 'import', '--from', 'all'])).toMatchObject({ code: 0 });
   } finally {
-    await aep.run(['collector', 'stop']);
+    await aep.run(['monitor', 'stop']);
   }
   expect(await collector.exit).toMatchObject({ code: 0 });
 });

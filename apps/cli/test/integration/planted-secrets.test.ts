@@ -119,7 +119,7 @@ async function play(capture: string): Promise<
   const data = home.file('data');
   const collector: Launched = aep.start(
     [
-      'collector',
+      'monitor',
       '--port',
       String(port),
       '--data',

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 
 import { aepIn } from '../support.js';
 
-it.each(['relay', 'collector'])(
+it.each(['relay', 'monitor'])(
   'aep %s takes patterns with commas, one on each line or in a flag of its own',
   async (program) => {
     const home = await tempDir();

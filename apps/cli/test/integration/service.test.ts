@@ -60,7 +60,7 @@ it(
       await startSession(home, 'waited');
       await aep.start(['agents', 'connect', 'gemini-cli', '--project'], env, home.file('shop'))
         .exit;
-      const installed = await aep.run(['collector', 'autostart', 'on'], {
+      const installed = await aep.run(['monitor', 'autostart', 'on'], {
         env: { ...env, AEP_TOKEN: 's'.repeat(32) },
       });
       expect(installed).toMatchObject({
@@ -75,7 +75,7 @@ it(
       // The collector seems to have started before the last build.
       const old = await findCollector(data);
       await utimes(`${data}/owner-token`, 0, 0);
-      expect(await aep.run(['collector'], { env })).toMatchObject({
+      expect(await aep.run(['monitor'], { env })).toMatchObject({
         code: 0,
         stderr: expect.stringContaining('aepkit is already running') as string,
       });
@@ -94,7 +94,7 @@ it(
       });
       expect(await listing()).toEqual(before);
       expect(await readFile(home.file('.claude/settings.json'), 'utf8')).toBe('{"model":"x"}');
-      expect(await aep.run(['collector', 'autostart'], { env })).toMatchObject({
+      expect(await aep.run(['monitor', 'autostart'], { env })).toMatchObject({
         code: 1,
         stdout: expect.stringContaining("isn't installed") as string,
       });
@@ -105,25 +105,25 @@ it(
 );
 
 it(
-  'collector autostart on writes nothing if the machine has no service manager, and names another way',
+  'monitor autostart on writes nothing if the machine has no service manager, and names another way',
   { timeout: 60_000 },
   async () => {
     await using home = await tempDir();
     expect(
-      await aepIn(home.path).run(['collector', 'autostart', 'on'], { env: { PATH: home.path } }),
+      await aepIn(home.path).run(['monitor', 'autostart', 'on'], { env: { PATH: home.path } }),
     ).toMatchObject({ code: 1, stderr: expect.stringContaining('instead: aep setup') as string });
     expect(await readdir(home.path)).toEqual([]);
   },
 );
 
 it.each(['on', 'off'])(
-  'collector autostart %s keeps a unit that a person has written',
+  'monitor autostart %s keeps a unit that a person has written',
   async (action) => {
     needs('systemd');
     await using home = await tempDir();
     const unit = '.config/systemd/user/aepkit.service';
     await writeFiles(home, { 'bin/systemctl': '#!/bin/sh\n', [unit]: 'mine' });
-    const result = await aepIn(home.path).run(['collector', 'autostart', action], {
+    const result = await aepIn(home.path).run(['monitor', 'autostart', action], {
       env: { PATH: home.file('bin') },
     });
     expect(result).toMatchObject({

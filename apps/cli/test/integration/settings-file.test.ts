@@ -17,7 +17,7 @@ it('collector and commands share the settings file of the user', { timeout: 60_0
     home.file(SETTINGS),
     `port = ${port}\ndata = ${JSON.stringify(home.file('history'))}\nlog-level = "error"\n`,
   );
-  const collector = aep.start(['collector']);
+  const collector = aep.start(['monitor']);
   await collector.output(new RegExp(`ready at http://127.0.0.1:${port}`));
   expect(await aep.call(['status'])).toMatchObject({ code: 0 });
   // With the data folder it finds the owner token, too.
@@ -38,7 +38,7 @@ it(
     const aep = aepIn(home.path);
     await mkdir(home.file(SETTINGS, '..'), { recursive: true });
     await writeFile(home.file(SETTINGS), 'port = 9000\ncapture = metadata\n');
-    const { code, stderr } = await aep.run(['collector']);
+    const { code, stderr } = await aep.run(['monitor']);
     expect([code, stderr]).toEqual([2, expect.stringContaining(`${home.file(SETTINGS)}:2:`)]);
     const call = '{"session_id":"s","hook_event_name":"SessionStart"}';
     expect(await aep.run(['hook', 'claude-code'], { input: call })).toMatchObject({
@@ -55,7 +55,7 @@ it(
   async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const args = ['collector', '--data', home.file('my history')];
+    const args = ['monitor', '--data', home.file('my history')];
     const collector = aep.start([...args, '--port', '0'], { npm_command: 'start' });
     const [advice, AEP_DATA = ''] = await collector.output(
       /a browser, run: AEP_DATA='(.+)' npx --no-install aep access pair\n/,
@@ -77,7 +77,7 @@ it(
       home.file('other.toml'),
       `port = 0\ndata = ${JSON.stringify(home.file('history'))}\n`,
     );
-    const collector = aepIn(home.path).start(['collector'], {
+    const collector = aepIn(home.path).start(['monitor'], {
       AEP_CONFIG: home.file('other.toml'),
     });
     const [advice] = await collector.output(/a browser, run: .*\n/);

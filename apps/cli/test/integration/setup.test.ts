@@ -75,13 +75,13 @@ it(
         (await aep.run(['setup'], { input: '\n'.repeat(10), env: { PATH: '' } })).stdout,
       ).toContain('Imported 1 session');
       // Another start finds the one that runs.
-      expect(await aep.run(['collector'], { env })).toMatchObject({
+      expect(await aep.run(['monitor'], { env })).toMatchObject({
         code: 0,
         stderr: expect.stringContaining('aepkit is already running') as string,
       });
-      expect(await aep.run(['collector', '--port', env.AEP_PORT, '--buffer', '5'])).toMatchObject({
+      expect(await aep.run(['monitor', '--port', env.AEP_PORT, '--buffer', '5'])).toMatchObject({
         code: 1,
-        stderr: expect.stringMatching(/cannot apply --buffer: .* aep collector stop/),
+        stderr: expect.stringMatching(/cannot apply --buffer: .* aep monitor stop/),
       });
     } finally {
       await stopCollector(home.file(DATA));

@@ -30,22 +30,22 @@ describe('usage', () => {
     [['emit', '--type', 'run.started', '--session', 's', '--data', '{']],
     [['validate']],
     [['validate', '/nowhere']],
-    [['collector', '--port', '70000']],
-    [['collector', '--host', '0.0.0.0']],
-    [['collector', '--prot', '1']],
-    [['collector', 'extra']],
-    [['collector', '--data', '/nowhere', 'stop']],
+    [['monitor', '--port', '70000']],
+    [['monitor', '--host', '0.0.0.0']],
+    [['monitor', '--prot', '1']],
+    [['monitor', 'extra']],
+    [['monitor', '--data', '/nowhere', 'stop']],
     [['inbox', '--url', 'http://127.0.0.1:9', 'allow', 'r']],
     [['resume', 's', '--print', '--wait', '1']],
-    [['collector', '--config', '/nowhere']],
-    [['collector', '--token-file', '/nowhere']],
-    [['collector', '--tls-cert', '/nowhere']],
+    [['monitor', '--config', '/nowhere']],
+    [['monitor', '--token-file', '/nowhere']],
+    [['monitor', '--tls-cert', '/nowhere']],
   ])(
     'wrong usage ends with exit code 2, a reason on standard error, and no output: %j',
     async (args) => {
       await using home = await tempDir();
       const { code, stdout, stderr } = await aepIn(home.path)[
-        args[0] === 'collector' ? 'run' : 'call'
+        args[0] === 'monitor' ? 'run' : 'call'
       ](args);
       expect([code, stdout]).toEqual([2, '']);
       expect(stderr).toMatch(/^(aep|error): /);
@@ -72,7 +72,7 @@ describe('usage', () => {
     await using home = await tempDir();
     expect(await aepIn(home.path).run(['stop'])).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('To stop the collector, run `aep collector stop`') as string,
+      stderr: expect.stringContaining('To stop the collector, run `aep monitor stop`') as string,
     });
   });
 
@@ -124,18 +124,18 @@ describe('usage', () => {
   it('collector names the missing settings if other machines can reach its address', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    expect((await aep.run(['collector', '--host', '0.0.0.0'])).stderr).toContain('AEP_TOKEN');
+    expect((await aep.run(['monitor', '--host', '0.0.0.0'])).stderr).toContain('AEP_TOKEN');
     expect(
       (
-        await aep.run(['collector', '--host', '0.0.0.0'], {
+        await aep.run(['monitor', '--host', '0.0.0.0'], {
           env: { AEP_TOKEN: 'a-token-of-the-test' },
         })
       ).stderr,
     ).toContain('tls-proxy');
-    expect((await aep.run(['collector', '--public-url', 'x'])).stderr).toContain(
+    expect((await aep.run(['monitor', '--public-url', 'x'])).stderr).toContain(
       'public-url must be',
     );
-    expect((await aep.run(['collector', '--allowed-origin', 'x'])).stderr).toContain(
+    expect((await aep.run(['monitor', '--allowed-origin', 'x'])).stderr).toContain(
       'allowed-origin must be',
     );
   });
@@ -158,7 +158,7 @@ describe('usage', () => {
     });
     expect([file.code, file.stderr]).toEqual([
       1,
-      expect.stringMatching(/^aep: cannot reach http:\/\/127\.0\.0\.1:9\/.*aep collector$/m),
+      expect.stringMatching(/^aep: cannot reach http:\/\/127\.0\.0\.1:9\/.*aep monitor$/m),
     ]);
   });
 

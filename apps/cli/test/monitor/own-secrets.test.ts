@@ -26,6 +26,6 @@ it('redaction removes the value of every secret setting, in the file and in the 
   const value = 'https://push.example/swordfish';
   for (const [name] of secrets) {
     expect(text(`${name} = "${value}"`), name).not.toContain('swordfish');
-    expect(text(`${variableName(name)}=${value} aep collector`), name).not.toContain('swordfish');
+    expect(text(`${variableName(name)}=${value} aep monitor`), name).not.toContain('swordfish');
   }
 });

@@ -5,9 +5,11 @@ import type { MonitorContext } from './context.js';
 /** All commands, by their heading in `aep help all`. Each is imported on demand. */
 export const COMMANDS = {
   Protocol: {
+    relay: async (context) => await loadRelayCommand(context, (await context.servers()).relay),
     collector: async (context) =>
       (await import('./collector/collector.js')).collectorCommand(context, await context.servers()),
-    relay: async (context) => await loadRelayCommand(context, (await context.servers()).relay),
+    monitor: async (context) =>
+      (await import('./collector/monitor.js')).monitorCommand(context, await context.servers()),
     ...protocolCommands,
   },
   'Coding agents': {

@@ -5,6 +5,5 @@ export {
   scratchRoot,
 } from './client/agent-scope.js';
 export { findLocalCollector } from './client/local-collector.js';
-export { chooseCollector } from './collector/choose.js';
 export { COMMANDS } from './commands.js';
 export { type App, MonitorContext, type Servers } from './context.js';

@@ -97,7 +97,7 @@ it.each(READERS)(
   async (_who, marks) => {
     needsCurl();
     const [addToPath, ...steps] = findSteps(await readPage('README.md'));
-    const start = { command: 'aep collector --port 8787 &', output: 'collector ready at …' };
+    const start = { command: 'aep monitor --port 8787 &', output: 'monitor ready at …' };
     const resume = {
       command: steps.find(({ command }) => command.includes('--delivery')).command,
       output: '…\n09:00:01 s1 tool.requested …\n1 Event acknowledged, up to cursor 2…',

@@ -129,7 +129,7 @@ function checkAcknowledgement(
 
 /** The error for a plain HTTP address without a socket, hook key or `AEP_TOKEN` to verify it. */
 export function describeNotRunning({ host }: URL): string {
-  return `your collector is not running at ${host}. Start it with: aep collector. For a collector elsewhere, set AEP_TOKEN`;
+  return `your collector is not running at ${host}. Start it with: aep monitor. For a collector elsewhere, set AEP_TOKEN`;
 }
 
 async function openSocket({ url, collector }: HookTarget): Promise<Socket> {

@@ -88,9 +88,7 @@ export async function forwardRecord(
   });
   if (maySend && hasBacklog) await deliverSpool(spool, target, deadline);
   else {
-    report(
-      `queued the call in ${String(target.spool)}. To see the queue, run: aep collector status`,
-    );
+    report(`queued the call in ${String(target.spool)}. To see the queue, run: aep monitor status`);
   }
 
   // Start the collector last, so that it finds this call in the spool.

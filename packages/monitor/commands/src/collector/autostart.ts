@@ -6,8 +6,8 @@ import { collectSettings } from '@aepkit/endpoint/internal';
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
-import { requireMonitor } from './choose.js';
 import { installService, uninstallService } from './collector-service.js';
+import { requireMonitor } from './wrong-server.js';
 
 export function autostartCommand(context: MonitorContext) {
   const command = new Command('autostart')
@@ -16,7 +16,7 @@ export function autostartCommand(context: MonitorContext) {
     .option('--json', 'Print one JSON object')
     .addHelpText(
       'after',
-      "\nWithout on or off, the exit code is 1 if the service isn't running.\n\nExample: aep collector autostart on",
+      "\nWithout on or off, the exit code is 1 if the service isn't running.\n\nExample: aep monitor autostart on",
     )
     .action(async ({ json }) => {
       const status = await new Service().status();
@@ -67,7 +67,7 @@ async function printStatus(
   { installed, running, current, file, log }: ServiceStatus,
 ): Promise<void> {
   const advise = (text: string) =>
-    context.print(context.advise(`${text}, run: aep collector autostart on`));
+    context.print(context.advise(`${text}, run: aep monitor autostart on`));
   if (!installed) return advise("The service isn't installed. To start aepkit when you log in");
 
   if (running) await context.print('The service is running, and starts when you log in.');

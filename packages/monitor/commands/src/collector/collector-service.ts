@@ -19,7 +19,7 @@ export async function installService(context: MonitorContext, data: string): Pro
 }
 
 /**
- * Restarts the service if its collector is outdated. Otherwise, running `aep collector` in a
+ * Restarts the service if its collector is outdated. Otherwise, running `aep monitor` in a
  * terminal would replace it with a collector that dies with that terminal.
  */
 export async function upgradeService(context: MonitorContext, data: string): Promise<void> {

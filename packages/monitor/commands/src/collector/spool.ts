@@ -16,14 +16,14 @@ import {
   URL_FLAG,
   UsageError,
 } from '@aepkit/commands';
-import { findCollector } from '@aepkit/history/storage/running-collector';
+import { describePlainCollector, findCollector } from '@aepkit/history/storage/running-collector';
 import { hasLines, openSpool, SpoolError } from '@aepkit/spool';
 import { formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
 import { mayBeSandboxed, SANDBOX_ADVICE } from '../client/sandbox.js';
 import type { MonitorContext } from '../context.js';
-import { hasStore, requireMonitor } from './choose.js';
+import { requireMonitor } from './wrong-server.js';
 
 export function collectorStatusCommand(context: MonitorContext) {
   return new Command('status')
@@ -45,7 +45,7 @@ export function flushCommand(context: MonitorContext) {
       'Deliver the hook calls that are queued for a collector now. Your own collector picks them up automatically.',
     )
     .option(...URL_FLAG)
-    .addHelpText('after', '\nExample: aep collector flush --url https://events.example')
+    .addHelpText('after', '\nExample: aep monitor flush --url https://events.example')
     .action((options) => flushSpool(context, options));
 }
 
@@ -58,13 +58,15 @@ const FLUSH_TIMEOUT_MS = 30_000;
 const ANY_AGENT = EXAMPLE_AGENT.name;
 
 async function describeCollector(context: MonitorContext): Promise<string> {
-  const collector = await findCollector(context.settings().data);
-  const kind =
-    collector?.isPlain === true ? ', without the monitor, so it takes no hook calls' : '';
-  if (collector !== undefined) return `The collector is running at ${collector.url}${kind}`;
+  const { data } = context.settings();
+  const running = await findCollector(data);
+  if (running?.isPlain === true) {
+    return `The monitor isn't running: ${describePlainCollector(running, data)}`;
+  }
+  if (running !== undefined) return `The monitor is running at ${running.url}`;
   return mayBeSandboxed(context)
     ? SANDBOX_ADVICE
-    : `The collector isn't running. To start it, run: aep collector${hasStore(context.sources) ? '' : ' start'}`;
+    : "The monitor isn't running. To start it, run: aep monitor start";
 }
 
 /** Prints how many calls are queued for each collector. */
@@ -122,7 +124,7 @@ async function flushSpool(
   });
   if (busy) {
     throw new CliError(
-      `another process is delivering ${basename(target.spool)}. To see what's left, run: aep collector status`,
+      `another process is delivering ${basename(target.spool)}. To see what's left, run: aep monitor status`,
     );
   }
   context.say(`${delivered} delivered to ${url}`);

@@ -6,7 +6,7 @@ import { findCollector, waitForCollector } from '@aepkit/history/storage/running
 import { Command } from '@commander-js/extra-typings';
 
 import type { MonitorContext } from '../context.js';
-import { requireMonitor } from './choose.js';
+import { requireMonitor } from './wrong-server.js';
 
 export function startCommand(context: MonitorContext) {
   return new Command('start')
@@ -30,7 +30,7 @@ export async function startInBackground(context: MonitorContext, data: string): 
   const env = Object.entries(context.env).filter(([name]) => !AGENT_VARIABLES.includes(name));
   await context.installation.installCopy();
   const { node, main } = installPaths();
-  await launchCollector([node, main, 'collector'], Object.fromEntries(env));
+  await launchCollector([node, main, 'monitor'], Object.fromEntries(env));
   if (!(await waitForCollector(data))) {
     throw new CliError(`the collector didn't start. See its log: ${collectorLog()}`);
   }

@@ -7,16 +7,17 @@ import { checkConfiguration } from '@aepkit/endpoint';
 import { resolvePlugins } from '@aepkit/endpoint/internal';
 import { Argument, Command } from '@commander-js/extra-typings';
 
-import { chooseCollector, hasStore } from '../collector/choose.js';
+import { rejectCollectorSettings, rejectMonitorSettings } from '../collector/wrong-server.js';
 import type { MonitorContext } from '../context.js';
 import { testNotificationCommand } from './test-notification.js';
 
 const introduction = (
   settingsFile: string,
-): string => `Flags override environment variables, which override your settings file:
+): string => `Flags override environment variables, which override the settings file.
+A relay or collector reads only the one that --config names. The monitor's is
 ${settingsFile}
 
-To see the effective settings, run: aep config check`;
+To see the effective settings, run: aep config check [relay|collector]`;
 
 export function configCommand(context: MonitorContext) {
   const command = new Command('config').description(
@@ -30,7 +31,7 @@ export function configCommand(context: MonitorContext) {
     )
     .action(async () => {
       const { monitor, collector, relay } = await context.servers();
-      const { plugins } = await resolvePlugins(hasStore(context.sources) ? collector : monitor);
+      const { plugins } = await resolvePlugins(monitor);
       const pluginSections = plugins.map((plugin) => {
         const isMonitorOnly = monitor.plugins.includes(plugin) && !relay.plugins.includes(plugin);
         const heading = `Plugin ${plugin.name}${isMonitorOnly ? ', in the monitor only' : ''}`;
@@ -39,7 +40,7 @@ export function configCommand(context: MonitorContext) {
       const sections = [
         introduction(context.settingsFile),
         formatSection('Every server', endpointSettings),
-        formatSection('Collector with a store', collector.store.settings),
+        formatSection('Collector', collector.store.settings),
         formatSection('Monitor history', monitor.store.settings),
         ...pluginSections,
         formatSection('Relay only', relay.store.settings),
@@ -52,17 +53,16 @@ export function configCommand(context: MonitorContext) {
     .description('Show the effective settings and where each comes from, or report invalid ones.')
     .addArgument(
       new Argument('[program]', 'Whose settings to check')
-        .choices(['collector', 'relay'])
-        .default('collector'),
+        .choices(['relay', 'collector', 'monitor'])
+        .default('monitor'),
     )
     .option('--config <file>', 'Settings file (TOML)')
     .action(async (program, { config }) => {
       const servers = await context.servers();
-      const server =
-        program === 'relay'
-          ? servers.relay
-          : chooseCollector(servers, { ...context.sources, config });
+      const server = servers[program];
       const sources = { ...server.sources, config };
+      if (program === 'monitor') rejectCollectorSettings(servers, sources);
+      if (program === 'collector') rejectMonitorSettings(servers, sources);
       const configuration = await checkConfiguration({ ...server, sources });
 
       const file = configPath(sources);

@@ -19,7 +19,7 @@ export function endCommand(context: MonitorContext) {
       const [{ sessionId, state }] = await history.find(id);
       if (history.isOffline) {
         throw new CliError(
-          'ending a session needs the collector. Start it with: aep collector start',
+          'ending a session needs the collector. Start it with: aep monitor start',
         );
       }
       // Even an ended session may still have a terminal to close.

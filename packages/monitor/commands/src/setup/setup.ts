@@ -16,8 +16,8 @@ import { createPageAddress } from '../access/pair.js';
 import { offerAddOns } from '../agents/add-ons.js';
 import { confirmChange, findAgents } from '../agents/agent-hooks.js';
 import { connect } from '../client/api.js';
-import { requireMonitor } from '../collector/choose.js';
 import { startInBackground } from '../collector/start.js';
+import { requireMonitor } from '../collector/wrong-server.js';
 import type { MonitorContext } from '../context.js';
 import { importHistory } from '../history/import-history.js';
 import { choose } from '../prompts.js';
@@ -54,7 +54,7 @@ async function setup(context: MonitorContext): Promise<void> {
     if (!autostart) {
       const aep = await context.installation.commandName();
       await context.print(
-        `Now start aepkit: ${aep}. To start it whenever you log in: ${aep} collector autostart on`,
+        `Now start aepkit: ${aep}. To start it whenever you log in: ${aep} monitor autostart on`,
       );
       return context.print(`Then import your past sessions: ${aep} history import --from all`);
     }

@@ -69,7 +69,7 @@ export async function findCollector(
 
 /** Explains why the monitor can't start on a data folder that a plain collector is using. */
 export function describePlainCollector({ url }: RunningCollector, data: string): string {
-  return `a collector without the monitor is using ${data}, at ${url}. Give it its own --data and --port, or stop it: aep collector stop`;
+  return `a collector without the monitor is using ${data}, at ${url}. Give it its own --data and --port, or stop it: aep monitor stop`;
 }
 
 /** Waits up to 30 seconds for a collector to start, and returns whether it did. */

@@ -79,7 +79,7 @@ export async function runMonitor(
     await checkConfiguration({ ...definition, sources });
     if (!existingCollector.isOutdated) {
       const { url, pid } = existingCollector;
-      const stop = `To stop it, ${isForAgent ? 'ask your user to run' : 'run'}: ${aep} collector stop`;
+      const stop = `To stop it, ${isForAgent ? 'ask your user to run' : 'run'}: ${aep} monitor stop`;
       rejectIgnoredFlags(Object.keys(sources.flags ?? {}), { url, port, stop });
 
       const address = await createPairingUrl(data);

@@ -26,7 +26,7 @@ export function launchd({ home }: UserEnvironment): ServiceManager {
 <plist version="1.0">
 <dict>
   <key>Label</key>${quote(label)}
-  <key>ProgramArguments</key><array>${[node, main, 'collector'].map(quote).join('')}</array>
+  <key>ProgramArguments</key><array>${[node, main, 'monitor'].map(quote).join('')}</array>
   <key>EnvironmentVariables</key><dict>${formatVariables(env)}</dict>
   <key>WorkingDirectory</key>${quote(home)}
   <key>RunAtLoad</key><true/>

@@ -48,7 +48,7 @@ export function selectManager(user: UserEnvironment): ServiceManager {
   return user.platform === 'win32' ? taskScheduler(user) : systemd(user);
 }
 
-/** The service that runs `aep collector` when this user logs in, and again after a crash. */
+/** The service that runs `aep monitor` when this user logs in, and again after a crash. */
 export class Service {
   readonly #manager = selectManager({
     platform: process.platform,

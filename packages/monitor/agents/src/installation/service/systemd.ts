@@ -41,7 +41,7 @@ Description=${DESCRIPTION}
 ConditionPathExists=${escapePercent(main)}
 
 [Service]
-ExecStart=/usr/bin/env ${quote(node)} ${quote(main)} collector
+ExecStart=/usr/bin/env ${quote(node)} ${quote(main)} monitor
 ${environment.join('\n')}
 SyslogIdentifier=aepkit
 Restart=on-failure

@@ -78,7 +78,7 @@ function createScript({ node, main, env }: ServiceProgram, log: string): string 
   const variables = Object.entries(env)
     .filter(([name]) => name !== 'PATH')
     .map(([name, value]) => `$env:${name} = ${literal(value)}`);
-  const run = `& ${literal(node)} ${literal(main)} collector 2>&1`;
+  const run = `& ${literal(node)} ${literal(main)} monitor 2>&1`;
   const appendToLog = `ForEach-Object ToString | Out-File -Append -LiteralPath ${literal(log)}`;
   const steps = [
     `${run} | ${appendToLog}`,

@@ -52,11 +52,11 @@ it('a prefix of fewer than four characters never steers a longer session', async
   expect([(await aep.run(['pause', 'zq1'])).code, agent.commands]).toEqual([3, []]);
 });
 
-it('aep stop without a session stops nothing, and points to aep collector stop', async () => {
+it('aep stop without a session stops nothing, and points to aep monitor stop', async () => {
   const agent = await connectAgent();
   expect(await aep.run(['stop'])).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('aep collector stop'),
+    stderr: expect.stringContaining('aep monitor stop'),
   });
   expect(agent.commands).toEqual([]);
 });

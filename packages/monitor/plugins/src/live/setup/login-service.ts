@@ -48,7 +48,7 @@ export const loginServicePlugin = definePlugin({
 async function* checkService(): AsyncGenerator<Finding> {
   const { installed, running, current, log } = await new Service().status();
   if (!installed) return;
-  const remedy = 'Run: aep collector autostart on';
+  const remedy = 'Run: aep monitor autostart on';
   if (!current) yield warning('the service belongs to another copy of aepkit', remedy);
   else if (running) yield ok('the service starts aepkit when you log in');
   else yield warning(`the service isn't running. See its log: ${log}`, remedy);

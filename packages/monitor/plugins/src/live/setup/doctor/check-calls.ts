@@ -22,7 +22,7 @@ export async function* checkCalls(dataPath = dataFolder()): AsyncGenerator<Findi
     const remedy =
       target === 'collector'
         ? "They'll be delivered once the collector is running."
-        : `Start the collector for ${target}, and run: aep collector flush --url URL. If that collector no longer exists, delete ${path}.`;
+        : `Start the collector for ${target}, and run: aep monitor flush --url URL. If that collector no longer exists, delete ${path}.`;
     if (lines > 0) yield warning(`${path} has ${formatCount(lines, 'queued call')}`, remedy);
     if (dropped > 0) {
       const calls = formatCount(dropped, 'hook call');

@@ -13,7 +13,7 @@ export function* checkStart(
   if (new Service().isInstalled) return;
   if (!autostart) {
     if (remote !== undefined) return;
-    yield warning('nothing starts aepkit when you log in', 'Run: aep collector autostart on');
+    yield warning('nothing starts aepkit when you log in', 'Run: aep monitor autostart on');
     return;
   }
   // The start command begins with two paths: Node and aep.
@@ -22,5 +22,5 @@ export function* checkStart(
     .find((file) => !existsSync(file));
   yield missing === undefined
     ? ok('agents start aepkit when they need it')
-    : problem(`agents cannot start aepkit: ${missing} is gone`, 'Run once: aep collector');
+    : problem(`agents cannot start aepkit: ${missing} is gone`, 'Run once: aep monitor');
 }
