@@ -1,4 +1,4 @@
-// `npm start`: installs and builds whatever is out of date, starts the collector and opens the
+// `npm start`: installs and builds whatever is out of date, starts the monitor and opens the
 // page. This file and its imports must run on Node 20, without any dependency.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

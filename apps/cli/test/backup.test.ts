@@ -30,11 +30,11 @@ it(
     });
     expect(await aep.call(['history', 'restore', copy], { env })).toMatchObject({
       code: 1,
-      stderr: 'aep: cannot restore: a collector is using it. Run aep monitor stop first\n',
+      stderr: 'aep: cannot restore: a monitor is using it. Run aep monitor stop first\n',
     });
     expect(await aep.run(['monitor', 'stop'], { env })).toMatchObject({
       code: 0,
-      stderr: 'Stopped the collector.\n',
+      stderr: 'Stopped the monitor.\n',
     });
     expect(await collector.process.exit).toMatchObject({ code: 0 });
     expect(

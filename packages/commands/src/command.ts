@@ -51,7 +51,7 @@ export type FlagsOf<Create extends (...args: never[]) => { opts(): object }> = R
 
 export const URL_FLAG = [
   '--url <url>',
-  'URL of the collector (default: AEP_URL, or your own collector)',
+  'URL of the server (default: AEP_URL, or your own)',
 ] as const;
 export const TOKEN_FLAG = [
   '--token-file <file>',
@@ -59,7 +59,7 @@ export const TOKEN_FLAG = [
 ] as const;
 export const DATA_FLAG = [
   '--data <folder>',
-  'Data folder (default: the one your collector uses)',
+  'Data folder (default: the one your server uses)',
 ] as const;
 export const SINCE_FLAG = [
   '--since <time>',

@@ -94,7 +94,7 @@ async function describeLeftovers(context: Context, url: string): Promise<void> {
   const command = `aep history delete --agent ${AGENT}`;
   const owner = await context.local?.findOwner(url);
   if (owner === undefined || (await context.local?.hasHistory()) !== true) {
-    context.say('A relay or a collector with a --store drops them as it makes room.');
+    context.say('A relay or a collector drops them as it makes room.');
     if (owner === undefined) context.say(`A monitor's owner can remove them with: ${command}`);
     return;
   }

@@ -88,7 +88,7 @@ async function writePages(repository) {
   cpSync(join(ROOT, 'docs/images'), join(PAGES, 'images'), { recursive: true });
 
   const { version } = JSON.parse(readSource('apps/cli/package.json'));
-  const openApi = describeApi(Object.values(ROUTES), { title: 'aepkit collector', version });
+  const openApi = describeApi(Object.values(ROUTES), { title: 'aepkit monitor', version });
   write(join(PAGES, 'openapi.json'), JSON.stringify(openApi, undefined, 2));
   write(join(PAGES, 'reference/openapi.md'), describeHttpApi(openApi));
 }

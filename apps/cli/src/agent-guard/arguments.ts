@@ -43,7 +43,7 @@ export async function checkCollector(
   context: MonitorContext,
   url: string | undefined = context.getEnv('AEP_URL'),
 ): Promise<string | undefined> {
-  const problem = 'read a collector other than the local one, as with --url or AEP_URL';
+  const problem = 'read a monitor other than the local one, as with --url or AEP_URL';
   const owner = await context.local.findOwner(url);
   if (owner === undefined) return url === undefined ? undefined : problem;
   // If the agent controls the data folder, it can put any address there.

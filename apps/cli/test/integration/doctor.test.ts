@@ -134,7 +134,7 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
     });
     expect(result).toEqual({
       code: 0,
-      found: expect.stringContaining('this machine and the collector differ by 2h') as string,
+      found: expect.stringContaining('this machine and the monitor differ by 2h') as string,
     });
   });
 

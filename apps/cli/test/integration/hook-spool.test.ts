@@ -98,7 +98,7 @@ describe('hook calls without a collector', () => {
       expect(await aep.run(['monitor', 'flush'], { env })).toMatchObject({
         code: 1,
         stderr: expect.stringMatching(
-          /^aep: your collector is not running at .*Start it with: aep monitor/,
+          /^aep: your monitor is not running at .*Start it with: aep monitor/,
         ) as string,
       });
       const collector = await collectorAt(aep, port, home.file('data'), ['--spool', 'off']);

@@ -70,7 +70,7 @@ describe(
       expect(await aep.run(['monitor', 'flush'], { env: { AEP_URL: stranger.url } })).toMatchObject(
         {
           code: 1,
-          stderr: expect.stringContaining('failed to prove that it is your collector') as string,
+          stderr: expect.stringContaining('failed to prove that it is your monitor') as string,
         },
       );
       expect(stranger.got).toEqual([expect.stringMatching(ASKED), expect.stringMatching(ASKED)]);

@@ -122,7 +122,7 @@ describe('aep hook', () => {
     expect([code, stdout, stderr]).toEqual([
       0,
       '',
-      expect.stringContaining('your collector is not running at 127.0.0.1:9'),
+      expect.stringContaining('your monitor is not running at 127.0.0.1:9'),
     ]);
     expect(stderr).toMatch(
       /^aep hook: queued the call in \/.*\. To see the queue, run: aep monitor status$/m,

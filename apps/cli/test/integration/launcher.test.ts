@@ -200,7 +200,7 @@ describe('without a collector', { timeout: 180_000 }, () => {
     );
     expect(await me.hook(call('s'))).toMatchObject(SILENT);
     expect((await me.aep.run(['monitor', 'status'])).stdout).toMatch(
-      /^collector: 1 hook call waiting/,
+      /^monitor: 1 hook call waiting/,
     );
   });
 

@@ -111,7 +111,7 @@ describe('aep relay', () => {
       });
       const { stdout } = await aep.call(['agents', 'list'], { env: { AEP_URL: url } });
       expect(stdout).toContain(
-        `collector  ${url}/: doesn't accept hook calls. That takes the monitor`,
+        `monitor  ${url}/: doesn't accept hook calls. That takes the monitor`,
       );
       await relay.stop();
     },

@@ -72,7 +72,7 @@ describe('usage', () => {
     await using home = await tempDir();
     expect(await aepIn(home.path).run(['stop'])).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('To stop the collector, run `aep monitor stop`') as string,
+      stderr: expect.stringContaining('To stop the monitor, run `aep monitor stop`') as string,
     });
   });
 
@@ -150,7 +150,7 @@ describe('usage', () => {
       ['emit', '--type', 'progress.status', '--session', 's'],
     ]) {
       const { code, stderr } = await aep.call([...args, '--url', 'http://127.0.0.1:9']);
-      expect([code, stderr]).toEqual([1, expect.stringContaining('Is the collector running?')]);
+      expect([code, stderr]).toEqual([1, expect.stringContaining('Is it running?')]);
       expect(stderr).toContain('http://127.0.0.1:9/');
     }
     const file = await aep.call(['emit', '-', '--url', 'http://127.0.0.1:9'], {

@@ -131,7 +131,7 @@ async function findMissingPrograms({ name, settings, hooks }: HookContext): Prom
   for (const folder of new Set(commands.flatMap(({ folder = [] }) => folder))) {
     if (await programExists(findHookNode(folder))) continue;
     // The launcher only needs Perl to reach a running collector, but a plugin always needs Node.
-    const when = isPlugin ? '' : ' while the collector is not running';
+    const when = isPlugin ? '' : ' while the monitor is not running';
     problems.push({
       code: 'missing-program',
       message: `hooks need Node.js, which is not on the PATH. Without it, calls are lost${when}`,

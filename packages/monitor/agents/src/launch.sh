@@ -1,4 +1,4 @@
-# Forwards a coding agent's hook call to the aepkit collector.
+# Forwards a coding agent's hook call to the aepkit monitor.
 # `aep agents connect` and the collector, on startup, rewrite this file, and set aep_path above.
 # Usage: sh launch AGENT [--hold SECONDS [--hold-subagents SECONDS]] < call
 

@@ -1,4 +1,4 @@
-# Forwards the status line's input to the aepkit collector, and runs the user's own line.
+# Forwards the status line's input to the aepkit monitor, and runs the user's own line.
 # `aep agents connect` and the collector, on startup, rewrite this file, and set aep_path above.
 # Usage: sh status-line AGENT [OWN-COMMAND] < input
 

@@ -53,7 +53,7 @@ it('the setting plugins accepts every optional plugin that has a package', async
 
 it.each(['redact', 'audit', 'browser-keys', 'hooks'])('%s cannot be disabled', async (name) => {
   await expect(start({ 'disable-plugins': [name] })).rejects.toThrow(
-    "a collector can't run without it",
+    "a monitor can't run without it",
   );
 });
 

@@ -19,7 +19,7 @@ export const coverage: Coverage = {
   recordedVersion: '1.0.102',
   partly: {
     turns:
-      'The text of the last answer is missing, except in imported turns. Errors and interruptions need a collector that runs on the same machine.',
+      'The text of the last answer is missing, except in imported turns. Errors and interruptions need a monitor that runs on the same machine.',
   },
   missing: {
     answers:

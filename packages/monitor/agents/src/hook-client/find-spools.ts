@@ -8,7 +8,7 @@ import { openSpool, type SpoolStats } from '@aepkit/spool';
 import { hookFolder, spoolFolder } from '../folders/index.js';
 
 export interface FoundSpool {
-  /** `collector` for the spool in the data folder. Others are named after a URL: `local-8787`. */
+  /** `monitor` for the spool in the data folder. Others are named after a URL: `local-8787`. */
   readonly target: string;
   readonly path: string;
 }
@@ -21,7 +21,7 @@ export async function findSpools(data: string): Promise<readonly FoundSpool[]> {
   const targets = await readdir(join(root, 'hooks')).catch((): string[] => []);
   const others = targets.sort().map((target) => ({ target, path: join(root, 'hooks', target) }));
   const localSpool = join(hookFolder(data), 'spool');
-  return existsSync(localSpool) ? [{ target: 'collector', path: localSpool }, ...others] : others;
+  return existsSync(localSpool) ? [{ target: 'monitor', path: localSpool }, ...others] : others;
 }
 
 /**

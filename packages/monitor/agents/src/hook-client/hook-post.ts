@@ -123,13 +123,13 @@ function checkAcknowledgement(
   const isJson = headers.get('content-type')?.startsWith('application/json') === true;
   if (!isCall || (status === 202 && isJson)) return;
   throw new Error(
-    `${url.host} responded with ${status}, but doesn't look like a collector. Check AEP_URL, and whether a proxy requires a login`,
+    `${url.host} responded with ${status}, but doesn't look like a monitor. Check AEP_URL, and whether a proxy requires a login`,
   );
 }
 
 /** The error for a plain HTTP address without a socket, hook key or `AEP_TOKEN` to verify it. */
 export function describeNotRunning({ host }: URL): string {
-  return `your collector is not running at ${host}. Start it with: aep monitor. For a collector elsewhere, set AEP_TOKEN`;
+  return `your monitor is not running at ${host}. Start it with: aep monitor. For a monitor elsewhere, set AEP_TOKEN`;
 }
 
 async function openSocket({ url, collector }: HookTarget): Promise<Socket> {
@@ -176,7 +176,7 @@ async function checkProof(
   );
   const { status, headers } = await responses.head();
   if (status !== 204 || !isSameProof(headers.get(PROOF_HEADER) ?? '', response)) {
-    throw new Error(`${host} failed to prove that it is your collector`);
+    throw new Error(`${host} failed to prove that it is your monitor`);
   }
 }
 

@@ -93,7 +93,7 @@ export async function forwardRecord(
 
   // Start the collector last, so that it finds this call in the spool.
   if (!maySend && (await startCollector(target, process.env))) {
-    report(`started the collector. Its log is ${collectorLog()}`);
+    report(`started the monitor. Its log is ${collectorLog()}`);
   }
 }
 

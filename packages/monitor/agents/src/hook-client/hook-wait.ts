@@ -38,7 +38,7 @@ export async function waitForDecision(call: HookCall, request: HookRequest): Pro
     const timeoutMs = Math.max(target.timeoutMs, retryDeadline - Date.now());
     const heldRequest = { ...request, idempotencyKey, approvalWaitMs, onPending };
     const { body: response } = await postHook(target, heldRequest, timeoutMs);
-    if (isStopping(response)) throw new Error('the collector has stopped');
+    if (isStopping(response)) throw new Error('the monitor has stopped');
     return response;
   };
 
@@ -67,7 +67,7 @@ export async function waitForDecision(call: HookCall, request: HookRequest): Pro
  */
 async function refreshTarget({ agent, target }: HookCall): Promise<HookTarget> {
   const newTarget = await findHookTarget(agent, process.env);
-  if (newTarget.isOwn !== target.isOwn) throw new Error('the collector has stopped');
+  if (newTarget.isOwn !== target.isOwn) throw new Error('the monitor has stopped');
   return newTarget;
 }
 

@@ -97,7 +97,7 @@ export async function launchCollector(
     await once(collector, 'spawn');
   } catch (error) {
     // Agents hide what a hook prints, so the log has to say it too.
-    const message = `couldn't start the collector: ${errorMessage(error)}. To repair this, run: aep setup`;
+    const message = `couldn't start the monitor: ${errorMessage(error)}. To repair this, run: aep setup`;
     await log.write(`${message}\n`);
     throw new Error(message, { cause: error });
   } finally {

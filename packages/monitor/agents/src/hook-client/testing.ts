@@ -26,7 +26,7 @@ export async function fetchAsHook(url: string, init: HookRequestInit): Promise<R
   const { home } = init;
   const user = home === undefined ? undefined : { platform: process.platform, home, env: {} };
   const hookKey = await readOwnerToken(hookKeyFile(address, user));
-  if (hookKey === undefined) throw new Error(`no collector of this user runs at ${address.host}`);
+  if (hookKey === undefined) throw new Error(`no monitor of this user runs at ${address.host}`);
   const proof = { secret: hookKey.token, host: address.host, nonce: createProofNonce() };
 
   // The proof is only valid for its connection.

@@ -45,7 +45,7 @@ it('a collector that a hook starts finds the folders of agents and the desktop, 
 });
 
 it("a collector that can't be started says so, also in its log", async () => {
-  const problem = /couldn't start the collector: .*ENOENT/;
+  const problem = /couldn't start the monitor: .*ENOENT/;
   await expect(launchCollector([join(homedir(), 'no-node')], {})).rejects.toThrow(problem);
   expect(await readFile(collectorLog(), 'utf8')).toMatch(problem);
 });

@@ -34,10 +34,10 @@ export async function createPageAddress(
     // This request only checks that a collector answers at `url`.
     await api.call('GET /api/sessions', { limit: 1 });
     if (phone === true) {
-      throw new CliError('--phone needs a token. Set AEP_TOKEN to one that this collector accepts');
+      throw new CliError('--phone needs a token. Set AEP_TOKEN to one that this monitor accepts');
     }
     context.say(
-      'without a token, the page is view-only and shows no text. Set AEP_TOKEN to one that this collector accepts',
+      'without a token, the page is view-only and shows no text. Set AEP_TOKEN to one that this monitor accepts',
     );
     return url;
   }
@@ -64,7 +64,7 @@ async function createPhoneAddress(
   }
   if (tailscale?.installed !== true) {
     throw new CliError(
-      "your phone can't reach this collector. Install Tailscale here and on your phone, or set public-url to the address of another tunnel",
+      "your phone can't reach this monitor. Install Tailscale here and on your phone, or set public-url to the address of another tunnel",
     );
   }
 

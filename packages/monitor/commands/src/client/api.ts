@@ -79,7 +79,7 @@ function describeFailure(
   if (status === undefined) {
     return code === 'unreachable'
       ? describeUnreachable(context, origin, describeCause(error.cause))
-      : `${origin} is not a collector. Check --url`;
+      : `${origin} is not a monitor. Check --url`;
   }
   // If the route exists, its 404 names what's unknown, such as `unknown-sender`.
   if (status === 404 && missing !== undefined && !code.startsWith('unknown-')) {

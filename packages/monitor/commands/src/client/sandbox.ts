@@ -9,7 +9,7 @@ import type { MonitorContext } from '../context.js';
 
 /** Shown instead of claiming that the collector isn't running. */
 export const SANDBOX_ADVICE =
-  "A sandbox may be hiding the collector from this command. If you aren't in one, start it with: aep monitor";
+  "A sandbox may be hiding the monitor from this command. If you aren't in one, start it with: aep monitor";
 
 export function mayBeSandboxed(context: MonitorContext): boolean {
   if (findRunningAgent() !== undefined) return true;

@@ -11,8 +11,8 @@ import { requireMonitor } from './wrong-server.js';
 
 export function autostartCommand(context: MonitorContext) {
   const command = new Command('autostart')
-    .summary('Start the collector when you log in.')
-    .description('Show whether the collector starts when you log in, or turn that on or off.')
+    .summary('Start the monitor when you log in.')
+    .description('Show whether the monitor starts when you log in, or turn that on or off.')
     .option('--json', 'Print one JSON object')
     .addHelpText(
       'after',
@@ -30,7 +30,7 @@ export function autostartCommand(context: MonitorContext) {
 function onCommand(context: MonitorContext) {
   return new Command('on')
     .description(
-      "Install a service that starts the collector now, at every login and after a crash. Restarts it if it's already running.",
+      "Install a service that starts the monitor now, at every login and after a crash. Restarts it if it's already running.",
     )
     .action(async () => {
       await requireMonitor(context);

@@ -46,7 +46,7 @@ async function restartService(context: MonitorContext, data: string): Promise<vo
   await service.enable();
   if (!(await waitForCollector(data))) {
     throw new CliError(
-      `the service is installed, but the collector didn't start. See its log: ${service.log}`,
+      `the service is installed, but the monitor didn't start. See its log: ${service.log}`,
     );
   }
 }

@@ -27,11 +27,9 @@ import { requireMonitor } from './wrong-server.js';
 
 export function collectorStatusCommand(context: MonitorContext) {
   return new Command('status')
-    .summary('Show whether the collector is running.')
-    .description(
-      'Show whether the collector is running, and how many hook calls are waiting for it.',
-    )
-    .option('--json', 'Print one JSON object for each collector that has a spool')
+    .summary('Show whether the monitor is running.')
+    .description('Show whether the monitor is running, and how many hook calls are waiting for it.')
+    .option('--json', 'Print one JSON object for each monitor that has a spool')
     .action(async (flags) => {
       context.say(await describeCollector(context));
       await printSpoolStatus(context, flags);
@@ -42,7 +40,7 @@ export function flushCommand(context: MonitorContext) {
   return new Command('flush')
     .summary('Deliver queued hook calls now.')
     .description(
-      'Deliver the hook calls that are queued for a collector now. Your own collector picks them up automatically.',
+      'Deliver the hook calls that are queued for a monitor now. Your own monitor picks them up automatically.',
     )
     .option(...URL_FLAG)
     .addHelpText('after', '\nExample: aep monitor flush --url https://events.example')
@@ -98,7 +96,7 @@ async function flushSpool(
   if (context.usesOwnCollector(options)) await requireMonitor(context);
   const configuredUrl = options.url ?? context.getEnv('AEP_URL');
   const url =
-    configuredUrl === undefined ? 'your collector' : resolveEndpoint(context, configuredUrl).url;
+    configuredUrl === undefined ? 'your monitor' : resolveEndpoint(context, configuredUrl).url;
   // Only set AEP_URL for --url. Without it, hooks use the data folder's socket and spool.
   const target = await findHookTarget(
     ANY_AGENT,

@@ -10,16 +10,16 @@ import { requireMonitor } from './wrong-server.js';
 
 export function startCommand(context: MonitorContext) {
   return new Command('start')
-    .description('Start the collector in the background.')
+    .description('Start the monitor in the background.')
     .action(async () => {
       await requireMonitor(context);
       const { data } = context.settings();
       if ((await findCollector(data)) !== undefined) {
-        context.say('nothing to do: the collector is already running');
+        context.say('nothing to do: the monitor is already running');
         return;
       }
       await startInBackground(context, data);
-      context.say('Started the collector. To open the page, run: aep open');
+      context.say('Started the monitor. To open the page, run: aep open');
     });
 }
 
@@ -32,6 +32,6 @@ export async function startInBackground(context: MonitorContext, data: string): 
   const { node, main } = installPaths();
   await launchCollector([node, main, 'monitor'], Object.fromEntries(env));
   if (!(await waitForCollector(data))) {
-    throw new CliError(`the collector didn't start. See its log: ${collectorLog()}`);
+    throw new CliError(`the monitor didn't start. See its log: ${collectorLog()}`);
   }
 }

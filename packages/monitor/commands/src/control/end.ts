@@ -18,9 +18,7 @@ export function endCommand(context: MonitorContext) {
       const history = new HistoryClient(context, flags);
       const [{ sessionId, state }] = await history.find(id);
       if (history.isOffline) {
-        throw new CliError(
-          'ending a session needs the collector. Start it with: aep monitor start',
-        );
+        throw new CliError('ending a session needs the monitor. Start it with: aep monitor start');
       }
       // Even an ended session may still have a terminal to close.
       await history.call('POST /api/sessions/{sessionId}/end', { sessionId });

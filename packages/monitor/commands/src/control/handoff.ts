@@ -31,7 +31,7 @@ export async function handOff(
   const { name: agent, title } = await findAgent(context, to);
   // Only the collector knows which secrets it has seen, so it has to write the text.
   if (history.isOffline) {
-    throw new CliError('a handoff needs the collector. Start it with: aep monitor start');
+    throw new CliError('a handoff needs the monitor. Start it with: aep monitor start');
   }
   const { text } = await history.call('GET /api/sessions/{sessionId}/handoff', {
     sessionId,

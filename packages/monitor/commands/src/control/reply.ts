@@ -47,7 +47,7 @@ async function sendReply(
   const history = new HistoryClient(context, flags);
   const [{ sessionId, continuedIn }] = await history.find(id);
   if (history.isOffline) {
-    throw new CliError('a reply needs a running collector. Start it with: aep monitor start');
+    throw new CliError('a reply needs a running monitor. Start it with: aep monitor start');
   }
 
   const state = await history.call(REPLIES, { sessionId });

@@ -99,7 +99,7 @@ async function resume(context: MonitorContext, id: string, flags: ResumeFlags): 
     const isPrintOnly = flags.print === true;
     if (!isPrintOnly && !mayAttach(context, flags)) {
       const problem =
-        "--in needs a terminal on the collector's machine. To read the handoff, add --print";
+        "--in needs a terminal on the monitor's machine. To read the handoff, add --print";
       throw new UsageError(problem);
     }
     const [session] = await history.find(id);

@@ -14,7 +14,7 @@ export function stopCommand(context: MonitorContext) {
     .addHelpText('after', '\nExample: aep stop 1281 --wait 30')
     .action(async (name, { run: requestedRun, reason, ...flags }) => {
       const problem =
-        'name the session whose turn you want to stop. To stop the collector, run `aep monitor stop`';
+        'name the session whose turn you want to stop. To stop the monitor, run `aep monitor stop`';
       const id = name ?? (await askForSession(context, flags, problem, IN_A_TURN));
       const { session, run } =
         requestedRun === undefined

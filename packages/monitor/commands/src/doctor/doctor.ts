@@ -13,7 +13,7 @@ const COLORS = { ok: paint.green, warning: paint.yellow, problem: paint.red };
 export function doctorCommand(context: MonitorContext) {
   return new Command('doctor')
     .description(
-      'Check your agents, the collector and this machine, and suggest a fix for each problem.',
+      'Check your agents, the monitor and this machine, and suggest a fix for each problem.',
     )
     .option('--json', 'Print one JSON object')
     .addHelpText(

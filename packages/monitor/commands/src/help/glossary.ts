@@ -32,16 +32,15 @@ export const WORDS: Readonly<Record<string, string>> = {
   hook: 'A command that an agent runs at each step. Hooks tell aepkit what the agent does. To check them, run: aep agents list',
   launcher:
     'The small script that hooks run. Its path stays the same when you upgrade or move aepkit.',
-  collector: 'A server that stores Events. Unless you give it a --store, it also runs the monitor.',
-  monitor:
-    'The part of aepkit that watches your coding agents, keeps their history and serves the page.',
-  relay: 'A program that forwards Events to more readers. It keeps them only in memory.',
+  collector: 'A server that stores Events in files or a database. It has no page.',
+  monitor: 'A collector on one SQLite file, with a page. It also watches your coding agents.',
+  relay: 'A server that forwards Events to more readers. It keeps them only in memory.',
   history:
     'All stored Events, in one SQLite file in your data folder. To back it up, run: aep history backup FILE',
   transcript:
     'The file where an agent saves a session. aepkit reads token counts and past sessions from it. To import those, run: aep history import --from all',
   spool:
-    "The folder where hook calls are queued while the collector isn't running. They're delivered later, in order.",
+    "The folder where hook calls are queued while the monitor isn't running. They're delivered later, in order.",
   'capture-level':
     'How much content aepkit stores: none, metadata, redacted or full. To choose, run: aep setup',
   none: 'The capture level that stores which steps happened and when, without any details.',

@@ -53,7 +53,7 @@ export function deleteCommand(context: MonitorContext) {
 export function pruneCommand(context: MonitorContext) {
   return clientCommand('prune')
     .description(
-      'Delete old sessions now, according to the keep-days and keep-mb settings. The collector also does this every hour.',
+      'Delete old sessions now, according to the keep-days and keep-mb settings. The monitor also does this every hour.',
     )
     .option('--trust-clock', 'Confirm that the system date is right after a jump')
     .action(async (flags) => {

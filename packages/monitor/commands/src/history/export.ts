@@ -39,7 +39,7 @@ export function exportCommand(context: MonitorContext) {
     .argument('[target]', 'Folder, or - for standard output', '-')
     .option(
       '--data <folder>',
-      'Read this data folder directly. Safe to use while a collector is running',
+      'Read this data folder directly. Safe to use while a monitor is running',
     )
     .option(...SINCE_FLAG)
     .option(...UNTIL_FLAG)

@@ -13,7 +13,7 @@ import { type MonitorContext, printAddress } from '../context.js';
 export function demoCommand(context: MonitorContext) {
   return new Command('demo')
     .description('Try aepkit in your browser, on sample sessions.')
-    .addHelpText('after', "\nIt doesn't start a collector, connect your agents or save anything.")
+    .addHelpText('after', "\nIt doesn't start a monitor, connect your agents or save anything.")
     .action(() => runDemo(context));
 }
 

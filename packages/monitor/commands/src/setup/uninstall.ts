@@ -48,7 +48,7 @@ async function uninstall(context: MonitorContext, flags: UninstallFlags): Promis
   const { failures, remains } = await disconnectAgents(context, data);
   for (const folder of new Set([hookFolder(data), hookFolder()])) await removeHookPrograms(folder);
   if (await uninstallService(data)) context.say('Removed the service.');
-  if (await stopCollector(data)) context.say('Stopped the collector.');
+  if (await stopCollector(data)) context.say('Stopped aepkit.');
   failures.push(...(await unpairPhone(context, data)));
 
   const userData = new UserData(data, context.app.main, DATA_LAYOUT);

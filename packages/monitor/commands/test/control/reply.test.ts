@@ -123,7 +123,7 @@ describe('sending', () => {
     await collector.close();
     expect(await aep.run(['reply', 'stored', 'Go'], { env: { AEP_PORT: '9' } })).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('a reply needs a running collector'),
+      stderr: expect.stringContaining('a reply needs a running monitor'),
     });
   });
 });

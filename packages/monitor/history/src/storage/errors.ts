@@ -11,6 +11,6 @@ export function mapHistoryError(error: unknown): RouteError | undefined {
     });
   }
   const message =
-    'the history is damaged. Stop the collector. Then save what is readable with `aep history repair`, or restore a backup with `aep history restore`';
+    'the history is damaged. Stop the monitor. Then save what is readable with `aep history repair`, or restore a backup with `aep history restore`';
   return new RouteError(503, 'unavailable', message, { members: { code: error.code } });
 }

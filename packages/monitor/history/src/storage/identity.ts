@@ -30,13 +30,13 @@ export async function loadIdentity(
       id: 'history-lost',
       text: `Your history is gone: ${historyFile(data)} was missing or empty, so aepkit started a new one.`,
       remedy:
-        "If you have a backup, stop the collector and run: aep history restore FILE. To bring back what your agents' transcripts still have, run: aep history import",
+        "If you have a backup, stop the monitor and run: aep history restore FILE. To bring back what your agents' transcripts still have, run: aep history import",
     });
   }
   if (damage !== undefined) {
     notices.push({
       id: `state-${ENDPOINT_ID.name}`,
-      text: `${stateFile(data, ENDPOINT_ID.name)} ${damage}, so this collector has a new id.`,
+      text: `${stateFile(data, ENDPOINT_ID.name)} ${damage}, so this monitor has a new id.`,
       remedy: 'Endpoints that read from it will see it as a new one. Your history is not affected.',
     });
   }

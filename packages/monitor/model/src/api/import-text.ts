@@ -8,7 +8,7 @@ import type { ImportProgress, LeftOutReason } from './routes/transcripts.js';
 /** The unit and the explanation for each reason. */
 const LEFT_OUT: Readonly<Record<LeftOutReason, readonly [noun: string, why: string]>> = {
   link: ['link', "aepkit doesn't follow links"],
-  unreadable: ['file', "not readable. See the collector's log"],
+  unreadable: ['file', "not readable. See the monitor's log"],
   unsupported: ['file', "aepkit can't read this format, or the steps of this agent's subagents"],
   damaged: ['line', 'damaged'],
   cut: ['last line', 'the file ends in the middle of it'],

@@ -25,7 +25,7 @@ export async function* checkFolders(folders: readonly string[]): AsyncGenerator<
     const stats = await stat(folder).catch(() => undefined);
     if (stats?.isDirectory() !== true) {
       yield warning(
-        `the collector cannot follow ${folder}, because that is not a folder`,
+        `the monitor cannot follow ${folder}, because that is not a folder`,
         'Create the folder, or correct the follow setting.',
       );
     } else if (process.platform !== 'win32' && (stats.mode & OTHERS_WRITE) !== 0) {
@@ -34,7 +34,7 @@ export async function* checkFolders(folders: readonly string[]): AsyncGenerator<
         `Run: chmod o-w ${folder}`,
       );
     } else {
-      yield ok(`the collector follows ${folder}`);
+      yield ok(`the monitor follows ${folder}`);
     }
   }
 }

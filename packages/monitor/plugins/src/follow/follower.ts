@@ -66,7 +66,7 @@ export class Follower {
       onRejected: (error) => {
         this.skipped += 1;
         const reason = `rejected: ${errorCode(error) ?? 'internal-error'}`;
-        this.#ignore({ unit: 'Event', reason, remedy: "The collector's log has the details." });
+        this.#ignore({ unit: 'Event', reason, remedy: "The monitor's log has the details." });
         this.#warn('skipped a logged Event that was rejected', errorCode(error), { err: error });
       },
       signal: this.#controller.signal,

@@ -9,7 +9,7 @@ export const followPlugin = definePlugin({
   name: 'follow',
   settings: {
     follow: list({
-      help: 'Absolute paths of folders with JSONL Event logs. The collector ingests new lines as they are written.',
+      help: 'Absolute paths of folders with JSONL Event logs. The monitor ingests new lines as they are written.',
     }),
   },
   check(values) {

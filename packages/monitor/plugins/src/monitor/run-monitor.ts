@@ -141,7 +141,7 @@ function rejectIgnoredFlags(
   const ignored = flags.filter((key) => !matchingFlags.includes(key));
   if (ignored.length === 0) return;
   const names = ignored.map((key) => `--${key}`).join(', ');
-  const advice = `${stop}. To run a second collector, name another folder with --data`;
+  const advice = `${stop}. To run a second monitor, name another folder with --data`;
   throw new EndpointError(
     'data-unusable',
     `cannot apply ${names}: aepkit is already running (${url}). ${advice}`,

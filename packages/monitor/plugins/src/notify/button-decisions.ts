@@ -37,7 +37,7 @@ export function sendDecision(
 /** Returns the message for a decision that could not be sent. */
 export function createFailureMessage(error: unknown): Message {
   if (!(error instanceof RouteError)) {
-    return createTooLateMessage('the collector ran into an error');
+    return createTooLateMessage('the monitor ran into an error');
   }
   // An agent's own words are content, which this channel may not be allowed to show.
   const outcome = own(error.members, 'outcome') as CommandOutcome | undefined;

@@ -80,7 +80,7 @@ function* diagnose(state: OtlpExportState): Generator<Finding> {
   if (rejected > 0) {
     yield warning(
       `${url} has rejected ${formatCount(rejected, item)} since startup`,
-      'See the collector log for the reasons. Rejected items are not retried.',
+      'See the monitor log for the reasons. Rejected items are not retried.',
     );
   }
   if (error !== null) {

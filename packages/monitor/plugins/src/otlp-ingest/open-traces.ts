@@ -23,7 +23,7 @@ export type Explanation = Pick<IgnoredInput, 'reason' | 'remedy'>;
 const ABANDONED_TURN: Explanation = {
   reason: 'stored unfinished: the buffer was full, or ten idle minutes had passed',
   remedy:
-    "The rest may appear as a separate turn. Check that all of the agent's spans are sent, and spread busy agents over more collectors.",
+    "The rest may appear as a separate turn. Check that all of the agent's spans are sent, and spread busy agents over more monitors.",
 };
 
 /** Buffers spans until their trace is due, then stores its turns. */
@@ -52,7 +52,7 @@ export class OpenTraces {
    */
   async add(spans: readonly AgentSpan[], caller: Principal): Promise<void> {
     if (this.#closing.signal.aborted || performance.now() - this.#failedAt < BACKOFF_MS) {
-      const message = 'the collector cannot store spans now. Send them again later';
+      const message = 'the monitor cannot store spans now. Send them again later';
       throw new RouteError(503, 'unavailable', message, {
         headers: { 'retry-after': String(BACKOFF_MS / 1000) },
       });
@@ -154,6 +154,6 @@ export class OpenTraces {
 function explainLoss(error: unknown): Explanation {
   return {
     reason: `not stored completely: ${errorCode(error) ?? 'internal-error'}`,
-    remedy: "The collector's log has the details.",
+    remedy: "The monitor's log has the details.",
   };
 }

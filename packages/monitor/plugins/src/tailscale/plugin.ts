@@ -90,7 +90,7 @@ async function* checkTunnel(data?: string, collectorUrl?: string): AsyncGenerato
     return;
   }
   yield warning(
-    `${tunnel.url} no longer leads to this collector, so your phone cannot reach it`,
+    `${tunnel.url} no longer leads to this monitor, so your phone cannot reach it`,
     'Run: aep access pair --phone',
   );
 }

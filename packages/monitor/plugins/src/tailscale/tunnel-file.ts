@@ -16,7 +16,7 @@ export const TUNNEL: StateDefinition<Tunnel> = {
     Type.Object({ url: Type.String({ pattern: '^https://[^/]' }), target: Type.String() }),
   ),
   ifLost:
-    'Tailscale may still serve this collector, and aepkit can no longer turn that off. Check with: tailscale serve status',
+    'Tailscale may still serve this monitor, and aepkit can no longer turn that off. Check with: tailscale serve status',
 };
 
 /** Closes a tunnel. It's not an error if Tailscale has been uninstalled. */

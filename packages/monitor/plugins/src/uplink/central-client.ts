@@ -40,7 +40,7 @@ interface RequestOptions extends Pick<RequestInit, 'method' | 'body'> {
 const ADVICE: Readonly<Record<number, string>> = {
   401: 'Check the token in uplink-token-file',
   403: 'The token needs the emit scope for all agents',
-  404: 'Check the URL, and that the collector there runs without --store',
+  404: 'Check the URL, and that the server there is a monitor',
 };
 
 /**
@@ -107,7 +107,7 @@ export function createCentralClient(
 function notACollector(): CentralError {
   return new CentralError(
     'not-a-collector',
-    "the response didn't come from a collector. Check the URL, and that no proxy redirects it or asks for a login",
+    "the response didn't come from a monitor. Check the URL, and that no proxy redirects it or asks for a login",
   );
 }
 

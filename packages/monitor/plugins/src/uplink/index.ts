@@ -47,7 +47,7 @@ export const uplinkPlugin = definePlugin({
         });
         log.info(
           { uplink: uplink.url, capture: uplink.capture },
-          'this collector sends its history to another one',
+          'this monitor sends its history to another one',
         );
       },
       async stop() {
@@ -77,7 +77,7 @@ export const uplinkPlugin = definePlugin({
     }
     yield problem(
       `cannot send to ${uplink.url}: ${uplink.error} (${backlog})`,
-      'Make sure that the central collector is running, and check the uplink and uplink-token-file settings. Events are queued until then.',
+      'Make sure that the central monitor is running, and check the uplink and uplink-token-file settings. Events are queued until then.',
     );
   },
 });

@@ -88,7 +88,7 @@ export class RemoteDecisions {
         if (isRejected && !wasRejected) {
           host.log.warn(
             { uplink: url },
-            'the central collector rejects the WebSocket for answers. Check the token, and that its proxy passes WebSockets on',
+            'the central monitor rejects the WebSocket for answers. Check the token, and that its proxy passes WebSockets on',
           );
         }
         wasRejected = isRejected;
@@ -135,7 +135,7 @@ export class RemoteDecisions {
     } catch (error) {
       this.#host.log.warn(
         { err: error },
-        'a decision from the central collector did not reach its agent',
+        'a decision from the central monitor did not reach its agent',
       );
     }
   }

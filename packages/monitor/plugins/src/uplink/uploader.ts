@@ -128,7 +128,7 @@ export class UplinkUploader {
     if (offset >= this.#ackedOffset) return this.#ackedOffset;
     log.warn(
       { uplink: settings.url, events: this.#ackedOffset - offset },
-      'the central collector lacks Events that it had acknowledged, so the uplink sends them again',
+      'the central monitor lacks Events that it had acknowledged, so the uplink sends them again',
     );
     if (offset === 0) await this.#saveSkippedCount(0);
     await this.#saveOffset(offset);
@@ -184,7 +184,7 @@ export class UplinkUploader {
 
     this.#deps.log.warn(
       { id: wire.event.id, reason: error.message },
-      'the central collector rejects an Event, so the uplink sends it with less content',
+      'the central monitor rejects an Event, so the uplink sends it with less content',
     );
     await this.#send([{ ...rejected, wire }], through);
   }
@@ -198,7 +198,7 @@ export class UplinkUploader {
     if (this.#skippedCount === 0) {
       this.#deps.log.warn(
         { uplink: this.#deps.settings.url },
-        'the central collector leaves out sessions that belong to another token. Its owner can move them with: aep access move',
+        'the central monitor leaves out sessions that belong to another token. Its owner can move them with: aep access move',
       );
     }
     await this.#saveSkippedCount(this.#skippedCount + events);

@@ -45,7 +45,7 @@ it('tells why a decision was refused, but keeps the text of other errors private
 
   expect(JSON.stringify(createFailureMessage(refusal))).toContain('It has ended.');
   const failure = JSON.stringify(createFailureMessage(new Error('/home/ada/secret')));
-  expect(failure).toContain('The collector ran into an error');
+  expect(failure).toContain('The monitor ran into an error');
   expect(failure).not.toContain('secret');
 });
 

@@ -45,7 +45,7 @@ ExecStart=/usr/bin/env ${quote(node)} ${quote(main)} monitor
 ${environment.join('\n')}
 SyslogIdentifier=aepkit
 Restart=on-failure
-# Agents that the collector has started outlive it.
+# Agents that the monitor has started outlive it.
 KillMode=process
 RestartSec=${RESTART_S}
 RestartPreventExitStatus=2

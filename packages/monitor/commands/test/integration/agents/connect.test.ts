@@ -164,7 +164,7 @@ describe('aep agents', () => {
     expect(await aep.run(['agents', 'list'])).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(
-        /: 21 hooks\n(?: .*\n)?not connected: .*codex.*\ncollector /,
+        /: 21 hooks\n(?: .*\n)?not connected: .*codex.*\nmonitor /,
       ) as string,
     });
     expect(stdout).toMatch(/^claude-code {2}user {2}.*\.claude\/settings\.json: 21 hooks$/m);

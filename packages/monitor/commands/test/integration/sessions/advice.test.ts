@@ -67,7 +67,7 @@ it.each([[[]], [['--from', 'codex']]])(
 it('a fresh copy of an old transcript is new only once, and search then needs no set-up', async () => {
   await aep('history', 'import', '--from', 'codex');
   expect((await aep('history', 'import', '--from', 'codex', '--dry-run')).stderr).toMatch(
-    /no changes\n.*The collector will add it later/,
+    /no changes\n.*The monitor will add it later/,
   );
   expect((await aep('show', 'copied')).stdout).toMatch(/Turn 1 [^]*No result/);
   expect((await aep('search', 'zebra')).stderr).toBe('No results. Try fewer words.\n');

@@ -29,7 +29,7 @@ export async function listSessions(
     const pageLimit = Math.min(MAX_PAGE_ROWS, limit - sessions.size);
     const page = await client.call('GET /api/sessions', { ...query, before, limit: pageLimit });
     if (!Array.isArray(page.sessions satisfies readonly Session[])) {
-      throw new ApiError('invalid-response', 'the program at this address is not a collector');
+      throw new ApiError('invalid-response', 'the program at this address is not a monitor');
     }
 
     // A session that changes meanwhile can move to a later page.

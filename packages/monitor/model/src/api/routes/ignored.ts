@@ -33,7 +33,7 @@ export type ConnectedPeer = Data<typeof CONNECTED_PEER>;
 
 export const IGNORED_ROUTES = routeTable(
   defineRoute('GET /api/ignored', {
-    summary: 'what this collector recently ignored or rejected, from whom, and why',
+    summary: 'what this monitor recently ignored or rejected, from whom, and why',
     scope: 'observe',
     response: Type.Object({ ignored: Type.Array(IGNORED_TOTAL) }),
   }),

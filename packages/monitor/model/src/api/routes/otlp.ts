@@ -20,7 +20,7 @@ export type OtlpExportState = Data<typeof OTLP_EXPORT_STATE>;
 
 export const OTLP_ROUTES = routeTable(
   defineRoute('GET /api/otlp-export', {
-    summary: 'where this collector exports traces and logs, how many Events are pending, and why',
+    summary: 'where this monitor exports traces and logs, how many Events are pending, and why',
     scope: 'observe',
     response: Type.Object({ signals: Type.Array(OTLP_EXPORT_STATE) }),
   }),

@@ -76,7 +76,7 @@ export const CURSOR = Type.String({
 });
 
 export const ZONE = string(
-  "time zone for day boundaries, such as `Europe/Berlin`; defaults to the collector's",
+  "time zone for day boundaries, such as `Europe/Berlin`; defaults to the monitor's",
 );
 
 export const FINDING_ID = Type.String({

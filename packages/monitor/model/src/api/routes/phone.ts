@@ -9,13 +9,13 @@ const TAILSCALE = Type.Object({ installed: Type.Boolean(), url: CONTENT });
 
 export const PHONE_ROUTES = routeTable(
   defineRoute('GET /api/tailscale', {
-    summary: 'whether Tailscale is installed, and the `url` at which it serves this collector',
+    summary: 'whether Tailscale is installed, and the `url` at which it serves this monitor',
     scope: 'owner',
     response: TAILSCALE,
   }),
 
   defineRoute('PUT /api/tailscale', {
-    summary: 'serves this collector in your tailnet, and adds that address to `public-url`',
+    summary: 'serves this monitor in your tailnet, and adds that address to `public-url`',
     scope: 'owner',
     response: TAILSCALE,
   }),

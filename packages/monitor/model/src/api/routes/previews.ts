@@ -30,7 +30,7 @@ export const PREVIEW_ROUTES = routeTable(
   defineRoute('GET /api/preview', {
     summary:
       'a request that waits for your answer, unredacted and with the whole input of its call. ' +
-      'Null if it does not wait at this collector, or the capture level has no text',
+      'Null if it does not wait at this monitor, or the capture level has no text',
     scope: 'control',
     parameters: {
       session: string('id of the session, as in its Events'),

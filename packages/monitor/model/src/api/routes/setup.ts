@@ -137,20 +137,20 @@ export const SETUP_ROUTES = routeTable(
 
   defineRoute('GET /api/setup/service', {
     summary:
-      'whether the collector starts when you log in, and the `text` that `PUT` writes to `file`. ' +
-      'Without a `text`, this machine or collector has no way to start at login',
+      'whether the monitor starts when you log in, and the `text` that `PUT` writes to `file`. ' +
+      'Without a `text`, this machine or monitor has no way to start at login',
     scope: 'owner',
     response: Type.Object({ ...SERVICE_SETUP.properties, text: Type.Optional(Type.String()) }),
   }),
 
   defineRoute('PUT /api/setup/service', {
-    summary: 'starts the collector at each login from now on',
+    summary: 'starts the monitor at each login from now on',
     scope: 'owner',
     response: SERVICE_SETUP,
   }),
 
   defineRoute('DELETE /api/setup/service', {
-    summary: 'no longer starts the collector at login. It keeps running',
+    summary: 'no longer starts the monitor at login. It keeps running',
     scope: 'owner',
     response: SERVICE_SETUP,
   }),

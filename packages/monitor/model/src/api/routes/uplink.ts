@@ -21,20 +21,20 @@ export type UplinkState = Data<typeof UPLINK_STATE>;
 
 export const UPLINK_ROUTES = routeTable(
   defineRoute('GET /api/uplink', {
-    summary: 'where this collector sends its history, how many Events are pending, and why',
+    summary: 'where this monitor sends its history, how many Events are pending, and why',
     scope: 'observe',
     parameters: {
       check: Type.Enum(['now'], {
-        description: 'asks the central collector first, instead of reporting the last attempt',
+        description: 'asks the central monitor first, instead of reporting the last attempt',
       }),
     },
     response: Type.Object({ uplink: nullable(UPLINK_STATE) }),
   }),
 
   defineRoute('GET /api/uplinks/{id}', {
-    summary: 'the offset up to which another collector has uploaded its log',
+    summary: 'the offset up to which another monitor has uploaded its log',
     scope: 'emit',
-    parameters: { id: string("the sending collector's id") },
+    parameters: { id: string("the sending monitor's id") },
     response: Type.Object({ offset: NUMBER }),
   }),
 );

@@ -36,10 +36,10 @@ export const API_CALLS = defineService<(listener: CallListener) => void>(
 );
 
 const API_INFO = {
-  title: 'aepkit collector',
+  title: 'aepkit monitor',
   version: VERSION,
   description:
-    'Routes of a collector, which stores what AI coding agents do. ' +
+    'Routes of a monitor, which stores what AI coding agents do. ' +
     'Times are in milliseconds since 1970. Routes may change with each release.',
 };
 

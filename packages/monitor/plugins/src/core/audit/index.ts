@@ -46,7 +46,7 @@ export const auditPlugin = definePlugin({
       ready() {
         if (plugins.length === 0) return;
         const text = `Loaded the plugins ${plugins.join(', ')}`;
-        void record({ outcome: 'done', by: 'the collector', text });
+        void record({ outcome: 'done', by: 'the monitor', text });
       },
       close: () => inOrder(() => Promise.resolve()),
     };

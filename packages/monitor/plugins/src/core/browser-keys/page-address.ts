@@ -17,6 +17,6 @@ export async function pageAddress({
     signal: AbortSignal.timeout(TIMEOUT_MS),
   });
   const { path } = await responseObject(response);
-  if (typeof path !== 'string') throw new Error(`the collector responded with ${response.status}`);
+  if (typeof path !== 'string') throw new Error(`the monitor responded with ${response.status}`);
   return resolveBelow(url, path);
 }

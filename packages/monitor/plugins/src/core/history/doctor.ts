@@ -13,10 +13,10 @@ export async function* checkClock({ collector, remote }: DoctorContext): AsyncGe
 
   const skewMs = Math.abs(page.now - Date.now());
   const aheadMs = Math.max(0, ...page.sessions.map(({ clockAheadMs }) => clockAheadMs));
-  const remedy = 'Turn on automatic time on each machine that runs agents or the collector.';
+  const remedy = 'Turn on automatic time on each machine that runs agents or the monitor.';
   if (skewMs > MAX_CLOCK_SKEW_MS) {
-    yield warning(`this machine and the collector differ by ${formatDuration(skewMs)}`, remedy);
+    yield warning(`this machine and the monitor differ by ${formatDuration(skewMs)}`, remedy);
   } else if (aheadMs > MAX_CLOCK_SKEW_MS) {
     yield warning(`an Event was timestamped ${formatDuration(aheadMs)} in the future`, remedy);
-  } else yield ok('the clock agrees with the collector and the latest Events');
+  } else yield ok('the clock agrees with the monitor and the latest Events');
 }

@@ -105,7 +105,7 @@ export function importRoutes(
 
   api(ROUTES['GET /api/uplinks/{id}'], async ({ id }, caller) => {
     if (id === host.id) {
-      throw invalidParameter('the uplink points at its own collector. Check the uplink setting');
+      throw invalidParameter('the uplink points at its own monitor. Check the uplink setting');
     }
     const offset = await history.checkpoint(checkpointName(id, caller));
     return { offset: offset ?? 0 };

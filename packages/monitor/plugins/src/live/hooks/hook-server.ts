@@ -120,7 +120,7 @@ export class HookServer {
     const challenge = c.req.header(PROOF_HEADER) ?? '';
     const proof = this.#proofs.respond(challenge, c.req.header('host') ?? '', socketOf(c));
     if (proof === undefined) {
-      const advice = `${PROOF_HEADER} must prove that the sender knows one of this collector's secrets, and name its port. List other ports in public-url`;
+      const advice = `${PROOF_HEADER} must prove that the sender knows one of this monitor's secrets, and name its port. List other ports in public-url`;
       throw new RouteError(403, 'not-proven', advice);
     }
     const headers = { [PROOF_HEADER]: proof, 'cache-control': 'no-store' };

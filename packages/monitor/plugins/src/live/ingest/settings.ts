@@ -7,7 +7,7 @@ import type { PluginValues } from '@aepkit/plugin';
 
 export const hookSettings = {
   spool: folder(() => spoolFolder() ?? 'off', {
-    help: 'Folder where hooks that use `AEP_URL` queue their calls while the collector is down, or `off` to ignore it. All other hooks use the data folder.',
+    help: 'Folder where hooks that use `AEP_URL` queue their calls while the monitor is down, or `off` to ignore it. All other hooks use the data folder.',
   }),
   capture: choice({
     values: ['default', 'none', 'metadata', 'redacted', 'full'],
@@ -25,7 +25,7 @@ export const hookSettings = {
     default: false,
     live: true,
     editable: true,
-    help: "Whether your agents' hooks start the collector in the background when it isn't running. They never do in CI.",
+    help: "Whether your agents' hooks start the monitor in the background when it isn't running. They never do in CI.",
   }),
   hold: list({
     defaultText: '3600',

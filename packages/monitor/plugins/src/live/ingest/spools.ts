@@ -118,7 +118,7 @@ export class HookSpools {
   #reportDropped(spool: string, dropped: number): void {
     if (dropped === 0) return;
     const { log, onLost } = this.#deps;
-    onLost(dropped, 'the disk was full, or too many calls waited for the collector');
+    onLost(dropped, 'the disk was full, or too many calls waited for the monitor');
     log.warn({ spool, dropped }, 'dropped hook calls because the spool or its disk was full');
   }
 

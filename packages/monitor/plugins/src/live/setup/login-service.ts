@@ -22,7 +22,7 @@ export const loginServicePlugin = definePlugin({
     async function install(): Promise<void> {
       if (installation === undefined) {
         const detail =
-          'the service cannot start a collector with --data or --config. Move your settings to the default settings file';
+          'the service cannot start a monitor with --data or --config. Move your settings to the default settings file';
         throw new RouteError(409, 'no-service', detail);
       }
       await service.install(installation, await agentFolderVariables());

@@ -37,7 +37,7 @@ export async function* checkArrival(
     );
   } else if (state.lastProbe !== probe) {
     yield problem(
-      `a test call through ${title}'s hooks didn't reach the collector`,
+      `a test call through ${title}'s hooks didn't reach the monitor`,
       `Run: aep agents connect ${agent}. If that doesn't help, check the AEP_URL and AEP_DATA variables.`,
     );
     return;

@@ -20,9 +20,9 @@ export async function* checkCalls(dataPath = dataFolder()): AsyncGenerator<Findi
   for (const { target, path } of await findSpools(dataPath)) {
     const { lines, dropped } = await readSpoolStats(path);
     const remedy =
-      target === 'collector'
-        ? "They'll be delivered once the collector is running."
-        : `Start the collector for ${target}, and run: aep monitor flush --url URL. If that collector no longer exists, delete ${path}.`;
+      target === 'monitor'
+        ? "They'll be delivered once the monitor is running."
+        : `Start the monitor for ${target}, and run: aep monitor flush --url URL. If that monitor no longer exists, delete ${path}.`;
     if (lines > 0) yield warning(`${path} has ${formatCount(lines, 'queued call')}`, remedy);
     if (dropped > 0) {
       const calls = formatCount(dropped, 'hook call');
