@@ -1,29 +1,37 @@
-// With a store, `aep collector` is the kit's collector.
+// `aep collector` is the kit's collector, and neither it nor the monitor passes for the other.
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 
+import { hasCollectorEvents } from '@aepkit/history/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
 import { writeFiles } from '@aepkit/testkit/commands';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 
-import { aepIn, DATA, SETTINGS, startCollector } from './support.js';
+import { type Aep, aepIn, DATA, SETTINGS } from './support.js';
+
+async function startServer(user: Aep, name: string, env?: Record<string, string>) {
+  const process = user.start([name, '--port', '0', '--log-level', 'warn'], env);
+  const [, url = '', port = ''] = await process.output(/ready at ([^,]+:(\d+)),/);
+  return { url, port, process };
+}
 
 const home = await tempDir();
 const aep = aepIn(home.path);
-await writeFiles(home, { [SETTINGS]: 'autostart = true' });
-const collector = await startCollector(aep, ['--store', home.file('events')]);
+await writeFiles(home, { [SETTINGS]: 'autostart = true\nlocal-read = "off"' });
+const collector = await startServer(aep, 'collector', { AEP_CAPTURE: 'full' });
 afterAll(async () => {
   await collector.process.stop();
   await home.remove();
 });
 
-describe('aep collector --store', () => {
-  it('says where Events go, that it has no page, and which settings it ignores', () => {
+describe('aep collector', () => {
+  it("says where Events go, and that it doesn't read the monitor's settings", async () => {
     expect(collector.process.stderr().split('\n')).toEqual([
-      `aep: warning: ignoring the monitor's settings in ${home.file(SETTINGS)}: autostart`,
-      expect.stringContaining(`newest 512 MB of Events in ${home.file('events')}, with no page`),
+      expect.stringContaining(`warning: ${home.file(SETTINGS)} sets local-read, but`),
+      `collector ready at ${collector.url}, keeping the newest 512 MB of Events in ${home.file(DATA, 'events')}`,
       '',
     ]);
+    expect((await fetch(`${collector.url}/stream?live=0`)).status).toBe(200);
   });
 
   it("writes none of the monitor's files", async () => {
@@ -53,14 +61,32 @@ describe('aep collector --store', () => {
       'agents list',
     ],
     ...['history export', 'history prune', 'history backup file', 'history repair'],
-    ...['setup', 'doctor', 'collector start', 'collector flush', 'collector autostart on'],
+    ...['setup', 'monitor start', 'monitor stop', 'monitor flush', 'monitor autostart on'],
   ])('makes aep %s say that it needs the monitor', async (line) => {
     const { code, stdout, stderr } = await aep.call(line.split(' '));
     expect([code, stdout + stderr]).toEqual([
       1,
-      expect.stringMatching(/(takes|without) the monitor/),
+      expect.stringMatching(/takes the monitor|a collector is using/),
     ]);
   });
+
+  it.each([
+    ['open', 1],
+    ['sessions', 1],
+    ['doctor', 0],
+  ])('makes aep %s say how to see its Events, and exit with %i', async (name, exitCode) => {
+    const { code, stdout, stderr } = await aep.call([name]);
+    expect(stdout + stderr).toMatch(new RegExp(`run: aep monitor .* --upstream ${collector.url}`));
+    expect(code).toBe(exitCode);
+  });
+
+  it.each(['start', 'stop --data here', 'status', 'autostart on', 'flush'])(
+    'leaves %s to the monitor',
+    async (words) => {
+      const { code, stderr } = await aep.call(['collector', ...words.split(' ')]);
+      expect([code, stderr]).toEqual([2, expect.stringContaining(`run: aep monitor ${words}\n`)]);
+    },
+  );
 
   it('has tokens to list, but no browsers', async () => {
     const { code, stderr } = await aep.call(['access', 'list']);
@@ -68,47 +94,64 @@ describe('aep collector --store', () => {
   });
 
   it("isn't taken for a running or outdated monitor", async () => {
-    const { code, stderr } = await aep.run(['collector', '--port', collector.port]);
-    expect([code, stderr]).toEqual([1, expect.stringContaining('without the monitor is using')]);
+    const { code, stderr } = await aep.run(['monitor', '--port', collector.port]);
+    expect([code, stderr]).toEqual([1, expect.stringContaining('a collector is using')]);
     expect((await fetch(`${collector.url}/healthz`)).status).toBe(200);
   });
 });
 
-it('commands find a plain collector after a monitor has crashed, until the next one starts', async () => {
+it("on one data folder, each server keeps its own Events and points to the other's", async () => {
   await using other = await tempDir();
   const user = aepIn(other.path);
-  async function start(...args: string[]) {
-    const server = await startCollector(user, args);
+  async function start(name: string) {
+    const server = await startServer(user, name);
     onTestFinished(async () => void (await server.process.stop('SIGKILL')));
     return server;
   }
-  const status = async () => (await user.call(['collector', 'status'])).stderr;
+  const status = async () => (await user.call(['monitor', 'status'])).stderr;
+  const emit = (session: string) =>
+    user.call(['emit', '--type', 'progress.status', '--session', session]);
+  async function readSessions(url: string) {
+    const response = await fetch(`${url}/stream?from=all&live=0`);
+    return (await response.text()).match(/(?<="session":")\w+/g);
+  }
 
-  await (await start()).process.stop('SIGKILL');
-  const plain = await start('--store', other.file('events'));
-  expect(await status()).toContain(`running at ${plain.url}, without the monitor`);
-  const monitor = await start();
+  const crashed = await start('monitor');
+  expect(crashed.process.stderr()).toMatch(/^monitor ready at/);
+  await emit('watched');
+  await crashed.process.stop('SIGKILL');
+
+  const plain = await start('collector');
+  expect(plain.process.stderr()).toContain('run: aep monitor --data');
+  expect(await status()).toMatch(new RegExp(`isn't running: a collector .* at ${plain.url}`));
+  expect(hasCollectorEvents(other.file(DATA))).toBe(false);
+  await emit('collected');
+
+  const monitor = await start('monitor');
+  expect(monitor.process.stderr()).toContain('run: aep collector --data');
   expect(await status()).toContain(`running at ${monitor.url}\n`);
-  expect((await fetch(`${plain.url}/healthz`)).status).toBe(200);
+  expect(await readSessions(monitor.url)).toEqual(['watched']);
+  expect(await readSessions(plain.url)).toEqual(['collected']);
   await Promise.all([plain, monitor].map(({ process }) => process.stop()));
 });
 
 const STORE = 'store = "events"';
 
 it.concurrent.for<[line: string, error: RegExp, env?: Record<string, string>, file?: string]>([
-  ['--store events', /--store must be unset.*no page, run: aep collector --store/],
+  ['--store events', /--store must be unset.*run: aep collector --store/],
   ['', /AEP_STORE must be unset/, { AEP_STORE: 'events' }],
   ['', /store in .*config\.toml:1 must be unset/, {}, STORE],
   ['setup', /store in .* must be unset/, {}, STORE],
-  ['collector --store-days 3', /--store-days must be unset/],
-  ['collector --store events --capture full', /--capture must be unset.*of the monitor/],
-  ['collector --store events', /AEP_HOLD must be unset.*of the monitor/, { AEP_HOLD: '1' }],
+  ['monitor --store-days 3', /--store-days must be unset/],
+  ['collector --capture full', /--capture must be unset.*run: aep monitor/],
+  ['collector --open', /no page.*run: aep monitor --open/],
   [
     'collector',
-    /autostart in .*:2 must be unset.*of the monitor/,
-    {},
-    `${STORE}\nautostart = true`,
+    /autostart in .*:1 must be unset.*run: aep monitor/,
+    { AEP_CONFIG: SETTINGS },
+    'autostart = true',
   ],
+  ['collector', /sets store, but .* --config/, {}, STORE],
   ['relay --store events', /--store must be unset.*aep collector/],
   ['relay', /AEP_STORE must be unset.*aep collector/, { AEP_STORE: 'events' }],
 ])('aep %s is refused with %s, and creates nothing', async ([line, error, env, file]) => {
@@ -120,13 +163,13 @@ it.concurrent.for<[line: string, error: RegExp, env?: Record<string, string>, fi
   expect(await readdir(other.path)).toEqual([SETTINGS.split(/[\\/]/)[0]]);
 });
 
-it("an agent's plain collector gets neither the user's data folder nor their settings", async () => {
+it("an agent's collector gets neither the user's data folder nor their settings", async () => {
   await using other = await tempDir();
   await writeFiles(other, { [SETTINGS]: 'local-read = "off"', 'shop/.git/HEAD': '' });
   const args = ['collector', '--store', 'events'];
   const scratch = aepIn(other.path).start(args, { CLAUDECODE: '1' }, other.file('shop'));
   onTestFinished(async () => void (await scratch.stop()));
-  const [, url, place] = await scratch.output(/ready at ([^,]+), .* in ([^,]+),[^]*To stop it/);
+  const [, url, place] = await scratch.output(/ready at ([^,]+), .* in (.+)[^]*To stop it/);
   expect((await fetch(`${url}/stream?live=0`)).status).toBe(200);
   expect(place).toContain('scratch');
   expect(existsSync(other.file('shop/events/owner-token'))).toBe(true);
@@ -134,14 +177,14 @@ it("an agent's plain collector gets neither the user's data folder nor their set
   await scratch.stop();
 });
 
-it.each(['--data aep --store aep/events', '--store events --data events/aep'])(
+it.each(['--data aep', '--data aep --store aep/events', '--store events --data events/aep'])(
   'an agent can keep one folder inside the other: %s',
   async (flags) => {
     await using other = await tempDir();
     await writeFiles(other, { 'shop/.git/HEAD': '' });
     const args = ['collector', ...flags.split(' ')];
     const scratch = aepIn(other.path).start(args, { CLAUDECODE: '1' }, other.file('shop'));
-    const [, place] = await scratch.output(/ready at .* in ([^,]+),/).finally(() => scratch.stop());
+    const [, place] = await scratch.output(/ready at .* in (.+)\n/).finally(() => scratch.stop());
     expect(place).toContain('scratch');
   },
 );

@@ -60,7 +60,7 @@ it(
         env: { HOME: home, PATH: '/usr/bin:/bin' },
       });
     try {
-      await terminal.output(/aepkit is running/).catch((error: unknown) => {
+      await terminal.output(/monitor is running/).catch((error: unknown) => {
         skip(NETWORK_CODES.test(terminal.stdout()), 'the npm registry did not answer');
         throw error;
       });

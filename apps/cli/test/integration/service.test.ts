@@ -68,9 +68,12 @@ it(
         stdout: expect.stringContaining('The service is running') as string,
         stderr: expect.stringContaining("won't inherit AEP_TOKEN") as string,
       });
-      expect(
-        await readFile(home.file('.config/systemd/user/aepkit.service'), 'utf8'),
-      ).not.toContain('ssss');
+      const unitFile = '.config/systemd/user/aepkit.service';
+      const unit = await readFile(home.file(unitFile), 'utf8');
+      expect(unit).not.toContain('ssss');
+      // The service as it was written before `aep monitor`.
+      expect(unit).toContain('" monitor\n');
+      await writeFiles(home, { [unitFile]: unit.replace('" monitor\n', '" collector\n') });
 
       // The collector seems to have started before the last build.
       const old = await findCollector(data);

@@ -26,6 +26,9 @@ export const SETTINGS = relative(ANY_USER.home, settingsFile(ANY_USER));
 const main = resolve('/usr/lib/node_modules/@aepkit/cli/bin/aep.js');
 const hookCommand = createRequire(import.meta.url).resolve('@aepkit/agents/hook-client/run-hook');
 
+const refuseToRun = () =>
+  Promise.reject(new Error('it takes over the process: test it in apps/cli'));
+
 const APP: App = {
   version: '1.2.3',
   main,
@@ -35,8 +38,8 @@ const APP: App = {
       collector: { ...COLLECTOR, sources },
       monitor: { ...defineProgram({ sources, hookCommand, main }), sources },
       relay: { ...RELAY, sources },
-      runCollector: () =>
-        Promise.reject(new Error('it takes over the process: test it in apps/cli')),
+      runCollector: refuseToRun,
+      runMonitor: refuseToRun,
     }),
   renderSessionHtml,
   findPageFolder: () => Promise.resolve(consoleFolder()),

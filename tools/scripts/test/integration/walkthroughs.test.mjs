@@ -27,7 +27,7 @@ function findSteps(page) {
   const [, ...steps] = codeBlocks(page, 'console').join('').split(/^\$ /m);
   return steps.map((step) => {
     const [command, ...output] = step.trimEnd().split('\n');
-    return { command, output: output.join('\n') };
+    return { command: command.replace(/ {2}# .*/, ''), output: output.join('\n') };
   });
 }
 
@@ -75,7 +75,7 @@ async function follow(steps, { folder, variables }) {
       exports.push(withPorts(command));
     } else if (command.endsWith(' &')) {
       const port = PORT.exec(command)?.[0];
-      const server = run(command.slice(0, -2).replace(PORT, '0'));
+      const server = run(withPorts(command.slice(0, -2).replace(PORT, '0')));
       onTestFinished(() => server.stop());
       // Log lines are JSON, and the page leaves them out.
       const [greeting] = await server.output(/^[^{\n].*(?=\n)/m);
@@ -90,6 +90,7 @@ async function follow(steps, { folder, variables }) {
       expect(code, command).toBe(0);
     }
   }
+  return ports;
 }
 
 it.each(READERS)(
@@ -111,6 +112,25 @@ it.each(READERS)(
     });
   },
 );
+
+it("the collector's README puts its stored and new Events on a page", async () => {
+  const blocks = codeBlocks(await readPage('apps/collector/README.md'), 'sh');
+  const [collector, monitor] = blocks.find((block) => block.includes('--upstream')).split('\n');
+  const emit = 'aep emit --url http://127.0.0.1:8787';
+  const steps = [
+    { command: collector, output: 'collector ready at …' },
+    { command: `${emit} events.jsonl`, output: '3 accepted' },
+    { command: `${monitor} &`, output: 'monitor ready at …' },
+    { command: `${emit} --type progress.status --session later`, output: '1 accepted' },
+  ];
+  const ports = await follow(steps, await createWorkspace());
+
+  async function listSessions() {
+    const response = await fetch(`http://127.0.0.1:${ports.get('9000')}/api/sessions`);
+    return (await response.json()).sessions.map(({ session }) => session).sort();
+  }
+  await expect.poll(listSessions).toEqual(['later', 's1']);
+});
 
 it('the list of packages shows a program, and what it prints', async () => {
   const page = await readPage('docs/kit/packages.md');

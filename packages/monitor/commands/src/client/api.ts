@@ -7,6 +7,7 @@ import {
   type Endpoint,
   EXIT,
 } from '@aepkit/commands';
+import { describeWatching } from '@aepkit/history/storage/running-collector';
 import type { Routes } from '@aepkit/model/api';
 import { ApiError, type Client, createClient, toApiError } from '@aepkit/model/api/client';
 import { type BufferedResponse, nodeFetch } from '@aepkit/model/api/node';
@@ -15,8 +16,7 @@ import { bearer } from '@aepkit/utils/http';
 import type { MonitorContext } from '../context.js';
 
 /** Follows what a server turned out to lack. */
-export const NEEDS_MONITOR =
-  "That takes the monitor and its plugins, which a relay or a collector with a store doesn't have";
+export const NEEDS_MONITOR = 'That takes the monitor, rather than a relay or a collector';
 
 export interface ConnectOptions {
   /** What the error says about an endpoint that lacks the route, such as `has no search`. */
@@ -83,7 +83,7 @@ function describeFailure(
   }
   // If the route exists, its 404 names what's unknown, such as `unknown-sender`.
   if (status === 404 && missing !== undefined && !code.startsWith('unknown-')) {
-    return `${origin} ${missing}. ${NEEDS_MONITOR}`;
+    return `${origin} ${missing}. ${NEEDS_MONITOR}. ${describeWatching(origin)}`;
   }
   return describeResponse(origin, status, body);
 }

@@ -3,7 +3,7 @@ import { createServerCommand } from '@aepkit/commands/server';
 import { Option } from '@commander-js/extra-typings';
 
 import type { MonitorContext, Servers } from '../context.js';
-import { rejectMonitorSettings } from './wrong-server.js';
+import { checkUnreadSettings, rejectMonitorSettings } from './wrong-server.js';
 
 const COMMON_FLAGS = {
   data: ['folder', 'Folder for the tokens and, by default, the Events'],
@@ -20,6 +20,7 @@ export function collectorCommand(context: MonitorContext, servers: Servers) {
         throw new UsageError('a collector has no page. For one, run: aep monitor --open');
       }
       rejectMonitorSettings(servers, sources);
+      checkUnreadSettings(context, servers.collector, sources);
       return await servers.runCollector(sources);
     },
   )
@@ -27,7 +28,7 @@ export function collectorCommand(context: MonitorContext, servers: Servers) {
       'Run a collector. It stores Events in files or a database, and streams them to consumers. Ctrl-C or SIGTERM stops it.',
     )
     .addOption(new Option('--open').hideHelp())
-    .addHelpText('after', 'To see its Events on a page, use --upstream: aep monitor --help')
+    .addHelpText('after', 'For a page, point aep monitor at it with --upstream.')
     .addHelpText('after', 'Example: aep collector --port 9000 --data ./aep');
   return command;
 }

@@ -1,10 +1,10 @@
 // The collector and the monitor are easy to mix up, so each refuses what's meant for the other.
 import { CliError, UsageError } from '@aepkit/commands';
 import type { Server } from '@aepkit/commands/server';
-import { type Settings, type SettingSources, string } from '@aepkit/config';
+import { endpointSettings, type Settings, type SettingSources, string } from '@aepkit/config';
 import { configPath, loadSomeSettings, lockSetting } from '@aepkit/config/internal';
 import { describePlainCollector, findCollector } from '@aepkit/history/storage/running-collector';
-import { ignoreErrors, quoteWord } from '@aepkit/utils';
+import { ignoreErrors } from '@aepkit/utils';
 
 import type { MonitorContext, Servers } from '../context.js';
 
@@ -26,7 +26,6 @@ export function rejectCollectorSettings(
  * Variables are exempt, since people export some of the monitor's for their hooks.
  *
  * @throws {@link ConfigError} if a flag or the file sets something that only the monitor has
- * @throws {@link UsageError} if a store in the monitor's settings file would be ignored
  */
 export function rejectMonitorSettings(
   { monitor, collector }: Servers,
@@ -35,15 +34,30 @@ export function rejectMonitorSettings(
   const config = configPath(sources);
   const reason = 'only the monitor has this setting. Remove it, or run: aep monitor';
   reject(onlyIn(monitor, collector), { ...sources, config, env: {} }, reason);
+}
 
-  const { userConfig } = monitor.sources;
-  if (config !== undefined || userConfig === undefined) return;
+/**
+ * Warns about settings in the monitor's file that a collector has too, since it won't read them.
+ *
+ * @throws {@link UsageError} if one is the store, because Events would go somewhere else
+ */
+export function checkUnreadSettings(
+  context: MonitorContext,
+  collector: Server,
+  sources: SettingSources,
+): void {
+  if (configPath(sources) !== undefined) return;
+  const file = context.settingsFile;
+  const settings = { ...endpointSettings, ...Object.fromEntries(listSettings(collector)) };
   // A mistake in the monitor's file is no reason to stop a collector.
-  const stray = ignoreErrors(() => loadSomeSettings(STORE, { ...sources, userConfig }));
-  if (stray?.origins.store !== 'file') return;
-  throw new UsageError(
-    `${userConfig} sets a store, but a collector only reads a file that you name. Remove that line, or run: aep collector --config ${quoteWord(userConfig)}`,
+  const loaded = ignoreErrors(() =>
+    loadSomeSettings<Settings>(settings, { ...sources, config: file }),
   );
+  const unread = Object.keys(settings).filter((key) => loaded?.origins[key] === 'file');
+  if (unread.length === 0) return;
+  const problem = `${file} sets ${unread.join(', ')}, but a collector only reads a file that you name with --config`;
+  if (unread.includes('store')) throw new UsageError(problem);
+  context.say(`aep: warning: ${problem}`);
 }
 
 /** Throws if the user's settings are a collector's, or one is running on their data folder. */
@@ -54,11 +68,13 @@ export async function requireMonitor(context: MonitorContext): Promise<void> {
   if (running?.isPlain === true) throw new CliError(describePlainCollector(running, data));
 }
 
+function listSettings({ store, plugins }: Server) {
+  return [store, ...plugins].flatMap(({ settings = {} }) => Object.entries(settings));
+}
+
 function onlyIn(server: Server, other: Server): Settings {
-  const list = ({ store, plugins }: Server) =>
-    [store, ...plugins].flatMap(({ settings = {} }) => Object.entries(settings));
-  const shared = list(other).map(([key]) => key);
-  return Object.fromEntries(list(server).filter(([key]) => !shared.includes(key)));
+  const shared = listSettings(other).map(([key]) => key);
+  return Object.fromEntries(listSettings(server).filter(([key]) => !shared.includes(key)));
 }
 
 function reject(settings: Settings, sources: SettingSources, reason: string): void {

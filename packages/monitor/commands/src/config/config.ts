@@ -52,7 +52,7 @@ export function configCommand(context: MonitorContext) {
     .command('check')
     .description('Show the effective settings and where each comes from, or report invalid ones.')
     .addArgument(
-      new Argument('[program]', 'Whose settings to check')
+      new Argument('[program]', 'The server whose settings to check')
         .choices(['relay', 'collector', 'monitor'])
         .default('monitor'),
     )

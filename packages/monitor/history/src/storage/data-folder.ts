@@ -1,15 +1,29 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
 import { pluginStateFolder } from '@aepkit/plugin/internal/state-files';
+import { ignoreErrors } from '@aepkit/utils';
 
 export { ownerTokenFile } from '@aepkit/access/internal/owner-token';
 
 /** The plugin state that tracks which transcripts have been imported. */
 export const IMPORTS_STATE = 'transcripts';
+/** A collector writes a line of its own even if it never gets an Event. */
+const MAX_BOOKKEEPING_BYTES = 65_536;
 
 export function historyFile(folder: string): string {
   return join(folder, 'history.sqlite');
+}
+
+/** Returns whether a collector has stored a session here, as it does without a `store`. */
+export function hasCollectorEvents(folder: string): boolean {
+  const store = join(folder, 'events');
+  function hasEvents(name: string): boolean {
+    if (!name.endsWith('.jsonl')) return false;
+    const file = join(store, name);
+    return statSync(file).size > MAX_BOOKKEEPING_BYTES || readFileSync(file).includes('"session"');
+  }
+  return ignoreErrors(() => readdirSync(store).some(hasEvents)) ?? false;
 }
 
 /** The default for the `token-file` setting. */

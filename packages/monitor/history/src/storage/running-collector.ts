@@ -68,8 +68,13 @@ export async function findCollector(
 }
 
 /** Explains why the monitor can't start on a data folder that a plain collector is using. */
-export function describePlainCollector({ url }: RunningCollector, data: string): string {
-  return `a collector without the monitor is using ${data}, at ${url}. Give it its own --data and --port, or stop it: aep monitor stop`;
+export function describePlainCollector({ url, pid }: RunningCollector, data: string): string {
+  return `a collector is using ${data}, at ${url}. The monitor can take its place once you stop process ${pid}. ${describeWatching(url)}`;
+}
+
+/** Explains how to watch a relay or collector, which may have the default port and folder. */
+export function describeWatching(url: string): string {
+  return `To see its Events on a page, run: aep monitor --port 0 --data ./page --upstream ${url}`;
 }
 
 /** Waits up to 30 seconds for a collector to start, and returns whether it did. */

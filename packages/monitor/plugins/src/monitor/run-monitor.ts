@@ -104,7 +104,7 @@ export async function runMonitor(
       if (open && address !== undefined) void openBrowser(address);
       const url = localUrl(endpoint.url);
       const steps = formatNextSteps({ url, address, aep, isForAgent });
-      return `${isTTY ? '\naepkit is running.\n' : ''}${steps}${describeStop(isTTY && !isForAgent)}\n`;
+      return `${isTTY ? '\nThe aepkit monitor is running.\n' : ''}${steps}${describeStop(isTTY && !isForAgent)}\n`;
     },
   });
 }
