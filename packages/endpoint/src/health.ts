@@ -9,7 +9,7 @@ import type { Watermarks } from './limits.js';
 import { type Router, VERSION } from './router.js';
 
 /** Well below the ten seconds after which Prometheus gives up on a scrape. */
-const STORE_TIMEOUT_MS = 5000;
+export const STORE_TIMEOUT_MS = 5000;
 /** A disk with less room than this can't take an Event of the default maximum size. */
 const FULL_DISK_BYTES = 1_048_576;
 

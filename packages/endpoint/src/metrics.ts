@@ -1,8 +1,10 @@
 import type { Metric } from '@aepkit/plugin';
+import { systemTimers, within } from '@aepkit/utils';
 import type { Histogram } from 'prom-client';
 
 import type { EndpointHub } from './endpoint-hub.js';
-import { findProblem, type HealthSources } from './health.js';
+import { findProblem, type HealthSources, STORE_TIMEOUT_MS } from './health.js';
+import { findStoreStart } from './store-start.js';
 
 const LATENCY_BUCKETS_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5];
 /** Prometheus's syntax for metric and label names. */
@@ -44,11 +46,13 @@ export class Metrics {
     // Each scrape builds fresh metrics, so `inc` sets their value. Only the histogram persists.
     const registry = new Registry();
     registry.registerMetric(this.#latency);
-    for (const metric of this.#metrics) {
-      const { name, help, label } = metric;
+    // They're read together, so that the waits for a store that hangs don't add up.
+    const readings = await Promise.allSettled(this.#metrics.map(async (metric) => metric.read()));
+    for (const [index, { name, help, label }] of this.#metrics.entries()) {
+      const reading = readings[index];
+      const value = reading?.status === 'fulfilled' ? reading.value : undefined;
+      if (value === undefined) continue;
       try {
-        const value = await metric.read();
-        if (value === undefined) continue;
         const labelNames = label === undefined ? [] : [label];
         const options = { name, help, labelNames, registers: [] };
         const series = name.endsWith('_total') ? new Counter(options) : new Gauge(options);
@@ -56,7 +60,7 @@ export class Metrics {
         else for (const [key, count] of Object.entries(value)) series.labels(key).inc(count);
         registry.registerMetric(series);
       } catch {
-        // Skip a failing or invalid metric, since that's when the others matter most.
+        // Skip an invalid metric like a failing one, since that's when the others matter most.
       }
     }
     const headers = { 'content-type': registry.contentType, 'cache-control': 'no-store' };
@@ -149,6 +153,11 @@ function resourceMetrics({ watermarks, store }: HealthSources): Metric[] {
   };
   return [
     { name: 'aep_store_bytes', help: 'Size of the history on disk.', read: () => store.bytes?.() },
+    {
+      name: 'aep_store_start_time_seconds',
+      help: 'How far back the store goes, as a Unix time.',
+      read: () => within(systemTimers, STORE_TIMEOUT_MS, findStoreStart(store)),
+    },
     {
       name: 'aep_disk_free_bytes',
       help: 'Free space on the disk that holds the history.',

@@ -49,8 +49,17 @@ export class AdmissionLog<T extends { readonly offset: number }> {
       const chunk = this.#chunks.get(chunkIndex);
       const item = chunk?.items[next % CHUNK_SIZE];
       if (item !== undefined) return item;
-      next = chunk === undefined ? (chunkIndex + 1) * CHUNK_SIZE : next + 1;
+      next = chunk === undefined ? this.#nextChunk(chunkIndex) * CHUNK_SIZE : next + 1;
     }
     return undefined;
+  }
+
+  /** A hole can span billions of evicted Events, so a long one is crossed by listing the chunks. */
+  #nextChunk(after: number): number {
+    for (let index = after + 1; index <= after + this.#chunks.size; index += 1) {
+      if (this.#chunks.has(index)) return index;
+    }
+    for (const index of this.#chunks.keys()) if (index > after) return index;
+    return Infinity;
   }
 }

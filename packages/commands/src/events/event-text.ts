@@ -34,7 +34,7 @@ export function eventLine(event: AepEvent, { withDate = false } = {}): string {
   return parts.join(' ');
 }
 
-function formatTime(time: string, withDate: boolean): string {
+export function formatTime(time: string, withDate: boolean): string {
   const date = new Date(time);
   // An Event can have a leap second, which `Date` rejects.
   if (Number.isNaN(date.getTime())) return escapeText(time);

@@ -160,3 +160,12 @@ it('takes a password and certificates from files, and never prints a secret', as
   }
   expect(JSON.stringify(exits)).not.toMatch(/p@ss|PRIVATE KEY/);
 });
+
+it('says how far back its stream goes', async () => {
+  const collector = await startCollector('--store', (await serve()).url);
+  await collector.send(wire('s', 0, { time: new Date(7000).toISOString() }));
+  await collector.send(wire('s', 1));
+  const headers = { authorization: `Bearer ${TOKEN}` };
+  const metrics = await (await fetch(`${collector.url}/metrics`, { headers })).text();
+  expect(metrics).toContain('\naep_store_start_time_seconds 7\n');
+});
