@@ -5,7 +5,8 @@ import { CodedError, isStatusError } from '@aepkit/utils';
  *
  * - `missing-token`: the request needs a token (401).
  * - `invalid-token`: the `Authorization` header is not a single bearer token, or the token is
- *   unknown or has expired (401).
+ *   unknown (401).
+ * - `expired-token`: the token, or the entry for a key or user, has expired (401).
  * - `query-token-not-allowed`: this route does not accept a token in the URL (401).
  * - `insufficient-scope`: the caller lacks the required scope (403).
  * - `proof-needed`: the token in the `owner-token` file can only emit and observe (403).
@@ -25,6 +26,7 @@ export type AccessStatus = (typeof STATUS)[AccessErrorCode];
 const STATUS = {
   'missing-token': 401,
   'invalid-token': 401,
+  'expired-token': 401,
   'query-token-not-allowed': 401,
   'insufficient-scope': 403,
   'proof-needed': 403,
@@ -47,7 +49,7 @@ export class AccessError extends CodedError<AccessErrorCode> {
   readonly status: AccessStatus;
   /** Value of the `WWW-Authenticate` response header. Set if {@link AccessError.status} is 401. */
   readonly wwwAuthenticate?: string;
-  /** The name of a caller that's known, but lacks a scope. */
+  /** The name of a caller that's known, but lacks a scope or has expired. */
   readonly caller: string | undefined;
 
   constructor(code: AccessErrorCode, message: string, caller?: string) {

@@ -6,6 +6,7 @@ it('AccessError has these codes and statuses', () => {
   const statuses: Record<AccessErrorCode, number> = {
     'missing-token': 401,
     'invalid-token': 401,
+    'expired-token': 401,
     'query-token-not-allowed': 401,
     'insufficient-scope': 403,
     'proof-needed': 403,

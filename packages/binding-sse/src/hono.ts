@@ -46,6 +46,10 @@ export function sseBinding(backend: Backend, options: SseBindingOptions = {}): H
 
     let caller: Caller | undefined;
     try {
+      // A refused page never gets past its preflight, so that's where the reason has to show.
+      if (c.req.method === 'OPTIONS' && c.req.header('origin') !== undefined) {
+        backend.checkOrigin(info);
+      }
       const parameters = readParameters(c.req.raw);
       const queryToken = parameters.get('access_token');
       caller = await backend.admit({ ...info, queryToken }, 'observe');

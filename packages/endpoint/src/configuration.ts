@@ -140,7 +140,9 @@ export async function prepareEndpoint(
   const owner = files.ownerToken === undefined ? undefined : createOwner(files.ownerToken);
   const watermarks = new Watermarks(values, log);
   const tokens = { tokens: parseTokens(text, values.token), areLost: tokenFile?.isLost === true };
-  const access = inTermsOfSettings(() => new EndpointAccess(values, tokens, owner, watermarks));
+  const access = inTermsOfSettings(
+    () => new EndpointAccess(values, tokens, owner, { watermarks, log }),
+  );
 
   for (const plugin of plugins) await checkValues(plugin, configuration.values);
   if (values.data !== undefined) await checkDataFolder(values.data);

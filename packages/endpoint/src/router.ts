@@ -5,14 +5,16 @@ import { honoRequestInfo } from '@aepkit/binding';
 import {
   type Host,
   json,
+  type Log,
   type RouteOptions,
   type RouteRejection,
   type UpgradeHandler,
 } from '@aepkit/plugin';
-import { ignoreErrors } from '@aepkit/utils';
+import { rejectionLogger } from '@aepkit/server/internal/wiring';
+import { defined, ignoreErrors } from '@aepkit/utils';
 import type { Context, Hono } from 'hono';
 
-import { createApp, type ErrorMapper, httpError } from './http-statuses.js';
+import { createApp, type ErrorMapper, httpError, toRouteError } from './http-statuses.js';
 
 /** The kit's version. Its packages are released together. */
 export const VERSION: string = (
@@ -36,14 +38,16 @@ export class Router {
   /** By path. */
   readonly upgrades: Map<string, Upgrade> = new Map<string, Upgrade>();
   readonly #access: Access;
+  readonly #logRejection: ReturnType<typeof rejectionLogger>;
   readonly #mappers: ErrorMapper[] = [];
   readonly #rejectionListeners: ((rejection: RouteRejection) => void)[] = [];
   /** By path and method. */
   readonly #handlers = new Map<string, Map<string, Handler>>();
 
   /** @param onError called with unexpected errors */
-  constructor(access: Access, onError: (error: unknown) => void) {
+  constructor(access: Access, log: Log, onError: (error: unknown) => void) {
     this.#access = access;
+    this.#logRejection = rejectionLogger(log);
     this.app = createApp(this.#mapError, onError);
     this.app.notFound(() =>
       json({ error: 'not-found', detail: 'nothing is served under this path' }, 404),
@@ -58,7 +62,10 @@ export class Router {
         try {
           return await handle(c, this.#admit(c, scope, options));
         } catch (error) {
-          if (error instanceof AccessError) this.#report({ code: error.code, method, path });
+          if (error instanceof AccessError) {
+            this.#report({ code: error.code, method, path });
+            this.#logUnauthorized(c, scope, error);
+          }
           throw error;
         }
       });
@@ -84,6 +91,17 @@ export class Router {
 
   #report(rejection: RouteRejection): void {
     for (const listener of this.#rejectionListeners) ignoreErrors(() => listener(rejection));
+  }
+
+  /**
+   * Senders and scrapers run unattended, as does anything whose token has expired. Other routes
+   * routinely answer 401, to every browser that has yet to sign in.
+   */
+  #logUnauthorized(c: Context, scope: Scope | 'open', error: AccessError): void {
+    const isUnattended = scope === 'emit' || scope === 'metrics' || error.code === 'expired-token';
+    if (error.status !== 401 || !isUnattended) return;
+    const caller = error.caller ?? honoRequestInfo(c).remoteAddress;
+    this.#logRejection('http', { ...toRouteError(error).describe(error), ...defined({ caller }) });
   }
 
   /** Each mapper sees the errors of all routes, so one that throws must not hide the others. */

@@ -28,10 +28,10 @@ function fromHub({ status, code, detail, index, refusal, cause }: HubError): Rou
   return new RouteError(status, kind, detail, { members: defined({ index, code, path }) });
 }
 
-function fromAccess({ status, code, message, wwwAuthenticate }: AccessError): RouteError {
+function fromAccess({ status, code, message, wwwAuthenticate, caller }: AccessError): RouteError {
   if (status === 401) {
     const headers = defined({ 'www-authenticate': wwwAuthenticate });
-    return new RouteError(status, 'unauthorized', message, { headers, members: { code } });
+    return new RouteError(status, 'unauthorized', message, { headers, members: { code }, caller });
   }
-  return new RouteError(status, WIRE_CODES[code] ?? code, message, { members: { code } });
+  return new RouteError(status, WIRE_CODES[code] ?? code, message, { members: { code }, caller });
 }

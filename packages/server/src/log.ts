@@ -64,7 +64,8 @@ export function rejectionLogger(log: Log): NonNullable<BackendOptions['onRejecti
       return;
     }
     // A stranger can pick any address or attribute name, so those don't make a new kind.
-    const key = [binding, status, error, code, principal?.name].join(' ');
+    const token = code === 'expired-token' ? caller : principal?.name;
+    const key = [binding, status, error, code, token].join(' ');
     const now = performance.now();
     const lastWarning = kinds.get(key);
     if (lastWarning !== undefined && now - lastWarning.warnedAt < WARN_INTERVAL_MS) {

@@ -20,20 +20,39 @@ const FAULTS: Readonly<Record<string, string>> = {
     "a page's WebSocket was refused, because upgrades don't reach aep. Add server.on('upgrade', aep.upgrade)",
 };
 
-/** Wraps a backend. Anyone can provoke these faults, so each is logged at most once a minute. */
-export function reportSetupFaults(backend: Backend, log: Log): Backend {
-  const warnedAt = new Map<string, number>();
+/** Logs a refusal's code, if it's a known fault, with the request's `Origin` and `Host`. */
+export type FaultLogger = (code: string, request?: RequestInfo) => void;
 
-  function report(error: unknown, request?: RequestInfo): void {
-    const code = error instanceof RouteError ? ownString(error.members, 'code') : undefined;
-    const message = ownString(FAULTS, code ?? '');
-    if (code === undefined || message === undefined) return;
+/** Anyone can provoke these faults, so each is logged at most once a minute. */
+export function faultLogger(log: Log, faults: Readonly<Record<string, string>>): FaultLogger {
+  const warnedAt = new Map<string, number>();
+  return (code, request) => {
+    const message = ownString(faults, code);
+    if (message === undefined) return;
     const now = performance.now();
     if (now - (warnedAt.get(code) ?? -Infinity) < WARN_INTERVAL_MS) return;
     warnedAt.set(code, now);
     const [origin, host] = ['origin', 'host'].map((name) => quoteHeader(request, name));
     log.warn(defined({ code, origin, host }), message);
+  };
+}
+
+/** Wraps a backend. */
+export function reportSetupFaults(backend: Backend, log: Log): Backend {
+  const logFault = faultLogger(log, FAULTS);
+
+  function report(error: unknown, request?: RequestInfo): void {
+    if (error instanceof RouteError) logFault(ownString(error.members, 'code') ?? '', request);
   }
+
+  const reporting = (check: 'checkOrigin' | 'checkDiscovery') => (request: RequestInfo) => {
+    try {
+      backend[check](request);
+    } catch (error) {
+      report(error, request);
+      throw error;
+    }
+  };
 
   return {
     ...backend,
@@ -43,6 +62,8 @@ export function reportSetupFaults(backend: Backend, log: Log): Backend {
         if ('header' in request) report(error, request);
         throw error;
       }),
+    checkOrigin: reporting('checkOrigin'),
+    checkDiscovery: reporting('checkDiscovery'),
     reject(binding, error, caller) {
       report(error);
       return backend.reject(binding, error, caller);

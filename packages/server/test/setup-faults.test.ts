@@ -59,3 +59,15 @@ it("a caller who isn't logged in is no fault of the setup", async () => {
   await expect(client.roster()).rejects.toMatchObject({ code: 'unauthorized' });
   expect(warnings).toEqual([]);
 });
+
+it.each([
+  ['OPTIONS', '/events'],
+  ['OPTIONS', '/stream'],
+  ['GET', '/events'],
+])('a page that gets no further than %s %s has its origin printed', async (method, path) => {
+  const warnings = watchConsole();
+  await using aep = createServer({ login });
+  const headers = { host: 'aep.example', origin };
+  await aep.fetch(new Request(`https://aep.example${path}`, { method, headers }));
+  expect(warnings).toMatchObject([[{ origin }, expect.stringContaining('allowedOrigins')]]);
+});

@@ -25,6 +25,24 @@ it('a bad message gets a final reply and a warning, and the next one is stored',
 });
 
 describeQuic('weida over QUIC', () => {
+  it('a key that has expired fails in the handshake, and is logged by name', async () => {
+    const { log, messages } = watchLog();
+    const settings = { weida: ['weida://127.0.0.1:0'] };
+    await using endpoint = await startPlugins([weidaPlugin], { settings, log });
+    const identity = createIdentity();
+    const line = `far emit key:${identity.fingerprint} expires=2020-01-01T00:00:00Z\n`;
+    writeFileSync(join(endpoint.data, 'tokens'), line, { mode: 0o600 });
+    await endpoint.reload();
+    const peer = connect(endpoint.host.endpoints('/').weida!, { identity, reconnect: false });
+    onTestFinished(() => peer.close());
+
+    await expect(peer.request('/events', buildWire().json)).rejects.toThrow();
+    expect(messages).toContainEqual([
+      'a request was rejected',
+      expect.objectContaining({ binding: 'weida', code: 'expired-token', caller: 'far' }),
+    ]);
+  });
+
   it('dropped pushes are all counted, and get one warning', async () => {
     const { log, messages } = watchLog();
     const settings = { weida: ['weida://127.0.0.1:0'] };
