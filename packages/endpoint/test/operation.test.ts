@@ -6,7 +6,7 @@ import v8 from 'node:v8';
 import type { Principal } from '@aepkit/access';
 import { memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { buildSession, buildWire, selfSigned, tempDir } from '@aepkit/testkit';
+import { buildSession, buildWire, rawClient, selfSigned, tempDir } from '@aepkit/testkit';
 import { replaceBuiltins } from '@aepkit/testkit/system';
 import { expect, it, vi } from 'vitest';
 
@@ -252,4 +252,16 @@ it('new TLS files count when both have changed, and open connections continue', 
     socket.write('GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n');
     expect(String(await once(socket, 'data'))).toContain('200 OK');
   }
+});
+
+it("idle connections outlast a minute, but don't count as consumers or hold up a shutdown", async () => {
+  await using server = await serve([], { 'max-connections': 1, 'shutdown-ms': 300_000 });
+  const idle = await rawClient(server.port);
+  idle.write('GET /livez HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n');
+  await idle.until(/"ok"/);
+  const streams = [await server.get('/stream'), await server.get('/stream')];
+  expect(streams.map(({ status }) => status)).toEqual([200, 503]);
+
+  await server.close();
+  expect(await idle.closed()).toContain('Keep-Alive: timeout=75');
 });

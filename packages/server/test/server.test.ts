@@ -339,3 +339,8 @@ it.for([
 it('rejects options that it would have to inherit', () => {
   expect(() => createServer(Object.create({ token }) as never)).toThrow(/plain object/);
 });
+
+it("listen keeps idle connections for longer than a load balancer's minute", async () => {
+  const response = await fetch(`${await create().listen(0)}/events`);
+  expect(response.headers.get('keep-alive')).toBe('timeout=75');
+});
