@@ -14,7 +14,7 @@ const TLS_HINTS: readonly (readonly [cause: RegExp, hint: string])[] = [
   [/CERT_HAS_EXPIRED/, 'its certificate has expired. Renew it'],
   [
     /ERR_TLS_CERT_ALTNAME_INVALID/,
-    'its certificate is for another host. Use the name in the certificate',
+    'its certificate is for another host. Pass --url with the name in the certificate, and set AEP_TOKEN',
   ],
 ];
 

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { type OwnerToken, proveOwner, readOwnerToken } from '@aepkit/access/internal/owner-token';
 import { hookFolder } from '@aepkit/agents/folders';
-import { ignoreErrors, ownString } from '@aepkit/utils';
+import { ignoreErrors, own, ownString } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import { bearer, responseObject } from '@aepkit/utils/http';
 import { readProcessStat } from '@aepkit/utils/proc';
@@ -17,6 +17,8 @@ const REQUEST_TIMEOUT_MS = 5000;
 /** How long to wait for a collector to start or stop. */
 const START_STOP_TIMEOUT_MS = 30_000;
 const POLL_INTERVAL_MS = 50;
+/** `live=0` ends the stream without waiting for Events. */
+const TOKEN_CHECK_PATH = '/stream?live=0';
 
 /**
  * Imported only when needed: `@aepkit/endpoint` is slow to load, and even `aep --help` loads this
@@ -85,11 +87,14 @@ export async function waitForCollector(data: string): Promise<boolean> {
 /**
  * Stops a data folder's collector, and returns whether one was running.
  *
- * @throws {@link EndpointError} `data-unusable` if it doesn't exit.
+ * @throws {@link EndpointError} `data-unusable` if it doesn't exit, or may be running out of reach.
  */
 export async function stopCollector(data: string): Promise<boolean> {
   const { pid } = (await findCollector(data)) ?? {};
-  if (pid === undefined) return false;
+  if (pid === undefined) {
+    await confirmStopped(data);
+    return false;
+  }
   // A signal is only the fallback, since Windows has no graceful shutdown by signal.
   if (!(await requestStop(data))) sendSignal(pid, 'SIGTERM');
   // The token file is removed before the history closes, so wait for the process to exit.
@@ -98,6 +103,25 @@ export async function stopCollector(data: string): Promise<boolean> {
   throw new EndpointError(
     'data-unusable',
     `a collector is still using ${data}, and did not exit. Stop it first: ${killCommand(pid)}`,
+  );
+}
+
+/**
+ * Only a refused connection or a 401 proves that a token file is stale. A server that hangs, or
+ * whose certificate is for a host name, fails in other ways. It gets no signal, since nothing
+ * proves that the pid is still its own.
+ */
+async function confirmStopped(data: string): Promise<void> {
+  const file = ownerTokenFile(data);
+  const owner = await readOwnerToken(file);
+  if (owner === undefined) return;
+  if ((await socketState(join(hookFolder(data), 'socket'), data)) === 'abandoned') return;
+  const answer = await fetchStatus(owner, TOKEN_CHECK_PATH);
+  if (answer === 'refused' || answer === 401) return;
+  const { EndpointError } = await loadEndpoint();
+  throw new EndpointError(
+    'data-unusable',
+    `process ${owner.pid} seems to be using ${data}, but can't be reached at ${owner.url}, so nothing was stopped. If it's aepkit, end that process yourself. Otherwise, delete ${file}`,
   );
 }
 
@@ -174,18 +198,23 @@ export async function socketState(
 
 /**
  * Each start creates a new token, so only the collector that wrote the token file accepts this one.
- * `live=0` ends the stream without waiting for Events.
  */
 async function acceptsToken(owner: OwnerToken): Promise<boolean> {
-  const status = await fetchStatus(owner, '/stream?live=0');
-  return status !== undefined && status !== 401;
+  const status = await fetchStatus(owner, TOKEN_CHECK_PATH);
+  return typeof status === 'number' && status !== 401;
 }
 
-async function fetchStatus({ url, token }: OwnerToken, path: string): Promise<number | undefined> {
-  const init = { headers: bearer(token) };
-  const response = await request(new URL(path, url), init).catch(() => undefined);
-  await response?.body?.cancel();
-  return response?.status;
+async function fetchStatus(
+  { url, token }: OwnerToken,
+  path: string,
+): Promise<number | 'refused' | 'failed'> {
+  try {
+    const response = await request(new URL(path, url), { headers: bearer(token) });
+    await response.body?.cancel();
+    return response.status;
+  } catch (error) {
+    return errorCode(own(error, 'cause')) === 'ECONNREFUSED' ? 'refused' : 'failed';
+  }
 }
 
 function request(url: URL, init: RequestInit = {}): Promise<Response> {
