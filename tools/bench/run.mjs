@@ -1,8 +1,8 @@
 // Runs all benchmarks, or those whose name contains an argument, and prints a table at the end.
 //
 //   npm run bench -- [NAME…] [--json FILE] [--smoke] [--list]
-//   npm run bench -- --docs            runs what results.md shows, and rewrites it and the page
-//   npm run bench -- --docs NAME…      repeats only these, and keeps the other saved results
+//   npm run bench -- --docs            runs what the page and results.md show, and rewrites them
+//   npm run bench -- --docs NAME…      repeats only these, and keeps the other results
 //   npm run bench -- --render          rewrites the page from the saved results
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -17,9 +17,10 @@ import { hasNats } from '@aepkit/testkit/nats';
 import { hasPostgres } from '@aepkit/testkit/postgres';
 import { format, resolveConfig } from 'prettier';
 
+import { hasJq, hasOtelcol } from './lib/collectors.mjs';
 import { pickJobs } from './lib/jobs.mjs';
 import { hasNchan } from './lib/relays.mjs';
-import { listBenchmarks, renderChart, renderPage } from './lib/report.mjs';
+import { listBenchmarks, readComparisons, renderChart, renderPage } from './lib/report.mjs';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const PAGE = join(ROOT, 'docs/reference/performance.md');
@@ -151,31 +152,45 @@ function printSummary(rows) {
 }
 
 function findDocumented(benchmarks) {
-  return listBenchmarks(readFileSync(DETAILS, 'utf8')).map((wanted) => {
+  const pages = [DETAILS, PAGE].map((file) => readFileSync(file, 'utf8'));
+  return listBenchmarks(pages.join('')).map((wanted) => {
     const found = benchmarks.find(({ name }) => name === wanted);
-    if (found === undefined) throw new Error(`${DETAILS} names an unknown benchmark: ${wanted}`);
+    if (found === undefined) throw new Error(`a page names an unknown benchmark: ${wanted}`);
     return found;
   });
 }
 
 /** Returns how to get what's missing. Without it, the page would silently lose rows. */
-function listMissingPeers() {
+function listMissingPeers(benchmarks) {
   const has = (path) => existsSync(join(ROOT, path));
-  const steps = {
-    'npm --prefix tools/bench/peers install': has('tools/bench/peers/node_modules/better-sse'),
-    'npm --prefix packages/weida/bench/peers install': has(
-      'packages/weida/bench/peers/node_modules',
-    ),
-    'npm run build:quic': has('packages/quic/wasm/quinn.wasm'),
-    'install cargo': spawnSync('cargo', ['--version']).status === 0,
-    'install nats-server': hasNats,
-    'install PostgreSQL': hasPostgres,
-    'install nginx and libnginx-mod-nchan': hasNchan,
-  };
-  return Object.keys(steps).filter((step) => !steps[step]);
+  const steps = [
+    [
+      'npm --prefix tools/bench/peers install',
+      has('tools/bench/peers/node_modules/better-sse'),
+      /relays|import|emitter|weida-codec/,
+    ],
+    [
+      'npm --prefix packages/weida/bench/peers install',
+      has('packages/weida/bench/peers/node_modules'),
+      /weida\//,
+    ],
+    ['npm run build:quic', has('packages/quic/wasm/quinn.wasm'), /weida\//],
+    ['install cargo', spawnSync('cargo', ['--version']).status === 0, /rust/],
+    ['install nats-server', hasNats, /durable|weida\//],
+    ['install PostgreSQL', hasPostgres, /durable/],
+    ['install nginx and libnginx-mod-nchan', hasNchan, /relays/],
+    ['install jq', hasJq, /collector/],
+    ['set OTELCOL to the path of an OpenTelemetry Collector', hasOtelcol, /collector/],
+  ];
+  return steps
+    .filter(([, isDone, neededBy]) => !isDone && benchmarks.some(({ name }) => neededBy.test(name)))
+    .map(([step]) => step);
 }
 
-async function writeDocs(results) {
+async function writeDocs(measured) {
+  const published = measured.isPartial ? readComparisons(readFileSync(DETAILS, 'utf8')) : [];
+  // A job takes the first row that fits, so new results win.
+  const results = { ...measured, rows: [...measured.rows, ...published] };
   for (const file of [PAGE, DETAILS]) {
     const config = { ...(await resolveConfig(file)), filepath: file };
     writeFileSync(file, await format(renderPage(readFileSync(file, 'utf8'), results), config));
@@ -197,6 +212,7 @@ function createResults() {
     processors: cpus().length,
     model: cpus()[0]?.model,
     smoke: options.smoke,
+    isPartial: words.length > 0,
     failed: [],
     rows: [],
   };
@@ -218,13 +234,14 @@ if (options.list) {
   for (const { name } of wanted) console.log(name);
   process.exit(0);
 }
-const missing = isForPage ? listMissingPeers() : [];
+const missing = isForPage ? listMissingPeers(wanted) : [];
 if (missing.length > 0) {
   console.error(['the page compares with all peers. First:', ...missing].join('\n  '));
   process.exit(2);
 }
 
-const results = options.docs && words.length > 0 ? readResults() : createResults();
+const isContinued = options.docs && words.length > 0 && existsSync(resultsFile);
+const results = isContinued ? readResults() : createResults();
 await runAll(wanted, results);
 printTable(results.rows);
 printSummary(results.rows);

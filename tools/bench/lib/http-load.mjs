@@ -31,7 +31,7 @@ function prepare({ toPost = toAepPost }, session, { perBatch, createText }) {
   );
   const { path, type, body } = toPost(session, lines);
   const head = `POST ${path} HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-type: ${type}\r\naep-version: 0.1\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n`;
-  const bytes = Buffer.from(head + body);
+  const bytes = Buffer.concat([Buffer.from(head), Buffer.from(body)]);
   const places = Array.from(bytes.latin1Slice().matchAll(FIRST), ({ index }) => index);
   return { bytes, places };
 }

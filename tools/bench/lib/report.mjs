@@ -1,10 +1,13 @@
 // Turns the rows of one run into the chart and the tables of the performance page and results.md.
-import { formatValue } from '@aepkit/bench-kit';
+import { formatValue, relativeSpeed } from '@aepkit/bench-kit';
 
 import { pickJobs } from './jobs.mjs';
 
 /** A generated block names its kind and its benchmarks: `<!-- comparisons: relays durable -->`. */
 const BLOCK = /(<!-- (jobs|comparisons|figures|machine):(.*?) -->)[^]*?(<!-- end -->)/g;
+
+/** A table's row: the task, our result and its unit, the peer, and its result. */
+const COMPARISON = /^\| ([^|]+?) +\| ([\d,.]+) ([^|]+?) +\| ([^|]+?) +\| ([\d,.]+) +\|/gm;
 
 /** Separate runs of the same code differ by about this factor. */
 const NOISE = 1.3;
@@ -37,9 +40,23 @@ export function listBenchmarks(page) {
   return [...new Set([...page.matchAll(BLOCK)].flatMap((block) => splitNames(block[3])))];
 }
 
-/** Returns the page with each generated block filled in from `results`. */
+/** Reads a page's comparisons back. The rows belong to no benchmark, so only the jobs use them. */
+export function readComparisons(page) {
+  const toNumber = (text) => Number(text.replaceAll(',', ''));
+  return Array.from(page.matchAll(COMPARISON), ([, task, ours, unit, peer, theirs]) => {
+    const comparison = { task, peer, unit, ours: toNumber(ours), theirs: toNumber(theirs) };
+    return { value: relativeSpeed(comparison), comparison };
+  });
+}
+
+/**
+ * Returns the page with each generated block filled in from `results`. Partial results only replace
+ * the jobs, and the blocks whose benchmarks have all run.
+ */
 export function renderPage(page, results) {
-  return page.replace(BLOCK, (_block, start, kind, names, end) => {
+  const hasRun = (name) => results.rows.some(({ bench }) => bench === name);
+  return page.replace(BLOCK, (block, start, kind, names, end) => {
+    if (results.isPartial && (kind === 'machine' || !splitNames(names).every(hasRun))) return block;
     const rows = splitNames(names).flatMap((name) =>
       results.rows.filter(({ bench }) => bench === name),
     );
@@ -49,7 +66,8 @@ export function renderPage(page, results) {
       comparisons: () => renderComparisons(rows.filter(isComparison)),
       figures: () => renderFigures(rows.filter((row) => !isComparison(row))),
     };
-    return [start, renderers[kind](), end].join('\n\n');
+    const note = results.isPartial && kind !== 'jobs' ? [describeRun(results)] : [];
+    return [start, renderers[kind](), ...note, end].join('\n\n');
   });
 }
 

@@ -14,7 +14,7 @@ const CAN_SCALE = process.platform === 'linux' && hasPostgres && hasNats;
 const HAS_QUIC = existsSync(join(import.meta.dirname, '../../../packages/quic/wasm/quinn.wasm'));
 /** Benchmarks that have no rows on this machine. */
 const IDLE = [
-  ...(process.platform === 'linux' ? [] : ['memory', 'relays', 'weida/rust']),
+  ...(process.platform === 'linux' ? [] : ['collector', 'memory', 'relays', 'weida/rust']),
   ...(hasPostgres ? [] : ['commands']),
   ...(hasChromium ? [] : ['open-chat']),
   ...(CAN_SCALE ? [] : ['scale']),

@@ -2,7 +2,7 @@ import { relativeSpeed } from '@aepkit/bench-kit';
 import { expect, it } from 'vitest';
 
 import { pickJobs } from '../lib/jobs.mjs';
-import { listBenchmarks, renderChart, renderPage } from '../lib/report.mjs';
+import { listBenchmarks, readComparisons, renderChart, renderPage } from '../lib/report.mjs';
 
 const PAGE = 'Intro\n<!-- comparisons: parse -->\nstale\n<!-- end -->\nOutro';
 
@@ -26,6 +26,23 @@ it('a block is replaced with the rows of the benchmarks that it names', () => {
 
   expect(page.match(/Intro|stale|Parse|Outro/g)).toEqual(['Intro', 'Parse', 'Outro']);
   expect(listBenchmarks(page)).toEqual(['parse']);
+});
+
+it('partial results date their own blocks, and keep the others', () => {
+  const rows = [toRow({ unit: 'ns', ours: 1, theirs: 2 })];
+  const others = '<!-- machine: -->old<!-- end --><!-- figures: parse other -->old<!-- end -->';
+  const page = renderPage(PAGE + others, { rows, isPartial: true, started: '2030-01-02T03:04' });
+
+  expect(page).toMatch(/2× faster \|\n\nMeasured on 2030-01-02/);
+  expect(page).toContain(others);
+});
+
+it('published comparisons can be read back', () => {
+  const row = toRow({ unit: 'µs of CPU', ours: 1680, theirs: 22.5 });
+
+  expect(readComparisons(renderPage(PAGE, { rows: [row] }))).toEqual([
+    { ...row, bench: undefined },
+  ]);
 });
 
 it('the chart shows a loss as a loss, and escapes its labels', () => {
