@@ -111,24 +111,20 @@ describe('tail', async () => {
   const collector = await startCollector(aep, ['--data', home.file('data')]);
   afterAll(() => collector.process.stop().then(home.remove));
 
-  it(
-    'tail ends without an error when its reader closes the pipe',
-    { timeout: 60_000 },
-    async () => {
-      await aep.call(['emit', '-'], {
-        env: { AEP_URL: collector.url },
-        input: buildSession(20, { session: 'long', data: { text: 'x'.repeat(50_000) } })
-          .map(({ json }) => json)
-          .join('\n'),
-      });
-      const tail = aep.start(['tail', '--json', '--no-resume', '--url', collector.url]);
-      await tail.output(/\n/);
-      tail.child.stdout?.destroy();
-      const { code, stderr } = await tail.exit;
-      expect([code, stderr.replace(/^waiting for .*\n/, '')]).toEqual([
-        0,
-        expect.stringMatching(/^Event text is withheld.*\n$/),
-      ]);
-    },
-  );
+  it('tail ends quietly when its reader closes the pipe', { timeout: 60_000 }, async () => {
+    await aep.call(['emit', '-'], {
+      env: { AEP_URL: collector.url },
+      input: buildSession(20, { session: 'long', data: { text: 'x'.repeat(50_000) } })
+        .map(({ json }) => json)
+        .join('\n'),
+    });
+    const tail = aep.start(['tail', '--json', '--no-resume', '--url', collector.url]);
+    await tail.output(/\n/);
+    tail.child.stdout?.destroy();
+    const { code, stderr } = await tail.exit;
+    expect([code, stderr.replace(/^waiting for .*\n/, '')]).toEqual([
+      141,
+      expect.stringMatching(/^Event text is withheld.*\n$/),
+    ]);
+  });
 });

@@ -24,6 +24,8 @@ export const EXIT = {
   timeout: 4,
   /** Ctrl-C ended the command early. */
   interrupted: 130,
+  /** The reader closed standard output early. A shell reports the same code for SIGPIPE. */
+  brokenPipe: 141,
 } as const;
 
 /** An error that ends the command with one line on standard error. */

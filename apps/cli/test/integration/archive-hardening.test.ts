@@ -107,7 +107,7 @@ describe('an incomplete export', () => {
     },
   );
 
-  it('export ends without an error when its reader closes the pipe', async () => {
+  it('export ends quietly when its reader closes the pipe', async () => {
     await using home = await tempDir();
     const events = buildSession(20, { data: { text: 'x'.repeat(50_000) } });
     await using fake = await fakeCollector(
@@ -116,7 +116,7 @@ describe('an incomplete export', () => {
     const run = aepIn(home.path).start(['history', 'export', '--url', fake.url]);
     await run.output(/\n/);
     run.child.stdout?.destroy();
-    expect(await run.exit).toMatchObject({ code: 0, stderr: '' });
+    expect(await run.exit).toMatchObject({ code: 141, stderr: '' });
   });
 });
 
