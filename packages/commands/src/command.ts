@@ -96,6 +96,14 @@ export const positive = integerParser(1);
 /** Parses a flag value as an integer of at least 0. */
 export const nonNegative = integerParser(0);
 
+/**
+ * Parses a repeatable flag into a list. Unlike a variadic flag, it doesn't swallow the arguments
+ * that follow it.
+ */
+export function collect(value: string, previous: string[] | undefined): string[] {
+  return [...(previous ?? []), value];
+}
+
 const UNITS_MS: Readonly<Record<string, number | undefined>> = {
   s: 1000,
   m: 60_000,
@@ -163,15 +171,17 @@ export function clientCommand(name: string) {
 export function filterCommand(name: string, urlHelp: string = URL_FLAG[1]) {
   return new Command(name)
     .option(
-      '--type <type...>',
-      'Only these types, such as run.failed, or tool.* for all tool types',
+      '--type <type>',
+      'Only this type, such as run.failed, or tool.* for all tool types (repeatable)',
+      collect,
     )
     .option(
-      '--session <session...>',
-      'Only these sessions: ids, or prefixes of at least four characters',
+      '--session <session>',
+      'Only this session: its id, or a prefix of at least four characters (repeatable)',
+      collect,
     )
-    .option('--agent <agent...>', 'Only these agents, by name')
-    .option('--source <source...>', 'Only these sources (URIs)')
+    .option('--agent <agent>', 'Only this agent, by name (repeatable)', collect)
+    .option('--source <source>', 'Only this source URI (repeatable)', collect)
     .addOption(
       new Option('--severity <level>', 'Only this severity and higher').choices(SEVERITIES),
     )

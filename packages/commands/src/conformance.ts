@@ -8,7 +8,15 @@ import { AGENT, SESSION_PREFIX } from '@aepkit/conformance/internal';
 import { formatCount } from '@aepkit/utils';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, type FlagsOf, integerParser, TOKEN_FLAG, UsageError } from './command.js';
+import {
+  CliError,
+  collect,
+  EXIT,
+  type FlagsOf,
+  integerParser,
+  TOKEN_FLAG,
+  UsageError,
+} from './command.js';
 import { describeCause, describeUnreachable } from './connection-errors.js';
 import type { Context } from './context.js';
 import { findEndpoint } from './endpoint.js';
@@ -39,7 +47,7 @@ export function conformanceCommand(context: Context) {
       'Token for a test server. Other users can see command lines, so prefer AEP_TOKEN',
     )
     .option(...TOKEN_FLAG)
-    .option('--only <checks>', 'Run only these checks, separated by commas')
+    .option('--only <check>', 'Run only this check (repeatable)', collect)
     .option('--exhaust', 'Also overfill the replay buffer. This can evict other Events')
     .option(
       '--timeout <seconds>',
@@ -70,7 +78,7 @@ async function conformance(
   for await (const check of runChecks(context, {
     ...endpoint,
     exhaust: exhaust === true,
-    only: only?.split(','),
+    only,
     timeoutMs,
   })) {
     checks.push(check);

@@ -11,7 +11,7 @@ import { errorMessage } from '@aepkit/utils';
 import { readSecretFile } from '@aepkit/utils/files';
 import { Command } from '@commander-js/extra-typings';
 
-import { CliError, EXIT, positive, UsageError } from './command.js';
+import { CliError, collect, EXIT, positive, UsageError } from './command.js';
 import type { Context } from './context.js';
 
 const DAY_MS = 86_400_000;
@@ -42,8 +42,12 @@ export function identityCommand(context: Context) {
     .argument('<key>', 'File with the private key')
     .requiredOption('--agent <name>', 'Name of the agent')
     .option('--days <n>', `How long the document is valid, at most ${MAX_DAYS}`, positive, 30)
-    .option('--accepts <type...>', 'Commands that the agent accepts, such as control.cancel')
-    .option('--endpoints <url...>', 'URLs of the agent')
+    .option(
+      '--accepts <type>',
+      'A command that the agent accepts, such as control.cancel (repeatable)',
+      collect,
+    )
+    .option('--endpoints <url>', 'A URL of the agent (repeatable)', collect)
     .addHelpText(
       'after',
       '\nExample: aep identity sign acme.key --agent deploy-bot > deploy-bot.card',

@@ -11,7 +11,7 @@ async function check(...args: string[]) {
 
 it('aep conformance prints what it expected, and exits with 1', async () => {
   using server = await toyEndpoint('ignores the ceiling', 'has no well-known document');
-  const only = ['--only', 'discovery,versions,ceilings,exhaustion'];
+  const only = ['discovery', 'versions', 'ceilings', 'exhaustion'].map((name) => `--only=${name}`);
   const { code, stdout, stderr } = await check(server.url, '--token', TOKEN, ...only);
   expect([code, stderr]).toEqual([1, expect.stringContaining('can see --token')]);
   expect(stdout).toMatch(

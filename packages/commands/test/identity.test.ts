@@ -16,12 +16,13 @@ it('aep identity creates a private key, signs a document and verifies it', async
   expect((await stat(key)).mode & 0o077).toBe(0);
   expect((await run('keygen', key, '--operator', 'acme')).code).toBe(1);
 
-  const signed = await run('sign', key, '--agent', 'bot', '--accepts', 'control.cancel');
+  const accepts = ['--accepts', 'control.cancel', '--accepts', 'control.pause'];
+  const signed = await run('sign', '--agent', 'bot', ...accepts, key);
   await writeFile(card, signed.stdout);
   expect(JSON.parse((await run('verify', card, '--keys', keys)).stdout)).toMatchObject({
     agent: 'bot',
     operator: 'acme',
-    accepts: ['control.cancel'],
+    accepts: ['control.cancel', 'control.pause'],
   });
 
   await writeFile(card, signed.stdout.replace(/[^.]*$/, 'AAAA'));

@@ -115,16 +115,17 @@ describe('aep tail FILE', () => {
     const run = async (...args: string[]): Promise<string> => {
       const { code, stdout, stderr } = await aep.run([
         'tail',
-        log,
         '--json',
         '--no-follow',
         '--no-resume',
         ...args,
+        log,
       ]);
       expect([args, code, stderr]).toEqual([args, 0, '']);
       return stdout;
     };
     expect(ids(await run('--type', 'run.*'))).toEqual(idsOf(events.slice(3)));
+    expect(ids(await run('--type', 'run.*', '--type', 'tool.*'))).toEqual(idsOf(events));
     expect(ids(await run('--severity', 'warning'))).toEqual(idsOf(events.slice(0, 3)));
     expect(ids(await run('-n', '2'))).toEqual(idsOf(events.slice(4)));
     expect(ids(await run('-n', '2', '--type', 'tool.*'))).toEqual(idsOf(events.slice(1, 3)));

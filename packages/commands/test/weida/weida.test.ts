@@ -87,6 +87,17 @@ it('aep weida serve and request take an address that ends in its path', async ()
   expect(reply).toMatchObject({ code: 0, stdout: 'hello' });
 });
 
+it('aep weida serve takes one path for each flag, even before the address', async () => {
+  const address = unixAddress(home.file('several.sock'));
+  const other = aep.start(['weida', 'serve', '--echo', '/a', `${address}/b`, '--echo']);
+  await other.output(/listening/);
+  const replies = await Promise.all(
+    ['/a', '/b'].map((path) => aep.run(['weida', 'request', address, path, 'hello'])),
+  );
+  await other.stop();
+  expect(replies).toMatchObject([{ stdout: 'hello' }, { stdout: 'hello' }]);
+});
+
 it('aep weida sub takes a filter after an address that ends in its path', async () => {
   const sub = aep.start(['weida', 'sub', `${unixAddress(socket)}/prices`, 'px.*', '--count', '1']);
   await sub.output(/subscribed/);
