@@ -71,13 +71,14 @@ it('aep tail keeps its position in a log behind a link that did not exist at its
   const log = home.file('link/events.jsonl');
   const aep = aepIn(home.path);
 
-  const first = aep.start(['tail', log, '--json']);
+  const tail = ['tail', log, '--json', '--state', home.file('state')];
+  const first = aep.start(tail);
   await first.output(/./);
   await appendFile(log, `${buildWire({ seq: 0 }).json}\n`);
   await first.output(/"seq":0/);
   await first.stop();
 
   await appendFile(log, `${buildWire({ seq: 1 }).json}\n`);
-  const { stdout } = await aep.call(['tail', log, '--json', '--no-follow']);
+  const { stdout } = await aep.call([...tail, '--no-follow']);
   expect(lines(stdout)).toEqual([expect.stringContaining('"seq":1')]);
 });

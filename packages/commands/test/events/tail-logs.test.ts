@@ -18,12 +18,13 @@ const shown = (event: WireEvent | undefined): RegExp =>
   new RegExp(`"id":"${event?.event.id ?? ''}"`);
 
 describe('aep tail FILE', () => {
-  it('tail follows a log that is created later, through rotation and truncation, and the next run continues after this one [B-014]', async () => {
+  it('tail --state follows a log that is created later, through rotation and truncation, and the next run continues after this one [B-014]', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const log = home.file('s.jsonl');
+    const command = ['tail', log, '--json', '--state', home.file('state')];
     const events = buildSession(12);
-    const tail = aep.start(['tail', log, '--json']);
+    const tail = aep.start(command);
     await tail.output(/^waiting for .*s\.jsonl$/m);
     writeFileSync(log, text(events.slice(0, 2)));
     await tail.output(shown(events[1]));
@@ -45,35 +46,45 @@ describe('aep tail FILE', () => {
     writeFileSync(log, text(events.slice(7, 8)));
     renameSync(log, `${log}.3`);
     writeFileSync(log, text(events.slice(8, 10)));
-    const next = await aep.run(['tail', log, '--json', '--no-follow']);
+    const next = await aep.run([...command, '--no-follow']);
     expect([next.code, ids(next.stdout), next.stderr]).toEqual([
       0,
       idsOf(events.slice(6, 10)),
       expect.stringContaining('continuing after the last run'),
     ]);
-    expect((await aep.run(['tail', log, '--json', '--no-follow'])).stdout).toBe('');
-    const counted = await aep.run(['tail', log, '--json', '--from-start', '--count', '1']);
+    expect((await aep.run([...command, '--no-follow'])).stdout).toBe('');
+    const counted = await aep.run([...command, '--from-start', '--count', '1']);
     expect(ids(counted.stdout)).toEqual(idsOf(events.slice(8, 9)));
     // The position was stored after the only Event that it showed.
-    expect(ids((await aep.run(['tail', log, '--json', '--no-follow'])).stdout)).toEqual(
+    expect(ids((await aep.run([...command, '--no-follow'])).stdout)).toEqual(
       idsOf(events.slice(9, 10)),
     );
   });
 
-  it('tail reports that a log was replaced, and shows the new one', async () => {
+  it('tail --state reports that a log was replaced, and shows the new one', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const log = home.file('s.jsonl');
+    const command = ['tail', log, '--json', '--state', home.file('state')];
     const [first, second] = buildSession(2);
     writeFileSync(log, text([first!]));
-    await aep.run(['tail', log, '--json', '--no-follow']);
+    await aep.run([...command, '--no-follow']);
     writeFileSync(home.file('new'), text([second!]));
     renameSync(home.file('new'), log);
-    const { stdout, stderr } = await aep.run(['tail', log, '--json', '--no-follow']);
+    const { stdout, stderr } = await aep.run([...command, '--no-follow']);
     expect(ids(stdout)).toEqual(idsOf([second!]));
     expect(lines(stderr)[1]).toBe(
       `${log} was replaced since the last run. Continuing from its beginning. Earlier Events may be missing`,
     );
+  });
+
+  it('tail prints a log again each time that it reads it', async () => {
+    await using home = await tempDir();
+    const log = home.file('s.jsonl');
+    const stdout = text(buildSession(2));
+    writeFileSync(log, stdout);
+    const read = () => aepIn(home.path).run(['tail', log, '--json', '--no-follow']);
+    expect([await read(), await read()]).toEqual(Array(2).fill({ code: 0, stdout, stderr: '' }));
   });
 
   it('tail reports and counts invalid lines, and reports an unknown version once [B-016, B-017]', async () => {
@@ -117,7 +128,6 @@ describe('aep tail FILE', () => {
         'tail',
         '--json',
         '--no-follow',
-        '--no-resume',
         ...args,
         log,
       ]);
@@ -185,10 +195,11 @@ describe('aep tail FILE', () => {
 });
 
 describe('aep tail FOLDER', () => {
-  it('tail follows all logs in the folder, also new ones, and the next run continues in each', async () => {
+  it('tail --state follows all logs in the folder, also new ones, and the next run continues in each', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const root = home.file('logs');
+    const command = ['tail', root, '--json', '--state', home.file('state')];
     for (const agent of ['a', 'b']) mkdirSync(home.file('logs', agent), { recursive: true });
     const one = buildSession(6, { session: 'one', time: '2026-01-01T00:00:02Z' });
     const two = buildSession(6, { session: 'two', time: '2026-01-01T00:00:01Z' });
@@ -197,7 +208,7 @@ describe('aep tail FOLDER', () => {
       home.file('logs', 'b', 'two.jsonl'),
     ];
     writeFileSync(first, text(one.slice(0, 2)));
-    const tail = aep.start(['tail', root, '--json']);
+    const tail = aep.start(command);
     await tail.output(shown(one[1]));
     writeFileSync(second, text(two.slice(0, 2)));
     await tail.output(shown(two[1]));
@@ -215,11 +226,11 @@ describe('aep tail FOLDER', () => {
     renameSync(first, `${first}.2`);
     writeFileSync(first, text(one.slice(5)));
     appendFileSync(second, text(two.slice(2)));
-    const next = await aep.run(['tail', root, '--json', '--no-follow']);
+    const next = await aep.run([...command, '--no-follow']);
     expect([next.code, ids(next.stdout)]).toEqual([0, idsOf([...one.slice(4), ...two.slice(2)])]);
-    expect((await aep.run(['tail', root, '--json', '--no-follow'])).stdout).toBe('');
+    expect((await aep.run([...command, '--no-follow'])).stdout).toBe('');
     // The latest Events of all logs.
-    expect(ids((await aep.run(['tail', root, '--json', '--no-follow', '-n', '2'])).stdout)).toEqual(
+    expect(ids((await aep.run([...command, '--no-follow', '-n', '2'])).stdout)).toEqual(
       idsOf([...two.slice(5), ...one.slice(5)]),
     );
   });

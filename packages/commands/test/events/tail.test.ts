@@ -37,12 +37,13 @@ describe('tail --no-follow without Events to show', () => {
     await using home = await tempDir();
     const log = home.file('s.jsonl');
     writeFileSync(log, `${buildWire({ seq: 1 }).json}\n`);
-    expect(await told(home, [log, '--no-resume'])).toBe('');
+    expect(await told(home, [log])).toBe('');
     expect(await told(home, [log, ...NO_MATCH])).toBe('no Event matches\n');
     expect(await told(home, [log, ...NO_MATCH], false)).toBe('');
-    expect(await told(home, [log, '--no-resume', '--lines', '0'])).toBe('');
-    expect(await told(home, [log])).toBe('');
-    expect(await told(home, [log])).toMatch(/^continuing after .*\nno new Events\n$/);
+    expect(await told(home, [log, '--lines', '0'])).toBe('');
+    const withState = [log, '--state', home.file('state')];
+    expect(await told(home, withState)).toBe('');
+    expect(await told(home, withState)).toMatch(/^continuing after .*\nno new Events\n$/);
   });
 });
 
@@ -140,11 +141,13 @@ describe.each(['an endpoint', 'a log'])('tail --since and --until, on %s', async
     expect(await ids('--since 2020-01-03 --count 1')).toEqual(['e3']);
   });
 
-  it('tail neither uses nor moves the saved position for a period', async () => {
-    expect(await ids('--count 2')).toEqual(['e1', 'e2']);
-    expect(await ids('--until 1h')).toEqual(['e1', 'e2', 'e3', 'e4']);
-    expect(await ids('--no-follow')).toEqual(['e3', 'e4']);
-  });
+  if (kind === 'an endpoint') {
+    it('tail neither uses nor moves the saved position for a period', async () => {
+      expect(await ids('--count 2')).toEqual(['e1', 'e2']);
+      expect(await ids('--until 1h')).toEqual(['e1', 'e2', 'e3', 'e4']);
+      expect(await ids('--no-follow')).toEqual(['e3', 'e4']);
+    });
+  }
 
   it.each([
     '--since today --until yesterday',
