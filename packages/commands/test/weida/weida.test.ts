@@ -50,7 +50,7 @@ it('aep weida request streams standard input and prints the exact reply', async 
 it('aep weida push reaches the server, which escapes control characters, and fails for an unknown path', async () => {
   expect((await weida('push', ['/jobs', 'a\u001bb'])).code).toBe(0);
   await server.output(/^a\\x1bb$/m);
-  expect(await weida('push', ['/nothing'])).toMatchObject({
+  expect(await weida('push', ['/nothing', ''])).toMatchObject({
     code: 3,
     stderr: expect.stringContaining('unknown-endpoint'),
   });
@@ -72,7 +72,7 @@ it('aep weida sub --queue prints an accepted message', async () => {
 
 it('aep weida serve removes its socket at Ctrl-C, and a request then says what to do', async () => {
   expect([(await server.stop('SIGINT')).code, existsSync(socket)]).toEqual([0, false]);
-  expect(await weida('request', ['/echo'])).toMatchObject({
+  expect(await weida('request', ['/echo', 'hello'])).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('Start it'),
   });
@@ -107,13 +107,15 @@ it('aep weida sub takes a filter after an address that ends in its path', async 
 
 it.each([
   ['request weida+pipe://app', 'the path is missing'],
+  ['request weida+pipe://app /echo', 'the payload is missing'],
+  ['push weida+pipe://app/jobs', 'the payload is missing'],
   ['push weida+pipe://app/jobs /jobs', 'already ends in the path /jobs'],
   ['push weida://[::1]:7443/jobs a b', 'use weida://[::1]:7443\n'],
-  ['request weida+unix:///run/app.sock /echo', 'is not a weida address'],
+  ['request weida+unix:///run/app.sock /echo hello', 'is not a weida address'],
   ['serve weida+inproc://app --echo', 'give each path once'],
   ['serve weida+inproc://app/a --echo /b', 'give each path once'],
   ['serve weida+inproc://app/a --echo --pull', 'give each path once'],
-])("aep weida %s doesn't guess the path", async (command, message) => {
+])("aep weida %s doesn't guess the path or the payload", async (command, message) => {
   expect(await aep.run(['weida', ...command.split(' ')])).toMatchObject({
     code: 2,
     stderr: expect.stringContaining(message),
