@@ -81,13 +81,12 @@ export function checkPeriod({ since = -Infinity, until = Infinity }: Period): vo
   if (since >= until) throw new UsageError('--since must be before --until');
 }
 
-/** Returns a parser for a flag whose value is an integer from `min` to `max`. */
-export function integerParser(min: number, max = Infinity): (text: string) => number {
-  const range = max === Infinity ? `of at least ${min}` : `from ${min} to ${max}`;
+/** Returns a parser for a flag whose value is an integer of at least `min`. */
+function integerParser(min: number): (text: string) => number {
   return (text) => {
     const value = /^\d{1,16}$/.test(text) ? Number(text) : NaN;
-    if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
-    throw new InvalidArgumentError(`Use a whole number ${range}.`);
+    if (Number.isSafeInteger(value) && value >= min) return value;
+    throw new InvalidArgumentError(`Use a whole number of at least ${min}.`);
   };
 }
 
@@ -112,6 +111,22 @@ const UNITS_MS: Readonly<Record<string, number | undefined>> = {
   w: 604_800_000,
 };
 
+/** Parses a duration such as `90s` into milliseconds. */
+function parseDuration(text: string): number | undefined {
+  const [, count, unit = ''] = /^(\d{1,9})(\w)$/.exec(text) ?? [];
+  const unitMs = UNITS_MS[unit];
+  return unitMs === undefined ? undefined : Number(count) * unitMs;
+}
+
+/** Returns a parser that turns `90`, `90s` or `2m` into seconds, from 1 to `max`. */
+export function secondsParser(max: number): (text: string) => number {
+  return (text) => {
+    const seconds = (parseDuration(text) ?? parseDuration(`${text}s`) ?? NaN) / 1000;
+    if (seconds >= 1 && seconds <= max) return seconds;
+    throw new InvalidArgumentError(`Use a duration from 1 to ${max} seconds, such as 90s or 2m.`);
+  };
+}
+
 /**
  * Parses an RFC 3339 time, a date (local midnight) or an age such as `2h` into epoch milliseconds.
  */
@@ -128,9 +143,8 @@ export function futureTime(text: string): number {
 
 /** @param direction -1 if a duration counts back from now, 1 if it counts forward */
 function parseTime(text: string, direction: -1 | 1): number {
-  const [, count, unit = ''] = /^(\d{1,9})(\w)$/.exec(text) ?? [];
-  const unitMs = UNITS_MS[unit];
-  if (unitMs !== undefined) return Date.now() + direction * Number(count) * unitMs;
+  const durationMs = parseDuration(text);
+  if (durationMs !== undefined) return Date.now() + direction * durationMs;
   if (text === 'today' || text === 'yesterday') {
     return new Date(Date.now()).setHours(text === 'today' ? 0 : -24, 0, 0, 0);
   }

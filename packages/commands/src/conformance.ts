@@ -13,7 +13,7 @@ import {
   collect,
   EXIT,
   type FlagsOf,
-  integerParser,
+  secondsParser,
   TOKEN_FLAG,
   UsageError,
 } from './command.js';
@@ -50,9 +50,9 @@ export function conformanceCommand(context: Context) {
     .option('--only <check>', 'Run only this check (repeatable)', collect)
     .option('--exhaust', 'Also overfill the replay buffer. This can evict other Events')
     .option(
-      '--timeout <seconds>',
-      `Timeout for each response, at most ${MAX_TIMEOUT_S}`,
-      integerParser(1, MAX_TIMEOUT_S),
+      '--timeout <duration>',
+      'Timeout for each response: seconds, or a duration such as 90s or 2m',
+      secondsParser(MAX_TIMEOUT_S),
       10,
     )
     .option('--json', 'Print the report as a JSON object')

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 
-import { CliError, pastTime, toFilter } from '../src/command.js';
+import { CliError, pastTime, secondsParser, toFilter } from '../src/command.js';
 
 describe('toFilter', () => {
   it('toFilter returns no filter without flags', () => {
@@ -70,4 +70,17 @@ describe('pastTime', () => {
   ])('pastTime rejects %j', (text) => {
     expect(() => pastTime(text)).toThrow('Use a time such as');
   });
+});
+
+describe('secondsParser', () => {
+  it('a timeout is a number of seconds, or has a unit', () => {
+    expect(['1', '90', '90s', '2m', '1h'].map(secondsParser(3600))).toEqual([1, 90, 90, 120, 3600]);
+  });
+
+  it.each(['', '0', '0s', '-5', '1.5', '500ms', '61m', 's'])(
+    '%j is not a valid timeout',
+    (text) => {
+      expect(() => secondsParser(3600)(text)).toThrow('from 1 to 3600 seconds');
+    },
+  );
 });

@@ -40,7 +40,7 @@ afterAll(() => home.remove());
 
 it('aep weida request streams standard input and prints the exact reply', async () => {
   const input = 'é\u001b\n'.repeat(200_000);
-  expect(await weida('request', ['/echo', '-'], input)).toMatchObject({
+  expect(await weida('request', ['/echo', '-', '--timeout', '90s'], input)).toMatchObject({
     code: 0,
     stdout: input,
     stderr: '',
