@@ -53,6 +53,18 @@ it('an unused session without an end, as from an import, is listed until it goes
   expect(await list(collector)).toEqual([]);
 });
 
+it("a closed session that has nothing but a subagent's report isn't listed", async () => {
+  await using collector = await startHistory();
+  const common = { session: 'copied', agent: 'claude-code', capture: 'redacted' } as const;
+  const data = { text: 'The audit found nothing.', subagent: 'a1' };
+  await collector.emit([
+    buildEvent({ ...common, id: 'report', seq: 0, type: 'x.claude-code.message.replied', data }),
+    buildEvent({ ...common, id: 'end', seq: 1, type: 'session.ended', data: {} }),
+  ]);
+  expect(await list(collector)).toEqual([]);
+  expect(await list(collector, 'withEmpty=true')).toEqual(['copied']);
+});
+
 it("a project that is guessed from a worktree's path widens no agent's search", async () => {
   await using collector = await startHistory();
   const project = '~/conductor/workspaces/shop';
