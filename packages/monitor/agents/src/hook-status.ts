@@ -14,6 +14,7 @@ import { parseHookCommand } from './hook-command.js';
 import { getHookFormat } from './hook-format.js';
 import { hookProblems } from './hook-problems.js';
 import { defaultHooks, type HookOptions, MAX_APPROVAL_WAIT_S } from './install-hooks.js';
+import { explainIgnoredProgram } from './installation/programs/index.js';
 import { agentFolder, agentVersion, loadsPlugin, settingsFile } from './installed-agent.js';
 import { type Agent, loadAgent } from './list.js';
 import { findPlugin } from './plugin-file.js';
@@ -146,7 +147,12 @@ function unknownVersionWarning(
   const { title, versions, strictVersions } = hookSettings;
   if (versions?.isSlow === true) return undefined;
   if (strictVersions === undefined || version !== undefined) return undefined;
-  return `cannot find ${title} to check its version. Versions before ${strictVersions.before} ignore all settings if they find an unknown hook`;
+  const reason = versions && explainIgnoredProgram(versions.program);
+  const problem =
+    reason === undefined
+      ? `cannot find ${title} to check its version`
+      : `cannot check ${title}'s version: ${reason}`;
+  return `${problem}. Versions before ${strictVersions.before} ignore all settings if they find an unknown hook`;
 }
 
 /** Recovers the user's chosen wait, which only applies to hooks that delay the terminal. */

@@ -346,6 +346,18 @@ describe('installHooks', () => {
     });
   });
 
+  it("the status names the agent's program if it was found, but isn't trusted", async () => {
+    needs('sh');
+    await using dir = await home();
+    const folder = dir.file('shop/node_modules/.bin');
+    await mkdir(folder, { recursive: true });
+    await writeFile(`${folder}/claude`, '#!/bin/sh', { mode: 0o700 });
+    vi.stubEnv('PATH', folder);
+    await installHooks('claude-code', { program });
+    const { notes } = await hookStatus('claude-code');
+    expect(notes).toEqual([expect.stringContaining(`won't run ${folder}/claude, which`)]);
+  });
+
   it('rejects a data folder in which other users could replace the launcher', async () => {
     needs('file modes');
     await using dir = await home();

@@ -1,7 +1,7 @@
 // Starts an agent in a private tmux server and attaches to it. This works without a collector.
 import { once } from 'node:events';
 
-import { startProgram } from '@aepkit/agents/installation/programs';
+import { explainIgnoredProgram, startProgram } from '@aepkit/agents/installation/programs';
 import { accountVariables, findSessionAccount } from '@aepkit/agents/transcripts';
 import { CliError, EXIT, oneLine, UsageError } from '@aepkit/commands';
 import {
@@ -89,7 +89,10 @@ export async function findAgent(context: MonitorContext, name?: string): Promise
     throw new UsageError(`aepkit can't start ${oneLine(agentName)}. Choose from ${names}`);
   }
   if (agent.file !== undefined) return agent;
-  throw new CliError(`can't find ${agent.startup.program}. Install it, or run: aep doctor`);
+  const { program } = agent.startup;
+  throw new CliError(
+    explainIgnoredProgram(program) ?? `can't find ${program}. Install it, or run: aep doctor`,
+  );
 }
 
 async function pickAgent(context: MonitorContext, agents: readonly StartableAgent[]) {
@@ -97,7 +100,8 @@ async function pickAgent(context: MonitorContext, agents: readonly StartableAgen
   const [first] = installedAgents;
   if (first === undefined) {
     const titles = agents.map(({ title }) => title).join(', ');
-    throw new CliError(`can't find an agent to start. Install one of ${titles}`);
+    const [reason] = agents.flatMap(({ startup }) => explainIgnoredProgram(startup.program) ?? []);
+    throw new CliError(reason ?? `can't find an agent to start. Install one of ${titles}`);
   }
   if (installedAgents.length === 1) return first.name;
   if (!hasTerminal(context)) throw new UsageError('choose an agent with --agent');

@@ -1,7 +1,11 @@
 import { isAbsolute } from 'node:path';
 
 import { AGENTS } from '@aepkit/agents';
-import { findIgnoredProgram, findProgram } from '@aepkit/agents/installation/programs';
+import {
+  findIgnoredProgram,
+  findProgram,
+  IGNORED_PROGRAM_REMEDY,
+} from '@aepkit/agents/installation/programs';
 import { type Finding, ok, warning } from '@aepkit/plugin/doctor';
 
 import type { MonitorContext } from '../context.js';
@@ -38,7 +42,7 @@ export async function* checkPrograms(
         )
       : warning(
           `aepkit won't run ${unsafeProgram.file}, which ${unsafeProgram.reason}`,
-          'To use it, install it outside your projects and link to it from ~/.local/bin.',
+          `${IGNORED_PROGRAM_REMEDY}.`,
         );
   }
 }

@@ -35,3 +35,16 @@ it("aep new doesn't ask which agent to start if only one is installed", async ()
   const { stderr } = await aepIn(home.path, { PATH: home.file('bin') }).run(['new']);
   expect(stderr).toContain('starting an agent needs a terminal');
 });
+
+it.for(['new', 'new --agent claude'])(
+  "aep %s names the agent's program if it won't run it, and says why",
+  async (line) => {
+    needs('sh');
+    await using home = await tempDir();
+    const PATH = home.file('shop/node_modules/.bin');
+    mkdirSync(PATH, { recursive: true });
+    writeFileSync(`${PATH}/claude`, '#!/bin/sh', { mode: 0o700 });
+    const { stderr } = await aepIn(home.path, { PATH }).run(line.split(' '));
+    expect(stderr).toContain(`won't run ${PATH}/claude, which belongs to an npm project`);
+  },
+);

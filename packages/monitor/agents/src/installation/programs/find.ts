@@ -9,6 +9,9 @@ const WINDOWS_EXTENSIONS = ['.exe', '.com', '.cmd', '.bat'];
 /** Linux reads no more of a `#!` line. */
 const MAX_SHEBANG_BYTES = 256;
 
+export const IGNORED_PROGRAM_REMEDY =
+  'To use it, install it outside your projects and link to it from ~/.local/bin';
+
 /**
  * Returns the absolute path of a program, or undefined if it isn't installed in a trusted place.
  *
@@ -38,6 +41,15 @@ export function findIgnoredProgram(
     return reason === undefined ? undefined : { file, reason };
   }
   return undefined;
+}
+
+/** Says why we won't run a program that's on the `PATH`, and what to do about it. */
+export function explainIgnoredProgram(program: string): string | undefined {
+  const ignored = findIgnoredProgram(program);
+  return (
+    ignored &&
+    `aepkit won't run ${ignored.file}, which ${ignored.reason}. ${IGNORED_PROGRAM_REMEDY}`
+  );
 }
 
 function listCandidates(program: string, folders: readonly string[]): string[] {

@@ -72,7 +72,7 @@ function* checkHooks(status: HookStatus, command: string): Generator<Finding> {
     yield warning(`${title} has missing or outdated hooks`, `Run: ${install}`);
   } else {
     for (const note of notes) {
-      yield warning(note, `In a terminal where ${title} starts, run: ${install}`);
+      yield warning(note, `Once aepkit can start ${title} from your PATH, run: ${install}`);
     }
   }
   if (isWorking(status)) yield ok(`${title} has ${describeHooks(status.hooks)} in ${file}`);
