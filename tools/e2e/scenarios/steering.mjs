@@ -63,6 +63,18 @@ async function isStopped(t, when, turns) {
   await t.agree(when, { ...steps.IDLE, phase: null, turns: cancelled });
 }
 
+/** Codex's command outlives the stop. The page has to say so, and its advice has to work. */
+async function endLeftover(t) {
+  await t.terminal.waitFor(/background terminal running/);
+  await t.openPage();
+  await openSession(t);
+  await t.shows('after the stop', PHASE, [/doesn’t end a running command.* type \/stop /]);
+  await takePictures(t.page, 'leftover');
+  await t.say('/stop');
+  await t.terminal.waitForNo(/background terminal running/);
+  await t.shows('after /stop', PHASE, []);
+}
+
 /** Stop, pause, resume and guardrails. */
 export const scenarios = [
   {
@@ -82,6 +94,7 @@ export const scenarios = [
       const stops = await Promise.all([send(t, 'stop'), send(t, 'stop')]);
       t.expectNow('one of two stops is accepted', stops.includes('accepted'), true);
       await isStopped(t, 'after a stop during a call', 1);
+      if (t.agent.aepName === 'codex') await endLeftover(t);
 
       await startPaused(t, 'Release the shop', run(t, 'touch released.txt'), {
         text: 'It is out.',

@@ -5,6 +5,7 @@ export const steering: Steering = {
   // No hook output can end a turn.
   pausePoints: { PreToolUse: { pauses: true, deny: denyCall } },
   stopKeys: () => ['Escape'],
+  killCommand: '/stop',
   server,
 };
 

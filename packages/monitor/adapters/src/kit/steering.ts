@@ -36,6 +36,8 @@ export interface Steering {
    * an `observe` that returns `unknown` unless the process is running this exact session.
    */
   readonly quitsOnSigterm?: boolean;
+  /** Set if a stop leaves a running command alone: what to type in the agent to end it. */
+  readonly killCommand?: string;
   /** Set if an open session continues by itself after a limit that resets within this time. */
   readonly limitWaitMs?: number;
   /** The agent's server, if it has one that can interrupt turns. */

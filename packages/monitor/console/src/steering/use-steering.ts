@@ -2,7 +2,7 @@
 import { CONFIRM_WITHIN_MS } from '@aepkit/model/activity';
 import type { Abilities, Session } from '@aepkit/model/api';
 
-import { now, offlineReason } from '../data/live.js';
+import { agents, now, offlineReason } from '../data/live.js';
 import { useLoad } from '../data/load.js';
 import { api, isPaired } from '../data/source.js';
 import { useAction } from '../ui/action.js';
@@ -44,9 +44,21 @@ export function isOverdue({ phase }: Session, abilities: Abilities | undefined):
   return isLate && abilities?.stop === 'now';
 }
 
+/** Says how to end a command, if this session's agent leaves it running after a stop. */
+export function describeLeftover({ agent }: Session): string | undefined {
+  const { title, killCommand } = agents.value.get(agent) ?? {};
+  return (
+    killCommand &&
+    `Stopping ${title} doesn’t end a running command. To do that, type ${killCommand} in ${title}.`
+  );
+}
+
 export function describeStop(session: Session, abilities: Abilities): string {
   const consequences = 'Changed files stay as they are, and the session stays open.';
   if (waitsForCall(session, abilities)) return `The running call finishes first. ${consequences}`;
-  const isDeferred = abilities.stop === 'after-call' && session.phase?.name !== 'paused';
+  if (session.phase?.name === 'paused') return consequences;
+  const leftover = session.lastCommand?.outcome === 'running' && describeLeftover(session);
+  if (leftover) return `${leftover} ${consequences}`;
+  const isDeferred = abilities.stop === 'after-call';
   return isDeferred ? `It stops before its next tool call. ${consequences}` : consequences;
 }

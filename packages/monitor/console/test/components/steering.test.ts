@@ -1,15 +1,17 @@
 // @vitest-environment happy-dom
 import { CONFIRM_WITHIN_MS } from '@aepkit/model/activity';
 import type { Session } from '@aepkit/model/api';
+import { defined } from '@aepkit/utils';
 import { screen, within } from '@testing-library/dom';
 import { describe, expect } from 'vitest';
 
-import { now } from '../../src/data/live.js';
+import { agents, now } from '../../src/data/live.js';
 import { isPhone } from '../../src/lib/hooks.js';
+import { StopDialog } from '../../src/steering/stop-dialog.js';
 import { RowActions } from '../../src/views/now/row-actions.js';
-import { PhaseLine } from '../../src/views/session/conversation/phase-line.js';
+import { LeftoverLine, PhaseLine } from '../../src/views/session/conversation/phase-line.js';
 import { Header } from '../../src/views/session/header.js';
-import { buildSession, buildTurn, NOW } from './support/builders.js';
+import { buildAgent, buildSession, buildTurn, NOW } from './support/builders.js';
 import {
   alertText,
   button,
@@ -306,4 +308,40 @@ describe('in the row of a session', () => {
     await disconnect();
     expect(dialogButtons()).toEqual(['Cancel']);
   });
+});
+
+describe('a command that outlives a stop', () => {
+  const withCommand = (outcome: string, killCommand: string | undefined, turn: Session['turn']) => {
+    agents.value = new Map([['claude-code', buildAgent(defined({ killCommand }))]]);
+    return buildSession({ turn, lastCommand: { turn: 3, outcome } as Session['lastCommand'] });
+  };
+
+  it.for([
+    ['running', '/stop', true],
+    ['completed', '/stop', false],
+    ['running', undefined, false],
+  ] as const)(
+    'with a %s command and the kill command %s, the Stop dialog warns: %s',
+    async ([outcome, killCommand, warns]) => {
+      await show(StopDialog, {
+        session: withCommand(outcome, killCommand, buildTurn(3)),
+        onClose: noop,
+      });
+      expect(pageText().includes('running command')).toBe(warns);
+    },
+  );
+
+  it.for([
+    ['unfinished', 3, true],
+    ['completed', 3, false],
+    ['unfinished', 4, false],
+  ] as const)(
+    'if the command of turn 3 is %s and turn %i was stopped, the session warns: %s',
+    async ([outcome, turn, warns]) => {
+      await show(LeftoverLine, {
+        session: withCommand(outcome, '/stop', buildTurn(turn, 'cancelled')),
+      });
+      expect(pageText().includes('type /stop')).toBe(warns);
+    },
+  );
 });

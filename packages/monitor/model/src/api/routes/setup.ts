@@ -31,6 +31,8 @@ const KNOWN_AGENT = Type.Object({
   answers: Type.Enum(['on', 'off', 'never']),
   heldRequests: Type.Record(Type.String(), METADATA),
   canStop: Type.Boolean(),
+  /** Set if a stop leaves a running command alone: what to type in the agent to end it. */
+  killCommand: Type.Optional(METADATA),
   /** By default, its open sessions continue after a usage limit that resets within this time. */
   limitWaitMs: Type.Optional(NUMBER),
   hooks: Type.Optional(HOOK_STATE),

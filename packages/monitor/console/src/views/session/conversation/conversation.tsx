@@ -18,7 +18,7 @@ import { useFollow, useNewCount } from '../shared/follow.js';
 import { Footer, LatestButton, NoTextNote, RequestLink, type TabProps } from '../shared/tab.js';
 import { Items } from './item.js';
 import { MAX_ITEMS } from './items.js';
-import { PhaseLine, WorkingLine } from './phase-line.js';
+import { LeftoverLine, PhaseLine, WorkingLine } from './phase-line.js';
 import { findVisibleTurn, useScrollAnchor } from './scroll.js';
 import { hasEnd, type ItemWindow, type ScrollTarget, useItemWindow } from './window.js';
 
@@ -199,7 +199,8 @@ function MissingEvents({ count }: { count: number | undefined }) {
 
 function Progress({ session }: { session: Session }) {
   if (session.phase !== undefined) return <PhaseLine session={session} />;
-  return session.state === 'working' ? <WorkingLine session={session} /> : null;
+  if (session.state === 'working') return <WorkingLine session={session} />;
+  return <LeftoverLine session={session} />;
 }
 
 interface RequestsProps {

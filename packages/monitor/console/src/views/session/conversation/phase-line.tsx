@@ -4,7 +4,7 @@ import type { ComponentChildren } from 'preact';
 
 import { now } from '../../../data/live.js';
 import { formatDuration, visible } from '../../../lib/format.js';
-import { isOverdue, useSteering } from '../../../steering/use-steering.js';
+import { describeLeftover, isOverdue, useSteering } from '../../../steering/use-steering.js';
 import { Button } from '../../../ui/button.js';
 import { StateMark } from '../../../ui/marks.js';
 
@@ -15,6 +15,20 @@ export function WorkingLine({ session: { turn, since } }: { session: Session }) 
       <StateMark state="working" isDecorative />
       Working
       <time class="end small">{formatDuration(now.value - (turn?.startedAt ?? since))}</time>
+    </p>
+  );
+}
+
+/** Warns that the command of a stopped turn may still be running. */
+export function LeftoverLine({ session }: { session: Session }) {
+  const { state, turn, lastCommand } = session;
+  if (state === 'ended' || turn?.outcome !== 'cancelled') return null;
+  const wasRunning = lastCommand?.turn === turn.number && lastCommand.outcome === 'unfinished';
+  const text = describeLeftover(session);
+  if (!wasRunning || text === undefined) return null;
+  return (
+    <p class="aside" role="status">
+      <span class="ask">{text}</span>
     </p>
   );
 }
