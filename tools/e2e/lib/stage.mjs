@@ -233,6 +233,11 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
       // Without a session, the page could go to the first run and stay there.
       const hasSession = async () => (await aep.sessions()).length > 0;
       if (!(await poll(hasSession, patienceMs))) throw new Error('expected a session, saw none');
+      return t.openFirstRun(options);
+    },
+
+    /** Like `openPage`, but doesn't wait for a session. */
+    async openFirstRun(options) {
       t.page = await openWindow(options);
       const { code, stdout, stderr } = await aep.run('access', 'pair');
       if (code !== 0) throw new Error(`aep access pair: ${stderr}`);

@@ -1,5 +1,5 @@
 import { latch, REVIEWS } from '../lib/model.mjs';
-import { takePictures } from '../lib/page.mjs';
+import { click, takePictures } from '../lib/page.mjs';
 import * as steps from '../lib/steps.mjs';
 import { ASKING, FINISHED, WORKING } from '../lib/steps.mjs';
 
@@ -43,6 +43,23 @@ async function expectChecked(t, when) {
   await t.keeps(when, { turns: ['finished'], calls });
   const files = [{ name: 'tax.js', change: 'added', linesAdded: 1 }];
   await t.expect(`the changes ${when}`, () => readSession(t, 'files'), { files });
+}
+
+/** The reminder to trust the hooks has to go before the first prompt creates a session. */
+async function connectOnPage(t) {
+  const page = await t.openFirstRun();
+  for (const name of [/^Keep aepkit running/, /^Notify me/]) {
+    await page.getByRole('checkbox', { name }).uncheck();
+  }
+  await takePictures(page, 'welcome');
+  await click(t, 'Connect 1 agent');
+  const count = () => page.getByText('Almost there').count();
+  await t.expect('reminders after connecting', count, 1);
+  await takePictures(page, 'almost-there');
+
+  await t.startAgent();
+  const comeBack = () => page.evaluate("dispatchEvent(new Event('focus'))").then(count);
+  await t.expect('reminders after returning to the page', comeBack, 0);
 }
 
 const verdict = (outcome) =>
@@ -204,8 +221,12 @@ export const scenarios = [
   {
     name: 'answered-beside-the-terminal',
     agents: ['codex-shared'],
-    expects: 'The terminal asks at once, and an answer from elsewhere closes its dialog.',
+    withoutHooks: true,
+    withoutTerminal: true,
+    expects:
+      'Connected on the page, Codex asks at once, and an answer from elsewhere closes its dialog.',
     async run(t) {
+      await connectOnPage(t);
       const edit = patch(`*** Add File: ${t.home}/tax.js`, '+lychee');
       await t.say('Release the shop', [
         ...inTurn(edit, t.agent.runAsking(`echo "it's $HOME" > released.txt`)),

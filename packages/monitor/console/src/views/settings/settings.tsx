@@ -4,7 +4,7 @@ import './settings.css';
 import { aep } from '../../data/aep-command.js';
 import { useResource } from '../../data/load.js';
 import { asErrorResponse, isPaired } from '../../data/source.js';
-import { useListener } from '../../lib/hooks.js';
+import { useReloadOnFocus } from '../../lib/hooks.js';
 import { readQuery } from '../../lib/route.js';
 import { PageHeader, Tabs } from '../../shell/page.js';
 import { SETTINGS_TABS } from '../../shell/settings-tabs.js';
@@ -30,10 +30,7 @@ const CONTENTS = {
 export function Settings() {
   const tab = SETTINGS_TABS.find(({ id }) => id === readQuery('tab'))?.id ?? 'agents';
   const loaded = useResource('settings', loadSettings);
-  // The user may have changed something in a terminal in the meantime.
-  useListener('focus', ({ target }) => {
-    if (target === window) void loaded.reload();
-  });
+  useReloadOnFocus(loaded.reload);
 
   const content = CONTENTS[tab];
   const status = asErrorResponse(loaded.error)?.status;

@@ -5,6 +5,7 @@ import { useEffect } from 'preact/hooks';
 import { sessions } from '../../data/live.js';
 import { useLoad } from '../../data/load.js';
 import { sentence } from '../../lib/format.js';
+import { useReloadOnFocus } from '../../lib/hooks.js';
 import { extraBanner } from '../../shell/banners.js';
 import * as icons from '../../ui/icons.js';
 import { Banner, BannerAction } from '../../ui/states.js';
@@ -25,7 +26,8 @@ function dismiss(): void {
 
 function NextSteps() {
   const refresh = { revision: sessions.value, throttleMs: RELOAD_MS };
-  const { data } = useLoad('GET /api/setup', {}, refresh);
+  const { data, reload } = useLoad('GET /api/setup', {}, refresh);
+  useReloadOnFocus(reload);
   const problems = data?.agents.flatMap((agent) => (agent.connected ? agent.problems : []));
   const steps = (problems ?? []).map(sentence);
   const lines = [...steps, ...notes.value];
