@@ -89,7 +89,7 @@ export async function explainUnreachable(
     return 'This request was copied from an upstream collector, so answer it there.';
   }
   return refusal.code === 'no-route'
-    ? "The agent isn't connected, so it can't take an answer from here right now."
+    ? "The agent isn't connected, so it can't take an answer from here right now. If it's gone for good, you can delete its session."
     : `${capitalize(refusal.detail)}.`;
 }
 
