@@ -95,13 +95,13 @@ it('a row with changes but no test result says nothing about tests', async () =>
   expect(pageText()).not.toMatch(/test/i);
 });
 
-it('an empty Now says how to connect an agent, and is only all clear while online', async ({
+it('an empty Now points to agents and Events, and is only all clear while online', async ({
   collector,
 }) => {
   hasLoaded.value = true;
   collector.respond('GET /api/sessions', { sessions: [buildSession()] });
   await show(Now, {});
-  expect(pageText()).toMatch(/All clear.*To connect one, run .*setup/);
+  expect(pageText()).toMatch(/All clear.*Connected agents.*Events/);
   await disconnect();
   expect(pageText()).not.toContain('All clear');
 });

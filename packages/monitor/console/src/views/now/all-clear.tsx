@@ -1,6 +1,5 @@
 import { useEffect } from 'preact/hooks';
 
-import { aep } from '../../data/aep-command.js';
 import { connection, isPlain } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
 import { preferences } from '../../data/preferences.js';
@@ -22,8 +21,14 @@ export function AllClear({ isEmpty }: { isEmpty: boolean }) {
   if (connection.value.hasFailed) return null;
   return (
     <Empty title="All clear">
-      Connected agents show up here when you start them. To connect one, run{' '}
-      <code>{aep.value} setup</code>.
+      <a class="address" href="settings">
+        Connected agents
+      </a>{' '}
+      show up here once you give them a task. Everything that has arrived is under{' '}
+      <a class="address" href="inspect">
+        Events
+      </a>
+      .
     </Empty>
   );
 }

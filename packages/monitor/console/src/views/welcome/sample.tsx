@@ -10,6 +10,9 @@ export function Sample({ agents }: { agents: readonly string[] }) {
   const [first, second = first, third = first] = agents;
   return (
     <div class="sample" inert aria-hidden="true">
+      <p>
+        <b>Example</b> <span class="dim">of what you’ll see once your agents are connected</span>
+      </p>
       <div class="request">
         <SampleRow agent={first} state="needs-you" title="Fix cart totals that are off by a cent">
           <b class="ask">Wants to run a command</b> in shop

@@ -3,9 +3,9 @@ import './welcome.css';
 
 import type { AgentSetup } from '@aepkit/model/api';
 import { formatCount } from '@aepkit/utils';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 
-import { connection, offlineReason } from '../../data/live.js';
+import { connection, offlineReason, openRequests } from '../../data/live.js';
 import { useResource } from '../../data/load.js';
 import { changePreferences } from '../../data/preferences.js';
 import { errorText } from '../../data/source.js';
@@ -82,7 +82,16 @@ function leave(): void {
   navigate('./', { replace: true });
 }
 
+/** Goes to Now when an agent asks something, since it can't be answered here. */
+function useLeaveForRequest(mayLeave = true): void {
+  const shouldLeave = mayLeave && openRequests.value.length > 0;
+  useEffect(() => {
+    if (shouldLeave) navigate('./', { replace: true });
+  }, [shouldLeave]);
+}
+
 function NoAgents({ plan, onRetry }: { plan: Plan; onRetry: () => unknown }) {
+  useLeaveForRequest();
   return (
     <>
       <div>
@@ -142,6 +151,8 @@ function Form({ plan }: { plan: Plan }) {
   const { agents, steps, optOuts, results, uncheckedIds, toggle, connect } = useSetup(plan);
   const { run, isBusy, alert } = useAction();
   const hasFailed = steps.some(({ id }) => typeof results[id] === 'string');
+  // Leaving in the middle of the setup would hide its errors.
+  useLeaveForRequest(!isBusy && !hasFailed);
 
   const action = hasFailed ? 'Retry' : `Connect ${formatCount(agents.length, 'agent')}`;
 
