@@ -32,8 +32,9 @@ export function storeText(
   json: string,
   { copy, compact = true }: { readonly copy: boolean; readonly compact?: boolean },
 ): { readonly text: StoredText; readonly bytes: number } {
-  if (WIDE.test(json) && json.isWellFormed()) {
-    if (!copy && !compact) return { text: json, bytes: 2 * json.length };
+  const isWide = WIDE.test(json);
+  if (isWide && !copy && !compact) return { text: json, bytes: 2 * json.length };
+  if (isWide && json.isWellFormed()) {
     const text = encoder.encode(json);
     return { text, bytes: text.length + ARRAY_OVERHEAD_BYTES };
   }
