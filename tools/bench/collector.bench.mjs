@@ -36,7 +36,7 @@ const LOADS = [
     memoryGoal: 3.8,
   },
 ];
-/** A scan looks for `text`, whose quote would be escaped inside a tool's output. */
+/** A scan only parses the lines with `text`, whose quote rules out nearly all tool output. */
 const SEARCHES = [
   { attribute: 'type', value: 'tool.failed', text: 'failed"', goal: 0.5 },
   { attribute: 'severity', value: 'error', text: 'error"', goal: 1 },
@@ -157,7 +157,7 @@ async function compareSearching() {
     const searches = {
       server: () => get(collector, `/stream?${query}`),
       command: () => withServer(collector, () => runTimed(tail, collector.env)),
-      [BARE]: () => get(bare, `/${encodeURIComponent(text)}`),
+      [BARE]: () => get(bare, `/?${new URLSearchParams({ text, attribute, value })}`),
       ...(hasJq && { [GREP]: () => runTimed(['sh', '-c', grep, folder], collector.env) }),
     };
     const { server, command, ...peers } = await timeSearches(searches, failures);

@@ -7,6 +7,7 @@ import { globSync } from 'node:fs';
 import { open, readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { parse } from 'node:querystring';
 import { setImmediate } from 'node:timers/promises';
 
 const LF = 0x0a;
@@ -44,14 +45,13 @@ async function commit() {
 }
 
 /** Reads every file, but only parses the lines that contain `text`. */
-async function search(text, response) {
+async function search({ text, attribute, value }, response) {
   for (const path of globSync(join(folder, '*.jsonl'))) {
     const bytes = await readFile(path);
     for (let at = bytes.indexOf(text); at !== -1;) {
       const end = bytes.indexOf(LF, at);
       const line = bytes.toString('utf8', bytes.lastIndexOf(LF, at) + 1, end);
-      JSON.parse(line);
-      response.write(`data: ${line}\n\n`);
+      if (JSON.parse(line)[attribute] === value) response.write(`data: ${line}\n\n`);
       at = bytes.indexOf(text, end);
     }
   }
@@ -59,7 +59,7 @@ async function search(text, response) {
 }
 
 const server = createServer((request, response) => {
-  if (request.method === 'GET') return search(decodeURIComponent(request.url.slice(1)), response);
+  if (request.method === 'GET') return search(parse(request.url.slice(2)), response);
   const chunks = [];
   request.on('data', (chunk) => chunks.push(chunk));
   request.on('end', () =>
