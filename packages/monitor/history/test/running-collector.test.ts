@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -7,6 +8,8 @@ import { ownerTokenFile, writeOwnerToken } from '@aepkit/access/internal/owner-t
 import { reservePort, selfSigned, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
+import { lockFile } from '../src/prepare-file.js';
+import { historyFile } from '../src/storage/data-folder.js';
 import { stopCollector } from '../src/storage/running-collector.js';
 
 const REFUSAL = `process ${process.pid} seems to be using`;
@@ -39,4 +42,15 @@ it('a stop fails, and names the process, if the server hangs', async () => {
   const deadline = new AbortController();
   using _timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(deadline.signal);
   await expect(stopAt(await listen(createServer(() => deadline.abort())))).rejects.toThrow(REFUSAL);
+});
+
+it('a stop fails while a monitor without a token file still has its history open', async () => {
+  await using dir = await tempDir();
+  writeFileSync(historyFile(dir.path), '');
+  const unlock = lockFile(historyFile(dir.path));
+  let now = 0;
+  using _clock = vi.spyOn(Date, 'now').mockImplementation(() => (now += 10_000));
+  await expect(stopCollector(dir.path)).rejects.toThrow('still has');
+  unlock();
+  expect(await stopCollector(dir.path)).toBe(false);
 });

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -11,7 +12,7 @@ import { errorCode } from '@aepkit/utils/files';
 import { bearer, responseObject } from '@aepkit/utils/http';
 import { readProcessStat } from '@aepkit/utils/proc';
 
-import { ownerTokenFile } from './data-folder.js';
+import { historyFile, ownerTokenFile } from './data-folder.js';
 
 const REQUEST_TIMEOUT_MS = 5000;
 /** How long to wait for a collector to start or stop. */
@@ -90,11 +91,8 @@ export async function waitForCollector(data: string): Promise<boolean> {
  * @throws {@link EndpointError} `data-unusable` if it doesn't exit, or may be running out of reach.
  */
 export async function stopCollector(data: string): Promise<boolean> {
-  const { pid } = (await findCollector(data)) ?? {};
-  if (pid === undefined) {
-    await confirmStopped(data);
-    return false;
-  }
+  const { pid } = (await findOnceSettled(data)) ?? {};
+  if (pid === undefined) return false;
   // A signal is only the fallback, since Windows has no graceful shutdown by signal.
   if (!(await requestStop(data))) sendSignal(pid, 'SIGTERM');
   // The token file is removed before the history closes, so wait for the process to exit.
@@ -104,6 +102,34 @@ export async function stopCollector(data: string): Promise<boolean> {
     'data-unusable',
     `a collector is still using ${data}, and did not exit. Stop it first: ${killCommand(pid)}`,
   );
+}
+
+/** While a monitor starts or stops, it can't be found, and only its lock gives it away. */
+async function findOnceSettled(data: string): Promise<RunningCollector | undefined> {
+  let running: RunningCollector | undefined;
+  const isSettled = await pollUntil(async () => {
+    running = await findCollector(data);
+    return running !== undefined || !(await isLocked(historyFile(data)));
+  });
+  if (running === undefined) await confirmStopped(data);
+  if (isSettled) return running;
+  const { EndpointError } = await loadEndpoint();
+  throw new EndpointError(
+    'data-unusable',
+    `a process still has ${historyFile(data)} open, so nothing was stopped. It may be a monitor that's slow to start or stop. Try again`,
+  );
+}
+
+async function isLocked(history: string): Promise<boolean> {
+  if (!existsSync(history)) return false;
+  const { lockFile } = await import('../prepare-file.js');
+  try {
+    const unlock = lockFile(history);
+    unlock();
+    return false;
+  } catch (error) {
+    return ownString(error, 'code') === 'locked';
+  }
 }
 
 /**
