@@ -208,8 +208,9 @@ export class IndexFile {
 
   async #select(pages: readonly Page[], isWanted: (key: string) => boolean): Promise<Entry[]> {
     const found: Entry[][] = [];
-    for (const page of pages)
+    for (const page of pages) {
       found.push((await this.#read(page)).filter(({ key }) => isWanted(key)));
+    }
     return found.flat();
   }
 

@@ -137,9 +137,14 @@ export class Part {
 
   *rowsOf({ rows }: Entry): Generator<Row> {
     for (let index = 0; index < rows.length; index += ROW_LENGTH) {
-      const row = rows.slice(index, index + ROW_LENGTH);
-      const [offset = 0, epoch = NONE, seq = NONE, position = 0, size = 0] = row;
-      yield { part: this, offset, epoch, seq, position, size };
+      yield {
+        part: this,
+        offset: rows[index] ?? 0,
+        epoch: rows[index + 1] ?? NONE,
+        seq: rows[index + 2] ?? NONE,
+        position: rows[index + 3] ?? 0,
+        size: rows[index + 4] ?? 0,
+      };
     }
   }
 
@@ -220,12 +225,10 @@ export class Part {
 }
 
 function addBatch(entries: Entries, { lines, sender, missed }: LocatedBatch): void {
-  // Consecutive Events usually share a session, and often a kind.
+  // Consecutive Events usually share a session.
   let last: { readonly session: string; readonly entry: Entry } | undefined;
-  let kind:
-    { readonly severity: Severity; readonly type: string; readonly entry: Entry } | undefined;
   for (const { event, offset, position, size } of lines) {
-    const { type, session, epoch = 0, seq } = event;
+    const { session, epoch = 0, seq } = event;
     const hasPosition = session !== undefined && seq !== undefined;
     if (!hasPosition) {
       const entry = entries.ensure(keyOfEvent(event));
@@ -236,16 +239,24 @@ function addBatch(entries: Entries, { lines, sender, missed }: LocatedBatch): vo
     if (last?.session !== session) last = { session, entry: entries.ensure(keyOfSession(session)) };
     if (hasPosition) last.entry.sender = sender;
     last.entry.rows.push(offset, hasPosition ? epoch : NONE, seq ?? NONE, position, size);
-
-    const severity = severityOf(event);
-    if (kind?.type !== type || kind.severity !== severity) {
-      kind = { severity, type, entry: entries.ensure(keyOfKind(severity, type)) };
-    }
-    kind.entry.rows.push(offset, NONE, NONE, position, size);
   }
+  addKinds(entries, lines);
 
   if (typeof missed !== 'object') return;
   const { session, ...earliest } = missed;
   const entry = entries.ensure(keyOfSession(session));
   if (comparePositions(earliest, entry.lostBefore ?? earliest) >= 0) entry.lostBefore = earliest;
+}
+
+function addKinds(entries: Entries, lines: LocatedBatch['lines']): void {
+  let last: { severity: Severity; type: string; entry: Entry } | undefined;
+  for (const { event, offset, position, size } of lines) {
+    const { type, session } = event;
+    if (session === undefined) continue;
+    const severity = severityOf(event);
+    if (last?.type !== type || last.severity !== severity) {
+      last = { severity, type, entry: entries.ensure(keyOfKind(severity, type)) };
+    }
+    last.entry.rows.push(offset, NONE, NONE, position, size);
+  }
 }

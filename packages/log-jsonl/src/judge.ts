@@ -5,8 +5,8 @@ import { findWrittenSessions, sessionTakenError } from '@aepkit/hub/durable';
 
 import { hasSession } from './batches.js';
 import { keyOfEvent, keyOfSession, type Row } from './index-part.js';
-import type { Contents } from './replay.js';
 import type { Head, LogIndex } from './log-index.js';
+import type { Contents } from './replay.js';
 
 interface Submission {
   readonly events: readonly WireEvent[];

@@ -1,5 +1,6 @@
 // The files hold everything, in log order, and the buffer is a cache of their end. A replay that
 // names sessions, types or severities reads only their lines, which the index finds.
+import { dedupeKey } from '@aepkit/envelope';
 import { lowestPositions } from '@aepkit/envelope/internal';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
 import { type ReplayBuffer, ReplayEvictedError } from '@aepkit/replay-buffer';
@@ -7,8 +8,8 @@ import { wantsSession } from '@aepkit/replay-buffer/internal';
 
 import { namesKinds, namesSessions, rowFinder } from './find-rows.js';
 import type { Row } from './index-part.js';
-import type { Segments } from './segments.js';
 import type { LogIndex } from './log-index.js';
+import type { Segments } from './segments.js';
 import { replaySession } from './session-replay.js';
 
 type OffsetFrom = Omit<Extract<ReplayFrom, { type: 'offset' }>, 'type'>;
@@ -101,19 +102,27 @@ async function* readRows(
   return { lastRead };
 }
 
-/** Reads from the buffer if it has everything, and otherwise from the files. */
+/** Goes session by session while the buffer has everything, and otherwise in log order. */
 async function* replayAll(
   contents: Contents,
   upTo: LogOffset,
   hint: ReplayHint,
 ): AsyncGenerator<readonly Replayed[]> {
-  const { buffer } = contents;
-  if (buffer.stats().evicted === 0) {
-    yield* buffer.replay({ type: 'all' }, upTo);
-    // The buffer passes over what a session has lost before its turn.
-    if (buffer.stats().evicted > 0) throw new ReplayEvictedError();
-  } else {
-    yield* replayLog(contents, { offset: 0, skipEvicted: true }, upTo, hint);
+  const { segments, buffer } = contents;
+  const { start } = segments;
+  const sent = new Set<string>();
+  const chunks = buffer.replay({ type: 'all' }, upTo);
+  while (buffer.stats().evicted === 0) {
+    const { done, value: chunk } = chunks.next();
+    if (done === true) return;
+    for (const step of chunk) if (step.type === 'event') sent.add(dedupeKey(step.wire.event));
+    yield chunk;
+  }
+
+  if (segments.start > start) throw new ReplayEvictedError();
+  const isDue = (step: Replayed) => step.type !== 'event' || !sent.has(dedupeKey(step.wire.event));
+  for await (const chunk of replayLog(contents, { offset: start, skipEvicted: true }, upTo, hint)) {
+    yield sent.size === 0 ? chunk : chunk.filter(isDue);
   }
 }
 
