@@ -19,5 +19,6 @@ export function relayCommand(context: Context, relay: Server) {
     runEndpoint({ ...relay, sources }),
   )
     .description('Run a relay. It accepts Events and passes them on, from a buffer in memory.')
+    .addHelpText('after', 'Other commands need its address, in --url or AEP_URL.')
     .addHelpText('after', 'Example: aep relay --port 9000 --upstream http://127.0.0.1:8787');
 }

@@ -36,7 +36,7 @@ export function findLocalCollector(context: MonitorContext): LocalCollector {
     unreachableAdvice: () =>
       mayBeSandboxed(context)
         ? SANDBOX_ADVICE
-        : 'Is it running? If it has its own --data, set AEP_DATA or AEP_URL. Otherwise, start a collector, or run: aep monitor',
+        : 'Is it running? If it has its own --data, set AEP_DATA. For a relay or any other server, pass --url or set AEP_URL. Otherwise, start a collector, or run: aep monitor',
     async expandId(id, flags) {
       const { HistoryClient } = await import('./history-client.js');
       return await new HistoryClient(context, flags).expandId(id);
