@@ -72,13 +72,13 @@ it('each of many types is found, whichever page of the index has it', async () =
 
 it("a search for a rare type doesn't read the long list of its neighbor", async () => {
   const common = range(0, 400).map(() => ({ type: 'tool.completed' }));
-  const { log, path, onError } = await store([...common, { type: 'tool.failed' }]);
+  const { log, path, onError } = await store([...common, { type: 'x.shop.order.failed' }]);
   const [file = ''] = indexFiles(path);
   const bytes = readFileSync(file);
   writeFileSync(file, bytes.with(bytes.lastIndexOf('tool.completed'), 0));
-  expect(await find(log, { typePrefixes: ['tool.failed'] })).toEqual([400]);
+  expect(await find(log, { typePrefixes: ['x.shop.'] })).toEqual([400]);
   expect(onError).not.toHaveBeenCalled();
-  expect(await find(log, { typePrefixes: ['tool.'] })).toEqual(range(0, 401));
+  expect(await find(log, { typePrefixes: ['tool.'] })).toEqual(range(0, 400));
   expect(onError).toHaveBeenCalledOnce();
 });
 
