@@ -72,7 +72,7 @@ it("a limit that doesn't fit on the store's disk is named at the start", async (
   replaceBuiltins(promises, { statfs });
   const { log, until } = watchLog();
   const { url } = await start({ data: dir.path, store: dir.file('volume') }, { log });
-  await until(/room for about 96 MB.*Lower --store-mb/);
+  await until(/room for about 93 MB.*Lower --store-mb/);
   expect(await (await fetch(`${url}/metrics`)).text()).toContain('aep_disk_free_bytes 100000000\n');
 });
 

@@ -28,7 +28,7 @@ export function collectorCommand(context: MonitorContext, servers: Servers) {
       'Run a collector. It stores Events in files or a database, and streams them to consumers. Ctrl-C or SIGTERM stops it.',
     )
     .addOption(new Option('--open').hideHelp())
-    .addHelpText('after', 'For a page, point aep monitor at it with --upstream.')
+    .addHelpText('after', 'For a page, run: aep monitor --port 0 --data ./page --upstream URL')
     .addHelpText('after', 'Example: aep collector --port 9000 --data ./aep');
   return command;
 }

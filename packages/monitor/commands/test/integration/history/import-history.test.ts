@@ -132,6 +132,6 @@ it('import --from says what was left out', () => {
   expect(resultLines(STOPPED)).toEqual([
     'Imported 1 session with 1 turn, 0 tool calls and 2 tokens.',
     'Stopped early. Run the command again to continue.',
-    String.raw`Left out 1 file: not readable. See the collector's log. See /past/\x1b.jsonl`,
+    String.raw`Left out 1 file: not readable. See the monitor's log. See /past/\x1b.jsonl`,
   ]);
 });
