@@ -64,11 +64,13 @@ export class LogIndex {
       .map((segment) => this.#opened.get(segment) ?? new Part(segment, this.#context));
     this.#opened.clear();
     const names = new Set(this.parts.map(({ name }) => name));
-    for (const name of await readdir(folder).catch(() => [])) {
+    const existing = await readdir(folder).catch((): string[] => []);
+    for (const name of existing) {
       if (name.endsWith('.index') && !names.has(name)) await rm(join(folder, name)).catch(onError);
     }
     const stale = this.parts.filter((part) => part.needsRebuild);
-    if (stale.length > 0) {
+    // Every crash leaves one file without an index, which isn't worth a warning.
+    if (stale.length > 1 || stale.some(({ name }) => existing.includes(name))) {
       const size = formatMegabytes(stale.reduce((sum, { segment }) => sum + segment.bytes, 0));
       warn(
         `rebuilding the index of ${formatCount(stale.length, 'log file')} (${size}), since it's missing or out of date`,

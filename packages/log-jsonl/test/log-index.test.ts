@@ -105,21 +105,32 @@ it('a start reads the index instead of the Events, and keeps it private', async 
   ]);
 });
 
-it('a start rebuilds the index files of an older version, and says so once', async () => {
+it.each([1, 3])(
+  "a start rebuilds %d of an older version's index files, and says so",
+  async (count) => {
+    const { open, indexFiles } = await spread();
+    for (const file of indexFiles().slice(-count)) {
+      const bytes = readFileSync(file);
+      const header = bytes.subarray(8, 8 + bytes.readUInt32LE(4));
+      header.write('{"signature":"3');
+      bytes.writeUInt32LE(crc32(header));
+      writeFileSync(file, bytes);
+    }
+    const onWarning = vi.fn();
+    await (await open({ onWarning })).close();
+    await expectFound(await open({ ...UNCACHED, onWarning }));
+    expect(onWarning).toHaveBeenCalledExactlyOnceWith(
+      expect.stringContaining(`rebuilding the index of ${count} log file`),
+    );
+  },
+);
+
+it('a start says nothing about the one index file that a crash leaves out', async () => {
   const { open, indexFiles } = await spread();
-  for (const file of indexFiles().slice(1)) {
-    const bytes = readFileSync(file);
-    const header = bytes.subarray(8, 8 + bytes.readUInt32LE(4));
-    header.write('{"signature":"3');
-    bytes.writeUInt32LE(crc32(header));
-    writeFileSync(file, bytes);
-  }
+  rmSync(indexFiles()[2]!);
   const onWarning = vi.fn();
-  await (await open({ onWarning })).close();
   await expectFound(await open({ ...UNCACHED, onWarning }));
-  expect(onWarning).toHaveBeenCalledExactlyOnceWith(
-    expect.stringContaining('rebuilding the index of 2 log files'),
-  );
+  expect(onWarning).not.toHaveBeenCalled();
 });
 
 it('a start scans a file that was edited, even to the same size, but only once', async () => {
